@@ -11,7 +11,7 @@ from growth_cases import CaseError, Workload
 from sightline_synthetics.load.measurements import Tally
 from sightline_synthetics.load.report_files import write_reports
 from sightline_synthetics.load.settings import LoadSettings
-from sightline_synthetics.load.verdict import Run, judge
+from sightline_synthetics.load.verdict import Run, evaluate
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -35,7 +35,7 @@ def time_run(folder: Path, *, seconds: int, endpoints: int) -> float:
             worker.add_request(second, "GET", f"/{number}", rng.lognormvariate(4, 1))
         master.merge_packed(worker.pack())
     run = Run(settings, master, seconds=seconds)
-    verdict = judge(run)
+    verdict = evaluate(run)
     write_reports(run, verdict)
     if verdict.code or len(verdict.checks) != endpoints:
         raise CaseError(f"the run did not pass: {verdict.reasons[:1]}")

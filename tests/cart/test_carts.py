@@ -1,4 +1,4 @@
-"""A cart is filled at the catalog's prices, and ends once: ordered, given up, or forgotten."""
+"""Filling, closing and abandoning carts."""
 
 from __future__ import annotations
 
@@ -25,8 +25,7 @@ if TYPE_CHECKING:
 @pytest.mark.slow
 @settings(max_examples=20, deadline=None, suppress_health_check=[HealthCheck.function_scoped_fixture])
 @given(st.lists(st.tuples(st.sampled_from(sorted(PRICES)), st.integers(1, 30), st.booleans()), max_size=6))
-def test_a_cart_costs_what_lies_in_it(carts: Carts, moves: list[tuple[str, int, bool]]) -> None:
-    """After any adding and taking out, the total is the exact sum of the lines at the catalog's prices."""
+def test_the_total_is_the_sum_of_the_lines_at_catalog_prices(carts: Carts, moves: list[tuple[str, int, bool]]) -> None:
     cart_id = carts.new()
     held: dict[str, int] = {}
     for product, quantity, out in moves:
@@ -41,14 +40,12 @@ def test_a_cart_costs_what_lies_in_it(carts: Carts, moves: list[tuple[str, int, 
     assert all(quantity <= 99 for quantity in held.values())
 
 
-def test_a_customer_names_no_price(carts: Carts) -> None:
-    """A price in the request is refused, not believed."""
+def test_a_price_in_the_request_is_refused(carts: Carts) -> None:
     body = {"product_id": "pot", "quantity": 1, "price": 1}
     require_problem(carts.service.client.post(f"/carts/{carts.new()}/items", json=body), 422)
 
 
-def test_additions_at_once_all_count(carts: Carts) -> None:
-    """Ten at once of one product make ten: none overwrites another."""
+def test_concurrent_additions_all_count(carts: Carts) -> None:
     cart_id = carts.new()
     with ThreadPoolExecutor(5) as pool:
         codes = list(pool.map(lambda _: carts.add(cart_id).status_code, range(10)))
@@ -56,8 +53,7 @@ def test_additions_at_once_all_count(carts: Carts) -> None:
     assert carts.service.client.get(f"/carts/{cart_id}").json["items"][0]["quantity"] == 10
 
 
-def test_a_cart_is_given_up_once(carts: Carts) -> None:
-    """Five who give it up at once count one abandoned cart, which then takes nothing more."""
+def test_a_cart_is_abandoned_once_by_concurrent_requests(carts: Carts) -> None:
     before = carts.service.kpis()["shop.carts.abandoned", "explicit"]
     cart_id = carts.new()
     ready = threading.Barrier(5)
@@ -86,8 +82,7 @@ def test_an_order_closes_its_cart(carts: Carts) -> None:
     require_problem(carts.add(cart_id), 409)
 
 
-def test_created_carts_count_for_who_made_them(carts: Carts) -> None:
-    """One KPI a cart; the kind of traffic is the authenticated one, a claim without the key is a customer."""
+def test_created_carts_are_counted_by_authenticated_traffic(carts: Carts) -> None:
     before = carts.service.kpis()["shop.carts.created",]
     carts.service.client.post(
         "/carts", headers={traffic_tokens.HEADER: traffic_tokens.create_token("load", "guessed", 4_000_000_000)}
@@ -127,8 +122,7 @@ class Clock:
         return self.now
 
 
-def test_a_forgotten_cart_is_abandoned_once(tmp_path: Path) -> None:
-    """Only what nobody touched for so long, once, and for the traffic that made it."""
+def test_an_idle_cart_is_abandoned_once(tmp_path: Path) -> None:
     clock = Clock()
     store = Store(Database(f"sqlite:///{tmp_path}/c.db"), clock)
     old, touched = store.create(), store.create()
@@ -144,8 +138,7 @@ def test_a_forgotten_cart_is_abandoned_once(tmp_path: Path) -> None:
     store.database.dispose()
 
 
-def test_a_readable_cart_needs_a_database(tmp_path: Path) -> None:
-    """A store on a file that is no database says so at once, and does not answer as ready."""
+def test_a_corrupt_database_is_not_ready(tmp_path: Path) -> None:
     (tmp_path / "c.db").write_bytes(b"this is no database, whatever its name says" * 100)
     broken = Database(f"sqlite:///{tmp_path}/c.db")
     assert not broken.is_available()
@@ -156,7 +149,6 @@ def test_a_readable_cart_needs_a_database(tmp_path: Path) -> None:
 
 @pytest.mark.parametrize("name", BAD_BODIES)
 def test_a_bad_body_is_refused(carts: Carts, name: str) -> None:
-    """No broken body is a 5xx."""
     require_problem(carts.service.client.post(f"/carts/{carts.new()}/items", **BAD_BODIES[name]))
 
 
@@ -166,8 +158,7 @@ def test_a_quantity_is_a_whole_number_from_1_to_99(carts: Carts, quantity: objec
     assert require_problem(carts.add(carts.new(), "mug", quantity), 422)["member"] == "quantity"
 
 
-def test_a_product_must_be_one(carts: Carts) -> None:
-    """An unknown product and every impossible id are refused and named; no odd text reaches the catalog."""
+def test_an_unknown_or_invalid_product_is_refused(carts: Carts) -> None:
     cart_id = carts.new()
     assert require_problem(carts.add(cart_id, "none"), 422)["member"] == "product_id"
     asked = len(carts.catalog.asked)
@@ -178,8 +169,7 @@ def test_a_product_must_be_one(carts: Carts) -> None:
 
 
 @pytest.mark.slow
-def test_a_cart_has_room_for_so_much(carts: Carts) -> None:
-    """99 of one product and 50 products; the line too much is refused, the cart stays."""
+def test_a_full_cart_refuses_additions(carts: Carts) -> None:
     cart_id = carts.new()
     carts.add(cart_id, "p0", 99)
     assert require_problem(carts.add(cart_id, "p0", 1), 422)["type"] == "/problems/cart-full"
@@ -201,8 +191,7 @@ def test_a_cart_has_room_for_so_much(carts: Carts) -> None:
         ("PATCH", "/carts/none", 405),
     ],
 )
-def test_a_bad_request_line_is_refused(carts: Carts, method: str, path: str, status: int) -> None:
-    """A wrong method, an unknown cart and an impossible id have their own answers."""
+def test_an_invalid_method_or_url_is_refused(carts: Carts, method: str, path: str, status: int) -> None:
     require_problem(carts.service.client.open(path, method=method), status)
 
 

@@ -1,4 +1,4 @@
-"""Products: found by every word, refused by name, slow where the database is told to be."""
+"""Searching products, and the faults of the catalog."""
 
 from __future__ import annotations
 
@@ -51,8 +51,7 @@ WORDS = sorted({word.strip(",.") for product in PRODUCTS for word in f"{product.
 @pytest.mark.slow
 @settings(deadline=None, max_examples=60)
 @given(st.lists(st.sampled_from(WORDS), min_size=1, max_size=3), st.booleans())
-def test_what_is_found_has_every_word(catalog: Service, words: list[str], shout: bool) -> None:  # noqa: FBT001 - drawn
-    """A search finds exactly the products that have every word, whatever its case."""
+def test_a_search_matches_all_words_in_any_case(catalog: Service, words: list[str], shout: bool) -> None:  # noqa: FBT001 - drawn
     wanted = " ".join(words)
     expected = [
         each.id
@@ -63,8 +62,7 @@ def test_what_is_found_has_every_word(catalog: Service, words: list[str], shout:
 
 
 @pytest.mark.parametrize("pattern", ["%", "_", "\\", "a%", "%%", "'", '"', "--", "\x00%", "*", "[a-z]"])
-def test_a_pattern_is_no_joker(catalog: Service, pattern: str) -> None:
-    """What means something to SQL means itself: only products that contain it are found."""
+def test_sql_wildcards_are_matched_literally(catalog: Service, pattern: str) -> None:
     word = pattern.replace("\x00", "")
     expected = [product.id for product in PRODUCTS if word in product.name or word in product.description]
     assert found(catalog, q=pattern) == expected
@@ -76,8 +74,7 @@ def test_a_bad_limit_is_refused(catalog: Service, limit: str) -> None:
     assert require_problem(catalog.client.get("/products", query_string={"limit": limit}), 422)["member"] == "limit"
 
 
-def test_a_limit_limits(catalog: Service) -> None:
-    """The first ones in the shop's order."""
+def test_a_limit_returns_the_first_products(catalog: Service) -> None:
     assert found(catalog, limit=3) == [product.id for product in PRODUCTS[:3]]
 
 
@@ -92,8 +89,7 @@ def test_a_limit_limits(catalog: Service) -> None:
         ("GET", "/", 404),
     ],
 )
-def test_a_bad_request_line_is_refused(catalog: Service, method: str, path: str, status: int) -> None:
-    """A wrong method, an unknown product and a word that is too long have their own answers."""
+def test_an_invalid_method_or_url_is_refused(catalog: Service, method: str, path: str, status: int) -> None:
     require_problem(catalog.client.open(path, method=method), status)
 
 

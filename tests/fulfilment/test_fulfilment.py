@@ -54,8 +54,7 @@ def test_the_time_from_order_to_shipment_is_measured(worker: Worker, monkeypatch
     assert all(worker.shipped(order) for order in ("untimed", "wordy", "endless"))
 
 
-def test_what_is_delivered_again_is_shipped_once(worker: Worker) -> None:
-    """Twenty orders, each published one to three times, are twenty shipments and twenty facts."""
+def test_a_redelivered_message_is_shipped_once(worker: Worker) -> None:
     before = worker.service.kpis()[FULFILLED]
     for number in range(20):
         for _ in range(1 + number % 3):

@@ -1,4 +1,4 @@
-"""The same promises on PostgreSQL."""
+"""Fulfilment on PostgreSQL."""
 
 from __future__ import annotations
 
@@ -16,8 +16,7 @@ if TYPE_CHECKING:
 
 
 @pytest.mark.slow
-def test_what_is_delivered_again_is_shipped_once(tmp_path: Path, postgres_url: str) -> None:
-    """Thirty orders published twice each, and the worker started again in between: thirty shipments and facts."""
+def test_a_redelivered_message_is_shipped_once(tmp_path: Path, postgres_url: str) -> None:
     with redis_server() as (redis_url, client):
         for _ in range(2):
             with running("fulfilment", create, tmp_path, redis_url=redis_url, database_url=postgres_url) as service:

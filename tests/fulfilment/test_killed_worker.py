@@ -1,4 +1,4 @@
-"""The worker is killed with a message in its hands; the message comes again, and counts once."""
+"""A message is redelivered after the worker is killed, and counts once."""
 
 from __future__ import annotations
 

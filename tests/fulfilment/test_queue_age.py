@@ -9,8 +9,7 @@ import redis
 
 from sightline_fulfilment.app import create
 from sightline_orders.queue_age import GROUP, QueueAge, peek_outbox
-from sightline_orders.store import STREAM
-from sightline_orders.tables import METADATA, SHARED_TABLES
+from sightline_orders.store import METADATA, SHARED_TABLES, STREAM
 from sightline_service import outbox
 from sightline_service.broker import is_available
 from sightline_service.database import Database

@@ -1,4 +1,4 @@
-"""The orders' peers, played: carts that hold what a test puts in, and payments that fail as they are told."""
+"""Fakes of the cart and payments services."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""An order is placed once a key, and everything that follows from it becomes true with it."""
+"""One order per idempotency key, committed with its message and KPIs."""
 
 from __future__ import annotations
 
@@ -28,8 +28,7 @@ ACCEPTED = {
 }
 
 
-def test_an_accepted_order_its_message_and_its_numbers_are_true_together(shop: Shop) -> None:
-    """One answer, one row, one message with the lines, and each KPI once."""
+def test_an_accepted_order_has_one_row_one_message_and_its_kpis(shop: Shop) -> None:
     answer = shop.buy()
     assert answer.status_code == 201
     assert answer.json["state"] == "accepted"
@@ -62,8 +61,7 @@ def test_a_key_belongs_to_one_request(shop: Shop) -> None:
     assert shop.sums_charged() == 1
 
 
-def test_requests_at_once_are_one_order(shop: Shop) -> None:
-    """Eight at once with one key: one order; whoever was not first is told it, or to wait."""
+def test_concurrent_requests_with_one_key_place_one_order(shop: Shop) -> None:
     ready = threading.Barrier(8)
 
     def ask(_: int) -> int:
@@ -93,8 +91,7 @@ def test_a_cart_is_ordered_once_whatever_the_key(shop: Shop) -> None:
     assert shop.sums_charged() == 1
 
 
-def test_a_decline_is_final_and_the_customers(shop: Shop) -> None:
-    """A 402 with the bank's reason, now and again; the cart may be paid with another card under another key."""
+def test_a_decline_is_final_for_its_key_but_not_for_the_cart(shop: Shop) -> None:
     refused = require_problem(shop.buy(card=BROKE), 402)
     assert (refused["type"], refused["reason"]) == ("/problems/card-declined", "insufficient_funds")
     assert require_problem(shop.buy(card=BROKE), 402)["order_id"] == refused["order_id"]
@@ -103,8 +100,7 @@ def test_a_decline_is_final_and_the_customers(shop: Shop) -> None:
     assert shop.orders.kpis()["shop.orders.placed", "accepted"] == 1
 
 
-def test_what_is_charged_is_what_lay_in_the_cart(shop: Shop) -> None:
-    """The sum is the lines' own, whatever the cart says it is."""
+def test_the_charge_is_the_sum_of_the_lines(shop: Shop) -> None:
     shop.fill("c2", {**MUG, "quantity": 3}, {**MUG, "product_id": "pot", "price": 5990, "quantity": 1})
     shop.carts["c2"]["total"] = 1
     assert shop.buy(cart_id="c2").json["total"] == 3 * 990 + 5990
@@ -125,8 +121,7 @@ def test_the_kind_of_traffic_is_authentic(shop: Shop) -> None:
     assert traffic_tokens.verify(passed_on, TRAFFIC_KEY, 0) == "load"
 
 
-def test_no_number_is_kept(shop: Shop) -> None:
-    """Neither the database nor a line holds the card's number."""
+def test_card_numbers_are_neither_stored_nor_logged(shop: Shop) -> None:
     shop.buy(card="4242 4242 4242 4242")
     kept = b"".join(path.read_bytes() for path in shop.orders.settings.data.iterdir())
     assert b"order decided" in kept

@@ -15,7 +15,6 @@ if TYPE_CHECKING:
 
 @pytest.mark.parametrize("name", BAD_BODIES)
 def test_a_bad_body_is_refused(shop: Shop, name: str) -> None:
-    """No broken body is a 5xx."""
     require_problem(shop.orders.client.post("/orders", headers={"Idempotency-Key": "k1"}, **BAD_BODIES[name]))
 
 
@@ -26,8 +25,7 @@ def test_a_bad_key_is_refused(shop: Shop, key: str) -> None:
 
 
 @pytest.mark.parametrize("member", ["cart_id", "card"])
-def test_a_bad_text_is_refused(shop: Shop, member: str) -> None:
-    """A member that is no text of its kind is named; a card is the payments' to judge."""
+def test_an_invalid_string_field_is_refused_and_named(shop: Shop, member: str) -> None:
     body = {"cart_id": "c1", "card": GOOD}
     for name, value in BAD_TEXTS.items():
         if member == "card" and name in {"path", "SQL"}:
@@ -40,8 +38,7 @@ def test_a_bad_text_is_refused(shop: Shop, member: str) -> None:
     assert shop.payment_peer.asked == []
 
 
-def test_a_card_that_is_none_is_the_customers_mistake(shop: Shop) -> None:
-    """The payments refuse the number: a 422 that names the card, nothing placed, and another card can be tried."""
+def test_an_invalid_card_is_a_422_and_another_can_be_tried(shop: Shop) -> None:
     shop.payment_peer.answer = lambda _: (422, {"type": "/problems/invalid", "status": 422})
     assert require_problem(shop.buy(card="1234"), 422)["member"] == "card"
     shop.payment_peer.answer = shop.on_payment
@@ -70,8 +67,7 @@ def test_a_cart_that_cannot_be_ordered(shop: Shop) -> None:
         ("GET", "/admin/faults", 401),
     ],
 )
-def test_a_bad_request_line_is_refused(shop: Shop, method: str, path: str, status: int) -> None:
-    """A wrong method, an unknown route and an impossible id have their own answers."""
+def test_an_invalid_method_or_url_is_refused(shop: Shop, method: str, path: str, status: int) -> None:
     answer = shop.orders.client.open(path, method=method)
     require_problem(answer, status)
     assert ("Allow" in answer.headers) == (status == 405)

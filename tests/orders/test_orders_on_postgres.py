@@ -1,4 +1,4 @@
-"""The same promises on PostgreSQL, where two transactions do see the same free key at once."""
+"""Orders on PostgreSQL, where two transactions can both find a key unused."""
 
 from __future__ import annotations
 
@@ -31,8 +31,7 @@ def shop(tmp_path: Path, postgres_url: str) -> Iterator[Shop]:
 
 
 @pytest.mark.slow
-def test_requests_at_once_are_one_order(shop: Shop) -> None:
-    """Eight at once with one key: one order, one charge; nobody gets a 500."""
+def test_concurrent_requests_with_one_key_place_one_order(shop: Shop) -> None:
     ready = threading.Barrier(8)
 
     def ask(_: int) -> int:
@@ -64,8 +63,7 @@ def test_a_cart_is_ordered_once_whatever_the_key(shop: Shop) -> None:
 
 
 @pytest.mark.slow
-def test_numbers_pass_the_cursor_in_order(shop: Shop) -> None:
-    """Forty orders from eight threads: the relay's totals are the sums of the rows, none was passed by."""
+def test_the_cursor_skips_no_kpi_of_concurrent_orders(shop: Shop) -> None:
 
     def ask(number: int) -> int:
         shop.fill(f"c{number}")

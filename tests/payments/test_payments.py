@@ -30,8 +30,7 @@ def test_a_good_card_is_charged_once_however_often_it_is_asked(payments: Service
     assert payments.kpis() == {("shop.payments.attempted", "cardnet"): 1}
 
 
-def test_askers_at_once_are_one_charge(payments: Service) -> None:
-    """Eight requests with one key: one row, one attempt counted, eight equal answers."""
+def test_concurrent_requests_with_one_key_charge_once(payments: Service) -> None:
     ready = threading.Barrier(8)
 
     def ask(_: int) -> Any:
@@ -46,8 +45,7 @@ def test_askers_at_once_are_one_charge(payments: Service) -> None:
 
 
 @pytest.mark.parametrize(("card", "reason"), DECLINES.items())
-def test_a_banks_refusal_is_an_answer_and_no_failure(payments: Service, card: str, reason: str) -> None:
-    """A decline is a 200 with its reason, and counts as the customer's, never as the system's."""
+def test_a_decline_is_a_200_and_not_a_system_failure(payments: Service, card: str, reason: str) -> None:
     answer = payments.client.post("/payments", json=wanted(card=card))
     assert (answer.status_code, answer.json["status"], answer.json["reason"]) == (200, "declined", reason)
     assert payments.kpis()["shop.payments.failed", "declined", reason] == 1
@@ -77,7 +75,6 @@ def test_a_share_of_payments_fails(payments: Service) -> None:
 
 
 def test_a_cancelled_key_is_never_charged(payments: Service) -> None:
-    """Who gives up waiting can make sure: whatever arrives under the key later is told that it is off."""
     assert payments.client.delete("/payments/k1").json["status"] == "cancelled"
     assert payments.client.post("/payments", json=wanted()).json["status"] == "cancelled"
     assert payments.rows("SELECT amount FROM payment") == [{"amount": 0}]
@@ -107,15 +104,13 @@ def test_a_payment_cancelled_while_it_was_in_progress_counts_as_a_timeout(paymen
     }
 
 
-def test_a_key_belongs_to_one_amount(payments: Service) -> None:
-    """The same key for other money is a mistake that is told."""
+def test_a_key_cannot_be_reused_for_another_amount(payments: Service) -> None:
     payments.client.post("/payments", json=wanted())
     require_problem(payments.client.post("/payments", json=wanted(amount=1)), 409)
     require_problem(payments.client.post("/payments", json=wanted(currency="USD")), 409)
 
 
-def test_no_number_is_kept(payments: Service) -> None:
-    """Neither the database nor a line holds a card's number; its last four digits are enough."""
+def test_card_numbers_are_neither_stored_nor_logged(payments: Service) -> None:
     payments.client.post("/payments", json=wanted(card="4242 4242 4242 4242"))
     payments.client.post("/payments", json=wanted("k2", card="4000000000009995"))
     payments.client.post("/payments", json=wanted("k3", card="4242424242424241"))
@@ -125,8 +120,7 @@ def test_no_number_is_kept(payments: Service) -> None:
         assert number.encode() not in kept
 
 
-def test_a_fault_is_named_on_the_requests_line(payments: Service) -> None:
-    """Whoever reads the line of a request that a switch struck sees which one; others name none."""
+def test_an_injected_fault_is_named_in_the_request_log(payments: Service) -> None:
     payments.client.post("/payments", json=wanted("k1"))
     payments.fault("failing_payment")
     payments.client.post("/payments", json=wanted("k2"))

@@ -19,13 +19,11 @@ WANTED = {"key": "k1", "amount": 1980, "currency": "EUR", "card": "4242424242424
 
 @pytest.mark.parametrize("name", BAD_BODIES)
 def test_a_bad_body_is_refused(payments: Service, name: str) -> None:
-    """No broken body is a 5xx."""
     require_problem(payments.client.post("/payments", **BAD_BODIES[name]))
 
 
 @pytest.mark.parametrize("member", ["key", "card", "currency"])
-def test_a_bad_text_is_refused(payments: Service, member: str) -> None:
-    """A member that is no text of its kind is named, and nothing is charged."""
+def test_an_invalid_string_field_is_refused_and_named(payments: Service, member: str) -> None:
     for value in BAD_TEXTS.values():
         problem = require_problem(payments.client.post("/payments", json={**WANTED, member: value}), 422)
         assert problem["member"] == member
@@ -52,8 +50,7 @@ def test_money_is_a_whole_number_of_minor_units(payments: Service, amount: Any) 
         ("GET", "/admin/faults", 401),
     ],
 )
-def test_a_bad_request_line_is_refused(payments: Service, method: str, path: str, status: int) -> None:
-    """A wrong method, an unknown route and an impossible id have their own answers."""
+def test_an_invalid_method_or_url_is_refused(payments: Service, method: str, path: str, status: int) -> None:
     require_problem(payments.client.open(path, method=method), status)
 
 
@@ -73,8 +70,8 @@ def test_one_check_digit_makes_a_card(start: str) -> None:
 
 
 @given(st.text(max_size=24))
-def test_what_is_no_ascii_digit_is_no_card(text: str) -> None:
-    """Only 12 to 19 ASCII digits can be a card: `٤` is a digit to Python and none to a bank."""
+def test_a_card_number_has_12_to_19_ascii_digits(text: str) -> None:
+    """Python also takes `٤` for a digit."""
     if is_card(text):
         assert text.isascii()
         assert text.isdigit()

@@ -174,14 +174,12 @@ def test_no_json_breaks_a_service(service: Service, sent: dict[str, Any]) -> Non
 
 
 @pytest.mark.parametrize("bad", ["%00", "a%20b", "%F0%28", "a.b", "x" * 65, "%2e%2e", "a%0ab"])
-def test_an_impossible_id_is_no_page(service: Service, bad: str) -> None:
-    """A route's id is 1 to 64 letters, digits, `-` and `_`; anything else never reaches the view."""
+def test_an_invalid_id_is_a_404(service: Service, bad: str) -> None:
     require_problem(service.client.get(f"/things/{bad}"), 404)
     assert service.client.get("/things/aZ-_9").text == "aZ-_9"
 
 
-def test_a_form_beyond_the_limit_is_refused(service: Service) -> None:
-    """64 KiB is enough for everybody's form."""
+def test_a_form_over_64_kib_is_refused(service: Service) -> None:
     require_problem(service.client.post("/form", data={"a": "x" * 70_000}), 413)
 
 
@@ -211,8 +209,7 @@ def test_without_a_token_there_are_no_switches() -> None:
     assert no.value.status == 404
 
 
-def test_a_switch_is_turned_and_seen(service: Service) -> None:
-    """With and without a body; a share and a delay are kept until it is turned off."""
+def test_a_switch_keeps_its_settings_until_it_is_turned_off(service: Service) -> None:
     client = service.client
     assert client.put("/admin/faults/slow", headers=ADMIN).json == {"ratio": 1.0, "delay_ms": 1500}
     client.put("/admin/faults/slow", json={"ratio": 0.25, "delay_ms": 10}, headers=ADMIN)
@@ -229,14 +226,12 @@ NONSENSE: list[dict[str, Any]] = [
 
 
 @pytest.mark.parametrize("sent", NONSENSE)
-def test_a_switch_takes_no_nonsense(service: Service, sent: dict[str, Any]) -> None:
-    """A share lies in 0 to 1, a delay in 0 to 60 s."""
+def test_an_invalid_ratio_or_delay_is_refused(service: Service, sent: dict[str, Any]) -> None:
     require_problem(service.client.put("/admin/faults/broken", json=sent, headers=ADMIN), 422)
 
 
 @given(st.floats(0, 1), st.text(max_size=20))
-def test_an_occasion_is_struck_or_spared_in_every_run(ratio: float, occasion: str) -> None:
-    """The draw is the occasion's own: the same each time, more strikes with more ratio, none at 0, all at 1."""
+def test_faults_are_sampled_deterministically_by_ratio(ratio: float, occasion: str) -> None:
     faults = Faults(("x",), "t")
     from sightline_service.faults import Fault
 
@@ -250,8 +245,7 @@ def test_an_occasion_is_struck_or_spared_in_every_run(ratio: float, occasion: st
     assert check(ratio) <= check((1 + ratio) / 2)
 
 
-def test_background_work_that_breaks_is_started_again(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """An exception ends a round, not the work; stopping ends all of it, and then what was to be last."""
+def test_failed_background_work_is_restarted_until_the_stop(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("sightline_service.background.RETRY_S", 0.01)
     rounds: list[int] = []
 

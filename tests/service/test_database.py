@@ -1,4 +1,4 @@
-"""The database: writers take turns, readers see what is committed, and a service's own chores leave no spans."""
+"""Transactions, concurrency and tracing of the database."""
 
 from __future__ import annotations
 
@@ -32,8 +32,7 @@ def test_an_exception_rolls_back(database: Database) -> None:
         assert connection.execute(select(FACT)).all() == []
 
 
-def test_writers_at_once_lose_nothing(database: Database) -> None:
-    """Forty transactions that read, then write what they read plus one: forty, and no `database is locked`."""
+def test_concurrent_writers_lose_no_update(database: Database) -> None:
     with database.write() as connection:
         connection.execute(insert(SHARED_TABLES.kpi_total).values(name="n", attributes="", total=0))
 
@@ -58,8 +57,7 @@ def test_a_reader_waits_for_no_writer(database: Database) -> None:
             assert reading.execute(text("PRAGMA journal_mode")).scalar_one() == "wal"
 
 
-def test_chores_stay_out_of_the_traces(database: Database) -> None:
-    """Only what is asked to be traced runs on the engine that telemetry instruments."""
+def test_untraced_queries_bypass_the_instrumented_engine(database: Database) -> None:
     said: list[str] = []
     event.listen(database.engine, "before_cursor_execute", lambda _c, _u, statement, *_: said.append(statement))
     with database.read(traced=False) as connection:
@@ -82,8 +80,7 @@ def test_a_slow_query_is_slow_in_the_database(database: Database) -> None:
     assert time.perf_counter() - before >= 0.05
 
 
-def test_a_database_that_is_away_does_not_answer() -> None:
-    """A server that nobody runs is a no, not an exception."""
+def test_an_unreachable_database_is_not_available() -> None:
     database = Database("postgresql+psycopg://nobody@127.0.0.1:1/none")
     assert not database.is_available()
     database.dispose()

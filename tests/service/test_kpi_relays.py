@@ -117,8 +117,8 @@ def test_workers_at_once_count_each_fact_once(events: dict[int, str]) -> None:
         database.dispose()
 
 
-def test_a_lease_is_one_holders_until_it_ends(tmp_path: Path) -> None:
-    """Renewed, released, expired; one from before the clock was set back an hour holds nobody up."""
+def test_a_lease_has_one_holder_until_it_ends(tmp_path: Path) -> None:
+    """A lease from before the clock was set back is void."""
     clock = Clock()
     database, kpis = made(f"sqlite:///{tmp_path}/k.db", clock)
     assert kpis.lease("a", 10)
@@ -140,8 +140,8 @@ def test_a_lease_is_one_holders_until_it_ends(tmp_path: Path) -> None:
 
 @pytest.mark.slow
 @pytest.mark.skipif(not Path("/proc/self/stat").exists(), reason="this system has no /proc")
-def test_nobody_waits_for_a_process_that_is_gone(tmp_path: Path) -> None:
-    """Killed while it sent; a frozen one may go on, and is waited for. Numbers of processes are used again."""
+def test_the_lease_of_a_dead_process_is_taken_over(tmp_path: Path) -> None:
+    """Not that of a frozen one, which may resume. PIDs are reused."""
     database, kpis = made(f"sqlite:///{tmp_path}/k.db")
     script = "from sightline_telemetry.process_names import process_name as name; print(name(), flush=True); input()"
     command = [sys.executable, "-c", script]
@@ -162,8 +162,8 @@ def test_nobody_waits_for_a_process_that_is_gone(tmp_path: Path) -> None:
     database.dispose()
 
 
-def test_who_cannot_be_seen_is_not_gone(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Two relays at once would count everything twice: a process is gone only where the system says so."""
+def test_a_process_that_cannot_be_inspected_counts_as_alive(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Two relays would count everything twice."""
     machine, pid, _ = process_name().split("/")
     with monkeypatch.context() as patched:
         patched.setattr(Path, "read_text", Mock(side_effect=OSError(errno.EMFILE, "Too many open files")))
@@ -186,8 +186,7 @@ def test_the_cursor_never_moves_back(tmp_path: Path) -> None:
     database.dispose()
 
 
-def test_the_last_look_waits_for_whoever_sends(tmp_path: Path) -> None:
-    """A worker that ends sends the row it wrote while another one was sending what came before it."""
+def test_the_final_flush_waits_for_another_relay(tmp_path: Path) -> None:
     database, kpis = made(f"sqlite:///{tmp_path}/k.db")
     receiver = Counter()
     with database.write() as connection:

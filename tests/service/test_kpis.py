@@ -1,4 +1,4 @@
-"""Business numbers are true with their facts, and sent as totals that no crash can change."""
+"""KPIs are committed with their events, and their totals survive crashes."""
 
 from __future__ import annotations
 
@@ -45,8 +45,7 @@ class Receiver:
         """Nothing is held."""
 
 
-def test_a_fact_that_is_rolled_back_leaves_no_number(tmp_path: Path) -> None:
-    """The row is written in the fact's own transaction and dies with it."""
+def test_a_rollback_discards_the_kpi(tmp_path: Path) -> None:
     database, kpis = made(f"sqlite:///{tmp_path}/k.db")
     with pytest.raises(ZeroDivisionError):
         roll_back_after(database, lambda connection: kpis.record(connection, "shop.carts.created"))
@@ -80,8 +79,7 @@ Fact = tuple[str, int]
     st.lists(st.sampled_from(["", "lost", "unheard", "crash"]), max_size=12),
     st.integers(1, 5),
 )
-def test_whatever_is_lost_the_totals_become_true(facts: list[Fact], fates: list[str], batch: int) -> None:
-    """Lost sends, lost answers, restarts at any point: in the end the receiver has exactly the sums of the facts."""
+def test_totals_converge_after_lost_requests_and_restarts(facts: list[Fact], fates: list[str], batch: int) -> None:
     with tempfile.TemporaryDirectory() as folder:
         url = f"sqlite:///{folder}/k.db"
         database, kpis = made(url)
@@ -106,8 +104,7 @@ def test_whatever_is_lost_the_totals_become_true(facts: list[Fact], fates: list[
         database.dispose()
 
 
-def test_forgetting_keeps_totals_and_what_was_not_sent(tmp_path: Path) -> None:
-    """Rows that were sent a week ago go; their totals stay, and an old row that nobody took stays too."""
+def test_retention_keeps_totals_and_unsent_rows(tmp_path: Path) -> None:
     clock = Clock()
     database, kpis = made(f"sqlite:///{tmp_path}/k.db", clock)
     with database.write() as connection:

@@ -1,4 +1,4 @@
-"""Messages over a real Redis: true with their facts, delivered at least once, handled once."""
+"""Messages over a real Redis: committed with their events, delivered at least once, handled once."""
 
 from __future__ import annotations
 
@@ -101,8 +101,7 @@ class Running:
         self.thread.join()
 
 
-def test_a_fact_that_is_rolled_back_sends_nothing(database: Database, broker: Broker, stream: str) -> None:
-    """No fact, no message; with the fact, its message, once it was published gone from the outbox."""
+def test_a_rollback_discards_the_message(database: Database, broker: Broker, stream: str) -> None:
     with pytest.raises(ZeroDivisionError):
         roll_back_after(database, lambda connection: outbox.add(connection, SHARED_TABLES, stream, {"number": "1"}))
     relay = OutboxRelay(database, SHARED_TABLES, broker)
@@ -134,8 +133,9 @@ def test_a_crash_after_publishing_publishes_again_and_counts_once(
     assert numbers(database) == [7]
 
 
-def test_a_broker_that_is_away_is_waited_for(database: Database, broker: Broker, stream: str) -> None:
-    """While Redis cannot be reached the outbox keeps everything, in order."""
+def test_the_outbox_keeps_messages_in_order_while_redis_is_down(
+    database: Database, broker: Broker, stream: str
+) -> None:
     nowhere: Any = redis.Redis(unix_socket_path="/nonexistent/redis.sock", retry=Retry(NoBackoff(), 0))
     publish(database, stream, 1)
     publish(database, stream, 2)
@@ -162,8 +162,9 @@ def test_a_message_that_fails_comes_again(database: Database, broker: Broker, st
     assert tries == [1, 2, 3]
 
 
-def test_a_poisonous_message_is_buried_and_the_rest_goes_on(database: Database, broker: Broker, stream: str) -> None:
-    """What never can be handled ends in `<stream>.dead` with the reason; its neighbour is handled."""
+def test_a_poison_message_becomes_a_dead_letter_and_blocks_no_other(
+    database: Database, broker: Broker, stream: str
+) -> None:
     broker.publish(stream, {"poison": "yes"})
     broker.publish(stream, {"number": "6"})
     with Running(database, broker, stream):
@@ -173,8 +174,7 @@ def test_a_poisonous_message_is_buried_and_the_rest_goes_on(database: Database, 
     assert b"KeyError" in grave[b"dead.reason"]
 
 
-def test_a_database_that_is_away_buries_no_message(database: Database, broker: Broker, stream: str) -> None:
-    """More failures than deliveries are allowed: the message waits for the database, and is handled once."""
+def test_a_database_outage_causes_no_dead_letters(database: Database, broker: Broker, stream: str) -> None:
     failures = iter(range(12))
 
     def handle(connection: Connection, message: Message) -> None:
@@ -188,8 +188,7 @@ def test_a_database_that_is_away_buries_no_message(database: Database, broker: B
     assert broker.redis.xlen(f"{stream}.dead") == 0
 
 
-def test_marks_are_forgotten_when_nothing_can_come_again(database: Database, broker: Broker, stream: str) -> None:
-    """After a week a mark goes; before, it stays."""
+def test_keys_of_handled_messages_expire_after_a_week(database: Database, broker: Broker, stream: str) -> None:
     consumer = Consumer(
         database, SHARED_TABLES, broker, stream=stream, group="g", key=lambda found: found.id, handle=lambda *_: None
     )

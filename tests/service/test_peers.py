@@ -18,8 +18,7 @@ def test_a_refused_connection_is_no_timeout() -> None:
     assert not refused.value.timeout
 
 
-def test_a_peer_that_says_nothing_is_a_timeout() -> None:
-    """A connection that is taken and never answered ends after the time that was given."""
+def test_a_silent_peer_is_a_timeout() -> None:
     with socket.socket() as silent:
         silent.bind(("127.0.0.1", 0))
         silent.listen()

@@ -32,8 +32,7 @@ def test_secrets_are_not_shown() -> None:
 
 
 @pytest.mark.parametrize("bad", ["x", "-1", "1.5", "4 3", "65536", "\u0661"])
-def test_a_port_that_is_none_is_named(bad: str) -> None:
-    """The error names the variable and what to do."""
+def test_an_invalid_port_is_named(bad: str) -> None:
     with pytest.raises(SightlineError) as raised:
         from_env("orders", {"SIGHTLINE_PORT": bad})
     assert f"SIGHTLINE_PORT={bad}" in raised.value.frame()
@@ -59,8 +58,7 @@ def test_ddtrace_is_told_its_agent_before_it_is_loaded() -> None:
 
 
 @pytest.mark.slow
-def test_a_wrong_mode_ends_with_a_sentence() -> None:
-    """A service that cannot start says why in words, without a traceback."""
+def test_an_invalid_mode_is_an_error_without_a_traceback() -> None:
     code = "from sightline_service.runner import run; run('orders')"
     done = run(code, SIGHTLINE_TELEMETRY="telepathy")
     assert done.returncode == 1

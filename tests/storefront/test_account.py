@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from sightline_storefront.account import MOST_ORDERS, ORDERS_COOKIE
+from sightline_storefront.account import MAX_ORDERS, ORDERS_COOKIE
 from tests.storefront.conftest import Browser
 
 if TYPE_CHECKING:
@@ -45,7 +45,7 @@ def test_a_wrong_cookie_is_no_error(front: Front, browser: Browser) -> None:
     browser.client.set_cookie(ORDERS_COOKIE, "|".join(["../carts", "", "o1", *(f"gone{n}" for n in range(50))]))
     answer = browser.get("/account")
     assert (answer.status_code, answer.text.count('data-testid="order"')) == (200, 1)
-    assert len(front.behind.asked) == MOST_ORDERS
+    assert len(front.behind.asked) == MAX_ORDERS
 
 
 def test_an_outage_is_not_shown_as_an_empty_account(front: Front, browser: Browser) -> None:

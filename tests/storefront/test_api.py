@@ -1,4 +1,4 @@
-"""The JSON API: passes on what the services say, and who is asking, authenticated."""
+"""The JSON API forwards responses and the authenticated kind of traffic."""
 
 from __future__ import annotations
 
@@ -32,8 +32,7 @@ def test_an_app_buys(front: Front) -> None:
     assert front.behind.calls("POST", "/orders")[0].headers["idempotency-key"] == "k1"
 
 
-def test_a_cart_is_given_up(front: Front) -> None:
-    """A 204, and the carts' service was told."""
+def test_deleting_a_cart_abandons_it(front: Front) -> None:
     cart = front.service.client.post("/api/carts").json["id"]
     assert front.service.client.delete(f"/api/carts/{cart}").status_code == 204
     assert front.carts[cart]["state"] == "abandoned"
@@ -49,22 +48,20 @@ PASSED_ON: list[dict[str, Any]] = [
 
 
 @pytest.mark.parametrize("problem", PASSED_ON, ids=lambda problem: str(problem["type"]))
-def test_a_problem_is_passed_on_whole(front: Front, problem: dict[str, Any]) -> None:
-    """Type, status and reason arrive as the service behind gave them: the load's book is kept by them."""
+def test_an_upstream_problem_is_passed_on_unchanged(front: Front, problem: dict[str, Any]) -> None:
+    """The ledger of load tests depends on its type and reason."""
     front.checkout = (problem["status"], problem)
     answer = front.service.client.post("/api/checkout", json={"cart_id": "c", "card": "4242"}, headers=KEY)
     assert require_problem(answer, problem["status"]) == problem
 
 
 @pytest.mark.parametrize("reply", [(500, b"<html>"), (200, b"[]"), (200, b"{"), (500, {}), (302, None), (200, b"")])
-def test_nonsense_behind_is_a_502(front: Front, reply: tuple[int, object]) -> None:
-    """An answer that is no JSON object, or an error that is no problem, is a bad gateway and no crash."""
+def test_an_invalid_upstream_response_is_a_502(front: Front, reply: tuple[int, object]) -> None:
     front.behind.answer = lambda _: reply
     require_problem(front.service.client.get("/api/products"), 502)
 
 
-def test_a_service_that_is_away_is_a_503(front: Front) -> None:
-    """No answer is a 503 worth another try, and no address is told."""
+def test_an_unreachable_service_is_a_503_without_its_address(front: Front) -> None:
     front.behind.answer = lambda _: (0, None)
     answer = front.service.client.get("/api/products")
     require_problem(answer, 503, 504)
@@ -75,7 +72,6 @@ def test_a_service_that_is_away_is_a_503(front: Front) -> None:
 @pytest.mark.parametrize("name", [name for name in BAD_BODIES if name != "an unknown charset"])
 @pytest.mark.parametrize("path", ["/api/checkout", "/api/carts/c1/items"])
 def test_a_bad_body_is_refused(front: Front, name: str, path: str) -> None:
-    """No broken body is a 5xx, and none is passed on."""
     require_problem(front.service.client.post(path, headers=KEY, **BAD_BODIES[name]))
     assert front.behind.asked == []
 
@@ -101,8 +97,7 @@ def test_a_checkout_needs_a_key(front: Front, key: str) -> None:
         ("GET", "/admin/faults", 401),
     ],
 )
-def test_a_bad_request_line_is_refused(front: Front, method: str, path: str, status: int) -> None:
-    """The API answers with problems even to a browser."""
+def test_an_invalid_method_or_url_is_refused(front: Front, method: str, path: str, status: int) -> None:
     answer = front.service.client.open(path, method=method, headers={"Accept": "text/html"})
     require_problem(answer, status)
 

@@ -26,8 +26,9 @@ def put_in_cart(page: Any, shop: Shop) -> None:
 
 @pytest.mark.parametrize("scheme", ["light", "dark"])
 @pytest.mark.parametrize("width", [1280, 390, 320])
-def test_every_page_fits_and_excludes_nobody(shop: Shop, chromium: Any, width: int, scheme: str) -> None:
-    """No page is wider than its window, axe finds nothing, and every request goes to the shop itself."""
+def test_every_page_fits_is_accessible_and_needs_no_other_host(
+    shop: Shop, chromium: Any, width: int, scheme: str
+) -> None:
     axe = pytest.importorskip("axe_playwright_python.sync_playwright").Axe()
     start = shop.running["storefront"].url
     with chromium.new_context(viewport={"width": width, "height": 800}, color_scheme=scheme) as context:
@@ -58,8 +59,7 @@ def test_a_purchase_by_keyboard_without_a_script(shop: Shop, chromium: Any) -> N
         page.get_by_role("heading", name="Thank you for your order").wait_for(timeout=15_000)
 
 
-def test_signing_in_by_keyboard_excludes_nobody(shop: Shop, chromium: Any) -> None:
-    """On a narrow screen, axe finds nothing after a refusal or a success."""
+def test_signing_in_by_keyboard_is_accessible(shop: Shop, chromium: Any) -> None:
     axe = pytest.importorskip("axe_playwright_python.sync_playwright").Axe()
     with chromium.new_context(viewport={"width": 320, "height": 800}) as context:
         page = context.new_page()

@@ -60,8 +60,7 @@ def test_a_button_pressed_twice_is_one_key(front: Front, browser: Browser) -> No
     assert all(re.fullmatch("[0-9a-f]{64}", key) for key in keys(front))
 
 
-def test_a_declined_card_is_told_and_can_be_replaced(front: Front, browser: Browser) -> None:
-    """The bank's reason, a 402, the form again; the next card buys."""
+def test_a_declined_card_shows_its_reason_and_can_be_replaced(front: Front, browser: Browser) -> None:
     front.checkout = (402, {"type": "/problems/card-declined", "title": "Declined", "status": 402} | {
         "reason": "expired_card"})  # fmt: skip
     fill(browser)
@@ -75,8 +74,7 @@ def test_a_declined_card_is_told_and_can_be_replaced(front: Front, browser: Brow
     assert "Thank you" in browser.send("/checkout", card=CARD).text
 
 
-def test_a_system_failure_is_a_page_for_people(front: Front, browser: Browser) -> None:
-    """A failing payment keeps its status, and says what to do."""
+def test_a_failed_payment_shows_an_error_page(front: Front, browser: Browser) -> None:
     front.checkout = (503, {"type": "/problems/payment-failed", "title": "The payment could not be processed",
                             "status": 503, "detail": "Nothing was charged."})  # fmt: skip
     fill(browser)
@@ -86,8 +84,7 @@ def test_a_system_failure_is_a_page_for_people(front: Front, browser: Browser) -
     assert "Nothing was charged." in answer.text
 
 
-def test_taking_out_empties(browser: Browser) -> None:
-    """What is removed is gone, and an empty cart cannot be checked out."""
+def test_an_emptied_cart_cannot_be_checked_out(browser: Browser) -> None:
     fill(browser)
     assert "Your cart is empty" in browser.send("/cart/items/mug/remove").text
     assert browser.get("/checkout").status_code == 303
@@ -121,8 +118,7 @@ def test_cookies_are_not_for_scripts(browser: Browser) -> None:
 
 
 @pytest.mark.parametrize("value", ["none", "../admin", "x" * 3000, "%00", "é", "a b", '"><script>'])
-def test_a_cart_cookie_that_is_none_is_an_empty_cart(front: Front, browser: Browser, value: str) -> None:
-    """Whatever a cookie says, the page works, and nothing strange is asked behind it."""
+def test_an_invalid_cart_cookie_is_an_empty_cart(front: Front, browser: Browser, value: str) -> None:
     browser.client.set_cookie(CART_COOKIE, value)
     assert "Your cart is empty" in browser.get("/cart").text
     assert browser.get("/checkout").status_code == 303
@@ -131,8 +127,7 @@ def test_a_cart_cookie_that_is_none_is_an_empty_cart(front: Front, browser: Brow
 
 @pytest.mark.slow
 @pytest.mark.parametrize("quantity", ["0x1", "", "-1", "1e3", "9" * 400, "\u0661", "NaN"])
-def test_a_quantity_that_is_none_is_the_carts_to_refuse(browser: Browser, quantity: str) -> None:
-    """A page with the reason, and no 5xx."""
+def test_an_invalid_quantity_shows_the_reason(browser: Browser, quantity: str) -> None:
     browser.get("/products/mug")
     answer = browser.send("/cart/items", product_id="mug", quantity=quantity)
     assert answer.status_code == 422
@@ -163,8 +158,7 @@ def test_an_error_is_a_page_for_a_browser_and_a_problem_for_others(
     assert (other.status_code, other.mimetype) == (status, "application/problem+json")
 
 
-def test_what_a_name_says_is_text(browser: Browser) -> None:
-    """A product's name and a searched word are shown as they are, not as markup."""
+def test_names_and_search_terms_are_escaped(browser: Browser) -> None:
     assert "Blue &lt;mug&gt;" in browser.get("/").text
     assert "<script>" not in browser.get("/?q=<script>alert(1)</script>").text
 

@@ -8,12 +8,11 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 from flask import Flask
-from werkzeug.security import generate_password_hash
+from werkzeug.security import check_password_hash, generate_password_hash
 
 from sightline_core.errors import SightlineError
-from sightline_storefront import passwords
 from sightline_storefront.app import create
-from sightline_storefront.sign_in import AT_ONCE, COOKIE, LIFETIME_S, SignIn
+from sightline_storefront.sign_in import COOKIE, LIFETIME_S, MAX_CONCURRENT_ATTEMPTS, SignIn, load_accounts
 from tests.storefront.conftest import HASH, PASSWORD, Browser, Front
 from tests.support.service import running
 
@@ -50,8 +49,10 @@ def test_a_customer_signs_in_and_out(store):
 def test_an_unknown_name_cannot_be_told_from_a_wrong_password(store, monkeypatch):
     """Both get the same page after one check of a hash, also if the password is another account's."""
     checked = []
-    check = passwords.check_password_hash
-    monkeypatch.setattr(passwords, "check_password_hash", lambda *given: checked.append(given) or check(*given))
+    monkeypatch.setattr(
+        "sightline_storefront.sign_in.check_password_hash",
+        lambda *given: checked.append(given) or check_password_hash(*given),
+    )
     browser, known = sign_in(store, "user-18", PASSWORD)
     unknown = browser.send("/account/sign-in", name="user-99", password=PASSWORD)
     assert (known.status_code, unknown.status_code, len(checked)) == (403, 403, 2)
@@ -95,12 +96,12 @@ def test_only_a_genuine_and_fresh_cookie_counts():
 def test_attempts_cannot_take_all_threads(store, monkeypatch):
     """While passwords are being checked, another attempt is refused at once; afterwards it works."""
     entered, go_on = threading.Semaphore(0), threading.Event()
-    check = passwords.check_password_hash
     monkeypatch.setattr(
-        passwords, "check_password_hash", lambda *given: entered.release() or (go_on.wait(20) and check(*given))
+        "sightline_storefront.sign_in.check_password_hash",
+        lambda *given: entered.release() or (go_on.wait(20) and check_password_hash(*given)),
     )
     with ThreadPoolExecutor() as pool:
-        for _ in range(AT_ONCE):
+        for _ in range(MAX_CONCURRENT_ATTEMPTS):
             pool.submit(sign_in, store, "user-17", "wrong")
             assert entered.acquire(timeout=20)
         refused = sign_in(store, "user-17", PASSWORD)[1]
@@ -150,7 +151,7 @@ def test_the_forwarded_address_counts_only_behind_a_proxy():
 def test_an_invalid_account_is_named_by_its_number(entry, why):
     """The error does not repeat the entry."""
     with pytest.raises(SightlineError) as caught:
-        passwords.load_accounts({"SIGHTLINE_ACCOUNTS": f"user-17:{HASH} {entry}"})
+        load_accounts({"SIGHTLINE_ACCOUNTS": f"user-17:{HASH} {entry}"})
     assert why in caught.value.why
     assert caught.value.where == "entry 2 of SIGHTLINE_ACCOUNTS"
     assert entry.partition(":")[2] not in caught.value.frame()

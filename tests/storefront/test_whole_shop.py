@@ -39,8 +39,7 @@ def test_a_purchase_goes_through_every_service_in_one_trace(shop: Shop, key: str
     assert all(line["trace_id"] == trace_id for line in shop.lines("fulfilment") if line.get("order") == order["id"])
 
 
-def test_a_slow_payment_is_called_off_in_time(shop: Shop, key: str) -> None:
-    """A payment slower than the orders wait is a 504 that says that nothing was charged, and it stays uncharged."""
+def test_a_slow_payment_is_a_504_without_a_charge(shop: Shop, key: str) -> None:
     cart = shop.filled_cart()
     shop.fault("payments", "slow_payment", delay_ms=6000)
     try:
@@ -68,8 +67,7 @@ TORN = {
 
 
 @pytest.mark.parametrize("name", TORN)
-def test_what_is_no_http_is_a_4xx(shop: Shop, name: str) -> None:
-    """Broken framing and absurd headers are refused with a 4xx or by hanging up, never with a 5xx."""
+def test_malformed_http_never_gets_a_5xx(shop: Shop, name: str) -> None:
     start = b"POST /api/checkout HTTP/1.1\r\nHost: shop\r\nIdempotency-Key: k\r\nContent-Type: application/json\r\n"
     where = urlsplit(shop.running["storefront"].url)
     connection = HTTPConnection(str(where.hostname), where.port, timeout=10)

@@ -58,9 +58,9 @@ def load_catalog(directory: Path, target: str = "") -> Catalog:
     findings += loaded.findings
     tests = _collect(files.directory, target, [*journeys, *loaded.probes]) if layout.has_suite else Collected()
     findings += [finding for finding in tests.findings if finding not in findings]
-    found: list[Check] = [*journeys, *tests.journeys, *loaded.probes]
+    declared: list[Check] = [*journeys, *tests.journeys, *loaded.probes]
     checks: dict[str, Check] = {}
-    for check in found:
+    for check in declared:
         first = checks.setdefault(check.name, check)
         if first is not check:
             message = f"duplicate name `{check.name}`, also in {first.span}"

@@ -17,8 +17,8 @@ NAME = re.compile(r"[a-z][a-z0-9-]{0,39}")
 NAME_HELP = "use at most 40 lower-case letters, digits and -, starting with a letter"
 TAG = re.compile(r"[a-z][a-z0-9_:./-]{0,199}")
 TAG_HELP = "use lower-case letters, digits and _ : . / -, starting with a letter"
-SHORTEST_INTERVAL_S = 10
-LONGEST_INTERVAL_S = 86_400
+MIN_INTERVAL_S = 10
+MAX_INTERVAL_S = 86_400
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

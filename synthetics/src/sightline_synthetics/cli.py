@@ -17,18 +17,6 @@ from sightline_synthetics.load.command import load
 __all__ = ["journeys", "load"]
 
 
-@click.group()
+@click.group(commands=[compile_tests, kubernetes, list_checks, maintenance, monitors, record, run, serve, slots, spool])
 def journeys() -> None:
     """Run browser journeys and probes, once or around the clock."""
-
-
-journeys.add_command(compile_tests)
-journeys.add_command(kubernetes)
-journeys.add_command(list_checks)
-journeys.add_command(maintenance)
-journeys.add_command(monitors)
-journeys.add_command(spool)
-journeys.add_command(record)
-journeys.add_command(run)
-journeys.add_command(serve)
-journeys.add_command(slots)

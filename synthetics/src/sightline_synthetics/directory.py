@@ -54,9 +54,9 @@ class Watcher:
 
 
 def _read_versions(files: Iterable[Path]) -> dict[Path, tuple[int, int, int]]:
-    found = {}
+    versions = {}
     for file in files:
         with suppress(OSError):
             status = file.stat()
-            found[file] = status.st_ino, status.st_size, status.st_ctime_ns
-    return found
+            versions[file] = status.st_ino, status.st_size, status.st_ctime_ns
+    return versions

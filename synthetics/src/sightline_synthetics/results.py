@@ -7,6 +7,9 @@ from dataclasses import asdict, dataclass, field, fields
 from enum import StrEnum
 from typing import Any
 
+STOPPED = "the runner was stopped"
+"""The error of a run that was cut off by a shutdown."""
+
 
 class Verdict(StrEnum):
     """What a run says about the target."""

@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 FAILURES = 2
 OUT_OF = 3
 BLIND_AFTER = 5
-_STARTING_S = 30
+_BROWSER_START_S = 30
 
 
 @dataclass(frozen=True, slots=True)
@@ -55,12 +55,12 @@ class Health:
         return Health((*self.failures, cause is Cause.FAILED)[-OUT_OF:])
 
 
-def find_longest_silence(check: Check) -> float:
+def find_max_silence(check: Check) -> float:
     """Return the seconds without a result after which monitoring is blind.
 
     That is five intervals, unless a run with two tries may take longer: a hanging site is not the runner's fault.
     """
-    return max(BLIND_AFTER * check.every_s, check.every_s + 2 * check.budget_s + _STARTING_S)
+    return max(BLIND_AFTER * check.every_s, check.every_s + 2 * check.budget_s + _BROWSER_START_S)
 
 
 def label_run(journey: str, location: str, **more: str) -> dict[str, str]:

@@ -68,14 +68,14 @@ class SecretSearch:
             return set()
         parts = ["".join(run.split()) + "AAAA" for run in runs]  # zero bytes keep the runs apart
         joined, ends = "".join(parts), list(accumulate(map(len, parts)))
-        found = set()
+        matching = set()
         # A run may begin with other text, such as a path, so the encoding can start at any character.
         for shift in range(4):
             whole_groups = joined[shift : len(joined) - (len(joined) - shift) % 4]
             decoded = base64.urlsafe_b64decode(whole_groups).decode("latin-1")
             for start, end in self._find(decoded, depth + 1):
-                found.add(runs[bisect_right(ends, shift + (start + end) // 2 * 4 // 3)])
-        return found
+                matching.add(runs[bisect_right(ends, shift + (start + end) // 2 * 4 // 3)])
+        return matching
 
 
 def _unescape(text: str) -> list[str]:

@@ -14,7 +14,7 @@ REDACTED = "[redacted]"
 DIRECTORY = "SIGHTLINE_SECRETS_DIR"
 _NAME = re.compile(r"[A-Za-z_][A-Za-z0-9_.-]{0,127}")
 _SECRET_VARIABLE = re.compile(r"(?i)(?:^|_)(?:PASSWORD|PASSWD|PASS|SECRET|TOKEN|KEY)(?:$|_(?!FILE$|DIR$|PATH$))")
-_SHORTEST_GUESS = 6
+_MIN_GUESSED_LENGTH = 6
 
 
 class MissingSecretError(SightlineError):
@@ -47,7 +47,9 @@ def read_secret(name: str, environ: Mapping[str, str]) -> str:
 
 def guess_secrets(environ: Mapping[str, str]) -> list[str]:
     """Return the values of variables such as SHOP_PASSWORD, which a journey may read without `visit.secret`."""
-    return [value for name, value in environ.items() if len(value) >= _SHORTEST_GUESS and _SECRET_VARIABLE.search(name)]
+    return [
+        value for name, value in environ.items() if len(value) >= _MIN_GUESSED_LENGTH and _SECRET_VARIABLE.search(name)
+    ]
 
 
 class Redactor:

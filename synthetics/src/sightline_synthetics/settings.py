@@ -8,6 +8,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
 
+DATABASE_VARIABLE = "SIGHTLINE_JOURNEYS_DATABASE"
 KEEP_EVIDENCE_S = 7 * 86_400
 
 

@@ -10,11 +10,10 @@ from dataclasses import dataclass, replace
 
 from sightline_synthetics.results import RunResult, Verdict
 from sightline_synthetics.run_counts import label_run, list_counters
-from sightline_telemetry import telemetry as sending
 from sightline_telemetry import traffic_tokens
 from sightline_telemetry.settings import from_env
 from sightline_telemetry.signals import JOURNEY_DURATION
-from sightline_telemetry.telemetry import Telemetry
+from sightline_telemetry.telemetry import Telemetry, start
 from sightline_telemetry.tracing import SpanHandle
 
 SERVICE = "journeys"
@@ -55,7 +54,7 @@ def recording(environ: Mapping[str, str]) -> Iterator[Recorder]:
     """Return a recorder with the settings of the SIGHTLINE_* variables; send everything at the end of the block."""
     settings = from_env(SERVICE, environ)
     # No logs to standard output, which is for the command's result.
-    telemetry = sending.start(replace(settings, log_file=settings.log_file or os.devnull))
+    telemetry = start(replace(settings, log_file=settings.log_file or os.devnull))
     try:
         yield Recorder(telemetry)
     finally:

@@ -108,7 +108,7 @@ def test_an_outage_pages_within_a_minute_of_its_second_result(pages: Callable[..
     assert pages(eu="PPFFF", phase_s=phase_s) == [(4, "failing", "ALERT")]
 
 
-def test_one_sick_location_does_not_page(pages: Callable[..., Pages]) -> None:
+def test_one_failing_location_does_not_page(pages: Callable[..., Pages]) -> None:
     """Nor do two that are sick one after the other; two at once do."""
     found = pages(eu="PFFFPPPPPPPFFFF", us="PPPPPPFFFFFFFFF", ap="PPPPPPPPPPPPPPP")
     assert found == [(13, "failing", "ALERT")]

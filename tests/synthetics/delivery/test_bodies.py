@@ -10,7 +10,7 @@ import pytest
 
 from sightline_datadog.evaluate.message_handles import handles
 from sightline_datadog.settings import resolve
-from sightline_synthetics.delivery import intake as requests
+from sightline_synthetics.delivery.intake import IntakeClient
 from sightline_synthetics.delivery.items import Kind
 from sightline_synthetics.results import Cause, RunResult
 from sightline_telemetry.signals import INSTRUMENTS, PROCESS_TAGS
@@ -52,7 +52,7 @@ def test_the_log_is_the_whole_record_of_a_run(intake: Intake, path: Path) -> Non
 
 
 @pytest.mark.slow
-def test_events_tell_changes_of_state_across_restarts(intake: Intake, path: Path, clock: Clock) -> None:
+def test_events_report_changes_of_state_across_restarts(intake: Intake, path: Path, clock: Clock) -> None:
     """Runs without an answer do not push failures out of the last three, and the site's text notifies nobody."""
     causes = {"P": Cause.PASSED, "F": Cause.FAILED, "K": Cause.FLAKY, "R": Cause.RUNNER_FAULT, "S": Cause.SCRIPT_ERROR}
     for letter in "PFPPFRSRFF" + "RRSRRR" + "KP":
@@ -115,7 +115,7 @@ def test_evidence_goes_only_to_the_local_backend(intake: Intake, path: Path, *, 
 
 @pytest.mark.parametrize("site", ["datadoghq.eu", "us5.datadoghq.com", "ddog-gov.com"])
 def test_datadog_takes_logs_at_a_host_of_their_own(site: str) -> None:
-    with closing(requests.Intake(resolve({"DD_SITE": site, "DD_API_KEY": "k"}, both_keys=False), Clock())) as client:
+    with closing(IntakeClient(resolve({"DD_SITE": site, "DD_API_KEY": "k"}, both_keys=False), Clock())) as client:
         assert client.find_host(Kind.LOG) == f"https://http-intake.logs.{site}"
         assert (client.find_host(Kind.COUNT), client.is_datadog) == (f"https://api.{site}", True)
 

@@ -9,7 +9,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from sightline_synthetics.journeys.observations import ErrorAnswer, Failure, Kind, Observation, Role
-from sightline_synthetics.journeys.verdicts import judge_both, judge_try, needs_second_try
+from sightline_synthetics.journeys.verdicts import evaluate_tries, evaluate_try, needs_second_try
 from sightline_synthetics.results import Cause, Reason
 
 FINE = Observation(started=True, ended=True, sent=3, answered=3)
@@ -58,8 +58,8 @@ def seen(failure=None, *errors, **more):
     ],
 )
 def test_the_cause_of_a_try(observation, cause, reason, again):
-    judgement = judge_try(observation)
-    assert (judgement.cause, judgement.reason, needs_second_try(observation)) == (cause, reason, again)
+    verdict = evaluate_try(observation)
+    assert (verdict.cause, verdict.reason, needs_second_try(observation)) == (cause, reason, again)
 
 
 @pytest.mark.parametrize(
@@ -73,16 +73,16 @@ def test_the_cause_of_a_try(observation, cause, reason, again):
     ],
 )
 def test_the_cause_of_two_tries(first, second, cause):
-    assert judge_both(seen(first), seen(second))[0] is cause
+    assert evaluate_tries(seen(first), seen(second))[0] is cause
 
 
 @given(FAILURES, st.integers(500, 599), st.sampled_from([Role.PAGE, Role.API, Role.PART]), st.booleans())
 def test_a_server_error_is_never_overruled(failure, status, role, kept_login):
     observation = seen(failure, answer(status, role, recent=False), kept_login=kept_login)
-    assert judge_try(observation).cause is Cause.FAILED
+    assert evaluate_try(observation).cause is Cause.FAILED
     assert not needs_second_try(observation)
 
 
 @given(FAILURES, st.integers(400, 599), st.sampled_from([Role.PAGE, Role.API, Role.PART]), st.booleans())
 def test_a_run_with_an_error_answer_is_never_flaky(failure, status, role, recent):
-    assert judge_both(seen(failure, answer(status, role, recent=recent)), FINE)[0] is not Cause.FLAKY
+    assert evaluate_tries(seen(failure, answer(status, role, recent=recent)), FINE)[0] is not Cause.FLAKY

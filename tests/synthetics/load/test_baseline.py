@@ -14,7 +14,7 @@ from sightline_synthetics.load.baseline import read_baseline
 from sightline_synthetics.load.measurements import Tally
 from sightline_synthetics.load.report import as_json
 from sightline_synthetics.load.settings import LoadSettings
-from sightline_synthetics.load.verdict import Run, Verdict, judge
+from sightline_synthetics.load.verdict import Run, Verdict, evaluate
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -32,13 +32,13 @@ def measure(seed: int, names: str = "a", count: int = 750, factor: float = 1, fa
 
 
 def report(run: Run) -> dict[str, Any]:
-    return as_json(run, judge(run))
+    return as_json(run, evaluate(run))
 
 
 def compare(folder: Path, data: object, run: Run, **settings: Any) -> Verdict:
     (folder / "report.json").write_text(json.dumps({"data": data}))
     chosen = replace(run.settings, baseline=str(folder), **settings)
-    return judge(replace(run, settings=chosen, baseline=read_baseline(chosen, run.users, run.target)))
+    return evaluate(replace(run, settings=chosen, baseline=read_baseline(chosen, run.users, run.target)))
 
 
 @pytest.mark.parametrize(("factor", "code"), [(0.5, 0), (1, 0), (1.3, 1)])

@@ -1,4 +1,4 @@
-"""The load's ledger is true whenever the load is killed."""
+"""The ledger of a load test, also after a kill."""
 
 from __future__ import annotations
 

@@ -12,12 +12,12 @@ from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 from sightline_synthetics.load.launcher import build_environment
 from sightline_synthetics.load.settings import LoadSettings
-from sightline_synthetics.load.thresholds import Outcome, Thresholds, check_thresholds
+from sightline_synthetics.load.thresholds import RequestsResult, Thresholds, check_thresholds
 
 if TYPE_CHECKING:
     from pathlib import Path
 
-GOOD = Outcome(requests=1000, failures=5, p50_ms=20, p95_ms=80, p99_ms=200)
+GOOD = RequestsResult(requests=1000, failures=5, p50_ms=20, p95_ms=80, p99_ms=200)
 
 
 def test_values_at_the_thresholds_pass() -> None:
@@ -34,7 +34,7 @@ def test_each_exceeded_threshold_is_named() -> None:
 
 def test_a_run_without_requests_fails() -> None:
     """The exit code is 3."""
-    assert check_thresholds(Outcome(0, 0, 0, 0, 0), Thresholds())[0] is ExitCode.NOTHING
+    assert check_thresholds(RequestsResult(0, 0, 0, 0, 0), Thresholds())[0] is ExitCode.NOTHING
 
 
 def test_settings_are_passed_by_the_environment() -> None:

@@ -53,7 +53,7 @@ TEAM = """
 """
 
 
-def test_a_scenario_on_two_processes_is_judged_by_exact_times(desk: Desk) -> None:
+def test_a_scenario_on_two_processes_is_evaluated_by_exact_times(desk: Desk) -> None:
     """Only the chosen classes and tags run, and answers of 1507 ms, which locust rounds to 1500, exceed 1500."""
 
     def answer(asked: Asked) -> Answer:

@@ -15,9 +15,9 @@ from sightline_synthetics.load.ledger import Totals
 from sightline_synthetics.load.measurements import Tally
 from sightline_synthetics.load.report import as_json, as_text
 from sightline_synthetics.load.report_files import require_folder, write_reports
+from sightline_synthetics.load.request_headers import RunHeaders
 from sightline_synthetics.load.settings import LoadSettings
-from sightline_synthetics.load.traceparent import Marks
-from sightline_synthetics.load.verdict import Run, Worker, judge
+from sightline_synthetics.load.verdict import Run, Worker, evaluate
 from sightline_telemetry.load_runs import read_run_id
 
 if TYPE_CHECKING:
@@ -33,7 +33,7 @@ def test_the_report_has_revenue_by_currency_and_all_reasons() -> None:
         tally.add_request(0, "GET", "/", 80, error="status 500" * (number < 5))
     totals = Totals(visits=3, orders=2, revenue={"EUR": 1999}, declined={"expired_card": 1})
     run = Run(LoadSettings(ledger="/book", max_p95_ms=79), tally, bought=totals)
-    text, data = as_text(run, judge(run)), as_json(run, judge(run))
+    text, data = as_text(run, evaluate(run)), as_json(run, evaluate(run))
     assert "2 orders (19.99 EUR), 1 declined, 0 failed, 0 unknown" in text
     assert "threshold  p95 80 ms, limit 79 ms" in text
     assert (data["held"], data["reasons"]) == (False, ["p95 80 ms, limit 79 ms"])
@@ -51,7 +51,7 @@ def test_odd_text_stays_text_in_each_report(tmp_path: Path) -> None:
     tally.exceptions.add(ODD, ODD)
     settings = LoadSettings(rate=3, run_id=ODD, report=str(tmp_path), thresholds=("*: max < 1ms",))
     run = Run(settings, tally, ODD, seconds=2, workers=(Worker(ODD, lost=ODD),))
-    write_reports(run, judge(run))
+    write_reports(run, evaluate(run))
 
     tags: set[str] = set()
     texts: list[str] = []
@@ -64,7 +64,7 @@ def test_odd_text_stays_text_in_each_report(tmp_path: Path) -> None:
     assert (row["name"], row["p95_ms"]) == ("'" + log.visible(ODD), "12.5")
     assert (tmp_path / "timeline.csv").read_text().split()[1:] == ["0,3.0,1.0,0,0,,,0", "1,3.0,0.0,1,1,12.5,12.5,0"]
     assert json.loads((tmp_path / "report.json").read_text())["data"]["endpoints"][0]["name"] == ODD
-    text = as_text(run, judge(run))
+    text = as_text(run, evaluate(run))
     assert not log.has_commands(text)
     assert "\x1b" not in text
 
@@ -79,7 +79,7 @@ def test_a_service_reads_the_run_id_that_was_sent() -> None:
     """Beside the request's own baggage and trace, whatever the ID has in it."""
     own = "00-" + "a" * 32 + "-" + "b" * 16 + "-01"
     headers = {"baggage": "tenant=acme", "traceparent": own}
-    assert Marks("PR 7, größe=1;x", ("https://shop.test",)).apply("https://shop.test:443/a", headers) == "a" * 32
+    assert RunHeaders("PR 7, größe=1;x", ("https://shop.test",)).apply("https://shop.test:443/a", headers) == "a" * 32
     assert read_run_id(headers["baggage"]) == "PR 7, größe=1;x"
     assert headers["baggage"].startswith("tenant=acme,")
     assert headers["baggage"].isascii()
@@ -97,7 +97,7 @@ def test_a_service_ignores_other_baggage(baggage: str) -> None:
 )
 def test_only_the_target_is_marked(url: str) -> None:
     headers: dict[str, str] = {}
-    assert (Marks("run", ("https://shop.test",), "token").apply(url, headers), headers) == ("", {})
+    assert (RunHeaders("run", ("https://shop.test",), "token").apply(url, headers), headers) == ("", {})
 
 
 def test_a_passing_run_shows_its_thresholds_and_late_visits(tmp_path: Path) -> None:
@@ -106,8 +106,8 @@ def test_a_passing_run_shows_its_thresholds_and_late_visits(tmp_path: Path) -> N
     tally.add_visit(0, 0.07)
     tally.add_request(0, "GET", "/", 80)
     run = Run(LoadSettings(rate=2, thresholds=("/: max < 1s",), report=str(tmp_path)), tally)
-    write_reports(run, judge(run))
-    text = as_text(run, judge(run))
+    write_reports(run, evaluate(run))
+    text = as_text(run, evaluate(run))
     assert "held       p95 <= 1500 ms: 80 ms for all requests\nheld       /: max < 1s: 80 ms for /\n" in text
     for shown in (text, (tmp_path / "report.html").read_text(), (tmp_path / "report.json").read_text()):
         assert "1 of 2 visits started late, by up to 70 ms" in shown

@@ -1,4 +1,4 @@
-"""The shop's load test: its end, its rate, its keys and its books, in one process and on workers."""
+"""The shop's load test: its end, its rate, its keys and its ledger, in one process and on workers."""
 
 from __future__ import annotations
 

@@ -9,7 +9,8 @@ from typing import TYPE_CHECKING
 import pytest
 
 from sightline_synthetics.load.ledger import Ledger, Totals, read_totals
-from sightline_synthetics.load.shopper import Checkout, CheckoutStatus, Shopper
+from sightline_synthetics.load.shop import Checkout, CheckoutStatus
+from sightline_synthetics.load.shopper import Shopper
 from sightline_synthetics.load.visits import Card, Intent, Line, Mix, Visit, visit
 
 if TYPE_CHECKING:
@@ -73,7 +74,7 @@ def plan(intent: Intent, card: Card = Card.GOOD) -> Visit:
 def shop_once(shop: FakeShop, folder: Path, what: Visit) -> tuple[Totals, list[float]]:
     slept: list[float] = []
     ledger = Ledger(folder / "ledger", time.time)
-    Shopper(shop, ledger, "run", slept.append).carry_out(what)
+    Shopper(shop, ledger, "run", slept.append).make_visit(what)
     ledger.close()
     return read_totals(folder / "ledger"), slept
 
@@ -135,7 +136,7 @@ def test_two_runs_with_the_same_seed_are_equal(tmp_path: Path) -> None:
         ledger = Ledger(tmp_path / name, time.time)
         shopper = Shopper(FakeShop(), ledger, name, lambda _: None)
         for number in range(200):
-            shopper.carry_out(visit(11, number, Mix()))
+            shopper.make_visit(visit(11, number, Mix()))
         ledger.close()
         totals.append(read_totals(tmp_path / name))
     assert totals[0] == totals[1]

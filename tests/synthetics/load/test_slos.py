@@ -10,7 +10,7 @@ from sightline_core.errors import SightlineError
 from sightline_synthetics.load.measurements import Tally
 from sightline_synthetics.load.settings import LoadSettings
 from sightline_synthetics.load.slos import read_objectives
-from sightline_synthetics.load.verdict import Run, Verdict, judge
+from sightline_synthetics.load.verdict import Run, Verdict, evaluate
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -29,7 +29,7 @@ def check(folder: Path, *slis: str, service: str = "") -> Verdict:
     for endpoint, ms in TIMES.items():
         method, name = endpoint.split()
         tally.add_request(0, method, name, ms, error="500" * (method == "POST"))
-    return judge(Run(settings, tally, objectives=read_objectives(settings)))
+    return evaluate(Run(settings, tally, objectives=read_objectives(settings)))
 
 
 @pytest.mark.parametrize(
@@ -47,7 +47,7 @@ def check(folder: Path, *slis: str, service: str = "") -> Verdict:
         (f"{{apm: {{{APM}, exclude_resources: [get_/health, 'post_*']}}}}", [200]),
     ],
 )
-def test_an_slo_judges_its_requests(tmp_path: Path, sli: str, measured: list[int]) -> None:
+def test_an_slo_applies_to_its_requests(tmp_path: Path, sli: str, measured: list[int]) -> None:
     verdict = check(tmp_path, sli)
     assert [result.measured for result in verdict.checks] == measured
     assert (verdict.checks[0].limit.text, verdict.code) == ("p99.9 <= 300 ms (SLO desk-s0)", int(max(measured) > 300))

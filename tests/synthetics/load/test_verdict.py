@@ -11,7 +11,7 @@ from sightline_core.exit_codes import ExitCode
 from sightline_synthetics.load.measurements import Tally, Visits
 from sightline_synthetics.load.settings import LoadSettings
 from sightline_synthetics.load.thresholds import parse_limit
-from sightline_synthetics.load.verdict import Run, Worker, find_clear_failure, judge
+from sightline_synthetics.load.verdict import Run, Worker, evaluate, find_clear_failure
 
 
 def measure(*thresholds: str) -> Run:
@@ -29,7 +29,7 @@ def test_1549_ms_are_not_within_1500() -> None:
     tally = Tally()
     for _ in range(100):
         tally.add_request(0, "GET", "/", 1549)
-    verdict = judge(Run(LoadSettings(max_p95_ms=1500), tally))
+    verdict = evaluate(Run(LoadSettings(max_p95_ms=1500), tally))
     assert (verdict.code, verdict.reasons) == (ExitCode.FAILED, ("p95 1549 ms, limit 1500 ms",))
 
 
@@ -47,8 +47,8 @@ def test_1549_ms_are_not_within_1500() -> None:
         ("GET /a:c: max<1s", "GET /a:c: nothing was measured for `GET /a:c: max<1s`; did you mean `GET /a:b`?"),
     ],
 )
-def test_a_threshold_judges_its_endpoint(threshold: str, reason: str) -> None:
-    verdict = judge(measure(threshold))
+def test_a_threshold_applies_to_its_endpoint(threshold: str, reason: str) -> None:
+    verdict = evaluate(measure(threshold))
     assert (verdict.code, verdict.reasons) == ((ExitCode.FAILED, (reason,)) if reason else (ExitCode.OK, ()))
 
 
@@ -86,7 +86,7 @@ def test_an_invalid_threshold_is_explained(text: str, why: str) -> None:
 def test_a_missed_rate_fails_with_its_cause(visits: Visits, worker: Worker, advice: str) -> None:
     run = replace(measure(), settings=LoadSettings(rate=50), users=4, workers=(worker,))
     run.tally.visits = visits
-    verdict = judge(run)
+    verdict = evaluate(run)
     assert verdict.code is ExitCode.FAILED
     assert f"the rate of 50 per second was not reached: {visits.started} of 600 visits" in verdict.reasons[0]
     assert advice in verdict.reasons[0]
@@ -95,14 +95,14 @@ def test_a_missed_rate_fails_with_its_cause(visits: Visits, worker: Worker, advi
 def test_one_percent_of_the_visits_may_be_missed() -> None:
     run = measure()
     run.tally.visits = Visits(594, 6)
-    assert judge(run).code is ExitCode.OK
+    assert evaluate(run).code is ExitCode.OK
 
 
 def test_the_gravest_reason_decides_the_exit_code() -> None:
     """All reasons are still given."""
     failed = measure("max < 1ms")
     lost = replace(failed, workers=(Worker("w", lost="killed"),))
-    verdicts = [judge(run) for run in (failed, lost, replace(lost, interrupted=True))]
+    verdicts = [evaluate(run) for run in (failed, lost, replace(lost, interrupted=True))]
     assert [(verdict.code, len(verdict.reasons)) for verdict in verdicts] == [(1, 1), (2, 2), (130, 3)]
 
 
@@ -110,7 +110,7 @@ def test_a_run_without_answers_says_whose_fault_that_is() -> None:
     """Nothing was sent: 3. The target hangs: 1. The locustfile only raises: 2."""
     idle, hanging, broken = Tally(), Tally(visits=Visits(1, unfinished=1)), Tally()
     broken.exceptions.add("team.py:3", "KeyError: 'id'")
-    assert [judge(Run(LoadSettings(), tally)).code for tally in (idle, hanging, broken)] == [3, 1, 2]
+    assert [evaluate(Run(LoadSettings(), tally)).code for tally in (idle, hanging, broken)] == [3, 1, 2]
 
 
 @pytest.mark.parametrize("threshold", ["fail_ratio <= 5%", "p95 <= 100ms"])
@@ -131,4 +131,4 @@ def test_a_target_that_hangs_ends_a_run() -> None:
 
 
 def test_an_aborted_run_fails_even_if_its_last_requests_made_up_for_it() -> None:
-    assert judge(replace(measure(), aborted="ended early")).code is ExitCode.FAILED
+    assert evaluate(replace(measure(), aborted="ended early")).code is ExitCode.FAILED

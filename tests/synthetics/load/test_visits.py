@@ -6,7 +6,7 @@ from collections import Counter
 
 import pytest
 
-from sightline_synthetics.load.traceparent import traceparent
+from sightline_synthetics.load.request_headers import traceparent
 from sightline_synthetics.load.visits import Card, Intent, Mix, visit
 
 

@@ -1,4 +1,4 @@
-"""Slow targets and ill runners."""
+"""Slow targets and faults of the runner."""
 
 from __future__ import annotations
 

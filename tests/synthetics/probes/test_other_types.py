@@ -16,7 +16,7 @@ from cryptography.hazmat.primitives.hashes import SHA256
 from cryptography.hazmat.primitives.serialization import Encoding, load_pem_private_key
 
 from sightline_synthetics.probes import resolvers
-from sightline_synthetics.probes.heartbeat import HeartbeatProbe
+from sightline_synthetics.probes.model import HeartbeatProbe
 from sightline_synthetics.probes.runner import ProbeRunner
 from sightline_synthetics.results import Cause, Reason
 from sightline_synthetics.runner import Runner
@@ -114,7 +114,7 @@ def test_dns(run: Run, fields: str, reason: Reason | None, error: str) -> None:
 @pytest.mark.parametrize(
     ("root", "cause"), [(["a.root.test."], Cause.FAILED), (dns.rcode.SERVFAIL, Cause.RUNNER_FAULT)]
 )
-def test_a_broken_zone_is_told_from_a_broken_resolver(
+def test_a_broken_zone_is_distinguished_from_a_broken_resolver(
     run: Run, monkeypatch: pytest.MonkeyPatch, root: list[str] | int, cause: Cause
 ) -> None:
     with serve_dns({**ZONE, (".", "NS"): root}) as port:

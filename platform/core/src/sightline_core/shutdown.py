@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import signal
 import threading
-from collections.abc import Iterator
+from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager
 
 
@@ -15,9 +15,16 @@ def catch_stop() -> Iterator[threading.Event]:
     The previous handlers are restored after the `with` block.
     """
     stop = threading.Event()
-    previous = {number: signal.signal(number, lambda *_: stop.set()) for number in (signal.SIGTERM, signal.SIGINT)}
-    try:
+    with handle_signals((signal.SIGTERM, signal.SIGINT), lambda _: stop.set()):
         yield stop
+
+
+@contextmanager
+def handle_signals(numbers: Iterable[int], handle: Callable[[int], None]) -> Iterator[None]:
+    """Call `handle` with the number of each of these signals; restore the previous handlers after the block."""
+    previous = {number: signal.signal(number, lambda received, _: handle(received)) for number in numbers}
+    try:
+        yield
     finally:
         for number, handler in previous.items():
             signal.signal(number, handler)

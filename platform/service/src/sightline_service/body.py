@@ -62,10 +62,10 @@ def text(value: Mapping[str, Any], key: str, *, longest: int = 200, shortest: in
     Raises:
         Problem: 422 if it is not a string, too short or too long.
     """
-    found = value.get(key)
-    if not isinstance(found, str) or not shortest <= len(found) <= longest or _UNSUPPORTED_CHARACTERS.search(found):
+    member = value.get(key)
+    if not isinstance(member, str) or not shortest <= len(member) <= longest or _UNSUPPORTED_CHARACTERS.search(member):
         raise invalid(f"`{key}` must be a text of {shortest} to {longest} characters.", member=key)
-    return found
+    return member
 
 
 def is_id(found: str) -> bool:
@@ -79,10 +79,10 @@ def identifier(value: Mapping[str, Any], key: str) -> str:
     Raises:
         Problem: 422 if it is not a valid ID.
     """
-    found = text(value, key, longest=64)
-    if not is_id(found):
+    member = text(value, key, longest=64)
+    if not is_id(member):
         raise invalid(f"`{key}` must be made of letters, digits, `-` and `_`.", member=key)
-    return found
+    return member
 
 
 def integer(value: Mapping[str, Any], key: str, *, lowest: int, highest: int) -> int:
@@ -91,7 +91,7 @@ def integer(value: Mapping[str, Any], key: str, *, lowest: int, highest: int) ->
     Raises:
         Problem: 422 if it is not an integer or out of range.
     """
-    found = value.get(key)
-    if isinstance(found, bool) or not isinstance(found, int) or not lowest <= found <= highest:
+    member = value.get(key)
+    if isinstance(member, bool) or not isinstance(member, int) or not lowest <= member <= highest:
         raise invalid(f"`{key}` must be a whole number from {lowest} to {highest}.", member=key)
-    return found
+    return member

@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from sqlalchemy import Connection, Engine, MetaData
 
 BUSY_TIMEOUT_MS = 10_000
-_SCHEMA_LOCK = 7_263_001
+_SCHEMA_LOCK = 7_263_001  # an arbitrary ID of a PostgreSQL advisory lock
 OUTAGES: Mapping[type[Exception], str] = {OperationalError: "The database", PoolTimeoutError: "The database"}
 """The exceptions raised if the database is unavailable, for `make_app`."""
 

@@ -14,7 +14,7 @@ from contextlib import contextmanager
 from typing import Protocol
 from weakref import WeakSet
 
-WITHIN_S = 5.0
+MAX_WAIT_S = 5.0
 """How long a fork waits for other threads to end their transactions."""
 
 
@@ -54,7 +54,7 @@ class _Gate:
     def before(self) -> None:
         self._changed.acquire()  # until the fork is over
         own = {threading.get_ident()}
-        self._changed.wait_for(lambda: self._users.keys() <= own, WITHIN_S)
+        self._changed.wait_for(lambda: self._users.keys() <= own, MAX_WAIT_S)
         for database in list(self.databases):
             database.before_fork()
 

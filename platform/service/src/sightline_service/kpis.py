@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     from sightline_telemetry import Kpi
 
 RETENTION_S = 7 * 86400
-_ORDER_LOCK = 7_263_002
+_ORDER_LOCK = 7_263_002  # an arbitrary ID of a PostgreSQL advisory lock
 
 
 def start_kpis(url: str) -> SqlKpiStore:
@@ -157,8 +157,8 @@ class SqlKpiStore:
 
     def _rows(self, query: object) -> list[KpiRow]:
         with self._database.read(traced=False) as connection:
-            found = connection.execute(query).all()  # type: ignore[call-overload]  # any select of the outbox
-        return [KpiRow(row.id, row.occurred_at, row.name, row.value, dict(json.loads(row.attributes))) for row in found]
+            rows = connection.execute(query).all()  # type: ignore[call-overload]  # any select of the outbox
+        return [KpiRow(row.id, row.occurred_at, row.name, row.value, dict(json.loads(row.attributes))) for row in rows]
 
 
 def _pairs(attributes: Mapping[str, str]) -> str:

@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from flask.typing import ResponseReturnValue
 
 MEDIA_TYPE = "application/problem+json"
-_SOON = {"Retry-After": "1"}
+_RETRY_SOON = {"Retry-After": "1"}
 _log = get_logger(__name__)
 
 
@@ -72,7 +72,7 @@ def not_found(what: str) -> Problem:
 
 def unavailable(what: str, detail: str = "") -> Problem:
     """Return the problem of an unavailable dependency (503, to be retried)."""
-    return Problem(503, "unavailable", f"{what} is unavailable", detail, headers=_SOON)
+    return Problem(503, "unavailable", f"{what} is unavailable", detail, headers=_RETRY_SOON)
 
 
 def install(
@@ -110,7 +110,7 @@ def install(
         # The address is logged, not shown to the client.
         record_error(error)
         _log.error("dependency does not respond", reason=str(error), timeout=error.timeout)
-        return on_problem(Problem(status, kind, "A service behind this one does not answer", headers=_SOON))
+        return on_problem(Problem(status, kind, "A service behind this one does not answer", headers=_RETRY_SOON))
 
     def on_outage(error: Exception) -> Response:
         what = next(name for kind, name in (outages or {}).items() if isinstance(error, kind))

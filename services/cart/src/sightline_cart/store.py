@@ -180,9 +180,9 @@ class Store:
         """Abandon the carts that were not changed for `idle_s` seconds; return how many."""
         idle = CART.c.touched_at < self._clock() - idle_s
         with self.database.read(traced=False) as connection:
-            found = connection.execute(select(CART.c.id, CART.c.traffic).where(CART.c.state == OPEN, idle)).all()
+            rows = connection.execute(select(CART.c.id, CART.c.traffic).where(CART.c.state == OPEN, idle)).all()
         count = 0
-        for row in found:
+        for row in rows:
             # One transaction per cart: SQLite has one writer, and customers would wait for a long transaction.
             with self.database.write(traced=False) as connection:
                 if _abandon(connection, (CART.c.id == row.id) & idle):

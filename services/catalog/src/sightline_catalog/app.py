@@ -51,21 +51,21 @@ def create(settings: ServiceSettings) -> Flask:
         if not limit.isascii() or not limit.isdigit() or not 1 <= int(limit[:9]) <= MAX_RESULTS:
             raise invalid(f"`limit` must be a whole number from 1 to {MAX_RESULTS}.", member="limit")
         delay_query(words)
-        found = store.search(words, 0 if faults.check(EMPTY_RESULTS, words) else int(limit))
+        matches = store.search(words, 0 if faults.check(EMPTY_RESULTS, words) else int(limit))
         if fault := faults.check(N_PLUS_ONE, words):
             # `delay_ms` is the round trip to the database, which a local file does not have.
-            found = [store.find(str(row["id"]), delay_s=fault.delay_ms / 1000) or row for row in found]
-        _log.info("products listed", words=words, found=len(found))
-        return {"products": found}
+            matches = [store.find(str(row["id"]), delay_s=fault.delay_ms / 1000) or row for row in matches]
+        _log.info("products listed", words=words, found=len(matches))
+        return {"products": matches}
 
     @app.get("/products/<id:product_id>")
     def product(product_id: str) -> ResponseReturnValue:
         """Return one product."""
         delay_query(product_id)
-        found = store.find(product_id)
-        if found is None:
+        details = store.find(product_id)
+        if details is None:
             raise not_found(f"product `{product_id}`")
         _log.info("product shown", product=product_id)
-        return found
+        return details
 
     return app

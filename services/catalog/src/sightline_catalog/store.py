@@ -1,11 +1,8 @@
-"""The table of products.
-
-@@The thirty products of the shop.
-"""
+"""The products of the shop, and their table."""
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import asdict, dataclass
 from typing import TYPE_CHECKING
 
 from sqlalchemy import BigInteger, Column, Integer, MetaData, String, Table, delete, insert, select, text
@@ -37,7 +34,7 @@ class Product:
     price: int
 
 
-_LEAVES = (
+_TEAS = (
     ("assam", "Assam tea", "Malty black tea from the Brahmaputra valley, 100 g", 690),
     ("darjeeling", "Darjeeling tea", "First flush, light and flowery, 100 g", 1290),
     ("earl-grey", "Earl Grey tea", "Black tea with bergamot, 100 g", 750),
@@ -49,7 +46,7 @@ _LEAVES = (
     ("chai", "Chai tea", "Black tea with cardamom, ginger and clove, 100 g", 790),
     ("jasmine", "Jasmine tea", "Green tea scented with blossoms, 100 g", 1090),
 )
-_BEANS = (
+_COFFEES = (
     ("espresso", "Espresso coffee", "Dark roast for the machine, 250 g", 890),
     ("filter", "Filter coffee", "Medium roast, chocolate and nut, 250 g", 850),
     ("ethiopia", "Ethiopia coffee", "Light roast, washed, lemon and jasmine, 250 g", 1190),
@@ -59,7 +56,7 @@ _BEANS = (
     ("sumatra", "Sumatra coffee", "Wet hulled, cedar and spice, 250 g", 1090),
     ("cold-brew", "Cold brew coffee", "Coarse ground in filter bags, 4 x 60 g", 1390),
 )
-_THINGS = (
+_EQUIPMENT = (
     ("mug-white", "White mug", "Stoneware, 300 ml", 990),
     ("mug-blue", "Blue mug", "Stoneware, 300 ml", 990),
     ("mug-travel", "Travel mug", "Steel with a lid, 400 ml", 2490),
@@ -74,7 +71,7 @@ _THINGS = (
     ("strainer", "Tea strainer", "Fine mesh", 650),
 )
 
-PRODUCTS = tuple(Product(*row) for row in (*_LEAVES, *_BEANS, *_THINGS))
+PRODUCTS = tuple(Product(*row) for row in (*_TEAS, *_COFFEES, *_EQUIPMENT))
 
 
 class Store:
@@ -83,10 +80,7 @@ class Store:
     def __init__(self, database: Database) -> None:
         self.database = database
         database.create(METADATA)
-        rows = [
-            {"id": each.id, "name": each.name, "description": each.description, "price": each.price, "position": place}
-            for place, each in enumerate(PRODUCTS)
-        ]
+        rows = [{**asdict(product), "position": position} for position, product in enumerate(PRODUCTS)]
         with database.write(traced=False) as connection:
             # Replicas may start at the same time.
             database.serialise(connection, "products")

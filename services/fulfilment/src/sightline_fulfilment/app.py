@@ -73,10 +73,10 @@ def create(settings: ServiceSettings) -> Flask:
     @app.get("/shipments/<id:order_id>")
     def shipment(order_id: str) -> ResponseReturnValue:
         """Return the shipment of an order."""
-        found = store.find(order_id)
-        if found is None:
+        stored = store.find(order_id)
+        if stored is None:
             raise not_found(f"shipment of order `{order_id}`")
-        return found
+        return stored
 
     return app
 

@@ -3,14 +3,14 @@
 from __future__ import annotations
 
 import re
+from dataclasses import asdict
 from typing import TYPE_CHECKING
 
 from sightline_orders import queue_age, settlement
 from sightline_orders.checkout import Checkout
 from sightline_orders.fingerprints import prepare_fingerprints
 from sightline_orders.payment import Payments
-from sightline_orders.store import STREAM, Order, Store
-from sightline_orders.tables import REJECTED, SHARED_TABLES
+from sightline_orders.store import REJECTED, SHARED_TABLES, STREAM, Order, Store
 from sightline_service import body, broker, upkeep
 from sightline_service.app import make_app
 from sightline_service.background import Background
@@ -74,10 +74,10 @@ def create(settings: ServiceSettings) -> Flask:
     @app.get("/orders/<id:order_id>")
     def show(order_id: str) -> ResponseReturnValue:
         """Return an order."""
-        found = store.find(order_id)
-        if found is None:
+        stored = store.find(order_id)
+        if stored is None:
             raise not_found(f"order `{order_id}`")
-        return _to_json(found, store)
+        return _to_json(stored, store)
 
     return app
 
@@ -89,8 +89,5 @@ def _to_json(order: Order, store: Store) -> dict[str, object]:
         "reason": order.reason or None,
         "total": order.total,
         "currency": order.currency,
-        "items": [
-            {"product_id": each.product_id, "name": each.name, "price": each.price, "quantity": each.quantity}
-            for each in store.lines(order.id)
-        ],
+        "items": [asdict(line) for line in store.lines(order.id)],
     }

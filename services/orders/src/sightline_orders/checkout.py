@@ -4,8 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from sightline_orders.store import Line, Order, OrderRequest, Store
-from sightline_orders.tables import FAILED, PENDING
+from sightline_orders.store import FAILED, PENDING, Line, Order, OrderRequest, Store
 from sightline_service.problems import Problem, invalid, unavailable
 from sightline_telemetry import get_logger, set_attribute
 

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy import bindparam, select, update
 
-from sightline_orders.tables import ORDER
+from sightline_orders.store import ORDER
 from sightline_service.keys import load_secret_key, sign
 
 if TYPE_CHECKING:

@@ -9,8 +9,7 @@ from collections.abc import Callable, Mapping
 from redis.exceptions import RedisError
 from sqlalchemy import select
 
-from sightline_orders.store import STREAM
-from sightline_orders.tables import SHARED_TABLES
+from sightline_orders.store import SHARED_TABLES, STREAM
 from sightline_service.database import OUTAGES, Database
 from sightline_telemetry import get_logger
 from sightline_telemetry.metrics import Metrics

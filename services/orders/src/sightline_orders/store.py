@@ -5,19 +5,32 @@ from __future__ import annotations
 import json
 import secrets
 import time
-from dataclasses import dataclass, fields, replace
+from dataclasses import asdict, dataclass, fields, replace
 from typing import TYPE_CHECKING
 
-from sqlalchemy import insert, select, update
+from sqlalchemy import (
+    BigInteger,
+    Column,
+    Float,
+    ForeignKey,
+    Integer,
+    MetaData,
+    String,
+    Table,
+    Text,
+    insert,
+    select,
+    update,
+)
 
-from sightline_orders.tables import ACCEPTED, FAILED, LINE, METADATA, ORDER, PENDING, REJECTED, SHARED_TABLES
 from sightline_service import outbox
 from sightline_service.kpis import SqlKpiStore
 from sightline_service.problems import Problem
+from sightline_service.tables import SharedTables
 from sightline_telemetry import inject
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
+    from collections.abc import Callable
 
     from sqlalchemy import Connection
 
@@ -26,6 +39,39 @@ if TYPE_CHECKING:
 STREAM = "orders.placed"
 CLAIM_S = 12.0
 """Seconds after which another request may take over a pending order; the first one must have died."""
+
+METADATA = MetaData()
+SHARED_TABLES = SharedTables(METADATA)
+
+ORDER = Table(
+    "shop_order",
+    METADATA,
+    Column("id", String(64), primary_key=True),
+    Column("key", String(64), nullable=False, unique=True),
+    Column("fingerprint", String(64), nullable=False),
+    Column("cart_id", String(64), nullable=False, index=True),
+    Column("state", String(20), nullable=False),
+    Column("reason", String(40), nullable=False),
+    Column("total", BigInteger, nullable=False),
+    Column("currency", String(3), nullable=False),
+    Column("attempts", Integer, nullable=False),
+    Column("claimed_at", Float, nullable=False, index=True),
+    Column("carrier", Text, nullable=False),
+    Column("created_at", Float, nullable=False),
+)
+LINE = Table(
+    "order_line",
+    METADATA,
+    Column("order_id", String(64), ForeignKey("shop_order.id"), primary_key=True),
+    Column("product_id", String(64), primary_key=True),
+    Column("name", String(200), nullable=False),
+    Column("price", BigInteger, nullable=False),
+    Column("quantity", Integer, nullable=False),
+)
+
+PENDING, ACCEPTED, REJECTED, FAILED = "pending", "accepted", "rejected", "failed"
+"""Accepted and rejected are final. Failed means nothing was charged; the key may be retried. A pending order belongs to
+the request that claimed it; after `CLAIM_S` the next request, or the settler, may take it over."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -93,7 +139,7 @@ class Store:
     def find(self, order_id: str) -> Order | None:
         """Return the order with this ID; None if there is none."""
         with self.database.read() as connection:
-            return _order(connection, ORDER.c.id == order_id)
+            return _find_order(connection, ORDER.c.id == order_id)
 
     def by_key(self, key: str, fingerprint: str) -> Order | None:
         """Return the order with this idempotency key; None if there is none.
@@ -102,7 +148,7 @@ class Store:
             Problem: 422 if the key was used for another request.
         """
         with self.database.read() as connection:
-            return _require_same_request(_order(connection, ORDER.c.key == key), fingerprint)
+            return _require_same_request(_find_order(connection, ORDER.c.key == key), fingerprint)
 
     def lines(self, order_id: str) -> list[Line]:
         """Return the lines of an order."""
@@ -115,17 +161,17 @@ class Store:
         with self.database.read() as connection:
             _require_free(connection, cart_id)
 
-    def claim(self, wish: OrderRequest) -> Order:
+    def claim(self, request: OrderRequest) -> Order:
         """Create a pending order; if another request did so first, continue as `claim_again`.
 
         Raises:
             Problem: as `claim_again`.
         """
         with self.database.write() as connection:
-            self.database.serialise(connection, wish.key)
-            self.database.serialise(connection, wish.cart_id)
-            old = _require_same_request(_order(connection, ORDER.c.key == wish.key), wish.fingerprint)
-            return self._new(connection, wish) if old is None else self._again(connection, old)
+            self.database.serialise(connection, request.key)
+            self.database.serialise(connection, request.cart_id)
+            old = _require_same_request(_find_order(connection, ORDER.c.key == request.key), request.fingerprint)
+            return self._create(connection, request) if old is None else self._reclaim(connection, old)
 
     def claim_again(self, order: Order) -> Order:
         """Claim an existing order, or return it if it is decided.
@@ -136,15 +182,15 @@ class Store:
         with self.database.write() as connection:
             self.database.serialise(connection, order.key)
             self.database.serialise(connection, order.cart_id)
-            found = _order(connection, ORDER.c.key == order.key)
-            return self._again(connection, found or order)
+            stored = _find_order(connection, ORDER.c.key == order.key)
+            return self._reclaim(connection, stored or order)
 
     def claim_abandoned(self) -> Order | None:
         """Claim a pending order whose claim has expired; None if there is none."""
         now = self._clock()
         left = (ORDER.c.state == PENDING) & (ORDER.c.claimed_at < now - CLAIM_S)
         with self.database.read(traced=False) as connection:
-            order = _order(connection, left)
+            order = _find_order(connection, left)
         if order is None:
             return None
         with self.database.write(traced=False) as connection:
@@ -160,7 +206,7 @@ class Store:
 
     def accept(self, order: Order) -> Order:
         """Accept an order; its message and KPIs are written in the same transaction."""
-        lines = [[each.product_id, each.quantity] for each in self.lines(order.id)]
+        lines = [[line.product_id, line.quantity] for line in self.lines(order.id)]
         placed_at = f"{self._clock():.3f}"
         message = {"order_id": order.id, "cart_id": order.cart_id, "lines": json.dumps(lines), "placed_at": placed_at}
         with self.database.write() as connection:
@@ -169,44 +215,43 @@ class Store:
                 self.kpis.record(connection, "shop.orders.placed", outcome="accepted")
                 self.kpis.record(connection, "shop.orders.revenue", order.total, currency=order.currency)
                 self.kpis.record(connection, "shop.checkout.completed")
-            return _again(connection, order)
+            return _reload(connection, order)
 
     def reject(self, order: Order, reason: str) -> Order:
         """Reject an order that the customer's bank declined."""
         with self.database.write() as connection:
             if _decide(connection, order, REJECTED, reason):
                 self.kpis.record(connection, "shop.orders.placed", outcome="rejected")
-            return _again(connection, order)
+            return _reload(connection, order)
 
     def fail(self, order: Order, reason: str) -> Order:
         """Mark an order as failed with nothing charged; the key may be retried."""
         with self.database.write() as connection:
             _decide(connection, order, FAILED, reason)
-            return _again(connection, order)
+            return _reload(connection, order)
 
-    def _new(self, connection: Connection, wish: OrderRequest) -> Order:
-        _require_free(connection, wish.cart_id)
+    def _create(self, connection: Connection, request: OrderRequest) -> Order:
+        _require_free(connection, request.cart_id)
         now = self._clock()
-        made = Order(
+        order = Order(
             id=secrets.token_hex(8),
-            key=wish.key,
-            fingerprint=wish.fingerprint,
-            cart_id=wish.cart_id,
+            key=request.key,
+            fingerprint=request.fingerprint,
+            cart_id=request.cart_id,
             state=PENDING,
             reason="",
-            total=wish.total,
-            currency=wish.currency,
+            total=request.total,
+            currency=request.currency,
             attempts=1,
             claimed_at=now,
             carrier=json.dumps(inject()),
         )
-        row = {each.name: getattr(made, each.name) for each in fields(Order)}
-        connection.execute(insert(ORDER).values(**row, created_at=now))
-        _write_lines(connection, made.id, wish.lines)
+        connection.execute(insert(ORDER).values(**asdict(order), created_at=now))
+        connection.execute(insert(LINE), [{"order_id": order.id, **asdict(line)} for line in request.lines])
         self.kpis.record(connection, "shop.checkout.started")
-        return made
+        return order
 
-    def _again(self, connection: Connection, old: Order) -> Order:
+    def _reclaim(self, connection: Connection, old: Order) -> Order:
         now = self._clock()
         if old.decided:
             return old
@@ -220,29 +265,29 @@ class Store:
         return replace(old, state=PENDING, claimed_at=now, attempts=attempts, reason="")
 
 
-def _order(connection: Connection, condition: object) -> Order | None:
-    columns = [ORDER.c[each.name] for each in fields(Order)]
+def _find_order(connection: Connection, condition: object) -> Order | None:
+    columns = [ORDER.c[field.name] for field in fields(Order)]
     row = connection.execute(select(*columns).where(condition).limit(1)).first()  # type: ignore[arg-type]  # a comparison of columns
     return Order(*row) if row is not None else None
 
 
-def _again(connection: Connection, order: Order) -> Order:
+def _reload(connection: Connection, order: Order) -> Order:
     """Return the current state of the order, which another request may have decided."""
-    return _order(connection, ORDER.c.id == order.id) or order
+    return _find_order(connection, ORDER.c.id == order.id) or order
 
 
-def _require_same_request(found: Order | None, fingerprint: str) -> Order | None:
-    if found is not None and found.fingerprint != fingerprint:
+def _require_same_request(stored: Order | None, fingerprint: str) -> Order | None:
+    if stored is not None and stored.fingerprint != fingerprint:
         raise Problem(
             422, "key-reused", "The idempotency key belongs to another request", "Use a new key for a new checkout."
         )
-    return found
+    return stored
 
 
 def _require_free(connection: Connection, cart_id: str, besides: str = "") -> None:
     """Raise a problem if the cart is ordered, or being ordered, with another key."""
     others = (ORDER.c.cart_id == cart_id) & ORDER.c.state.in_((PENDING, ACCEPTED)) & (ORDER.c.id != besides)
-    other = _order(connection, others)
+    other = _find_order(connection, others)
     if other is not None and other.state == ACCEPTED:
         raise Problem(409, "cart-closed", "The cart is closed", "It was ordered.", order_id=other.id)
     if other is not None:
@@ -257,8 +302,3 @@ def _decide(connection: Connection, order: Order, state: str, reason: str) -> bo
     """Set the state of a pending order; return False if another request has decided it."""
     mine = (ORDER.c.id == order.id) & (ORDER.c.state == PENDING) & (ORDER.c.attempts == order.attempts)
     return connection.execute(update(ORDER).where(mine).values(state=state, reason=reason)).rowcount == 1
-
-
-def _write_lines(connection: Connection, order_id: str, lines: Sequence[Line]) -> None:
-    rows = [{"order_id": order_id, **{each.name: getattr(line, each.name) for each in fields(Line)}} for line in lines]
-    connection.execute(insert(LINE), rows)

@@ -56,7 +56,7 @@ def create(settings: ServiceSettings) -> Flask:
             if faults.check(FAILING, request_body.key):
                 status, reason = "failed", "processor_error"
             else:
-                reason = cards.decline(number) or ""
+                reason = cards.DECLINES.get(number, "")
                 status = "declined" if reason else "authorised"
             set_attribute("payment.status", status)
         return Payment(
@@ -66,17 +66,17 @@ def create(settings: ServiceSettings) -> Flask:
     @app.get("/payments/<id:key>")
     def payment(key: str) -> ResponseReturnValue:
         """Return a payment."""
-        found = store.find(key)
-        if found is None:
+        stored = store.find(key)
+        if stored is None:
             raise not_found(f"payment `{key}`")
-        return _to_json(found)
+        return _to_json(stored)
 
     @app.delete("/payments/<id:key>")
     def cancel(key: str) -> ResponseReturnValue:
         """Cancel a payment that has no result yet; return its state."""
-        found = store.cancel(key)
-        _log.info("payment cancellation requested", payment=key, status=found.status)
-        return _to_json(found)
+        stored = store.cancel(key)
+        _log.info("payment cancellation requested", payment=key, status=stored.status)
+        return _to_json(stored)
 
     return app
 
@@ -102,21 +102,23 @@ def _parse_request(given: dict[str, Any]) -> PaymentRequest:
     return PaymentRequest(body.identifier(given, "key"), amount, currency, number)
 
 
-def _respond(made: Payment) -> ResponseReturnValue:
-    if made.status == "failed":
-        _log.error("payment failed", payment=made.key, reason=made.reason)
-        raise Problem(503, "payment-failed", "The payment could not be processed", reason=made.reason)
-    _log.info("payment settled", payment=made.key, status=made.status, reason=made.reason, amount=made.amount)
-    return _to_json(made)
+def _respond(payment: Payment) -> ResponseReturnValue:
+    if payment.status == "failed":
+        _log.error("payment failed", payment=payment.key, reason=payment.reason)
+        raise Problem(503, "payment-failed", "The payment could not be processed", reason=payment.reason)
+    _log.info(
+        "payment settled", payment=payment.key, status=payment.status, reason=payment.reason, amount=payment.amount
+    )
+    return _to_json(payment)
 
 
-def _to_json(made: Payment) -> dict[str, object]:
+def _to_json(payment: Payment) -> dict[str, object]:
     return {
-        "key": made.key,
-        "status": made.status,
-        "reason": made.reason or None,
-        "amount": made.amount,
-        "currency": made.currency,
-        "last4": made.last4,
-        "provider": made.provider,
+        "key": payment.key,
+        "status": payment.status,
+        "reason": payment.reason or None,
+        "amount": payment.amount,
+        "currency": payment.currency,
+        "last4": payment.last4,
+        "provider": payment.provider,
     }

@@ -15,12 +15,7 @@ def is_card(number: str) -> bool:
     if not (number.isascii() and number.isdigit() and 12 <= len(number) <= 19):
         return False
     doubled = [int(digit) * (2 if place % 2 else 1) for place, digit in enumerate(reversed(number))]
-    return sum(each - 9 if each > 9 else each for each in doubled) % 10 == 0
-
-
-def decline(number: str) -> str | None:
-    """Return the reason for which the bank declines; None if it accepts."""
-    return DECLINES.get(number)
+    return sum(value - 9 if value > 9 else value for value in doubled) % 10 == 0
 
 
 def provider(number: str) -> str:

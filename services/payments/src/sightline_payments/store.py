@@ -63,17 +63,17 @@ class Store:
         with self.database.read() as connection:
             return _find(connection, key)
 
-    def settle(self, made: Payment) -> Payment:
+    def settle(self, payment: Payment) -> Payment:
         """Store the result of a payment and its KPIs; return the earlier result if the key has one."""
         with self.database.write() as connection:
-            self.database.serialise(connection, made.key)
-            old = _find(connection, made.key)
+            self.database.serialise(connection, payment.key)
+            old = _find(connection, payment.key)
             if old is None:
-                _write(connection, made)
-                self._count(connection, made.provider, made.reason)
+                _write(connection, payment)
+                self._count(connection, payment.provider, payment.reason)
             elif old.status == CANCELLED:
-                self._count(connection, made.provider, "timeout")  # the caller has given up this attempt
-            return old or made
+                self._count(connection, payment.provider, "timeout")  # the caller has given up this attempt
+            return old or payment
 
     def cancel(self, key: str) -> Payment:
         """Cancel a payment that has no result yet; return its state."""
@@ -82,9 +82,9 @@ class Store:
             old = _find(connection, key)
             if old is not None:
                 return old
-            made = Payment(key, 0, "", "", "", CANCELLED, "timeout")
-            _write(connection, made)
-            return made
+            payment = Payment(key, 0, "", "", "", CANCELLED, "timeout")
+            _write(connection, payment)
+            return payment
 
     def _count(self, connection: Connection, provider: str, reason: str) -> None:
         self.kpis.record(connection, "shop.payments.attempted", provider=provider)
@@ -93,8 +93,8 @@ class Store:
             self.kpis.record(connection, "shop.payments.failed", failure_reason=reason, failure_class=blame)
 
 
-def _write(connection: Connection, made: Payment) -> None:
-    connection.execute(insert(PAYMENT).values(**asdict(made), made_at=time.time()))
+def _write(connection: Connection, payment: Payment) -> None:
+    connection.execute(insert(PAYMENT).values(**asdict(payment), made_at=time.time()))
 
 
 def _find(connection: Connection, key: str) -> Payment | None:

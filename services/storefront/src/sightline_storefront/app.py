@@ -11,11 +11,10 @@ from sightline_service.app import make_app
 from sightline_service.faults import Faults
 from sightline_service.keys import load_secret_key
 from sightline_service.settings import number
-from sightline_storefront import account_pages, api, pages
+from sightline_storefront import account, api, pages
 from sightline_storefront.forms import Forms
-from sightline_storefront.passwords import load_accounts
 from sightline_storefront.shop import Shop
-from sightline_storefront.sign_in import SignIn
+from sightline_storefront.sign_in import SignIn, load_accounts
 
 if TYPE_CHECKING:
     from flask import Flask
@@ -44,7 +43,7 @@ def create(settings: ServiceSettings) -> Flask:
     forms = Forms(load_secret_key(settings))
     app.register_blueprint(pages.blueprint(shop, forms))
     sign_in = SignIn(load_accounts(os.environ), forms.sign, number(os.environ, "SIGHTLINE_PROXIES", 0, highest=8))
-    app.register_blueprint(account_pages.blueprint(shop, forms, sign_in))
+    app.register_blueprint(account.blueprint(shop, forms, sign_in))
 
     @app.after_request
     def harden(response: Response) -> Response:

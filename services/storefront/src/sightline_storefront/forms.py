@@ -53,8 +53,8 @@ class Forms:
 
 def read_cart_id() -> str:
     """Return the cart ID of the submitted form, or else of the cookie; empty if there is none or it is invalid."""
-    found = request.form.get("cart_id") or request.cookies.get(CART_COOKIE, "")
-    return found if is_id(found) else ""
+    cart_id = request.form.get("cart_id") or request.cookies.get(CART_COOKIE, "")
+    return cart_id if is_id(cart_id) else ""
 
 
 def remember_cart(response: Response, cart_id: str) -> Response:

@@ -39,9 +39,9 @@ def blueprint(shop: Shop, forms: Forms) -> Blueprint:  # noqa: C901 - one closur
     @pages.get("/")
     def home() -> ResponseReturnValue:
         words = request.args.get("q", "").strip()[:100]
-        found = shop.products(words)
-        _log.info("page shown", page="home", words=words, found=len(found))
-        return render_template("home.html", products=found, words=words)
+        products = shop.products(words)
+        _log.info("page shown", page="home", words=words, found=len(products))
+        return render_template("home.html", products=products, words=words)
 
     @pages.get("/products/<id:product_id>")
     def product(product_id: str) -> ResponseReturnValue:
@@ -55,8 +55,8 @@ def blueprint(shop: Shop, forms: Forms) -> Blueprint:  # noqa: C901 - one closur
     def add() -> ResponseReturnValue:
         forms.check()
         quantity = request.form.get("quantity", "1")
-        request_body = int(quantity) if quantity.isascii() and quantity.isdigit() and len(quantity) < 4 else quantity
-        cart_id = add_item(shop, read_cart_id(), request.form.get("product_id", ""), request_body)
+        parsed_quantity = int(quantity) if quantity.isascii() and quantity.isdigit() and len(quantity) < 4 else quantity
+        cart_id = add_item(shop, read_cart_id(), request.form.get("product_id", ""), parsed_quantity)
         _log.info("customer added a product", product=request.form.get("product_id", "")[:64])
         return remember_cart(make_response(redirect(url_for("pages.cart"), 303)), cart_id)
 
@@ -99,8 +99,8 @@ def blueprint(shop: Shop, forms: Forms) -> Blueprint:  # noqa: C901 - one closur
 
     @pages.get("/orders/<id:order_id>")
     def order(order_id: str) -> ResponseReturnValue:
-        found = shop.order(order_id)
-        return render_template("order.html", order=found), {"Refresh": "2"} if found["state"] == "pending" else {}
+        details = shop.order(order_id)
+        return render_template("order.html", order=details), {"Refresh": "2"} if details["state"] == "pending" else {}
 
     return pages
 

@@ -24,8 +24,8 @@ class Shop:
     def products(self, words: str = "") -> list[dict[str, Any]]:
         """List the products that contain every word."""
         query = f"?{urlencode({'q': words})}" if words else ""
-        found: list[dict[str, Any]] = _json(self._http.get(f"{self._catalog}/products{query}"))["products"]
-        return found
+        products: list[dict[str, Any]] = _json(self._http.get(f"{self._catalog}/products{query}"))["products"]
+        return products
 
     def product(self, product_id: str) -> dict[str, Any]:
         """Return one product."""

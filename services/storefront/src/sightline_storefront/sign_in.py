@@ -1,25 +1,35 @@
-"""Signs customers in and out with a signed cookie, and logs each attempt with Datadog's standard attributes."""
+"""Signs customers in and out with a signed cookie, and logs each attempt with Datadog's standard attributes.
+
+Names and password hashes come from `SIGHTLINE_ACCOUNTS`. There are no accounts by default.
+"""
 
 from __future__ import annotations
 
 import hmac
 import ipaddress
+import re
 import threading
 import time
 from collections.abc import Callable, Mapping
 from typing import Literal
 
 from flask import Response, request
+from werkzeug.security import check_password_hash
 
-from sightline_storefront.passwords import check_password
-from sightline_telemetry import get_logger
+from sightline_core.errors import SightlineError
+from sightline_telemetry import get_logger, scrub
+from sightline_telemetry.secret_variables import read_secret
 
 COOKIE = "shop_customer"
 LIFETIME_S = 12 * 3600
-AT_ONCE = 2
+MAX_CONCURRENT_ATTEMPTS = 2
 """Checking a password takes long by design. More attempts are refused, so that they cannot take all threads."""
-Outcome = Literal["success", "failure", "throttled"]
+SignInResult = Literal["success", "failure", "throttled"]
 _log = get_logger(__name__)
+
+VARIABLE = "SIGHTLINE_ACCOUNTS"
+# Not scrypt: it takes 32 MB for each attempt, which would be a large part of the service's memory.
+_ENTRY = re.compile(r"([a-z][a-z0-9._-]{0,63}):((pbkdf2:sha256:[1-9][0-9]{0,6})\$\w{8,64}\$[0-9a-f]{64})")
 
 
 class SignIn:
@@ -36,19 +46,19 @@ class SignIn:
         self._sign = sign
         self._proxies = proxies
         self._clock = clock
-        self._slots = threading.Semaphore(AT_ONCE)
+        self._slots = threading.Semaphore(MAX_CONCURRENT_ATTEMPTS)
 
     @property
     def is_offered(self) -> bool:
         """Whether there is any account."""
         return bool(self._accounts)
 
-    def attempt(self, name: str, password: str) -> Outcome:
+    def attempt(self, name: str, password: str) -> SignInResult:
         """Check a password, and log the attempt."""
-        outcome: Outcome = "throttled"
+        outcome: SignInResult = "throttled"
         if self._slots.acquire(blocking=False):
             try:
-                outcome = "success" if check_password(self._accounts, name, password) else "failure"
+                outcome = "success" if _check_password(self._accounts, name, password) else "failure"
             finally:
                 self._slots.release()
         # People type passwords into the wrong field, so an unknown name is logged as a pseudonym.
@@ -102,3 +112,42 @@ class SignIn:
         except ValueError:
             pass
         return request.remote_addr or ""
+
+
+def load_accounts(environ: Mapping[str, str]) -> dict[str, str]:
+    """Return the password hash of each account.
+
+    Raises:
+        SightlineError: an entry is invalid, or the file cannot be read.
+    """
+    accounts: dict[str, str] = {}
+    methods = set()
+    for number, entry in enumerate(read_secret(environ, VARIABLE).split(), 1):
+        match = _ENTRY.fullmatch(entry)
+        if match is None:
+            raise _refuse(number, "it is not NAME:HASH, with a name in lower case and a hash of pbkdf2:sha256")
+        name, hashed, method = match.groups()
+        methods.add(method)
+        if name in accounts:
+            raise _refuse(number, "an earlier entry has the same name")
+        if scrub.text(name) != name:
+            raise _refuse(number, "the name looks like a secret or a card number, so the log would not show it")
+        if len(methods) > 1:
+            raise _refuse(number, "its number of iterations differs, so the time of an answer would reveal the account")
+        accounts[name] = hashed
+    return accounts
+
+
+def _check_password(accounts: Mapping[str, str], name: str, password: str) -> bool:
+    """Return whether an account has this password. An unknown name takes the same work; `accounts` is not empty."""
+    matches = check_password_hash(accounts.get(name) or next(iter(accounts.values())), password)
+    return matches and name in accounts
+
+
+def _refuse(number: int, why: str) -> SightlineError:
+    return SightlineError(
+        "invalid account",
+        where=f"entry {number} of {VARIABLE}",
+        why=why,
+        help="make each entry as the storefront's README shows, and separate them with spaces or line breaks",
+    )

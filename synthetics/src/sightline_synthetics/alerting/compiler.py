@@ -1,7 +1,4 @@
-"""Builds all documents for the checks of a directory.
-
-@@The SLOs of checks, as a spec of `sightline slo`.
-"""
+"""Builds the monitors and SLOs for the checks of a directory. The SLOs are written as a spec of `sightline slo`."""
 
 from __future__ import annotations
 
@@ -27,7 +24,7 @@ if TYPE_CHECKING:
 SPEC_FILE = "slo/journeys.yaml"
 """In a folder of its own, because `sightline datadog` takes each YAML file of a directory for a document."""
 
-_FEWEST_FAILURES = 3
+_MIN_FAILURES = 3
 _HEADER = "# Made by `sightline journeys monitors`; changes here are lost.\n"
 
 
@@ -53,7 +50,7 @@ def compile_alerts(catalog: Catalog, policy: Policy) -> Alerts:
     documents = [monitor for check in checks for monitor in build_monitors(check, policy)]
     findings, sources = catalog.findings, dict(catalog.sources)
     if checks and policy.objective is not None:
-        sources[SPEC_FILE] = write_spec(checks, policy)
+        sources[SPEC_FILE] = _write_spec(checks, policy)
         compiled = compile_specs({SPEC_FILE: sources[SPEC_FILE]}, Options(backends=(Backend.DATADOG,)))
         documents += compiled.documents
         # Infos say how the spec is converted, and its reader has not written it.
@@ -63,7 +60,7 @@ def compile_alerts(catalog: Catalog, policy: Policy) -> Alerts:
     return Alerts(checks, tuple(documents), findings, sources)
 
 
-def write_spec(checks: Sequence[Check], policy: Policy) -> str:
+def _write_spec(checks: Sequence[Check], policy: Policy) -> str:
     """Return the text of a spec with an SLO for each check."""
     slos = [_describe(check, policy) for check in checks]
     return _HEADER + dump({"version": "sightline/v1", "service": "journeys", "slos": slos})
@@ -85,5 +82,5 @@ def _describe(check: Check, policy: Policy) -> dict[str, Any]:
         **{name: value for name, value in known.items() if value},
         # The check's own monitor pages. By the ratio of so few runs, a single failure would.
         "alerting": {"page_alert": {"disable": True}, **({"notify": handles} if handles else {})},
-        **({"guard": {"min_failures": _FEWEST_FAILURES}} if allowed_per_day < 1 else {}),
+        **({"guard": {"min_failures": _MIN_FAILURES}} if allowed_per_day < 1 else {}),
     }

@@ -14,7 +14,7 @@ from sightline_datadog.monitors import build_monitor
 from sightline_datadog.names import normalize_tag
 from sightline_slo.windows import notation
 from sightline_synthetics.alerting.policy import HANDLE, escape_text, escape_url
-from sightline_synthetics.run_counts import BLIND_AFTER, FAILURES, OUT_OF, find_longest_silence
+from sightline_synthetics.run_counts import BLIND_AFTER, FAILURES, OUT_OF, find_max_silence
 from sightline_telemetry import signals
 
 if TYPE_CHECKING:
@@ -25,9 +25,9 @@ if TYPE_CHECKING:
 
 # `max` alerts with the first point. The window only delays the recovery, and bridges points that arrive late.
 _GAUGE_WINDOW = "max(last_2m)"
-_SHORTEST_SILENCE_S = 120
+_MIN_SILENCE_S = 120
 _FLAKY_RUNS, _FLAKY_OUT_OF = 5, 30
-_LONGEST_WINDOW_S = 7 * 86_400
+_MAX_WINDOW_S = 7 * 86_400
 
 
 def build_monitors(check: Check, policy: Policy) -> Iterator[Document]:
@@ -77,7 +77,7 @@ def _watch_answers(check: Check, policy: Policy, locations: Sequence[str]) -> di
 
 def _watch_retries(check: Check, policy: Policy, locations: Sequence[str]) -> dict[str, Any]:
     # A count, since a ratio would alert on the first run after a pause. With one bad server of two, 1 in 4 is flaky.
-    window_s = min(math.ceil(_FLAKY_OUT_OF * check.every_s / 60) * 60, _LONGEST_WINDOW_S)
+    window_s = min(math.ceil(_FLAKY_OUT_OF * check.every_s / 60) * 60, _MAX_WINDOW_S)
     needed = max(2, round(window_s / check.every_s * _FLAKY_RUNS / _FLAKY_OUT_OF))
     series = f"sum:{signals.JOURNEY_FLAKY.name}{{{_filter(check, policy, locations)}}} by {{location}}.as_count()"
     name = f"{check.name} often needs a second try in {policy.env}"
@@ -104,7 +104,7 @@ def _watch_silence(check: Check, policy: Policy, location: str) -> dict[str, Any
     )
     # Without `default_zero`, a runner that has never started would never be missed.
     total = " + ".join(f"default_zero(sum:{metric.name}{{{where}}}.as_count())" for metric, where in counts)
-    window = notation.datadog(math.ceil(max(find_longest_silence(check), _SHORTEST_SILENCE_S) / 60) * 60)
+    window = notation.datadog(math.ceil(max(find_max_silence(check), _MIN_SILENCE_S) / 60) * 60)
     place = f" from {location}" if location else ""
     name = f"Monitoring is blind: {check.name} has no results{place} in {policy.env}"
     query = f"sum(last_{window}):{total} < 1"

@@ -1,4 +1,4 @@
-"""Where checks are watched, and who is told."""
+"""Where checks are monitored, and who is notified."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ if TYPE_CHECKING:
 
 HANDLE = re.compile(r"@[A-Za-z0-9][\w.+/@-]*")
 _ACTIVE = re.compile(r"[@{]|\$(?=\{)")
-_LONGEST_TEXT = 500
+_MAX_TEXT_LENGTH = 500
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -50,7 +50,7 @@ class Policy:
 
 def escape_text(text: str) -> str:
     """Return a text in which Datadog sees no handle and no template, and a plan no reference."""
-    return _ACTIVE.sub("\\g<0>\N{ZERO WIDTH SPACE}", flat(text, _LONGEST_TEXT))
+    return _ACTIVE.sub("\\g<0>\N{ZERO WIDTH SPACE}", flat(text, _MAX_TEXT_LENGTH))
 
 
 def escape_url(url: str) -> str:

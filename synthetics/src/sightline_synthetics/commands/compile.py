@@ -24,19 +24,12 @@ _LOCATION = re.compile(r"(?:aws|azure|gcp|pl):[\w.-]+")
 _VARIABLE = re.compile(r"([A-Z][A-Z0-9_]{2,})=([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})")
 
 
-def _read_locations(_context: click.Context, _option: click.Parameter, values: tuple[str, ...]) -> tuple[str, ...]:
-    for value in values:
-        if not _LOCATION.fullmatch(value):
-            raise click.BadParameter(f"{value!r}: use a location of Datadog, such as aws:eu-central-1 or pl:NAME")
-    return tuple(dict.fromkeys(values))
-
-
 def _read_variables(_context: click.Context, _option: click.Parameter, values: tuple[str, ...]) -> dict[str, str]:
-    found = [_VARIABLE.fullmatch(value) for value in values]
-    if not all(found):
+    matches = [_VARIABLE.fullmatch(value) for value in values]
+    if not all(matches):
         # Without what was given, which may be the secret itself.
         raise click.BadParameter("use the variable's name in capitals and its ID, which is a UUID; never its value")
-    return {each[1]: each[2] for each in found if each}
+    return {match[1]: match[2] for match in matches if match}
 
 
 @click.command("compile")
@@ -58,7 +51,7 @@ def _read_variables(_context: click.Context, _option: click.Parameter, values: t
     default=["aws:us-east-2"],
     show_default=True,
     metavar="ID",
-    callback=_read_locations,
+    callback=options.require_match(_LOCATION, "use a location of Datadog, such as aws:eu-central-1 or pl:NAME"),
     help="Where Datadog runs the tests; repeatable.",
 )
 @click.option(
@@ -103,7 +96,7 @@ def compile_tests(
     console = Console.detect(quiet=as_json)
     if not as_json:
         console.findings(catalog.findings, catalog.sources)
-    destination = Destination(locations=locations, variable_ids=variable_ids)
+    destination = Destination(locations=tuple(dict.fromkeys(locations)), variable_ids=variable_ids)
     results, described = [], []
     with recording(os.environ) as recorder, Runner(RunSettings(target=target), recorder) as runner:
         for check in checks:

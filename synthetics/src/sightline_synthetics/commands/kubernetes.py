@@ -15,11 +15,11 @@ from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 from sightline_synthetics.checks import Check
 from sightline_synthetics.commands import options
-from sightline_synthetics.schedule import options as schedule
+from sightline_synthetics.settings import DATABASE_VARIABLE
 
-_APPLY_LIMIT = 200 * 1024
+_MAX_APPLY_BYTES = 200 * 1024
 """`kubectl apply` copies an object into an annotation, which may have 256 KiB."""
-_SECRET_VARIABLE = re.compile(rf"(.*_)?(KEY|TOKEN|PASSWORD|SECRET)|{schedule.DATABASE_VARIABLE}", re.IGNORECASE)
+_SECRET_VARIABLE = re.compile(rf"(.*_)?(KEY|TOKEN|PASSWORD|SECRET)|{DATABASE_VARIABLE}", re.IGNORECASE)
 
 
 class _Matching(click.ParamType[str]):
@@ -32,9 +32,11 @@ class _Matching(click.ParamType[str]):
         return str(value)
 
 
-def _name(first: str, longest: int, inner: str = "-") -> _Matching:
-    pattern = f"[{first}]([a-z0-9{inner}]{{0,{longest - 2}}}[a-z0-9])?"
-    return _Matching("name", pattern, f"use at most {longest} lower-case letters, digits and -, such as `web-journeys`")
+def _name(first: str, max_length: int, inner: str = "-") -> _Matching:
+    pattern = f"[{first}]([a-z0-9{inner}]{{0,{max_length - 2}}}[a-z0-9])?"
+    return _Matching(
+        "name", pattern, f"use at most {max_length} lower-case letters, digits and -, such as `web-journeys`"
+    )
 
 
 _SECRET = _name("a-z0-9", 253, ".-")
@@ -56,7 +58,7 @@ _SECRET = _name("a-z0-9", 253, ".-")
 @options.tag_option
 @options.target_option
 @options.location_option
-@schedule.browsers_option
+@options.browsers_option
 @click.option("--replicas", type=click.IntRange(1, 100), default=1, show_default=True, help="Number of runners.")
 @click.option("--database-secret", type=_SECRET, help="Secret with the URL of PostgreSQL as `url`.")
 @click.option("--secret", "secrets", type=_SECRET, multiple=True, help="Secret with variables; repeatable.")
@@ -103,7 +105,7 @@ def kubernetes(
     if replicas > 1 and not database_secret:
         why = "each would run every slot"
         raise SightlineError("several runners need PostgreSQL", why=why, help="use --database-secret NAME")
-    schedule.check_location(location)
+    options.check_location(location)
     environment = _read_variables(variables)
     catalog = options.read_catalog(directory)
     from sightline_core import yaml_writer
@@ -170,7 +172,7 @@ def _check_target(target: str, checks: Sequence[Check], console: Console) -> Non
 
 
 def _read_files(directory: Path, include: Sequence[str], console: Console) -> Mapping[str, bytes]:
-    from sightline_synthetics.schedule.config_map import read_bundle
+    from sightline_synthetics.schedule.kubernetes import read_bundle
 
     bundle = read_bundle(directory, include)
     if bundle.private:
@@ -178,6 +180,6 @@ def _read_files(directory: Path, include: Sequence[str], console: Console) -> Ma
     if bundle.others:
         more = f" and {len(bundle.others) - 5} more" if len(bundle.others) > 5 else ""
         console.note(f"left out: {', '.join(bundle.others[:5])}{more}; --include adds files")
-    if sum(map(len, bundle.files.values())) > _APPLY_LIMIT:
+    if sum(map(len, bundle.files.values())) > _MAX_APPLY_BYTES:
         console.note("the ConfigMap is large: use `kubectl apply --server-side`")
     return bundle.files

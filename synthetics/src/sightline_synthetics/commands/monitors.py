@@ -19,21 +19,9 @@ from sightline_synthetics.checks import NAME, NAME_HELP
 from sightline_synthetics.commands import options
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
-
     from sightline_synthetics.alerting.compiler import Alerts
 
 _ENV = re.compile(r"[a-z0-9]([a-z0-9_./-]{0,98}[a-z0-9])?")
-
-
-def _require(pattern: re.Pattern[str], fix: str) -> Callable[[click.Context, click.Parameter, Any], Any]:
-    def check(_context: click.Context, _option: click.Parameter, values: tuple[str, ...]) -> tuple[str, ...]:
-        for value in values:
-            if not pattern.fullmatch(value):
-                raise click.BadParameter(f"{value!r}: {fix}")
-        return values
-
-    return check
 
 
 @click.command("monitors")
@@ -43,7 +31,7 @@ def _require(pattern: re.Pattern[str], fix: str) -> Callable[[click.Context, cli
     "locations",
     multiple=True,
     metavar="NAME",
-    callback=_require(NAME, NAME_HELP),
+    callback=options.require_match(NAME, NAME_HELP),
     help="A location that has a runner; repeatable. Default: those of each check.",
 )
 @click.option(
@@ -58,7 +46,7 @@ def _require(pattern: re.Pattern[str], fix: str) -> Callable[[click.Context, cli
     "--notify",
     multiple=True,
     metavar="HANDLE",
-    callback=_require(HANDLE, "use one handle, such as @pagerduty-web"),
+    callback=options.require_match(HANDLE, "use one handle, such as @pagerduty-web"),
     help="Notify this handle, besides an owner that is one; repeatable.",
 )
 @click.option(

@@ -1,8 +1,10 @@
-"""The options that several commands have."""
+"""The options that several commands share."""
 
 from __future__ import annotations
 
 import os
+import re
+from collections.abc import Callable
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -10,6 +12,8 @@ import click
 
 from sightline_core.installation import require_extra
 from sightline_core.option_types import DurationOption
+from sightline_synthetics import checks
+from sightline_synthetics.settings import DATABASE_VARIABLE
 
 if TYPE_CHECKING:
     from sightline_synthetics.checks import Catalog
@@ -33,9 +37,49 @@ keep_option = click.option(
 )
 
 
+state_option = click.option(
+    "--state",
+    type=click.Path(file_okay=False, path_type=Path),
+    default=".run/journeys",
+    envvar="SIGHTLINE_JOURNEYS_STATE",
+    show_default=True,
+    show_envvar=True,
+    help="Directory of slots, spool, evidence and logins.",
+)
+database_option = click.option(
+    "--database",
+    default="",
+    metavar="URL",
+    envvar=DATABASE_VARIABLE,
+    show_envvar=True,
+    help="PostgreSQL for the slots of several runners. Default: SQLite in --state.",
+)
+browsers_option = click.option(
+    "--browsers", type=click.IntRange(1, 64), default=2, show_default=True, help="Journeys that may run at once."
+)
+
+
+def require_match(pattern: re.Pattern[str], fix: str) -> Callable[..., tuple[str, ...]]:
+    """Return the callback of a repeatable option whose values must match a pattern."""
+
+    def check(_context: click.Context, _option: click.Parameter, values: tuple[str, ...]) -> tuple[str, ...]:
+        for value in values:
+            if not pattern.fullmatch(value):
+                raise click.BadParameter(f"{value!r}: {fix}")
+        return values
+
+    return check
+
+
 def read_catalog(directory: Path | None, target: str = "") -> Catalog:
     """Return the checks of `--dir`, or of its default."""
     require_extra("browser", "playwright", what="a journey")
     from sightline_synthetics.catalog import find_directory, load_catalog
 
     return load_catalog(find_directory(os.environ, directory), target)
+
+
+def check_location(location: str) -> None:
+    """Raise a usage error unless the value of `--location` can be a tag."""
+    if not checks.NAME.fullmatch(location):
+        raise click.BadParameter(checks.NAME_HELP, param_hint="--location")

@@ -59,20 +59,20 @@ def _record(target: str, executable: str, device: str, save: Callable[[str, Path
     script = Path(tempfile.mkdtemp(prefix="sightline-recording-")) / "recording.py"
     script.touch()
     console.note("Recording. Add assertions with the toolbar; to finish, close the browser or press Ctrl-C.")
-    ending = run_recorder(target, script, executable=executable, device=device, environ=os.environ)
+    result = run_recorder(target, script, executable=executable, device=device, environ=os.environ)
     written = script.read_text(encoding="utf-8", errors="replace")
-    if ending.error and "page.goto(" not in written:
+    if result.error and "page.goto(" not in written:
         shutil.rmtree(script.parent)
-        raise SightlineError("the recorder failed", why=ending.error, help="check that the target answers")
+        raise SightlineError("the recorder failed", why=result.error, help="check that the target answers")
     try:
         code = save(written, script) if written else _report_nothing()
     except BaseException:
         console.warn(f"the recording is kept in {script}, with any passwords in it; convert it with --from")
         raise
     shutil.rmtree(script.parent)
-    if ending.error:
-        console.warn(f"the recorder ended with an error: {ending.error.splitlines()[0]}")
-    return ExitCode.INTERRUPTED if ending.interrupted else code
+    if result.error:
+        console.warn(f"the recorder ended with an error: {result.error.splitlines()[0]}")
+    return ExitCode.INTERRUPTED if result.interrupted else code
 
 
 def _save(text: str, source: Path, *, path: Path, name: str, target: str, device: str) -> int:

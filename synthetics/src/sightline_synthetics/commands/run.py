@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import signal
+import sys
 import tempfile
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, contextmanager
@@ -20,6 +21,7 @@ from sightline_core.formats import github
 from sightline_core.formats.option import resolve_format
 from sightline_core.formats.report import Report
 from sightline_core.json_output import dumps, envelope
+from sightline_core.shutdown import handle_signals
 from sightline_synthetics import reports
 from sightline_synthetics.commands import options
 from sightline_synthetics.results import Verdict
@@ -120,19 +122,15 @@ def _run_checks(
                 console.out_lines(reports.format_result(result))
         return check, result
 
-    def exit_on_signal(number: int, _frame: object) -> None:
-        raise SystemExit(128 + number)
-
     stopping = False
-    before = signal.signal(signal.SIGTERM, exit_on_signal)
     threads = ThreadPoolExecutor(runner.settings.browsers)
-    try:
-        return list(threads.map(run_check, checks))
-    finally:
-        stopping = True
-        runner.close()
-        threads.shutdown(cancel_futures=True)
-        signal.signal(signal.SIGTERM, before)
+    with handle_signals([signal.SIGTERM], lambda number: sys.exit(128 + number)):
+        try:
+            return list(threads.map(run_check, checks))
+        finally:
+            stopping = True
+            runner.close()
+            threads.shutdown(cancel_futures=True)
 
 
 @contextmanager

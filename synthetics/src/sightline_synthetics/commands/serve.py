@@ -11,7 +11,6 @@ from sightline_core.console import Console
 from sightline_core.installation import require_extra
 from sightline_core.option_types import DurationOption
 from sightline_synthetics.commands import options
-from sightline_synthetics.schedule import options as schedule
 
 
 @click.command("serve")
@@ -20,9 +19,9 @@ from sightline_synthetics.schedule import options as schedule
 @options.tag_option
 @options.target_option
 @options.location_option
-@schedule.state_option
-@schedule.database_option
-@schedule.browsers_option
+@options.state_option
+@options.database_option
+@options.browsers_option
 @click.option("--listen", default="", metavar="HOST:PORT", help="Serve /healthz and /heartbeats/NAME. Default: off.")
 @click.option(
     "--metrics",
@@ -77,7 +76,7 @@ def serve(
     from sightline_synthetics.schedule.selection import Selection
     from sightline_synthetics.settings import RunSettings
 
-    schedule.check_location(location)
+    options.check_location(location)
     settings = process.ServeSettings(
         selection=Selection(find_directory(os.environ, directory), names, tags),
         run=RunSettings(target=target, location=location, keep_evidence_s=keep_evidence_s, browsers=browsers),

@@ -17,15 +17,14 @@ from sightline_core.json_output import dumps, envelope
 from sightline_core.option_types import DurationOption
 from sightline_core.quantities import count_of
 from sightline_synthetics.commands import options
-from sightline_synthetics.schedule import options as schedule
 from sightline_synthetics.schedule import output
 from sightline_synthetics.schedule.slots import State
 
 
 @click.command("slots")
 @click.argument("names", nargs=-1)
-@schedule.state_option
-@schedule.database_option
+@options.state_option
+@options.database_option
 @click.option("--location", "locations", multiple=True, help="Only slots of this location; repeatable.")
 @click.option(
     "--only",
@@ -63,20 +62,20 @@ def slots(
         fix = "use the --state or --database of `sightline journeys serve`"
         raise SightlineError("schedule not found", where=url.database or "", help=fix)
     since = 0.0 if since_s is None else time.time() - since_s
-    found = []
+    recorded = []
     with closing(Storage(url)) as storage:
         if storage.check_version():
-            found = Ledger(storage).list_slots(
+            recorded = Ledger(storage).list_slots(
                 journeys=names, locations=locations, states=states, since=since, limit=limit or None
             )
     console = Console.detect()
     if as_json:
-        console.out(dumps(envelope([output.describe_slot(slot) for slot in found])), end="")
-    elif found:
-        console.out_lines("\n".join(output.tabulate_slots(found)))
-        counts = ", ".join(f"{count} {word}" for word, count in Counter(slot.state for slot in found).most_common())
-        hint = "; --limit 0 shows all" if len(found) == limit else ""
-        console.note(f"{count_of(len(found), 'slot')}: {counts}{hint}")
+        console.out(dumps(envelope([output.describe_slot(slot) for slot in recorded])), end="")
+    elif recorded:
+        console.out_lines("\n".join(output.tabulate_slots(recorded)))
+        counts = ", ".join(f"{count} {word}" for word, count in Counter(slot.state for slot in recorded).most_common())
+        hint = "; --limit 0 shows all" if len(recorded) == limit else ""
+        console.note(f"{count_of(len(recorded), 'slot')}: {counts}{hint}")
     else:
         console.note("no slots")
-    return ExitCode.OK if found else ExitCode.NOTHING
+    return ExitCode.OK if recorded else ExitCode.NOTHING

@@ -12,11 +12,10 @@ from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 from sightline_core.json_output import dumps, envelope
 from sightline_synthetics.commands import options
-from sightline_synthetics.schedule.options import state_option
 
 
 @click.command("spool")
-@state_option
+@options.state_option
 @click.option("--flush", is_flag=True, help="First send what waits, to DD_SITE or DD_HOST.")
 @click.option("--limit", type=click.IntRange(0, 10**9), default=20, show_default=True, help="Items to list; 0 for all.")
 @options.json_option
@@ -38,11 +37,11 @@ def spool(state: Path, limit: int, *, flush: bool, as_json: bool) -> int:
                 report = outbox.flush(final=True)
         for problem in report.problems:
             console.warn(problem)
-    found = backlog.read_contents(path, limit or None)
+    unsent = backlog.read_backlog(path, limit or None)
     if as_json:
-        console.out(dumps(envelope(found.as_json())), end="")
-    elif found.tallies:
-        console.out_lines("\n".join(found.describe()))
+        console.out(dumps(envelope(unsent.as_json())), end="")
+    elif unsent.tallies:
+        console.out_lines("\n".join(unsent.describe()))
     else:
         console.note("everything was sent")
-    return ExitCode.FAILED if found.tallies else ExitCode.OK
+    return ExitCode.FAILED if unsent.tallies else ExitCode.OK

@@ -15,7 +15,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable
 
     from sightline_synthetics.datadog_tests.draft import Draft
-    from sightline_synthetics.datadog_tests.recording import Call
+    from sightline_synthetics.datadog_tests.events import Call
 
 _WITHOUT_EFFECT = frozenset({"timeout", "no_wait_after", "strict"})
 _NOT_TEXT = frozenset({"button", "checkbox", "color", "file", "image", "radio", "range", "reset", "submit"})
@@ -82,7 +82,7 @@ def _press(call: Call, draft: Draft) -> None:
         draft.notes.append("the test clicks the field first, to give it the focus")
         draft.add("click", element=draft.find(element))
     _note_options(call, draft, "key")
-    key = re.sub(r"^(?:Key|Digit)(.)$", lambda found: found[1].lower(), key)
+    key = re.sub(r"^(?:Key|Digit)(.)$", lambda match: match[1].lower(), key)
     draft.add("pressKey", value=key, **({"modifiers": modifiers} if modifiers else {}))
 
 

@@ -16,8 +16,8 @@ from sightline_synthetics.datadog_tests.xpath import quote
 
 if TYPE_CHECKING:
     from sightline_synthetics.datadog_tests.draft import Draft
+    from sightline_synthetics.datadog_tests.events import Call
     from sightline_synthetics.datadog_tests.locators import Element
-    from sightline_synthetics.datadog_tests.recording import Call
 
 Expected = str | re.Pattern[str]
 _STATES = {
@@ -137,8 +137,8 @@ def _select_all(element: Element, draft: Draft) -> str:
     text = write_script_text(locator["value"])
     if locator["type"] == "css":
         return f"[...document.querySelectorAll({text})]"
-    found = f"document.evaluate({text}, document, null, XPathResult.ORDERED_NODE_SNAPSHOT_TYPE)"
-    return f"((found) => Array.from({{length: found.snapshotLength}}, (_, i) => found.snapshotItem(i)))({found})"
+    snapshot = f"document.evaluate({text}, document, null, XPathResult.ORDERED_NODE_SNAPSHOT_TYPE)"
+    return f"((found) => Array.from({{length: found.snapshotLength}}, (_, i) => found.snapshotItem(i)))({snapshot})"
 
 
 def _check_url(call: Call, draft: Draft, *, holds: bool) -> None:
@@ -162,10 +162,10 @@ def _convert_glob(glob: str, draft: Draft) -> str:
         raise UnsupportedError("a pattern of URLs cannot have a variable")
     forms = {"**": ".*", "*": "[^/]*"}
 
-    def convert(found: re.Match[str]) -> str:
-        if found[0].startswith("{"):
-            return "(" + "|".join(map(re.escape, found[0][1:-1].split(","))) + ")"
-        return forms.get(found[0], f"\\{found[0]}")
+    def convert(match: re.Match[str]) -> str:
+        if match[0].startswith("{"):
+            return "(" + "|".join(map(re.escape, match[0][1:-1].split(","))) + ")"
+        return forms.get(match[0], f"\\{match[0]}")
 
     return "^" + re.sub(r"\*\*|\*|\{[^}]*\}|[.?+^$()\[\]|]", convert, url) + "$"
 

@@ -16,8 +16,8 @@ if TYPE_CHECKING:
     from sightline_synthetics.checks import Check
     from sightline_synthetics.datadog_tests.model import Compiled, Destination, Item, Json
 
-SHORTEST_INTERVAL_S = {"browser": 60, "api": 30}
-LONGEST_FAILURE_S = 7200
+MIN_INTERVAL_S = {"browser": 60, "api": 30}
+MAX_FAILURE_DURATION_S = 7200
 """The largest `min_failure_duration`."""
 
 
@@ -25,7 +25,7 @@ def complete(check: Check, compiled: Compiled, destination: Destination, *, addr
     """Add the common fields to a test that asks `address`. It is paused if it lacks something that it needs."""
     if compiled.body is None:
         return compiled
-    every_s = max(check.every_s, SHORTEST_INTERVAL_S[compiled.body["type"]])
+    every_s = max(check.every_s, MIN_INTERVAL_S[compiled.body["type"]])
     settings = list(compiled.settings)
     if every_s != check.every_s:
         settings.append(approximated("every", f"Datadog runs such a test at most every {every_s} s"))
@@ -34,7 +34,7 @@ def complete(check: Check, compiled: Compiled, destination: Destination, *, addr
         "tick_every": every_s,
         "retry": {"count": int(retry), "interval": 300},
         # Two failed runs, from two places where there are several, as in the monitors of journeys.
-        "min_failure_duration": min(every_s, LONGEST_FAILURE_S),
+        "min_failure_duration": min(every_s, MAX_FAILURE_DURATION_S),
         "min_location_failed": min(2, len(destination.locations)),
     }
     config = dict(compiled.body["config"])

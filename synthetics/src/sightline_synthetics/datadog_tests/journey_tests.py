@@ -37,7 +37,7 @@ def compile_journey(journey: Journey, observed: Mapping[str, Any], destination: 
     variables = [
         {"type": "text", "name": name, "pattern": "{{ uuid }}", "example": _EXAMPLE_UUID} for name in observed["uuids"]
     ]
-    settings = [*_list_access(journey, observed["context"]), *_list_surroundings(journey)]
+    settings = [*_list_access(journey, observed["context"]), *_list_fixtures_and_rules(journey)]
     if settings:
         note = approximated("settings", f"it may act differently: see {', '.join(item.what for item in settings)}")
         report = tuple(StepReport(step.name, (*step.items, note)) for step in report)
@@ -90,7 +90,7 @@ def _list_browser_settings(journey: Journey, body: Json, observed: Mapping[str, 
         yield approximated("budget_s", "a step's budget is the timeout of each of its parts, not of their sum")
 
 
-def _list_surroundings(journey: Journey) -> Iterator[Item]:
+def _list_fixtures_and_rules(journey: Journey) -> Iterator[Item]:
     for name in journey.test.fixtures if journey.test else ():
         if name in {"base_url", "browser_context_args", "browser_type_launch_args"}:
             yield approximated(f"fixture {name}", "it does not run at Datadog; a proxy that it sets is left out")

@@ -62,11 +62,11 @@ def locate(locator: Locator, *, translate: bool = True) -> Element:
         try:
             # In a document that is still arriving, a candidate may be unique only so far.
             locator.page.wait_for_load_state("domcontentloaded")
-            found = locator.evaluate_all(_read_script(), [asdict(candidate) for candidate in candidates])
+            result = locator.evaluate_all(_read_script(), [asdict(candidate) for candidate in candidates])
         except Error:  # the page navigated
             continue
         texts = tuple(list_texts(selector)) if translate else ()
-        return _describe(found, texts) if found["count"] else _describe_absent(found, candidates, selector, texts)
+        return _describe(result, texts) if result["count"] else _describe_absent(result, candidates, selector, texts)
     return Element(why="the page closed or kept navigating while the element was looked up")
 
 
@@ -75,8 +75,8 @@ def _read_script() -> str:
     return files(__package__).joinpath("locating.js").read_text(encoding="utf-8")
 
 
-def _describe(found: dict[str, Any], texts: tuple[str, ...]) -> Element:
-    best = found.get("best")
+def _describe(result: dict[str, Any], texts: tuple[str, ...]) -> Element:
+    best = result.get("best")
     if best is None:
         why = "no CSS selector or XPath matches the same elements, as in a shadow root"
     elif best.get("by") == "position":
@@ -88,22 +88,22 @@ def _describe(found: dict[str, Any], texts: tuple[str, ...]) -> Element:
     return Element(
         locator=best and Candidate(best["type"], best["value"]),
         why=why,
-        xpath=found.get("xpath") or "",
+        xpath=result.get("xpath") or "",
         texts=texts,
-        count=found["count"],
+        count=result["count"],
         by_element=best is not None and "by" in best,
-        tag=found["tag"],
-        input_type=found["inputType"],
-        text=found["text"],
-        checked=found["checked"],
-        focused=found["focused"],
+        tag=result["tag"],
+        input_type=result["inputType"],
+        text=result["text"],
+        checked=result["checked"],
+        focused=result["focused"],
     )
 
 
 def _describe_absent(
-    found: dict[str, Any], candidates: list[Candidate], selector: str, texts: tuple[str, ...]
+    result: dict[str, Any], candidates: list[Candidate], selector: str, texts: tuple[str, ...]
 ) -> Element:
-    if found.get("widestCount") is None:
+    if result.get("widestCount") is None:
         return Element(why="the locator has no CSS or XPath form, and there is no element to derive one from")
     widest = candidates[-1]
     is_literal = all(engine in {"css", "xpath", "testid"} for engine, _ in split_selector(selector))
@@ -112,5 +112,5 @@ def _describe_absent(
         why="" if is_literal else "there was no element against which the locator could be verified",
         xpath=widest.value if widest.type == "xpath" else "",
         texts=texts,
-        hidden_twins=found["widestCount"] > 0,
+        hidden_twins=result["widestCount"] > 0,
     )

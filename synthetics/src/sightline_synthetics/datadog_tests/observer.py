@@ -13,13 +13,12 @@ from dataclasses import asdict
 from pathlib import Path
 from types import FrameType
 from typing import Any, Self
+from unittest.mock import patch
 
 from playwright import sync_api
 from playwright.sync_api import APIResponse, Error, Locator
 
-from sightline_synthetics.datadog_tests.locators import Element, locate
-from sightline_synthetics.datadog_tests.python_trace import PythonTrace, find_journey_frame, is_journey_code
-from sightline_synthetics.datadog_tests.recording import (
+from sightline_synthetics.datadog_tests.events import (
     OUTSIDE_STEPS,
     Assert,
     Call,
@@ -28,6 +27,8 @@ from sightline_synthetics.datadog_tests.recording import (
     ResponsePart,
     Unseen,
 )
+from sightline_synthetics.datadog_tests.locators import Element, locate
+from sightline_synthetics.datadog_tests.python_trace import PythonTrace, find_journey_frame, is_journey_code
 from sightline_synthetics.datadog_tests.translation import translate
 from sightline_synthetics.datadog_tests.values import Values
 
@@ -45,7 +46,6 @@ _CHANGE_ELEMENT = frozenset({
     "set_checked", "tap", "type", "uncheck",
 })  # fmt: skip
 _READ_ELEMENT = frozenset({"get_attribute", "inner_text", "input_value", "text_content", "wait_for"})
-_ABSENT = object()
 
 
 class Observer:
@@ -88,12 +88,7 @@ class Observer:
         return {**asdict(translate(self._events, values, self._options)), "context": public}
 
     def _patch(self, holder: object, name: str, value: object) -> None:
-        before = vars(holder).get(name, _ABSENT)
-        setattr(holder, name, value)
-        if before is _ABSENT:
-            self._patches.callback(delattr, holder, name)
-        else:
-            self._patches.callback(setattr, holder, name, before)
+        self._patches.enter_context(patch.object(holder, name, value))
 
     def _watch(self, name: str, method: Callable[..., Any], record: Callable[..., Any]) -> Callable[..., Any]:
         @functools.wraps(method)
@@ -205,7 +200,9 @@ class Observer:
     def _use_response(self, subject: Any, name: str, result: Any, where: Any) -> Any:
         inner = subject._impl_obj  # noqa: SLF001 - no public way back from an assertion
         wanted = getattr(inner, "_actual", inner)
-        part = next((part for each, part in self._responses if getattr(each, "_impl_obj", None) is wanted), None)
+        part = next(
+            (part for response, part in self._responses if getattr(response, "_impl_obj", None) is wanted), None
+        )
         if name == "json" and part is not None and isinstance(result, dict | list):
             self._responses.append((result, ResponsePart(part.request, is_json=True)))
         elif name.endswith("to_be_ok"):
@@ -218,7 +215,7 @@ class Observer:
 
     def _record_assert(self, frame: FrameType, condition: ast.expr) -> None:
         variables = frame.f_locals.items()
-        responses = {name: part for name, value in variables for each, part in self._responses if each is value}
+        responses = {name: part for name, value in variables for response, part in self._responses if response is value}
         self._events.append(Assert(condition=condition, responses=responses, **self._describe(frame)))
 
     def _describe(self, frame: FrameType) -> dict[str, Any]:

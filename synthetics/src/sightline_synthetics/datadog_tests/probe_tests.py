@@ -34,7 +34,7 @@ from sightline_synthetics.probes.request import encode_url, escape_secret, guess
 from sightline_synthetics.probes.values import is_ip_address
 
 RECORD_TYPES = ("A", "AAAA", "CNAME", "MX", "NS", "TXT")
-LONGEST_TIMEOUT_S = 60
+MAX_TIMEOUT_S = 60
 
 
 @dataclass(slots=True)
@@ -51,7 +51,7 @@ class _Test:
         """Return a text with global variables for its secrets."""
         check_plain(text)
         self.secrets.update(map(name_variable, SECRET.findall(text)))
-        return SECRET.sub(lambda found: refer_to(name_variable(found[1])), text)
+        return SECRET.sub(lambda match: refer_to(name_variable(match[1])), text)
 
 
 def compile_probe(probe: Probe, target: str, destination: Destination) -> Compiled:
@@ -63,9 +63,9 @@ def compile_probe(probe: Probe, target: str, destination: Destination) -> Compil
         return Compiled(name=probe.name, steps=(step,))
     limit_s = probe.max_latency_s or probe.budget_s
     test.assertions.append(write_assertion("responseTime", "lessThan", max(1, round(limit_s * 1000))))
-    test.request["timeout"] = min(probe.budget_s, LONGEST_TIMEOUT_S)
-    if probe.budget_s > LONGEST_TIMEOUT_S:
-        test.items.append(approximated("budget", f"Datadog waits at most {LONGEST_TIMEOUT_S} s"))
+    test.request["timeout"] = min(probe.budget_s, MAX_TIMEOUT_S)
+    if probe.budget_s > MAX_TIMEOUT_S:
+        test.items.append(approximated("budget", f"Datadog waits at most {MAX_TIMEOUT_S} s"))
     if isinstance(probe, HttpProbe | TlsProbe) and probe.ca_file:
         test.items.append(unsupported("ca_file", "only a private location can trust a private CA", needed=True))
     if isinstance(probe, HttpProbe | TlsProbe) and probe.client_certificate:
@@ -161,7 +161,7 @@ def _describe_dns(probe: DnsProbe, host: str) -> _Test:
     else:
         test.items.append(approximated("resolver", "Datadog asks 8.8.8.8, not the system's resolver; set `resolver`"))
     expected = [("is", value) for value in probe.values] or [("matches", ".+")]
-    test.assertions += [write_assertion("recordSome", *each, property=probe.record_type) for each in expected]
+    test.assertions += [write_assertion("recordSome", *condition, property=probe.record_type) for condition in expected]
     if probe.values and probe.record_type != "A":
         test.items.append(approximated("values", "Datadog compares records as text, in its own notation"))
     return test

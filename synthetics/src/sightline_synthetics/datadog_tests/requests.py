@@ -17,8 +17,8 @@ if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
     from sightline_synthetics.datadog_tests.draft import Draft
+    from sightline_synthetics.datadog_tests.events import Assert, Request, ResponsePart
     from sightline_synthetics.datadog_tests.model import Json
-    from sightline_synthetics.datadog_tests.recording import Assert, Request, ResponsePart
     from sightline_synthetics.datadog_tests.values import Values
 
 SUCCESS = r"^2\d\d$"
@@ -47,39 +47,42 @@ def compile_request(request: Request, draft: Draft, context: Json) -> Json:
         url += ("&" if "?" in url else "?") + (
             draft.text(params) if isinstance(params, str) else _encode(params, draft)
         )
-    made = compile_access(context, draft.values)
+    fields = compile_access(context, draft.values)
     own = {name.lower(): _fill_header(name, value, draft) for name, value in given.get("headers", {}).items()}
     body = _compile_body(given, own.get("content-type", "").partition(";")[0].lower(), draft)
-    made |= write_request(request.method, url, made.get("headers", {}) | own, body, draft.notes)
-    made["follow_redirects"] = given.get("max_redirects") != 0
+    fields |= write_request(request.method, url, fields.get("headers", {}) | own, body, draft.notes)
+    fields["follow_redirects"] = given.get("max_redirects") != 0
     if given.get("timeout"):
-        made["timeout"] = given["timeout"] / 1000
+        fields["timeout"] = given["timeout"] / 1000
     if given.get("ignore_https_errors") or context.get("ignoreHTTPSErrors"):
-        made["allow_insecure"] = True
+        fields["allow_insecure"] = True
     draft.notes += [f"the option `{name}` is left out" for name in ("max_retries", "max_redirects") if given.get(name)]
-    return made
+    return fields
 
 
 def write_request(method: str, url: str, headers: Json, body: tuple[str, str] | None, notes: list[str]) -> Json:
     """Return a request, and add to `notes` why it is not exact. `body` has a text and its default type."""
-    made: Json = {"method": method, "url": url, "headers": {"accept": "*/*", **headers}, "persistCookies": True}
+    fields: Json = {"method": method, "url": url, "headers": {"accept": "*/*", **headers}, "persistCookies": True}
     if body is not None:
-        kind = made["headers"].setdefault("content-type", body[1]).partition(";")[0].lower()
-        made |= {"body": body[0], "bodyType": kind if kind in _BODY_TYPES else "text/plain"}
+        kind = fields["headers"].setdefault("content-type", body[1]).partition(";")[0].lower()
+        fields |= {"body": body[0], "bodyType": kind if kind in _BODY_TYPES else "text/plain"}
     if (body and method in {"GET", "HEAD"}) or not "".join(headers.values()).isascii():
         notes.append("Datadog does not document how it sends a body with GET or HEAD, or a header that is not ASCII")
-    return made
+    return fields
 
 
 def compile_access(context: Json, values: Values) -> Json:
     """Return the fields of a request for the headers and the credentials of a browser's context."""
-    made: Json = {}
+    fields: Json = {}
     for name, value in ((header["name"].lower(), header["value"]) for header in context.get("extraHTTPHeaders", ())):
         is_public = values.is_constant(value) and not _CREDENTIALS.search(name) and "{" not in value
-        made.setdefault("headers", {})[name] = value if is_public else values.require(f"header_{name}")
+        fields.setdefault("headers", {})[name] = value if is_public else values.require(f"header_{name}")
     if context.get("httpCredentials"):
-        made["basicAuth"] = {"type": "web", **{key: values.require(f"http_{key}") for key in ("username", "password")}}
-    return made
+        fields["basicAuth"] = {
+            "type": "web",
+            **{key: values.require(f"http_{key}") for key in ("username", "password")},
+        }
+    return fields
 
 
 def _fill_header(name: str, value: str, draft: Draft) -> str:

@@ -1,8 +1,6 @@
-"""Translates a selector of Playwright to CSS selectors and XPaths that may mean the same.
+"""Translates a Playwright selector to CSS selectors and XPaths that may mean the same.
 
-They are only candidates: roles and names depend on more than XPath can see. `locating` tries them in the page.
-
-@@The HTML elements that have an ARIA role, and the sources of their names, as XPath.
+They are only candidates: ARIA roles and names depend on more than XPath can see. `locators` tries them in the page.
 """
 
 from __future__ import annotations
@@ -14,7 +12,7 @@ from dataclasses import dataclass
 
 from sightline_synthetics.datadog_tests.xpath import compare, convert_css, quote
 
-MOST_CANDIDATES = 500
+MAX_CANDIDATES = 500
 _STRING = r'"(?:[^"\\]|\\.)*"'
 _PART = re.compile(rf"""(?:\\.|{_STRING}|'(?:[^'\\]|\\.)*'|(?! >> ).)+""", re.DOTALL)
 _ENGINE = re.compile(r"([a-z][\w:-]*)=(.*)", re.DOTALL)
@@ -59,7 +57,7 @@ _NATIVE = {
     "table": ("table",),
     "textbox": (_TEXT_INPUT, "textarea"),
 }
-FIELD = "*[self::input or self::textarea or self::select]"
+_FIELD = "*[self::input or self::textarea or self::select]"
 
 
 @dataclass(frozen=True, slots=True)
@@ -73,8 +71,8 @@ class Candidate:
 def split_selector(selector: str) -> list[tuple[str, str]]:
     """Return the engine and the text of each part of a selector."""
     parts, position = [], 0
-    while found := _PART.match(selector, position):
-        position, text = found.end() + len(" >> "), found[0].strip()
+    while match := _PART.match(selector, position):
+        position, text = match.end() + len(" >> "), match[0].strip()
         if named := _ENGINE.fullmatch(text):
             parts.append((named[1].removeprefix("internal:"), named[2]))
         else:
@@ -91,7 +89,7 @@ def list_texts(selector: str) -> list[str]:
         elif engine in {"role", "attr", "testid"}:
             texts += [_unquote(string) for string in re.findall(_STRING, body)]
         elif engine not in {"nth", "visible", "control"}:
-            texts.append(_unquote(found[1]) if (found := _TEXT.fullmatch(body)) else body)
+            texts.append(_unquote(match[1]) if (match := _TEXT.fullmatch(body)) else body)
     return texts
 
 
@@ -101,18 +99,18 @@ def list_candidates(selector: str) -> list[Candidate]:
     css = [_convert_to_css(engine, body) for engine, body in parts]
     candidates = []
     if all(css):
-        joined = " ".join(f":is({each})" if "," in each and len(css) > 1 else each for each in css)
+        joined = " ".join(f":is({part})" if "," in part and len(css) > 1 else part for part in css)
         candidates.append(Candidate("css", joined))
     choices = [_list_steps(engine, body) for engine, body in parts]
     if all(choices):
-        chains = [*itertools.islice(itertools.product(*choices), MOST_CANDIDATES), [steps[-1] for steps in choices]]
+        chains = [*itertools.islice(itertools.product(*choices), MAX_CANDIDATES), [steps[-1] for steps in choices]]
         candidates += [Candidate("xpath", _join(list(chain))) for chain in chains]
     return candidates
 
 
 def _convert_to_css(engine: str, body: str) -> str:
-    if engine == "testid" and (found := _ATTRIBUTE.fullmatch(body)) and found[2]:
-        return f"[{found[1]}={found[2]}]"
+    if engine == "testid" and (match := _ATTRIBUTE.fullmatch(body)) and match[2]:
+        return f"[{match[1]}={match[2]}]"
     if engine in {"id", "data-testid", "data-test-id", "data-test"}:
         return f"[{engine}={json.dumps(body, ensure_ascii=False)}]"
     return body if engine == "css" else ""
@@ -159,27 +157,27 @@ def _list_inner_steps(engine: str, body: str) -> list[str]:
 
 
 def _list_role_steps(body: str) -> list[str]:
-    found = _ROLE.fullmatch(body)
-    options = {each[1]: each for each in _ATTRIBUTE.finditer(found[2])} if found else {}
-    if found is None or options.keys() - {"name", "level"}:
+    match = _ROLE.fullmatch(body)
+    options = {option[1]: option for option in _ATTRIBUTE.finditer(match[2])} if match else {}
+    if match is None or options.keys() - {"name", "level"}:
         return []
-    elements = list_elements(found[1], options["level"][4] if "level" in options else "")
+    elements = _list_elements(match[1], options["level"][4] if "level" in options else "")
     if "name" not in options:
         return [f"//{element}" for element in elements]
     text, exact = _unquote(options["name"][2] or options["name"][4]), options["name"][3] == "s"
     steps = []
     for fold in _list_folds(exact=exact):
-        names = list_names(text, exact=exact, fold=fold)
+        names = _list_names(text, exact=exact, fold=fold)
         steps += [f"//{element}[{name}]" for element in elements for name in [*names, " or ".join(names)]]
     return steps
 
 
 def _list_attribute_steps(body: str) -> list[str]:
-    found = _ATTRIBUTE.fullmatch(body)
-    if found is None or not found[2]:
+    match = _ATTRIBUTE.fullmatch(body)
+    if match is None or not match[2]:
         return []
-    name, text = f"@{found[1]}", _unquote(found[2])
-    if found[3] == "s":
+    name, text = f"@{match[1]}", _unquote(match[2])
+    if match[3] == "s":
         return [f"//*[{name}={quote(text)}]"]
     return [f"//*[{compare(name, text, exact=False, fold=fold)}]" for fold in (False, True)]
 
@@ -187,15 +185,15 @@ def _list_attribute_steps(body: str) -> list[str]:
 def _list_text_steps(engine: str, body: str) -> list[str]:
     if body.startswith("/"):
         return []
-    found = _TEXT.fullmatch(body)
-    text, exact = (_unquote(found[1]), found[2] != "i") if found else (body, False)
+    match = _TEXT.fullmatch(body)
+    text, exact = (_unquote(match[1]), match[2] != "i") if match else (body, False)
     steps = []
     for fold in _list_folds(exact=exact):
         has_text = compare(".", text, exact=exact, fold=fold)
         if engine == "label":
-            labels = list_labels(text, exact=exact, fold=fold)
-            steps += [f"//{FIELD}[{label}]" for label in [*labels, " or ".join(labels)]]
-            steps.append(f"//*[{labels[0]} or self::{FIELD}[{' or '.join(labels[1:])}]]")
+            labels = _list_labels(text, exact=exact, fold=fold)
+            steps += [f"//{_FIELD}[{label}]" for label in [*labels, " or ".join(labels)]]
+            steps.append(f"//*[{labels[0]} or self::{_FIELD}[{' or '.join(labels[1:])}]]")
         elif engine == "text":
             steps.append(f"//{_SHOWN}[{has_text} and not(*[{has_text}])]")  # the innermost, as in Playwright
         else:
@@ -214,14 +212,14 @@ def _unquote(string: str) -> str:
         return re.sub(r"\\(.)", r"\1", string.strip('"'))
 
 
-def list_elements(role: str, level: str = "") -> list[str]:
+def _list_elements(role: str, level: str = "") -> list[str]:
     """Return a step for each kind of element with a role. The last one matches all kinds."""
     kinds = [f"h{level}"] if role == "heading" and level else list(_NATIVE.get(role, ()))
     kinds.append(f"*[@role={quote(role)}]" + (f"[@aria-level={quote(level)}]" if level else ""))
     return [*kinds, "*[" + " or ".join(f"self::{kind}" for kind in kinds) + "]"] if len(kinds) > 1 else kinds
 
 
-def list_labels(text: str, *, exact: bool, fold: bool) -> list[str]:
+def _list_labels(text: str, *, exact: bool, fold: bool) -> list[str]:
     """Return a condition for each way in which an element can have a label."""
     has_text = compare(".", text, exact=exact, fold=fold)
     return [
@@ -232,11 +230,11 @@ def list_labels(text: str, *, exact: bool, fold: bool) -> list[str]:
     ]
 
 
-def list_names(text: str, *, exact: bool, fold: bool) -> list[str]:
+def _list_names(text: str, *, exact: bool, fold: bool) -> list[str]:
     """Return a condition for each way in which an element can have an accessible name."""
     sources = ("@value", "@alt", ".//img/@alt", "@title", "@placeholder", "caption", "legend")
     return [
         compare(".", text, exact=exact, fold=fold),
-        *list_labels(text, exact=exact, fold=fold),
+        *_list_labels(text, exact=exact, fold=fold),
         *(compare(source, text, exact=exact, fold=fold) for source in sources),
     ]

@@ -13,8 +13,8 @@ from sightline_synthetics.datadog_tests import requests
 from sightline_synthetics.datadog_tests.actions import ACTIONS, compile_file_name
 from sightline_synthetics.datadog_tests.assertions import compile_assertion, is_assertion
 from sightline_synthetics.datadog_tests.draft import Draft
+from sightline_synthetics.datadog_tests.events import OUTSIDE_STEPS, Assert, Call, Event, Request, Unseen
 from sightline_synthetics.datadog_tests.model import Fidelity, Item, Json, StepReport, UnsupportedError
-from sightline_synthetics.datadog_tests.recording import OUTSIDE_STEPS, Assert, Call, Event, Request, Unseen
 from sightline_synthetics.datadog_tests.values import VARIABLE, Values
 
 _READS = frozenset({
@@ -25,7 +25,7 @@ _READS = frozenset({
 _ONLY_EVIDENCE = frozenset({"screenshot", "pdf", "highlight", "bring_to_front"})
 _ONLY_WAIT = ("expect_", "wait_for_")
 _SCRIPTS = {"input_value": "element.value", "title": "document.title", "url": "location.href"}
-_LONGEST_NAME = 120
+_MAX_NAME_LENGTH = 120
 
 
 @dataclass(frozen=True, slots=True)
@@ -160,13 +160,15 @@ class _Translator:
         steps = []
         for entry in self._entries:
             for step in entry.draft.steps:
-                made = self._finish_request(entry, step) if "subtype" in step else step
-                entry.compiled.append(made.get("type", "http"))
-                steps.append({"name": self._name(entry), **made, **self._choose_options(entry, made)})
+                finished = self._finish_request(entry, step) if "subtype" in step else step
+                entry.compiled.append(finished.get("type", "http"))
+                steps.append({"name": self._name(entry), **finished, **self._choose_options(entry, finished)})
         return steps
 
     def _finish_request(self, entry: _Entry, step: Json) -> Json:
-        if isinstance(entry.event, Request) and not any(each["type"] == "statusCode" for each in step["assertions"]):
+        if isinstance(entry.event, Request) and not any(
+            assertion["type"] == "statusCode" for assertion in step["assertions"]
+        ):
             # An error answer fails a journey, but Datadog checks only what it is told to.
             status = entry.event.status
             expected = ("matches", r"^[23]\d\d$") if status < 400 else ("is", status)
@@ -193,7 +195,7 @@ class _Translator:
         texts = event.element.texts[-1:] if isinstance(event, Call) and event.element else ()
         what = " ".join([entry.what.replace("_", " "), *(f'"{self._values.hide(text)}"' for text in texts)])
         name = what if event.step == OUTSIDE_STEPS else f"{self._values.hide(event.step)}: {what}"
-        return " ".join(name.replace("${", "$ {").replace("{{", "{ {").split())[:_LONGEST_NAME]
+        return " ".join(name.replace("${", "$ {").replace("{{", "{ {").split())[:_MAX_NAME_LENGTH]
 
     def write_report(self) -> list[StepReport]:
         steps: list[StepReport] = []

@@ -13,7 +13,7 @@ from sightline_synthetics.datadog_tests.model import UnsupportedError
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
 
-    from sightline_synthetics.datadog_tests.source import Source
+    from sightline_synthetics.datadog_tests.python_trace import Source
 
 VARIABLE = re.compile(r"\{\{ ([A-Z0-9_]+) \}\}")
 _WORD = re.compile(r"[^\W_]+")
@@ -97,7 +97,7 @@ class Values:
             return text
         filled = self._fill_reads(filled, notes)
         if "uuid" in self._varying:
-            filled = _UUID.sub(lambda found: self._fill_uuid(found[0]), filled)
+            filled = _UUID.sub(lambda match: self._fill_uuid(match[0]), filled)
         if not _list_words(VARIABLE.sub(" ", filled)) <= self._words:
             notes.append(self._explain_computed())
         return filled
@@ -112,7 +112,7 @@ class Values:
 
     def _fill_reads(self, text: str, notes: list[str]) -> str:
         # The longest first, and of equal ones the latest.
-        for read in sorted(self._reads, key=lambda each: len(each.value))[::-1]:
+        for read in sorted(self._reads, key=lambda read: len(read.value))[::-1]:
             is_also_written = _list_words(read.value) <= self._words and read.value != text.strip()
             if is_also_written or self._replace(text, {read.value: "X"}, whole_words=True) == text:
                 continue
@@ -152,7 +152,7 @@ class Values:
             return text
         values = "|".join(map(re.escape, sorted(variables, key=len, reverse=True)))
         pattern = rf"{VARIABLE.pattern}|" + (rf"(?<![^\W_])(?:{values})(?![^\W_])" if whole_words else values)
-        return re.sub(pattern, lambda found: found[0] if found[1] else refer_to(variables[found[0]]), text)
+        return re.sub(pattern, lambda match: match[0] if match[1] else refer_to(variables[match[0]]), text)
 
 
 def _list_words(text: str) -> set[str]:

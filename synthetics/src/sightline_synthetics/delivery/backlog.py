@@ -21,7 +21,7 @@ _HEADINGS = {State.WAITING: "waiting for the intake", State.SENDING: "being sent
 
 
 @dataclass(frozen=True, slots=True)
-class Contents:
+class Backlog:
     """The numbers of all items that were not sent, and the latest of those that stay local."""
 
     tallies: tuple[Tally, ...]
@@ -42,9 +42,9 @@ class Contents:
         for state, heading in _HEADINGS.items():
             if tallies := [tally for tally in self.tallies if tally.state is state]:
                 yield f"{state}: {heading}"
-            for journey, group in groupby(tallies, lambda each: each.journey):
+            for journey, group in groupby(tallies, lambda tally: tally.journey):
                 own = list(group)
-                first, last = min(each.first for each in own), max(each.last for each in own)
+                first, last = min(tally.first for tally in own), max(tally.last for tally in own)
                 yield f"  {journey}: {describe_kinds(own)}, from {format_timestamp(first)} to {format_timestamp(last)}"
         if self.items:
             yield ""
@@ -55,7 +55,7 @@ class Contents:
             yield "--limit 0 lists all"
 
 
-def read_contents(path: Path, limit: int | None) -> Contents:
+def read_backlog(path: Path, limit: int | None) -> Backlog:
     """Return the contents of a spool, with at most `limit` items.
 
     Raises:
@@ -64,7 +64,7 @@ def read_contents(path: Path, limit: int | None) -> Contents:
     try:
         with closing(Spool(path)) as spool:
             items = spool.list_items(KEPT, -1 if limit is None else limit + 1)
-            return Contents(tuple(spool.count()), tuple(items[:limit]), limit is not None and len(items) > limit)
+            return Backlog(tuple(spool.count()), tuple(items[:limit]), limit is not None and len(items) > limit)
     except (sqlite3.Error, OSError) as error:
         fix = "if the file is damaged, move it away; the runner creates a new one"
         raise SightlineError("cannot read the spool", where=str(path), why=str(error), help=fix) from None

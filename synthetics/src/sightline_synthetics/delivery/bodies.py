@@ -23,10 +23,10 @@ if TYPE_CHECKING:
 
 SERVICE = "journeys"
 BUCKET_S = 10
-_COUNT, _GAUGE = 1, 3
+_COUNT, _GAUGE = 1, 3  # the metric types of /api/v2/series
 _CHECK_FIELDS = ("name", "summary", "kind", "every_s", "budget_s", "tags", "locations", "owner", "runbook")
 _STATUSES = {Cause.PASSED: "info", Cause.FAILED: "error"}
-_LONGEST_ERROR = 1000
+_MAX_ERROR_LENGTH = 1000
 
 
 @dataclass(frozen=True, slots=True)
@@ -68,7 +68,7 @@ def build_log(check: Check, result: RunResult, origin: Origin) -> Item:
         "ddtags": ",".join(origin.tag({"journey": result.journey, "location": result.location, "cause": result.cause})),
         "timestamp": int(result.started_at * 1000),
         "status": _STATUSES.get(result.cause, "warn"),
-        "message": f"{message}: {flat(result.error, _LONGEST_ERROR)}" if result.error else message,
+        "message": f"{message}: {flat(result.error, _MAX_ERROR_LENGTH)}" if result.error else message,
         "sightline.record": "journey_run",
         "run": result.as_json(),
         "check": {name: getattr(check, name) for name in _CHECK_FIELDS},
@@ -98,7 +98,7 @@ def build_events(result: RunResult, before: Health, after: Health, origin: Origi
         changes.append(("failing", "success", f"Recovered: {subject}", f"{FAILURES} of the last {OUT_OF} runs passed."))
     ended = int(result.started_at + result.duration_ms / 1000)
     # The error may quote the site, and Datadog notifies each @handle in an event.
-    error = flat(result.error or "", _LONGEST_ERROR).replace("@", "@\N{ZERO WIDTH SPACE}")
+    error = flat(result.error or "", _MAX_ERROR_LENGTH).replace("@", "@\N{ZERO WIDTH SPACE}")
     for state, level, title, text in changes:
         body = {
             "title": title,

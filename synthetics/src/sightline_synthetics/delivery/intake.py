@@ -14,7 +14,7 @@ from sightline_synthetics.delivery.items import Item, Kind
 MAX_EVIDENCE_BYTES = 32 * 2**20
 
 
-class Intake(Connection):
+class IntakeClient(Connection):
     """Sends the items of a spool."""
 
     def find_host(self, kind: Kind) -> str:

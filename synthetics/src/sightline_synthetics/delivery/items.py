@@ -75,7 +75,7 @@ class Item:
 
 
 @dataclass(frozen=True, slots=True)
-class Standing:
+class HealthRecord:
     """The health of a check at a location; it is reported until `until`. Times are Unix seconds."""
 
     env: str

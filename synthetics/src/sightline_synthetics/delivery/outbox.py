@@ -1,4 +1,4 @@
-"""The way of results to the intake."""
+"""Queues results and sends them to the intake."""
 
 from __future__ import annotations
 
@@ -10,13 +10,13 @@ from typing import TYPE_CHECKING
 
 from sightline_datadog.settings import resolve
 from sightline_synthetics.delivery import bodies
-from sightline_synthetics.delivery.intake import Intake
-from sightline_synthetics.delivery.items import Kind, Standing, State
+from sightline_synthetics.delivery.intake import IntakeClient
+from sightline_synthetics.delivery.items import HealthRecord, Kind, State
 from sightline_synthetics.delivery.report import FlushReport
 from sightline_synthetics.delivery.sender import Sender
 from sightline_synthetics.delivery.spool import MAX_BYTES
 from sightline_synthetics.delivery.storage import Storage
-from sightline_synthetics.run_counts import Health, find_longest_silence
+from sightline_synthetics.run_counts import Health, find_max_silence
 from sightline_telemetry.settings import from_env
 
 if TYPE_CHECKING:
@@ -30,7 +30,7 @@ if TYPE_CHECKING:
 
     History = Callable[[str, str], Sequence[Cause] | None]
 
-_FINAL_TURN_S = 5
+_FINAL_LOCK_TIMEOUT_S = 5
 _UNSENT = frozenset({State.WAITING, State.SENDING})
 
 
@@ -45,7 +45,7 @@ class Outbox:
     def __init__(
         self,
         storage: Storage,
-        intake: Intake,
+        intake: IntakeClient,
         origin: bodies.Origin,
         clock: Callable[[], float],
         *,
@@ -62,7 +62,7 @@ class Outbox:
         self._sender = Sender(intake, clock)
         self._flushing = threading.Lock()
         self._gauged: object = None
-        self._reported = {_identify(each): each.total for each in self._count()}
+        self._reported = {_identify(tally): tally.total for tally in self._count()}
 
     @classmethod
     @contextmanager
@@ -92,7 +92,7 @@ class Outbox:
         """
         settings = from_env(bodies.SERVICE, environ)
         origin = bodies.Origin(settings.env, settings.version, settings.tags)
-        intake = Intake(resolve(environ, both_keys=False), clock)
+        intake = IntakeClient(resolve(environ, both_keys=False), clock)
         with closing(intake), closing(Storage(path, max_bytes)) as storage:
             yield cls(storage, intake, origin, clock, metrics=metrics, gauges=metrics if gauges is None else gauges)
 
@@ -106,15 +106,15 @@ class Outbox:
         with self._storage.lock:
             if self._storage.has(log.key):
                 return
-            standing = self._renew_standing(check, result.location)
-            before = standing.health if earlier is None else Health.of(earlier)
+            record = self._renew_health_record(check, result.location)
+            before = record.health if earlier is None else Health.of(earlier)
             after = before.add(result.cause)
             items = [log, *bodies.build_events(result, before, after, self._origin), *evidence]
 
             def build(spool_id: str) -> list[Item]:
                 return [*items, *(bodies.build_metrics(result, self._origin, spool_id) if self._metrics else ())]
 
-            self._storage.add(build, [replace(standing, health=after)])
+            self._storage.add(build, [replace(record, health=after)])
 
     def add_skipped(self, check: Check, location: str, slot_time: float, state: str) -> None:
         """Count a slot without a result: `maintenance`, `overlap`, `missed` or `interrupted`.
@@ -125,8 +125,8 @@ class Outbox:
             return
         slot = (slot_time, str(state))
         with self._storage.lock:
-            standings = [self._renew_standing(check, location)] if state == "maintenance" else []
-            self._storage.add(lambda own: [bodies.build_skipped(check, location, slot, self._origin, own)], standings)
+            records = [self._renew_health_record(check, location)] if state == "maintenance" else []
+            self._storage.add(lambda own: [bodies.build_skipped(check, location, slot, self._origin, own)], records)
 
     def flush(self, *, final: bool = False) -> FlushReport:
         """Send what is due, for a few seconds at most, and never raise for the intake or the file.
@@ -141,7 +141,7 @@ class Outbox:
             self._sender.drain(storage.memory)
             storage.memory.expire(self._clock())
             storage.restore()
-            with storage.taking_turn(_FINAL_TURN_S if final else 0) as spool, storage.guarding():
+            with storage.locked_for_sending(_FINAL_LOCK_TIMEOUT_S if final else 0) as spool, storage.catching_errors():
                 if spool:
                     spool.recover()
                     self._sender.drain(spool)
@@ -149,44 +149,44 @@ class Outbox:
                         spool.expire(self._clock())
             return self._report()
 
-    def _renew_standing(self, check: Check, location: str) -> Standing:
+    def _renew_health_record(self, check: Check, location: str) -> HealthRecord:
         key, now = (self._origin.env, check.name, location), self._clock()
-        known = self._storage.find_standings(lambda spool: spool.find_standing(*key))
+        known = self._storage.find_health_records(lambda spool: spool.find_health_record(*key))
         health, updated = (known[0].health, max(now, known[0].updated + 0.001)) if known else (Health(), now)
-        return Standing(*key, health, updated, now + find_longest_silence(check))
+        return HealthRecord(*key, health, updated, now + find_max_silence(check))
 
     def _send_gauges(self) -> None:
         """Send the health of each check every ten seconds, and at once when it changes."""
         now = self._clock()
-        standings = self._storage.find_standings(lambda spool: spool.list_standings(now))
-        state = (bodies.floor_to_bucket(now), standings)
+        records = self._storage.find_health_records(lambda spool: spool.list_health_records(now))
+        state = (bodies.floor_to_bucket(now), records)
         if state == self._gauged:
             return
         series: list[dict[str, object]] = []
-        shared = self._read_history(standings)
-        for standing in standings:
-            health = shared.get((standing.journey, standing.location), standing.health)
-            series += bodies.build_gauges(standing.env, standing.journey, standing.location, health, now)
+        shared = self._read_history(records)
+        for record in records:
+            health = shared.get((record.journey, record.location), record.health)
+            series += bodies.build_gauges(record.env, record.journey, record.location, health, now)
         if self._sender.send_gauges(series):
             self._gauged = state
 
-    def _read_history(self, standings: Sequence[Standing]) -> dict[tuple[str, str], Health]:
-        found = {}
-        for standing in standings:
-            causes = self.history(standing.journey, standing.location) if self.history else None
+    def _read_history(self, records: Sequence[HealthRecord]) -> dict[tuple[str, str], Health]:
+        health = {}
+        for record in records:
+            causes = self.history(record.journey, record.location) if self.history else None
             if causes is None:  # each further call would wait for the same timeout
                 break
             if causes:
-                found[standing.journey, standing.location] = Health.of(causes)
-        return found
+                health[record.journey, record.location] = Health.of(causes)
+        return health
 
     def _count(self) -> list[Tally]:
         tallies: dict[tuple[State, Kind, str], Tally] = {}
         for spool in self._storage.spools:
-            with self._storage.guarding():
-                for each in spool.count():
-                    other = tallies.get(_identify(each))
-                    tallies[_identify(each)] = replace(each, total=each.total + other.total) if other else each
+            with self._storage.catching_errors():
+                for tally in spool.count():
+                    other = tallies.get(_identify(tally))
+                    tallies[_identify(tally)] = replace(tally, total=tally.total + other.total) if other else tally
         return list(tallies.values())
 
     def _report(self) -> FlushReport:
@@ -195,7 +195,7 @@ class Outbox:
         self._reported |= {_identify(tally): tally.total for tally in tallies}
         waiting = sum(tally.total for tally in tallies if tally.state in _UNSENT)
         problems = filter(None, (*self._sender.problems, self._storage.problem))
-        given_up = tuple(each for each in grown if each.total > 0 and each.state not in _UNSENT)
+        given_up = tuple(tally for tally in grown if tally.total > 0 and tally.state not in _UNSENT)
         return FlushReport(self._sender.sent, waiting, tuple(problems), given_up)
 
 

@@ -1,4 +1,4 @@
-"""What the operator is told about delivery."""
+"""The report of a flush."""
 
 from __future__ import annotations
 
@@ -48,7 +48,7 @@ class FlushReport:
         """Return lines for the operator; none if all is well."""
         lines = list(self.problems)
         for state, meaning in MEANINGS.items():
-            if tallies := [each for each in self.given_up if each.state is state]:
+            if tallies := [tally for tally in self.given_up if tally.state is state]:
                 names = sorted({tally.journey for tally in tallies})
                 shown = ", ".join(names[:5]) + (f" and {len(names) - 5} more" if len(names) > 5 else "")
                 lines.append(f"{meaning}: {describe_kinds(tallies)} of {shown}; see `sightline journeys spool`")

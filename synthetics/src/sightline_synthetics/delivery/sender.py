@@ -15,7 +15,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
 
     from sightline_datadog.intake import Answer
-    from sightline_synthetics.delivery.intake import Intake
+    from sightline_synthetics.delivery.intake import IntakeClient
     from sightline_synthetics.delivery.items import Item
     from sightline_synthetics.delivery.spool import Spool
 
@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 _BATCHES = {Kind.COUNT: 500, Kind.LOG: 200, Kind.DURATION: 50, Kind.EVENT: 1, Kind.EVIDENCE: 1}
 _BATCH_BYTES = 400_000
 _BACKOFF = RetryPolicy(first_s=4, longest_s=15)
-_LONGEST_WAIT_S = 600
+_MAX_RETRY_AFTER_S = 600
 _FLUSH_S, _FINAL_FLUSH_S = 4, 10
 
 
@@ -40,7 +40,7 @@ class _Route:
 class Sender:
     """Sends for one thread at a time. A flush is `begin`, then the methods that send."""
 
-    def __init__(self, intake: Intake, clock: Callable[[], float]) -> None:
+    def __init__(self, intake: IntakeClient, clock: Callable[[], float]) -> None:
         self._intake = intake
         self._clock = clock
         self._routes = {kind: _Route() for kind in Kind}
@@ -54,8 +54,11 @@ class Sender:
     @property
     def problems(self) -> list[str]:
         """Why items wait."""
-        found = dict.fromkeys(route.problem for route in self._routes.values() if route.problem)
-        return [*(f"results wait in the spool: {problem}" for problem in found), *filter(None, [self._gauge_problem])]
+        distinct = dict.fromkeys(route.problem for route in self._routes.values() if route.problem)
+        return [
+            *(f"results wait in the spool: {problem}" for problem in distinct),
+            *filter(None, [self._gauge_problem]),
+        ]
 
     def begin(self, *, final: bool) -> None:
         """Start a flush. The final one does not wait for a backoff, and has more time."""
@@ -149,7 +152,7 @@ class Sender:
     def _is_open(self, kind: Kind) -> bool:
         route, now = self._routes[kind], self._clock()
         # The upper bounds end a pause if the clock is set back.
-        paused = 0 < route.not_before - now <= _LONGEST_WAIT_S
+        paused = 0 < route.not_before - now <= _MAX_RETRY_AFTER_S
         backing_off = 0 < route.retry_at - now <= _BACKOFF.longest_s and not self._final
         return not paused and not backing_off and self._reachable.get(self._intake.find_host(kind), True)
 
@@ -160,6 +163,6 @@ class Sender:
     def _note_failure(self, kind: Kind, answer: Answer) -> None:
         now, failures = self._clock(), min(self._routes[kind].failures + 1, 10)
         retry_at = now + _BACKOFF.backoff(failures)
-        self._routes[kind] = _Route(failures, retry_at, now + min(answer.wait_s, _LONGEST_WAIT_S), answer.why)
+        self._routes[kind] = _Route(failures, retry_at, now + min(answer.wait_s, _MAX_RETRY_AFTER_S), answer.why)
         if not answer.status:  # the other kinds would wait for the same timeout
             self._reachable[self._intake.find_host(kind)] = False

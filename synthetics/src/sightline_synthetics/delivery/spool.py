@@ -1,7 +1,4 @@
-"""The items that wait for the intake, and those that stay local.
-
-@@Opens the SQLite file of a spool.
-"""
+"""The SQLite store of the items that wait for the intake, and of those that stay local."""
 
 from __future__ import annotations
 
@@ -15,7 +12,7 @@ from pathlib import Path
 from typing import Any
 
 from sightline_core.errors import SightlineError
-from sightline_synthetics.delivery.items import KEPT, Item, Kind, Standing, State
+from sightline_synthetics.delivery.items import KEPT, HealthRecord, Item, Kind, State
 from sightline_synthetics.delivery.report import Tally
 from sightline_synthetics.run_counts import Health
 
@@ -24,7 +21,7 @@ KEEP_S = 7 * 86_400
 MARGIN_S = 10
 """An item expires this much earlier, because a request takes time and Datadog drops late points silently."""
 _SENT_KEPT_S = 2 * 3600
-_DROP_AT_ONCE = 100
+_DROP_BATCH_SIZE = 100
 _INSERT = """INSERT INTO items VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?) ON CONFLICT (key) DO UPDATE
     SET total = total + excluded.total, runs = trim(runs || ' ' || excluded.runs), body = excluded.body,
         state = 'waiting' WHERE kind = 'count'"""
@@ -62,7 +59,7 @@ class Spool:
     """
 
     def __init__(self, path: Path | None, max_bytes: int = MAX_BYTES) -> None:
-        self._connection, self.id = connect(path)
+        self._connection, self.id = _connect(path)
         self._max_bytes = max_bytes
         self._lock = threading.RLock()
         self._unsaved: dict[str, dict[str, Any]] = {}
@@ -78,28 +75,30 @@ class Spool:
             self.mark((), State.SENT)
             self._connection.close()
 
-    def add(self, items: Sequence[Item], standings: Sequence[Standing] = ()) -> None:
+    def add(self, items: Sequence[Item], records: Sequence[HealthRecord] = ()) -> None:
         """Store all or nothing. If the spool is full, the oldest items are deleted, and counted."""
         with self._transaction() as connection:
             connection.executemany(_INSERT, map(astuple, items))
-            for each in standings:
-                failures = "".join(str(int(failed)) for failed in each.health.failures)
-                row = (each.env, each.journey, each.location, failures, each.health.unanswered, each.updated)
-                connection.execute("REPLACE INTO standings VALUES (?, ?, ?, ?, ?, ?, ?)", (*row, each.until))
+            for record in records:
+                failures = "".join(str(int(failed)) for failed in record.health.failures)
+                row = (record.env, record.journey, record.location, failures, record.health.unanswered, record.updated)
+                connection.execute("REPLACE INTO standings VALUES (?, ?, ?, ?, ?, ?, ?)", (*row, record.until))
             self._make_room()
 
     def has(self, key: str) -> bool:
         """Whether an item is known. Those that were sent are forgotten after two hours."""
         return bool(self._read("SELECT 1 FROM items WHERE key = ?", key))
 
-    def find_standing(self, env: str, journey: str, location: str) -> list[Standing]:
-        """Return the standing of a check at a location, if it has one."""
+    def find_health_record(self, env: str, journey: str, location: str) -> list[HealthRecord]:
+        """Return the record of a check at a location, if it has one."""
         rows = self._read("SELECT * FROM standings WHERE (env, journey, location) = (?, ?, ?)", env, journey, location)
-        return [_read_standing(row) for row in rows]
+        return [_read_health_record(row) for row in rows]
 
-    def list_standings(self, now: float = 0) -> list[Standing]:
-        """Return the standings that are still reported at this time."""
-        return [_read_standing(row) for row in self._read("SELECT * FROM standings WHERE until >= ?", now)]
+    def list_health_records(self, now: float = 0) -> list[HealthRecord]:
+        """Return the records that are still reported at this time."""
+        return [_read_health_record(row) for row in self._read("SELECT * FROM standings WHERE until >= ?", now)]
+
+    list_standings = list_health_records  # the old name
 
     def list_due(self, kind: Kind, now: float, limit: int, *, newest: bool) -> list[Item]:
         """Return the newest or the oldest waiting items that the intake still accepts."""
@@ -167,7 +166,7 @@ class Spool:
 
     def _make_room(self) -> None:
         for state in (*KEPT, State.SENT, State.WAITING):
-            while self._read(_SIZE)[0][0] > self._max_bytes and self._delete(_OLDEST, state, _DROP_AT_ONCE):
+            while self._read(_SIZE)[0][0] > self._max_bytes and self._delete(_OLDEST, state, _DROP_BATCH_SIZE):
                 pass
 
     def _delete(self, condition: str, *values: object) -> int:
@@ -199,12 +198,14 @@ def _read_item(row: Sequence[Any]) -> Item:
     return Item(Kind(kind), key, at, body, journey, location, runs, total, State(state), why)
 
 
-def _read_standing(row: Sequence[Any]) -> Standing:
+def _read_health_record(row: Sequence[Any]) -> HealthRecord:
     env, journey, location, failures, unanswered, updated, until = row
-    return Standing(env, journey, location, Health(tuple(each == "1" for each in failures), unanswered), updated, until)
+    return HealthRecord(
+        env, journey, location, Health(tuple(digit == "1" for digit in failures), unanswered), updated, until
+    )
 
 
-def connect(path: Path | None) -> tuple[sqlite3.Connection, str]:
+def _connect(path: Path | None) -> tuple[sqlite3.Connection, str]:
     """Open or create a spool, in memory if `path` is None; return the connection and the spool's random ID.
 
     Raises:

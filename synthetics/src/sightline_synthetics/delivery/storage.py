@@ -12,14 +12,14 @@ from contextlib import contextmanager, suppress
 from pathlib import Path
 
 from sightline_core.errors import SightlineError
-from sightline_synthetics.delivery.items import KEPT, Item, Standing, State
+from sightline_synthetics.delivery.items import KEPT, HealthRecord, Item, State
 from sightline_synthetics.delivery.spool import Spool
 
 _MEMORY_BYTES = 64 * 2**20
 
 
 class Storage:
-    """Stores items without ever raising for the file. Whoever reads a standing to replace it holds `lock`.
+    """Stores items without ever raising for the file. Whoever reads a record to replace it holds `lock`.
 
     Raises:
         SightlineError: a later release has written the file.
@@ -28,11 +28,11 @@ class Storage:
     def __init__(self, path: Path, max_bytes: int) -> None:
         self._path = path
         self._max_bytes = max_bytes
-        self._turn: int | None = None
+        self._lock_descriptor: int | None = None
         self.lock = threading.RLock()
         self.problem = ""
         self.file: Spool | None = None
-        with self.guarding():
+        with self.catching_errors():
             self.file = Spool(path, max_bytes)
         self.memory = Spool(None, min(max_bytes, _MEMORY_BYTES))
 
@@ -46,10 +46,10 @@ class Storage:
         self.restore()
         for spool in self.spools:
             spool.close()
-        self._end_turn()
+        self._unlock()
 
     @contextmanager
-    def guarding(self) -> Iterator[None]:
+    def catching_errors(self) -> Iterator[None]:
         """Turn an error of the file into `problem`."""
         try:
             yield
@@ -57,64 +57,64 @@ class Storage:
             why = error.strerror if isinstance(error, OSError) else error
             self.problem = f"cannot use the spool {self._path} ({why}): results wait in memory, not beyond the exit"
 
-    def add(self, build: Callable[[str], Sequence[Item]], standings: Sequence[Standing]) -> None:
+    def add(self, build: Callable[[str], Sequence[Item]], records: Sequence[HealthRecord]) -> None:
         """Store the items that `build` returns for the ID of a spool."""
         with self.lock:
             if self.file:
-                with self.guarding():
-                    self.file.add(build(self.file.id), standings)
+                with self.catching_errors():
+                    self.file.add(build(self.file.id), records)
                     self.problem = ""
                     return
-            self.memory.add(build(self.memory.id), standings)
+            self.memory.add(build(self.memory.id), records)
 
     def has(self, key: str) -> bool:
         """Whether an item is known."""
-        with self.lock, self.guarding():
+        with self.lock, self.catching_errors():
             if any(spool.has(key) for spool in self.spools):
                 return True
         return False
 
-    def find_standings(self, read: Callable[[Spool], Iterable[Standing]]) -> list[Standing]:
+    def find_health_records(self, read: Callable[[Spool], Iterable[HealthRecord]]) -> list[HealthRecord]:
         """Return what `read` finds in the spools; of each check and location the newest."""
-        found: list[Standing] = []
+        records: list[HealthRecord] = []
         with self.lock:
             for spool in reversed(self.spools):
-                with self.guarding():
-                    found += read(spool)
-        found.sort(key=lambda each: each.updated)
-        return list({(each.env, each.journey, each.location): each for each in found}.values())
+                with self.catching_errors():
+                    records += read(spool)
+        records.sort(key=lambda record: record.updated)
+        return list({(record.env, record.journey, record.location): record for record in records}.values())
 
     def restore(self) -> None:
         """Move what is in memory to the file, if that works again."""
-        with self.lock, self.guarding(), suppress(SightlineError):
+        with self.lock, self.catching_errors(), suppress(SightlineError):
             if self.file is None:
                 self.file = Spool(self._path, self._max_bytes)
                 self.problem = ""
-            items, standings = self.memory.list_items([State.WAITING, *KEPT]), self.memory.list_standings()
-            if items or (standings and not self.problem):
-                self.file.add(items, self.find_standings(Spool.list_standings))
+            items, records = self.memory.list_items([State.WAITING, *KEPT]), self.memory.list_health_records()
+            if items or (records and not self.problem):
+                self.file.add(items, self.find_health_records(Spool.list_health_records))
                 self.memory.close()
                 # With a new ID, the next counts in memory cannot replace those that have moved.
                 self.memory, self.problem = Spool(None, min(self._max_bytes, _MEMORY_BYTES)), ""
 
     @contextmanager
-    def taking_turn(self, wait_s: float) -> Iterator[Spool | None]:
-        """Yield the file's spool, unless another process is sending from it. A killed one's turn ends at once."""
-        if self.file and self._turn is None:
-            with self.guarding(), suppress(BlockingIOError):
-                self._turn = _lock_file(self._path.with_name(f"{self._path.name}.lock"), wait_s)
+    def locked_for_sending(self, wait_s: float) -> Iterator[Spool | None]:
+        """Yield the file's spool, unless another process is sending from it. A killed one releases the lock."""
+        if self.file and self._lock_descriptor is None:
+            with self.catching_errors(), suppress(BlockingIOError):
+                self._lock_descriptor = _lock_file(self._path.with_name(f"{self._path.name}.lock"), wait_s)
         try:
-            yield self.file if self._turn is not None else None
+            yield self.file if self._lock_descriptor is not None else None
         finally:
             # While the file does not know what was sent, another process would send it again.
             if self.file and self.file.saved:
-                self._end_turn()
+                self._unlock()
 
-    def _end_turn(self) -> None:
-        if self._turn is not None:
-            fcntl.flock(self._turn, fcntl.LOCK_UN)  # a forked child may have the file open, too
-            os.close(self._turn)
-            self._turn = None
+    def _unlock(self) -> None:
+        if self._lock_descriptor is not None:
+            fcntl.flock(self._lock_descriptor, fcntl.LOCK_UN)  # a forked child may have the file open, too
+            os.close(self._lock_descriptor)
+            self._lock_descriptor = None
 
 
 def _lock_file(path: Path, wait_s: float) -> int:

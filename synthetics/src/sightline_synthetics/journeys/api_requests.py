@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 
 _METHODS = ("get", "head", "post", "put", "patch", "delete")
 _REDIRECTS = frozenset({301, 302, 303, 307, 308})
-_MOST_REDIRECTS = 20
+_MAX_REDIRECTS = 20
 _BODY = ("data", "form", "multipart")
 _REFUSAL = re.compile(
     r"\b(?:ECONNREFUSED|ECONNRESET|ENOTFOUND|EAI_AGAIN|EHOSTUNREACH|EPROTO)\b|socket hang up|aborted|.*certificate.*"
@@ -50,13 +50,13 @@ class ApiRequests:
         if not isinstance(url_or_request, str):
             return APIRequestContext.fetch(self._client, url_or_request, **options)
         url = urljoin(self._options.get("base_url") or "", url_or_request)
-        most = options.pop("max_redirects", self._options.get("max_redirects"))
+        max_redirects = options.pop("max_redirects", self._options.get("max_redirects"))
         must_succeed = options.pop("fail_on_status_code", self._options.get("fail_on_status_code"))
         options["method"] = (options.get("method") or "GET").upper()
-        for _ in range((_MOST_REDIRECTS if most is None else most) + 1):
+        for _ in range((_MAX_REDIRECTS if max_redirects is None else max_redirects) + 1):
             response = self._send(url, options)
             location = response.headers.get("location")
-            if response.status not in _REDIRECTS or not location or most == 0:
+            if response.status not in _REDIRECTS or not location or max_redirects == 0:
                 if must_succeed and response.status >= 400:
                     raise PlaywrightError(f"{response.status} {response.status_text}")
                 return response

@@ -17,13 +17,13 @@ from sightline_synthetics.journeys import diagnosis, failures
 from sightline_synthetics.journeys.browser import BrowserMissingError
 from sightline_synthetics.journeys.capture import capture_evidence
 from sightline_synthetics.journeys.failures import OverBudgetError
-from sightline_synthetics.journeys.messages import NOT_RECORDED, STOPPED, Done
+from sightline_synthetics.journeys.messages import NOT_RECORDED, Done
 from sightline_synthetics.journeys.network import Network
 from sightline_synthetics.journeys.observations import ErrorAnswer, Failure, Kind, Observation, Role
 from sightline_synthetics.journeys.trace_headers import Origins
-from sightline_synthetics.journeys.verdicts import judge_try
+from sightline_synthetics.journeys.verdicts import evaluate_try
 from sightline_synthetics.journeys.visit import BrowserVisit
-from sightline_synthetics.results import Cause
+from sightline_synthetics.results import STOPPED, Cause
 from sightline_synthetics.secret_values import Redactor, guess_secrets
 
 if TYPE_CHECKING:
@@ -31,9 +31,8 @@ if TYPE_CHECKING:
 
     from playwright.sync_api import BrowserContext
 
-    from sightline_synthetics.journeys.channel import Channel
     from sightline_synthetics.journeys.discovery import JourneyFiles
-    from sightline_synthetics.journeys.messages import Order
+    from sightline_synthetics.journeys.messages import Channel, TryRequest
     from sightline_synthetics.journeys.model import Journey
     from sightline_synthetics.journeys.session import Session
     from sightline_synthetics.journeys.watchdog import Limit, Watchdog
@@ -56,14 +55,14 @@ class Attempt:
     journey: Journey
     _files: JourneyFiles
 
-    def __init__(self, order: Order, session: Session, channel: Channel, watchdog: Watchdog) -> None:
-        self.order, self._session, self._channel, self._watchdog = order, session, channel, watchdog
-        self._redactor = Redactor([*guess_secrets(os.environ), unquote(urlsplit(order.target).password or "")])
-        self.network = Network(Origins.of([order.target]), self._on_error)
+    def __init__(self, request: TryRequest, session: Session, channel: Channel, watchdog: Watchdog) -> None:
+        self.request, self._session, self._channel, self._watchdog = request, session, channel, watchdog
+        self._redactor = Redactor([*guess_secrets(os.environ), unquote(urlsplit(request.target).password or "")])
+        self.network = Network(Origins.of([request.target]), self._on_error)
         self.visit = BrowserVisit(
             session.contexts,
-            target=remove_login(order.target),
-            headers=order.headers,
+            target=remove_login(request.target),
+            headers=request.headers,
             channel=channel,
             watchdog=watchdog,
             network=self.network,
@@ -77,14 +76,14 @@ class Attempt:
     @property
     def passed(self) -> bool:
         """Whether nothing has gone wrong."""
-        return judge_try(self._observe()).cause is Cause.PASSED
+        return evaluate_try(self._observe()).cause is Cause.PASSED
 
     def begin(self, journey: Journey, files: JourneyFiles, *, kept_login: bool) -> None:
         """Have the worker's browsers work for this journey."""
         self.journey, self._files = journey, files
         self._seen = Observation(kept_login=kept_login, fail_on=journey.fail_on)
-        self.network.origins = Origins.of([self.order.target, *journey.origins])
-        self._session.begin(journey, self.order.target, self.visit)
+        self.network.origins = Origins.of([self.request.target, *journey.origins])
+        self._session.begin(journey, self.request.target, self.visit)
 
     def refuse(self, error: BaseException) -> Done:
         """End a try that cannot start."""
@@ -94,7 +93,7 @@ class Attempt:
         wrong = wrong and "closed" not in str(error) and not failures.RUNNER_NETWORK.search(str(error))
         message = failures.summarise(error, self._redactor.text)
         self._end(Failure(kind=Kind.MISUSE if wrong else Kind.RUNNER, message=message))
-        return Done(reusable=wrong and not self._watchdog.interrupted and not self.order.collected)
+        return Done(reusable=wrong and not self._watchdog.interrupted and not self.request.collected)
 
     def start(self) -> None:
         """Note that the journey's code is about to run."""
@@ -104,13 +103,13 @@ class Attempt:
 
     @contextmanager
     def running(self, wait_s: float = float("inf")) -> Iterator[None]:
-        """Run the block within the journey's budget and the order's observer."""
+        """Run the block within the journey's budget and the request's observer."""
         visit, observer = self.visit, None
-        if self.order.observer:
+        if self.request.observer:
             if (page := self._session.find_page()) is None:
                 raise SightlineError("the test gets no page from a fixture, so its steps cannot be recorded")
             visit.page, visit.context = page, page.context
-            observer = pkgutil.resolve_name(self.order.observer)(visit)
+            observer = pkgutil.resolve_name(self.request.observer)(visit)
         with visit.budget("the journey", self.journey.budget_s, wait_s=wait_s), observer or nullcontext():
             yield
         self._done = Done(observed=observer and observer.data())
@@ -151,7 +150,7 @@ class Attempt:
             return
         if not self._seen.ended:
             if self.journey.fail_on:
-                self._hear_page()
+                self._drain_page_events()
             self._end(None)
         self._concluded = True
         self.visit.restore_timeouts()
@@ -162,7 +161,7 @@ class Attempt:
         elif self._session.paused:
             self._done = Done(evidence_error=NOT_RECORDED)
         elif self.network.waits and not self.passed:
-            places = {"scratch": self._channel.scratch, "directory": self.order.evidence}
+            places = {"scratch": self._channel.scratch, "directory": self.request.evidence}
             files, error = capture_evidence(self._session, self.network, self._redactor, self._watchdog, **places)
             self._done = Done(evidence=files, evidence_error=error)
             self.report()  # without the secrets that were found in the trace
@@ -214,7 +213,7 @@ class Attempt:
             self._gone = True
             return
         if "ERR_ABORTED" in failure.message:
-            self._hear_page()  # a page that crashes aborts its navigation first
+            self._drain_page_events()  # a page that crashes aborts its navigation first
         if crash := self._session.crash:
             by_site = crash != "killed" and self._uses_known_good_page()
             message = f"the page has crashed\n{failure.message}" if by_site else "the page has crashed or was killed"
@@ -233,7 +232,7 @@ class Attempt:
             return time.monotonic() - began < KNOWN_GOOD_S
         return False
 
-    def _hear_page(self) -> None:
+    def _drain_page_events(self) -> None:
         """Wait for the events that the page has already caused."""
         with suppress(Exception, OverBudgetError), self._watchdog.limit(PING_TIMEOUT_S):
             if page := self._session.find_page():

@@ -2,29 +2,40 @@
 
 from __future__ import annotations
 
+import base64
+import hashlib
 import os
 import shlex
 import shutil
 import signal
+import socket
+import ssl
 import sys
 import time
 from collections.abc import Callable, Collection, Mapping, Sequence
 from contextlib import suppress
 from pathlib import Path
+from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
 
 import psutil
 
 from sightline_core.errors import SightlineError
+from sightline_core.http_client import Tls
 from sightline_core.loopback import is_loopback
 from sightline_core.programs import require_program
 from sightline_core.suggestions import suggestion
 
-VARIABLE = "SIGHTLINE_CHROMIUM"
+if TYPE_CHECKING:
+    from sightline_synthetics.journeys.trace_headers import Origins
+
+CHROMIUM_VARIABLE = "SIGHTLINE_CHROMIUM"
 # The headless shell comes first, because it needs a third of the CPU time.
 ON_PATH = ("chromium-headless-shell", "chromium", "google-chrome")
 _LAST_BLOCKED_PORT = 10_080
 """Chromium refuses some ports up to this one, even if they are the target's."""
+
+_HANDSHAKE_TIMEOUT_S = 5.0
 
 
 class BrowserMissingError(SightlineError):
@@ -37,7 +48,7 @@ def find_executable(environ: Mapping[str, str], which: Callable[[str], str | Non
     Raises:
         SightlineError: SIGHTLINE_CHROMIUM is not an executable file.
     """
-    if environ.get(VARIABLE):
+    if environ.get(CHROMIUM_VARIABLE):
         return require_program("chromium", environ)
     return next((path for path in map(which, ON_PATH) if path), None)
 
@@ -64,7 +75,7 @@ def require_device(device: str, devices: Collection[str]) -> None:
 
 
 def build_arguments(target: str, *, as_root: bool, pinned_keys: Sequence[str] = (), isolated: bool = True) -> list[str]:
-    """Return the browser's command-line options for a run against `target`; see `certificates` for `pinned_keys`."""
+    """Return the browser's command-line options for a run against `target`; see `pin_keys` for `pinned_keys`."""
     switches = ["--disable-dev-shm-usage"]
     if as_root:
         # Chromium's sandbox does not work for root, as which containers and CI run.
@@ -108,3 +119,38 @@ def _is_alive(process: psutil.Process) -> bool:
         return process.is_running() and process.status() != psutil.STATUS_ZOMBIE
     except psutil.Error:
         return False
+
+
+def pin_keys(origins: Origins, ca_file: Path) -> tuple[list[str], dict[str, str]]:
+    """Return the hashes of the keys that a private CA has signed, and the verification errors of other origins.
+
+    Chromium has no option to trust a CA, only one to accept certain keys without any check. So each certificate is
+    verified here before each try, with its name and dates. The browser checks the others as usual, but could only
+    report an unknown CA.
+
+    Raises:
+        SightlineError: the file cannot be read.
+    """
+    context = Tls(ca_file=ca_file).context()
+    keys, refused = set(), {}
+    for origin in (urlsplit(name) for name in origins.names if name.startswith("https:")):
+        try:
+            with (
+                socket.create_connection((origin.hostname, origin.port or 443), _HANDSHAKE_TIMEOUT_S) as plain,
+                context.wrap_socket(plain, server_hostname=origin.hostname) as secure,
+            ):
+                keys.add(_hash_key(secure.getpeercert(binary_form=True) or b""))
+        except ssl.SSLCertVerificationError as error:
+            refused[origin.geturl()] = error.verify_message
+        except OSError:
+            continue
+    return sorted(keys), refused
+
+
+def _hash_key(certificate: bytes) -> str:
+    from cryptography import x509
+    from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
+
+    key = x509.load_der_x509_certificate(certificate).public_key()
+    digest = hashlib.sha256(key.public_bytes(Encoding.DER, PublicFormat.SubjectPublicKeyInfo)).digest()
+    return base64.b64encode(digest).decode()

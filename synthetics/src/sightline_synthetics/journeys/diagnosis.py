@@ -1,19 +1,30 @@
-"""Finds out what an exception of a journey means, by the time that led to it and by a second look at the page."""
+"""Classifies an exception of a journey, by the time that led to it and by a second look at the page.
+
+It also distinguishes an exception on the site's data, such as `int("NaN")`, from a mistake in the journey's own data.
+"""
 
 from __future__ import annotations
 
+import dis
+import inspect
+import os
+import re
 import time
 from dataclasses import replace
-from typing import TYPE_CHECKING
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
 
 from playwright.sync_api import Locator
 
 from sightline_synthetics.journeys import failures
+from sightline_synthetics.journeys.failures import find_call
 from sightline_synthetics.journeys.observations import Failure, Kind
-from sightline_synthetics.journeys.site_data_errors import is_about_site
 from sightline_synthetics.journeys.verdicts import explain_by_runner
 
 if TYPE_CHECKING:
+    import asyncio
+    from collections.abc import Iterable
+
     from playwright.sync_api import Page
 
     from sightline_synthetics.journeys.network import Network
@@ -25,12 +36,20 @@ _EXPECT = ("to_", "not_to_")
 _OWN_SHARE = 1 / 3
 """If the journey asked the browser nothing in this last share of its budget, it was not polling the page."""
 
+_CLIENTS = frozenset({"requests", "httpx", "urllib", "urllib3", "http"})
+_DATA = (str, bytes, dict, list, tuple, set)
+_WRONG_TYPE = re.compile(
+    r"\bNoneType\b|indices must be|not (?:subscriptable|iterable)|'(?:list|str)' .* attribute 'get'"
+)
+_LIBRARIES = ("<", str(Path(os.__file__).parent), str(Path(__file__).parents[1]))
+_WORD = re.compile(r"\w+")
+
 
 def describe_failure(error: BaseException, visit: BrowserVisit, network: Network, watchdog: Watchdog) -> Failure:
     """Return the failure that an exception is, without its texts."""
     kind = failures.classify(error)
     limit = visit.exhausted
-    if kind is Kind.EXCEPTION and is_about_site(error, watchdog.calls, network):
+    if kind is Kind.EXCEPTION and _is_about_site(error, watchdog.calls, network):
         kind = Kind.ASSERTION
     if kind is not Kind.WAIT:
         return Failure(kind=kind, message="")
@@ -59,7 +78,7 @@ def measure_wait(kind: Kind, since: float, network: Network, watchdog: Watchdog)
 
 
 def look_again(failure: Failure, error: BaseException, page: Page, network: Network) -> Failure:
-    """If the runner might explain a wait in vain, find out whether the page is wrong nevertheless."""
+    """If the runner might explain a timeout, find out whether the page is wrong nevertheless."""
     call = failures.find_call(error)
     if failure.kind is not Kind.WAIT or call is None or not explain_by_runner(failure):
         return failure
@@ -91,3 +110,42 @@ def _fails_again(call: failures.Call, page: Page) -> bool:
         return False
     page.wait_for_timeout(LOOK_AGAIN_S * 1000)
     return bool(locator.count() == 0)
+
+
+def _is_about_site(error: BaseException, calls: Iterable[asyncio.Task[Any]], network: Network) -> bool:
+    """Whether the expression that failed uses the page, or a value that may stem from the result of one of `calls`."""
+    if network.contacted and (
+        type(error).__module__.partition(".")[0] in _CLIENTS or isinstance(error, ConnectionError)
+    ):
+        return True
+    of_type = isinstance(error, TypeError | AttributeError) and _WRONG_TYPE.search(str(error))
+    if not (of_type or isinstance(error, ValueError | LookupError | ArithmeticError | StopIteration)):
+        return False
+    frames = inspect.getinnerframes(error.__traceback__, 0) if error.__traceback__ else []
+    own = [info for info in frames if not info.filename.startswith(_LIBRARIES) and "-packages" not in info.filename]
+    raiser = frames[-1].frame.f_globals.get("__name__", "") if frames else ""
+    if not own or find_call(error) or raiser.partition(".")[0] in {"os", "playwright", "sightline_synthetics"}:
+        return False
+    results = [call.result() for call in calls if call.done() and not call.cancelled() and not call.exception()]
+    read = [repr(result) for result in results if isinstance(result, (*_DATA, int, float))]
+    words = {word for text in (*read, *(wait.url for wait in network.waits)) for word in _WORD.findall(text.lower())}
+
+    def may_be_read(value: object) -> bool:
+        own_words = _WORD.findall(repr(value).lower()) if isinstance(value, _DATA) else []
+        return network.contacted or (network.answered > 0 and (not own_words or not words.isdisjoint(own_words)))
+
+    operands = _list_operands(own[-1])
+    return bool(read or network.contacted) if operands is None else any(map(may_be_read, operands))
+
+
+def _list_operands(info: inspect.FrameInfo) -> list[object] | None:
+    """Return the local variables of the expression that failed; None for a `raise` or an unpacking, which have none."""
+    first, last, start, end = (number or 0 for number in info.positions or (0, 0, 0, 0))
+    names: list[str] = []
+    for code in dis.get_instructions(info.frame.f_code):
+        line, _, column, _ = (number or 0 for number in code.positions or (0, 0, 0, 0))
+        if code.positions == info.positions and code.opname.startswith(("RAISE", "UNPACK")):
+            return None
+        if (first, start) <= (line, column) <= (last, end) and re.search("LOAD_(FAST|DEREF)", code.opname):
+            names += [code.argval] if isinstance(code.argval, str) else code.argval
+    return [info.frame.f_locals.get(name) for name in names]

@@ -12,6 +12,7 @@ from pathlib import Path
 
 from sightline_core.diagnostics import Diagnostic, Severity, Span, page
 from sightline_core.python_files import PythonFiles
+from sightline_core.shutdown import handle_signals
 from sightline_synthetics.codes import UNUSABLE
 from sightline_synthetics.journeys.model import Journey
 
@@ -30,10 +31,10 @@ class JourneyFiles(PythonFiles):
         findings: list[Diagnostic] = []
         for file in files:
             with limit_time(IMPORT_TIMEOUT_S):
-                found, problems = self.read_file(file)
+                declared, problems = self.read_file(file)
             findings += problems
             # A file may import the journey of another one.
-            for item in found:
+            for item in declared:
                 journeys.setdefault((item.name, item.span), item)
         return list(journeys.values()), findings
 
@@ -43,8 +44,8 @@ class JourneyFiles(PythonFiles):
             module = self.import_file(file.stem, file)
         except (Exception, SystemExit) as error:  # noqa: BLE001 - the user's code may raise anything
             return [], [self.report_import(file, error)]
-        found = [value for value in vars(module).values() if isinstance(value, Journey)]
-        return [self.place(value, value.steps, file) for value in found], []
+        declared = [value for value in vars(module).values() if isinstance(value, Journey)]
+        return [self.place(value, value.steps, file) for value in declared], []
 
     def report_import(self, file: Path, error: BaseException) -> Diagnostic:
         """Return the finding of a file whose import has raised an exception."""
@@ -52,14 +53,14 @@ class JourneyFiles(PythonFiles):
         message = f"cannot import {start.file}: {type(error).__name__}: {error}"
         return report_unusable(message, self.locate_exception(error) or start)
 
-    def place(self, found: Journey, function: Callable[..., object], file: Path) -> Journey:
+    def place(self, journey: Journey, function: Callable[..., object], file: Path) -> Journey:
         """Return a journey with the place of its function, and with paths from its file."""
-        certificate = found.client_certificate
+        certificate = journey.client_certificate
         return replace(
-            found,
+            journey,
             file=file,
             span=self._locate_function(function, file),
-            ca_file=found.ca_file and file.parent / found.ca_file,
+            ca_file=journey.ca_file and file.parent / journey.ca_file,
             client_certificate=certificate and (file.parent / certificate[0], file.parent / certificate[1]),
         )
 
@@ -78,13 +79,12 @@ def limit_time(seconds: int) -> Iterator[None]:
     def interrupt(*_: object) -> None:
         raise TimeoutError(f"the import takes more than {seconds} s")
 
-    before = signal.signal(signal.SIGALRM, interrupt)
-    signal.alarm(seconds)
-    try:
-        yield
-    finally:
-        signal.alarm(0)
-        signal.signal(signal.SIGALRM, before)
+    with handle_signals([signal.SIGALRM], interrupt):
+        signal.alarm(seconds)
+        try:
+            yield
+        finally:
+            signal.alarm(0)
 
 
 def report_unusable(message: str, span: Span | None, fix: str = "") -> Diagnostic:

@@ -33,7 +33,7 @@ class EvidenceStore:
         oldest = _format_time(now - self._keep_s)
         with suppress(OSError):
             for run in self._directory.glob("*/*Z-*"):
-                if (found := _RUN.fullmatch(run.name)) and found[1] < oldest:
+                if (match := _RUN.fullmatch(run.name)) and match[1] < oldest:
                     shutil.rmtree(run, ignore_errors=True)
 
 

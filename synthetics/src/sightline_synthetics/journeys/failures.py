@@ -15,8 +15,8 @@ from playwright.sync_api import Error as PlaywrightError
 from sightline_core.errors import SightlineError
 from sightline_synthetics.journeys.observations import Kind
 
-_LONGEST_MESSAGE = 1000
-_MOST_LINES = 10
+_MAX_MESSAGE_LENGTH = 1000
+_MAX_LINES = 10
 RUNNER_NETWORK = re.compile(
     r"ERR_(?:INTERNET_DISCONNECTED|NETWORK_CHANGED|NETWORK_IO_SUSPENDED|INSUFFICIENT_RESOURCES|OUT_OF_MEMORY|"
     r"PROXY_CONNECTION_FAILED|FILE_NO_SPACE)|\b(?:EMFILE|ENFILE|ENOMEM|ENOSPC|ENOBUFS|ENETDOWN)\b"
@@ -88,14 +88,14 @@ def classify(error: BaseException) -> Kind:
 
 def read_timeout(error: BaseException) -> float | None:
     """Return for how many seconds Playwright waited before it raised this exception."""
-    found = _TIMEOUT.search(str(error))
-    return float(found[1]) / 1000 if found else None
+    match = _TIMEOUT.search(str(error))
+    return float(match[1]) / 1000 if match else None
 
 
 def find_element(error: BaseException) -> str | None:
     """Return the locator that Playwright waited for."""
-    if found := _ELEMENT.search(str(error)):
-        return found[1]
+    if match := _ELEMENT.search(str(error)):
+        return match[1]
     call = find_call(error)
     if call is None or not (isinstance(error, OverBudgetError) or read_timeout(error)):
         return None
@@ -113,7 +113,7 @@ def summarise(error: BaseException, redact: Callable[[str], str] = str) -> str:
     noise = ("╔", "║", "╚", "    at ", "Actual value: None")
     lines = [line.strip() for line in text.splitlines() if line.strip() and not line.startswith(noise)]
     whole = "\n".join(lines)
-    message = "\n".join(lines[:_MOST_LINES])[:_LONGEST_MESSAGE]
+    message = "\n".join(lines[:_MAX_LINES])[:_MAX_MESSAGE_LENGTH]
     message += "" if message == whole else " …"
     if not isinstance(error, PlaywrightError | OverBudgetError | SightlineError) and not find_call(error):
         message = f"{type(error).__name__}: {message}" if message else _quote_line(error, redact)

@@ -1,23 +1,31 @@
-"""What the runner and the process of a browser say to each other.
+"""The messages between the runner and a worker, the process that holds a browser.
 
-The runner sends an `Order`. The worker answers with any number of `Observation`, `StepBegan` (to which the runner
+The runner sends a `TryRequest`. The worker answers with any number of `Observation`, `StepBegan` (to which the runner
 replies with headers) and `StepResult`, and then `Done`. It answers `Collect` with `Collected`, and ends after `None`.
 """
 
 from __future__ import annotations
 
+import os
+import shutil
+import threading
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any, NoReturn
+
+import psutil
+
+from sightline_synthetics.journeys.browser import kill_processes
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
+    from multiprocessing.connection import Connection
     from pathlib import Path
 
     from sightline_core.diagnostics import Diagnostic
     from sightline_core.errors import SightlineError
     from sightline_synthetics.journeys.model import Journey, Suite
 
-STOPPED = "the runner was stopped"
+
 NOT_RECORDED = "the busy worker did not record the first try; it does with pytest's `--tracing=retain-on-failure`"
 
 
@@ -41,7 +49,7 @@ class Collected:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Order:
+class TryRequest:
     """One try of a journey.
 
     Args:
@@ -81,10 +89,45 @@ class StepBegan:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Done:
-    """The end of a try; `error` is one that no run can do without, such as a missing browser."""
+    """The end of a try; `error` is one that prevents all runs, such as a missing browser."""
 
     evidence: Mapping[str, str] = field(default_factory=dict)
     evidence_error: str | None = None
     observed: object = None
     reusable: bool = False
     error: SightlineError | None = None
+
+
+class Channel:
+    """The worker's thread-safe connection. If the runner is gone, it ends the worker and deletes `scratch`."""
+
+    def __init__(self, connection: Connection, scratch: Path) -> None:
+        self.scratch = scratch
+        self._connection = connection
+        self.lock = threading.RLock()
+
+    def send(self, message: object) -> None:
+        """Send a message."""
+        try:
+            with self.lock:
+                self._connection.send(message)
+        except OSError:
+            self.exit()
+
+    def receive(self) -> Any:
+        """Wait for the runner's next message."""
+        try:
+            return self._connection.recv()
+        except (EOFError, OSError):
+            self.exit()
+
+    def ask(self, message: object) -> Any:
+        """Send a message and return the reply."""
+        self.send(message)
+        return self.receive()
+
+    def exit(self) -> NoReturn:
+        """End the worker."""
+        kill_processes(psutil.Process().children(recursive=True))
+        shutil.rmtree(self.scratch, ignore_errors=True)
+        os._exit(0)  # the journey's code may still run in the main thread

@@ -25,7 +25,7 @@ __all__ = ["Cause", "Journey", "RunResult", "StepResult", "Verdict", "Visit", "j
 FIXTURES = ("visit", "page", "context", "base_url")
 """The parameters of a function with `@journey`; all but `visit` mean what they do in pytest-playwright."""
 UNSUPPORTED_FIXTURES = ("browser", "playwright")
-LONGEST_BUDGET_S = 3600
+MAX_BUDGET_S = 3600
 FAIL_ON = ("exception", "5xx")
 
 
@@ -227,8 +227,8 @@ def list_fixtures(function: Callable[..., object]) -> list[str]:
 
 def check_budget(budget_s: object) -> None:
     """Raise ValueError unless it is a valid number of seconds."""
-    if not isinstance(budget_s, int | float) or math.isnan(budget_s) or not 0 < budget_s <= LONGEST_BUDGET_S:
-        raise ValueError(f"invalid `budget_s`: {budget_s!r}; use a number of seconds, at most {LONGEST_BUDGET_S}")
+    if not isinstance(budget_s, int | float) or math.isnan(budget_s) or not 0 < budget_s <= MAX_BUDGET_S:
+        raise ValueError(f"invalid `budget_s`: {budget_s!r}; use a number of seconds, at most {MAX_BUDGET_S}")
 
 
 def _check_rules(retry: object, block: Sequence[str], fail_on: Sequence[str]) -> None:
@@ -242,7 +242,7 @@ def _check_rules(retry: object, block: Sequence[str], fail_on: Sequence[str]) ->
 
 def _read_interval(option: str, text: object) -> int:
     seconds = parse_seconds(text) if isinstance(text, str) else None
-    if seconds is None or not checks.SHORTEST_INTERVAL_S <= seconds <= checks.LONGEST_INTERVAL_S:
+    if seconds is None or not checks.MIN_INTERVAL_S <= seconds <= checks.MAX_INTERVAL_S:
         raise ValueError(f'invalid `{option}`: {text!r}; use a duration from "10s" to "1d", such as "5m"')
     return seconds
 

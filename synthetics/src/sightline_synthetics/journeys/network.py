@@ -23,14 +23,14 @@ if TYPE_CHECKING:
 
     from sightline_synthetics.journeys.trace_headers import Origins
 
-_MOST_ERRORS = 20
+_MAX_ERRORS = 20
 """Kept for each role and class of status, so that missing images cannot hide a server error."""
-_MOST_LINES = 2000
+_MAX_LINES = 2000
 _PARTS = frozenset({"document", "script", "stylesheet", "xhr", "fetch"})
 _NO_CONTENT = frozenset({204, 205})
 """The browser stays on the page before. Like a 4xx, this decides if the journey then fails."""
 _ENDLESS = frozenset({"eventsource", "websocket", "media", "ping"})
-# No answer of the server: the page went on, the browser decided, or the time ran out, which is judged as a wait.
+# No answer of the server: the page went on, the browser decided, or the time ran out, which is treated as a wait.
 _NO_ANSWER = re.compile(r"ERR_(?:ABORTED|FAILED|BLOCKED_|CACHE_|\w*TIMED_OUT|HTTP_RESPONSE_CODE|UNSAFE_PORT)")
 _CORS = re.compile(r"Access to [\w ]+ at '([^']+)'.* blocked by CORS policy: (.*)")
 
@@ -61,7 +61,7 @@ class Network:
         """The last uncaught exception of a page."""
         self.waits: list[Wait] = []
         self.last_page: ErrorAnswer | None = None
-        self.console: deque[str] = deque(maxlen=_MOST_LINES)
+        self.console: deque[str] = deque(maxlen=_MAX_LINES)
         self.origins = origins
         self._on_error = on_error
         self._pending: dict[Request, Wait] = {}
@@ -134,7 +134,7 @@ class Network:
         answer = replace(answer, own=self.origins.contains(answer.url), step=self.step)
         group = _group(answer)
         similar = [entry for entry in self._errors if _group(entry[1]) == group]
-        if len(similar) >= _MOST_ERRORS:
+        if len(similar) >= _MAX_ERRORS:
             self._errors.remove(similar[1])  # the first and the latest ones stay
         self._errors.append((time.monotonic(), answer))
         self._on_error(answer)

@@ -1,4 +1,4 @@
-"""What the runner saw in one try of a journey. `verdicts` judges it."""
+"""What the runner saw in one try of a journey. `verdicts` evaluates it."""
 
 from __future__ import annotations
 

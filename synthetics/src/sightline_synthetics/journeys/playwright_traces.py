@@ -29,10 +29,10 @@ _STRUCTURE = frozenset(
     {"type", "class", "method", "phase", "callId", "parentId", "pageId", "frameId", "pageref", "_frameref"}
     | {"_file", "file", "_sha1", "sha1", "startedDateTime", "mimeType"}
 )
-SHORTEST_PASSWORD = 4
-_SHORTEST_TOKEN = 8
+MIN_PASSWORD_LENGTH = 4
+_MIN_TOKEN_LENGTH = 8
 """Shorter cookies and headers, such as `1` or `en`, are redacted where they stand, but not searched for elsewhere."""
-_LARGEST_BODY = 2**20
+_MAX_BODY_BYTES = 2**20
 _TEXT = re.compile(r"text/|json|xml|urlencoded")
 
 
@@ -54,13 +54,13 @@ class Trace:
 
     def find_secrets(self) -> set[str]:
         """Return what was typed into password fields, and the cookies and tokens of requests and responses."""
-        found = set(_find_in(list(self.events.values()), ""))
+        secrets = set(_find_in(list(self.events.values()), ""))
         for entry in self._list_requests():
             sent = self._read_body(entry["request"].get("postData"))
-            found.update(unquote_plus(value) for value in _SECRET_PARAMETER.findall(sent))
+            secrets.update(unquote_plus(value) for value in _SECRET_PARAMETER.findall(sent))
             for body in (sent, self._read_body(entry["response"].get("content"))):
-                found.update(_SECRET_FIELD.findall(body))
-        return found
+                secrets.update(_SECRET_FIELD.findall(body))
+        return secrets
 
     def redact(self, redactor: Redactor) -> Trace:
         """Return the trace without secrets; the bodies of requests also without card numbers."""
@@ -99,7 +99,7 @@ class Trace:
 
     def _read_body(self, content: Any) -> str:
         body = self.files.get(_find_file(content), b"")
-        is_text = body and len(body) <= _LARGEST_BODY and _TEXT.search(content.get("mimeType", ""))
+        is_text = body and len(body) <= _MAX_BODY_BYTES and _TEXT.search(content.get("mimeType", ""))
         return body.decode("utf-8", "replace") if is_text else ""
 
 
@@ -121,11 +121,11 @@ def _find_in(node: Any, key: str) -> Iterator[str]:
             yield from _find_in(item, key)
     elif isinstance(node, dict):
         typed = node.get("__playwright_value_", "")
-        if str(node.get("type", "")).lower() == "password" and len(typed) >= SHORTEST_PASSWORD:
+        if str(node.get("type", "")).lower() == "password" and len(typed) >= MIN_PASSWORD_LENGTH:
             yield typed
         if _is_secret_pair(node, key):
             forms = {node["value"], node["value"].removeprefix("Bearer ").removeprefix("Basic ")}
-            yield from (form for form in forms if len(form) >= _SHORTEST_TOKEN)
+            yield from (form for form in forms if len(form) >= _MIN_TOKEN_LENGTH)
         for name, value in node.items():
             yield from _find_in(value, name)
 

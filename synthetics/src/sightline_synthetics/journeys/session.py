@@ -13,9 +13,14 @@ from playwright.sync_api._generated import Tracing
 
 from sightline_core.http_client import Tls, find_origin
 from sightline_core.outputs.urls import remove_login
-from sightline_synthetics.journeys import browser as browsers
 from sightline_synthetics.journeys.api_requests import ApiRequests
-from sightline_synthetics.journeys.certificates import pin_keys
+from sightline_synthetics.journeys.browser import (
+    CHROMIUM_VARIABLE,
+    build_arguments,
+    find_executable,
+    pin_keys,
+    require_browser,
+)
 from sightline_synthetics.journeys.messages import Launched
 from sightline_synthetics.journeys.patches import wrap
 from sightline_synthetics.journeys.trace_headers import HeaderInjection
@@ -25,7 +30,7 @@ if TYPE_CHECKING:
 
     from playwright.sync_api import APIRequestContext, BrowserContext
 
-    from sightline_synthetics.journeys.channel import Channel
+    from sightline_synthetics.journeys.messages import Channel
     from sightline_synthetics.journeys.model import Journey
     from sightline_synthetics.journeys.trace_headers import Origins
     from sightline_synthetics.journeys.visit import BrowserVisit
@@ -81,7 +86,7 @@ class Session:
         origins = visit.network.origins
         keys, visit.network.refused_certificates = pin_keys(origins, journey.ca_file) if journey.ca_file else ([], {})
         self._defaults = _build_options(journey, target, origins)
-        self.arguments = browsers.build_arguments(
+        self.arguments = build_arguments(
             target, as_root=os.geteuid() == 0, pinned_keys=keys, isolated=journey.test is None
         )
         self.ping()
@@ -120,10 +125,10 @@ class Session:
     def _launch(self, launch: Callable[..., Any], kind: BrowserType, *args: Any, **options: Any) -> Any:
         if kind.name != "chromium":
             return launch(kind, *args, **options)
-        if not options.get("executable_path") and (browsers.VARIABLE in os.environ or not options.get("channel")):
-            options["executable_path"] = browsers.find_executable(os.environ)
+        if not options.get("executable_path") and (CHROMIUM_VARIABLE in os.environ or not options.get("channel")):
+            options["executable_path"] = find_executable(os.environ)
             if options["executable_path"] is None:
-                browsers.require_browser(kind.executable_path)
+                require_browser(kind.executable_path)
         options.setdefault("env", {name: value for name, value in os.environ.items() if "proxy" not in name.lower()})
         options |= {"args": [*self.arguments, *(options.get("args") or ())], "headless": True}
         opened = launch(kind, *args, **options)

@@ -16,7 +16,7 @@ _LOGGED_OUT = frozenset({401, 403})
 
 
 @dataclass(frozen=True, slots=True)
-class Judgement:
+class TryVerdict:
     """The cause of a try; `answer` is the error answer that decided, or that may explain the failure."""
 
     cause: Cause
@@ -26,19 +26,19 @@ class Judgement:
     url: str | None = None
 
 
-def judge_try(seen: Observation) -> Judgement:
+def evaluate_try(seen: Observation) -> TryVerdict:
     """Return the cause of a try. An error answer of the target comes before everything else."""
-    judgement = _judge(seen)
+    verdict = _evaluate(seen)
     if seen.exception is None:
-        return judgement
+        return verdict
     thrown = f"uncaught exception of the page: {seen.exception}"
-    if judgement.cause is Cause.PASSED:
-        return Judgement(Cause.FAILED, thrown, Reason.CONTENT) if "exception" in seen.fail_on else judgement
-    return replace(judgement, error=f"{judgement.error}\n{thrown}")
+    if verdict.cause is Cause.PASSED:
+        return TryVerdict(Cause.FAILED, thrown, Reason.CONTENT) if "exception" in seen.fail_on else verdict
+    return replace(verdict, error=f"{verdict.error}\n{thrown}")
 
 
 def explain_by_runner(failure: Failure) -> str | None:
-    """Return why a wait in vain is the runner's fault, if it is."""
+    """Return why a timeout is the runner's fault, if it is."""
     if failure.kind is Kind.ASSERTION or failure.settled:
         return None
     if failure.stopped_s >= STOPPED_SHARE * failure.window_s > 0:
@@ -46,32 +46,33 @@ def explain_by_runner(failure: Failure) -> str | None:
     return "the runner is overloaded: a known good page did not work in time either" if failure.runner_slow else None
 
 
-def _judge(seen: Observation) -> Judgement:
+def _evaluate(seen: Observation) -> TryVerdict:
     failure = seen.failure
     answer = _find_decisive_answer(seen)
     if answer is not None:
         # The browser's own words for a refusal say the same again.
-        repeats = failure is None or (answer.error and answer.error in failure.message)
-        return blame_answer(answer, "" if repeats or failure is None else failure.message)
+        if failure is None or (answer.error and answer.error in failure.message):
+            return blame_answer(answer)
+        return blame_answer(answer, failure.message)
     if failure is None:
-        return Judgement(Cause.PASSED) if seen.answered else Judgement(Cause.SCRIPT_ERROR, CHECKED_NOTHING)
+        return TryVerdict(Cause.PASSED) if seen.answered else TryVerdict(Cause.SCRIPT_ERROR, CHECKED_NOTHING)
     if failure.kind is Kind.RUNNER:
-        return Judgement(Cause.RUNNER_FAULT, failure.message)
+        return TryVerdict(Cause.RUNNER_FAULT, failure.message)
     if failure.kind in {Kind.MISUSE, Kind.EXCEPTION, Kind.SKIPPED}:
         what = "the test skipped itself" if failure.kind is Kind.SKIPPED else "error in the journey's code"
-        return Judgement(Cause.SCRIPT_ERROR, f"{what}: {failure.message}")
-    return _judge_failure(seen, failure)
+        return TryVerdict(Cause.SCRIPT_ERROR, f"{what}: {failure.message}")
+    return _evaluate_failure(seen, failure)
 
 
-def blame_answer(answer: ErrorAnswer, detail: str = "") -> Judgement:
+def blame_answer(answer: ErrorAnswer, detail: str = "") -> TryVerdict:
     """Return the failure of the target that this answer is."""
     reason = Reason.STATUS if answer.status else Reason.CORS if answer.cors else Reason.REFUSAL
-    return Judgement(Cause.FAILED, f"{answer.describe()}\n{detail}".strip(), reason, answer, answer.url)
+    return TryVerdict(Cause.FAILED, f"{answer.describe()}\n{detail}".strip(), reason, answer, answer.url)
 
 
 def needs_second_try(seen: Observation) -> bool:
     """Whether a first try is repeated in a fresh browser, with a new login."""
-    cause = judge_try(seen).cause
+    cause = evaluate_try(seen).cause
     if cause is Cause.FAILED:
         return not has_error_answer(seen) and _find_decisive_answer(seen) is None
     if cause is Cause.SCRIPT_ERROR:
@@ -79,9 +80,9 @@ def needs_second_try(seen: Observation) -> bool:
     return cause is Cause.RUNNER_FAULT
 
 
-def judge_both(first: Observation, second: Observation) -> tuple[Cause, Observation]:
+def evaluate_tries(first: Observation, second: Observation) -> tuple[Cause, Observation]:
     """Return the cause of a run of two tries, and the try whose error is reported."""
-    before, after = judge_try(first).cause, judge_try(second).cause
+    before, after = evaluate_try(first).cause, evaluate_try(second).cause
     if after is Cause.PASSED:
         # An error answer that the first try survived did not end it; but such a run is never called flaky.
         return (Cause.PASSED, second) if has_error_answer(first) else (Cause.FLAKY, first)
@@ -97,23 +98,23 @@ def has_error_answer(seen: Observation) -> bool:
     )
 
 
-def _judge_failure(seen: Observation, failure: Failure) -> Judgement:
+def _evaluate_failure(seen: Observation, failure: Failure) -> TryVerdict:
     if excuse := explain_by_runner(failure):
-        return Judgement(Cause.RUNNER_FAULT, f"{excuse}\n{failure.message}")
+        return TryVerdict(Cause.RUNNER_FAULT, f"{excuse}\n{failure.message}")
     if not seen.sent:
-        return Judgement(Cause.SCRIPT_ERROR, f"{failure.message}\n{CHECKED_NOTHING}")
+        return TryVerdict(Cause.SCRIPT_ERROR, f"{failure.message}\n{CHECKED_NOTHING}")
     if failure.kind is not Kind.ASSERTION and failure.waiting_s >= WAITING_SHARE * failure.window_s > 0:
         waited = f"waited {failure.waiting_s:.1f} s for answers, longest for {failure.slowest_url}"
-        return Judgement(Cause.FAILED, f"{failure.message}\n{waited}", Reason.SLOWNESS, url=failure.slowest_url)
+        return TryVerdict(Cause.FAILED, f"{failure.message}\n{waited}", Reason.SLOWNESS, url=failure.slowest_url)
     if failure.kind is Kind.OWN_TIME:
-        return Judgement(Cause.SCRIPT_ERROR, f"timeout: the journey's code does not end\n{failure.message}")
+        return TryVerdict(Cause.SCRIPT_ERROR, f"timeout: the journey's code does not end\n{failure.message}")
     # Calls to an origin that the journey has not declared may be what the page lacks.
     hints = [answer for answer in _list_errors(seen) if answer.recent and answer.role is Role.PART]
     if blocked := [answer for answer in hints if answer.cors]:
         return blame_answer(blocked[-1], failure.message)
     message = "\n".join([failure.message, *(f"before it, {answer.describe()}" for answer in hints[-1:])])
     wrong = failure.element is not None or failure.kind is Kind.ASSERTION
-    return Judgement(Cause.FAILED, message, Reason.CONTENT if wrong else Reason.SLOWNESS)
+    return TryVerdict(Cause.FAILED, message, Reason.CONTENT if wrong else Reason.SLOWNESS)
 
 
 def _find_decisive_answer(seen: Observation) -> ErrorAnswer | None:

@@ -12,7 +12,7 @@ from playwright.sync_api import expect
 from sightline_synthetics.journeys.failures import OverBudgetError, summarise
 from sightline_synthetics.journeys.messages import StepBegan
 from sightline_synthetics.journeys.model import check_budget, list_fixtures
-from sightline_synthetics.journeys.playwright_traces import SHORTEST_PASSWORD
+from sightline_synthetics.journeys.playwright_traces import MIN_PASSWORD_LENGTH
 from sightline_synthetics.results import StepResult
 from sightline_synthetics.secret_values import read_secret
 
@@ -21,14 +21,14 @@ if TYPE_CHECKING:
 
     from playwright.sync_api import BrowserContext, Page
 
-    from sightline_synthetics.journeys.channel import Channel
+    from sightline_synthetics.journeys.messages import Channel
     from sightline_synthetics.journeys.network import Network
     from sightline_synthetics.journeys.watchdog import Limit, Watchdog
     from sightline_synthetics.secret_values import Redactor
 
-SHORTEST_WAIT_S = 10.0
+MIN_WAIT_S = 10.0
 WAIT_SHARE = 1 / 3
-"""An action or `expect` may wait for this share of the journey's budget, and at least `SHORTEST_WAIT_S`."""
+"""An action or `expect` may wait for this share of the journey's budget, and at least `MIN_WAIT_S`."""
 WAIT_ON_ERROR_PAGE_S = 1.0
 _PLAYWRIGHT_TIMEOUT_MS = 30_000
 
@@ -59,7 +59,7 @@ class BrowserVisit:
         self.exhausted: Limit | None = None
         self._headers = dict(headers)
         self._channel, self._watchdog, self.network, self._redactor = channel, watchdog, network, redactor
-        self._wait_s = self._longest_wait_s = float("inf")
+        self._wait_s = self._max_wait_s = float("inf")
 
     def url(self, path: str) -> str:
         """Return the URL of `path` at the target."""
@@ -73,7 +73,7 @@ class BrowserVisit:
 
     def hide(self, typed: str) -> None:
         """Redact a password from now on."""
-        if len(typed) >= SHORTEST_PASSWORD:
+        if len(typed) >= MIN_PASSWORD_LENGTH:
             self._redactor.add(typed)
 
     def allow_status(self, *statuses: int) -> None:
@@ -124,7 +124,7 @@ class BrowserVisit:
 
     def update_timeouts(self, *, always: bool = False) -> None:
         """Let no call wait beyond a budget. Until that is near, timeouts that the journey has set are left alone."""
-        limit, wait_s = self._watchdog.find_nearest(), min(self._wait_s, self._longest_wait_s)
+        limit, wait_s = self._watchdog.find_nearest(), min(self._wait_s, self._max_wait_s)
         if limit is None or wait_s == float("inf"):
             self.restore_timeouts()
         elif (left_s := self._watchdog.compute_left(limit)) < wait_s or always:
@@ -144,12 +144,12 @@ class BrowserVisit:
 
     def stop_waiting(self) -> None:
         """Let the next calls fail soon, because the verdict is certain; they still name what is missing."""
-        self._longest_wait_s = WAIT_ON_ERROR_PAGE_S
+        self._max_wait_s = WAIT_ON_ERROR_PAGE_S
         self.update_timeouts(always=True)
 
     def resume_waiting(self) -> None:
         """Undo `stop_waiting`."""
-        self._longest_wait_s = float("inf")
+        self._max_wait_s = float("inf")
         self.update_timeouts(always=True)
 
     def take_headers(self) -> dict[str, str]:

@@ -2,10 +2,8 @@
 
 Playwright's timeouts are not enough: a journey makes many calls, and some calls, such as `close`, have none.
 
-@@Measures the time in which the runner could not work: its processes were stopped, or waited for a CPU.
-
-Both extend budgets. Only the time in which they were stopped says who is at fault, because a page that computes without
-end waits for a CPU, too.
+Stalls, in which the runner's processes were stopped or waited for a CPU, extend budgets. Only stops count as the
+runner's fault, because a page in an endless loop waits for a CPU, too.
 """
 
 from __future__ import annotations

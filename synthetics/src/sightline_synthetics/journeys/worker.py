@@ -18,16 +18,15 @@ from pathlib import Path
 from typing import Any
 
 from sightline_synthetics.journeys.attempt import Attempt
-from sightline_synthetics.journeys.channel import Channel
-from sightline_synthetics.journeys.functions import Functions
-from sightline_synthetics.journeys.messages import Done, Order
+from sightline_synthetics.journeys.function_runner import FunctionRunner
+from sightline_synthetics.journeys.messages import Channel, Done, TryRequest
 from sightline_synthetics.journeys.patches import wrap
 from sightline_synthetics.journeys.session import Session
 from sightline_synthetics.journeys.watchdog import Watchdog
 
 
 class Worker:
-    """Carries out the runner's orders until the runner has no more, kills it or is gone."""
+    """Serves the runner's requests until the runner has no more, kills it or is gone."""
 
     def __init__(self, channel: Channel) -> None:
         self._channel = channel
@@ -38,19 +37,19 @@ class Worker:
         wrap(socket, "getaddrinfo", self._resolve)
         wrap(http.client.HTTPConnection, "putrequest", self._request)
 
-    def serve(self, order: Order | None, run: Callable[[Attempt], Done]) -> None:
-        """Carry out this order and the following ones."""
+    def serve(self, request: TryRequest | None, run: Callable[[Attempt], Done]) -> None:
+        """Serve this request and the following ones."""
         gc.freeze()  # the modules need not be searched for garbage again and again
         gc.set_threshold(20_000)
-        while order is not None:
-            self.attempt = Attempt(order, self.session, self._channel, self.watchdog)
+        while request is not None:
+            self.attempt = Attempt(request, self.session, self._channel, self.watchdog)
             self.watchdog.on_tick, self.watchdog.on_stuck = self.attempt.tick, self.attempt.give_up
             with self.watchdog.watching():
                 done = run(self.attempt)
             if not self.session.recording:
                 self._delete_traces()
             self._channel.send(done)
-            order = self._channel.receive()
+            request = self._channel.receive()
 
     def _delete_traces(self) -> None:
         """Delete Playwright's raw traces, which have the secrets, and which it keeps until the browser closes."""
@@ -95,4 +94,4 @@ def connect() -> Channel:
 if __name__ == "__main__":
     runner = connect()
     worker = Worker(runner)
-    worker.serve(runner.receive(), Functions(worker.session, worker.watchdog).run)
+    worker.serve(runner.receive(), FunctionRunner(worker.session, worker.watchdog).run)

@@ -20,7 +20,8 @@ from typing import TYPE_CHECKING
 import psutil
 
 from sightline_synthetics.journeys.browser import kill_processes
-from sightline_synthetics.journeys.messages import STOPPED, Done, Launched
+from sightline_synthetics.journeys.messages import Done, Launched
+from sightline_synthetics.results import STOPPED
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping
@@ -34,7 +35,7 @@ TEARDOWN_S = 20
 SILENCE_S = 10
 """A worker reports every second. If it does not for this long, it is frozen."""
 START_SILENCE_S = 60
-_SCRATCH_BYTES = 64 * 2**20
+_MIN_SCRATCH_BYTES = 64 * 2**20
 
 
 class WorkerLostError(Exception):
@@ -148,21 +149,15 @@ class WorkerPool:
     def __init__(self, environ: Mapping[str, str], size: int, clock: Callable[[], float] = time.monotonic) -> None:
         self._environ, self._clock = environ, clock
         self._size = size
-        self._turns = threading.Semaphore(size)
+        self.capacity = threading.Semaphore(size)
         self._lock = threading.RLock()
         self._idle: list[WorkerProcess] = []
         self._busy: set[WorkerProcess] = set()
         self.closed = False
 
     @contextmanager
-    def take_turn(self) -> Iterator[None]:
-        """Wait until a worker is free, and keep that place for the block."""
-        with self._turns:
-            yield
-
-    @contextmanager
     def borrow(self, setup: Setup, *, fresh: bool) -> Iterator[WorkerProcess]:
-        """Lend a worker for a try, within `take_turn`.
+        """Lend a worker for a try, while the caller holds `capacity`.
 
         Raises:
             WorkerLostError: the pool is closed, or no process can be started.
@@ -224,6 +219,6 @@ def _make_scratch(environ: Mapping[str, str]) -> Path:
     places = [environ.get("TMPDIR") or "/tmp", "/tmp", "/dev/shm", "/var/tmp"]  # noqa: S108 - for `mkdtemp`
     for place in places:
         with suppress(OSError):
-            if os.access(place, os.W_OK) and shutil.disk_usage(place).free >= _SCRATCH_BYTES:
+            if os.access(place, os.W_OK) and shutil.disk_usage(place).free >= _MIN_SCRATCH_BYTES:
                 return Path(tempfile.mkdtemp(prefix="sightline-browser-", dir=place))
     return Path(tempfile.mkdtemp(prefix="sightline-browser-"))

@@ -11,8 +11,8 @@ from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
 from sightline_core.files import read_text
-from sightline_synthetics.load.thresholds import FAIL_RATIO, Check, Limit, Outcome, format_ms
-from sightline_synthetics.load.timings import Timings
+from sightline_synthetics.load.measurements import Timings
+from sightline_synthetics.load.thresholds import FAIL_RATIO, Check, Limit, RequestsResult, format_ms
 
 if TYPE_CHECKING:
     from sightline_synthetics.load.measurements import Tally
@@ -20,8 +20,8 @@ if TYPE_CHECKING:
 
 _FALSE_ALARMS = 0.01
 """The chance that sampling alone fails a run; its comparisons share it (Bonferroni)."""
-_LEAST_REQUESTS = {FAIL_RATIO: 30, "p50": 30, "p95": 200}
-_LEAST_MS = 2.0
+_MIN_REQUESTS = {FAIL_RATIO: 30, "p50": 30, "p95": 200}
+_MIN_TOLERANCE_MS = 2.0
 _TAIL_SAMPLES_PER_S = 10
 """One hiccup slows all requests of its moment, so more than these say no more about the p95."""
 
@@ -30,7 +30,7 @@ _TAIL_SAMPLES_PER_S = 10
 class Baseline:
     """An earlier run: its endpoints (the empty name has all), and the ways in which it differs from this one."""
 
-    endpoints: dict[str, Outcome]
+    endpoints: dict[str, RequestsResult]
     seconds: float
     notes: tuple[str, ...] = ()
 
@@ -42,14 +42,14 @@ class Baseline:
         alone = [
             (current.get(name) or self.endpoints[name]).requests for name in current.keys() ^ self.endpoints.keys()
         ]
-        if len(self.endpoints) > 1 and max(alone, default=0) >= _LEAST_REQUESTS["p50"]:
+        if len(self.endpoints) > 1 and max(alone, default=0) >= _MIN_REQUESTS["p50"]:
             names.remove("")
             notes.append("all requests: not compared: the runs have different endpoints")
         for name in names:
-            old, new = self.endpoints.get(name, Outcome.of(Timings())), current.get(name, Timings())
+            old, new = self.endpoints.get(name, RequestsResult.of(Timings())), current.get(name, Timings())
             samples = min(old.requests, new.requests, new.counts.total())
-            pairs += [(name, measure, old, new) for measure, least in _LEAST_REQUESTS.items() if samples >= least]
-            if few := [f"{measure} (needs {least})" for measure, least in _LEAST_REQUESTS.items() if samples < least]:
+            pairs += [(name, measure, old, new) for measure, least in _MIN_REQUESTS.items() if samples >= least]
+            if few := [f"{measure} (needs {least})" for measure, least in _MIN_REQUESTS.items() if samples < least]:
                 counts = f"{old.requests} requests in the baseline, {new.requests} now"
                 notes.append(f"{name or 'all requests'}: not compared: {', '.join(few)}; {counts}")
         checks, z = [], NormalDist().inv_cdf(1 - _FALSE_ALARMS / max(len(pairs), 1))
@@ -64,7 +64,7 @@ class Baseline:
                 if measure == "p95":
                     sizes = [min(size, max(min(seconds, self.seconds), 1) * _TAIL_SAMPLES_PER_S) for size in sizes]
                 noise = new.percentile(percent) - new.percentile(100 - 100 * _add_noise(1 - percent / 100, sizes, z))
-                value = before + max(before * tolerance, _LEAST_MS) + noise
+                value = before + max(before * tolerance, _MIN_TOLERANCE_MS) + noise
                 limit = Limit.of(measure, round(value, 2), f"baseline {format_ms(before)}")
             checks.append(limit.apply(name, new))
         return [check for check in checks if check], notes
@@ -94,7 +94,7 @@ def read_baseline(settings: LoadSettings, users: int | None, target: str) -> Bas
     try:
         data = json.loads(text)["data"]
         rows = {f"{row['method']} {row['name']}".strip(): row for row in data.get("endpoints", ())}
-        endpoints = {name: Outcome.from_json(row) for name, row in {**rows, "": data["requests"]}.items()}
+        endpoints = {name: RequestsResult.from_json(row) for name, row in {**rows, "": data["requests"]}.items()}
         if data["held"] is not True:
             raise refuse(f"that run did not pass: {data['reasons'][0]}", "use the report of a run that passed")
         if "rate" not in data:

@@ -24,7 +24,7 @@ _UNREACHABLE = "start the services, or check --target"
 
 @dataclass(frozen=True, slots=True)
 class Launch:
-    """What locust itself is told.
+    """The options of locust's own command line.
 
     Args:
         locustfile: the file with the users.

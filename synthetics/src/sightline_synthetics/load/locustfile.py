@@ -17,9 +17,9 @@ from sightline_synthetics.load.in_locust.session import SESSION
 from sightline_synthetics.load.launcher import open_ledger
 from sightline_synthetics.load.ledger import Fact
 from sightline_synthetics.load.plugin import configure
+from sightline_synthetics.load.request_headers import traceparent
 from sightline_synthetics.load.shop import JsonShop, Response
 from sightline_synthetics.load.shopper import Shopper
-from sightline_synthetics.load.traceparent import traceparent
 from sightline_synthetics.load.visits import visit
 
 ENTRY = "sightline_ledger"
@@ -54,7 +54,7 @@ class Customer(FastHttpUser):  # type: ignore[misc] # locust ships no types
         shopper = Shopper(JsonShop(self._send), ledger, generator.key_prefix, gevent.sleep, settings.think)
         # Each visit is a new customer, without the cart of the last one.
         self.client.cookiejar.clear()
-        shopper.carry_out(visit(settings.seed, generator.user.visit, settings.mix))
+        shopper.make_visit(visit(settings.seed, generator.user.visit, settings.mix))
 
     def _send(self, method: str, path: str, *, name: str, json: object = None, headers: dict[str, str]) -> Response:
         sent = {"traceparent": traceparent(), "accept": "application/json", **headers}

@@ -10,12 +10,12 @@ from sightline_core.json_output import dumps, envelope
 from sightline_core.outputs import log
 from sightline_core.outputs.tables import format_table
 from sightline_core.quantities import count_of
-from sightline_synthetics.load.thresholds import Outcome, format_ms
+from sightline_synthetics.load.thresholds import RequestsResult, format_ms
 from sightline_telemetry import load_runs
 
 if TYPE_CHECKING:
     from sightline_synthetics.load.ledger import Totals
-    from sightline_synthetics.load.timings import Timings
+    from sightline_synthetics.load.measurements import Timings
     from sightline_synthetics.load.verdict import Run, Verdict
 
 _SHOWN_ENDPOINTS = 30
@@ -114,11 +114,11 @@ def list_checks(run: Run, verdict: Verdict) -> list[dict[str, str]]:
 def describe_load(run: Run) -> str:
     """Return the load that was asked for and made, in a few words."""
     settings, started = run.settings, run.tally.visits.started
-    made = f"{count_of(started, 'visit')} started in {run.seconds:.1f} s by {count_of(run.users, 'user')}"
+    actual = f"{count_of(started, 'visit')} started in {run.seconds:.1f} s by {count_of(run.users, 'user')}"
     if len(run.workers) > 1:
-        made += f" on {len(run.workers)} workers"
+        actual += f" on {len(run.workers)} workers"
     asked = f"; asked for {run.tally.visits.asked} ({settings.shape}, {settings.rate:g} per second)"
-    return made + (asked if settings.rate else "")
+    return actual + (asked if settings.rate else "")
 
 
 def as_text(run: Run, verdict: Verdict) -> str:
@@ -156,7 +156,7 @@ def _label(label: str, lines: list[str]) -> list[str]:
 
 
 def _sum_up(timings: Timings) -> dict[str, Any]:
-    outcome = Outcome.of(timings)
+    outcome = RequestsResult.of(timings)
     values = {**asdict(outcome), "mean_ms": timings.mean_ms, "max_ms": timings.max_ms}
     rounded = {name: round(value, 3) for name, value in values.items()}
     return {**rounded, "fail_ratio": outcome.fail_ratio, "slowest_trace_id": timings.slowest_trace}

@@ -1,7 +1,4 @@
-"""Writes the reports of a run to a directory: HTML, JSON and CSV.
-
-@@The report of a load test as one page, without scripts or other files.
-"""
+"""Writes the reports of a run to a directory: a self-contained HTML page, JSON and CSV."""
 
 from __future__ import annotations
 
@@ -76,7 +73,7 @@ def write_reports(run: Run, verdict: Verdict) -> None:
         return
     data = {**report.as_json(run, verdict), "timeline": report.list_intervals(run)}
     texts = (
-        as_html(run, verdict, data),
+        _as_html(run, verdict, data),
         dumps(envelope(data)),
         as_csv(_ENDPOINT, data["endpoints"]),
         as_csv(_INTERVAL, data["timeline"]),
@@ -108,7 +105,7 @@ def _refuse(settings: LoadSettings, why: str) -> SightlineError:
     return SightlineError("cannot write the reports", where=settings.report, why=why, help="use another directory")
 
 
-def as_html(run: Run, verdict: Verdict, data: dict[str, Any]) -> str:
+def _as_html(run: Run, verdict: Verdict, data: dict[str, Any]) -> str:
     """Return the page; `data` is the JSON report with its timeline."""
     run_id, timeline = _show(run.settings.run_id), data["timeline"]
     checks = list_checks(run, verdict)

@@ -148,7 +148,7 @@ class LoadSettings:
                 "invalid setting", where=where, why=f"{text[:60]!r} is not allowed", help=f"use {error}"
             ) from None
         if name == "thresholds":
-            read = tuple(dict.fromkeys((*self.thresholds, *(parse_limit(each).text for each in read))))
+            read = tuple(dict.fromkeys((*self.thresholds, *(parse_limit(rule).text for rule in read))))
         return replace(self, **{name: read})
 
 
@@ -185,8 +185,8 @@ def _read_number(name: str, kind: str, text: str) -> float:
         number = math.nan
     if name == "seed" and isinstance(number, int):
         return number
-    most = 1 if name in _SHARES else _MAX_NUMBER if name == "rate" else math.inf
-    if not 0 <= number <= most or number == math.inf:
-        bounds = "of 0 or more" if most == math.inf else f"from 0 to {most}"
+    maximum = 1 if name in _SHARES else _MAX_NUMBER if name == "rate" else math.inf
+    if not 0 <= number <= maximum or number == math.inf:
+        bounds = "of 0 or more" if maximum == math.inf else f"from 0 to {maximum}"
         raise ValueError(f"a whole number {bounds}" if kind == "int" else f"a number {bounds}")
     return number

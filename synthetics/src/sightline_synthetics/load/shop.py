@@ -5,10 +5,10 @@ from __future__ import annotations
 import json
 from collections.abc import Sequence
 from dataclasses import dataclass
+from enum import StrEnum
 from typing import Any, Protocol
 from urllib.parse import quote
 
-from sightline_synthetics.load.shopper import Checkout, CheckoutStatus
 from sightline_synthetics.load.visits import Card
 
 CARDS = {
@@ -54,6 +54,27 @@ class Response:
         return str(self.body.get("type", "")).rsplit("/", 1)[-1]
 
 
+class CheckoutStatus(StrEnum):
+    """The status of a checkout."""
+
+    ACCEPTED = "accepted"
+    DECLINED = "declined"
+    FAILED = "failed"
+    UNKNOWN = "unknown"
+
+
+@dataclass(frozen=True, slots=True)
+class Checkout:
+    """The result of a checkout; `total` is in minor units."""
+
+    status: CheckoutStatus
+    order: str = ""
+    total: int = 0
+    currency: str = ""
+    reason: str = ""
+    trace_id: str = ""
+
+
 class Send(Protocol):
     """Sends a request; `name` groups requests in the statistics."""
 
@@ -63,7 +84,7 @@ class Send(Protocol):
 
 
 class JsonShop:
-    """Implements `shopper.Shop` by the JSON API."""
+    """Calls the shop. On failure, its methods return None or False and do not raise."""
 
     def __init__(self, send: Send) -> None:
         self._send = send
@@ -73,13 +94,13 @@ class JsonShop:
         return self._send("GET", "/", name="/", headers={"accept": "text/html"}).ok
 
     def products(self, term: str | None) -> Sequence[str] | None:
-        """List the products."""
+        """List the products, or search for a term."""
         query = f"?q={quote(term)}" if term else ""
         response = self._send("GET", f"/api/products{query}", name="/api/products", headers={})
-        found = response.body.get("products")
-        if not response.ok or not isinstance(found, list):
+        products = response.body.get("products")
+        if not response.ok or not isinstance(products, list):
             return None
-        return [str(item["id"]) for item in found if isinstance(item, dict) and "id" in item]
+        return [str(item["id"]) for item in products if isinstance(item, dict) and "id" in item]
 
     def view(self, product: str) -> bool:
         """Open the page of a product."""
@@ -103,7 +124,7 @@ class JsonShop:
         return self._send("DELETE", path, name="/api/carts/[id]", headers={}).ok
 
     def checkout(self, cart: str, card: Card, key: str) -> Checkout:
-        """Pay for the cart; without a clear response, the status is unknown."""
+        """Pay for the cart, with the idempotency key `key`; without a clear response, the status is unknown."""
         body = {"cart_id": cart, "card": CARDS[card]}
         response = self._send(
             "POST", "/api/checkout", name="/api/checkout", json=body, headers={"idempotency-key": key}

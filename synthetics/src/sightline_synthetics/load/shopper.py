@@ -1,73 +1,20 @@
-"""Carries out planned visits and records them in the ledger."""
+"""Makes planned visits and records them in the ledger."""
 
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
-from enum import StrEnum
 from typing import Any, Protocol
 
 from sightline_synthetics.load.ledger import Fact
-from sightline_synthetics.load.visits import Card, Intent, Visit
+from sightline_synthetics.load.shop import CheckoutStatus, JsonShop
+from sightline_synthetics.load.visits import Intent, Visit
 
 TRIES = 4
 RETRY_S = 0.5
 
 
-class CheckoutStatus(StrEnum):
-    """The status of a checkout."""
-
-    ACCEPTED = "accepted"
-    DECLINED = "declined"
-    FAILED = "failed"
-    UNKNOWN = "unknown"
-
-
-@dataclass(frozen=True, slots=True)
-class Checkout:
-    """The result of a checkout; `total` is in minor units."""
-
-    status: CheckoutStatus
-    order: str = ""
-    total: int = 0
-    currency: str = ""
-    reason: str = ""
-    trace_id: str = ""
-
-
-class Shop(Protocol):
-    """The interface of the shop. On failure, its methods return None or False and do not raise."""
-
-    def home(self) -> bool:
-        """Open the first page."""
-        ...
-
-    def products(self, term: str | None) -> Sequence[str] | None:
-        """List the products, or search for a term."""
-        ...
-
-    def view(self, product: str) -> bool:
-        """Open the page of a product."""
-        ...
-
-    def create_cart(self) -> str | None:
-        """Create a cart."""
-        ...
-
-    def add(self, cart: str, product: str, quantity: int) -> bool:
-        """Add a product to a cart."""
-        ...
-
-    def empty(self, cart: str) -> bool:
-        """Delete the cart."""
-        ...
-
-    def checkout(self, cart: str, card: Card, key: str) -> Checkout:
-        """Pay for the cart; `key` is the idempotency key."""
-        ...
-
-
-class Books(Protocol):
+class LedgerWriter(Protocol):
     """Where the facts of visits are recorded, such as a `Ledger`."""
 
     def write(self, fact: Fact, visit: int, **detail: Any) -> None:
@@ -90,20 +37,20 @@ class Shopper:
         think: the pause between two pages, in seconds.
     """
 
-    shop: Shop
-    ledger: Books
+    shop: JsonShop
+    ledger: LedgerWriter
     run_id: str
     sleep: Callable[[float], None]
     think: float = 0.0
 
-    def carry_out(self, plan: Visit) -> None:
+    def make_visit(self, plan: Visit) -> None:
         """Make a visit."""
         self.ledger.write(Fact.VISIT, plan.number, intent=plan.intent)
         self.shop.home()
         products = self.shop.products(None)
         if plan.searches:
-            found = self.shop.products(WORDS[int(plan.term * len(WORDS))])
-            products = found or products
+            matches = self.shop.products(WORDS[int(plan.term * len(WORDS))])
+            products = matches or products
         if not products:
             self.ledger.write(Fact.GAVE_UP, plan.number, at_step="search")
             return

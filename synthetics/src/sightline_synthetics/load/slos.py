@@ -11,9 +11,8 @@ from typing import TYPE_CHECKING
 from sightline_core.console import Console
 from sightline_core.errors import SightlineError
 from sightline_core.project.discovery import find_part
-from sightline_synthetics.load.measurements import OTHER
+from sightline_synthetics.load.measurements import OTHER, Timings
 from sightline_synthetics.load.thresholds import FAIL_RATIO, Check, Limit
-from sightline_synthetics.load.timings import Timings
 
 if TYPE_CHECKING:
     from sightline_slo.model import Requests, Slo
@@ -44,9 +43,9 @@ class Objectives:
                     notes.append(f"SLO {slo.key}: not checked for the endpoints in {OTHER}; group URLs with `name=`")
                 elif _matches(name, requests.included or ("*",)) and not _matches(name, requests.excluded):
                     groups.setdefault(name if _BY_ENDPOINT & set(slo.by) else scope, Timings()).merge(timings)
-            found = [check for name, timings in groups.items() if (check := limit.apply(name, timings))]
-            checks += found
-            if not found:
+            results = [check for name, timings in groups.items() if (check := limit.apply(name, timings))]
+            checks += results
+            if not results:
                 notes.append(f"SLO {slo.key}: not checked: no endpoint matches `{scope or '*'}`")
             elif labels := sorted(set(slo.by) - _BY_ENDPOINT):
                 notes.append(f"SLO {slo.key}: not checked for each {', '.join(labels)}, only for all together")

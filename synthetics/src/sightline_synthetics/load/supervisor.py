@@ -17,6 +17,7 @@ from typing import Any
 
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
+from sightline_core.shutdown import handle_signals
 from sightline_synthetics.load import channel
 
 _POLL_S = 0.1
@@ -116,7 +117,7 @@ def _conclude(watch: _Watch, status: int) -> tuple[int, str]:
         if "error" in result:
             raise SightlineError(**result["error"])
     if watch.results:
-        result = max(watch.results, key=lambda each: each["code"])
+        result = max(watch.results, key=lambda message: message["code"])
         return int(result["code"]), str(result["output"])
     if watch.signals:
         raise KeyboardInterrupt
@@ -132,15 +133,11 @@ def _conclude(watch: _Watch, status: int) -> tuple[int, str]:
 
 @contextmanager
 def _collect_signals(received: list[int]) -> Iterator[None]:
-    def note(number: int, _frame: object) -> None:
+    def note(number: int) -> None:
         received.append(signal.SIGINT if number == signal.SIGINT else signal.SIGTERM)
 
     numbers = [signal.SIGINT, signal.SIGTERM]
     if signal.getsignal(signal.SIGHUP) is not signal.SIG_IGN:  # nohup
         numbers.append(signal.SIGHUP)
-    before = {number: signal.signal(number, note) for number in numbers}
-    try:
+    with handle_signals(numbers, note):
         yield
-    finally:
-        for number, handler in before.items():
-            signal.signal(number, handler)

@@ -15,13 +15,12 @@ from sightline_core.suggestions import KnownNames, suggestion
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from sightline_synthetics.load.measurements import Tally
-    from sightline_synthetics.load.timings import Timings
+    from sightline_synthetics.load.measurements import Tally, Timings
 
 EACH = "*"
 """As the endpoint of a threshold: each endpoint by itself."""
 FAIL_RATIO = "fail_ratio"
-_LEAST_FOR_MEAN = 100
+_MIN_REQUESTS_FOR_MEAN = 100
 _NUMBER = r"[0-9]{1,9}(?:\.[0-9]{1,9})?"
 _TIME = Form(("ms", "s", "m"), _NUMBER)
 _CONDITION = re.compile(r"([^\s<]+)\s*(<=?)\s*(.+)")
@@ -41,7 +40,7 @@ class Thresholds:
 
 
 @dataclass(frozen=True, slots=True)
-class Outcome:
+class RequestsResult:
     """The results of some requests. Server errors and connection errors are failures, declined cards are not."""
 
     requests: int
@@ -51,12 +50,12 @@ class Outcome:
     p99_ms: float
 
     @classmethod
-    def of(cls, timings: Timings) -> Outcome:
+    def of(cls, timings: Timings) -> RequestsResult:
         """Sum up requests."""
         return cls(timings.requests, timings.failures, *(timings.percentile(percent) for percent in (50, 95, 99)))
 
     @classmethod
-    def from_json(cls, row: dict[str, Any]) -> Outcome:
+    def from_json(cls, row: dict[str, Any]) -> RequestsResult:
         """Read a row of a report; a `ValueError` if a figure is impossible."""
         figures = [float(row[name]) for name in ("requests", "failures", "p50_ms", "p95_ms", "p99_ms")]
         if not all(0 <= figure < math.inf for figure in figures):
@@ -69,7 +68,7 @@ class Outcome:
         return self.failures / self.requests if self.requests else 0.0
 
 
-def check_thresholds(outcome: Outcome, limits: Thresholds) -> tuple[ExitCode, list[str]]:
+def check_thresholds(outcome: RequestsResult, limits: Thresholds) -> tuple[ExitCode, list[str]]:
     """Return the exit code and the exceeded thresholds."""
     if not outcome.requests:
         return ExitCode.NOTHING, ["no requests sent"]
@@ -128,7 +127,7 @@ class Limit:
         if self.measure == FAIL_RATIO:
             return is_beyond_chance(timings.failures, self.value * timings.requests)
         if not self.measure.startswith("p"):
-            return self.measure == "max" or timings.requests >= _LEAST_FOR_MEAN
+            return self.measure == "max" or timings.requests >= _MIN_REQUESTS_FOR_MEAN
         slow = sum(count for microseconds, count in timings.counts.items() if microseconds > self.value * 1000)
         return is_beyond_chance(slow, (1 - float(self.measure[1:]) / 100) * timings.counts.total())
 
@@ -171,10 +170,10 @@ def parse_limit(text: str) -> Limit:
         SightlineError: it is not a threshold.
     """
     endpoint, _, condition = text.rpartition(":")
-    found = _CONDITION.fullmatch(condition.strip()) if text.isprintable() else None
-    if found is None:
+    match = _CONDITION.fullmatch(condition.strip()) if text.isprintable() else None
+    if match is None:
         raise _refuse(text, "it is not `[ENDPOINT:] MEASURE <= VALUE`", "write one such as `GET /cart: p95 <= 300ms`")
-    measure, operator, written = found[1], found[2], found[3].replace(" ", "")
+    measure, operator, written = match[1], match[2], match[3].replace(" ", "")
     if measure == FAIL_RATIO:
         number = written.removesuffix("%")
         value = float(f"{number}e-2" if "%" in written else number) if re.fullmatch(_NUMBER, number) else None
@@ -193,11 +192,11 @@ def parse_limit(text: str) -> Limit:
 
 def check_limits(limits: Sequence[Limit], tally: Tally) -> list[Check]:
     """Apply thresholds. One whose endpoint had no requests does not hold: its name may be misspelt."""
-    each = {" ".join(key).strip(): timings for key, timings in sorted(tally.endpoints.items())}
-    names, sums = KnownNames(each), tally.sum_by(limit.endpoint for limit in limits)
+    by_endpoint = {" ".join(key).strip(): timings for key, timings in sorted(tally.endpoints.items())}
+    names, sums = KnownNames(by_endpoint), tally.sum_by(limit.endpoint for limit in limits)
     checks = []
     for limit in limits:
-        selected = each if limit.endpoint == EACH else {limit.endpoint: sums[limit.endpoint]}
+        selected = by_endpoint if limit.endpoint == EACH else {limit.endpoint: sums[limit.endpoint]}
         for endpoint, timings in selected.items():
             check, place = limit.apply(endpoint, timings), endpoint or "all requests"
             if check is None:

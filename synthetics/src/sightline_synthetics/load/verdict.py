@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 from sightline_core.exit_codes import ExitCode
 from sightline_core.quantities import count_of
 from sightline_synthetics.load.slos import Objectives
-from sightline_synthetics.load.thresholds import Check, Outcome, check_limits, check_thresholds, is_beyond_chance
+from sightline_synthetics.load.thresholds import Check, RequestsResult, check_limits, check_thresholds, is_beyond_chance
 
 if TYPE_CHECKING:
     from sightline_synthetics.load.baseline import Baseline
@@ -18,7 +18,9 @@ if TYPE_CHECKING:
     from sightline_synthetics.load.settings import LoadSettings
 
 _BUSY_CPU = 0.85
+"""From this share of a CPU, the load generator is the bottleneck."""
 _SPARE_USERS = 1.25
+"""The headroom in a suggested number of users."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -77,17 +79,17 @@ class Verdict:
     code: ExitCode
     reasons: tuple[str, ...]
     exceeded: frozenset[str]
-    outcome: Outcome
+    outcome: RequestsResult
     checks: tuple[Check, ...]
     rate_reached: bool
     notes: tuple[str, ...] = ()
     """What was not checked or compared, and what qualifies the figures."""
 
 
-def judge(run: Run) -> Verdict:
-    """Judge a run. An interruption comes before a fault of the test, and that before a failure of the target."""
+def evaluate(run: Run) -> Verdict:
+    """Evaluate a run. By precedence: an interruption, an error of the test, a failure of the target."""
     tally, visits = run.tally, run.tally.visits
-    outcome = Outcome.of(tally.sum_all())
+    outcome = RequestsResult.of(tally.sum_all())
     code, exceeded = check_thresholds(outcome, run.settings.overall)
     checks, notes, unchecked = _check(run)
     reached = not visits.missed or visits.missed / visits.asked <= run.settings.max_missed_ratio

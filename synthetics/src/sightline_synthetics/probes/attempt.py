@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
 from sightline_core.http_client import without_credentials
-from sightline_synthetics.probes.failures import ProbeError, blame_probe, blame_target, is_own_error, judge_error
+from sightline_synthetics.probes.failures import ProbeError, blame_probe, blame_target, classify_error, is_own_error
 from sightline_synthetics.results import Reason, StepResult
 from sightline_synthetics.secret_values import MissingSecretError, Redactor, read_secret
 
@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from sightline_synthetics.probes.deadline import Deadline
     from sightline_synthetics.telemetry import Recorder
 
-_LONGEST_QUOTE = 120
+_MAX_QUOTE_LENGTH = 120
 
 
 @dataclass(slots=True)
@@ -56,9 +56,9 @@ class Attempt:
     def quote(self, text: str) -> str:
         """Return the start of a text from the target, for a message."""
         # Redacted first: the half of a secret would not be recognised.
-        shown = " ".join(self.redact(text)[: 10 * _LONGEST_QUOTE].split())
+        shown = " ".join(self.redact(text)[: 10 * _MAX_QUOTE_LENGTH].split())
         shown = "".join(char if char.isprintable() else "\ufffd" for char in shown)
-        return shown if len(shown) <= _LONGEST_QUOTE else shown[:_LONGEST_QUOTE] + "…"
+        return shown if len(shown) <= _MAX_QUOTE_LENGTH else shown[:_MAX_QUOTE_LENGTH] + "…"
 
     @contextmanager
     def step(self, name: str, action: str) -> Iterator[None]:
@@ -71,7 +71,7 @@ class Attempt:
             except ProbeError as error:
                 failure = error
             except OSError as error:
-                failure = judge_error(error, action)
+                failure = classify_error(error, action)
                 if self.deadline.expired and not is_own_error(error):
                     failure = blame_target(Reason.SLOWNESS, f"{action}: timeout after {self.deadline.budget_s:g} s")
             if failure is not None:

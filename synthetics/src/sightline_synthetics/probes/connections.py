@@ -77,7 +77,7 @@ def connect(attempt: Attempt, host: str, port: int) -> socket.socket:
         raise min(errors, key=is_own_error)
 
 
-def shake_hands(attempt: Attempt, connection: socket.socket, context: ssl.SSLContext, name: str) -> ssl.SSLSocket:
+def start_tls(attempt: Attempt, connection: socket.socket, context: ssl.SSLContext, name: str) -> ssl.SSLSocket:
     """Return the connection with TLS, if the server has a valid certificate for `name`.
 
     Raises:
@@ -101,18 +101,18 @@ def _connect_to(attempt: Attempt, address: _Address, within_s: float) -> socket.
 
 
 def _resolve(host: str, port: int, within_s: float) -> list[_Address]:
-    found: Future[list[Any]] = Future()
+    addresses: Future[list[Any]] = Future()
 
     def look_up() -> None:
         try:
-            found.set_result(socket.getaddrinfo(host, port, type=socket.SOCK_STREAM))
+            addresses.set_result(socket.getaddrinfo(host, port, type=socket.SOCK_STREAM))
         except (OSError, UnicodeError) as error:
-            found.set_exception(error)
+            addresses.set_exception(error)
 
     # `getaddrinfo` has no timeout of ours; it ends by those of the system's resolver.
     threading.Thread(target=look_up, name="probe-resolve", daemon=True).start()
     try:
-        return found.result(within_s)
+        return addresses.result(within_s)
     except UnicodeError:
         raise blame_target(Reason.REFUSAL, f"cannot resolve {host}: invalid name") from None
     except (socket.gaierror, TimeoutError) as error:

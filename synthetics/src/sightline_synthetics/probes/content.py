@@ -1,7 +1,4 @@
-"""Compares the headers and the body of a response with what a probe expects.
-
-@@Decodes a body as a browser does.
-"""
+"""Decodes a response as a browser does, and compares its headers and body with what a probe expects."""
 
 from __future__ import annotations
 
@@ -36,8 +33,8 @@ print(re.search(text[:size], text[size:]) is not None)
 
 _MARKS = {codecs.BOM_UTF8: "utf-8-sig", codecs.BOM_UTF16_LE: "utf-16", codecs.BOM_UTF16_BE: "utf-16"}
 _LABEL = r"""\s*=[\s"']*([\w.:-]{1,40})"""
-_SEARCHED = 16 * 1024
-_ON_THE_WEB = {
+_MAX_SNIFFED_BYTES = 16 * 1024
+_WEB_CHARSETS = {
     "ascii": "cp1252", "iso8859-1": "cp1252", "iso8859-9": "cp1254", "gb2312": "gb18030", "gbk": "gb18030",
     "shift_jis": "cp932", "windows-31j": "cp932", "euc_kr": "cp949", "big5": "cp950", "tis-620": "cp874",
     "windows-874": "cp874", "windows-949": "cp949", "iso-8859-8-i": "iso8859-8",
@@ -49,11 +46,11 @@ _ON_THE_WEB = {
 def check_headers(probe: HttpProbe, headers: Mapping[str, str], quote: Callable[[str], str]) -> None:
     """Raise a `ProbeError` unless each expected header is there and contains its text."""
     for name, wanted in probe.header_values.items():
-        found = headers.get(name.lower())
-        if found is None:
+        actual = headers.get(name.lower())
+        if actual is None:
             raise blame_target(Reason.CONTENT, f"the response has no header {name}")
-        if wanted not in found and wanted.encode() not in found.encode("latin-1"):
-            raise blame_target(Reason.CONTENT, f"the header {name} lacks `{wanted}`: {quote(found)}")
+        if wanted not in actual and wanted.encode() not in actual.encode("latin-1"):
+            raise blame_target(Reason.CONTENT, f"the header {name} lacks `{wanted}`: {quote(actual)}")
 
 
 def check_body(probe: HttpProbe, response: Response, quote: Callable[[str], str]) -> None:
@@ -78,14 +75,14 @@ def _check_json(probe: HttpProbe, data: bytes, text: str, quote: Callable[[str],
     except (ValueError, RecursionError):
         raise blame_target(Reason.CONTENT, f"the body is not JSON: {quote(text) or 'it is empty'}") from None
     for path, wanted in probe.json_values.items():
-        found = find_value(document, path)
+        actual = find_value(document, path)
         # In Python, True equals 1.
-        if found == wanted and isinstance(found, bool) == isinstance(wanted, bool):
+        if actual == wanted and isinstance(actual, bool) == isinstance(wanted, bool):
             continue
-        if isinstance(found, dict | list):
-            shown = "an object" if isinstance(found, dict) else "a list"
+        if isinstance(actual, dict | list):
+            shown = "an object" if isinstance(actual, dict) else "a list"
         else:
-            shown = "missing" if found is MISSING else quote(json.dumps(found, ensure_ascii=False))
+            shown = "missing" if actual is MISSING else quote(json.dumps(actual, ensure_ascii=False))
         expected = json.dumps(wanted, ensure_ascii=False)
         raise blame_target(Reason.CONTENT, f"`{path or '$'}` in the JSON is {shown}; expected {expected}")
 
@@ -114,13 +111,13 @@ def _search(pattern: str, text: str) -> bool:
 
 def decode_body(data: bytes, content_type: str) -> str:
     """Decode by the first known charset of: byte order mark, header, `<meta>` in HTML, XML declaration, UTF-8."""
-    kind, start = content_type.lower(), data[:_SEARCHED].decode("latin-1").lower()
+    kind, start = content_type.lower(), data[:_MAX_SNIFFED_BYTES].decode("latin-1").lower()
     html = re.sub(r"(?s)<!--.*?(?:-->|$)", "", start) if not kind or "text/html" in kind else ""
     inside = re.findall(rf"<meta\s[^<>]*?charset{_LABEL}", html) + re.findall(rf"^<\?xml[^>]*encoding{_LABEL}", start)
     labels = [name for mark, name in _MARKS.items() if data.startswith(mark)] + re.findall(f"charset{_LABEL}", kind)
     # A declaration that could be read as ASCII is not in UTF-16, whatever it says.
     for label in labels + [label for label in inside if not label.startswith("utf-16")]:
         with suppress(LookupError, ValueError):
-            name = _ON_THE_WEB.get(label) or codecs.lookup(label.removeprefix("x-")).name
-            return data.decode(_ON_THE_WEB.get(name, name), "replace")
+            name = _WEB_CHARSETS.get(label) or codecs.lookup(label.removeprefix("x-")).name
+            return data.decode(_WEB_CHARSETS.get(name, name), "replace")
     return data.decode(errors="replace")

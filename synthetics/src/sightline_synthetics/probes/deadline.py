@@ -9,7 +9,7 @@ from contextlib import suppress
 from typing import Self
 
 _TICK_S = 0.05
-_SHORTEST_STALL_S = 0.1
+_MIN_STALL_S = 0.1
 """A thread on a busy machine wakes up to some tens of milliseconds late, which delays no probe by much."""
 
 
@@ -94,6 +94,6 @@ class Deadline:
     def _measure_stall(self) -> None:
         with self._lock:
             now = self._end or time.monotonic()
-            if self._start is not None and (late := now - self._tick - _TICK_S) > _SHORTEST_STALL_S:
+            if self._start is not None and (late := now - self._tick - _TICK_S) > _MIN_STALL_S:
                 self.stalled_s += late
             self._tick = now

@@ -38,30 +38,30 @@ def check_dns(probe: DnsProbe, target: str, attempt: Attempt) -> None:
         response = _ask(probe, query, attempt)
         if response.rcode() != dns.rcode.NOERROR:
             raise blame_target(Reason.REFUSAL, f"{server} answered {dns.rcode.to_text(response.rcode())} for {host}")
-        found = [_format_record(record) for record in _list_records(response)]
-        if not found:
+        records = [_format_record(record) for record in _list_records(response)]
+        if not records:
             raise blame_target(Reason.CONTENT, f"{host} has no {probe.record_type} record")
-        known = {_normalise(value, probe.record_type) for value in found}
+        known = {_normalise(value, probe.record_type) for value in records}
         for value in probe.values:
             if _normalise(value, probe.record_type) not in known:
                 message = f"{host} has no {probe.record_type} record `{value}`"
-                raise blame_target(Reason.CONTENT, f"{message}, but: {attempt.quote(', '.join(sorted(found)))}")
+                raise blame_target(Reason.CONTENT, f"{message}, but: {attempt.quote(', '.join(sorted(records)))}")
 
 
 def _ask(probe: DnsProbe, query: dns.message.Message, attempt: Attempt) -> dns.message.Message:
     """Return the response. A resolver that the probe names is its target; the system's is a part of the runner."""
     if probe.resolver:
         return resolvers.ask([(probe.resolver, probe.resolver_port)], query, attempt.deadline.require_time())
-    fault = blame_runner("this machine's DNS resolver does not work")
+    runner_error = blame_runner("this machine's DNS resolver does not work")
     try:
         response = resolvers.ask(resolvers.list_system_resolvers(), query, attempt.deadline.require_time())
     except OSError:
         if resolvers.can_resolve():
             raise
-        raise fault from None
+        raise runner_error from None
     if response.rcode() in {dns.rcode.NOERROR, dns.rcode.NXDOMAIN} or resolvers.can_resolve():
         return response
-    raise fault
+    raise runner_error
 
 
 def _list_records(response: Any) -> list[Any]:

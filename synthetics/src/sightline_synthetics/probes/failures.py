@@ -49,7 +49,7 @@ def blame_probe(message: str) -> ProbeError:
     return ProbeError(message, Cause.SCRIPT_ERROR)
 
 
-def judge_error(error: OSError, action: str) -> ProbeError:
+def classify_error(error: OSError, action: str) -> ProbeError:
     """Return what an error of a socket means. `action` is what failed, such as `cannot connect to db:5432`."""
     if isinstance(error, TimeoutError):
         return blame_target(Reason.SLOWNESS, f"{action}: timeout")

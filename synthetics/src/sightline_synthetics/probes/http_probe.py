@@ -1,6 +1,6 @@
 """Runs an HTTP probe.
 
-It speaks over a connection of its own, not by `HttpClient`: a probe times the steps of each new connection, judges
+It speaks over a connection of its own, not by `HttpClient`: a probe times the steps of each new connection, checks
 the status before the body has arrived, and must be able to end a response whose headers never do.
 """
 
@@ -19,7 +19,7 @@ from urllib3.exceptions import DecodeError, HTTPError
 from sightline_core.files import MAX_FILE_BYTES
 from sightline_core.http_client import Response
 from sightline_core.quantities import format_size
-from sightline_synthetics.probes.connections import connect, create_context, shake_hands, split_address
+from sightline_synthetics.probes.connections import connect, create_context, split_address, start_tls
 from sightline_synthetics.probes.content import check_body, check_headers
 from sightline_synthetics.probes.failures import blame_probe, blame_target
 from sightline_synthetics.probes.model import REDIRECTS
@@ -37,9 +37,9 @@ if TYPE_CHECKING:
     from sightline_synthetics.probes.model import HttpProbe
     from sightline_synthetics.probes.request import Request
 
-MOST_REDIRECTS = 10
+MAX_REDIRECTS = 10
 _DEFAULT_HEADERS = {"user-agent": "Sightline-Probe", "accept": "*/*", "connection": "close"}
-_PIECE = 64 * 1024
+_CHUNK_BYTES = 64 * 1024
 
 
 def check_http(probe: HttpProbe, target: str, attempt: Attempt) -> None:
@@ -74,8 +74,8 @@ def _fetch(probe: HttpProbe, first: Request, context: ssl.SSLContext | None, att
             headers = {name.lower(): value for name, value in HTTPHeaderDict(response.getheaders()).itermerged()}
             follows = probe.follow_redirects and status in REDIRECTS and status not in probe.statuses
             if follows and (location := response.headers["location"]):
-                if redirects == MOST_REDIRECTS:
-                    raise blame_target(Reason.STATUS, f"{action}: more than {MOST_REDIRECTS} redirects")
+                if redirects == MAX_REDIRECTS:
+                    raise blame_target(Reason.STATUS, f"{action}: more than {MAX_REDIRECTS} redirects")
                 request, redirects = follow_redirect(first, request, status, location), redirects + 1
                 continue
             if status not in (probe.statuses or range(200, 300)):
@@ -98,7 +98,7 @@ def _open(
                 context = create_context(probe.ca_file, None)
                 if probe.ca_file:
                     context.load_default_certs()
-            connection = stack.enter_context(shake_hands(attempt, connection, context, host))
+            connection = stack.enter_context(start_tls(attempt, connection, context, host))
         yield connection
 
 
@@ -143,7 +143,7 @@ def _read_body(probe: HttpProbe, raw: FinalResponse, attempt: Attempt) -> bytes:
     # Only for its decompression: urllib3's own connections log URLs and headers, which may have secrets.
     response = HTTPResponse(raw, {"content-encoding": ",".join(codings)}, preload_content=False)
     response.length_remaining, data = raw.length, bytearray()
-    while len(data) <= MAX_FILE_BYTES and (piece := response.read1(_PIECE)):
+    while len(data) <= MAX_FILE_BYTES and (piece := response.read1(_CHUNK_BYTES)):
         data += piece
     attempt.deadline.require_time()  # a body without a length ends when it is cut off
     return bytes(data)

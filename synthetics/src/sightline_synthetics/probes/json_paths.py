@@ -20,11 +20,11 @@ def parse_path(path: str) -> list[str | int] | None:
     steps: list[str | int] = []
     position = 0
     while position < len(text):
-        found = _STEP.match(text, position)
-        if found is None:
+        match = _STEP.match(text, position)
+        if match is None:
             return None
-        steps.append(int(found[2]) if found[2] else found[1] or found[3] or found[4] or "")
-        position = found.end()
+        steps.append(int(match[2]) if match[2] else match[1] or match[3] or match[4] or "")
+        position = match.end()
     return steps
 
 

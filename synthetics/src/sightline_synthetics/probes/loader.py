@@ -1,7 +1,4 @@
-"""Reads the probes in the YAML files of a directory. A mistake concerns only its own probe, or its own file.
-
-@@The codes of findings about files of probes.
-"""
+"""Reads the probes in the YAML files of a directory. A mistake affects only its own probe, or its own file."""
 
 from __future__ import annotations
 
@@ -19,9 +16,8 @@ from sightline_core.errors import SightlineError
 from sightline_core.spec import Codes, Spec, read_spec
 from sightline_core.yaml_document import load_all
 from sightline_synthetics.probes import spec
-from sightline_synthetics.probes.heartbeat import HeartbeatProbe
 from sightline_synthetics.probes.json_paths import parse_path, shorten_path
-from sightline_synthetics.probes.model import DnsProbe, HttpProbe, Probe, TcpProbe, TlsProbe
+from sightline_synthetics.probes.model import DnsProbe, HeartbeatProbe, HttpProbe, Probe, TcpProbe, TlsProbe
 from sightline_synthetics.probes.values import is_ip_address
 
 T = TypeVar("T")
@@ -77,7 +73,9 @@ def read_probes(text: str, file: str, directory: Path) -> tuple[list[Probe], lis
         if read is not None and document.value.get("version") == spec.VERSION:
             probes += [_build_probe(entry, read, directory) for entry in read.value.probes]
     # This includes the errors of the YAML itself: of a key that is there twice, nobody knows which value is meant.
-    errors = sorted((each.span.line, each.span.column) for each in findings if each.is_error and each.span)
+    errors = sorted(
+        (finding.span.line, finding.span.column) for finding in findings if finding.is_error and finding.span
+    )
     return [probe for probe in probes if not _has_error(probe.span, errors)], findings
 
 

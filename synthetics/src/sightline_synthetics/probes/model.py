@@ -1,13 +1,16 @@
-"""The probes that ask a target: HTTP, TLS, DNS and TCP."""
+"""The types of probes: HTTP, TLS, DNS and TCP, which query a target, and heartbeats, which a job sends."""
 
 from __future__ import annotations
 
+import hmac
 import re
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
+from typing import Protocol
 
 from sightline_synthetics.checks import Check
+from sightline_synthetics.secret_values import MissingSecretError, read_secret
 
 SECRET = re.compile(r"\$\{secret:([A-Za-z_][A-Za-z0-9_]*)\}")
 """A reference to a secret in a URL, a header, a body or what is sent by TCP: `${secret:API_TOKEN}`."""
@@ -19,7 +22,7 @@ JsonScalar = str | int | float | bool | None
 
 def fill_secrets(text: str, read: Callable[[str], str]) -> str:
     """Return the text with `read(name)` for each reference to a secret."""
-    return SECRET.sub(lambda found: read(found[1]), text)
+    return SECRET.sub(lambda match: read(match[1]), text)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -158,3 +161,47 @@ class TcpProbe(Probe):
 def join_address(host: str, port: int) -> str:
     """Return `HOST:PORT`, with brackets around an IPv6 address."""
     return f"[{host}]:{port}" if ":" in host else f"{host}:{port}"
+
+
+class Heartbeats(Protocol):
+    """The store of the beats. Times are Unix seconds."""
+
+    def last_beat(self, name: str) -> float | None:
+        """Return the time of the latest beat; None if there was none."""
+        ...
+
+    def watched_since(self, name: str) -> float:
+        """Return since when beats are received: silence before that time does not count."""
+        ...
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class HeartbeatProbe(Probe):
+    """Fails if no beat has arrived for `period_s` and `grace_s`.
+
+    Args:
+        period_s: the interval of the job. `every_s` is how often the silence is checked.
+        grace_s: how late a beat may be.
+        token_secret: the name of the secret that a beat must present; empty = none is needed.
+    """
+
+    kind: str = "heartbeat"
+    period_s: int
+    grace_s: int = 60
+    token_secret: str = ""
+
+    @property
+    def address(self) -> str:
+        """`heartbeat:NAME`."""
+        return f"heartbeat:{self.name}"
+
+    def accepts(self, token: str, environ: Mapping[str, str]) -> bool:
+        """Whether a beat with this token counts, in constant time. None does while the secret is missing."""
+        if not self.token_secret:
+            return True
+        try:
+            expected = read_secret(self.token_secret, environ)
+        except MissingSecretError:
+            return False
+        given, wanted = (text.encode(errors="surrogatepass") for text in (token, expected))
+        return bool(wanted) and hmac.compare_digest(given, wanted)

@@ -17,7 +17,7 @@ from sightline_synthetics.probes.failures import blame_runner
 
 Server = tuple[str, int]
 _RESEND_AFTER_S = 2.0
-_CONTROL_S = 1.0
+_ROOT_QUERY_TIMEOUT_S = 1.0
 
 
 def list_system_resolvers() -> list[Server]:
@@ -64,7 +64,7 @@ def ask(servers: Sequence[Server], query: dns.message.Message, within_s: float) 
 def can_resolve() -> bool:
     """Whether this machine's resolver works: it knows the root servers. That tells its failure from a zone's."""
     try:
-        response = ask(list_system_resolvers(), dns.message.make_query(".", "NS"), _CONTROL_S)
+        response = ask(list_system_resolvers(), dns.message.make_query(".", "NS"), _ROOT_QUERY_TIMEOUT_S)
     except OSError:
         return False
     return response.rcode() == dns.rcode.NOERROR

@@ -10,7 +10,7 @@ from http.client import HTTPException, HTTPMessage, HTTPResponse
 
 from sightline_core.quantities import format_size
 
-LARGEST_HEAD = 300 * 1024
+MAX_HEAD_BYTES = 300 * 1024
 _STATUS = re.compile(r"HTTP/1\.[01] +([1-9][0-9][0-9])(?!\S)")
 
 
@@ -18,7 +18,7 @@ class FinalResponse(HTTPResponse):
     """The response that follows all informational ones."""
 
     _method: str
-    _left = LARGEST_HEAD
+    _left = MAX_HEAD_BYTES
 
     def begin(self) -> None:
         """Read up to the body, and find out where that ends."""
@@ -42,9 +42,9 @@ class FinalResponse(HTTPResponse):
         return [word.strip().lower() for value in self.headers.get_all(name, ()) for word in value.split(",")]
 
     def _read_head(self) -> None:
-        if not (found := _STATUS.match(self._read_line())):
+        if not (match := _STATUS.match(self._read_line())):
             raise HTTPException
-        self.status, self.headers = int(found[1]), HTTPMessage()
+        self.status, self.headers = int(match[1]), HTTPMessage()
         unfolded = re.sub(r"\n[ \t]+", " ", "\n".join(iter(self._read_line, "")))
         for name, value in re.findall(r"(?m)^([!-9;-~]+):(.*)", unfolded):
             self.headers[name] = value.strip(" \t")
@@ -54,7 +54,7 @@ class FinalResponse(HTTPResponse):
         self._left -= len(line)
         if not line.endswith(b"\n"):
             raise ConnectionError(
-                "incomplete response" if self._left else f"over {format_size(LARGEST_HEAD)} of headers"
+                "incomplete response" if self._left else f"over {format_size(MAX_HEAD_BYTES)} of headers"
             )
         if b"\0" in line:
             raise HTTPException

@@ -13,23 +13,19 @@ from sightline_synthetics.probes.attempt import Attempt
 from sightline_synthetics.probes.deadline import Deadline
 from sightline_synthetics.probes.dns_probe import check_dns
 from sightline_synthetics.probes.failures import ProbeError, blame_probe, blame_runner, blame_target
-from sightline_synthetics.probes.heartbeat import HeartbeatProbe
 from sightline_synthetics.probes.http_probe import check_http
-from sightline_synthetics.probes.model import DnsProbe, HttpProbe, TcpProbe, TlsProbe
+from sightline_synthetics.probes.model import DnsProbe, HeartbeatProbe, HttpProbe, TcpProbe, TlsProbe
 from sightline_synthetics.probes.tcp_probe import check_tcp
 from sightline_synthetics.probes.tls_probe import check_tls
-from sightline_synthetics.results import Cause, Reason, RunResult
+from sightline_synthetics.results import STOPPED, Cause, Reason, RunResult
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from sightline_synthetics.probes.heartbeat import Heartbeats
-    from sightline_synthetics.probes.model import Probe
+    from sightline_synthetics.probes.model import Heartbeats, Probe
     from sightline_synthetics.results import StepResult
     from sightline_synthetics.settings import RunSettings
     from sightline_synthetics.telemetry import Recorder
-
-_STOPPED = "the runner was stopped"
 
 
 class ProbeRunner:
@@ -107,15 +103,15 @@ class ProbeRunner:
         attempt = Attempt(deadline, self.recorder, self.settings.environ, on_step)
         with self._lock:
             if self._closed.is_set():
-                return attempt, blame_runner(_STOPPED)
+                return attempt, blame_runner(STOPPED)
             self._running.add(deadline)
         try:
             self._check(probe, target, attempt)
-            failure = _judge_latency(probe, deadline)
+            failure = _check_latency(probe, deadline)
         except ProbeError as error:
             failure = error
             if error.reason is Reason.SLOWNESS and self._closed.is_set():
-                failure = blame_runner(_STOPPED)
+                failure = blame_runner(STOPPED)
             elif error.reason is Reason.SLOWNESS and deadline.expired and deadline.was_paused():
                 failure = _blame_pause(deadline)
         except (OSError, RuntimeError, MemoryError) as error:  # RuntimeError: no thread can be started
@@ -160,7 +156,7 @@ class ProbeRunner:
             raise blame_target(Reason.SLOWNESS, f"{message}; expected one every {period}, at most {grace} late")
 
 
-def _judge_latency(probe: Probe, deadline: Deadline) -> ProbeError | None:
+def _check_latency(probe: Probe, deadline: Deadline) -> ProbeError | None:
     limit_s = probe.max_latency_s
     if limit_s is None or deadline.elapsed_s <= limit_s:
         return None

@@ -15,7 +15,7 @@ if TYPE_CHECKING:
     from sightline_synthetics.probes.attempt import Attempt
     from sightline_synthetics.probes.model import TcpProbe
 
-LARGEST_REPLY = 64 * 1024
+MAX_REPLY_BYTES = 64 * 1024
 
 
 def check_tcp(probe: TcpProbe, target: str, attempt: Attempt) -> None:
@@ -37,7 +37,7 @@ def check_tcp(probe: TcpProbe, target: str, attempt: Attempt) -> None:
 def _await_text(text: str, connection: socket.socket, attempt: Attempt, address: str) -> None:
     wanted, received = text.encode(), bytearray()
     try:
-        while len(received) < LARGEST_REPLY and (piece := connection.recv(LARGEST_REPLY)):
+        while len(received) < MAX_REPLY_BYTES and (piece := connection.recv(MAX_REPLY_BYTES)):
             received += piece
             if wanted in received:
                 return

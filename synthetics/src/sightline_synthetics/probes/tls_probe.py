@@ -6,7 +6,7 @@ import ssl
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.outputs.times import format_time
-from sightline_synthetics.probes.connections import connect, create_context, shake_hands, split_address
+from sightline_synthetics.probes.connections import connect, create_context, split_address, start_tls
 from sightline_synthetics.probes.failures import blame_probe, blame_target
 from sightline_synthetics.probes.model import join_address
 from sightline_synthetics.results import Reason
@@ -28,7 +28,7 @@ def check_tls(probe: TlsProbe, target: str, attempt: Attempt, now: float) -> Non
     with (
         attempt.deadline,
         connect(attempt, host, port) as plain,
-        shake_hands(attempt, plain, context, probe.server_name or host) as connection,
+        start_tls(attempt, plain, context, probe.server_name or host) as connection,
         attempt.step("expiry", "cannot read the certificate"),
     ):
         first = min(_list_chain(connection), key=_find_expiry)

@@ -12,8 +12,8 @@ from sightline_core.spec import ParseError
 from sightline_synthetics import checks
 from sightline_synthetics.probes.model import SECRET
 
-LONGEST_BUDGET_S = 300
-LARGEST_PORT = 65_535
+MAX_BUDGET_S = 300
+MAX_PORT = 65_535
 _SHORT = Form(("ms", "s", "m"), r"[0-9]{1,9}(?:\.[0-9]{1,9})?", several=True)
 _LONG = Form("smhdw", "[0-9]{1,9}", several=True)
 _HOST = re.compile(r"[A-Za-z0-9_-]{1,63}(?:\.[A-Za-z0-9_-]{1,63})*\.?")
@@ -23,7 +23,7 @@ _LIKE_SECRET = re.compile(r"\$\{+\s*secret", re.IGNORECASE)
 def parse_wait(text: str) -> float:
     """Return the seconds of a budget or a latency."""
     seconds = parse_duration(text, _SHORT)
-    if seconds is None or not 0 < seconds <= LONGEST_BUDGET_S:
+    if seconds is None or not 0 < seconds <= MAX_BUDGET_S:
         raise ParseError(f"invalid duration `{text}`")
     return float(seconds)
 
@@ -31,7 +31,7 @@ def parse_wait(text: str) -> float:
 def parse_interval(text: str) -> int:
     """Return the seconds of a schedule."""
     seconds = parse_delay(text)
-    if not checks.SHORTEST_INTERVAL_S <= seconds <= checks.LONGEST_INTERVAL_S:
+    if not checks.MIN_INTERVAL_S <= seconds <= checks.MAX_INTERVAL_S:
         raise ParseError(f"invalid interval `{text}`")
     return seconds
 
@@ -53,10 +53,10 @@ def parse_delay(text: str) -> int:
 
 def parse_template(text: str) -> str:
     """Return a text whose references to secrets are valid: a wrong one would be sent as it is."""
-    for found in _LIKE_SECRET.finditer(text):
-        if not SECRET.match(text, found.start()):
+    for match in _LIKE_SECRET.finditer(text):
+        if not SECRET.match(text, match.start()):
             fix = "write ${secret:NAME}, with letters, digits and _ in the name"
-            raise ParseError("invalid reference to a secret", found.start(), found.end(), help=fix)
+            raise ParseError("invalid reference to a secret", match.start(), match.end(), help=fix)
     return text
 
 
@@ -105,16 +105,16 @@ def parse_resolver(text: str) -> tuple[str, int]:
         return text, 53
     host, _, port = text.rpartition(":")
     host = host.removeprefix("[").removesuffix("]")
-    if is_ip_address(host) and re.fullmatch("[0-9]{1,5}", port) and 0 < int(port) <= LARGEST_PORT:
+    if is_ip_address(host) and re.fullmatch("[0-9]{1,5}", port) and 0 < int(port) <= MAX_PORT:
         return host, int(port)
     raise ParseError(f"invalid resolver `{text}`", help="use an IP address, such as 192.0.2.53 or 192.0.2.53:5353")
 
 
 def parse_port(text: str) -> int:
     """Return the number of a port."""
-    if re.fullmatch("[0-9]{1,5}", text) and 0 < int(text) <= LARGEST_PORT:
+    if re.fullmatch("[0-9]{1,5}", text) and 0 < int(text) <= MAX_PORT:
         return int(text)
-    raise ParseError(f"invalid port `{text}`", help=f"use a number from 1 to {LARGEST_PORT}")
+    raise ParseError(f"invalid port `{text}`", help=f"use a number from 1 to {MAX_PORT}")
 
 
 def parse_status(text: str) -> int:

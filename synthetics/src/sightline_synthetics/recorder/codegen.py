@@ -9,7 +9,7 @@ import subprocess
 import sys
 import time
 from collections.abc import Callable, Iterator, Mapping
-from contextlib import contextmanager, suppress
+from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -17,6 +17,7 @@ import psutil
 from playwright.sync_api import sync_playwright
 
 from sightline_core.errors import SightlineError
+from sightline_core.shutdown import handle_signals
 from sightline_synthetics.journeys import browser
 
 _ELSEWHERE = "or record on another machine with `playwright codegen --target python -o FILE URL`, and use --from FILE"
@@ -27,7 +28,7 @@ _STOP_WITHIN_S = 10
 
 
 @dataclass(frozen=True, slots=True)
-class Ending:
+class RecorderResult:
     """How the recorder ended. `error` is its message if it failed."""
 
     interrupted: bool
@@ -54,15 +55,16 @@ def find_browser(environ: Mapping[str, str], which: Callable[[str], str | None] 
     raise SightlineError(
         "the recorder needs a full Chromium",
         why="none was found; the headless shell cannot open a window",
-        help=f"set {browser.VARIABLE} to Chromium or Chrome, run `{install}`, {_ELSEWHERE}",
+        help=f"set {browser.CHROMIUM_VARIABLE} to Chromium or Chrome, run `{install}`, {_ELSEWHERE}",
     )
 
 
-def run_recorder(url: str, output: Path, *, executable: str, device: str, environ: Mapping[str, str]) -> Ending:
+def run_recorder(url: str, output: Path, *, executable: str, device: str, environ: Mapping[str, str]) -> RecorderResult:
     """Let the user record into `output`, until the window is closed or a signal such as Ctrl-C arrives."""
     options = [f"--output={output}", "--target=python", *([f"--device={device}"] if device else [])]
     log = output.with_suffix(".log")
-    with _catch_signals() as signals, log.open("wb") as errors:
+    signals: list[int] = []
+    with handle_signals((signal.SIGINT, signal.SIGTERM, signal.SIGHUP), signals.append), log.open("wb") as errors:
         process = subprocess.Popen(  # noqa: S603 - no shell
             [sys.executable, "-m", "playwright", "codegen", *options, "--", url],
             # `codegen` has no option for the path of the browser.
@@ -79,9 +81,9 @@ def run_recorder(url: str, output: Path, *, executable: str, device: str, enviro
             time.sleep(_WRITE_DELAY_S)
             _stop(process)
     if signals or not process.returncode:
-        return Ending(bool(signals), "")
+        return RecorderResult(bool(signals), "")
     lines = log.read_text(encoding="utf-8", errors="replace").strip().splitlines()
-    return Ending(interrupted=False, error="\n".join(lines[:8]) or f"exit code {process.returncode}")
+    return RecorderResult(interrupted=False, error="\n".join(lines[:8]) or f"exit code {process.returncode}")
 
 
 def check_device(device: str) -> None:
@@ -113,15 +115,3 @@ def _stop(process: subprocess.Popen[bytes]) -> None:
         with suppress(psutil.Error):
             member.kill()
     process.wait()
-
-
-@contextmanager
-def _catch_signals() -> Iterator[list[int]]:
-    caught: list[int] = []
-    numbers = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
-    before = {number: signal.signal(number, lambda arrived, _: caught.append(arrived)) for number in numbers}
-    try:
-        yield caught
-    finally:
-        for number, handler in before.items():
-            signal.signal(number, handler)

@@ -1,6 +1,4 @@
-"""Converts a script of `playwright codegen` to the file of a journey.
-
-@@Groups recorded statements into steps.
+"""Converts a script of `playwright codegen` to a journey with steps.
 
 The recorder does not write that a click has loaded a page. So a step ends with what usually does, and with the
 assertions after it: an address, a link, a button, the key Enter, or a popup.
@@ -26,7 +24,7 @@ from sightline_core.http_client import find_origin, is_http_url, without_credent
 from sightline_synthetics.recorder.redaction import HiddenField, hide_secrets
 from sightline_synthetics.recorder.script import Script, read_script, read_text, split_call
 
-_LONGEST_NAME = 60
+_MAX_NAME_LENGTH = 60
 
 _URL_METHODS = frozenset({"goto", "to_have_url", "wait_for_url"})
 _TAKEN = frozenset({"expect", "journey", "quote", "quote_plus", "playwright", "conftest", *sys.stdlib_module_names})
@@ -41,14 +39,14 @@ class Step:
     statements: Sequence[ast.stmt]
 
 
-def group_steps(statements: Sequence[ast.stmt]) -> list[Step]:
+def _group_steps(statements: Sequence[ast.stmt]) -> list[Step]:
     """Return the statements in steps with different names."""
     groups: list[list[ast.stmt]] = [[]]
     names = [""]
     for statement in statements:
         method = parts[1] if (parts := split_call(statement)) else ""
-        follows = is_assertion(statement) or (isinstance(statement, ast.Assign) and not method)
-        opens = method == "goto" and not all(isinstance(each, ast.Assign) for each in groups[-1])
+        follows = _is_assertion(statement) or (isinstance(statement, ast.Assign) and not method)
+        opens = method == "goto" and not all(isinstance(earlier, ast.Assign) for earlier in groups[-1])
         if opens or (names[-1] and not follows):
             groups.append([])
             names.append("")
@@ -58,13 +56,13 @@ def group_steps(statements: Sequence[ast.stmt]) -> list[Step]:
     steps = []
     for given, group in zip(names, groups, strict=True):
         printable = "".join(filter(str.isprintable, " ".join(given.split())))
-        name = printable[:_LONGEST_NAME].strip() or "use the page"
+        name = printable[:_MAX_NAME_LENGTH].strip() or "use the page"
         seen[name] += 1
         steps.append(Step(name if seen[name] == 1 else f"{name} ({seen[name]})", group))
     return steps
 
 
-def is_assertion(statement: ast.stmt) -> bool:
+def _is_assertion(statement: ast.stmt) -> bool:
     """Whether it is `expect(…).to_…()`."""
     parts = split_call(statement)
     return parts is not None and isinstance(parts[0], ast.Call) and getattr(parts[0].func, "id", "") == "expect"
@@ -137,12 +135,12 @@ def convert_script(text: str, file: str, *, name: str, target: str = "", device:
     try:
         origin = _make_relative(script, find_origin(target))
         secrets = hide_secrets(script.statements, name.upper().replace("-", "_"))
-        steps = group_steps(script.statements)
+        steps = _group_steps(script.statements)
         options = {"target": origin, "device": device or script.device, "context": script.options}
         written = _write_journey(name, {key: value for key, value in options.items() if value}, steps, script)
     except RecursionError:
         raise SightlineError("the script is nested too deeply", where=file) from None
-    if not any(is_assertion(statement) for statement in script.statements):
+    if not any(_is_assertion(statement) for statement in script.statements):
         script.notes.append("the journey asserts nothing; add `expect(…)` for what a visitor must see at its end")
     if "set_input_files" in written:
         script.notes.append("the recorder wrote only the names of uploaded files; replace them by paths")
@@ -162,12 +160,14 @@ def _make_relative(script: Script, origin: str) -> str:
     site = origin if origin in origins or not origins else origins[0]
     if origin and site != origin:
         script.notes.append(f"the recording was made at {site}; its URLs are now paths at {origin}")
-    for (call, url), found in zip(calls, origins, strict=True):
+    for (call, url), url_origin in zip(calls, origins, strict=True):
         address = urlsplit(url)
         path = address._replace(scheme="", netloc="", path=address.path or "/").geturl()
-        call.args[0] = ast.parse(f"visit.url({path!r})" if found == site else repr(found + path), mode="eval").body
+        call.args[0] = ast.parse(
+            f"visit.url({path!r})" if url_origin == site else repr(url_origin + path), mode="eval"
+        ).body
         if "@" in address.netloc:
-            script.notes.append(f"the credentials in a URL at {found} were left out")
+            script.notes.append(f"the credentials in a URL at {url_origin} were left out")
         if without_credentials(path) != path:
             script.notes.append(f"the URL {without_credentials(path)} may have a secret; check the file")
     return origin or site

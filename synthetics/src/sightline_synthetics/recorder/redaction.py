@@ -21,7 +21,7 @@ _KINDS = {
 }
 """By the end of the secret's name. The recorder does not write the type of a field, only how to find it."""
 _TYPING = frozenset({"fill", "type", "press_sequentially"})
-_SHORTEST_SOUGHT = 6
+_MIN_SUBSTRING_LENGTH = 6
 """A shorter secret is replaced only where it is a whole value: in a longer text, it is probably chance."""
 
 
@@ -90,7 +90,7 @@ class _Replacer(ast.NodeTransformer):
         self._forms: dict[str, tuple[str, str]] = {}
         for value, name in names.items():
             # The password `password` must not be taken out of the label of its field.
-            if len(value) >= _SHORTEST_SOUGHT and not any(
+            if len(value) >= _MIN_SUBSTRING_LENGTH and not any(
                 re.fullmatch(f"(?i){kind}", value) for kind in _KINDS.values()
             ):
                 self._forms[quote(value, "", errors="replace")] = (name, "quote({}, '')")

@@ -26,8 +26,8 @@ class StoredHeartbeats:
     def last_beat(self, name: str) -> float | None:
         """Return the Unix time of the latest beat; None if there was none."""
         with self._storage.read() as connection:
-            found: float | None = connection.scalar(sql.select(HEARTBEATS.c.last_beat).where(HEARTBEATS.c.name == name))
-            return found
+            beat: float | None = connection.scalar(sql.select(HEARTBEATS.c.last_beat).where(HEARTBEATS.c.name == name))
+            return beat
 
     def watched_since(self, name: str) -> float:
         """Return the Unix time at which any runner first asked for this heartbeat."""

@@ -57,7 +57,7 @@ class Ledger:
             missed = replace(slot, state=State.MISSED, started_at=None, note="")
             gap = list_gap(last, slot, since=now - self._keep_s) if last else range(0)
             new = [*(explain(replace(missed, time=time, every_s=gap.step)) for time in gap), slot]
-            rows = [{**_as_row(each), "lease_until": None} for each in new]
+            rows = [{**_as_row(entry), "lease_until": None} for entry in new]
             if slot.state is State.RUNNING:
                 rows[-1]["lease_until"] = now + lease_s
             connection.execute(_INSERT, rows)
@@ -105,8 +105,8 @@ class Ledger:
     def list_causes(self, journey: str, location: str) -> list[Cause]:
         """Return the causes of the latest runs of a check by any runner, oldest first."""
         with self.storage.read() as connection:
-            found = connection.scalars(_CAUSES, {"of_journey": journey, "of_location": location}).all()
-        return [Cause(cause) for cause in reversed(found)]
+            causes = connection.scalars(_CAUSES, {"of_journey": journey, "of_location": location}).all()
+        return [Cause(cause) for cause in reversed(causes)]
 
     def list_slots(
         self,

@@ -14,15 +14,15 @@ from urllib.parse import parse_qs
 
 from sightline_core.errors import SightlineError
 
-MOST_CONNECTIONS = 128
-LARGEST_BODY = 1024 * 1024
+MAX_CONNECTIONS = 128
+MAX_BODY_BYTES = 1024 * 1024
 
 
 class Site(Protocol):
-    """What the server asks."""
+    """The application behind the server."""
 
     def is_healthy(self) -> bool:
-        """Whether the timer lives."""
+        """Whether the timer is running."""
 
     def take_beat(self, name: str, token: str) -> HTTPStatus:
         """Record a beat, and return the status of the answer."""
@@ -63,12 +63,12 @@ def listening(address: tuple[str, int], site: Site) -> Iterator[str]:
 
 class _Server(socketserver.ThreadingTCPServer):
     allow_reuse_address = daemon_threads = True
-    request_queue_size = MOST_CONNECTIONS  # cron starts all its jobs in the same second
+    request_queue_size = MAX_CONNECTIONS  # cron starts all its jobs in the same second
 
     def __init__(self, address: tuple[str, int], site: Site) -> None:
         self.address_family = socket.AF_INET6 if ":" in address[0] else socket.AF_INET
         self.site = site
-        self._free = threading.Semaphore(MOST_CONNECTIONS)
+        self._free = threading.Semaphore(MAX_CONNECTIONS)
         super().__init__(address, _Handler)
 
     def verify_request(self, _request: Any, _address: Any) -> bool:
@@ -109,7 +109,7 @@ class _Handler(BaseHTTPRequestHandler):
         length = self.headers.get("Content-Length", "0").strip()
         if not (length.isascii() and length.isdigit()):
             return HTTPStatus.BAD_REQUEST
-        if len(length) > 10 or int(length) > LARGEST_BODY:
+        if len(length) > 10 or int(length) > MAX_BODY_BYTES:
             return HTTPStatus.REQUEST_ENTITY_TOO_LARGE
         # Closing a connection with unread data would reset it before the client has the answer.
         self.rfile.read(int(length))

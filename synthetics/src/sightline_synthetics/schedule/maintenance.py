@@ -1,7 +1,4 @@
-"""Reads `maintenance.yaml`.
-
-@@The codes of findings about maintenance windows.
-"""
+"""Reads and validates `maintenance.yaml`."""
 
 from __future__ import annotations
 
@@ -25,7 +22,7 @@ from sightline_synthetics import checks
 from sightline_synthetics.schedule.windows import Recurrence, Window
 
 FILE = "maintenance.yaml"
-LONGEST_RECURRING_S = 31 * 86_400
+MAX_RECURRING_DURATION_S = 31 * 86_400
 _DAYS = ("monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday")
 _DURATION = Form("smhdw", "[0-9]{1,4}", several=True)
 _MOMENT_HELP = "write a date and a time, such as `2027-01-09 22:00`"
@@ -59,8 +56,8 @@ def _parse_moment(text: str) -> dt.datetime:
 
 
 def _parse_time(text: str) -> dt.time:
-    if found := re.fullmatch(r"([01]?[0-9]|2[0-3]):([0-5][0-9])(?::([0-5][0-9]))?", text):
-        return dt.time(int(found[1]), int(found[2]), int(found[3] or 0))
+    if match := re.fullmatch(r"([01]?[0-9]|2[0-3]):([0-5][0-9])(?::([0-5][0-9]))?", text):
+        return dt.time(int(match[1]), int(match[2]), int(match[3] or 0))
     raise ParseError(f"invalid time of day `{text}`")
 
 
@@ -179,7 +176,7 @@ def _find_mistakes(window: WindowSpec) -> Iterator[tuple[str, str, str]]:
             yield "end", "a recurring window cannot have an `end`", "use `duration`"
         elif window.duration is None:
             yield "at", "missing field `duration`", "add `duration: 1h`"
-        elif window.duration > LONGEST_RECURRING_S:
+        elif window.duration > MAX_RECURRING_DURATION_S:
             yield "duration", "a recurring window can last at most 31 days", "use `start` and `end`"
         if any(not 1 <= abs(day) <= 31 for day in window.days_of_month):
             yield "days_of_month", "invalid day of the month", "use 1 to 31, or -1 for the last day"

@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 from sightline_core.quantities import count_of
+from sightline_core.shutdown import handle_signals
 from sightline_synthetics.delivery import Outbox
 from sightline_synthetics.directory import Watcher
 from sightline_synthetics.runner import Runner
@@ -104,7 +105,7 @@ def serve(settings: ServeSettings, console: Console) -> ExitCode:
         if settings.listen is not None:
             console.note(f"listening on {stack.enter_context(listening(settings.listen, service))}")
         console.note(f"serving {_summarise(plan)} at `{run.location}` as {name}; slots in {storage.name}")
-        _warn_of_deafness(plan, settings, console)
+        _warn_if_not_listening(plan, settings, console)
         stack.callback(service.stop, settings.grace_s)
         service.start()
         for _ in _wait(signals):
@@ -133,7 +134,7 @@ def _reload(previous: Plan, settings: ServeSettings, runner: Runner, console: Co
         console.error(f"{describe_error(error)}; keeping {_summarise(previous)}")
         return previous
     console.note(f"reloaded: {_summarise(plan)}")
-    _warn_of_deafness(plan, settings, console)
+    _warn_if_not_listening(plan, settings, console)
     return plan
 
 
@@ -143,7 +144,7 @@ def _summarise(plan: Plan) -> str:
     return ", ".join(count_of(count, noun) for noun, count in counts.items() if count) or "nothing"
 
 
-def _warn_of_deafness(plan: Plan, settings: ServeSettings, console: Console) -> None:
+def _warn_if_not_listening(plan: Plan, settings: ServeSettings, console: Console) -> None:
     if settings.listen is None and not settings.database and any(check.kind == "heartbeat" for check in plan.checks):
         console.warn("heartbeat probes cannot receive beats, and will fail: use --listen HOST:PORT")
 
@@ -152,7 +153,7 @@ def _warn_of_deafness(plan: Plan, settings: ServeSettings, console: Console) -> 
 def _handling_signals(kill_browsers: Callable[[], None]) -> Iterator[_Signals]:
     signals = _Signals()
 
-    def handle(number: int, _frame: object) -> None:
+    def handle(number: int) -> None:
         if number == signal.SIGHUP:
             signals.reload = True
         elif not signals.stop:
@@ -164,9 +165,5 @@ def _handling_signals(kill_browsers: Callable[[], None]) -> Iterator[_Signals]:
             killing.join(2)
             os._exit(ExitCode.INTERRUPTED)
 
-    before = {number: signal.signal(number, handle) for number in (signal.SIGTERM, signal.SIGINT, signal.SIGHUP)}
-    try:
+    with handle_signals((signal.SIGTERM, signal.SIGINT, signal.SIGHUP), handle):
         yield signals
-    finally:
-        for number, handler in before.items():
-            signal.signal(number, handler)

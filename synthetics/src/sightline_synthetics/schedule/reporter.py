@@ -66,7 +66,7 @@ class Reporter:
                 self._print(output.format_skipped(list(alike)))
 
     def report_database(self, error: UnavailableError | None) -> None:
-        """Print that the database is away, or back."""
+        """Print that the database is down, or back."""
         if error is None:
             self._console.note("the database is back")
         else:

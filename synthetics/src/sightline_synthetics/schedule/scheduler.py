@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 
 LEASE_S = 30
 """A lease lasts this much longer than two tries may take, and than its last renewal."""
-MOST_UNWRITTEN = 100_000
+MAX_UNWRITTEN_SLOTS = 100_000
 
 
 class Lane(StrEnum):
@@ -42,17 +42,17 @@ class Job:
 
 
 class Observer(Protocol):
-    """Is told what the scheduler does, from any thread."""
+    """Receives the events of the scheduler, from any thread."""
 
     def report_skipped(self, check: Check | None, slots: Sequence[Slot]) -> None:
-        """Take slots of one check that did not run; `check` is None if this runner does not have it."""
+        """Report slots of one check that did not run; `check` is None if this runner does not have it."""
 
     def report_database(self, error: UnavailableError | None) -> None:
-        """Take the news that the database is away, or back."""
+        """Report that the database is down, or back."""
 
 
 class Scheduler:
-    """The schedule of one runner. Its methods are thread-safe, and outlast a database that is away.
+    """The schedule of one runner. Its methods are thread-safe, and survive an outage of the database.
 
     Args:
         runner: its name, which no other living runner has.
@@ -80,9 +80,9 @@ class Scheduler:
         self._waiting: dict[Lane, dict[str, Job]] = {lane: {} for lane in Lane}
         self._active: set[str] = set()
         # What is dropped from it ends as missed or interrupted.
-        self._unwritten: deque[Job] = deque(maxlen=MOST_UNWRITTEN)
+        self._unwritten: deque[Job] = deque(maxlen=MAX_UNWRITTEN_SLOTS)
         self._rounds: deque[float] = deque(maxlen=3)
-        self._away = self._stopped = False
+        self._database_down = self._stopped = False
 
     @property
     def active(self) -> int:
@@ -103,7 +103,7 @@ class Scheduler:
         now = self._clock()
         skipped: list[Job] = []
         with self._lock:
-            if self._stopped or (self._away and not self._alone):
+            if self._stopped or (self._database_down and not self._alone):
                 return
             for check in self._checks.values():
                 time = find_slot(check.name, self._location, check.every_s, now)
@@ -153,7 +153,7 @@ class Scheduler:
     def finish(self, job: Job) -> None:
         """Record a concluded job."""
         try:
-            if self._away or not self._ledger.end(job.slot):
+            if self._database_down or not self._ledger.end(job.slot):
                 self._unwritten.append(job)
         except UnavailableError as error:
             self._unwritten.append(job)
@@ -186,9 +186,9 @@ class Scheduler:
             self._note_database(None)
 
     def list_causes(self, journey: str, location: str) -> Sequence[Cause] | None:
-        """Return the causes of the latest runs by any runner, oldest first; None while the database is away."""
+        """Return the causes of the latest runs by any runner, oldest first; None while the database is down."""
         try:
-            return None if self._away else self._ledger.list_causes(journey, location)
+            return None if self._database_down else self._ledger.list_causes(journey, location)
         except UnavailableError as error:
             self._note_database(error)
             return None
@@ -244,7 +244,7 @@ class Scheduler:
 
     def _enter(self, job: Job) -> bool:
         """Record a slot; return whether it is to be run here."""
-        if not self._away:
+        if not self._database_down:
             try:
                 new = self._insert(job)
             except UnavailableError as error:
@@ -289,6 +289,6 @@ class Scheduler:
 
     def _note_database(self, error: UnavailableError | None) -> None:
         with self._lock:
-            changed, self._away = self._away != (error is not None), error is not None
+            changed, self._database_down = self._database_down != (error is not None), error is not None
         if changed:
             self._observer.report_database(error)

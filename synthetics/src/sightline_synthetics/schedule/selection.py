@@ -51,7 +51,9 @@ class Selection:
             selected = select_checks(catalog, self.names, self.tags)
         else:
             selected = [
-                each for each in select_checks(catalog, tags=self.tags) if each.name in (self.names or catalog.checks)
+                check
+                for check in select_checks(catalog, tags=self.tags)
+                if check.name in (self.names or catalog.checks)
             ]
             errors += [SightlineError(f"`{name}` is gone") for name in self.names if name not in catalog.checks]
         here = [check for check in selected if check.runs_at(runner.settings.location)]

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
 from sightline_core.quantities import count_of
-from sightline_synthetics.probes.heartbeat import HeartbeatProbe
+from sightline_synthetics.probes.model import HeartbeatProbe
 from sightline_synthetics.results import Cause, RunResult
 from sightline_synthetics.schedule.reporter import describe_error
 from sightline_synthetics.schedule.scheduler import Lane
@@ -26,7 +26,7 @@ if TYPE_CHECKING:
 
 ROUND_S = 5
 PRUNE_S = 600
-MOST_PROBE_THREADS = 128
+MAX_PROBE_THREADS = 128
 AFTER_CLOSE_S = 3
 
 
@@ -52,7 +52,7 @@ class Service:
         self._probes = {check.name: check for check in plan.checks if isinstance(check, HeartbeatProbe)}
         self._scheduler.configure(plan.checks, plan.windows)
         # A thread for each probe, so that none waits for those whose targets do not answer.
-        probes = min(MOST_PROBE_THREADS, sum(check.kind != "journey" for check in plan.checks))
+        probes = min(MAX_PROBE_THREADS, sum(check.kind != "journey" for check in plan.checks))
         for lane, count in ((Lane.BROWSER, self._runner.settings.browsers), (Lane.PROBE, probes)):
             while len(self._threads[lane]) < count:
                 thread = threading.Thread(target=self._work, args=(lane,), name=lane.name.lower(), daemon=True)
@@ -80,7 +80,7 @@ class Service:
         self._reporter.flush(final=True)
 
     def is_healthy(self) -> bool:
-        """Whether the timer lives. A restart would not help against a database or an intake that is away."""
+        """Whether the timer is running. A restart would not help against a database or an intake that is down."""
         return self.timer.is_alive("tick")
 
     def take_beat(self, name: str, token: str) -> HTTPStatus:

@@ -98,7 +98,7 @@ class Storage:
         self.sqlite = url.get_backend_name() == "sqlite"
         address = sql.URL.create("postgresql", host=url.host, port=url.port, database=url.database)
         self.name = str(url.database if self.sqlite else address)
-        with self._explaining():
+        with self._converting_errors():
             self._database = Database(url.render_as_string(hide_password=False), pool=4)
         self._offset: float | None = None
 
@@ -113,7 +113,7 @@ class Storage:
             SightlineError: they are those of a later release.
         """
         self.check_version()
-        with self._explaining():
+        with self._converting_errors():
             self._database.create(TABLES)
         with self.write("version") as connection:
             if connection.scalar(sql.select(VERSIONS)) is None:
@@ -128,22 +128,22 @@ class Storage:
         with self.read() as connection:
             if not sql.inspect(connection).has_table(VERSIONS.name):
                 return False
-            found = connection.scalar(sql.select(sql.func.max(VERSIONS.c.version))) or VERSION
-        if found > VERSION:
-            why = f"its version is {found}; this release reads version {VERSION}"
+            version = connection.scalar(sql.select(sql.func.max(VERSIONS.c.version))) or VERSION
+        if version > VERSION:
+            why = f"its version is {version}; this release reads version {VERSION}"
             raise SightlineError("the schedule is that of a later release", where=self.name, why=why, help="upgrade")
         return True
 
     @contextmanager
     def read(self) -> Iterator[sql.Connection]:
         """Return a connection for reading."""
-        with self._explaining(), self._database.read() as connection:
+        with self._converting_errors(), self._database.read() as connection:
             yield connection
 
     @contextmanager
     def write(self, lock: str) -> Iterator[sql.Connection]:
         """Return a connection in a transaction, while no other one has the same `lock`."""
-        with self._explaining(), self._database.write() as connection:
+        with self._converting_errors(), self._database.write() as connection:
             if not self.sqlite:
                 connection.execute(_LIMITS)
             self._database.serialise(connection, f"journeys {lock}")
@@ -161,7 +161,7 @@ class Storage:
                 self._offset = float(theirs) - time.monotonic()
 
     @contextmanager
-    def _explaining(self) -> Iterator[None]:
+    def _converting_errors(self) -> Iterator[None]:
         try:
             yield
         except (SQLAlchemyError, sqlite3.Error, OSError) as error:

@@ -12,7 +12,7 @@ if TYPE_CHECKING:
 
     from sightline_synthetics.checks import Check
 
-_LONGEST_PAUSE_DAYS = 800
+_MAX_GAP_DAYS = 800
 """The 31st is a certain weekday at least once in this time."""
 
 
@@ -80,7 +80,7 @@ class Window:
 
     def find_next(self, now: float) -> float | None:
         """Return the start of the occurrence that is open or comes next; None if it is over."""
-        until = now + _LONGEST_PAUSE_DAYS * 86_400 if isinstance(self.start, Recurrence) else self.start
+        until = now + _MAX_GAP_DAYS * 86_400 if isinstance(self.start, Recurrence) else self.start
         return self._find_start(now - self.duration_s, until)
 
     def _find_start(self, since: float, until: float) -> float | None:

@@ -1,6 +1,6 @@
-"""Turns the tests that pytest has collected into journeys, and names each one that is left out.
+"""Turns the tests that pytest has collected into journeys, and reports each one that is left out.
 
-@@The names of tests as journeys. Slots, metrics and monitors go by them, so they must not change.
+Slots, metrics and monitors are keyed by the names given here, so these must not change.
 """
 
 from __future__ import annotations
@@ -62,7 +62,7 @@ class Collection:
         for (_, reason), tests in self._left_out.items():
             message = f"left out {', '.join(f'`{name}`' for name, _ in tests)}: {reason}"
             self._findings.append(Diagnostic(LEFT_OUT, Severity.WARNING, message, tests[0][1], url=page(LEFT_OUT)))
-        findings = tuple(replace(found, message=self._redactor.text(found.message)) for found in self._findings)
+        findings = tuple(replace(finding, message=self._redactor.text(finding.message)) for finding in self._findings)
         return Collected(self._journeys, findings, self._files.sources, self._imported)
 
     @pytest.hookimpl(tryfirst=True)
@@ -91,26 +91,26 @@ class Collection:
     @pytest.hookimpl(tryfirst=True)
     def pytest_runtestloop(self, session: pytest.Session) -> bool:
         """Describe the tests, in the order of their files."""
-        selected, found = set(session.items), {}
+        selected, journeys = set(session.items), {}
         for item in self._items:
             span = self._files.locate(item.path, (item.location[1] or 0) + 1)
             try:
                 if reason := _explain_omission(item) if item in selected else "deselected by pytest's configuration":
                     self._leave_out(item.nodeid.partition("::")[2], span, reason)
                 elif isinstance(item, pytest.Function):
-                    found[item] = self._describe(item)
+                    journeys[item] = self._describe(item)
             except (TypeError, ValueError, pytest.fail.Exception) as error:
                 self._findings.append(report_unusable(f"cannot run `{item.name}`: {error}", span))
         taken = set(self._request.taken)
         for item in sorted(
-            found, key=lambda item: ("name" not in _read_options(item), not self._is_plain(item), item.nodeid)
+            journeys, key=lambda item: ("name" not in _read_options(item), not self._is_plain(item), item.nodeid)
         ):
-            if found[item].name in taken and ("name" not in _read_options(item) or self._read_parameters(item)):
-                found[item] = replace(found[item], name=make_unique(found[item].name, self._identify(item)))
-            taken.add(found[item].name)
-        self._journeys = tuple(found[item] for item in session.items if item in found)
+            if journeys[item].name in taken and ("name" not in _read_options(item) or self._read_parameters(item)):
+                journeys[item] = replace(journeys[item], name=_make_unique(journeys[item].name, self._identify(item)))
+            taken.add(journeys[item].name)
+        self._journeys = tuple(journeys[item] for item in session.items if item in journeys)
         self._imported = _list_imported(session.config)
-        if new := [found[item].name for item in found if not (self._is_plain(item) or _is_marked(item))]:
+        if new := [journeys[item].name for item in journeys if not (self._is_plain(item) or _is_marked(item))]:
             message = f"pytest adds {count_of(len(new), 'journey')}: {', '.join(new)}"
             fix = "confirm a test with `@pytest.mark.journey`, or leave it out with `@pytest.mark.no_journey`"
             self._findings.append(Diagnostic(COLLECTED, Severity.WARNING, message, None, help=fix, url=page(COLLECTED)))
@@ -134,9 +134,9 @@ class Collection:
             options.setdefault("target", item.config.getoption("base_url") or item.config.getini("base_url"))
         own = {name for name, fixture in fixtures.items() if is_own_fixture(fixture)}
         own |= {mark.name for mark in item.iter_markers("browser_context_args")}
-        found = journey(**options)(SuiteTest(self._request.suite, item.nodeid, tuple(sorted(own))))
+        declared = journey(**options)(SuiteTest(self._request.suite, item.nodeid, tuple(sorted(own))))
         summary = (item.function.__doc__ or "").strip().partition("\n")[0]
-        return self._files.place(replace(found, summary=summary), item.function, item.path)
+        return self._files.place(replace(declared, summary=summary), item.function, item.path)
 
     def _identify(self, item: pytest.Item) -> str:
         """Return the ID of a test from the suite's directory; pytest's own depends on the working directory."""
@@ -228,11 +228,11 @@ def name_test(function: str, classes: list[str], parameters: str, node_id: str) 
     if not name[:_MAX_LENGTH].lstrip("-")[:1].isalpha():
         name = f"test-{name.lstrip('-')}"
     if len(name) > _MAX_LENGTH and (classes or parameters):
-        return make_unique(name, node_id)
+        return _make_unique(name, node_id)
     return name[:_MAX_LENGTH].strip("-")
 
 
-def make_unique(name: str, node_id: str) -> str:
+def _make_unique(name: str, node_id: str) -> str:
     """Return a name that ends in a hash of the test's ID."""
     return f"{name[: _MAX_LENGTH - 7].rstrip('-')}-{hashlib.sha256(node_id.encode()).hexdigest()[:6]}"
 

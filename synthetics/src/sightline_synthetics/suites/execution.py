@@ -1,7 +1,9 @@
-"""Runs the tests that the runner orders, one at a time and in any order, within one pytest session."""
+"""Runs the tests that the runner requests, one at a time and in any order, within one pytest session."""
 
 from __future__ import annotations
 
+import dis
+import inspect
 import signal
 import sys
 import time
@@ -9,26 +11,29 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 from _pytest.runner import runtestprotocol
-from playwright.sync_api import expect
+from playwright.sync_api import APIResponse, Response, Route, expect
 
 from sightline_core.errors import SightlineError
 from sightline_synthetics.journeys.failures import OverBudgetError
-from sightline_synthetics.journeys.visit import SHORTEST_WAIT_S
+from sightline_synthetics.journeys.patches import wrap
+from sightline_synthetics.journeys.visit import MIN_WAIT_S
 from sightline_synthetics.pytest_plugin import VISIT
 from sightline_synthetics.suites.collection import is_own_fixture
-from sightline_synthetics.suites.expectations import Expectations
 from sightline_synthetics.suites.session import SuiteSession
 
 if TYPE_CHECKING:
-    from collections.abc import Generator
+    from collections.abc import Callable, Generator
     from pathlib import Path
 
     from playwright.sync_api import BrowserContext
 
     from sightline_synthetics.journeys.attempt import Attempt
-    from sightline_synthetics.journeys.messages import Done, Order
+    from sightline_synthetics.journeys.messages import Done, TryRequest
     from sightline_synthetics.journeys.model import Suite
+    from sightline_synthetics.journeys.observations import ErrorAnswer
+    from sightline_synthetics.journeys.watchdog import Watchdog
     from sightline_synthetics.journeys.worker import Worker
+
 
 SETUP_TIMEOUT_S = 120
 TEARDOWN_TIMEOUT_S = 30
@@ -38,15 +43,59 @@ IDLE_S = 1.0
 _GONE = "pytest no longer collects this test; if its parameters are random, give them fixed `ids`"
 
 
+class _Expectations:
+    """Infers the error answers that a test without `visit.allow_status` expects: those that it reads or mocks."""
+
+    def __init__(self, watchdog: Watchdog, find_attempt: Callable[[], Attempt | None]) -> None:
+        self._watchdog, self._find_attempt = watchdog, find_attempt
+        self._statuses: set[int] = set()
+        wrap(Route, "fulfill", self._fulfill)
+        for kind in (Response, APIResponse):
+            for name in ("status", "ok"):
+                setattr(kind, name, self._watch(getattr(kind, name)))
+
+    def clear(self) -> None:
+        """Begin a test."""
+        self._statuses.clear()
+
+    def accept(self, function: Callable[..., object]) -> None:
+        """After a test has passed, forget the answers that it knew of. A 5xx that it has not noticed stays."""
+        asserts = any(code.opname == "RAISE_VARARGS" for code in dis.get_instructions(inspect.unwrap(function)))
+
+        def is_expected(arrived: float, answer: ErrorAnswer) -> bool:
+            checked = asserts or self._watchdog.last_call > arrived
+            return answer.status in self._statuses or (checked and ((answer.status or 500) < 500 or not answer.own))
+
+        if attempt := self._find_attempt():
+            attempt.network.forget_errors(is_expected)
+
+    def _watch(self, original: Any) -> property:
+        def read(response: Response | APIResponse) -> Any:
+            caller = sys._getframe(1).f_globals.get("__name__", "")  # noqa: SLF001 - documented
+            # A listener that logs all responses checks nothing.
+            if not caller.startswith("sightline_") and self._watchdog.is_in_main():
+                self._statuses.add(response.status)
+                if attempt := self._find_attempt():
+                    attempt.visit.resume_waiting()
+            return original.fget(response)
+
+        return property(read)
+
+    def _fulfill(self, fulfill: Callable[..., None], route: Route, **options: Any) -> None:
+        if (attempt := self._find_attempt()) and options.get("status") and not options.get("response"):
+            attempt.network.mocked.add(route.request)
+        fulfill(route, **options)
+
+
 class Execution:
     """The plugin of a worker's session."""
 
     _attempt: Attempt
 
-    def __init__(self, worker: Worker, suite: Suite, order: Order, scratch: Path) -> None:
-        self._worker, self._first = worker, order
+    def __init__(self, worker: Worker, suite: Suite, request: TryRequest, scratch: Path) -> None:
+        self._worker, self._first = worker, request
         self._session = SuiteSession(suite.directory, scratch)
-        self._expectations = Expectations(worker.watchdog, lambda: worker.attempt)
+        self._expectations = _Expectations(worker.watchdog, lambda: worker.attempt)
         self._items: dict[str, pytest.Item] | None = None
         self._ran: set[pytest.Item] = set()
         self._has_state = False
@@ -55,8 +104,8 @@ class Execution:
         self._left_open: dict[pytest.Item, set[BrowserContext]] = {}
 
     def run(self) -> None:
-        """Take orders until the runner has no more, and then tear the fixtures down."""
-        expect.set_options(timeout=SHORTEST_WAIT_S * 1000)  # before `conftest.py`, which may set its own
+        """Serve requests until the runner has no more, and then tear the fixtures down."""
+        expect.set_options(timeout=MIN_WAIT_S * 1000)  # before `conftest.py`, which may set its own
         self._session.run(self, self._first.target)
         if self._items is None:
             self._worker.serve(self._first, self._run_test)
@@ -109,7 +158,7 @@ class Execution:
 
     @pytest.hookimpl(wrapper=True, tryfirst=True)
     def pytest_runtest_makereport(self, call: pytest.CallInfo[Any]) -> Generator[None, Any, Any]:
-        """Judge a failure before the suite's hooks use the page; then take what they have made of it."""
+        """Classify a failure before the suite's hooks use the page; then take what they have made of it."""
         if call.excinfo:
             self._attempt.fail(call.excinfo.value)
         with self._worker.watchdog.limit(TEARDOWN_TIMEOUT_S):
@@ -121,12 +170,12 @@ class Execution:
         return report
 
     def _run_test(self, attempt: Attempt) -> Done:
-        self._attempt, journey = attempt, attempt.order.collected
+        self._attempt, journey = attempt, attempt.request.collected
         item = (self._items or {}).get(journey.test.node_id) if journey and journey.test else None
         if journey is None or item is None:
             return attempt.refuse(SightlineError("; ".join(error.message for error in self._session.errors) or _GONE))
         self._streak = self._streak + 1 if time.monotonic() - self._ended < IDLE_S else 0
-        may_pause = journey.retry and not (self._session.wants_traces or attempt.order.observer)
+        may_pause = journey.retry and not (self._session.wants_traces or attempt.request.observer)
         self._worker.session.paused = may_pause and self._streak >= BUSY_AFTER
         try:
             with self._worker.watchdog.limit(TEARDOWN_TIMEOUT_S, "the teardown of the test before does not end"):

@@ -16,7 +16,7 @@ from sightline_core.console import Console
 from sightline_core.errors import SightlineError
 from sightline_synthetics.load.in_locust.scenarios import locate
 from sightline_synthetics.load.in_locust.session import SESSION
-from sightline_synthetics.load.in_locust.watchdog import start_thread
+from sightline_synthetics.load.in_locust.shutdown import start_thread
 
 _MAX_MESSAGES = 50
 _NOISE = ("Your selected spawn rate is very high", "--run-time, --users or", "The following option(s)")

@@ -47,22 +47,22 @@ class Controller:
         self._runner = runner
         self._tally = Tally(frozenset(limit.endpoint for limit in settings.limits))
         self._workers: dict[str, Worker] = {}
-        self._heard: dict[str, float] = {}
+        self._last_seen: dict[str, float] = {}
         """When each worker that is not done was last heard."""
         self._started_at, self._seconds, self._users = time.time(), 0.0, 0
         # An ID that is given twice, as by a repeated CI job, must not repeat the idempotency keys.
         self._nonce = secrets.token_hex(4)
         environment = runner.environment
-        hosts = [environment.host] if environment.host else [each.host for each in environment.user_classes]
+        hosts = [environment.host] if environment.host else [user.host for user in environment.user_classes]
         self._targets = sorted({describe_target(str(host)) for host in hosts if host})
         self._objectives = objectives
         self._baseline = read_baseline(settings, users, ", ".join(self._targets)) if settings.baseline else None
-        self._aborted, self._next_look = "", settings.abort_after
+        self._aborted, self._next_check = "", settings.abort_after
 
     @property
     def ended(self) -> bool:
         """Whether each worker has sent its last report or is lost."""
-        return not self._heard
+        return not self._last_seen
 
     @property
     def has_planned_end(self) -> bool:
@@ -89,7 +89,7 @@ class Controller:
 
     def receive(self, name: str, report: dict[str, Any]) -> None:
         """Add a worker's report."""
-        if name not in self._heard:
+        if name not in self._last_seen:
             return
         before = self._tally.visits.started
         self._tally.merge_packed(report["tally"])
@@ -97,19 +97,19 @@ class Controller:
         self._workers[name] = Worker(name, visits, report["cpu"], report["deserted"])
         self._seconds = max(self._seconds, report["seconds"])
         self._users = max(self._users, self._runner.target_user_count)
-        self._heard[name] = time.monotonic()
+        self._last_seen[name] = time.monotonic()
         if report["last"]:
-            del self._heard[name]
+            del self._last_seen[name]
             # Ctrl-C in a terminal reaches the master and its forked workers at once.
             if report["left"] and not self.finishing:
                 self._lose(name, report["left"])
 
-    def look_for_lost(self) -> None:
+    def check_workers(self) -> None:
         """End the run if a worker is lost: its load and its measurements are missing."""
         if not isinstance(self._runner, MasterRunner):
             return
         connected = set(list_workers(self._runner))
-        for name, heard in list(self._heard.items()):
+        for name, heard in list(self._last_seen.items()):
             if name not in connected:
                 self._lose(name, "it was killed, cut off or blocked; see its log, and run the test again")
             elif time.monotonic() > heard + _SILENT_S:
@@ -118,14 +118,14 @@ class Controller:
     def abort_if_failed(self) -> None:
         """End the run if the settings ask for that and a threshold is clearly exceeded."""
         over = self.finishing or self.ended or 0 < self.settings.duration <= self._seconds
-        if over or not self.settings.abort_on_fail or self._seconds < self._next_look:
+        if over or not self.settings.abort_on_fail or self._seconds < self._next_check:
             return
         began = time.process_time()
         if reason := find_clear_failure(self.sum_up()):
             self._aborted = f"ended early, after {self._seconds:.1f} s: {reason}"
             self.finish(self.settings.stop_timeout)
-        # Judging delays the visits of this process, so it gets at most a 500th of the time.
-        self._next_look = self._seconds + max(1.0, 500 * (time.process_time() - began))
+        # Evaluating delays the visits of this process, so it gets at most a 500th of the time.
+        self._next_check = self._seconds + max(1.0, 500 * (time.process_time() - began))
 
     def finish(self, patience_s: float) -> None:
         """Tell the workers to start no more visits, and how long to wait for the running ones."""
@@ -140,15 +140,15 @@ class Controller:
 
     def _order(self, name: str, workers: int, *, late_s: float | None) -> None:
         share = {"index": len(self._workers), "workers": workers, "late_s": late_s}
-        self._workers[name], self._heard[name] = Worker(name), time.monotonic()
+        self._workers[name], self._last_seen[name] = Worker(name), time.monotonic()
         run = {"settings": self.settings.as_env(), "nonce": self._nonce, "targets": self._targets}
         self._runner.send_message(START, {**run, **share}, name)
 
     def _send_all(self, kind: str, data: dict[str, Any]) -> None:
-        for name in list(self._heard):
+        for name in list(self._last_seen):
             self._runner.send_message(kind, data, name)
 
     def _lose(self, name: str, why: str) -> None:
-        self._heard.pop(name, None)
+        self._last_seen.pop(name, None)
         self._workers[name] = replace(self._workers[name], lost=why)
         self.finish(self.settings.stop_timeout)

@@ -22,8 +22,8 @@ from locust.runners import STATE_RUNNING
 from sightline_synthetics.load.in_locust import REPORT
 from sightline_synthetics.load.measurements import ON_TIME_S, Tally
 from sightline_synthetics.load.pacer import Pacer
+from sightline_synthetics.load.request_headers import RunHeaders
 from sightline_synthetics.load.settings import LoadSettings
-from sightline_synthetics.load.traceparent import Marks
 from sightline_telemetry import traffic_tokens
 
 if TYPE_CHECKING:
@@ -84,7 +84,7 @@ class Generator:
         self._pacer = Pacer(settings.schedule, settings.duration, settings.visits, order["index"], order["workers"])
         if order["late_s"] is not None:
             self.share(order["workers"])
-        self._marks, self._marked_at = Marks(settings.run_id, tuple(order["targets"])), -math.inf
+        self._headers, self._marked_at = RunHeaders(settings.run_id, tuple(order["targets"])), -math.inf
         if settings.traffic != "customer" and not os.environ.get("SIGHTLINE_TRAFFIC_KEY"):
             self.close(0, left=f"it has no SIGHTLINE_TRAFFIC_KEY to mark its traffic as `{settings.traffic}`")
         gevent.spawn(self._run)
@@ -149,7 +149,7 @@ class Generator:
         if user.abandoned:
             # It has swallowed the exception that should end it, and would swallow another.
             Event().wait()
-        user.trace = self._refresh_marks().apply(url, headers)
+        user.trace = self._refresh_headers().apply(url, headers)
         # Later requests are not waited for: a user that has no tasks would send them forever.
         awaited = not self._closed.is_set()
         user.requests += awaited
@@ -201,15 +201,15 @@ class Generator:
             self.tally.visits.occupied_s += seconds
             self.tally.visits.longest_s = max(self.tally.visits.longest_s, seconds)
 
-    def _refresh_marks(self) -> Marks:
+    def _refresh_headers(self) -> RunHeaders:
         kind, key = self.settings.traffic, os.environ.get("SIGHTLINE_TRAFFIC_KEY")
         if kind != "customer" and key and time.time() > self._marked_at + _TOKEN_LIFE_S / 2:
             self._marked_at = time.time()
             token = traffic_tokens.create_token(
                 "load" if kind == "load" else "synthetic", key, int(time.time()) + _TOKEN_LIFE_S
             )
-            self._marks = replace(self._marks, token=token)
-        return self._marks
+            self._headers = replace(self._headers, token=token)
+        return self._headers
 
     def _run(self) -> None:
         reported = -math.inf
@@ -246,7 +246,7 @@ class Generator:
             self._release(user)
         greenlets = list(self._runner.user_greenlets)
         # A user that was told to stop may be in `on_stop`, which another exception would cut short.
-        running = [each for each in greenlets if not self._users.get(each, UserState()).stopped]
+        running = [greenlet for greenlet in greenlets if not self._users.get(greenlet, UserState()).stopped]
         gevent.killall(running, block=False)
         gevent.joinall(greenlets, timeout=ON_STOP_S)
         for greenlet in greenlets:
@@ -254,7 +254,7 @@ class Generator:
                 # Locust would wait for it forever.
                 self._runner.user_greenlets.discard(greenlet)
                 self._users.setdefault(greenlet, UserState()).abandoned = True
-        gevent.killall([each for each in greenlets if not each.dead], block=False)
+        gevent.killall([greenlet for greenlet in greenlets if not greenlet.dead], block=False)
 
     def _report(self, *, last: bool = False) -> None:
         tally, self.tally = self.tally, Tally(self.tally.named)

@@ -31,38 +31,38 @@ def choose_users(environment: Environment, settings: LoadSettings) -> None:
         SightlineError: a class or tag is unknown, or no user is left that can run.
     """
     options = environment.parsed_options
-    classes = {each.__name__: each for each in environment.user_classes}
+    classes = {user_class.__name__: user_class for user_class in environment.user_classes}
     _require_known("user class", settings.user_classes, classes)
-    chosen = [each for name, each in classes.items() if name in (settings.user_classes or classes)]
+    chosen = [user_class for name, user_class in classes.items() if name in (settings.user_classes or classes)]
     wanted, excluded = set(options.tags or ()), set(options.exclude_tags or ())
     if wanted or excluded:
-        known = {tag for each in classes.values() for tags in _list_tags(each, set()) for tag in tags}
+        known = {tag for user_class in classes.values() for tags in _list_tags(user_class, set()) for tag in tags}
         _require_known("tag", wanted | excluded, known)
         # Locust would start the other users, too, and each would raise an exception in a loop.
         chosen = [
-            each
-            for each in chosen
-            if any((tags & wanted or not wanted) and not tags & excluded for tags in _list_tags(each, set()))
+            user_class
+            for user_class in chosen
+            if any((tags & wanted or not wanted) and not tags & excluded for tags in _list_tags(user_class, set()))
         ]
     if not chosen:
         raise SightlineError("no task is left", why="the tags exclude all of them", help="change the tags or classes")
-    for each in chosen:
-        host = str(environment.host or each.host or "")
+    for user_class in chosen:
+        host = str(environment.host or user_class.host or "")
         if (
             options.headless
-            and issubclass(each, HttpUser | FastHttpUser)
+            and issubclass(user_class, HttpUser | FastHttpUser)
             and not host.startswith(("http://", "https://"))
         ):
             raise SightlineError(
                 "no target",
-                where=each.__name__,
+                where=user_class.__name__,
                 why="it needs a URL that begins with http:// or https://",
                 help="use --target (locust: --host), or set `host` in the class",
             )
-        if each.run is not User.run and (settings.rate or settings.visits):
+        if user_class.run is not User.run and (settings.rate or settings.visits):
             raise SightlineError(
                 "cannot count visits",
-                where=each.__name__,
+                where=user_class.__name__,
                 why="it has no tasks",
                 help="use @task, or no rate and visits",
             )

@@ -4,21 +4,25 @@ from __future__ import annotations
 
 import os
 import sys
+from contextlib import nullcontext
 from dataclasses import replace
-from typing import TYPE_CHECKING, NoReturn
+from typing import TYPE_CHECKING, Any, NoReturn
 
 import gevent  # type: ignore[import-untyped] # ships no types
-from locust import events
+from locust import TaskSet, events
+from locust.clients import HttpSession
+from locust.contrib.fasthttp import LocustUserAgent
 from locust.exception import CatchResponseError
 from locust.runners import MasterRunner, WorkerRunner
+from locust.user.task import DefaultTaskSet
 
 from sightline_core.console import Console
 from sightline_core.errors import SightlineError
 from sightline_synthetics.load.channel import Channel
-from sightline_synthetics.load.in_locust import FINISH, REPORT, SHARE, START, hooks, scenarios
+from sightline_synthetics.load.in_locust import FINISH, REPORT, SHARE, START, scenarios
 from sightline_synthetics.load.in_locust.controller import Controller, list_workers
 from sightline_synthetics.load.in_locust.generator import WARM_UP_S, Generator
-from sightline_synthetics.load.in_locust.shutdown import Ending
+from sightline_synthetics.load.in_locust.shutdown import ProcessState, Shutdown
 from sightline_synthetics.load.launcher import require_traffic_key
 from sightline_synthetics.load.pacer import LATE_S
 from sightline_synthetics.load.report_files import require_folder
@@ -26,12 +30,12 @@ from sightline_synthetics.load.settings import LoadSettings
 from sightline_synthetics.load.slos import Objectives, read_objectives
 
 if TYPE_CHECKING:
+    from collections.abc import Callable
     from types import TracebackType
 
     from locust.env import Environment
     from locust.rpc import Message
 
-    from sightline_synthetics.load.ledger import Ledger
 
 _EVENTS = (
     "init", "test_start", "spawning_complete", "worker_connect", "request", "user_error", "test_stopping", "test_stop",
@@ -40,24 +44,15 @@ _TICK_S = 0.05
 _KEPT_HISTORY = 1000
 
 
-class Session:
-    """The state of this process.
-
-    Attributes:
-        defaults: the settings of the locustfile, which the environment overrides.
-        ledger: the shop's, where the controller is.
-    """
+class Session(ProcessState):
+    """Listens to locust's events. `defaults` are the settings of the locustfile, which the environment overrides."""
 
     def __init__(self) -> None:
-        self.channel = Channel.take(os.environ)
+        super().__init__(Channel.take(os.environ))
         self.defaults = LoadSettings()
-        self.ledger: Ledger | None = None
-        self.controller: Controller | None = None
-        self.generator: Generator | None = None
-        self._ending = Ending(self)
+        self._shutdown = Shutdown(self)
         self._objectives = Objectives()
         self._stopping = False
-        self.environment: Environment = None
 
     @property
     def settings(self) -> LoadSettings:
@@ -66,7 +61,12 @@ class Session:
 
     def listen(self) -> None:
         """Add the listeners."""
-        hooks.install(lambda: self.generator)
+        # Locust has no events for the start of a task and the sending of a request.
+        for tasks in (TaskSet, DefaultTaskSet):
+            tasks.execute_task = self._wrap_task(tasks.execute_task)
+        # Both are also called for each redirect, which may lead to a third party.
+        HttpSession.send = self._wrap_request(HttpSession.send)
+        LocustUserAgent._urlopen = self._wrap_request(LocustUserAgent._urlopen)  # noqa: SLF001 - it has no public one
         for name in _EVENTS:
             getattr(events, name).add_listener(getattr(self, f"_on_{name}"))
         # These listeners run in reverse order, and the verdict must come after those that set an exit code.
@@ -74,14 +74,22 @@ class Session:
 
     def refuse(self, error: SightlineError) -> NoReturn:
         """End the process with an error."""
-        self._ending.refuse(error)
+        self._shutdown.refuse(error)
 
-    def finish(self, patience_s: float, *, left: str) -> None:
-        """Begin the end of the run; `left` is what a worker tells its master."""
-        if self.controller is not None:
-            self.controller.finish(patience_s)
-        elif self.generator is not None:
-            self.generator.close(patience_s, left=left)
+    def _wrap_task(self, execute: Callable[..., None]) -> Callable[..., None]:
+        def execute_task(task_set: Any, task: Any) -> None:
+            # A nested task set runs until it is interrupted; its tasks are the visits.
+            with self.generator.visit() if self.generator and not hasattr(task, "tasks") else nullcontext():
+                execute(task_set, task)
+
+        return execute_task
+
+    def _wrap_request(self, send: Callable[..., Any]) -> Callable[..., Any]:
+        def send_request(client: Any, request: Any, **options: Any) -> Any:
+            with self.generator.request(str(request.url), request.headers) if self.generator else nullcontext():
+                return send(client, request, **options)
+
+        return send_request
 
     def _on_init(self, environment: Environment, **_: object) -> None:
         self.environment, runner = environment, environment.runner
@@ -101,7 +109,7 @@ class Session:
         except SightlineError as error:
             self.refuse(error)
         gevent.get_hub().loop.update_now()  # or locust's -t would count from before the files were read
-        self._ending.start()
+        self._shutdown.start()
         gevent.spawn(self._watch)
 
     def _plan(self) -> LoadSettings:
@@ -112,7 +120,7 @@ class Session:
 
     def _on_test_start(self, environment: Environment, **_: object) -> None:
         runner = environment.runner
-        self._ending.catch_signals()
+        self._shutdown.catch_signals()
         if isinstance(runner, WorkerRunner):
             if self.generator is None:
                 self.refuse(SightlineError("the master does not run Sightline", help="give it the same locustfile"))
@@ -140,7 +148,7 @@ class Session:
 
     def _expect_end(self, settings: LoadSettings) -> None:
         whole = WARM_UP_S + settings.duration + LATE_S + settings.stop_timeout
-        self._ending.expect(whole if settings.duration else None)
+        self._shutdown.expect(whole if settings.duration else None)
 
     def _on_spawning_complete(self, **_: object) -> None:
         if self.generator is not None:
@@ -170,10 +178,12 @@ class Session:
         if self.generator is not None:
             self.generator.release_caller()
         self.finish(leader.settings.stop_timeout, left="its locustfile stopped it, or it lost the master")
-        self._ending.expect(leader.settings.stop_timeout)
+        self._shutdown.expect(leader.settings.stop_timeout)
         # A listener for messages that stops the run keeps the master from reading the reports.
-        deaf = isinstance(runner, MasterRunner) and getattr(gevent.getcurrent(), "_run", None) == runner.client_listener
-        readers = [gevent.spawn(runner.client_listener)] if deaf else []
+        blocks_listener = (
+            isinstance(runner, MasterRunner) and getattr(gevent.getcurrent(), "_run", None) == runner.client_listener
+        )
+        readers = [gevent.spawn(runner.client_listener)] if blocks_listener else []
         while not self._has_ended():
             gevent.sleep(_TICK_S)
         gevent.killall(readers)
@@ -183,7 +193,7 @@ class Session:
 
     def _on_quitting(self, environment: Environment, **_: object) -> None:
         self._on_test_stopping(environment)
-        environment.process_exit_code = self._ending.conclude()
+        environment.process_exit_code = self._shutdown.conclude()
 
     def _has_ended(self) -> bool:
         if self.controller is not None:
@@ -196,22 +206,22 @@ class Session:
         stopped = None
         while True:
             gevent.sleep(_TICK_S)
-            self._ending.act_on_signals()
+            self._shutdown.act_on_signals()
             if self.controller is not None:
-                self.controller.look_for_lost()
+                self.controller.check_workers()
                 self.controller.abort_if_failed()
             if self.channel.descriptor is not None:
                 del runner.stats.history[:-_KEPT_HISTORY]  # it grows with the time, for locust's own charts
             leader = self.controller or self.generator
             if not self._has_ended() or self._stopping:
                 continue
-            if self._ending.signalled or (self.controller is not None and environment.web_ui is None):
-                self._ending.quit()
+            if self._shutdown.signalled or (self.controller is not None and environment.web_ui is None):
+                self._shutdown.quit()
                 return
             if leader is not stopped:
                 # A worker waits for its master, and the web page for the next run.
                 stopped = leader
-                self._ending.expect(None)
+                self._shutdown.expect(None)
                 if self.controller is not None:
                     gevent.spawn(runner.stop)
 

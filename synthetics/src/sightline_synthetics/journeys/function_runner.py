@@ -1,7 +1,4 @@
-"""Runs a function with `@journey`, in a warm browser and a fresh context.
-
-@@Keeps the cookies and the storage of a login between runs, in a file that only its user can read.
-"""
+"""Runs a function with `@journey`, in a warm browser and a fresh context, and caches its login."""
 
 from __future__ import annotations
 
@@ -17,11 +14,11 @@ from playwright.sync_api import sync_playwright
 
 from sightline_core.atomic_files import write_bytes
 from sightline_core.errors import SightlineError
-from sightline_synthetics.journeys import browser as browsers
 from sightline_synthetics.journeys.attempt import FROZEN
+from sightline_synthetics.journeys.browser import require_device
 from sightline_synthetics.journeys.discovery import IMPORT_TIMEOUT_S, JourneyFiles
 from sightline_synthetics.journeys.failures import OverBudgetError
-from sightline_synthetics.journeys.visit import SHORTEST_WAIT_S, WAIT_SHARE
+from sightline_synthetics.journeys.visit import MIN_WAIT_S, WAIT_SHARE
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -29,7 +26,7 @@ if TYPE_CHECKING:
     from playwright.sync_api import Browser
 
     from sightline_synthetics.journeys.attempt import Attempt
-    from sightline_synthetics.journeys.messages import Done, Order
+    from sightline_synthetics.journeys.messages import Done, TryRequest
     from sightline_synthetics.journeys.model import Journey
     from sightline_synthetics.journeys.session import Session
     from sightline_synthetics.journeys.watchdog import Watchdog
@@ -41,17 +38,17 @@ _gather_soft_errors = getattr(_assertions, "_soft_scope", nullcontext)
 
 
 @dataclass(frozen=True, slots=True)
-class KeptLogin:
+class _KeptLogin:
     """The login of one journey at one target. It is a cache: if it cannot be read or written, the journey logs in."""
 
     file: Path
     kept_s: float
 
     @classmethod
-    def of(cls, journey: Journey, order: Order) -> KeptLogin:
+    def of(cls, journey: Journey, request: TryRequest) -> _KeptLogin:
         """Return where a journey's login is kept. Journeys do not share one, since sessions hold carts and the like."""
-        key = hashlib.sha256(json.dumps([str(order.file), order.target, order.location]).encode()).hexdigest()
-        return cls(order.logins / f"{journey.name}-{key[:16]}.json", journey.login_kept_s)
+        key = hashlib.sha256(json.dumps([str(request.file), request.target, request.location]).encode()).hexdigest()
+        return cls(request.logins / f"{journey.name}-{key[:16]}.json", journey.login_kept_s)
 
     def read(self) -> Any:
         """Return Playwright's storage state; None if there is none, or it is too old."""
@@ -62,7 +59,7 @@ class KeptLogin:
         return None
 
     def write(self, state: Any) -> None:
-        """Keep a storage state."""
+        """Save the cookies and the storage, in a file that only this user can read."""
         self.forget()  # a file with the same content would keep its old time
         with suppress(OSError, SightlineError):
             self.file.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
@@ -74,7 +71,7 @@ class KeptLogin:
             self.file.unlink()
 
 
-class Functions:
+class FunctionRunner:
     """Starts its browser for the first try, and again if a try needs other options."""
 
     _browser: Browser
@@ -86,12 +83,12 @@ class Functions:
 
     def run(self, attempt: Attempt) -> Done:
         """Run a try to its end. Its file is read anew."""
-        order, files = attempt.order, JourneyFiles(attempt.order.file.parent)
+        request, files = attempt.request, JourneyFiles(attempt.request.file.parent)
         with files.importing():
             try:
-                journey = self._load(files, order)
-                login = KeptLogin.of(journey, order)
-                state = login.read() if journey.login and order.keep_login else None
+                journey = self._load(files, request)
+                login = _KeptLogin.of(journey, request)
+                state = login.read() if journey.login and request.keep_login else None
                 with self._watchdog.limit(START_TIMEOUT_S, FROZEN):
                     attempt.begin(journey, files, kept_login=state is not None)
                     self._open(attempt, {"storage_state": state} if state else {})
@@ -103,21 +100,21 @@ class Functions:
             login.forget()
         return attempt.finish(list(self._session.contexts))
 
-    def _load(self, files: JourneyFiles, order: Order) -> Journey:
+    def _load(self, files: JourneyFiles, request: TryRequest) -> Journey:
         try:
             with self._watchdog.limit(IMPORT_TIMEOUT_S):
-                journeys, findings = files.read_file(order.file)
+                journeys, findings = files.read_file(request.file)
         except OverBudgetError:
-            raise SightlineError(f"the import of {order.file.name} does not end") from None
+            raise SightlineError(f"the import of {request.file.name} does not end") from None
         for journey in journeys:
-            if journey.name == order.name:
+            if journey.name == request.name:
                 return journey
-        raise SightlineError(findings[0].message if findings else f"it is no longer in {order.file.name}")
+        raise SightlineError(findings[0].message if findings else f"it is no longer in {request.file.name}")
 
     def _open(self, attempt: Attempt, state: dict[str, Any]) -> None:
         journey, device = attempt.journey, {}
         if journey.device:
-            browsers.require_device(journey.device, self._playwright.devices)
+            require_device(journey.device, self._playwright.devices)
             device = self._playwright.devices[journey.device]
         if self._arguments != self._session.arguments:
             if self._arguments:
@@ -127,15 +124,15 @@ class Functions:
         attempt.visit.page = attempt.visit.context.new_page()
 
 
-def _call(attempt: Attempt, login: KeptLogin | None) -> None:
+def _call(attempt: Attempt, login: _KeptLogin | None) -> None:
     journey, visit = attempt.journey, attempt.visit
     attempt.start()
     try:
-        with _gather_soft_errors() as errors, attempt.running(max(SHORTEST_WAIT_S, journey.budget_s * WAIT_SHARE)):
+        with _gather_soft_errors() as errors, attempt.running(max(MIN_WAIT_S, journey.budget_s * WAIT_SHARE)):
             if journey.login and login:
                 with visit.step("log in"):
                     visit.call(journey.login)
-                if not attempt.order.observer:
+                if not attempt.request.observer:
                     login.write(visit.context.storage_state())
             visit.call(journey.steps)
     except BaseException as error:  # noqa: BLE001 - the journey's code may raise anything

@@ -9,9 +9,9 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from tests.synthetics.compiling.api_runner import make_id, passes
-from tests.synthetics.compiling.kit import read_tests, sightline
-from tests.synthetics.compiling.replay import replay
+from tests.synthetics.datadog_tests.api_runner import make_id, passes
+from tests.synthetics.datadog_tests.kit import read_tests, sightline
+from tests.synthetics.datadog_tests.replay import replay
 from tests.synthetics.probes.servers import serve_http
 
 if TYPE_CHECKING:

@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 pytestmark = pytest.mark.slow
 
 
-def test_ctrl_c_ends_an_endless_run_with_whole_books(desk: Desk) -> None:
+def test_ctrl_c_ends_an_endless_run_with_a_complete_ledger(desk: Desk) -> None:
     """Under full load, when an exception for Ctrl-C would land in any greenlet. The verdict counts."""
     shop = SmallShop()
     with Target(shop) as target:

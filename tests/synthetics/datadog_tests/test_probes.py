@@ -13,7 +13,7 @@ from sightline_datadog.checks import check
 from sightline_datadog.document_files import read
 from sightline_datadog.documents import Document, Kind
 from sightline_synthetics.commands.compile import compile_tests
-from tests.synthetics.compiling.kit import read_tests
+from tests.synthetics.datadog_tests.kit import read_tests
 
 if TYPE_CHECKING:
     from collections.abc import Callable

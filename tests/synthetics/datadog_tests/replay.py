@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any
 
 from playwright.sync_api import Error
 
-from tests.synthetics.compiling.api_runner import fill, read_variables, run_test
+from tests.synthetics.datadog_tests.api_runner import fill, read_variables, run_test
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping

@@ -70,8 +70,8 @@ def test_a_charge_whose_answer_was_lost_is_an_order(shop: Shop) -> None:
     assert len(shop.payment_peer.calls("DELETE")) == 1
 
 
-def test_a_payment_that_never_arrived_is_called_off(shop: Shop) -> None:
-    """The connection broke before the charge: it is called off, so that it cannot be charged later either."""
+def test_a_payment_that_never_arrived_is_cancelled(shop: Shop) -> None:
+    """So that it cannot be charged later."""
     shop.trouble = "lost"
     failed = require_problem(shop.buy(), 503)
     assert (failed["type"], failed["reason"]) == ("/problems/payment-failed", "unreachable")
@@ -82,8 +82,7 @@ def test_a_payment_that_never_arrived_is_called_off(shop: Shop) -> None:
 
 
 @pytest.mark.slow
-def test_a_payment_that_takes_too_long_is_called_off(shop: Shop, monkeypatch: pytest.MonkeyPatch) -> None:
-    """A 504 that says that nothing was charged, and nothing is."""
+def test_a_slow_payment_is_cancelled_without_a_charge(shop: Shop, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(payment, "PAY_TIMEOUT_S", 0.2)
     held = threading.Event()
     answer = shop.on_payment
@@ -94,15 +93,14 @@ def test_a_payment_that_takes_too_long_is_called_off(shop: Shop, monkeypatch: py
     assert list(shop.charged.values()) == ["cancelled"]
 
 
-def test_an_answer_that_is_none_is_asked_about(shop: Shop) -> None:
-    """A proxy's error page says nothing about the charge; the payments are asked."""
+def test_a_payment_is_looked_up_after_an_invalid_response(shop: Shop) -> None:
+    """A proxy's error page says nothing about the charge."""
     shop.trouble = "broken"
     assert require_problem(shop.buy(), 503)["type"] == "/problems/payment-failed"
     assert len(shop.payment_peer.calls("DELETE")) == 1
 
 
-def test_an_unknown_outcome_is_said_to_be_unknown(shop: Shop) -> None:
-    """While the payments are gone nobody claims that nothing was charged; the order waits, and so does its cart."""
+def test_an_order_stays_pending_while_its_payment_is_unknown(shop: Shop) -> None:
     shop.trouble = "gone"
     problem = require_problem(shop.buy(), 503)
     assert problem["type"] == "/problems/payment-unknown"
@@ -111,8 +109,7 @@ def test_an_unknown_outcome_is_said_to_be_unknown(shop: Shop) -> None:
 
 
 @pytest.mark.parametrize("before", ["late", "lost"])
-def test_the_same_key_again_finds_out(shop: Shop, before: str) -> None:
-    """Asked again when the payments are back, it is one charge and one order, whether it was charged before or not."""
+def test_a_retry_resolves_an_unknown_payment_with_one_charge(shop: Shop, before: str) -> None:
     shop.trouble = before
     paid = shop.on_payment
     shop.payment_peer.answer = lambda asked: (paid(asked), (0, None))[1] if asked.method == "POST" else (0, None)
@@ -125,8 +122,7 @@ def test_the_same_key_again_finds_out(shop: Shop, before: str) -> None:
 
 
 @pytest.mark.parametrize(("charged", "state"), [("authorised", "accepted"), ("", "failed"), ("declined", "rejected")])
-def test_what_nobody_asks_for_again_is_settled(shop: Shop, settler: Settler, charged: str, state: str) -> None:
-    """The customer went away without an answer: the order becomes what its payment was, with message and numbers."""
+def test_an_abandoned_order_is_settled_by_its_payment(shop: Shop, settler: Settler, charged: str, state: str) -> None:
     shop.trouble = "gone"
     shop.buy(**{traffic_tokens.HEADER: traffic_tokens.create_token("synthetic", TRAFFIC_KEY, 4_100_000_000)})
     [order] = shop.orders.rows("SELECT id FROM shop_order")
@@ -186,8 +182,7 @@ def test_a_request_that_died_is_taken_over(shop: Shop, clock: Clock) -> None:
     database.dispose()
 
 
-def test_a_cart_that_is_away_is_no_order(shop: Shop) -> None:
-    """Without the cart there is nothing to charge: a 503, and no trace of an order."""
+def test_no_order_is_placed_while_the_cart_service_is_down(shop: Shop) -> None:
     shop.cart_peer.answer = lambda _: (0, None)
     assert require_problem(shop.buy(), 503)["type"] == "/problems/peer-unavailable"
     shop.cart_peer.answer = lambda _: (500, {})

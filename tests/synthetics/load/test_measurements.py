@@ -8,9 +8,8 @@ import random
 import msgpack  # type: ignore[import-untyped] # ships no types
 import pytest
 
-from sightline_synthetics.load.measurements import MAX_ENDPOINTS, MAX_ERRORS, OTHER, Tally
+from sightline_synthetics.load.measurements import MAX_ENDPOINTS, MAX_ERRORS, OTHER, Tally, Timings
 from sightline_synthetics.load.timeline import MAX_INTERVALS
-from sightline_synthetics.load.timings import Timings
 
 
 def send(worker: Tally, master: Tally) -> None:

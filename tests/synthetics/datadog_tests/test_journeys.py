@@ -9,10 +9,10 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from tests.synthetics.compiling.api_runner import make_id
-from tests.synthetics.compiling.kit import read_tests, sightline
-from tests.synthetics.compiling.replay import replay
-from tests.synthetics.compiling.tricky_site import PASSWORD, Site, serve_site
+from tests.synthetics.datadog_tests.api_runner import make_id
+from tests.synthetics.datadog_tests.kit import read_tests, sightline
+from tests.synthetics.datadog_tests.replay import replay
+from tests.synthetics.datadog_tests.tricky_site import PASSWORD, Site, serve_site
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -17,7 +17,7 @@ from sightline_synthetics.results import Cause
 from sightline_synthetics.runner import Runner
 from sightline_synthetics.settings import RunSettings
 from sightline_synthetics.telemetry import recording
-from tests.synthetics.compiling.api_runner import make_id, passes
+from tests.synthetics.datadog_tests.api_runner import make_id, passes
 from tests.synthetics.probes.conftest import read_probe
 from tests.synthetics.probes.servers import closed_port, serve_dns, serve_http
 

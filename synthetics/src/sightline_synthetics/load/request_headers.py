@@ -1,4 +1,4 @@
-"""Marks the requests of a run: a trace context, the run's ID as baggage, and the traffic token."""
+"""RunHeaders the requests of a run: a trace context, the run's ID as baggage, and the traffic token."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ def traceparent() -> str:
 
 
 @dataclass(frozen=True, slots=True)
-class Marks:
+class RunHeaders:
     """The headers of a run, which only its `targets` (URLs) get; `token` is empty for customer traffic."""
 
     run_id: str

@@ -17,8 +17,8 @@ from sightline_synthetics.settings import RunSettings
 from sightline_synthetics.telemetry import recording
 from tests.storefront.processes import NAMES, Shop, open_shop
 from tests.support.service import TOKEN
-from tests.synthetics.compiling.kit import make_environ, read_tests, sightline
-from tests.synthetics.compiling.replay import replay
+from tests.synthetics.datadog_tests.kit import make_environ, read_tests, sightline
+from tests.synthetics.datadog_tests.replay import replay
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
