@@ -9,7 +9,7 @@ import pytest
 
 from sightline_secops.bench.attacks import ATTACK_SETS
 from sightline_secops.bench.company.records import build_record
-from sightline_secops.bench.company.roster import DAY, PLATFORM, REGIONS, Recruiter
+from sightline_secops.bench.company.roster import DAY, PLATFORM, REGIONS, ActorFactory
 from sightline_secops.bench.company.steps import Call, aws, kube
 from sightline_secops.bench.generator import POISONING, generate
 from sightline_secops.bench.ground_truth import LOGS, TRUTH, read_truth
@@ -123,7 +123,7 @@ def test_sets_share_no_kind():
 
 def test_own_parameters_reach_the_record():
     """What `having` gives a step is logged beside its target and its named detail."""
-    actor = Recruiter(Random(1), 0, 5).start_program("api", "service", PLATFORM)
+    actor = ActorFactory(Random(1), 0, 5).start_program("api", "service", PLATFORM)
 
     def record(step):
         return build_record(actor, Call(step, "main", PLATFORM, REGIONS[0]), 0, "id", "10.20.0.4")

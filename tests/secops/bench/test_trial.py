@@ -66,7 +66,7 @@ def test_not_found(try_incidents, miss):
 def test_found(try_incidents):
     """Revisions are one incident, and the first one that shows the attack gives the delay."""
     result = try_incidents(incident(step(end=950), end=950), incident(), incident(end=2000))
-    assert result.findings == (trial.Finding("theft", "theft", 100, leads=True),)
+    assert result.findings == (trial.EpisodeResult("theft", "theft", 100, leads=True),)
     assert (result.raised, result.false, result.events, result.watched) == (1, 0, 2, 1)
 
 
@@ -110,7 +110,9 @@ def test_wrong_ids(try_incidents):
 def test_summary(try_incidents):
     """Trials are added up, and slow poisoning is kept out of the share."""
     found, missed = try_incidents(incident()), try_incidents()
-    poisoned = dataclasses.replace(missed, findings=(*missed.findings, trial.Finding("p", POISONING, 5, leads=True)))
+    poisoned = dataclasses.replace(
+        missed, findings=(*missed.findings, trial.EpisodeResult("p", POISONING, 5, leads=True))
+    )
     summary = summarise([found, poisoned], budget=7)
     assert (summary.found.value, list(summary.kinds), summary.per_100k) == (0.5, ["theft"], 50_000)
     assert summary.poisoning

@@ -202,7 +202,7 @@ def test_an_endless_line_is_never_in_memory(tmp_path, start):
     finally:
         tracemalloc.stop()
     assert (run.ids, [each.reason for each in run.rejected]) == ([1], [json_text.TOO_LONG])
-    assert peak < 3 * json_text.LONGEST
+    assert peak < 3 * json_text.MAX_RECORD_BYTES
 
 
 @pytest.mark.slow

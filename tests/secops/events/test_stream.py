@@ -42,7 +42,7 @@ def test_files_are_merged_by_time_whatever_their_names(tmp_path):
 
 def test_more_files_than_can_be_open_lose_nothing(tmp_path, monkeypatch):
     """The others wait, and their events are late."""
-    monkeypatch.setattr(merged_reader, "_MOST_OPEN", 2)
+    monkeypatch.setattr(merged_reader, "_MAX_OPEN_FILES", 2)
     for first in range(4):
         (tmp_path / str(first)).write_bytes(lines(map(entry, range(first, 600, 4))))
     run = Run(tmp_path)
@@ -115,7 +115,7 @@ def test_one_event_far_ahead_makes_no_others_late(tmp_path):
 
 def test_every_snapshot_continues_exactly(tmp_path, monkeypatch):
     """Events, rejects and counts are those of the uninterrupted run."""
-    monkeypatch.setattr(discovery, "_AT_ONCE", 3)
+    monkeypatch.setattr(discovery, "_MAX_LISTED_FILES", 3)
     chance = random.Random(1)
     for start in range(0, 600, 100):
         made = session(f"r{start}")

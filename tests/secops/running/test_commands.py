@@ -7,7 +7,7 @@ from contextlib import closing
 
 import pytest
 
-from sightline_secops.runtime.reader.messages import KEPT_REJECTED
+from sightline_secops.runtime.reader.messages import MAX_REJECTED_RECORDS
 from sightline_secops.runtime.state import lock_folder
 from tests.secops.events.kit import USER, call
 from tests.secops.events.test_actors import assume, role, session
@@ -73,11 +73,11 @@ def test_explain_shows_an_incident_and_an_actor(capsys, found):
 def test_rejected_lines_are_kept_up_to_a_limit(capsys, log, tmp_path):
     """The file has the places of the last ones, and none of their text."""
     with log.open("a") as file:
-        file.write('{"password": hunter2}\n' * (KEPT_REJECTED + 5))
+        file.write('{"password": hunter2}\n' * (MAX_REJECTED_RECORDS + 5))
     _, data, _ = secops(capsys, "replay", log, "--state", "kept", "--json")
     lines = (tmp_path / "kept/rejected.jsonl").read_text().splitlines()
-    assert (len(lines), data["counts"]["broken"]) == (KEPT_REJECTED, KEPT_REJECTED + 5)
-    assert json.loads(lines[-1])["origin"].endswith(f"trail.jsonl:{204 + KEPT_REJECTED + 5}")
+    assert (len(lines), data["counts"]["broken"]) == (MAX_REJECTED_RECORDS, MAX_REJECTED_RECORDS + 5)
+    assert json.loads(lines[-1])["origin"].endswith(f"trail.jsonl:{204 + MAX_REJECTED_RECORDS + 5}")
     assert "hunter2" not in lines[-1]
 
 

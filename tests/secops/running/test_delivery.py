@@ -10,7 +10,7 @@ import pytest
 from sightline_datadog.evaluate.message_handles import handles
 from sightline_datadog.settings import Target
 from sightline_secops.model.feedback import Feedback
-from sightline_secops.runtime.delivery import Courier, Destinations
+from sightline_secops.runtime.delivery import Destinations, OutboxSender
 from sightline_secops.runtime.feedback_journal import Journal
 from sightline_secops.runtime.findings import save_finding
 from sightline_secops.runtime.health import EVENTS, SILENCE, Health, build_series
@@ -51,16 +51,16 @@ class World:
         state.write_note("created", START)
 
     def start(self):
-        return closing(Courier(self.state, self.to, self.warnings.append, lambda: self.now))
+        return closing(OutboxSender(self.state, self.to, self.warnings.append, lambda: self.now))
 
     def add(self, finding):
         Outbox(self.state).add(finding, notify=save_finding(self.state, finding), datadog=True)
 
     def deliver(self):
-        with self.start() as courier:
-            while courier.deliver():
+        with self.start() as sender:
+            while sender.deliver():
                 pass
-            return courier.count_waiting()
+            return sender.count_waiting()
 
     def bodies(self, path):
         return [body for where, body, _ in self.taken if where == path]
@@ -106,9 +106,9 @@ def test_an_outage_warns_once_and_is_not_hammered(world):
     asked = []
     world.answer, world.to = lambda body: asked.append(body) or 503, replace(world.to, datadog=None)
     world.add(incident())
-    with world.start() as courier:
+    with world.start() as sender:
         for world.now in range(START, START + 60):
-            courier.deliver()
+            sender.deliver()
     assert (len(asked), len(world.warnings)) == (6, 1)
 
 
@@ -154,13 +154,13 @@ def test_the_consoles_feedback_is_written_down_once(world):
     given = Feedback("one", "user-1", ("a:B",), (), (), START, START + 9, "analyst-1", "planned")
     endless = asdict(replace(given, id="two", expires=START * 2))
     journal, seen = Journal(world.state.folder), []
-    with world.start() as courier:
+    with world.start() as sender:
         for revoked in (False, False, True, True):
             world.feedback, world.now = {"feedback": [endless, asdict(given) | {"revoked": revoked}]}, world.now + 60
-            courier.fetch_feedback()
+            sender.fetch_feedback()
             seen.append(journal.list_unrevoked())
         world.feedback, world.now = {"feedback": [{"id": 1}]}, world.now + 60
-        courier.fetch_feedback()
+        sender.fetch_feedback()
     assert seen == [[given], [given], [], []]
     assert len((world.state.folder / "feedback.jsonl").read_text().splitlines()) == 2
     assert ["90 days" in world.warnings[0], "invalid response" in world.warnings[1]] == [True, True]
@@ -170,18 +170,18 @@ def test_a_damaged_journal_is_not_blamed_on_the_console(world):
     """The warning names the file and the line."""
     world.feedback = {"feedback": [asdict(Feedback("one", "a", ("a:B",), (), (), START, START + 9, "b", "c"))]}
     (world.state.folder / "feedback.jsonl").write_text("{\n")
-    with world.start() as courier:
-        courier.fetch_feedback()
+    with world.start() as sender:
+        sender.fetch_feedback()
     (warning,) = world.warnings
     assert ("feedback.jsonl:1" in warning, "console" in warning.partition("/")[0]) == (True, False)
 
 
 def test_a_detector_that_hangs_sends_no_metrics(world):
     """Counts are those since the last request."""
-    with world.start() as courier:
+    with world.start() as sender:
         for moment, count in ((1, 5), (1, 5), (2, 7)):
             world.now += 60
-            courier.report(Health(START + moment, {"vault": count}, 0, {"vault": START}))
+            sender.report(Health(START + moment, {"vault": count}, 0, {"vault": START}))
     sent = [{each["metric"]: each["points"][0]["value"] for each in body["series"]} for _, body, _ in world.taken]
     assert [(each[EVENTS], each[SILENCE]) for each in sent] == [(5, 60), (2, 180)]
 

@@ -15,7 +15,7 @@ import pytest
 from sightline_secops.events.stream import EventStream
 from sightline_secops.runtime import pipeline
 from sightline_secops.runtime.reader import process as processes
-from sightline_secops.runtime.reader.messages import KEPT_REJECTED, Opening
+from sightline_secops.runtime.reader.messages import MAX_REJECTED_RECORDS, OpenRequest
 from sightline_secops.runtime.reader.process import SMALL_BYTES, ReadingProcess, start_reading
 from sightline_secops.runtime.reader.stream import RemoteStream
 from sightline_secops.runtime.state import lock_folder, open_state
@@ -82,7 +82,7 @@ def test_batches_and_snapshots_are_those_of_one_process(tmp_path):
     inputs, here, there = [str(tmp_path / "log")], [], []
     local = EventStream(inputs, reject=here.append)
     with closing(ReadingProcess()) as process:
-        remote = RemoteStream(process, Opening(inputs, follow=False, since=None, saved=None), there.append)
+        remote = RemoteStream(process, OpenRequest(inputs, follow=False, since=None, saved=None), there.append)
         for number, (expected, batch) in enumerate(zip(local.read(), remote.read(), strict=True)):
             if number % 2:
                 assert remote.snapshot() == local.snapshot()
@@ -98,7 +98,7 @@ def test_batches_and_snapshots_are_those_of_one_process(tmp_path):
 def test_a_replay_gives_the_same_output_and_state(capsys, tmp_path, cores):
     """Also the warnings are the same, and the last of more rejected records than are kept."""
     log, results = write_attacks(tmp_path, 4500), []
-    log.write_bytes(log.read_bytes() + b"[1]\n" * (KEPT_REJECTED + 5))
+    log.write_bytes(log.read_bytes() + b"[1]\n" * (MAX_REJECTED_RECORDS + 5))
     (tmp_path / "empty").mkdir()
     for count in (1, 2):
         cores(count)
@@ -106,7 +106,7 @@ def test_a_replay_gives_the_same_output_and_state(capsys, tmp_path, cores):
         said = secops(capsys, "replay", log, tmp_path / "empty", "--shadow=1d", "--state", folder, "--json")
         results.append((*said, *read_snapshots(folder)))
     assert results[0] == results[1]
-    assert (said[0], said[1]["counts"]["broken"], "no log file" in said[2]) == (1, KEPT_REJECTED + 6, True)
+    assert (said[0], said[1]["counts"]["broken"], "no log file" in said[2]) == (1, MAX_REJECTED_RECORDS + 6, True)
 
 
 def test_batches_that_are_read_far_ahead_have_their_own_counts(tmp_path):
@@ -114,7 +114,7 @@ def test_batches_that_are_read_far_ahead_have_their_own_counts(tmp_path):
     inputs = [str(write(tmp_path / "log", routine(9000)))]
     local = EventStream(inputs)
     with closing(ReadingProcess()) as process:
-        remote = RemoteStream(process, Opening(inputs, follow=False, since=None, saved=None), print)
+        remote = RemoteStream(process, OpenRequest(inputs, follow=False, since=None, saved=None), print)
         for expected, batch in zip(local.read(), remote.read(), strict=True):
             remote.read_ahead(8)
             assert (batch, remote.counts, remote.is_ahead) == (expected, local.counts, True)
@@ -192,7 +192,7 @@ def test_errors_are_the_same(capsys, tmp_path, monkeypatch, cores, mistake):
 def test_an_internal_error_keeps_its_traceback():
     """It is raised in the first process, with a note of where it happened."""
     with closing(ReadingProcess()) as process, pytest.raises(TypeError) as raised:
-        RemoteStream(process, Opening(None, follow=False, since=None, saved=None), print)
+        RemoteStream(process, OpenRequest(None, follow=False, since=None, saved=None), print)
     assert "merging.py" in raised.value.__notes__[0]
 
 
@@ -228,7 +228,7 @@ def test_the_second_process_never_holds_the_lock(tmp_path):
     with lock_folder(tmp_path):
         process = ReadingProcess()
     with closing(process), lock_folder(tmp_path):
-        assert RemoteStream(process, Opening([], follow=False, since=None, saved=None), print).counts.read == 0
+        assert RemoteStream(process, OpenRequest([], follow=False, since=None, saved=None), print).counts.read == 0
 
 
 @pytest.mark.extended
@@ -247,7 +247,7 @@ def test_a_signal_during_its_start_does_not_end_the_second_process():
     """`watch` would otherwise fail if it is stopped early."""
     with closing(ReadingProcess()) as process:
         process._process.terminate()
-        assert RemoteStream(process, Opening([], follow=False, since=None, saved=None), print).counts.read == 0
+        assert RemoteStream(process, OpenRequest([], follow=False, since=None, saved=None), print).counts.read == 0
 
 
 def test_a_killed_second_process_is_a_clear_error(tmp_path):

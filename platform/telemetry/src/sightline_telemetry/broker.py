@@ -43,8 +43,8 @@ class Broker:
 
     def __init__(self, client: Any, *, relation: Relation = "parent", clock: Callable[[], float] = time.time) -> None:
         """Use a `redis.Redis`. `relation`: whether a consumer's span is a child of the producer's or linked to it."""
-        self._redis = client
-        self._relation = relation
+        self.redis = client
+        self.relation = relation
         self._clock = clock
 
     def publish(
@@ -78,7 +78,7 @@ class Broker:
             ) as span,
         ):
             entry = {**fields, **telemetry.inject()}
-            message_id = _text(self._redis.xadd(stream, entry, maxlen=max_length, approximate=True))
+            message_id = _text(self.redis.xadd(stream, entry, maxlen=max_length, approximate=True))
             span.set_attribute("messaging.message.id", message_id)
             return message_id
 
@@ -102,8 +102,7 @@ class Broker:
         `max_deliveries`. If the connection is lost, it reconnects; if the group is lost, it creates it again.
         While `paused` returns true, no new read starts.
         """
-        subscription = _Subscription(stream, group, consumer, claim_idle_ms, max_deliveries)
-        loop = _ConsumerLoop(self, subscription, handler)
+        loop = _ConsumerLoop(self.redis, self.relation, stream, group, consumer, handler, claim_idle_ms, max_deliveries)
         while not stop.is_set():
             if paused():
                 stop.wait(0.1)
@@ -117,63 +116,44 @@ class Broker:
                 if not str(error).startswith(("NOGROUP", "UNBLOCKED")):
                     raise
                 _log.warning("consumer group lost", stream=stream, group=group)
-                loop = _ConsumerLoop(self, subscription, handler)
+                loop.has_group, loop.next_claim = False, 0.0
 
     def peek(self, stream: str, group: str) -> Mapping[str, str] | None:
         """Return the fields of the oldest message that the group has not read or not acknowledged, if there is one."""
         start = "-"  # a group that does not exist yet will read everything
-        for info in self._redis.xinfo_groups(stream) if self._redis.exists(stream) else ():
+        for info in self.redis.xinfo_groups(stream) if self.redis.exists(stream) else ():
             if _text(info["name"]) == group:
-                pending = self._redis.xpending(stream, group)["min"]
+                pending = self.redis.xpending(stream, group)["min"]
                 start = _text(pending) if pending else f"({_text(info['last-delivered-id'])}"
-        for _, values in _parse_entries(self._redis.xrange(stream, min=start, count=1)):
+        for _, values in _parse_entries(self.redis.xrange(stream, min=start, count=1)):
             return {key: value for key, value in values.items() if key not in CARRIER_KEYS}
         return None
 
-    @property
-    def redis(self) -> Any:
-        """The Redis client."""
-        return self._redis
 
-    @property
-    def relation(self) -> Relation:
-        """Whether a consumer's span is a child of the producer's or linked to it."""
-        return self._relation
-
-
-@dataclass(frozen=True, slots=True)
-class _Subscription:
-    stream: str
-    group: str
-    consumer: str
-    claim_idle_ms: int
-    max_deliveries: int
-
-
+@dataclass(slots=True)
 class _ConsumerLoop:
     """Polls one stream as one consumer of a group."""
 
-    def __init__(self, broker: Broker, what: _Subscription, handler: Handler) -> None:
-        self._broker = broker
-        self._redis = broker.redis
-        self._handler = handler
-        self._stream = what.stream
-        self._group = what.group
-        self._consumer = what.consumer
-        self._claim_idle_ms = what.claim_idle_ms
-        self._max_deliveries = what.max_deliveries
-        self._next_claim = 0.0
-        self._ready = False
+    redis: Any
+    relation: Relation
+    stream: str
+    group: str
+    consumer: str
+    handler: Handler
+    claim_idle_ms: int
+    max_deliveries: int
+    next_claim: float = 0.0
+    has_group: bool = False
 
     def poll(self, stop: Event, batch: int, block_ms: int) -> None:
         """Handle the messages that other consumers left pending, then new ones."""
-        if not self._ready:
+        if not self.has_group:
             self._create_group()
         now = time.monotonic()
-        if now >= self._next_claim:
-            self._next_claim = now + self._claim_idle_ms / 2000
+        if now >= self.next_claim:
+            self.next_claim = now + self.claim_idle_ms / 2000
             self._claim(stop, batch)
-        answer = self._redis.xreadgroup(self._group, self._consumer, {self._stream: ">"}, count=batch, block=block_ms)
+        answer = self.redis.xreadgroup(self.group, self.consumer, {self.stream: ">"}, count=batch, block=block_ms)
         entries = answer.values() if isinstance(answer, dict) else [pair[1] for pair in answer or ()]
         for found in entries:
             for entry in _parse_entries(found):
@@ -183,43 +163,43 @@ class _ConsumerLoop:
 
     def _create_group(self) -> None:
         try:
-            self._redis.xgroup_create(self._stream, self._group, id="0", mkstream=True)
+            self.redis.xgroup_create(self.stream, self.group, id="0", mkstream=True)
         except redis.ResponseError as error:
             if "BUSYGROUP" not in str(error):
                 raise
-        self._ready = True
+        self.has_group = True
 
     def _claim(self, stop: Event, batch: int) -> None:
-        answer = self._redis.xautoclaim(
-            self._stream, self._group, self._consumer, min_idle_time=self._claim_idle_ms, start_id="0-0", count=batch
+        answer = self.redis.xautoclaim(
+            self.stream, self.group, self.consumer, min_idle_time=self.claim_idle_ms, start_id="0-0", count=batch
         )
         for entry in _parse_entries(answer[1]):
             if stop.is_set():
                 return
-            pending = self._redis.xpending_range(self._stream, self._group, min=entry[0], max=entry[0], count=1)
+            pending = self.redis.xpending_range(self.stream, self.group, min=entry[0], max=entry[0], count=1)
             self._handle(entry, int(pending[0]["times_delivered"]) if pending else 1)
 
     def _handle(self, entry: tuple[str, dict[str, str]], deliveries: int) -> None:
         message_id, values = entry
         carrier = {key: value for key, value in values.items() if key in CARRIER_KEYS}
         fields = {key: value for key, value in values.items() if key not in CARRIER_KEYS}
-        message = Message(message_id, self._stream, fields, carrier, deliveries)
+        message = Message(message_id, self.stream, fields, carrier, deliveries)
         origin = telemetry.extract(carrier)
         with scope.enter(scope.Scope(traffic=telemetry.traffic_of(carrier))) as held:
             try:
                 self._process(message, origin, held)
             except Exception as error:  # noqa: BLE001 - a failed message must not stop the consumer
-                _log.exception("message failed", stream=self._stream, message_id=message_id, deliveries=deliveries)
-                if deliveries >= self._max_deliveries:
+                _log.exception("message failed", stream=self.stream, message_id=message_id, deliveries=deliveries)
+                if deliveries >= self.max_deliveries:
                     self._move_to_dead_letters(message, values, error)
                 return
-            self._redis.xack(self._stream, self._group, message_id)
+            self.redis.xack(self.stream, self.group, message_id)
 
     def _process(self, message: Message, origin: RemoteContext, held: scope.Scope) -> None:
-        parent = origin if self._broker.relation == "parent" else None
-        links = [origin] if self._broker.relation == "link" and origin.ids else []
+        parent = origin if self.relation == "parent" else None
+        links = [origin] if self.relation == "link" and origin.ids else []
         with telemetry.span(
-            f"process {self._stream}",
+            f"process {self.stream}",
             kind="consumer",
             parent=parent,
             links=links,
@@ -227,22 +207,22 @@ class _ConsumerLoop:
                 "messaging.system": "redis",
                 "messaging.operation.name": "XREADGROUP",
                 "messaging.operation.type": "process",
-                "messaging.destination.name": self._stream,
-                "messaging.consumer.group.name": self._group,
+                "messaging.destination.name": self.stream,
+                "messaging.consumer.group.name": self.group,
                 "messaging.message.id": message.id,
                 "messaging.redis.deliveries": message.deliveries,
                 "sightline.traffic": held.traffic,
             },
         ) as span:
             held.entry, held.ids = span, span.ids
-            self._handler(message)
+            self.handler(message)
 
     def _move_to_dead_letters(self, message: Message, values: Mapping[str, str], error: Exception) -> None:
         entry = {**values, "dead.reason": f"{type(error).__name__}: {error}"[:500], "dead.id": message.id}
-        self._redis.xadd(f"{self._stream}.dead", entry, maxlen=10_000, approximate=True)
-        self._redis.xack(self._stream, self._group, message.id)
+        self.redis.xadd(f"{self.stream}.dead", entry, maxlen=10_000, approximate=True)
+        self.redis.xack(self.stream, self.group, message.id)
         _log.error(
-            "message moved to dead letters", stream=self._stream, message_id=message.id, deliveries=message.deliveries
+            "message moved to dead letters", stream=self.stream, message_id=message.id, deliveries=message.deliveries
         )
 
 

@@ -9,13 +9,13 @@ from typing import Any
 
 from sightline_telemetry.settings import Settings
 
-_KEY = "sightline"
+_CHILD_SETTINGS_KEY = "sightline"
 
 
-class Heirloom:
+class ChildSettings:
     """Settings that call `inherit` when they are unpickled, which happens at the start of a child."""
 
-    def __init__(self, inherit: "Callable[[Settings], Heirloom]", settings: Settings) -> None:
+    def __init__(self, inherit: "Callable[[Settings], ChildSettings]", settings: Settings) -> None:
         self._inherit = inherit
         self._settings = settings
 
@@ -24,9 +24,13 @@ class Heirloom:
         return self._inherit, (self._settings,)
 
 
-def hand_down(heirloom: Heirloom) -> None:
-    """Give it to all children that this process starts from now on."""
+def pass_to_children(settings: ChildSettings) -> None:
+    """Pass the settings to all children that this process starts from now on.
+
+    Most programs configure telemetry below `if __name__ == "__main__"`, which a spawned child of `multiprocessing`
+    skips. Unlike a forked one, it inherits no memory.
+    """
     # The dictionary that `multiprocessing` copies into each child, for its own keys. There is no public one.
     shared = getattr(current_process(), "_config", None)
     if isinstance(shared, dict):
-        shared[_KEY] = heirloom
+        shared[_CHILD_SETTINGS_KEY] = settings

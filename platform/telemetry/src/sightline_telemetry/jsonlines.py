@@ -12,16 +12,16 @@ def dumps(value: Any) -> str:
     try:
         return _encoder.encode(value)
     except (ValueError, TypeError, RecursionError):  # NaN, a key that is not a string, a cycle
-        return _encoder.encode(_plain(value, 8))
+        return _encoder.encode(_make_encodable(value, 8))
 
 
-def _plain(value: Any, depth: int) -> Any:
+def _make_encodable(value: Any, depth: int) -> Any:
     if depth == 0:
         return "..."
     if isinstance(value, dict):
-        return {str(key): _plain(item, depth - 1) for key, item in value.items()}
+        return {str(key): _make_encodable(item, depth - 1) for key, item in value.items()}
     if isinstance(value, (list, tuple)):
-        return [_plain(item, depth - 1) for item in value]
+        return [_make_encodable(item, depth - 1) for item in value]
     if isinstance(value, float) and not math.isfinite(value):
         return str(value)
     return value

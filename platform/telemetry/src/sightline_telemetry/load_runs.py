@@ -14,7 +14,7 @@ _MAX_ID = 100
 def read_run_id(baggage: str) -> str:
     """Return the run's ID in a `baggage` header; empty if it has none that is short and printable.
 
-    Anyone can send one, so it only labels traces: what counts as load is decided by `traffic`.
+    Anyone can send one, so it only labels traces: what counts as load is decided by `traffic_tokens`.
     """
     found = _MEMBER.search(baggage) if KEY in baggage and len(baggage) <= _MAX_HEADER else None
     run_id = unquote(found[1]) if found else ""

@@ -15,7 +15,7 @@ from sightline_telemetry import registry, scope
 from sightline_telemetry.logs import get_logger
 from sightline_telemetry.signals import Instrument, InstrumentKind, RuntimeValues
 
-UNKNOWN_NAMES = 200
+MAX_UNKNOWN_NAMES = 200
 UNKNOWN_VALUES = RuntimeValues(64)
 
 
@@ -105,8 +105,8 @@ class Checker:
             registry.check_name(name)
         except registry.DeclarationError as error:
             raise UndeclaredSignalError(str(error)) from error
-        if len(self._unknown) >= UNKNOWN_NAMES:
-            raise UndeclaredSignalError(f"`{name}` is one of over {UNKNOWN_NAMES} undeclared names")
+        if len(self._unknown) >= MAX_UNKNOWN_NAMES:
+            raise UndeclaredSignalError(f"`{name}` is one of over {MAX_UNKNOWN_NAMES} undeclared names")
         self._unknown[name] = Instrument(name, "", kind, "", {}, kpi=kpi)
         function = f"declare_{'kpi' if kpi else kind}"
         get_logger(__name__).warning("undeclared metric", metric=name, help=f"declare it: `{function}({name!r}, ...)`")

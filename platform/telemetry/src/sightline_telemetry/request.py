@@ -8,7 +8,7 @@ from typing import Any, cast
 
 from sightline_telemetry import load_runs, scope, signals, traffic_tokens
 from sightline_telemetry.access_log import AccessLog
-from sightline_telemetry.health import is_health
+from sightline_telemetry.health import is_health_check
 from sightline_telemetry.logs import get_logger
 from sightline_telemetry.metrics import Metrics
 from sightline_telemetry.tracing import SpanHandle, Tracing
@@ -76,7 +76,9 @@ class Request(scope.Scope):
     owns_span = False
 
     def __init__(self, reporter: Reporter, method: str, path: str, token: str | None, baggage: str) -> None:
-        super().__init__(traffic_tokens.verify(token, reporter.traffic_key, time.time()), traced=not is_health(path))
+        super().__init__(
+            traffic_tokens.verify(token, reporter.traffic_key, time.time()), traced=not is_health_check(path)
+        )
         self.method = method
         self.path = path
         self.route_finders: list[Callable[[], str | None]] = []

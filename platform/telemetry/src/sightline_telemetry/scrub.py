@@ -11,7 +11,7 @@ from sightline_core.outputs.urls import mask_logins
 
 CARD, TOKEN, EMAIL, SECRET = "[card]", "[token]", "[email]", "[redacted]"
 
-SMALLEST_CARD = 10**11
+MIN_CARD_NUMBER = 10**11
 KNOWN_NUMERIC = frozenset(
     {
         "trace_id",
@@ -97,7 +97,7 @@ def field(key: str, value: object, *, depth: int = 8) -> object:
             return {(name := as_text(each)): field(name, item, depth=depth - 1) for each, item in value.items()}
         return [field(key, item, depth=depth - 1) for item in value]
     if isinstance(value, (int, float)):
-        return number(key, value) if value > SMALLEST_CARD else value
+        return number(key, value) if value > MIN_CARD_NUMBER else value
     return value if value is None else attribute(key, as_text(value))
 
 

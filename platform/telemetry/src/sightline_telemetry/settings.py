@@ -7,7 +7,7 @@ from typing import Literal, get_args
 
 from sightline_core.errors import SightlineError
 from sightline_telemetry.secret_variables import read_secret
-from sightline_telemetry.vendor_settings import read_vendor_settings
+from sightline_telemetry.vendor_settings import _read_standard_settings
 
 Mode = Literal["none", "otel", "ddtrace"]
 MODES: tuple[Mode, ...] = get_args(Mode)
@@ -77,8 +77,8 @@ def from_env(service: str = "", environ: Mapping[str, str] | None = None) -> Set
         SightlineError: a setting is invalid, or the service has no name.
     """
     env = os.environ if environ is None else environ
-    vendor = read_vendor_settings(env)
-    service = service or vendor.service
+    standard = _read_standard_settings(env)
+    service = service or standard.service
     if not service:
         raise SightlineError(
             "the service has no name",
@@ -87,32 +87,32 @@ def from_env(service: str = "", environ: Mapping[str, str] | None = None) -> Set
             help='name it in the code, `configure_from_env("orders")`, or set `DD_SERVICE` or `OTEL_SERVICE_NAME`',
         )
     default = Settings(service)  # a class with slots has no class attributes for its defaults
-    name = env.get("SIGHTLINE_ENV") or vendor.env or default.env
+    name = env.get("SIGHTLINE_ENV") or standard.env or default.env
     own_otlp = env.get("SIGHTLINE_OTLP_URL", "").rstrip("/")
     return Settings(
         service=service,
-        version=env.get("SIGHTLINE_VERSION") or vendor.version or default.version,
+        version=env.get("SIGHTLINE_VERSION") or standard.version or default.version,
         env=name,
         mode=parse_mode(env.get("SIGHTLINE_TELEMETRY", default.mode)),
-        agent_url=(env.get("SIGHTLINE_AGENT_URL") or vendor.agent_url or default.agent_url).rstrip("/"),
-        otlp_url=own_otlp or vendor.otlp_url or default.otlp_url,
-        dogstatsd=env.get("SIGHTLINE_DOGSTATSD") or vendor.dogstatsd or default.dogstatsd,
+        agent_url=(env.get("SIGHTLINE_AGENT_URL") or standard.agent_url or default.agent_url).rstrip("/"),
+        otlp_url=own_otlp or standard.otlp_url or default.otlp_url,
+        dogstatsd=env.get("SIGHTLINE_DOGSTATSD") or standard.dogstatsd or default.dogstatsd,
         log_file=env.get("SIGHTLINE_LOG_FILE", ""),
         log_level=env.get("SIGHTLINE_LOG_LEVEL", default.log_level),
         traffic_key=read_secret(env, "SIGHTLINE_TRAFFIC_KEY"),
         strict_signals=env.get("SIGHTLINE_STRICT_SIGNALS", "1" if name in {"dev", "test"} else "0") == "1",
-        metrics_interval_s=_read_interval(env, vendor.metrics_interval_ms, default.metrics_interval_s),
-        tags=vendor.tags,
-        traces_url="" if own_otlp else vendor.traces_url,
-        metrics_url="" if own_otlp else vendor.metrics_url,
+        metrics_interval_s=_read_interval(env, standard.metrics_interval_ms, default.metrics_interval_s),
+        tags=standard.tags,
+        traces_url="" if own_otlp else standard.traces_url,
+        metrics_url="" if own_otlp else standard.metrics_url,
         kpi_host=env.get("SIGHTLINE_KPI_HOST", ""),
     )
 
 
-def _read_interval(env: Mapping[str, str], vendor_ms: str, default: float) -> float:
+def _read_interval(env: Mapping[str, str], otel_ms: str, default: float) -> float:
     own = env.get("SIGHTLINE_METRICS_INTERVAL")
-    if own is None and vendor_ms:
-        return _seconds(vendor_ms, "OTEL_METRIC_EXPORT_INTERVAL", unit_s=0.001)
+    if own is None and otel_ms:
+        return _seconds(otel_ms, "OTEL_METRIC_EXPORT_INTERVAL", unit_s=0.001)
     return default if own is None else _seconds(own, "SIGHTLINE_METRICS_INTERVAL")
 
 

@@ -17,12 +17,12 @@ from collections.abc import Callable
 from multiprocessing import current_process, parent_process, util
 from types import FrameType
 
-WITHIN_S = 5.0
+MAX_DELAY_S = 5.0
 """The longest delay of a SIGTERM; Docker kills after 10 s, Kubernetes after 30 s."""
 _REPEAT_S = 0.1
 
 
-class _End:
+class _ExitHandler:
     """What is left to do at the end of this process."""
 
     def __init__(self) -> None:
@@ -40,7 +40,7 @@ class _End:
         self._installed = True
         atexit.register(self.finish)
         # `multiprocessing` forgets finalizers at the start of a child, and then calls what is registered here.
-        util.register_after_fork(self, _End.finalize_child)
+        util.register_after_fork(self, _ExitHandler.finalize_child)
         if parent_process() is not None:
             self.finalize_child()
 
@@ -75,7 +75,7 @@ class _End:
         """Do the work; a SIGTERM that comes meanwhile takes effect afterwards."""
         self._run()
         if self._signal:
-            _die(self._signal)
+            _exit_by_signal(self._signal)
 
     def on_signal(self, number: int, _frame: FrameType | None) -> None:
         if self._running or self._noticed.is_set():
@@ -85,7 +85,7 @@ class _End:
         self._noticed.set()
         # In a thread, because the interrupted code may hold a lock that the work needs.
         run_limited(self._run)
-        _die(number)
+        _exit_by_signal(number)
 
     def _run(self) -> None:
         self._running = True
@@ -96,21 +96,21 @@ class _End:
             self._running = False
 
 
-_end = _End()
-os.register_at_fork(after_in_child=_end.leave_parent)
+_exit_handler = _ExitHandler()
+os.register_at_fork(after_in_child=_exit_handler.leave_parent)
 
 
 def at_exit(work: Callable[[], None]) -> None:
     """Call `work` once at the end of this process, and of each process that is forked from it."""
-    _end.add(work)
+    _exit_handler.add(work)
 
 
 def finish() -> None:
     """Do the work now, in a process that is about to call `os._exit`."""
-    _end.finish()
+    _exit_handler.finish()
 
 
-def run_limited(work: Callable[[], object], timeout_s: float = WITHIN_S) -> bool:
+def run_limited(work: Callable[[], object], timeout_s: float = MAX_DELAY_S) -> bool:
     """Call `work` in a thread, wait at most `timeout_s` for it, and return whether it has ended."""
     worker = threading.Thread(target=work, name="telemetry-exit", daemon=True)
     try:
@@ -125,13 +125,13 @@ def run_limited(work: Callable[[], object], timeout_s: float = WITHIN_S) -> bool
 def handle_sigterm() -> None:
     """Do the work before a SIGTERM ends the process, unless the program handles this signal itself."""
     if threading.current_thread() is threading.main_thread() and signal.getsignal(signal.SIGTERM) is signal.SIG_DFL:
-        signal.signal(signal.SIGTERM, _end.on_signal)
+        signal.signal(signal.SIGTERM, _exit_handler.on_signal)
         # A spawned child has no `parent_process` yet while it imports the program.
         if parent_process() is not None or getattr(current_process(), "_inheriting", False):
-            _end.repeat_signal()
+            _exit_handler.repeat_signal()
 
 
-def _die(number: int) -> None:
+def _exit_by_signal(number: int) -> None:
     """End the process by the signal's default action, so that its parent sees the signal."""
     signal.signal(number, signal.SIG_DFL)
     signal.raise_signal(number)

@@ -2,12 +2,12 @@
 
 The attributes are the same in each telemetry mode, so that SLOs work with all of them. Each attribute has a list of
 values or, for routes and journeys, a limited number of them, to limit the number of series. `traffic` is the kind of
-client (`traffic.py`).
+client (`traffic_tokens.py`).
 """
 
 import re
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Literal
 
 InstrumentKind = Literal["counter", "distribution", "gauge"]
@@ -115,30 +115,11 @@ HTTP_DURATION = Instrument(
     {"http.route": _ROUTE, "http.request.method": METHODS, "status_class": STATUS_CLASSES, "traffic": TRAFFIC},
     SECONDS,
 )
-JOURNEY_RUNS = Instrument(
-    "sightline.journey.runs",
-    "{run}",
-    "counter",
-    "Completed runs of synthetic journeys.",
-    {
-        "journey": _JOURNEY,
-        "outcome": frozenset({"passed", "failed"}),
-        "location": _LOCATION,
-        "traffic": frozenset({"synthetic"}),
-    },
-)
-JOURNEY_DURATION = Instrument(
-    "sightline.journey.duration",
-    "s",
-    "distribution",
-    "Duration of a synthetic journey.",
-    {
-        "journey": _JOURNEY,
-        "outcome": frozenset({"passed", "failed"}),
-        "location": _LOCATION,
-        "traffic": frozenset({"synthetic"}),
-    },
-    JOURNEY_SECONDS,
+_OUTCOMES = frozenset({"passed", "failed"})
+JOURNEY_RUNS = _journey("runs", "{run}", "counter", "Completed runs of synthetic journeys.", outcome=_OUTCOMES)
+JOURNEY_DURATION = replace(
+    _journey("duration", "s", "distribution", "Duration of a synthetic journey.", outcome=_OUTCOMES),
+    bounds=JOURNEY_SECONDS,
 )
 JOURNEY_FLAKY = _journey("flaky", "{run}", "counter", "Runs that passed only in their second try.")
 JOURNEY_UNANSWERED = _journey(

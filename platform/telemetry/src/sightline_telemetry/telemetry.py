@@ -3,13 +3,13 @@
 import os
 import threading
 import time
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from contextlib import AbstractContextManager, suppress
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
 from sightline_telemetry import logs, scope, shutdown, traffic_tokens
-from sightline_telemetry.child_settings import Heirloom, hand_down
+from sightline_telemetry.child_settings import ChildSettings, pass_to_children
 from sightline_telemetry.frameworks import hooks, web
 from sightline_telemetry.http_client import HttpClient, TokenSource
 from sightline_telemetry.ids import SpanIds
@@ -118,7 +118,6 @@ def _wants_access_log(*, given: bool | None) -> bool:
     return os.environ.get("SIGHTLINE_ACCESS_LOG", "1") == "1" if given is None else given
 
 
-Active = Callable[[], Telemetry]
 _active: Telemetry | None = None
 _inherited: Settings | None = None
 _lock = threading.Lock()
@@ -161,7 +160,7 @@ def start(settings: Settings) -> Telemetry:
         tracing, meter = create_tracing_and_meter(settings)
         _active = Telemetry(settings, tracing, meter)
         logs.configure(settings, current_ids)
-        hand_down(Heirloom(_inherit, settings))
+        pass_to_children(ChildSettings(_inherit, settings))
         shutdown.at_exit(_active.shutdown)
         if settings.mode != "none":
             shutdown.handle_sigterm()
@@ -169,14 +168,14 @@ def start(settings: Settings) -> Telemetry:
         return _active
 
 
-def _inherit(settings: Settings) -> Heirloom:
+def _inherit(settings: Settings) -> ChildSettings:
     """Take over the settings of the parent; the tracer starts with the first span."""
     global _inherited  # noqa: PLW0603 - see `start`
     if _active is None:
         _inherited = settings
         with suppress(OSError):  # the log file: the child works without it
             logs.configure(settings, current_ids)
-    return Heirloom(_inherit, settings)
+    return ChildSettings(_inherit, settings)
 
 
 def active() -> Telemetry:

@@ -16,7 +16,7 @@ _IDENTITY = frozenset(
 
 
 @dataclass(frozen=True, slots=True)
-class VendorSettings:
+class _StandardSettings:
     """The values of these variables, empty if not set.
 
     `traces_url` and `metrics_url` are complete URLs, `otlp_url` is their base. `tags` are for all telemetry but KPIs.
@@ -34,7 +34,7 @@ class VendorSettings:
     tags: tuple[tuple[str, str], ...]
 
 
-def read_vendor_settings(environ: Mapping[str, str]) -> VendorSettings:
+def _read_standard_settings(environ: Mapping[str, str]) -> _StandardSettings:
     """Read the DD_* and OTEL_* variables."""
     tags = parse_tags(environ.get("DD_TAGS", ""))
     resource = parse_resource(environ.get("OTEL_RESOURCE_ATTRIBUTES", ""))
@@ -43,7 +43,7 @@ def read_vendor_settings(environ: Mapping[str, str]) -> VendorSettings:
         found = environ.get(variable) or tags.get(tag)
         return found or next((resource[name] for name in attributes if resource.get(name)), "")
 
-    return VendorSettings(
+    return _StandardSettings(
         service=first("DD_SERVICE", "service") or environ.get("OTEL_SERVICE_NAME") or resource.get("service.name", ""),
         env=first("DD_ENV", "env", "deployment.environment.name", "deployment.environment"),
         version=first("DD_VERSION", "version", "service.version"),

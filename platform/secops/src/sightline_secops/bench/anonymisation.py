@@ -11,14 +11,14 @@ if TYPE_CHECKING:
     from sightline_secops.bench.cloudtrail import Record
 
 _TOOL = re.compile("stratus", re.IGNORECASE)
-_NAMING = re.compile(
+_NAME_PARAMETER = re.compile(
     r"(?:bucket|role|user|function|trail|group|policy|instanceProfile|roleSession|logGroup|table|key)Name"
     r"|name|secretId|dB\w+(?:Identifier|Name)"
 )
-_OF_AWS = ("arn:", "AWS", "Amazon", "/aws/")
-_SHORTEST = 6
+_AWS_PREFIXES = ("arn:", "AWS", "Amazon", "/aws/")
+_MIN_NAME_LENGTH = 6
 """Shorter names may be words of the API as well."""
-_WITH_NAMES = ("userIdentity", "requestParameters", "responseElements", "resources", "errorMessage")
+_FIELDS_WITH_NAMES = ("userIdentity", "requestParameters", "responseElements", "resources", "errorMessage")
 
 
 def rename(records: Sequence[Record]) -> tuple[list[Record], int]:
@@ -32,7 +32,7 @@ def rename(records: Sequence[Record]) -> tuple[list[Record], int]:
     pattern = re.compile(rf"(?<![A-Za-z0-9])(?:{choices})(?![A-Za-z0-9])")
     renamed = []
     for record in records:
-        named = {key: record[key] for key in _WITH_NAMES if key in record}
+        named = {key: record[key] for key in _FIELDS_WITH_NAMES if key in record}
         changed = {**record, **_map_texts(named, lambda text: pattern.sub(lambda found: new[found[0]], text))}
         renamed.append(_map_texts({**changed, "userAgent": "aws-cli/2.27.0"}, lambda text: _TOOL.sub("cumulus", text)))
     return renamed, len(names)
@@ -42,10 +42,10 @@ def _find_names(record: Record) -> Iterator[str]:
     for part in (record.get("requestParameters"), record.get("userIdentity")):
         for key, value in part.items() if isinstance(part, dict) else ():
             if (
-                _NAMING.fullmatch(key)
+                _NAME_PARAMETER.fullmatch(key)
                 and isinstance(value, str)
-                and len(value) >= _SHORTEST
-                and not value.startswith(_OF_AWS)
+                and len(value) >= _MIN_NAME_LENGTH
+                and not value.startswith(_AWS_PREFIXES)
             ):
                 yield value
 

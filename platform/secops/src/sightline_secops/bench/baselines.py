@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from sightline_secops.bench.metrics import Floats
     from sightline_secops.model.events import Event
 
-_LARGEST = 10
+_MAX_LOGARITHM = 10
 """Logarithms are divided by this and cut at 1, because half-space trees expect features from 0 to 1."""
 
 
@@ -47,7 +47,7 @@ def compute_features(events: Sequence[Event]) -> Floats:
         while minute[0] < event.time - 60:
             minute.popleft()
         row += [math.log1p(max(event.time - last.time, 0)), math.log(len(minute))]
-        rows.append([*(min(each / _LARGEST, 1) for each in row), event.writes, event.outcome != "ok"])
+        rows.append([*(min(each / _MAX_LOGARITHM, 1) for each in row), event.writes, event.outcome != "ok"])
         previous[actor] = event
     return np.array(rows, dtype=np.float64)
 

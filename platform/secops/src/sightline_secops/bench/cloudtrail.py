@@ -31,14 +31,14 @@ _HELP = "name a copy of https://github.com/invictus-ir/aws_dataset"
 
 
 @dataclass(frozen=True, slots=True)
-class Labelled:
-    """Events in order of time, of which those from `start` on are judged; the earlier ones are their past.
+class LabelledSet:
+    """Events in order of time, of which those from `start` on are evaluated; the earlier ones are their past.
 
     Attributes:
         records: The raw record of each event.
         events: What a detector reads.
         labels: For `given` and `corrected`, the attack run of each event; empty if it is benign.
-        start: The index of the first event that is judged.
+        start: The index of the first event that is evaluated.
     """
 
     records: tuple[Record, ...]
@@ -47,7 +47,7 @@ class Labelled:
     start: int = 0
 
 
-def load(folder: Path, half: Half) -> Labelled:
+def load(folder: Path, half: Half) -> LabelledSet:
     """Read the set. It is halved by count, in order of time; records of one second keep the order of the files.
 
     Raises:
@@ -66,7 +66,7 @@ def load(folder: Path, half: Half) -> Labelled:
     # The stream orders the events of one second in its own way, which must not move any across the middle.
     events = sorted(read_events(kept), key=lambda event: index[event.id] >= middle)
     order = [index[event.id] for event in events]
-    return Labelled(
+    return LabelledSet(
         tuple(kept[number] for number in order),
         tuple(events),
         {name: tuple(runs[number] for number in order) for name, runs in labels.items()},

@@ -14,9 +14,9 @@ from sightline_core.garbage_collector import pause_collection
 from sightline_secops.bench.attacks import ATTACK_SETS
 from sightline_secops.bench.attacks.basic import slow_poisoning
 from sightline_secops.bench.company.background import Background, Habit, form_habits
-from sightline_secops.bench.company.rare_tasks import CHORES, PREPARE_ROLL_OUT
+from sightline_secops.bench.company.rare_tasks import PREPARE_ROLL_OUT, RARE_TASKS
 from sightline_secops.bench.company.requests import ROW, Index
-from sightline_secops.bench.company.roster import DAY, HOUR, PEOPLE, PLATFORM, TEAMS, Recruiter
+from sightline_secops.bench.company.roster import DAY, HOUR, PEOPLE, PLATFORM, TEAMS, ActorFactory
 from sightline_secops.bench.company.routines import NEW_VERSION
 from sightline_secops.bench.company.script_player import Stage
 from sightline_secops.bench.ground_truth import Episode
@@ -115,11 +115,11 @@ def generate(
     hiring, drifting, working, attacking = (Random(f"{seed} {part}") for part in range(4))  # noqa: S311 - no secrets
     start, hours = _FIRST_MONDAY + seed % 7 * DAY, days * 24
     teams = min(max(events // days // _DAILY_EVENTS_PER_TEAM, 3), len(TEAMS))
-    recruiter = Recruiter(hiring, start, days)
-    actors = recruiter.hire_all(TEAMS[:teams], customers=330 * teams)
+    factory = ActorFactory(hiring, start, days)
+    actors = factory.create_all(TEAMS[:teams], customers=330 * teams)
     changes_at = next(day for day in range(days // 2, days) if (seed + day) % 7 < 5 or day == days - 1) * 24 + 14
     if roll_out:
-        actors += [recruiter.start_program(f"{team}-flags", "service", team, changes_at) for team in TEAMS[:teams]]
+        actors += [factory.start_program(f"{team}-flags", "service", team, changes_at) for team in TEAMS[:teams]]
     habits = [habit for actor in actors for habit in form_habits(actor, hours, drifting)]
     changed = [actor for actor in actors if roll_out and actor.role in {"service", "ci"}]
     habits += [
@@ -135,16 +135,16 @@ def generate(
         stage.now = start + _SHADOW_HOURS * HOUR
         attacks.append(_play(slow_poisoning, stage))
     attacks = [(script, rows[rows["time"] < start + days * DAY]) for script, rows in attacks]
-    told = [_tell(script, rows, index) for script, rows in attacks]
+    truth = [_build_episode(script, rows, index) for script, rows in attacks]
 
     stage = Stage(index, teams, start, range(hours), working)
-    _do_chores(stage, load * teams / len(TEAMS), start)
-    chores, deployment = stage.take_rows(), _deploy(stage, changed, start + changes_at * HOUR)
+    _play_rare_tasks(stage, load * teams / len(TEAMS), start)
+    rare_rows, deployment = stage.take_rows(), _deploy(stage, changed, start + changes_at * HOUR)
     names = frozenset(event.actor for event in index.parse(deployment))
     announced = RollOut(start + changes_at * HOUR, names) if roll_out else None
-    scripted = np.concatenate([chores, deployment, *(rows for _, rows in attacks)], dtype=ROW)
+    scripted = np.concatenate([rare_rows, deployment, *(rows for _, rows in attacks)], dtype=ROW)
     return Run(
-        start, days, tuple(sorted(told, key=lambda each: each.start)), announced, seed, index, background, scripted
+        start, days, tuple(sorted(truth, key=lambda each: each.start)), announced, seed, index, background, scripted
     )
 
 
@@ -159,7 +159,7 @@ def _play(script: Script, stage: Stage) -> tuple[Script, NDArray[np.void]]:
     return script, stage.take_rows()
 
 
-def _tell(script: Script, rows: NDArray[np.void], index: Index) -> Episode:
+def _build_episode(script: Script, rows: NDArray[np.void], index: Index) -> Episode:
     """Return the truth about an attack. Its rows get the IDs that the parser derives for records without one."""
     events = index.parse(rows)
     rows["id"] = [bytes.fromhex(event.id) for event in events]
@@ -168,18 +168,18 @@ def _tell(script: Script, rows: NDArray[np.void], index: Index) -> Episode:
     return Episode(kind, kind, tuple(event.id for event in events), story, actors, events[0].time, events[-1].time)
 
 
-def _do_chores(stage: Stage, load: NDArray[np.float64], start: float) -> None:
-    """Play the chores; `load` has a factor for their rates in each hour."""
-    random, most = stage.random, load.max()
-    for chore in CHORES:
-        for _ in range(int(chore.rate * most * len(load) / 24 * 5 / 7 + random.random())):
+def _play_rare_tasks(stage: Stage, load: NDArray[np.float64], start: float) -> None:
+    """Play the rare tasks; `load` has a factor for their rates in each hour."""
+    random, peak = stage.random, load.max()
+    for rare in RARE_TASKS:
+        for _ in range(int(rare.rate * peak * len(load) / 24 * 5 / 7 + random.random())):
             stage.cast.clear()
-            actor = stage.pick(*chore.roles)
+            actor = stage.pick(*rare.roles)
             stage.begin(actor, "working")
-            if random.random() * most < load[int((stage.now - start) // HOUR)]:
+            if random.random() * peak < load[int((stage.now - start) // HOUR)]:
                 helps = actor.team == PLATFORM and actor.role in PEOPLE and random.random() < 0.7
                 stage.play(
-                    actor, *chore.task, team=stage.draw_team(actor) if helps else "", other_region=chore.other_region
+                    actor, *rare.task, team=stage.draw_team(actor) if helps else "", other_region=rare.other_region
                 )
 
 

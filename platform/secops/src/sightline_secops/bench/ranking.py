@@ -18,7 +18,7 @@ from sightline_secops.model.settings import Settings
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from sightline_secops.bench.cloudtrail import Labelled
+    from sightline_secops.bench.cloudtrail import LabelledSet
     from sightline_secops.bench.metrics import Floats, Quality
     from sightline_secops.model.events import Event
 
@@ -50,7 +50,7 @@ class Comparison:
     """The table.
 
     Attributes:
-        events: The number of events that were judged.
+        events: The number of events that were evaluated.
         attacks: How many of them are attacks, by each kind of labels.
         rows: The detectors.
         renamed: The number of names that the renaming replaced.
@@ -64,7 +64,7 @@ class Comparison:
     changed: int
 
 
-def compare(labelled: Labelled, seeds: int) -> Comparison:
+def compare(labelled: LabelledSet, seeds: int) -> Comparison:
     """Score the events with every detector, those with randomness once for each of the seeds 0, 1 and so on."""
     events, start = labelled.events, labelled.start
     features = baselines.compute_features(events)
@@ -78,13 +78,13 @@ def compare(labelled: Labelled, seeds: int) -> Comparison:
     labels = {name: runs[start:] for name, runs in labelled.labels.items()}
     rows = []
     for name, whole in scorings.items():
-        judged = [scores[start:] for scores in whole]
+        evaluated = [scores[start:] for scores in whole]
         quality = {
-            kind: measure(judged, runs, clusters)
+            kind: measure(evaluated, runs, clusters)
             for kind, runs in labels.items()
-            if judged and any(runs) and not all(runs)
+            if evaluated and any(runs) and not all(runs)
         }
-        rows.append(Row(name, len(judged), quality))
+        rows.append(Row(name, len(evaluated), quality))
 
     records, renamed = rename(labelled.records)
     by_id = {event.id: event for event in read_events(records)}

@@ -1,4 +1,4 @@
-"""Lets the detector watch labelled events, and holds the incidents that it raises against the truth."""
+"""Runs the detector on labelled events, and compares its incidents with the ground truth."""
 
 from __future__ import annotations
 
@@ -26,8 +26,8 @@ _REASONS = 3
 
 
 @dataclass(frozen=True, slots=True)
-class Finding:
-    """What became of an episode.
+class EpisodeResult:
+    """Whether and when an episode was detected.
 
     Attributes:
         name: As in the truth.
@@ -60,7 +60,7 @@ class Trial:
 
     events: int
     watched: int
-    findings: tuple[Finding, ...]
+    findings: tuple[EpisodeResult, ...]
     raised: int
     false: int
     busiest_day: int
@@ -72,7 +72,7 @@ class Trial:
 def run_trial(
     batches: Iterable[Sequence[Event]], episodes: Sequence[Episode], settings: Settings, roll_out: RollOut | None = None
 ) -> Trial:
-    """Run a new detector over events in order of time. It is told nothing about the episodes.
+    """Run a new detector over events in order of time. It does not see the episodes.
 
     Raises:
         SightlineError: no event of an episode is among them.
@@ -122,7 +122,9 @@ def run_trial(
     )
 
 
-def find_episode(episode: Episode, events: Sequence[Event], revisions: Sequence[Incident]) -> tuple[Finding, set[str]]:
+def find_episode(
+    episode: Episode, events: Sequence[Event], revisions: Sequence[Incident]
+) -> tuple[EpisodeResult, set[str]]:
     """Return what some revisions make of an episode with these events, and the IDs of the incidents that show it.
 
     A step shows it if the step begins with one of its events, or has the actor, action, outcome and time of one.
@@ -140,7 +142,7 @@ def find_episode(episode: Episode, events: Sequence[Event], revisions: Sequence[
     showing = [revision for revision in revisions if any(shows(revision, step) for step in revision.timeline)]
     leads = any(shows(each, max(each.timeline, key=lambda step: step.score)) for each in showing)
     delay_s = min((each.end - start for each in showing), default=None)
-    return Finding(episode.name, episode.kind, delay_s, leads), {each.id for each in showing}
+    return EpisodeResult(episode.name, episode.kind, delay_s, leads), {each.id for each in showing}
 
 
 def _is_explained(incident: Incident) -> bool:

@@ -15,7 +15,7 @@ import numpy as np
 
 from sightline_secops.bench.generator import POISONING, Episodes, generate
 from sightline_secops.bench.metrics import Figure, estimate_share
-from sightline_secops.bench.trial import Finding, Trial, run_trial
+from sightline_secops.bench.trial import EpisodeResult, Trial, run_trial
 from sightline_secops.model.settings import Settings
 
 Scenario = Literal["normal", "threefold", "changes"]
@@ -118,7 +118,7 @@ def summarise(trials: Sequence[Trial], budget: int) -> Summary:
     )
 
 
-def _tally(findings: Sequence[Finding]) -> Tally:
+def _tally(findings: Sequence[EpisodeResult]) -> Tally:
     delays = [finding.delay_s for finding in findings if finding.delay_s is not None]
     return Tally(
         len(findings), len(delays), sum(each.leads for each in findings), statistics.median(delays) if delays else None

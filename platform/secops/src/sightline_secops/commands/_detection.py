@@ -74,14 +74,14 @@ def open_matcher(paths: Sequence[Path], console: Console) -> Iterator[Matcher | 
 
     with closing(Matcher(rules)) as matcher:
         matcher.skipped = sorted(skipped + matcher.skipped)
-        tell_skipped(matcher.skipped, console)
+        report_skipped(matcher.skipped, console)
         if not matcher.rules:
             help_text = "use rules for aws/cloudtrail, kubernetes/audit, vault/audit or sightline/sign-in"
             raise SightlineError("no Sigma rule can be run", where=", ".join(map(str, paths)), help=help_text)
         yield matcher
 
 
-def tell_skipped(skipped: Sequence[Skipped], console: Console) -> None:
+def report_skipped(skipped: Sequence[Skipped], console: Console) -> None:
     """Name each rule that failed, and count those that were not meant to be used."""
     for each in skipped:
         if each.failed:

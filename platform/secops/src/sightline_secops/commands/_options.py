@@ -8,6 +8,8 @@ from typing import Any
 
 import click
 
+from sightline_core.console import Console
+from sightline_core.json_output import dumps, envelope
 from sightline_core.option_types import DurationOption
 
 STATE = Path("secops-state")
@@ -47,3 +49,8 @@ def detector_options(command: Callable[..., Any]) -> Callable[..., Any]:
     for option in reversed(options):
         command = option(command)
     return command
+
+
+def print_json(console: Console, data: object) -> None:
+    """Print the output of `--json`."""
+    console.out(dumps(envelope(data)), end="")

@@ -12,9 +12,8 @@ from typing import TYPE_CHECKING, Any
 import click
 
 from sightline_core.console import Console
-from sightline_core.json_output import dumps, envelope
 from sightline_core.quantities import count_of
-from sightline_secops.commands._options import json_option
+from sightline_secops.commands._options import FOLDER, json_option, print_json
 from sightline_secops.model.settings import Settings
 
 if TYPE_CHECKING:
@@ -68,7 +67,7 @@ def compare_detectors(folder: Path, *, half: Half, seeds: int, as_json: bool) ->
     from sightline_secops.bench.tables import format_comparison
 
     comparison = compare(load(folder, half), seeds)
-    _answer({"half": half, **asdict(comparison)}, format_comparison(comparison), as_json=as_json)
+    _print_result({"half": half, **asdict(comparison)}, format_comparison(comparison), as_json=as_json)
 
 
 @command.command("company")
@@ -122,7 +121,7 @@ def try_company(
         "first_seed": first_seed,
         "scenarios": {name: {**asdict(summaries[name]), "trials": list(map(asdict, trials[name]))} for name in trials},
     }
-    _answer(data, format_summaries(summaries), as_json=as_json)
+    _print_result(data, format_summaries(summaries), as_json=as_json)
 
 
 @command.command("logs")
@@ -145,11 +144,11 @@ def try_logs(folder: Path, *, as_json: bool) -> None:
     if stream.counts.broken:
         broken = count_of(stream.counts.broken, "record")
         Console.detect().warn(f"{broken} could not be read; `sightline secops replay` says which")
-    _answer({**asdict(summary), "trials": [asdict(trial)]}, format_summaries({"logs": summary}), as_json=as_json)
+    _print_result({**asdict(summary), "trials": [asdict(trial)]}, format_summaries({"logs": summary}), as_json=as_json)
 
 
 @command.command("generate")
-@click.argument("folder", type=click.Path(file_okay=False, path_type=Path))
+@click.argument("folder", type=FOLDER)
 @click.option("--seed", type=click.IntRange(0, 10**9), default=1, show_default=True, help="Decides everything.")
 @_episodes_option
 @_events_option
@@ -169,11 +168,11 @@ def write_logs(folder: Path, *, seed: int, episodes: Episodes, events: int, as_j
     text = (
         f"wrote {count:,} events of {run.days} days to {logs}, and {count_of(len(run.episodes), 'attack')} to {truth}"
     )
-    _answer(data, text, as_json=as_json)
+    _print_result(data, text, as_json=as_json)
 
 
-def _answer(data: dict[str, Any], text: str, *, as_json: bool) -> None:
+def _print_result(data: dict[str, Any], text: str, *, as_json: bool) -> None:
     if as_json:
-        Console.detect().out(dumps(envelope(data)), end="")
+        print_json(Console.detect(), data)
     else:
         Console.detect().out_lines(text)

@@ -12,7 +12,7 @@ import click
 
 from sightline_core.console import Console
 from sightline_core.exit_codes import ExitCode
-from sightline_secops.commands._options import json_option, state_option
+from sightline_secops.commands._options import json_option, print_json, state_option
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -27,14 +27,13 @@ if TYPE_CHECKING:
 @json_option
 def command(*, what: str | None, folder: Path, as_json: bool) -> int:
     """Print the list, a finding or an actor."""
-    from sightline_core.json_output import dumps, envelope
     from sightline_secops.runtime.state import open_state
 
     console = Console.detect()
     with open_state(folder) as state:
         data, lines = _list(state, None) if what is None else _describe(state, what.encode(errors="replace").decode())
     if as_json:
-        console.out(dumps(envelope(data)), end="")
+        print_json(console, data)
     else:
         console.out_lines("\n".join(lines))
         if any(incident["status"] != "raised" for incident in data.get("incidents", ())):

@@ -15,7 +15,7 @@ from sightline_core.console import Console
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 from sightline_core.option_types import DurationOption
-from sightline_secops.commands._options import json_option, state_option
+from sightline_secops.commands._options import json_option, print_json, state_option
 from sightline_secops.model.feedback import MAX_DAYS, Feedback
 
 if TYPE_CHECKING:
@@ -178,13 +178,12 @@ def _unique(texts: Iterable[str]) -> tuple[str, ...]:
 def _print(entries: Sequence[Entry], *, as_json: bool) -> int:
     from dataclasses import asdict
 
-    from sightline_core.json_output import dumps, envelope
     from sightline_secops.runtime.text import describe_feedback
 
     console = Console.detect()
     if as_json:
         data = [asdict(entry.feedback) | {"revoked": entry.did == "revoke"} for entry in entries]
-        console.out(dumps(envelope({"feedback": data})), end="")
+        print_json(console, {"feedback": data})
     else:
         lines = [line for entry in entries for line in describe_feedback(entry, time.time())]
         console.out_lines("\n".join(lines) or "no feedback")

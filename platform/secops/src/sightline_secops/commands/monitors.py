@@ -12,7 +12,7 @@ import click
 from sightline_core.console import Console
 from sightline_core.exit_codes import ExitCode
 from sightline_core.option_types import DurationOption
-from sightline_secops.commands._options import FOLDER, STATE, json_option
+from sightline_secops.commands._options import FOLDER, STATE, json_option, print_json
 
 
 @click.command("monitors", help=__doc__)
@@ -27,7 +27,6 @@ from sightline_secops.commands._options import FOLDER, STATE, json_option
 def command(*, folder: Path, handles: tuple[str, ...], env: str, silence_s: float, state: Path, as_json: bool) -> int:
     """Write the documents."""
     from sightline_core import atomic_files
-    from sightline_core.json_output import dumps, envelope
     from sightline_core.quantities import count_of
     from sightline_datadog.evaluate.message_handles import handles as find_handles
     from sightline_datadog.names import normalize_tag_value
@@ -44,7 +43,7 @@ def command(*, folder: Path, handles: tuple[str, ...], env: str, silence_s: floa
     if not handles:
         console.warn("the monitors notify nobody; use --notify")
     if as_json:
-        console.out(dumps(envelope({"files": [str(folder / name) for name in files]})), end="")
+        print_json(console, {"files": [str(folder / name) for name in files]})
     else:
         console.out(f"{count_of(len(files), 'monitor')} for env:{stored} written to {folder}")
     return ExitCode.OK

@@ -14,7 +14,7 @@ import click
 from sightline_core.console import Console
 from sightline_core.exit_codes import ExitCode
 from sightline_core.quantities import count_of
-from sightline_secops.commands._options import FOLDER, detector_options
+from sightline_secops.commands._options import FOLDER, detector_options, print_json
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -46,10 +46,9 @@ def command(
     from contextlib import ExitStack, closing
     from dataclasses import asdict
 
-    from sightline_core.json_output import dumps, envelope
     from sightline_secops.commands._detection import choose_destinations, find_start, open_matcher
     from sightline_secops.model.incidents import Incident
-    from sightline_secops.runtime.delivery import Courier
+    from sightline_secops.runtime.delivery import OutboxSender
     from sightline_secops.runtime.findings import list_findings, mark_shown
     from sightline_secops.runtime.reader.process import start_reading
     from sightline_secops.runtime.state import lock_folder, open_state
@@ -68,8 +67,8 @@ def command(
         place = folder or Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="sightline-secops-")))
         stack.enter_context(lock_folder(place))
         state = stack.enter_context(open_state(place, create=True))
-        courier = stack.enter_context(closing(Courier(state, to, console.warn)))
-        courier.fetch_feedback()
+        sender = stack.enter_context(closing(OutboxSender(state, to, console.warn)))
+        sender.fetch_feedback()
         pipeline = Pipeline(state, options, console.warn, matcher, process=process)
         _read(console, pipeline, resumable=resumable and "-" not in inputs)
         incidents, matches = (
@@ -85,7 +84,7 @@ def command(
                 "rejected": list(pipeline.rejected),
                 "skipped_rules": [asdict(each) for each in matcher.skipped] if matcher else [],
             }
-            console.out(dumps(envelope(data)), end="")
+            print_json(console, data)
         else:
             _print_findings(console, incidents, matches if matcher else None)
             _print_counts(console, pipeline, folder)
@@ -95,9 +94,9 @@ def command(
         if not pipeline.counts.events:
             console.note(f"no event was read: {_explain_no_event(pipeline, options, since_s, folder)}")
         mark_shown(state)
-        while courier.deliver():
+        while sender.deliver():
             pass
-        if waiting := courier.count_waiting():
+        if waiting := sender.count_waiting():
             kept = "the next run sends them" if folder else "with --state, they would be kept for the next run"
             console.error(f"{count_of(waiting, 'message')} could not be delivered; {kept}")
             return ExitCode.ERROR
@@ -109,11 +108,11 @@ def command(
 def _read(console: Console, pipeline: Pipeline, *, resumable: bool) -> None:
     from sightline_core.progress import progress_line
 
-    tell, saved = progress_line(console), 0
+    show_progress, saved = progress_line(console), 0
     try:
         for is_saved in pipeline.run():
             saved = pipeline.counts.events if is_saved else saved
-            tell(f"{pipeline.counts.events:,} events")
+            show_progress(f"{pipeline.counts.events:,} events")
     except KeyboardInterrupt:
         console.redraw("")
         if resumable and pipeline.counts.events:

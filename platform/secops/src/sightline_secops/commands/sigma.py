@@ -15,7 +15,7 @@ from sightline_core.console import Console
 from sightline_core.exit_codes import ExitCode
 from sightline_core.installation import require_extra
 from sightline_core.quantities import count_of
-from sightline_secops.commands._options import FOLDER, RULES, inputs_argument, json_option, since_option
+from sightline_secops.commands._options import FOLDER, RULES, inputs_argument, json_option, print_json, since_option
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -45,10 +45,9 @@ def run(*, rules: Path, inputs: tuple[str, ...], since_s: float | None, as_json:
     """
     from dataclasses import asdict
 
-    from sightline_core.json_output import dumps, envelope
     from sightline_secops.commands._detection import describe_counts, find_start, open_matcher
     from sightline_secops.events.stream import EventStream
-    from sightline_secops.runtime.input_warnings import Cautions
+    from sightline_secops.runtime.input_warnings import InputWarnings
     from sightline_secops.runtime.text import describe_finding
 
     console = Console.detect()
@@ -60,10 +59,10 @@ def run(*, rules: Path, inputs: tuple[str, ...], since_s: float | None, as_json:
     with open_matcher([rules], console) as matcher:
         assert matcher is not None  # noqa: S101 - there is a path
         stream = EventStream(inputs, since=find_start(since_s), reject=reject, inspect=matcher.inspect)
-        cautions = Cautions(stream, console.warn, time.time)
+        warnings = InputWarnings(stream, console.warn, time.time)
         for _ in stream.read():
             pass
-        cautions.check()
+        warnings.check()
         matches = sorted(matcher.take(), key=lambda each: (each.start, each.id))
     failed = sum(each.failed for each in matcher.skipped)
     if as_json:
@@ -73,7 +72,7 @@ def run(*, rules: Path, inputs: tuple[str, ...], since_s: float | None, as_json:
             "skipped_rules": [asdict(each) for each in matcher.skipped],
             "counts": asdict(stream.counts),
         }
-        console.out(dumps(envelope(data)), end="")
+        print_json(console, data)
     else:
         for match in matches:
             console.out_lines("\n".join([*describe_finding(match), ""]))
@@ -98,8 +97,7 @@ def convert(*, rules: Path, folder: Path, as_json: bool) -> int:
     from dataclasses import asdict
 
     from sightline_core import rendered_folder
-    from sightline_core.json_output import dumps, envelope
-    from sightline_secops.commands._detection import read_rules, tell_skipped
+    from sightline_secops.commands._detection import read_rules, report_skipped
 
     console = Console.detect()
     loaded, skipped = read_rules([rules])
@@ -107,13 +105,13 @@ def convert(*, rules: Path, folder: Path, as_json: bool) -> int:
 
     files, refused = render_rules(loaded)
     skipped = sorted(skipped + refused)
-    tell_skipped(skipped, console)
+    report_skipped(skipped, console)
     if files:
         rendered_folder.write(folder, files, _MANIFEST)
     failed = sum(each.failed for each in skipped)
     if as_json:
         data = {"files": [str(folder / name) for name in files], "skipped_rules": [asdict(each) for each in skipped]}
-        console.out(dumps(envelope(data)), end="")
+        print_json(console, data)
     else:
         written = f"{count_of(len(files), 'detection rule')} written to {folder}"
         console.out(written + (f"; {failed} could not be converted" if failed else ""))

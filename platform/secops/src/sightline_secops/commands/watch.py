@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
     from sightline_secops.runtime.findings import Finding
 
-_REMEMBERED = 10_000
+_MAX_PRINTED_IDS = 10_000
 
 
 @click.command("watch", help=__doc__)
@@ -42,7 +42,7 @@ def command(
     from sightline_core.shutdown import catch_stop
     from sightline_secops.commands._detection import choose_destinations, describe_counts, find_start, open_matcher
     from sightline_secops.model.incidents import Incident
-    from sightline_secops.runtime.delivery import deliver_meanwhile
+    from sightline_secops.runtime.delivery import deliver_in_background
     from sightline_secops.runtime.findings import list_findings, mark_shown
     from sightline_secops.runtime.pipeline import REJECTED_FILE, Pipeline, RunOptions
     from sightline_secops.runtime.reader.process import start_reading
@@ -63,7 +63,7 @@ def command(
         pipeline = Pipeline(state, options, console.warn, matcher, process=process)
         shadow = format_duration(pipeline.settings.shadow_s)
         console.note(f"watching, with a budget of {pipeline.settings.budget} a day and a shadow of {shadow}")
-        with deliver_meanwhile(folder, to, lambda: pipeline.health, console.warn):
+        with deliver_in_background(folder, to, lambda: pipeline.health, console.warn):
             for _ in filter(None, pipeline.run(stop.is_set)):
                 for incident in list_findings(state, Incident, unshown=True):
                     _print(console, incident, printed, as_json=as_json)
@@ -89,14 +89,14 @@ def _print(console: Console, finding: Finding, printed: dict[str, str], *, as_js
     from sightline_secops.model.incidents import Incident
     from sightline_secops.runtime.text import outline_incident, summarise_finding
 
-    standing = f"{finding.status} {finding.severity}" if isinstance(finding, Incident) else ""
+    status = f"{finding.status} {finding.severity}" if isinstance(finding, Incident) else ""
     if as_json:
         data = {"incident" if isinstance(finding, Incident) else "match": asdict(finding)}
         console.out(json_text(json.dumps(envelope(data))) + "\n", end="")
-    elif printed.get(finding.id) != standing:
-        if len(printed) >= _REMEMBERED:
+    elif printed.get(finding.id) != status:
+        if len(printed) >= _MAX_PRINTED_IDS:
             printed.clear()
-        printed[finding.id] = standing
+        printed[finding.id] = status
         if isinstance(finding, Incident) and finding.status == "raised":
             console.out_lines("\n".join(outline_incident(finding)))
         else:

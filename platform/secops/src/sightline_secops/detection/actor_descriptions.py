@@ -27,19 +27,19 @@ def count_things(count: float, thing: str) -> str:
     return f"{round(count):,} {thing}{'' if round(count) == 1 else 's'}"
 
 
-def describe_deed(event: Event, most: int = 3) -> str:
+def describe_event(event: Event, limit: int = 3) -> str:
     """Return what an event does, with its marks, to follow the actor's name."""
     does = describe_action(event.source, event.action, event.writes).does
     marked = [MARKS[mark].does for mark in event.marks if mark in MARKS]
     # A mark that has the action's verb and noun says the same, more exactly.
     words = does.split()
     repeated = any(each.startswith(f"{words[0]} ") and words[-1] in each.split() for each in marked)
-    return join_names(list(dict.fromkeys(marked if repeated else [does, *marked]))[:most])
+    return join_names(list(dict.fromkeys(marked if repeated else [does, *marked]))[:limit])
 
 
-def join_names(names: Sequence[str], most: int = 3, total: int = 0) -> str:
+def join_names(names: Sequence[str], limit: int = 3, total: int = 0) -> str:
     """Return `a, b and 5 more`."""
-    shown, rest = list(names[:most]), max(total, len(names)) - min(most, len(names))
+    shown, rest = list(names[:limit]), max(total, len(names)) - min(limit, len(names))
     if rest:
         shown.append(f"{rest:,} more")
     return " and ".join(filter(None, (", ".join(shown[:-1]), *shown[-1:])))

@@ -10,14 +10,14 @@ from sightline_secops.detection.clock import DAY, HOUR
 from sightline_secops.detection.event_features import name_habit
 from sightline_secops.detection.evidence import Evidence, score_event
 from sightline_secops.detection.password_spraying import restore_event
-from sightline_secops.detection.signals import Finding
+from sightline_secops.detection.signals import Assessment
 from sightline_secops.detection.volume import Excess
 
 if TYPE_CHECKING:
     from sightline_secops.model.events import Event
     from sightline_secops.model.incidents import Status
 
-_PAUSE = 4 * HOUR
+_MAX_PAUSE = 4 * HOUR
 _MAX_ENTRIES, _MAX_TARGETS = 150, 200
 _MAX_LOAD = 200_000
 _ENTRY_LOAD = 12
@@ -30,7 +30,7 @@ class Entry:
     Attributes:
         first: The first of them.
         worst: The one with the highest score.
-        finding: What was found about that one.
+        finding: Its assessment.
         score: Its score.
         start: The earliest time.
         end: The latest time.
@@ -42,7 +42,7 @@ class Entry:
 
     first: Event
     worst: Event
-    finding: Finding
+    finding: Assessment
     score: float
     start: float
     end: float
@@ -52,9 +52,9 @@ class Entry:
     more_targets: int = 0
 
     def __post_init__(self) -> None:
-        if type(self.finding) is not Finding:  # from a snapshot
+        if type(self.finding) is not Assessment:  # from a snapshot
             evidence, excess, *rest = self.finding
-            self.finding = Finding._make((Evidence._make(evidence), Excess._make(excess), *rest))
+            self.finding = Assessment._make((Evidence._make(evidence), Excess._make(excess), *rest))
             self.first, self.worst = restore_event(self.first), restore_event(self.worst)
 
 
@@ -74,7 +74,7 @@ class Case:
         revision: The number of the last revision.
         told: The score of the last revision.
         told_at: When that was.
-        refused: The score with which it last asked for a part of the budget in vain.
+        refused: The score with which the budget last refused it.
         grown: Whether an entry was added or got a higher score since the last review.
     """
 
@@ -94,9 +94,9 @@ class Case:
 
     def is_over(self, now: float, *, shadow: bool) -> bool:
         """Whether later events belong to a new case."""
-        return abs(now - self.fed) > _PAUSE or now - self.opened > DAY or (self.shadow and not shadow)
+        return abs(now - self.fed) > _MAX_PAUSE or now - self.opened > DAY or (self.shadow and not shadow)
 
-    def add(self, event: Event, finding: Finding, feedback: str, now: float) -> int:
+    def add(self, event: Event, finding: Assessment, feedback: str, now: float) -> int:
         """Add an event. Return by how much the load has grown."""
         score, load = score_event(finding.evidence), 0
         self.count += 1
@@ -131,7 +131,7 @@ class Case:
 
 
 @dataclass(slots=True)
-class Docket:
+class OpenCases:
     """The open cases, within a limit of size.
 
     Attributes:

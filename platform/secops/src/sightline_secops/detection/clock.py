@@ -6,16 +6,16 @@ import math
 from dataclasses import dataclass
 
 MINUTE, HOUR, DAY = 60.0, 3600.0, 86400.0
-LONGEST_WINDOW = 20 * HOUR
+MAX_WINDOW = 20 * HOUR
 """Less than a day, so that each run of a daily job, and each working day, opens a new window."""
 
-_LONGEST_PAUSE = 30 * DAY
-_WITNESSES = 3
+_MAX_PAUSE = 30 * DAY
+_MIN_CONFIRMATIONS = 3
 
 
 @dataclass(slots=True)
 class Clock:
-    """Measures how much history was seen. A jump of over an hour is believed once three events in a row have made it.
+    """Measures how much history was seen. A jump of over an hour is accepted once three events in a row have made it.
 
     Attributes:
         age: The seconds of history. It never falls.
@@ -41,9 +41,9 @@ class Clock:
                 self.time = time
             return
         self.strays += 1
-        if self.strays < _WITNESSES:
+        if self.strays < _MIN_CONFIRMATIONS:
             return
-        if abs(step) > _LONGEST_PAUSE:
+        if abs(step) > _MAX_PAUSE:
             self.latest = 0.0
         elif step > 0:
             self.age += max(0.0, time - max(self.time, self.latest))
@@ -54,12 +54,12 @@ class Clock:
     def age_at(self, time: float) -> float:
         """Return the age that a time would bring, if it is credible."""
         step = 0.0 if self.time is None else time - self.time
-        return self.age + step if 0 < step <= _LONGEST_PAUSE else self.age
+        return self.age + step if 0 < step <= _MAX_PAUSE else self.age
 
     @property
     def window(self) -> float:
-        """The length of a window that opens now: a quarter of the history, so that logs of any length teach."""
-        return min(LONGEST_WINDOW, max(MINUTE, self.age / 4))
+        """The length of a window that opens now: a quarter of the history, so that short logs are learned too."""
+        return min(MAX_WINDOW, max(MINUTE, self.age / 4))
 
     @property
     def maturity(self) -> float:

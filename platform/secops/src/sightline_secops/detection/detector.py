@@ -14,9 +14,9 @@ from sightline_secops.detection.distributed_spraying import count_wave
 from sightline_secops.detection.event_features import find_network, is_sign_in
 from sightline_secops.detection.evidence import NOTABLE, score_event, score_evidence
 from sightline_secops.detection.incident_budget import FLOOR
-from sightline_secops.detection.password_spraying import count_crowd, is_at_home
+from sightline_secops.detection.password_spraying import count_crowd, is_usual_network
 from sightline_secops.detection.reports import write_incident
-from sightline_secops.detection.rollouts import SPAN, WAIT, excuse_changes, is_change
+from sightline_secops.detection.rollouts import ROLL_OUT_SPAN, ROLL_OUT_WAIT, excuse_changes, is_change
 from sightline_secops.detection.signals import Signals
 from sightline_secops.detection.snapshots import State, read_state, write_state
 from sightline_secops.detection.volume import NO_EXCESS
@@ -27,16 +27,16 @@ if TYPE_CHECKING:
     from numpy.typing import NDArray
 
     from sightline_secops.detection.evidence import Evidence
-    from sightline_secops.detection.signals import Finding
+    from sightline_secops.detection.signals import Assessment
     from sightline_secops.detection.volume import Excess
     from sightline_secops.model.events import Event
     from sightline_secops.model.feedback import Feedback
     from sightline_secops.model.incidents import Incident, Status
     from sightline_secops.model.settings import Settings
 
-_REVIEW, _REVISION = MINUTE, 30 * MINUTE
+_REVIEW_DELAY, _REVISION_INTERVAL = MINUTE, 30 * MINUTE
 # A case whose strongest event scores less hardly reaches the floor.
-_WORTH_A_REVIEW = 3.0
+_MIN_REVIEW_SCORE = 3.0
 
 
 class Observed(NamedTuple):
@@ -82,7 +82,7 @@ class Detector:
             clock.tick(event.time)
             if clock.age >= self._next_review:
                 self._review_due(clock.age)
-            cover = self._find_cover(given, event) if given else ""
+            cover = self._find_feedback(given, event) if given else ""
             crowd = NO_EXCESS
             if not learning:
                 score, finding = self._signals.weigh(event)
@@ -95,7 +95,7 @@ class Detector:
                 score, finding = assess(event, crowd, expected=bool(cover))
             # A spray's denials and strangers' sign-ins are one incident of the address, not one of each account.
             if finding and not (crowd.count and (event.outcome == "denied" or crowd.kind == "strangers")):
-                self._file(event, finding, cover)
+                self._add_to_case(event, finding, cover)
             scores.append(0.0 if cover else score)
         return Observed(np.array(scores, dtype=np.float64), self._take())
 
@@ -130,7 +130,7 @@ class Detector:
         """Return the leading action of each incident that got a part of a day's budget."""
         return self._state.budget.list_granted(time)
 
-    def _find_cover(self, given: dict[str, list[Feedback]], event: Event) -> str:
+    def _find_feedback(self, given: dict[str, list[Feedback]], event: Event) -> str:
         """Return the ID of feedback that covers an event. Stolen credentials are used from elsewhere."""
         for each in given.get(event.actor, ()):
             if each.covers(event) and (
@@ -149,25 +149,25 @@ class Detector:
         return emitted
 
     def _follow_crowd(self, event: Event, given: dict[str, list[Feedback]]) -> Excess:
-        """File an event under its address, if that sprays, and return the excess."""
+        """Add an event to the case of its address, if that sprays, and return the excess."""
         state = self._state
         crowd, events = count_crowd(state.crowds, event, state.memory, state.clock.age)
-        self._file_all(events, crowd, given)
+        self._add_to_cases(events, crowd, given)
         return crowd
 
     def _follow_wave(self, event: Event, given: dict[str, list[Feedback]]) -> None:
-        """File a sign-in under its source, if too many accounts are denied there."""
+        """Add a sign-in to the case of its source, if too many accounts are denied there."""
         state = self._state
-        if event.outcome == "ok" or not is_at_home(event, state.memory):
+        if event.outcome == "ok" or not is_usual_network(event, state.memory):
             wave, events = count_wave(state.waves, event, state.clock.age)
-            self._file_all(events, wave, given)
+            self._add_to_cases(events, wave, given)
 
-    def _file_all(self, events: list[Event], crowd: Excess, given: dict[str, list[Feedback]]) -> None:
+    def _add_to_cases(self, events: list[Event], crowd: Excess, given: dict[str, list[Feedback]]) -> None:
         for event in events:
             if finding := self._signals.weigh(event, crowd)[1]:
-                self._file(event, finding, self._find_cover(given, event))
+                self._add_to_case(event, finding, self._find_feedback(given, event))
 
-    def _file(self, event: Event, finding: Finding, cover: str) -> None:
+    def _add_to_case(self, event: Event, finding: Assessment, cover: str) -> None:
         clock, docket = self._state.clock, self._state.docket
         # The first events after a pause are ahead of the clock, and belong with those that follow them.
         now = clock.age_at(event.time)
@@ -181,9 +181,9 @@ class Detector:
         docket.load += case.add(event, finding, cover, now)
         if case.status and case.status != "suppressed" and not cover and score_event(finding.evidence) >= NOTABLE:
             self._state.memory.withhold(event)
-        if (case.grown or case.status) and case.top >= _WORTH_A_REVIEW and event.actor not in docket.reviews:
-            docket.reviews[event.actor] = clock.age + _REVIEW
-            self._next_review = min(self._next_review, clock.age + _REVIEW)
+        if (case.grown or case.status) and case.top >= _MIN_REVIEW_SCORE and event.actor not in docket.reviews:
+            docket.reviews[event.actor] = clock.age + _REVIEW_DELAY
+            self._next_review = min(self._next_review, clock.age + _REVIEW_DELAY)
         if docket.is_full:
             for actor in docket.list_surplus(clock.age):
                 self._close(actor)
@@ -205,12 +205,12 @@ class Detector:
         for actor in sorted(due, key=lambda each: -docket.cases[each].top):
             del docket.reviews[actor]
             if not self._review(docket.cases[actor], now):
-                docket.reviews[actor] = now + _REVIEW
+                docket.reviews[actor] = now + _REVIEW_DELAY
         self._next_review = next(iter(docket.reviews.values()), math.inf)
 
     def _review(self, case: Case, now: float) -> bool:
         """Emit a case if it is an incident. Return False if that is put off: it has changed little, or must wait."""
-        recent = case.status is not None and now - case.told_at < _REVISION
+        recent = case.status is not None and now - case.told_at < _REVISION_INTERVAL
         if recent and not case.grown:
             return False
         if case.status not in {"raised", "shadow"} and self._awaits_roll_out(case, now):
@@ -232,7 +232,7 @@ class Detector:
         if recent and status == case.status and score < 1.25 * case.told:
             return False
         case.status, case.revision, case.told = status, case.revision + 1, score
-        case.told_at = min(now, self._state.clock.age + _REVIEW)
+        case.told_at = min(now, self._state.clock.age + _REVIEW_DELAY)
         incident = write_incident(case, status, counted, self._state.memory, self._state.clock)
         self._emitted.append(incident)
         if self._witness:
@@ -244,8 +244,8 @@ class Detector:
         excuse_changes(case, self._state.memory)
         entry = max(case.entries.values(), key=lambda each: each.score)
         clock = self._state.clock
-        young = abs((clock.time or 0.0) + now - clock.age - entry.start) < WAIT
-        return young and is_change(entry) and self._state.budget.follows_change(entry.start, SPAN)
+        young = abs((clock.time or 0.0) + now - clock.age - entry.start) < ROLL_OUT_WAIT
+        return young and is_change(entry) and self._state.budget.follows_change(entry.start, ROLL_OUT_SPAN)
 
     def _decide(self, case: Case, score: float) -> Status | None:
         budget, size, entries = self._state.budget, self._settings.budget, case.entries.values()

@@ -10,9 +10,10 @@ from sightline_secops.detection.password_spraying import restore_event
 from sightline_secops.detection.volume import NO_EXCESS, Excess, saturate
 from sightline_secops.model.events import Event
 
-_MAX_ACCOUNTS, _MAX_WAITING = 8192, 5
-_LEAST_HOURS = 24
-_FADING = 0.99
+_MAX_WAVE_ACCOUNTS, _MAX_WAITING = 8192, 5
+_MIN_LEARNED_HOURS = 24
+"""No wave is reported before the denials of this many hours are known."""
+_HOURLY_DECAY = 0.99
 
 
 @dataclass(slots=True)
@@ -49,10 +50,10 @@ class Wave:
 
     def reopen(self, now: float) -> None:
         """Learn the hour, but of an attack no more than the limit, and open the next."""
-        count = len(self.denied) if self.hours < _LEAST_HOURS else min(len(self.denied), self.limit)
-        self.peak = max(count, _FADING * self.peak)
-        self.all_denied = _FADING * self.all_denied + count
-        self.all_admitted = _FADING * self.all_admitted + self.admitted
+        count = len(self.denied) if self.hours < _MIN_LEARNED_HOURS else min(len(self.denied), self.limit)
+        self.peak = max(count, _HOURLY_DECAY * self.peak)
+        self.all_denied = _HOURLY_DECAY * self.all_denied + count
+        self.all_admitted = _HOURLY_DECAY * self.all_admitted + self.admitted
         self.due, self.hours = now + HOUR, self.hours + 1
         self.denied, self.admitted, self.waiting = {}, 0, []
 
@@ -72,11 +73,11 @@ def count_wave(waves: dict[str, Wave], event: Event, now: float) -> tuple[Excess
             wave.waiting = [each for each in wave.waiting if each.target != account]
     if event.outcome != "denied" or account in wave.denied:
         return NO_EXCESS, []
-    if len(wave.denied) < _MAX_ACCOUNTS:
+    if len(wave.denied) < _MAX_WAVE_ACCOUNTS:
         wave.denied[account] = True
-    turned = event._replace(actor=f"{MANY_ADDRESSES}{event.source}", kind="anonymous", group="", target=account)
-    wave.waiting = [*wave.waiting[1 - _MAX_WAITING :], turned]
-    if wave.hours < _LEAST_HOURS or len(wave.denied) <= wave.limit:
+    attributed = event._replace(actor=f"{MANY_ADDRESSES}{event.source}", kind="anonymous", group="", target=account)
+    wave.waiting = [*wave.waiting[1 - _MAX_WAITING :], attributed]
+    if wave.hours < _MIN_LEARNED_HOURS or len(wave.denied) <= wave.limit:
         return NO_EXCESS, []
     events, wave.waiting = wave.waiting, []
     return Excess(saturate((len(wave.denied) / wave.limit) ** 3), "wave", len(wave.denied), wave.peak), events

@@ -18,9 +18,9 @@ AVERAGE_RISK = 0.3
 MANY_ADDRESSES = "many-addresses:"
 """With a source, the actor of a wave of denied sign-ins."""
 
-_SERVICES = {"cloudtrail": 0.3, "vault": 0.3, "kubernetes": 0.6}
+_SERVICE_DISCOUNTS = {"cloudtrail": 0.3, "vault": 0.3, "kubernetes": 0.6}
 _NODES = "system:nodes"
-_GUESS = 0.2
+_MIN_GUESS_RISK = 0.2
 _KV_PREFIXES = frozenset({"data", "metadata", "subkeys", "delete", "undelete", "destroy"})
 _AWS_SIGN_INS = frozenset({"signin:ConsoleLogin", "signin:CredentialVerification"})
 
@@ -42,9 +42,9 @@ def weigh_event(event: Event, *, knowledge: bool) -> tuple[float, float, str]:
     if not knowledge:
         return AVERAGE_RISK, weigh_risk(AVERAGE_RISK), ""
     meaning = find_meaning(event)
-    risk = max(meaning.risk, _GUESS) if is_guess(event) else meaning.risk
+    risk = max(meaning.risk, _MIN_GUESS_RISK) if is_guess(event) else meaning.risk
     factor = weigh_risk(risk) * (
-        _SERVICES.get(event.source, 1) if event.kind == "service" and event.group != _NODES else 1
+        _SERVICE_DISCOUNTS.get(event.source, 1) if event.kind == "service" and event.group != _NODES else 1
     )
     return risk, factor, meaning.technique.tactic if meaning.technique else ""
 

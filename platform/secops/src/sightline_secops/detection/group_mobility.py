@@ -16,18 +16,19 @@ if TYPE_CHECKING:
     from sightline_secops.model.events import Event
 
 MANY_NETWORKS = 4
-"""So many new networks in one window are no journey."""
+"""Travel does not explain this many new networks in one window."""
 
 _ACCOUNT, _ROAMING = "account", str(NETWORK)
-_POWERS = {str(PLACE): 0.25, str(FOLDER): 0.25, _ACCOUNT: 0.5, _ROAMING: 0.5}
-_OFTEN, _HARDLY_EVER = 3.0, 400.0
+_MOVE_EXPONENTS = {str(PLACE): 0.25, str(FOLDER): 0.25, _ACCOUNT: 0.5, _ROAMING: 0.5}
+_MIN_ODDS, _MAX_ODDS = 3.0, 400.0
+"""The range to which a group's stays per move are clamped."""
 
 
 def describe_moves(group: Profile | None, event: Event, actor: Profile | None) -> str:
     """Return a sentence on how seldom a group's members move as an event does; nothing if they often do."""
     account = actor and event.source == "cloudtrail" and _is_new_account(actor, f"{PLACE}{event.place}")
     moves = group.moves.get(_ACCOUNT if account else str(PLACE)) if group else None
-    if moves is None or moves.odds < 3 * _OFTEN:
+    if moves is None or moves.odds < 3 * _MIN_ODDS:
         return ""
     return f"In its group, about 1 visit in {moves.odds:,.0f} is to a new {'account' if account else 'place'}."
 
@@ -38,7 +39,7 @@ def follow_move(actor: Profile, group: Profile, key: str, source: str, clock: Cl
     It is 1 for an edge that the actor has learned, and while the actor or the logs are too young to tell.
     Of networks, only the fourth new one in a window is a move, and those after it.
     """
-    if key[0] not in _POWERS or clock.age < DAY or (actor.windows < 2 and key[0] != _ROAMING):
+    if key[0] not in _MOVE_EXPONENTS or clock.age < DAY or (actor.windows < 2 and key[0] != _ROAMING):
         return 1.0
     moved = {key[0]: not actor.contexts[key].windows}
     if key[0] == _ROAMING:
@@ -54,7 +55,7 @@ def follow_move(actor: Profile, group: Profile, key: str, source: str, clock: Cl
             actor.counted.append(mark)
             moves.count(new=new)
         if new:
-            factor *= (min(max(moves.odds, _OFTEN), _HARDLY_EVER) / _OFTEN) ** _POWERS[kind]
+            factor *= (min(max(moves.odds, _MIN_ODDS), _MAX_ODDS) / _MIN_ODDS) ** _MOVE_EXPONENTS[kind]
     return factor
 
 

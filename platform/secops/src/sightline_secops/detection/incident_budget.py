@@ -9,12 +9,12 @@ from sightline_secops.detection.clock import DAY
 
 FLOOR = 15.0
 """No lower score is an incident, however quiet the day."""
-ALIKE = 2
+MAX_SIMILAR_INCIDENTS = 2
 """After so many incidents of a day about one action, another needs four times their score."""
 
 _MAX_DAYS, _MAX_SCORES = 400, 256
-_LAST = 400.0
-"""What the last incident of a budget takes at the beginning of a day; towards midnight, less."""
+_MIN_LAST_SCORE = 400.0
+"""The score that the last incident of a budget needs at the beginning of a day; towards midnight, less."""
 
 
 @dataclass(slots=True)
@@ -76,18 +76,18 @@ class Budget:
         prefix = "shadow " if shadow else ""
         spent = {name: action for name, action in day.actions.items() if name.startswith("shadow ") == shadow}
         alike = [day.scores.get(name.removeprefix(prefix), FLOOR) for name in spent if spent[name] == topic[1]]
-        left, told = size - len(spent), prefix + " ".join(topic)
+        left, key = size - len(spent), prefix + " ".join(topic)
         recent = filter(None, (self.days.get(str(each)) for each in range(today - 3, today + 1)))
-        claim = score / 3 if any(told in each.topics for each in recent) else score
+        claim = score / 3 if any(key in each.topics for each in recent) else score
         # Beside what the last week predicts, a graver attack may come in the rest of the day.
         rest = 1 - time % DAY / DAY
         unforeseen = (size - 1) / 4 * rest * min(1.0, math.sqrt(4 * FLOOR / claim))
         expected = self._expect(time, claim, 2 * size, later=True) + unforeseen
         ahead = max(0.0, len(spent) / max(1, size) - max(0.2, time % DAY / DAY)) / 0.8
-        floor = max(FLOOR * 12**ahead, _LAST * math.sqrt(rest) if left == 1 and size > 2 else 0.0)
-        if expected > left - 0.75 or score < floor or (len(alike) >= ALIKE and score < 4 * max(alike)):
+        floor = max(FLOOR * 12**ahead, _MIN_LAST_SCORE * math.sqrt(rest) if left == 1 and size > 2 else 0.0)
+        if expected > left - 0.75 or score < floor or (len(alike) >= MAX_SIMILAR_INCIDENTS and score < 4 * max(alike)):
             return False
-        day.actions[prefix + case], day.topics[told] = topic[1], True
+        day.actions[prefix + case], day.topics[key] = topic[1], True
         return True
 
     def list_granted(self, time: float) -> list[str]:
@@ -112,11 +112,11 @@ class Budget:
         day.unraised, day.best_unraised = day.unraised + 1, max(day.best_unraised, score)
         return True
 
-    def _expect(self, time: float, score: float, most: int, *, later: bool) -> float:
+    def _expect(self, time: float, score: float, limit: int, *, later: bool) -> float:
         """Return how many cases beat a score on a day, or in the rest of it, going by the last week.
 
-        A day counts with `most` at most, so that one storm does not deafen a week. Half of the estimate follows the
-        times of day that were seen, and half assumes that attackers keep no hours.
+        A day counts with `limit` at most, so that one burst does not mute a week. Half of the estimate follows the
+        times of day that were seen, and half assumes that attacks come at any hour.
         """
         today, now = int(time // DAY), time % DAY
         week = [self.days.get(str(day)) for day in range(today - 7, today)]
@@ -125,7 +125,7 @@ class Budget:
             times = [day.times[case] for case, other in day.scores.items() if other > score]
             if times:
                 share = (sum(each > now for each in times) / len(times) + 1 - now / DAY) / 2 if later else 1
-                total += min(most, len(times)) * share
+                total += min(limit, len(times)) * share
         return total / min(7, max(2, self.history))
 
     def _open(self, time: float) -> Day:

@@ -8,14 +8,14 @@ from dataclasses import dataclass
 from sightline_secops.detection.clock import Clock
 from sightline_secops.detection.event_features import name_groups, name_habit, weigh_event
 from sightline_secops.detection.group_mobility import follow_move
-from sightline_secops.detection.profile_store import NAME_BYTES, Memory
+from sightline_secops.detection.profile_store import NAME_BYTES, ProfileStore
 from sightline_secops.detection.profiles import (
     ACTION,
     FOLDER,
+    MIN_RISKY_FACTOR,
     NETWORK,
     PLACE,
     RISKY,
-    RISKY_FROM,
     ROLE,
     Edge,
     Habit,
@@ -28,12 +28,12 @@ from sightline_secops.model.events import Event
 _GAINS = {ACTION: 4.0, NETWORK: 48.0, PLACE: 8.0, ROLE: 4.0, FOLDER: 16.0}
 """What a first-seen edge adds to the factor 1, if the actor is entirely regular."""
 
-_CURIOSITY = 0.35
+_PERSON_DISCOUNT = 0.35
 """The part of that which is left for a person's new action without a mark: people try things, programs do not."""
 
 _PEERS_GAIN, _NO_PRECEDENT = 1.5, 0.5
-_PEERS, _HUNDREDS = 3, 200
-_LEAST_RARITY = 0.02
+_MIN_PEERS, _MIN_COMMON_USERS = 3, 200
+_MIN_RARITY = 0.02
 _MAX_FOLDERS = 9
 
 
@@ -41,18 +41,18 @@ _MAX_FOLDERS = 9
 class Novelty:
     """Opens the windows of an actor's edges, and sets the factors that hold until they close."""
 
-    memory: Memory
+    memory: ProfileStore
     clock: Clock
     knowledge: bool
 
-    def judge_visitor(self, event: Event) -> float | None:
+    def score_visitor(self, event: Event) -> float | None:
         """Return the score of an unknown actor's event if that needs no profile: it is harmless, or hundreds do it."""
         _, knowledge, _ = weigh_event(event, knowledge=self.knowledge)
         everybody = self.memory.groups.get(name_groups(event)[1])
         edge = everybody.actions.get(name_habit(event)) if everybody else None
-        common = edge is not None and edge.members + edge.adopters >= _HUNDREDS
-        if (common or knowledge < RISKY_FROM) and self.memory.receive_visitor(event.actor):
-            return knowledge * (_LEAST_RARITY if common else 1)
+        common = edge is not None and edge.members + edge.adopters >= _MIN_COMMON_USERS
+        if (common or knowledge < MIN_RISKY_FACTOR) and self.memory.receive_visitor(event.actor):
+            return knowledge * (_MIN_RARITY if common else 1)
         return None
 
     def open_habit(self, actor: Profile, key: str, event: Event) -> Habit:
@@ -67,20 +67,22 @@ class Novelty:
             self._close_habit(habit, in_group)
         risk, habit.knowledge, habit.tactic = weigh_event(event, knowledge=self.knowledge)
         habit.source, in_group.knowledge, in_all.knowledge = event.source, habit.knowledge, habit.knowledge
-        facet = RISKY if habit.knowledge >= RISKY_FROM else ACTION
+        facet = RISKY if habit.knowledge >= MIN_RISKY_FACTOR else ACTION
         common = _measure_commonness((group, in_group), (everybody, in_all), new=new)
-        rarity = max(_LEAST_RARITY, (1 - 0.9 * common) / (1 + habit.weight) ** 2)
+        rarity = max(_MIN_RARITY, (1 - 0.9 * common) / (1 + habit.weight) ** 2)
         # The riskier an action, the longer it takes to become a habit.
         habit.rarity = rarity ** (max(clock.maturity, actor.surprises[ACTION]) * (1 - risk / 2))
         habit.surprise, habit.peers, habit.debut = 0.0, 1.0, 0.0
         if not habit.windows:
             habit.rarity *= damping
-            gain = _GAINS[ACTION] * (_CURIOSITY if event.kind == "person" and not event.marks else 1)
+            gain = _GAINS[ACTION] * (_PERSON_DISCOUNT if event.kind == "person" and not event.marks else 1)
             habit.surprise = gain * actor.surprises[facet] * (1 - common) ** 2 * damping
             habit.debut = min(1.0, 1.5 * actor.surprises[ACTION]) * (1 - common / 2) * damping
-            peers = group if group.members >= _PEERS else everybody
-            alone = peers.surprises[facet] * (1 - common) * (_measure_solitude(in_group) + _measure_solitude(in_all))
-            unprecedented = in_all.members + in_all.adopters <= 1 and everybody.members >= _PEERS
+            peers = group if group.members >= _MIN_PEERS else everybody
+            alone = (
+                peers.surprises[facet] * (1 - common) * (_measure_uniqueness(in_group) + _measure_uniqueness(in_all))
+            )
+            unprecedented = in_all.members + in_all.adopters <= 1 and everybody.members >= _MIN_PEERS
             habit.peers += (_PEERS_GAIN * alone + _NO_PRECEDENT * clock.maturity**2 * unprecedented) * damping
         habit.limits = find_limits(habit, in_group, denied=event.outcome == "denied")
         return habit
@@ -101,8 +103,8 @@ class Novelty:
             common = _measure_commonness((group, in_group), (everybody, in_all), new=new)
             surprise = actor.surprises[facet] * (1 - common) ** 2
             # An actor that has always been regular is still likely to do as its peers do, such as to travel.
-            if group.members >= _PEERS or event.kind == "person":
-                surprise *= 0.6 + 0.4 * (group if group.members >= _PEERS else everybody).surprises[facet]
+            if group.members >= _MIN_PEERS or event.kind == "person":
+                surprise *= 0.6 + 0.4 * (group if group.members >= _MIN_PEERS else everybody).surprises[facet]
             if in_all.windows and facet == NETWORK:
                 surprise /= 2 if event.kind == "person" else 1.4
             # Where the actor's own history says little, that of its group or of everybody stands in.
@@ -133,16 +135,16 @@ class Novelty:
 
     def _join(self, in_group: Edge, in_all: Edge, *, new: bool) -> float:
         """Count the actor among the users of an edge. Return the discount for a roll-out: many begin at once."""
-        most = 0.0
+        surge = 0.0
         for edge in (in_group,) if in_group is in_all else (in_group, in_all):
             if self.clock.age >= edge.due:
                 edge.reopen(self.clock)
             edge.adopters += new
-            most = max(most, edge.adopters - edge.members / 2)
-        return 1 / (1 + max(0.0, most - 1.5) ** 2)
+            surge = max(surge, edge.adopters - edge.members / 2)
+        return 1 / (1 + max(0.0, surge - 1.5) ** 2)
 
 
-def _measure_solitude(edge: Edge) -> float:
+def _measure_uniqueness(edge: Edge) -> float:
     """Return 1 if an actor is the only user of an edge, and much less with each precedent."""
     return 1 / max(1, edge.members + edge.adopters) ** 2
 
@@ -150,7 +152,7 @@ def _measure_solitude(edge: Edge) -> float:
 def _measure_commonness(near: tuple[Profile, Edge], far: tuple[Profile, Edge], *, new: bool) -> float:
     """Return how usual an edge is among an actor's peers, from 0 to 1. For a small group, its whole kind stands in."""
     found = 0.0
-    for (group, edge), trust in ((near, 1.0), (far, 0.6 if near[0].members < _PEERS else 0.0)):
+    for (group, edge), trust in ((near, 1.0), (far, 0.6 if near[0].members < _MIN_PEERS else 0.0)):
         others = max(0, edge.members - (not new)) if edge.windows else 0
         found = max(found, trust * others / (others + 0.5 + group.members / 10))
     return found

@@ -5,17 +5,19 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
-from sightline_secops.detection.clock import DAY, LONGEST_WINDOW
+from sightline_secops.detection.clock import DAY, MAX_WINDOW
 from sightline_secops.detection.event_features import find_network, is_sign_in, name_groups
 from sightline_secops.detection.profiles import NETWORK
-from sightline_secops.detection.volume import NO_EXCESS, Excess, saturate
+from sightline_secops.detection.volume import MAX_FACTOR, NO_EXCESS, Excess, saturate
 from sightline_secops.model.events import Event
 
 if TYPE_CHECKING:
-    from sightline_secops.detection.profile_store import Memory
+    from sightline_secops.detection.profile_store import ProfileStore
 
 _MAX_ADDRESSES, _MAX_ACCOUNTS = 2048, 64
-_LEAST, _MOST = 5, 100.0
+"""Memory limits: the addresses that are tracked, and the accounts of each."""
+_MIN_ACCOUNTS = 5
+"""An address that tries fewer accounts is not spraying."""
 
 
 @dataclass(slots=True)
@@ -40,8 +42,8 @@ class Crowd:
         self.waiting = [restore_event(each) for each in self.waiting]
 
     @property
-    def weight(self) -> int:
-        """How much it deserves its room. A stranger's sign-in is far more common than a denial."""
+    def priority(self) -> int:
+        """Eviction priority; the lowest goes first. A stranger's sign-in is far more common than a denial."""
         return 2 * len(self.denied) + len(self.strangers)
 
 
@@ -54,13 +56,13 @@ def restore_event(values: Event) -> Event:
     return event._replace(marks=tuple(event.marks), via=tuple(event.via))
 
 
-def count_crowd(crowds: dict[str, Crowd], event: Event, memory: Memory, now: float) -> tuple[Excess, list[Event]]:
+def count_crowd(crowds: dict[str, Crowd], event: Event, memory: ProfileStore, now: float) -> tuple[Excess, list[Event]]:
     """Count an event. If its address sprays, return the excess, and the events for the incident of that address."""
     crowd = crowds.get(event.address)
     if crowd and now >= crowd.due:
         del crowds[event.address]
         crowd = None
-    if is_at_home(event, memory):
+    if is_usual_network(event, memory):
         if crowd and len(crowd.admitted) < _MAX_ACCOUNTS:
             crowd.admitted[event.actor] = True
         return NO_EXCESS, []
@@ -76,33 +78,33 @@ def count_crowd(crowds: dict[str, Crowd], event: Event, memory: Memory, now: flo
         if not denied and _is_stranger(event, memory):
             crowd.strangers[event.actor] = True
     excess = _measure_crowd(crowd)
-    # What a team does from a new office is judged for each of them; only the sign-ins are the address's incident.
+    # What a team does from a new office is scored for each of them; only the sign-ins are the address's incident.
     if excess is NO_EXCESS or (excess.kind == "strangers" and not is_sign_in(event)):
-        if (denied or (first and event.actor in crowd.strangers)) and len(crowd.waiting) < _LEAST:
+        if (denied or (first and event.actor in crowd.strangers)) and len(crowd.waiting) < _MIN_ACCOUNTS:
             crowd.waiting.append(event)
         return NO_EXCESS, []
     events, crowd.waiting = [*crowd.waiting, event] if denied or first else [], []
-    turned = [each._replace(actor=each.address, kind="anonymous", group="", target=each.actor) for each in events]
-    return excess, turned
+    attributed = [each._replace(actor=each.address, kind="anonymous", group="", target=each.actor) for each in events]
+    return excess, attributed
 
 
 def _measure_crowd(crowd: Crowd) -> Excess:
     denied, strangers = len(crowd.denied), len(crowd.strangers)
-    ratio = denied / (3 + len(crowd.admitted))
-    if denied >= _LEAST and ratio > 1:
-        return Excess(min(_MOST, ratio**2), "accounts", denied)
+    ratio = denied / (3 + len(crowd.admitted))  # successes are a sign of a shared gateway
+    if denied >= _MIN_ACCOUNTS and ratio > 1:
+        return Excess(min(MAX_FACTOR, ratio**2), "accounts", denied)
     ratio = strangers / (1 + (len(crowd.admitted) - strangers) / 4)
-    if strangers >= _LEAST and ratio > _LEAST / 2:
+    if strangers >= _MIN_ACCOUNTS and ratio > _MIN_ACCOUNTS / 2:
         return Excess(saturate(ratio**3), "strangers", len(crowd.admitted))
     return NO_EXCESS
 
 
-def _is_stranger(event: Event, memory: Memory) -> bool:
+def _is_stranger(event: Event, memory: ProfileStore) -> bool:
     """Whether a person signs in from a network that nobody has a habit of, unlike a gateway that they share."""
     if event.kind != "person" or event.outcome != "ok" or not is_sign_in(event):
         return False
     key, everybody = f"{NETWORK}{find_network(event.address)}", memory.groups.get(name_groups(event)[1])
-    if everybody is None or everybody.weight < 2 or everybody.length < LONGEST_WINDOW:
+    if everybody is None or everybody.weight < 2 or everybody.length < MAX_WINDOW:
         return False
     edge = everybody.contexts.get(key)
     return edge is None or edge.members <= 2
@@ -110,17 +112,16 @@ def _is_stranger(event: Event, memory: Memory) -> bool:
 
 def _add_crowd(crowds: dict[str, Crowd], address: str, now: float) -> Crowd:
     if len(crowds) >= _MAX_ADDRESSES:
-        weakest = sorted(crowds, key=lambda each: crowds[each].weight if now < crowds[each].due else 0.0)
+        weakest = sorted(crowds, key=lambda each: crowds[each].priority if now < crowds[each].due else 0.0)
         for each in weakest[: _MAX_ADDRESSES // 2]:
             del crowds[each]
     crowd = crowds[address] = Crowd(now + DAY)
     return crowd
 
 
-def is_at_home(event: Event, memory: Memory) -> bool:
+def is_usual_network(event: Event, memory: ProfileStore) -> bool:
     """Whether an event comes from a network that is usual for its actor, or from none."""
     if event.kind == "service" or not event.address:
         return True
-    actor = memory.actors.get(event.actor)
-    edge = actor.contexts.get(f"{NETWORK}{find_network(event.address)}") if actor else None
+    edge = memory.find_network_edge(event)
     return edge is not None and edge.windows >= 2

@@ -20,21 +20,23 @@ from sightline_secops.model.events import Event
 
 MAX_BYTES = 160_000_000
 PROFILE_BYTES, HABIT_BYTES, EDGE_BYTES, NAME_BYTES = 1100, 900, 260, 100
+"""Estimates of the memory that each record takes."""
 _LEARNED_BYTES = 1300
 _MAX_EDGES = 4096
 _CROWDED, _MAX_VISITORS = 10_000, 150_000
-_FORGOTTEN = 90 * DAY
+"""From `_CROWDED` profiles on, an actor with a single event is only remembered by name."""
+_MAX_IDLE_TIME = 90 * DAY
 
 _E = TypeVar("_E", bound=Edge)
 
 
 @dataclass(slots=True)
-class Memory:
+class ProfileStore:
     """The profiles of actors and of groups. Newcomers have their own share of the room, and displace only each other.
 
     Attributes:
         actors: By name.
-        groups: By `meanings.name_groups`.
+        groups: By `event_features.name_groups`.
         visitors: Recent actors without a profile, once there are many with one.
         size: An estimate of the profiles' bytes.
     """
@@ -91,12 +93,16 @@ class Memory:
             self.size += EDGE_BYTES + len(key)
         return edge
 
+    def find_network_edge(self, event: Event) -> Edge | None:
+        """Return the edge from an event's actor to its network, if there is one."""
+        actor = self.actors.get(event.actor)
+        return actor.contexts.get(f"{NETWORK}{find_network(event.address)}") if actor else None
+
     def knows_network(self, event: Event, clock: Clock) -> bool:
         """Whether an event has no network, or one that was learned for its actor. It changes nothing."""
         if event.address in {"", event.actor} or (event.kind == "anonymous" and event.actor.startswith(MANY_ADDRESSES)):
             return True
-        actor = self.actors.get(event.actor)
-        edge = actor.contexts.get(f"{NETWORK}{find_network(event.address)}") if actor else None
+        edge = self.find_network_edge(event)
         # A window that has closed is only counted at the edge's next use.
         return edge is not None and (edge.windows > 0 or (clock.age >= edge.due and not edge.suspect))
 
@@ -155,7 +161,7 @@ class Memory:
 
 
 def _rank(edge: Edge) -> float:
-    """Return how much a record deserves its room: each learned window is worth a day of recency."""
+    """Return the eviction priority; the lowest goes first. Each learned window counts as a day of recency."""
     return edge.due + DAY * min(30, edge.weight + edge.members)
 
 
@@ -169,18 +175,18 @@ def _add_edge(edges: dict[str, _E], key: str, edge: _E) -> _E:
 
 def _forget(profile: Profile, clock: Clock) -> None:
     for edges in (profile.actions, profile.contexts):
-        for name in [name for name, edge in edges.items() if clock.age - edge.due > _FORGOTTEN]:
+        for name in [name for name, edge in edges.items() if clock.age - edge.due > _MAX_IDLE_TIME]:
             del edges[name]
 
 
-def _trim(profile: Profile, most: int) -> int:
-    """Return the size of a profile, after dropping its least established habits if it was above `most`."""
+def _trim(profile: Profile, max_bytes: int) -> int:
+    """Return the size of a profile, after dropping its least established habits if it was above `max_bytes`."""
     size = PROFILE_BYTES + (_LEARNED_BYTES if profile.hours else 0)
     size += EDGE_BYTES * len(profile.contexts) + sum(map(len, profile.contexts))
     for key, habit in sorted(profile.actions.items(), key=lambda item: -_rank(item[1])):
         names = len(habit.targets) + len(habit.after) + (5 if habit.meters else 0)
         more = HABIT_BYTES + len(key) + NAME_BYTES * names + sum(map(len, habit.targets))
-        if size + more > most:
+        if size + more > max_bytes:
             del profile.actions[key]
         else:
             size += more

@@ -5,16 +5,16 @@ from __future__ import annotations
 import math
 from dataclasses import dataclass, field
 
-from sightline_secops.detection.clock import DAY, LONGEST_WINDOW, Clock
+from sightline_secops.detection.clock import DAY, MAX_WINDOW, Clock
 
 ACTION, NETWORK, PLACE, ROLE, RISKY, FOLDER = FACETS = range(6)
-"""The facets of a profile. `RISKY` is a part of `ACTION`: who often looks around may still change little."""
+"""The facets of a profile. `RISKY` is a part of `ACTION`: an actor with many new reads may have few new writes."""
 
-RISKY_FROM = 3.0
+MIN_RISKY_FACTOR = 3.0
 
 MAX_TARGETS = 1024
 HALF_LIFE = 30 * DAY
-_MOST_WITHHELD = 2
+_MAX_WITHHELD_WINDOWS = 2
 
 
 @dataclass(slots=True)
@@ -46,10 +46,10 @@ class Edge:
     def reopen(self, clock: Clock) -> bool:
         """Close the window and open the next. Return whether it was learned.
 
-        A window of an incident is not, except for the third in a row: analysts were told twice, and the change lasts.
-        What several members of a group have taken up is theirs to teach, too.
+        A window of an incident is not, except for the third in a row: it was reported twice, and the change lasts.
+        What several members of a group use is always learned.
         """
-        learned = not self.suspect or self.withheld >= _MOST_WITHHELD or self.members + self.adopters > 2
+        learned = not self.suspect or self.withheld >= _MAX_WITHHELD_WINDOWS or self.members + self.adopters > 2
         if learned:
             self.windows += 1
             self.weight += 1
@@ -90,7 +90,7 @@ class Meter:
 
     def note(self, count: int, length: float) -> bool:
         """Count a record, and return whether the count is one. Records mean nothing while windows still grow."""
-        if length < LONGEST_WINDOW or not 0 < 1.05 * self.peak < count:
+        if length < MAX_WINDOW or not 0 < 1.05 * self.peak < count:
             return False
         self.rises, self.rests = self.rises + 1, 0
         return True
@@ -128,7 +128,7 @@ class Habit(Edge):
         turn: The number of the open window, from 1.
         targets: The `turn` in which each was last used; negative while it is not learned.
         after: The same for the actions that came directly before.
-        debut: How telling its first calls are: 0 once it is learned or if many begin it, up to 1 for a regular actor.
+        debut: How suspicious its first calls are: 0 once it is learned or if many begin it, up to 1 for a regular actor.
     """
 
     source: str = ""
@@ -208,7 +208,7 @@ class Profile(Edge):
     """An actor, a peer group, or all actors of one kind in one source. As an edge, it is its own activity.
 
     Attributes:
-        actions: By `meanings.name_habit`.
+        actions: By `event_features.name_habit`.
         contexts: The edges of the other facets, each by its facet's digit and its name.
         surprises: For each facet, how surprising a new edge is, from 0 to 1.
         hours: For each hour of the day in UTC, the weight of the windows with events in it.
@@ -248,13 +248,13 @@ class Profile(Edge):
         if facet == ACTION:
             return dict(self.actions)
         if facet == RISKY:
-            return {key: habit for key, habit in self.actions.items() if habit.knowledge >= RISKY_FROM}
+            return {key: habit for key, habit in self.actions.items() if habit.knowledge >= MIN_RISKY_FACTOR}
         digit = str(facet)
         return {key[1:]: edge for key, edge in self.contexts.items() if key[0] == digit}
 
     def learn_hours(self, length: float) -> None:
         """Learn the hours of a closed window. An hour is odd if it and its neighbours were idle for three days."""
-        share = length / LONGEST_WINDOW
+        share = length / MAX_WINDOW
         old = self.hours or [0.0] * 24
         self.hours = [weight * (1 - 0.03 * share) + share * (self.active >> at & 1) for at, weight in enumerate(old)]
         most = max(self.hours)

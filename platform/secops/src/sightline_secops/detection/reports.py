@@ -1,16 +1,13 @@
-"""A case as an incident, which an analyst can triage without the logs.
-
-@@The three reasons of an incident: the signals without which its score falls most.
-"""
+"""Turns a case into an incident, which an analyst can triage without the logs."""
 
 from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from sightline_secops.detection.actor_descriptions import count_things, describe_actor, describe_deed
+from sightline_secops.detection.actor_descriptions import count_things, describe_actor, describe_event
 from sightline_secops.detection.event_features import find_meaning, is_guess
 from sightline_secops.detection.evidence import SIGNALS, remove_signal, score_event, score_evidence
-from sightline_secops.detection.signal_descriptions import CONTEXT, WORDS, Scene
+from sightline_secops.detection.signal_descriptions import FALLBACK_DESCRIPTIONS, SIGNAL_DESCRIPTIONS, SignalContext
 from sightline_secops.detection.volume import CROWDS
 from sightline_secops.knowledge.actions import describe_action
 from sightline_secops.knowledge.tables import load_techniques
@@ -21,7 +18,7 @@ if TYPE_CHECKING:
 
     from sightline_secops.detection.cases import Case, Entry
     from sightline_secops.detection.clock import Clock
-    from sightline_secops.detection.profile_store import Memory
+    from sightline_secops.detection.profile_store import ProfileStore
     from sightline_secops.model.incidents import Status
     from sightline_secops.model.techniques import Technique
 
@@ -43,14 +40,16 @@ _CIRCUMSTANCES = {
 _ASK = "Ask the owner of {actor} whether this was intended; if not, revoke its sessions and credentials."
 
 
-def write_incident(case: Case, status: Status, counted: Sequence[Entry], memory: Memory, clock: Clock) -> Incident:
+def write_incident(
+    case: Case, status: Status, counted: Sequence[Entry], memory: ProfileStore, clock: Clock
+) -> Incident:
     """Return the current revision of a case, whose score comes from the entries `counted`."""
     ranked = sorted(counted, key=lambda entry: -entry.score)
     # Entries that weigh nothing beside the strongest stay in the timeline, but do not name the incident.
     leading = [entry for entry in ranked if entry.score >= ranked[0].score / 10]
     entries, event = list(case.entries.values()), ranked[0].worst
     shown = sorted(entries, key=lambda entry: -entry.score)[:MAX_STEPS]
-    reasons = find_reasons(counted, memory, clock)
+    reasons = _find_reasons(counted, memory, clock)
     return Incident(
         id=case.id,
         revision=case.revision,
@@ -99,9 +98,9 @@ def _write_title(strongest: Entry, steps: int, reasons: Sequence[Reason]) -> str
     signals = [reason.signal for reason in reasons if reason.share >= 0.3]
     if strongest.finding.excess.kind in {"", "sweep"} and "volume" in signals:
         signals.remove("volume")
-    told = next((_CIRCUMSTANCES[signal] for signal in signals if signal in _CIRCUMSTANCES), "")
+    circumstance = next((_CIRCUMSTANCES[signal] for signal in signals if signal in _CIRCUMSTANCES), "")
     more = f", with {count_things(steps - 1, 'more step')}" if steps > 1 else ""
-    return f"{event.actor} {describe_deed(event, 2)}{outcome}{told}{more}"
+    return f"{event.actor} {describe_event(event, 2)}{outcome}{circumstance}{more}"
 
 
 def _list_techniques(leading: Sequence[Entry]) -> tuple[Technique, ...]:
@@ -142,7 +141,7 @@ def _write_step(entry: Entry) -> Step:
         end=entry.end,
         source=event.source,
         action=event.action,
-        does=describe_deed(event),
+        does=describe_event(event),
         outcome=event.outcome,
         count=entry.count,
         targets=tuple(entry.targets)[:_MAX_TARGETS],
@@ -161,8 +160,11 @@ def _write_step(entry: Entry) -> Step:
     )
 
 
-def find_reasons(entries: Sequence[Entry], memory: Memory, clock: Clock) -> tuple[Reason, ...]:
-    """Return three reasons. If fewer signals matter, the rest say what else is known, with a share of 0."""
+def _find_reasons(entries: Sequence[Entry], memory: ProfileStore, clock: Clock) -> tuple[Reason, ...]:
+    """Return three reasons: the signals without which the score falls most.
+
+    If fewer signals matter, the rest say what else is known, with a share of 0.
+    """
     evidence = [entry.finding.evidence for entry in entries]
     score, worst = score_evidence(evidence), max(entries, key=lambda entry: entry.score)
     found = []
@@ -174,9 +176,11 @@ def find_reasons(entries: Sequence[Entry], memory: Memory, clock: Clock) -> tupl
             found.append((share, signal, entries[losses.index(max(losses))] if max(losses) > 0 else worst))
     found.sort(key=lambda each: -each[0])
     reasons = [
-        Reason(signal, *WORDS[signal](Scene(entry, entries, memory, clock)), round(share, 4))
+        Reason(signal, *SIGNAL_DESCRIPTIONS[signal](SignalContext(entry, entries, memory, clock)), round(share, 4))
         for share, signal, entry in found[:3]
     ]
-    scene, told = Scene(worst, entries, memory, clock), {reason.signal for reason in reasons}
-    reasons += [Reason(signal, *words(scene), 0.0) for signal, words in CONTEXT.items() if signal not in told]
+    context, shown = SignalContext(worst, entries, memory, clock), {reason.signal for reason in reasons}
+    reasons += [
+        Reason(signal, *words(context), 0.0) for signal, words in FALLBACK_DESCRIPTIONS.items() if signal not in shown
+    ]
     return tuple(reasons[:3])

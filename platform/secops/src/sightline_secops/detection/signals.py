@@ -1,7 +1,4 @@
-"""The evidence for one event. This runs for every event, so a routine one leaves early and allocates little.
-
-@@The factors of an event's network, place and role: how new each is, in the light of what is done there.
-"""
+"""The evidence for one event. This runs for every event, so a routine one leaves early and allocates little."""
 
 from __future__ import annotations
 
@@ -21,15 +18,15 @@ from sightline_secops.detection.evidence import NOTABLE, Evidence, score_event
 from sightline_secops.detection.group_mobility import MANY_NETWORKS
 from sightline_secops.detection.novelty import Novelty
 from sightline_secops.detection.profile_store import MAX_BYTES, NAME_BYTES
-from sightline_secops.detection.profiles import ACTION, MAX_TARGETS, NETWORK, PLACE, RISKY_FROM, ROLE
+from sightline_secops.detection.profiles import ACTION, MAX_TARGETS, MIN_RISKY_FACTOR, NETWORK, PLACE, ROLE
 from sightline_secops.detection.volume import (
-    DEBUT,
+    MAX_TRIAL_CALLS,
     NO_EXCESS,
     SLOT,
     SWEEP,
     Excess,
-    measure_debut,
     measure_excess,
+    measure_first_use,
     measure_sweep,
 )
 
@@ -37,24 +34,27 @@ if TYPE_CHECKING:
     from collections.abc import Callable
 
     from sightline_secops.detection.clock import Clock
-    from sightline_secops.detection.profile_store import Memory
+    from sightline_secops.detection.profile_store import ProfileStore
     from sightline_secops.detection.profiles import Habit, Profile
     from sightline_secops.model.events import Event
     from sightline_secops.model.settings import Settings
 
-DENIED = 2.0
+_DENIAL_FACTOR = 2.0
 _TARGET_GAIN, _HOUR_GAIN, _TRANSITION_GAIN = 5.0, 2.0, 0.5
-_GUESSES, _MOST_GUESSED = 8, 64.0
-_REPEATS = -0.15
-_FAMILIAR, _MOST_FRESH = 0.6, 9.0
+"""What a new target, an odd hour and a new order of actions add to the factor 1."""
+_MIN_GUESSES, _MAX_GUESS_FACTOR = 8, 64.0
+"""A sign-in that succeeds after so many denials counts as a guessed password, up to this factor."""
+_REPEAT_EXPONENT = -0.15
+"""The score of the n-th equal event in a slot is multiplied by n to this power."""
+_HABIT_DISCOUNT, _MAX_NEW_TARGET_RATIO = 0.6, 9.0
 _NETWORK = str(NETWORK)
 
-_ARRIVAL = 0.8
-_TYPOS, _TYPO = 3, 0.2
-_LEAST_KNOWLEDGE = 2.0
+_FIRST_HOUR_GAIN = 0.8
+_MAX_TYPOS, _TYPO_DISCOUNT = 3, 0.2
+_MIN_KNOWLEDGE_FACTOR = 2.0
 
 
-class Finding(NamedTuple):
+class Assessment(NamedTuple):
     """The evidence for a notable event, with what is needed to put it into words.
 
     Attributes:
@@ -75,32 +75,32 @@ class Finding(NamedTuple):
 class Signals:
     """Compares events with the memory, and counts them in its open windows.
 
-    The risky events of an actor that is `watched` get a finding even if they are routine, to complete its timeline.
+    The risky events of an actor that is `watched` get an assessment even if they are routine, to complete its timeline.
     """
 
-    def __init__(self, memory: Memory, clock: Clock, settings: Settings, watched: Callable[[str], bool]) -> None:
+    def __init__(self, memory: ProfileStore, clock: Clock, settings: Settings, watched: Callable[[str], bool]) -> None:
         self._watched = watched
         self._memory, self._clock, self._settings = memory, clock, settings
         self._novelty = Novelty(memory, clock, settings.knowledge)
         self._slot, self._hour = 0.0, 1
 
-    def weigh(self, event: Event, crowd: Excess = NO_EXCESS) -> tuple[float, Finding | None]:
-        """Return an event's score without any profile, and its finding if it is notable."""
+    def weigh(self, event: Event, crowd: Excess = NO_EXCESS) -> tuple[float, Assessment | None]:
+        """Return an event's score without any profile, and its assessment if it is notable."""
         _, knowledge, tactic = weigh_event(event, knowledge=self._settings.knowledge)
-        denials = DENIED if event.outcome == "denied" else 1.0
+        denials = _DENIAL_FACTOR if event.outcome == "denied" else 1.0
         evidence = Evidence(knowledge, crowd=crowd.factor, denials=denials, tactic=tactic)
         score = score_event(evidence)
-        return score, Finding(evidence, crowd) if score >= NOTABLE else None
+        return score, Assessment(evidence, crowd) if score >= NOTABLE else None
 
-    def assess(self, event: Event, crowd: Excess, *, expected: bool) -> tuple[float, Finding | None]:  # noqa: C901, PLR0912, PLR0915 - calls would halve the speed
-        """Return an event's score, in which repeats count less, and its finding if it is notable."""
+    def assess(self, event: Event, crowd: Excess, *, expected: bool) -> tuple[float, Assessment | None]:  # noqa: C901, PLR0912, PLR0915 - calls would halve the speed
+        """Return an event's score, in which repeats count less, and its assessment if it is notable."""
         time, name, key, target = event.time, event.actor, event.action, event.target
         memory, now = self._memory, self._clock.age
         if memory.size > MAX_BYTES:
             memory.make_room()
         actor = memory.actors.get(name)
         if actor is None or now >= actor.due:
-            if actor is None and crowd is NO_EXCESS and (plain := self._novelty.judge_visitor(event)) is not None:
+            if actor is None and crowd is NO_EXCESS and (plain := self._novelty.score_visitor(event)) is not None:
                 return plain, None
             actor = memory.open_actor(name, self._clock)
         denied = event.outcome == "denied"
@@ -121,7 +121,7 @@ class Signals:
             if edge.surprise:
                 if not habit.count and habit.windows >= 2 and event.kind == "person" and context[0] == _NETWORK:
                     # People travel. Each of their habits that comes from the new network speaks for the owner.
-                    edge.surprise = max(min(1.0, edge.surprise), _FAMILIAR * edge.surprise)
+                    edge.surprise = max(min(1.0, edge.surprise), _HABIT_DISCOUNT * edge.surprise)
                 strange *= 1 + edge.surprise
         spreads = bool(target) and habit.targets.get(target) != habit.turn
         if spreads:
@@ -139,34 +139,34 @@ class Signals:
         run = habit.run = habit.run + 1
         if run > habit.burst:  # noqa: PLR1730 - faster than max()
             habit.burst = run
-        most, widest, fastest = habit.limits
+        max_count, max_spread, max_burst = habit.limits
         excess = NO_EXCESS
-        if habit.count > most or run > fastest or (spreads and habit.spread > widest):
+        if habit.count > max_count or run > max_burst or (spreads and habit.spread > max_spread):
             excess = measure_excess(habit, self._clock, event, spreads=spreads)
         if not habit.windows:
             if habit.count == 1 and now - actor.swept < 2 * SLOT:
                 excess = measure_sweep(actor, habit, self._clock, event)
-            elif habit.count > DEBUT and habit.debut and not denied:
-                excess = measure_debut(habit, self._clock, event, excess)
+            elif habit.count > MAX_TRIAL_CALLS and habit.debut and not denied:
+                excess = measure_first_use(habit, self._clock, event, excess)
 
         previous, refused = actor.previous, actor.refused
         actor.previous, actor.refused = key, refused + 1 if denied else 0
         sequence = 1.0 if habit.after.get(previous) == habit.turn else self._count_transition(actor, habit, previous)
-        rarity, denials = habit.rarity, DENIED if denied else 1.0
-        if refused >= _GUESSES and previous.startswith(event.action) and not denied and is_sign_in(event):
-            sequence, rarity = min(_MOST_GUESSED, 2.0 * refused), 1.0
+        rarity, denials = habit.rarity, _DENIAL_FACTOR if denied else 1.0
+        if refused >= _MIN_GUESSES and previous.startswith(event.action) and not denied and is_sign_in(event):
+            sequence, rarity = min(_MAX_GUESS_FACTOR, 2.0 * refused), 1.0
 
         # This is `score_event` or more; it saves building the evidence of routine events.
         unusual = (1.0 + habit.surprise) * habit.peers * strange
         if new_target or odd_hour or excess is not NO_EXCESS or crowd is not NO_EXCESS:
             unusual *= (1 + new_target) * (1 + odd_hour) * excess.factor * crowd.factor
         score = habit.knowledge * denials * sequence * (rarity + unusual - 1.0)
-        watched = habit.knowledge >= RISKY_FROM and self._watched(name)
+        watched = habit.knowledge >= MIN_RISKY_FACTOR and self._watched(name)
         if score < NOTABLE and strange == 1.0 and not watched:
-            return score if run == 1 else score * run**_REPEATS, None
+            return score if run == 1 else score * run**_REPEAT_EXPONENT, None
 
         usual = excess is NO_EXCESS or (excess.kind == "sweep" and excess.count <= SWEEP)
-        network, place, role = weigh_contexts(event, actor, habit, self._clock, rarity if usual else 1.0)
+        network, place, role = _weigh_contexts(event, actor, habit, self._clock, rarity if usual else 1.0)
         evidence = Evidence(
             knowledge=habit.knowledge,
             rarity=rarity,
@@ -184,8 +184,10 @@ class Signals:
             tactic=habit.tactic,
         )
         score = score_event(evidence)
-        finding = Finding(evidence, excess, habit.windows, previous, refused) if score >= NOTABLE or watched else None
-        return score * run**_REPEATS, finding
+        finding = (
+            Assessment(evidence, excess, habit.windows, previous, refused) if score >= NOTABLE or watched else None
+        )
+        return score * run**_REPEAT_EXPONENT, finding
 
     def _count_target(self, habit: Habit, target: str) -> float:
         """Count a target, and return what it adds: nothing if it is known, little if new ones are common."""
@@ -203,7 +205,9 @@ class Signals:
         if not habit.windows:
             return 0.0
         trust = self._clock.maturity * habit.weight / (habit.weight + 3)
-        many: float = min(_MOST_FRESH, max(1.0, habit.fresh / (3 + 2 * habit.fresh_rate))) ** (self._clock.maturity / 2)
+        many: float = min(_MAX_NEW_TARGET_RATIO, max(1.0, habit.fresh / (3 + 2 * habit.fresh_rate))) ** (
+            self._clock.maturity / 2
+        )
         return (1 + _TARGET_GAIN * trust / (1 + 4 * habit.fresh_rate)) * many - 1
 
     def _count_folder(self, actor: Profile, event: Event) -> float:
@@ -229,7 +233,7 @@ class Signals:
         return 1 + _TRANSITION_GAIN * actor.surprises[ACTION] * min(1.0, 2 / len(habit.after))
 
 
-def weigh_contexts(event: Event, actor: Profile, habit: Habit, clock: Clock, rarity: float) -> tuple[float, ...]:
+def _weigh_contexts(event: Event, actor: Profile, habit: Habit, clock: Clock, rarity: float) -> tuple[float, ...]:
     """Return the factors of the network, the place and the role. `rarity` is how little a habit explains the event."""
     keys = name_contexts(event.address, event.place, event.via)
     edges = {int(key[0]): actor.contexts[key] for key in keys if key in actor.contexts}
@@ -237,13 +241,13 @@ def weigh_contexts(event: Event, actor: Profile, habit: Habit, clock: Clock, rar
     if network and event.kind == "person":
         # People travel, and one who keeps to their habits in every other way is likely to be the owner.
         network *= math.sqrt(rarity) if actor.networks < MANY_NETWORKS else 1
-        if is_guess(event) and habit.count <= _TYPOS:
-            network *= _TYPO
+        if is_guess(event) and habit.count <= _MAX_TYPOS:
+            network *= _TYPO_DISCOUNT
         elif clock.age - edges[NETWORK].due + edges[NETWORK].length < HOUR:
             # A thief sets to work at once. A traveller's day is mostly spent after the first hour.
-            network *= 1 + _ARRIVAL * clock.experience
+            network *= 1 + _FIRST_HOUR_GAIN * clock.experience
     network, place = 1 + network, 1 + place
     # That an action is harmless excuses it where the actor belongs. Elsewhere, mere reading may be the attack.
     away = min(1.0, math.log(network * place)) * clock.experience
-    lift = max(1.0, _LEAST_KNOWLEDGE / habit.knowledge) ** away
+    lift = max(1.0, _MIN_KNOWLEDGE_FACTOR / habit.knowledge) ** away
     return (network * lift, place, 1 + role) if network >= place else (network, place * lift, 1 + role)

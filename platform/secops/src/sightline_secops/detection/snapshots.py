@@ -13,12 +13,12 @@ from operator import attrgetter
 from typing import Any
 
 from sightline_core.errors import SightlineError
-from sightline_secops.detection.cases import Case, Docket, Entry
+from sightline_secops.detection.cases import Case, Entry, OpenCases
 from sightline_secops.detection.clock import Clock
 from sightline_secops.detection.distributed_spraying import Wave
 from sightline_secops.detection.incident_budget import Budget, Day
 from sightline_secops.detection.password_spraying import Crowd
-from sightline_secops.detection.profile_store import Memory
+from sightline_secops.detection.profile_store import ProfileStore
 from sightline_secops.detection.profiles import Edge, Habit, Meter, Moves, Profile
 
 _HEADER = b"sightline/secops-detector/v1\n"
@@ -34,8 +34,8 @@ class State:
     """Everything that a detector knows."""
 
     clock: Clock = field(default_factory=Clock)
-    memory: Memory = field(default_factory=Memory)
-    docket: Docket = field(default_factory=Docket)
+    memory: ProfileStore = field(default_factory=ProfileStore)
+    docket: OpenCases = field(default_factory=OpenCases)
     budget: Budget = field(default_factory=Budget)
     crowds: dict[str, Crowd] = field(default_factory=dict)
     waves: dict[str, Wave] = field(default_factory=dict)

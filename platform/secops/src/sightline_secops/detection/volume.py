@@ -11,18 +11,19 @@ from sightline_secops.detection.profiles import ACTION, Habit, Profile
 from sightline_secops.model.events import Event
 
 SLOT = 300.0
-MOST = 100.0
+MAX_FACTOR = 100.0
 SWEEP = 6
-"""More new actions in a row than this are no ordinary piece of work."""
+"""More new actions in a row than this count as reconnaissance."""
 
-DEBUT = 10
-"""More calls than this are no try of a new action."""
+MAX_TRIAL_CALLS = 10
+"""With more calls, a new action counts as used in bulk."""
 
 _KINDS = ("count", "spread", "burst")
 _TOLERANCES = ((2, 5), (1.5, 2), (2, 5))
-_UNKNOWN = (60.0, 5.0, 30.0)
-_UNKNOWN_DENIED = (8.0, 4.0, 5.0)
-_HASTY = 5
+"""For each kind, the limit is the usual peak times the first number, plus the second."""
+_DEFAULT_LIMITS = (60.0, 5.0, 30.0)
+_DEFAULT_DENIED_LIMITS = (8.0, 4.0, 5.0)
+_MAX_EVEN_CALLS = 5
 
 
 class Excess(NamedTuple):
@@ -51,8 +52,8 @@ CROWDS = frozenset({"accounts", "strangers", "wave"})
 
 
 def saturate(factor: float) -> float:
-    """Return a factor that nears `MOST` without reaching it, so that the strongest event has the last count."""
-    return MOST * factor / (MOST + factor - 1)
+    """Return a factor that nears `MAX_FACTOR` without reaching it, so that the strongest event has the last count."""
+    return MAX_FACTOR * factor / (MAX_FACTOR + factor - 1)
 
 
 def find_limits(habit: Habit, in_group: Habit, *, denied: bool) -> list[float]:
@@ -60,7 +61,7 @@ def find_limits(habit: Habit, in_group: Habit, *, denied: bool) -> list[float]:
 
     While the actor's own history is short, the peaks of its peers count too, or else a fixed guess.
     """
-    guesses = _UNKNOWN_DENIED if denied else _UNKNOWN
+    guesses = _DEFAULT_DENIED_LIMITS if denied else _DEFAULT_LIMITS
     if not habit.meters and not in_group.meters:
         return list(guesses)
     limits = []
@@ -76,10 +77,10 @@ def measure_excess(habit: Habit, clock: Clock, event: Event, *, spreads: bool) -
     """Return the count of a habit that is furthest above its limit. A usual target again adds nothing to `spread`."""
     found, guessing = NO_EXCESS, is_guess(event)
     trust = (habit.weight + 2 * clock.maturity) / (habit.weight + 2.5)
-    # A program that lacks a permission retries. A person who makes many calls has reached for a script.
+    # A program that lacks a permission retries. A person who makes many calls is using a script.
     if not guessing:
         trust *= 0.5 if event.outcome == "denied" else 1.5 if event.kind == "person" else 1
-    haste = _measure_haste(habit, clock, event)
+    burstiness = _measure_burstiness(habit, clock, event)
     for at, count in enumerate((habit.count, habit.spread * spreads, habit.run)):
         if count > habit.limits[at]:
             meter = habit.meters[at] if habit.meters else None
@@ -87,9 +88,9 @@ def measure_excess(habit: Habit, clock: Clock, event: Event, *, spreads: bool) -
             if meter and meter.creeps:
                 rises, limit = meter.rises, _TOLERANCES[at][0] * meter.settled + _TOLERANCES[at][1]
             # Guesses and different targets say more than repeats, and a steady climb says more than one high day.
-            telling = guessing or _KINDS[at] == "spread"
-            power = 1.4 * trust + rises / 4 if telling else trust * (1 if meter else 0.5) + rises / 12
-            factor = min(MOST, (count / limit) ** min(power, 4) * haste)
+            significant = guessing or _KINDS[at] == "spread"
+            power = 1.4 * trust + rises / 4 if significant else trust * (1 if meter else 0.5) + rises / 12
+            factor = min(MAX_FACTOR, (count / limit) ** min(power, 4) * burstiness)
             if factor > found.factor:
                 span = min(_measure_span(habit, clock), SLOT if _KINDS[at] == "burst" else math.inf)
                 found = Excess(factor, _KINDS[at], count, meter.usual if meter else 0.0, rises, span)
@@ -104,23 +105,23 @@ def measure_sweep(actor: Profile, habit: Habit, clock: Clock, event: Event) -> E
         factor = max(factor, 1) * actor.sweep ** (clock.experience / 2)
     else:
         factor = max(factor, actor.sweep ** (habit.debut * (1 + clock.experience / 2)))
-    return Excess(min(MOST, factor), "sweep", actor.sweep) if factor > 1 else NO_EXCESS
+    return Excess(min(MAX_FACTOR, factor), "sweep", actor.sweep) if factor > 1 else NO_EXCESS
 
 
-def measure_debut(habit: Habit, clock: Clock, event: Event, excess: Excess) -> Excess:
+def measure_first_use(habit: Habit, clock: Clock, event: Event, excess: Excess) -> Excess:
     """Return the excess of an action that is new for the actor and at once used in bulk, together with another."""
-    haste = _measure_haste(habit, clock, event) ** habit.debut if excess is NO_EXCESS else 1
-    factor = min(MOST, excess.factor * haste * (habit.count / DEBUT) ** (habit.debut / 2))
+    burstiness = _measure_burstiness(habit, clock, event) ** habit.debut if excess is NO_EXCESS else 1
+    factor = min(MAX_FACTOR, excess.factor * burstiness * (habit.count / MAX_TRIAL_CALLS) ** (habit.debut / 2))
     if excess.kind == "spread":
         return excess._replace(factor=factor)
     return Excess(factor, "count", habit.count, span=_measure_span(habit, clock))
 
 
-def _measure_haste(habit: Habit, clock: Clock, event: Event) -> float:
+def _measure_burstiness(habit: Habit, clock: Clock, event: Event) -> float:
     """Return the factor for a program's excess that comes all at once. New work mostly comes at an even pace."""
     if event.kind == "person" or event.outcome == "denied":
         return 1.0
-    return float(max(1.0, habit.run / _HASTY) ** (clock.experience / 2))
+    return float(max(1.0, habit.run / _MAX_EVEN_CALLS) ** (clock.experience / 2))
 
 
 def _measure_span(habit: Habit, clock: Clock) -> float:

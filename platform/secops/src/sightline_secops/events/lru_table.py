@@ -20,7 +20,7 @@ def digest(text: str) -> int:
     return _from_bytes(hashed.digest())
 
 
-class Recent(msgspec.Struct, Generic[_V]):
+class LruTable(msgspec.Struct, Generic[_V]):
     """Has two generations. When the entries of the new one weigh more than `capacity`, the old one is dropped."""
 
     capacity: int
@@ -42,7 +42,7 @@ class Recent(msgspec.Struct, Generic[_V]):
         self.new[key] = value
 
 
-def add_flags(table: Recent[int], key: int, flags: int) -> int:
+def add_flags(table: LruTable[int], key: int, flags: int) -> int:
     """Set bits of a value, and return what it was; 0 if it was unknown. It is `get` and `put` in half the time."""
     new = table.new
     if key in new:

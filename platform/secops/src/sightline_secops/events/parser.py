@@ -6,12 +6,12 @@ from collections.abc import Callable, Mapping
 from typing import Any
 
 from sightline_secops.events.sources import cloudtrail, kubernetes, sign_in, vault
-from sightline_secops.events.sources.parse_result import PARTIAL, Parsed
+from sightline_secops.events.sources.parse_result import PARTIAL, ParseResult
 from sightline_secops.model.events import Event, Source
 
 _NOT_CALLS = ("digestStartTime", "insightDetails", "detail-type")
 """Fields of CloudTrail's digest files and Insights events, and of EventBridge's other events."""
-_OF_LOGS = frozenset(
+_LOG_FIELDS = frozenset(
     {"message", "msg", "level", "log", "logger", "severity", "event", "@message", "evt", "evt.category"}
 )
 
@@ -35,14 +35,14 @@ def find_source(record: Mapping[str, Any]) -> Source | None:
 
 def is_service_log(record: Mapping[str, Any]) -> bool:
     """Return whether a record is a line of a service's log, in which plain text is no surprise."""
-    return not _OF_LOGS.isdisjoint(record) and find_source(record) in {None, "sign-in"}
+    return not _LOG_FIELDS.isdisjoint(record) and find_source(record) in {None, "sign-in"}
 
 
 def _has_operation(request: object) -> bool:
     return isinstance(request, dict) and "operation" in request
 
 
-_PARSERS: Mapping[Source, Callable[[Mapping[str, Any], str], Parsed | None]] = {
+_PARSERS: Mapping[Source, Callable[[Mapping[str, Any], str], ParseResult | None]] = {
     "cloudtrail": cloudtrail.parse,
     "kubernetes": kubernetes.parse,
     "vault": vault.parse,
@@ -50,7 +50,7 @@ _PARSERS: Mapping[Source, Callable[[Mapping[str, Any], str], Parsed | None]] = {
 }
 
 
-def parse_linked(record: Mapping[str, Any], origin: str) -> Parsed | None:
+def parse_linked(record: Mapping[str, Any], origin: str) -> ParseResult | None:
     """Return the event of a record with its links; None for other lines of a service's log, digests and Insights.
 
     Raises:
@@ -59,7 +59,7 @@ def parse_linked(record: Mapping[str, Any], origin: str) -> Parsed | None:
     source = find_source(record)
     if source is not None:
         return _PARSERS[source](record, origin)
-    if _OF_LOGS.isdisjoint(record) and not any(key in record for key in _NOT_CALLS):
+    if _LOG_FIELDS.isdisjoint(record) and not any(key in record for key in _NOT_CALLS):
         raise ValueError("not a record of CloudTrail, Kubernetes, Vault or a service's log")
     return None
 

@@ -9,7 +9,7 @@ from contextlib import closing
 from sightline_secops.events.counts import Rejected
 from sightline_secops.events.formats.envelopes import Record
 from sightline_secops.events.inputs.discovery import Progress
-from sightline_secops.events.inputs.merged_reader import Merger
+from sightline_secops.events.inputs.merged_reader import MergedReader
 
 __all__ = ["Record", "read_records"]
 
@@ -28,7 +28,7 @@ def read_records(
     Raises:
         SightlineError: An input cannot be read.
     """
-    with closing(Merger(inputs, Progress(), environ=environ)) as merger:
+    with closing(MergedReader(inputs, Progress(), environ=environ)) as merger:
         merger.begin(must_exist=True)
         while job := merger.choose():
             chunk = merger.take(job)

@@ -8,22 +8,22 @@ from typing import TYPE_CHECKING
 import msgspec
 
 from sightline_secops.events.clock_skew import DAY_S
-from sightline_secops.events.lru_table import Recent, add_flags, digest
+from sightline_secops.events.lru_table import LruTable, add_flags, digest
 from sightline_secops.events.sessions import CAPACITY, Sessions, identify
 from sightline_secops.events.sources.parse_result import PARTIAL, STARTED, WHOLE
 from sightline_secops.model.events import Event
 
 if TYPE_CHECKING:
     from sightline_secops.events.counts import Counts
-    from sightline_secops.events.sources.parse_result import Parsed
+    from sightline_secops.events.sources.parse_result import ParseResult
 
 BUFFER_BYTES = 26 << 20
 """About 50,000 events."""
-_REMEMBERED = 85_000
+_MAX_REMEMBERED_REQUESTS = 85_000
 """The requests in each of two generations; a dictionary for more would take twice the memory."""
 _ENTRY_BYTES = 48
 _DELIVERED = 8
-_TOLD = WHOLE | STARTED | _DELIVERED
+_HAS_EVENT = WHOLE | STARTED | _DELIVERED
 _CONFIRMATIONS = 5
 _FIRST_SERIAL = 1 << 32
 
@@ -37,7 +37,7 @@ _decode = msgspec.msgpack.Decoder(tuple[float, int, Packed, int, tuple[int, ...]
 _unpack = msgspec.msgpack.Decoder(Event).decode
 
 
-class Held(msgspec.Struct):
+class BufferState(msgspec.Struct):
     """The state of a buffer.
 
     Attributes:
@@ -57,14 +57,14 @@ class Held(msgspec.Struct):
     serial: int = _FIRST_SERIAL
     latest: float = 0
     leaps: int = 0
-    seen: Recent[int] = msgspec.field(default_factory=lambda: Recent(_REMEMBERED))
-    sessions: Recent[bytes] = msgspec.field(default_factory=lambda: Recent(CAPACITY))
+    seen: LruTable[int] = msgspec.field(default_factory=lambda: LruTable(_MAX_REMEMBERED_REQUESTS))
+    sessions: LruTable[bytes] = msgspec.field(default_factory=lambda: LruTable(CAPACITY))
 
 
-class Buffer:
+class ReorderBuffer:
     """Changes `held`, and counts in `counts` what becomes of each record."""
 
-    def __init__(self, held: Held, counts: Counts) -> None:
+    def __init__(self, held: BufferState, counts: Counts) -> None:
         self._held = held
         self._counts = counts
         self._sessions = Sessions(held.sessions)
@@ -74,21 +74,21 @@ class Buffer:
         """Whether events must be released before more are added."""
         return self._held.size > BUFFER_BYTES
 
-    def learn(self, parsed: Parsed) -> None:
+    def learn(self, parsed: ParseResult) -> None:
         """Take only the session that a record created, if any."""
         if parsed.issues:
             self._sessions.learn(parsed)
 
-    def preview(self, parsed: Parsed) -> Event:
+    def preview(self, parsed: ParseResult) -> Event:
         """Return a record's event with the actor that is known so far. It changes nothing."""
         return self._sessions.resolve(parsed.event, identify(parsed.uses), renew=False)
 
-    def add(self, records: list[Parsed]) -> list[Parsed]:
+    def add(self, records: list[ParseResult]) -> list[ParseResult]:
         """Take records, and return those that are kept."""
         held, counts = self._held, self._counts
         kept, entries, serial = [], [], held.serial
         for index, parsed, key in self._find_new(records):
-            if key and (held.seen.get(key) or 0) & _TOLD:
+            if key and (held.seen.get(key) or 0) & _HAS_EVENT:
                 counts.paired += 1
                 continue
             if parsed.issues:
@@ -102,7 +102,7 @@ class Buffer:
         counts.waiting += len(entries)
         return kept
 
-    def release(self, most: int, until: float) -> list[Packed]:
+    def release(self, limit: int, until: float) -> list[Packed]:
         """Return the earliest events, up to a time. The list is empty only if there is none."""
         held = self._held
         events: list[Packed] = []
@@ -111,7 +111,7 @@ class Buffer:
             start = bisect_left(held.entries, min(held.fresh))
             held.entries[start:], held.fresh = sorted(held.entries[start:] + held.fresh), []
         limit = _encode((float(max(0, until)), (1 << 64) - 1, None, None, None))
-        while not events and (taken := held.entries[: min(most, bisect_left(held.entries, limit))]):
+        while not events and (taken := held.entries[: min(limit, bisect_left(held.entries, limit))]):
             del held.entries[: len(taken)]
             held.size -= _weigh(taken)
             for time, _, event, key, uses in map(_decode, taken):
@@ -124,13 +124,13 @@ class Buffer:
         self._count_late(times)
         return events
 
-    def _find_new(self, records: list[Parsed]) -> list[tuple[int, Parsed, int]]:
+    def _find_new(self, records: list[ParseResult]) -> list[tuple[int, ParseResult, int]]:
         """Return the records that add something, with their indexes, and the key of each that a better may replace."""
         seen, found = self._held.seen, []
         for index, parsed in enumerate(records):
             key, part = digest(parsed.key) if parsed.key else 0, parsed.part
             parts = key and add_flags(seen, key, part)
-            if not parts & (part | _TOLD):
+            if not parts & (part | _HAS_EVENT):
                 found.append((index, parsed, key if part == PARTIAL else 0))
             elif parts & part:
                 self._counts.double += 1
@@ -141,7 +141,7 @@ class Buffer:
 
     def _claim(self, key: int) -> bool:
         """Return whether a partial record is the event of its request, because no better one has come."""
-        return not add_flags(self._held.seen, key, _DELIVERED) & _TOLD
+        return not add_flags(self._held.seen, key, _DELIVERED) & _HAS_EVENT
 
     def _resolve(self, event: Packed, uses: tuple[int, ...]) -> Packed:
         return Packed(_encode(self._sessions.resolve(_unpack(event), uses)))

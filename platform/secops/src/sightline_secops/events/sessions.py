@@ -11,14 +11,14 @@ from typing import NamedTuple
 
 import msgspec
 
-from sightline_secops.events.lru_table import Recent, digest
-from sightline_secops.events.sources.parse_result import PARTIAL, Parsed, make_event
+from sightline_secops.events.lru_table import LruTable, digest
+from sightline_secops.events.sources.parse_result import PARTIAL, ParseResult, make_event
 from sightline_secops.model.events import ActorKind, Event
 
 CAPACITY = 8 << 20
 """In bytes, for each of two generations: about 20,000 sessions."""
 _ENTRY_BYTES = 90
-_MOST_HOPS = 8
+_MAX_HOPS = 8
 _AMBIGUOUS = b""
 _ACTOR, _KIND, _GROUP, _VIA = map(Event._fields.index, ("actor", "kind", "group", "via"))
 
@@ -46,10 +46,10 @@ def identify(names: tuple[str, ...]) -> tuple[int, ...]:
 class Sessions:
     """The owners of sessions. All state is in `table`."""
 
-    def __init__(self, table: Recent[bytes]) -> None:
+    def __init__(self, table: LruTable[bytes]) -> None:
         self._table = table
 
-    def learn(self, parsed: Parsed) -> None:
+    def learn(self, parsed: ParseResult) -> None:
         """Remember the session that a request created."""
         event = parsed.event
         if parsed.heir:
@@ -97,7 +97,7 @@ class Sessions:
 
     def _follow(self, uses: tuple[int, ...], *, renew: bool = True) -> _Owner | None:
         root = None
-        for _ in range(_MOST_HOPS):
+        for _ in range(_MAX_HOPS):
             for key in uses:
                 if value := self._table.get(key):
                     if renew:
@@ -117,4 +117,4 @@ class Sessions:
 
 def _join(first: tuple[str, ...], then: tuple[str, ...]) -> tuple[str, ...]:
     """Return the roles of two parts of a chain: each once, at its last place, and only the last ones of many."""
-    return (*(each for each in first if each not in then), *then)[-_MOST_HOPS:] if first else then
+    return (*(each for each in first if each not in then), *then)[-_MAX_HOPS:] if first else then

@@ -19,10 +19,10 @@ from sightline_secops.events.counts import Counts, Rejected
 from sightline_secops.events.formats.reader import Chunk
 from sightline_secops.events.inputs.discovery import Progress
 from sightline_secops.events.inputs.file_reader import ReadingJob
-from sightline_secops.events.inputs.merged_reader import Merger
+from sightline_secops.events.inputs.merged_reader import MergedReader
 from sightline_secops.events.parser import parse_linked
-from sightline_secops.events.reorder_buffer import Buffer, Held, Packed
-from sightline_secops.events.sources.parse_result import PARTIAL, Parsed
+from sightline_secops.events.reorder_buffer import BufferState, Packed, ReorderBuffer
+from sightline_secops.events.sources.parse_result import PARTIAL, ParseResult
 from sightline_secops.model.events import Event
 
 __all__ = ["Counts", "EventStream", "Rejected", "unpack"]
@@ -41,7 +41,7 @@ unpack = msgspec.msgpack.Decoder(list[Event]).decode
 class _State(msgspec.Struct):
     counts: Counts = msgspec.field(default_factory=Counts)
     progress: Progress = msgspec.field(default_factory=Progress)
-    held: Held = msgspec.field(default_factory=Held)
+    held: BufferState = msgspec.field(default_factory=BufferState)
     reached: float = 0
     has_cloudtrail: bool = False
 
@@ -88,9 +88,9 @@ class EventStream:
         self._reject, self._inspect = reject, inspect
         # After a restart, a log may be missing for a moment, or S3 may be down.
         self._must_exist = saved is None or not follow
-        self._buffer = Buffer(state.held, state.counts)
+        self._buffer = ReorderBuffer(state.held, state.counts)
         failed = self._note if follow else None
-        self._merger = Merger(inputs, state.progress, environ=environ, since=since, poll_s=poll_s, failed=failed)
+        self._merger = MergedReader(inputs, state.progress, environ=environ, since=since, poll_s=poll_s, failed=failed)
         self.counts = state.counts
         self.watermark = state.held.latest
         self.problem = ""
@@ -205,7 +205,7 @@ class EventStream:
                 if each.part != PARTIAL or each.event.source == "cloudtrail":
                     self._inspect(each.record, self._buffer.preview(each))
 
-    def _parse(self, chunk: Chunk) -> list[Parsed]:
+    def _parse(self, chunk: Chunk) -> list[ParseResult]:
         counts = self.counts
         counts.read += len(chunk.records) + len(chunk.rejected) + chunk.skipped
         counts.skipped += chunk.skipped
@@ -227,7 +227,7 @@ class EventStream:
             parsed.append(found)
         return parsed
 
-    def _set_times(self, parsed: list[Parsed], times: Sequence[float]) -> list[Parsed]:
+    def _set_times(self, parsed: list[ParseResult], times: Sequence[float]) -> list[ParseResult]:
         kept = []
         for each, true in zip(parsed, times, strict=True):
             if true != each.event.time or not true:

@@ -7,7 +7,7 @@ import re
 from collections.abc import Iterator
 
 from sightline_secops.knowledge.cloudtrail_rules import Call, Rules
-from sightline_secops.knowledge.policies import is_foreign, judge_policy
+from sightline_secops.knowledge.policies import find_policy_marks, is_foreign
 from sightline_secops.knowledge.typed_values import as_list, find, find_numbers, find_texts, get, get_text, is_on
 
 RULES = Rules()
@@ -27,14 +27,14 @@ _WIDE_PREFIX = 7  # fc00::/7 is the largest private block.
     r"|iam:CreateRole|kms:CreateKey|sqs:(CreateQueue|SetQueueAttributes)|sns:SetTopicAttributes"
     r"|es:(Create|Update)\w*Domain(Config)?|events:PutPermission|sts:GetFederationToken"
 )
-def _judge_documents(call: Call) -> Iterator[str]:
+def _mark_documents(call: Call) -> Iterator[str]:
     names = ("policydocument", "assumerolepolicydocument", "bucketpolicy", "policy", "policytext", "resourcepolicy")
     for document in find(call.parameters, *names, "inlinepolicy", "accesspolicies", "accesspolicy", "attributevalue"):
-        yield from judge_policy(document, call.account)
+        yield from find_policy_marks(document, call.account)
 
 
 @RULES.apply_to(r"iam:Attach\w+Policy|sso:AttachManagedPolicyToPermissionSet|sts:GetFederationToken|eks:Associate\w+")
-def _judge_managed_policies(call: Call) -> Iterator[str]:
+def _mark_managed_policies(call: Call) -> Iterator[str]:
     for arn in find_texts(call.parameters, "policyarn", "managedpolicyarn", "arn"):
         if _ADMIN_POLICY.fullmatch(arn):
             yield "admin-policy"
@@ -43,7 +43,7 @@ def _judge_managed_policies(call: Call) -> Iterator[str]:
 
 
 @RULES.apply_to(r"iam:((Attach|Put)(User|Role)Policy|AddUserToGroup|(Put|Delete)(User|Role)PermissionsBoundary)")
-def _judge_own_permissions(call: Call) -> Iterator[str]:
+def _mark_own_permissions(call: Call) -> Iterator[str]:
     own = {
         "userName": get_text(call.identity, "userName"),
         "roleName": get_text(call.identity, "sessionContext", "sessionIssuer", "userName"),
@@ -56,7 +56,7 @@ def _judge_own_permissions(call: Call) -> Iterator[str]:
     r"iam:(CreateAccessKey|(Create|Update)LoginProfile|(Create|Reset)ServiceSpecificCredential"
     r"|Upload(SSHPublicKey|SigningCertificate)|(Enable|Deactivate)MFADevice)"
 )
-def _judge_other_user(call: Call) -> Iterator[str]:
+def _mark_other_user(call: Call) -> Iterator[str]:
     if get_text(call.parameters, "userName").lower() not in {"", get_text(call.identity, "userName").lower()}:
         yield "other-user"
 
@@ -64,10 +64,10 @@ def _judge_other_user(call: Call) -> Iterator[str]:
 @RULES.apply_to(
     r"ec2:Modify(Snapshot|Image|FpgaImage)Attribute|rds:ModifyDB\w*SnapshotAttribute|ssm:Modify\w+Permission"
 )
-def _judge_sharing(call: Call) -> Iterator[str]:
+def _mark_sharing(call: Call) -> Iterator[str]:
     added = list(find(call.parameters, "add", "valuestoadd", "accountidstoadd"))
     names = [name for each in added for name in as_list(each) if isinstance(name, str)]
-    yield from _judge_grantees([*names, *find_texts(added, "group", "userid")], call.account)
+    yield from _mark_grantees([*names, *find_texts(added, "group", "userid")], call.account)
 
 
 @RULES.apply_to(
@@ -77,7 +77,7 @@ def _judge_sharing(call: Call) -> Iterator[str]:
     r"|dynamodb:ExportTableToPointInTime|backup:StartCopyJob|logs:PutSubscriptionFilter|sns:Subscribe"
     r"|ecr:PutReplicationConfiguration"
 )
-def _judge_recipients(call: Call) -> Iterator[str]:
+def _mark_recipients(call: Call) -> Iterator[str]:
     keys = (
         *("principal", "principals", "principalarn", "awsaccountid", "awsaccountids", "account"),
         *("accountwithrestoreaccess", "consumeridentifier", "peerownerid", "addallowedprincipals", "s3bucketowner"),
@@ -85,17 +85,17 @@ def _judge_recipients(call: Call) -> Iterator[str]:
     )
     limits = find_texts(call.parameters, "sourcearn", "sourceaccount", "principalorgid", "organizationid", "value")
     names = [name for name in find_texts(call.parameters, *keys) if name != "*" or not limits]
-    yield from _judge_grantees(names, call.account)
+    yield from _mark_grantees(names, call.account)
 
 
 @RULES.apply_to(r"kms:CreateGrant")
-def _judge_grant(call: Call) -> Iterator[str]:
+def _mark_grant(call: Call) -> Iterator[str]:
     # A service that encrypts a resource may grant the key to an account of AWS.
     if not get(call.identity, "invokedBy"):
-        yield from _judge_grantees(find_texts(call.parameters, "granteeprincipal"), call.account)
+        yield from _mark_grantees(find_texts(call.parameters, "granteeprincipal"), call.account)
 
 
-def _judge_grantees(names: list[str], account: str) -> Iterator[str]:
+def _mark_grantees(names: list[str], account: str) -> Iterator[str]:
     if any(name in {"*", "all", "All"} for name in names):
         yield "public"
     if any(is_foreign(name, account) for name in names):
@@ -103,7 +103,7 @@ def _judge_grantees(names: list[str], account: str) -> Iterator[str]:
 
 
 @RULES.apply_to(r"s3:(PutBucketAcl|PutObjectAcl|CreateBucket)")
-def _judge_acl(call: Call) -> Iterator[str]:
+def _mark_acl(call: Call) -> Iterator[str]:
     grants = ("x-amz-grant-read", "x-amz-grant-write", "x-amz-grant-full-control", "x-amz-grant-write-acp")
     grantees = find_texts(call.parameters, "uri", *grants)
     canned = find_texts(call.parameters, "x-amz-acl")
@@ -112,13 +112,13 @@ def _judge_acl(call: Call) -> Iterator[str]:
 
 
 @RULES.apply_to(r"lambda:(Create|Update)FunctionUrlConfig")
-def _judge_function_url(call: Call) -> Iterator[str]:
+def _mark_function_url(call: Call) -> Iterator[str]:
     if "NONE" in find_texts(call.parameters, "authtype"):
         yield "public"
 
 
 @RULES.apply_to(r"ec2:(AuthorizeSecurityGroupIngress|ModifySecurityGroupRules)|lightsail:\w+InstancePublicPorts")
-def _judge_ingress(call: Call) -> Iterator[str]:
+def _mark_ingress(call: Call) -> Iterator[str]:
     nested = find(call.parameters, "ippermissions", "securitygrouprule", "portinfo", "portinfos")
     rules = [rule for each in nested for rule in as_list(get(each, "items") or each) if rule] or [call.parameters]
     for rule in rules:
@@ -138,7 +138,7 @@ def _is_wide(block: str) -> bool:
 
 
 @RULES.apply_to(r"(rds|redshift):(Create|Modify|Restore)\w*(Instance|Cluster)\w*|eks:UpdateClusterConfig")
-def _judge_endpoint(call: Call) -> Iterator[str]:
+def _mark_endpoint(call: Call) -> Iterator[str]:
     if is_on(call.parameters, "publiclyaccessible") or (
         is_on(call.parameters, "endpointpublicaccess")
         and any(map(_is_wide, find_texts(call.parameters, "publicaccesscidrs") or ["0.0.0.0/0"]))

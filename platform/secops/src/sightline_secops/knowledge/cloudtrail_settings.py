@@ -47,7 +47,7 @@ _SWITCHES = (
 
 def _add_switch(actions: str, mark: str, names: str) -> None:
     @RULES.apply_to(actions)
-    def judge(call: Call) -> Iterator[str]:
+    def mark_switch(call: Call) -> Iterator[str]:
         if is_off(call.parameters, *names.split()):
             yield mark
 
@@ -57,7 +57,7 @@ for _switch in _SWITCHES:
 
 
 @RULES.apply_to(r"rds:ModifyDB(Instance|Cluster)|redshift:ModifyCluster")
-def _judge_database(call: Call) -> Iterator[str]:
+def _mark_database(call: Call) -> Iterator[str]:
     if find_texts(call.parameters, "masteruserpassword"):
         yield "password-changed"
     if 0 in find_numbers(call.parameters, "backupretentionperiod", "automatedsnapshotretentionperiod"):
@@ -67,7 +67,7 @@ def _judge_database(call: Call) -> Iterator[str]:
 
 
 @RULES.apply_to(r"cloudtrail:PutEventSelectors")
-def _judge_selectors(call: Call) -> Iterator[str]:
+def _mark_selectors(call: Call) -> Iterator[str]:
     selectors = as_list(get(call.parameters, "eventSelectors"))
     advanced = as_list(get(call.parameters, "advancedEventSelectors"))
     logs_changes = "Management" in find_texts(advanced, "equals") or any(
@@ -78,7 +78,7 @@ def _judge_selectors(call: Call) -> Iterator[str]:
 
 
 @RULES.apply_to(r"eks:UpdateClusterConfig")
-def _judge_cluster_logging(call: Call) -> Iterator[str]:
+def _mark_cluster_logging(call: Call) -> Iterator[str]:
     setups = as_list(get(call.parameters, "logging", "clusterLogging"))
     if any(is_off(setup, "enabled") and "audit" in find_texts(setup, "types") for setup in setups):
         yield "logging-off"
@@ -87,7 +87,7 @@ def _judge_cluster_logging(call: Call) -> Iterator[str]:
 @RULES.apply_to(
     r"s3:PutBucket(Logging|Versioning)|ec2:ModifyInstanceMetadata(Options|Defaults)|macie2:UpdateMacieSession"
 )
-def _judge_status(call: Call) -> Iterator[str]:
+def _mark_status(call: Call) -> Iterator[str]:
     if any(not any(find(each, "loggingenabled")) for each in find(call.parameters, "bucketloggingstatus")):
         yield "logging-off"
     states = find_texts(call.parameters, "status", "httptokens")
@@ -98,7 +98,7 @@ def _judge_status(call: Call) -> Iterator[str]:
 
 
 @RULES.apply_to(r"s3:PutBucketLifecycle(Configuration)?|logs:PutRetentionPolicy|backup:UpdateRecoveryPointLifecycle")
-def _judge_retention(call: Call) -> Iterator[str]:
+def _mark_retention(call: Call) -> Iterator[str]:
     rules = [rule for each in find(call.parameters, "rule", "rules") for rule in as_list(each)]
     expiries = [each for rule in rules if get(rule, "Status") != "Disabled" for each in find(rule, "expiration")]
     days = find_numbers(expiries, "days") + find_numbers(call.parameters, "retentionindays", "deleteafterdays")
@@ -109,7 +109,7 @@ def _judge_retention(call: Call) -> Iterator[str]:
 @RULES.apply_to(
     r"s3:(PutBucketEncryption|CopyObject|PutObject)|ec2:(ModifyEbsDefaultKmsKeyId|CopySnapshot)|kms:CreateKey"
 )
-def _judge_key(call: Call) -> Iterator[str]:
+def _mark_key(call: Call) -> Iterator[str]:
     keys = find_texts(call.parameters, "kmsmasterkeyid", "kmskeyid", "x-amz-server-side-encryption-aws-kms-key-id")
     if (
         any(is_foreign(key, call.account) for key in keys)
@@ -120,7 +120,7 @@ def _judge_key(call: Call) -> Iterator[str]:
 
 
 @RULES.apply_to(r"lambda:UpdateFunctionConfiguration")
-def _judge_layers(call: Call) -> Iterator[str]:
+def _mark_layers(call: Call) -> Iterator[str]:
     if any(is_foreign(layer, call.account) for layer in find_texts(call.parameters, "layers")):
         yield "foreign-code"
 
@@ -128,7 +128,7 @@ def _judge_layers(call: Call) -> Iterator[str]:
 @RULES.apply_to(
     r"ec2:(RunInstances|RequestSpot(Instances|Fleet))|sagemaker:Create(NotebookInstance|(Training|Processing)Job)"
 )
-def _judge_capacity(call: Call) -> Iterator[str]:
+def _mark_capacity(call: Call) -> Iterator[str]:
     counts = find_numbers(call.parameters, "maxcount", "instancecount", "targetcapacity")
     types = find_texts(call.parameters, "instancetype")
     if any(count >= _MANY_INSTANCES for count in counts) or any(_LARGE_TYPE.fullmatch(each[:40]) for each in types):
@@ -136,19 +136,19 @@ def _judge_capacity(call: Call) -> Iterator[str]:
 
 
 @RULES.apply_to(r"ec2:DescribeInstanceAttribute")
-def _judge_user_data_read(call: Call) -> Iterator[str]:
+def _mark_user_data_read(call: Call) -> Iterator[str]:
     if get(call.parameters, "attribute") == "userData":
         yield "user-data-read"
 
 
 @RULES.apply_to(r"ec2:ModifyInstanceAttribute")
-def _judge_user_data_change(call: Call) -> Iterator[str]:
+def _mark_user_data_change(call: Call) -> Iterator[str]:
     if get(call.parameters, "userData") is not None or get(call.parameters, "attribute") == "userData":
         yield "user-data-changed"
 
 
 @RULES.apply_to(r"ssm:GetParameter(s|sByPath|History)?")
-def _judge_decryption(call: Call) -> Iterator[str]:
+def _mark_decryption(call: Call) -> Iterator[str]:
     if is_on(call.parameters, "withdecryption"):
         yield "decrypted"
         if len(find_texts(call.parameters, "names")) >= _MANY_SECRETS or is_on(call.parameters, "recursive"):
@@ -156,6 +156,6 @@ def _judge_decryption(call: Call) -> Iterator[str]:
 
 
 @RULES.apply_to(r"secretsmanager:BatchGetSecretValue")
-def _judge_batch(call: Call) -> Iterator[str]:
+def _mark_batch(call: Call) -> Iterator[str]:
     if get(call.parameters, "filters") or len(find_texts(call.parameters, "secretidlist")) >= _MANY_SECRETS:
         yield "bulk-secrets"

@@ -93,7 +93,7 @@ def _read_body(body: object) -> object:
     return objects
 
 
-def _judge_workload(body: object) -> Iterator[str]:
+def _mark_workload(body: object) -> Iterator[str]:
     specs = list(find(body, "spec"))
     added = {name.upper().removeprefix("CAP_") for name in find_texts(list(find(specs, "capabilities")), "add")}
     if is_on(specs, "privileged", "hostprocess") or added & _CAPABILITIES:
@@ -110,7 +110,7 @@ def _is_sensitive(path: str) -> bool:
     return bool(path) and (inside or clean in _SENSITIVE_PATHS or clean.endswith(_RUNTIME_SOCKETS))
 
 
-def _judge_binding(body: object) -> Iterator[str]:
+def _mark_binding(body: object) -> Iterator[str]:
     # These names are Kubernetes' own.
     if any(get(role, "name") == "cluster-admin" for role in find(body, "roleref")):
         yield "cluster-admin"
@@ -118,7 +118,7 @@ def _judge_binding(body: object) -> Iterator[str]:
         yield "public-role"
 
 
-def _judge_role(body: object) -> Iterator[str]:
+def _mark_role(body: object) -> Iterator[str]:
     for rule in (rule for rules in find(body, "rules") for rule in as_list(rules)):
         verbs, resources = set(as_texts(get(rule, "verbs"))), as_texts(get(rule, "resources"))
         built_in = {"*", "", "rbac.authorization.k8s.io"}.intersection(as_texts(get(rule, "apiGroups")) or [""])
@@ -126,43 +126,43 @@ def _judge_role(body: object) -> Iterator[str]:
             yield "wildcard-role"
 
 
-def _judge_token(body: object) -> Iterator[str]:
+def _mark_token(body: object) -> Iterator[str]:
     # A kubelet asks for an hour, and the API server may extend that by itself.
     lifetime = as_number(get(body, "spec", "expirationSeconds")) or 0
     if lifetime > _MONTH_S or get(body, "type") == "kubernetes.io/service-account-token":
         yield "long-lived-token"
 
 
-def _judge_service(body: object) -> Iterator[str]:
+def _mark_service(body: object) -> Iterator[str]:
     if any(get(spec, "type") == "NodePort" for spec in find(body, "spec")):
         yield "node-port"
     if any(get(spec, "externalIPs") for spec in find(body, "spec")):
         yield "external-ip"
 
 
-def _judge_webhooks(body: object) -> Iterator[str]:
+def _mark_webhooks(body: object) -> Iterator[str]:
     # Policy engines match `*`, so only a rule that names secrets is marked.
     if "secrets" in find_texts(list(find(body, "rules")), "resources"):
         yield "sees-secrets"
 
 
-def _judge_certificate_request(body: object) -> Iterator[str]:
+def _mark_certificate_request(body: object) -> Iterator[str]:
     if get(body, "spec", "signerName") == "kubernetes.io/kube-apiserver-client":
         yield "client-certificate"
 
 
-def _judge_namespace(body: object) -> Iterator[str]:
+def _mark_namespace(body: object) -> Iterator[str]:
     if any(level in (None, "privileged") for level in find(body, "pod-security.kubernetes.io/enforce")):
         yield "protection-off"
 
 
 _RULES: Mapping[str, Callable[[object], Iterator[str]]] = {
-    **dict.fromkeys((*_WORKLOADS, "persistentvolumes"), _judge_workload),
-    **dict.fromkeys(("clusterrolebindings", "rolebindings"), _judge_binding),
-    **dict.fromkeys(("clusterroles", "roles"), _judge_role),
-    **dict.fromkeys(("serviceaccounts", "secrets"), _judge_token),
-    **dict.fromkeys(("mutatingwebhookconfigurations", "validatingwebhookconfigurations"), _judge_webhooks),
-    "services": _judge_service,
-    "certificatesigningrequests": _judge_certificate_request,
-    "namespaces": _judge_namespace,
+    **dict.fromkeys((*_WORKLOADS, "persistentvolumes"), _mark_workload),
+    **dict.fromkeys(("clusterrolebindings", "rolebindings"), _mark_binding),
+    **dict.fromkeys(("clusterroles", "roles"), _mark_role),
+    **dict.fromkeys(("serviceaccounts", "secrets"), _mark_token),
+    **dict.fromkeys(("mutatingwebhookconfigurations", "validatingwebhookconfigurations"), _mark_webhooks),
+    "services": _mark_service,
+    "certificatesigningrequests": _mark_certificate_request,
+    "namespaces": _mark_namespace,
 }

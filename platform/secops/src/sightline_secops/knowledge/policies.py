@@ -21,24 +21,19 @@ _LIMITING_KEYS = re.compile(
 _ANYTHING = {"*", "0.0.0.0/0", "::/0"}
 
 
-def find_account(name: str) -> str:
-    """Return the account of an ARN or account ID, or an empty text."""
-    found = _ACCOUNT.match(name)
-    return found[1] if found else ""
-
-
 def is_foreign(name: str, account: str) -> bool:
     """Whether an ARN or account ID is of another account. False if either is unknown."""
-    return bool(account) and find_account(name) not in {"", account}
+    match = _ACCOUNT.match(name)
+    return bool(account) and match is not None and match[1] != account
 
 
-def judge_policy(document: object, account: str) -> Iterator[str]:
+def find_policy_marks(document: object, account: str) -> Iterator[str]:
     """Yield the marks of a policy that is written in `account`."""
     for statement in as_list(get(parse_policy(document), "Statement")):
         if get(statement, "Effect") != "Allow":
             continue
         if "Principal" in statement or "NotPrincipal" in statement:
-            yield from _judge_principals(statement, account)
+            yield from _mark_principals(statement, account)
         elif _allows_everything(statement):
             yield "admin-policy"
 
@@ -62,7 +57,7 @@ def _allows_everything(statement: dict[str, Any]) -> bool:
     return broad and ("*" in as_texts(statement.get("Resource")) or "NotResource" in statement)
 
 
-def _judge_principals(statement: dict[str, Any], account: str) -> Iterator[str]:
+def _mark_principals(statement: dict[str, Any], account: str) -> Iterator[str]:
     principal = statement.get("Principal", "*")
     names = as_texts(principal.get("AWS") if isinstance(principal, dict) else principal)
     if "*" in names:

@@ -35,13 +35,13 @@ def find_marks(action: str, record: dict[str, Any]) -> list[str]:
     if action.startswith(_WRITES):
         template = action.partition(" ")[2]
         if template.startswith("auth/token/create"):
-            marks.extend(_judge_new_token(template, record))
+            marks.extend(_mark_new_token(template, record))
         elif template.startswith(("sys/", "auth/", "identity/", "transit/keys/")):
-            marks.extend(_judge_change(template, record))
+            marks.extend(_mark_change(template, record))
     return marks
 
 
-def _judge_new_token(template: str, record: dict[str, Any]) -> Iterator[str]:
+def _mark_new_token(template: str, record: dict[str, Any]) -> Iterator[str]:
     by_role = template.endswith("*")
     token = get(record, "response", "auth")
     policies = set(as_texts(get(token, "policies")))
@@ -57,7 +57,7 @@ def _judge_new_token(template: str, record: dict[str, Any]) -> Iterator[str]:
         yield "long-lived-token"
 
 
-def _judge_change(template: str, record: dict[str, Any]) -> Iterator[str]:
+def _mark_change(template: str, record: dict[str, Any]) -> Iterator[str]:
     data = get(record, "request", "data")
     kind = _OWNED.get(template, "")
     only_password = kind == "user" and isinstance(data, dict) and data.keys() <= {"password"}

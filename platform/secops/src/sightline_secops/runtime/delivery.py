@@ -29,11 +29,11 @@ from sightline_secops.runtime.outbox import Channel, Item, Outbox
 from sightline_secops.runtime.state import State, open_state
 
 _CONSOLE = "/api/local/v1/security"
-_MOST_ITEMS = 100
-_MOST_BYTES = 4_000_000
+_MAX_BATCH_ITEMS = 100
+_MAX_BODY_BYTES = 4_000_000
 _HEALTH_EVERY_S = 30
 _FEEDBACK_EVERY_S = 5
-_LONGEST_PAUSE_S = 60
+_MAX_PAUSE_S = 60
 
 
 @dataclass(frozen=True, slots=True)
@@ -51,7 +51,7 @@ class Destinations:
         return [*channels, "console"] if self.console else channels
 
 
-class Courier:
+class OutboxSender:
     """Delivers from one thread. A destination that fails is tried again after a growing pause, with one warning."""
 
     def __init__(
@@ -106,12 +106,12 @@ class Courier:
         failures = self._failures[name] = self._failures.get(name, 0) + 1
         if failures == 1:
             self._warn(f"{name}: {answer.why}")
-        pause_s = max(min(2 ** min(failures - 1, 10), _LONGEST_PAUSE_S), min(answer.wait_s, 900))
+        pause_s = max(min(2 ** min(failures - 1, 10), _MAX_PAUSE_S), min(answer.wait_s, 900))
         self._due[name] = self._clock() + pause_s
         return False
 
     def _send_next(self, channel: Channel) -> Answer | None:
-        items = self._outbox.peek(channel, 1 if channel == "events" else _MOST_ITEMS)
+        items = self._outbox.peek(channel, 1 if channel == "events" else _MAX_BATCH_ITEMS)
         if not items:
             return None
         return self._send_event(items[0]) if channel == "events" else self._send_batch(channel, items)
@@ -121,7 +121,7 @@ class Courier:
         self._outbox.remove("events", [item])
         answer = self._datadog.request("POST", f"{self._datadog.host}/api/v1/events", body)
         if answer.outcome is SendResult.AWAY:
-            self._outbox.put_back("events", item)
+            self._outbox.put("events", item)
         return self._give_up("events", item, answer) if answer.outcome is SendResult.REFUSED else answer
 
     def _send_batch(self, channel: Channel, items: list[Item]) -> Answer:
@@ -131,7 +131,7 @@ class Courier:
         else:
             connection, url = self._datadog, f"{self._datadog.logs_host}/api/v2/logs"
             body = msgspec.json.encode([build_log(item, self._to.env, self._clock()) for item in items])
-        too_large = len(body) > _MOST_BYTES
+        too_large = len(body) > _MAX_BODY_BYTES
         answer = Answer(SendResult.REFUSED, "too large") if too_large else connection.request("POST", url, body)
         if answer.outcome is SendResult.REFUSED and len(items) > 1:
             return self._send_batch(channel, items[: len(items) // 2])
@@ -177,19 +177,19 @@ class Courier:
 
 
 @contextmanager
-def deliver_meanwhile(
+def deliver_in_background(
     folder: Path, to: Destinations, read_health: Callable[[], Health], warn: Callable[[str], None]
 ) -> Iterator[None]:
     """Deliver from another thread during the block. At its end, wait a few seconds for what can still be sent."""
     ending = threading.Event()
 
     def deliver() -> None:
-        with open_state(folder) as state, closing(Courier(state, to, warn)) as courier:
+        with open_state(folder) as state, closing(OutboxSender(state, to, warn)) as sender:
             while True:
                 last = ending.is_set()
-                courier.fetch_feedback()
-                courier.report(read_health())
-                if not courier.deliver():
+                sender.fetch_feedback()
+                sender.report(read_health())
+                if not sender.deliver():
                     if last:
                         return
                     ending.wait(0.5)
@@ -200,7 +200,7 @@ def deliver_meanwhile(
                 return deliver()
             except SightlineError as error:
                 warn(f"cannot deliver: {error.message}: {error.why}")
-                if ending.wait(_LONGEST_PAUSE_S):
+                if ending.wait(_MAX_PAUSE_S):
                     return None
 
     thread = threading.Thread(target=persist, name="delivery", daemon=True)

@@ -15,7 +15,7 @@ from sightline_core.errors import SightlineError
 from sightline_secops.model.feedback import MAX_DAYS, Feedback
 from sightline_secops.runtime.state import JOURNAL
 
-_CLOCKS_DIFFER_S = 300
+_MAX_CLOCK_SKEW_S = 300
 
 
 @dataclass(frozen=True, slots=True)
@@ -39,7 +39,7 @@ def check_feedback(feedback: Feedback, now: float) -> str:
         return "it names no action"
     if not math.isfinite(feedback.start) or not 0 <= feedback.start < feedback.expires:
         return "it expires before it starts"
-    if feedback.expires > now + MAX_DAYS * 86400 + _CLOCKS_DIFFER_S:
+    if feedback.expires > now + MAX_DAYS * 86400 + _MAX_CLOCK_SKEW_S:
         return f"it must expire within {MAX_DAYS} days"
     return ""
 

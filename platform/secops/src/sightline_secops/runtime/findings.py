@@ -15,7 +15,7 @@ if TYPE_CHECKING:
     from sightline_secops.runtime.state import State
 
 Finding = Incident | Match
-KEPT = 100_000
+MAX_FINDINGS = 100_000
 """Of more findings, the oldest are deleted."""
 
 _F = TypeVar("_F", Incident, Match)
@@ -81,9 +81,9 @@ def mark_shown(state: State) -> None:
 
 
 def delete_oldest(state: State) -> None:
-    """Keep `KEPT` findings."""
+    """Keep `MAX_FINDINGS` findings."""
     (count,) = state.database.execute("SELECT count(*) FROM findings").fetchone()
-    if count > KEPT:
+    if count > MAX_FINDINGS:
         oldest = "SELECT id FROM findings ORDER BY start LIMIT ?"
-        state.database.execute(f"DELETE FROM findings WHERE id IN ({oldest})", (count - KEPT,))  # noqa: S608 - a constant
+        state.database.execute(f"DELETE FROM findings WHERE id IN ({oldest})", (count - MAX_FINDINGS,))  # noqa: S608 - a constant
         state.database.execute("DELETE FROM outbox WHERE id NOT IN (SELECT id FROM findings)")

@@ -15,10 +15,10 @@ if TYPE_CHECKING:
     from sightline_secops.events.stream import EventStream
     from sightline_secops.runtime.reader.stream import RemoteStream
 
-_MANY = 10
+_WARNING_FACTOR = 10
 
 
-class Cautions:
+class InputWarnings:
     """Looks at a stream that has not been read yet. It warns once of an empty input, and rarely of wrong clocks.
 
     With `follow`, it also warns of late events: of the first, whenever their number has grown tenfold, and at the end.
@@ -35,8 +35,8 @@ class Cautions:
         self._stream, self._warn, self._clock, self._follow = stream, warn, clock, follow
         self._before = replace(stream.counts)
         self._empty: set[str] = set()
-        self._enough = _MANY
-        self._told_late = 0
+        self._clock_threshold = _WARNING_FACTOR
+        self._reported_late = 0
 
     def check(self) -> None:
         """Warn of what is new."""
@@ -46,24 +46,24 @@ class Cautions:
                 case = "the prefix, which is case-sensitive" if name.startswith("s3://") else "the path"
                 self._warn(f"{name}: no log file, or only empty ones; check {case}")
         wrong = self._stream.counts.wrong_clock - self._before.wrong_clock
-        if wrong >= self._enough:
-            self._enough = wrong * _MANY
+        if wrong >= self._clock_threshold:
+            self._clock_threshold = wrong * _WARNING_FACTOR
             self._warn(
                 f"{wrong:,} records have a time that cannot be true, such as one in the future. They got the time of "
                 "records near them, so their incidents show wrong times. Check the clock of this machine, which says "
                 f"{format_timestamp(self._clock())}, and that of the log's writer"
             )
-        self._tell_late(self._told_late * _MANY)
+        self._warn_of_late_events(self._reported_late * _WARNING_FACTOR)
 
     def finish(self) -> None:
         """Warn of what is new, and of the total of late events."""
         self.check()
-        self._tell_late(0)
+        self._warn_of_late_events(0)
 
-    def _tell_late(self, least: int) -> None:
+    def _warn_of_late_events(self, threshold: int) -> None:
         late = self._stream.counts.late - self._before.late
-        if self._follow and late > self._told_late and late >= least:
-            self._told_late = late
+        if self._follow and late > self._reported_late and late >= threshold:
+            self._reported_late = late
             self._warn(explain_lateness(late, follow=True))
 
 

@@ -14,14 +14,14 @@ from sightline_core.outputs.times import format_timestamp
 from sightline_secops.model.incidents import Incident
 from sightline_secops.runtime.health import SERVICE, list_tags
 from sightline_secops.runtime.text import describe_finding
-from sightline_secops.sigma.plain_text import disarm
+from sightline_secops.sigma.plain_text import to_plain_text
 
 if TYPE_CHECKING:
     from sightline_secops.runtime.findings import Finding
     from sightline_secops.runtime.outbox import Item
 
-_LONGEST_TEXT = 4000
-_LOGGED_STEPS = 20
+_MAX_TEXT_LENGTH = 4000
+_MAX_LOGGED_STEPS = 20
 
 
 def build_log(item: Item, env: str, now: float) -> dict[str, Any]:
@@ -29,7 +29,7 @@ def build_log(item: Item, env: str, now: float) -> dict[str, Any]:
     finding = item.finding
     details = asdict(finding) | {"start": format_timestamp(finding.start), "end": format_timestamp(finding.end)}
     if isinstance(finding, Incident):
-        strongest = sorted(details["timeline"], key=lambda step: -step["score"])[:_LOGGED_STEPS]
+        strongest = sorted(details["timeline"], key=lambda step: -step["score"])[:_MAX_LOGGED_STEPS]
         details["timeline"] = sorted(strongest, key=lambda step: step["start"])
     return {
         "ddsource": "sightline",
@@ -45,14 +45,14 @@ def build_log(item: Item, env: str, now: float) -> dict[str, Any]:
 
 def build_event(finding: Finding, env: str, now: float) -> dict[str, Any]:
     """Return the body of `POST /api/v1/events`."""
-    text = disarm("\n".join(describe_finding(finding, steps=5)))
+    text = to_plain_text("\n".join(describe_finding(finding, steps=5)))
     if isinstance(finding, Incident):
         tags = [f"severity:{finding.severity}", *(f"technique:{technique.id}" for technique in finding.techniques[:10])]
     else:
         tags = [f"severity:{finding.level}", f"rule:{finding.rule}"]
     return {
         "title": _write_title(finding),
-        "text": text if len(text) <= _LONGEST_TEXT else text[: _LONGEST_TEXT - 1] + "…",
+        "text": text if len(text) <= _MAX_TEXT_LENGTH else text[: _MAX_TEXT_LENGTH - 1] + "…",
         "date_happened": int(now),
         "alert_type": _choose_level(finding),
         "aggregation_key": finding.id[:100],
@@ -63,8 +63,10 @@ def build_event(finding: Finding, env: str, now: float) -> dict[str, Any]:
 def _write_title(finding: Finding) -> str:
     """Return a line that names the actor. Monitors quote it, so it must be safe in their messages."""
     if isinstance(finding, Incident):
-        return disarm(flat(f"Incident {finding.id}: {finding.title}", 300))
-    return disarm(flat(f"Sigma rule matched ({finding.id}): {finding.title}: {finding.actor or 'other actors'}", 300))
+        return to_plain_text(flat(f"Incident {finding.id}: {finding.title}", 300))
+    return to_plain_text(
+        flat(f"Sigma rule matched ({finding.id}): {finding.title}: {finding.actor or 'other actors'}", 300)
+    )
 
 
 def _choose_level(finding: Finding) -> str:

@@ -10,7 +10,7 @@ from typing import Any
 from sightline_core.outputs import shell
 from sightline_datadog.monitors import build_monitor
 from sightline_secops.runtime.health import REJECTED, RUNNING, SERVICE, SILENCE
-from sightline_secops.sigma.plain_text import disarm
+from sightline_secops.sigma.plain_text import to_plain_text
 
 
 def render_monitors(env: str, handles: Sequence[str], silence_s: float, folder: Path) -> dict[str, str]:
@@ -22,7 +22,7 @@ def render_monitors(env: str, handles: Sequence[str], silence_s: float, folder: 
         silence_s: How old the newest event of a source may be.
         folder: The detector's state folder.
     """
-    explain = disarm(shell.command("sightline", "secops", "explain", "--state", folder))
+    explain = to_plain_text(shell.command("sightline", "secops", "explain", "--state", folder))
     tags = [f"env:{env}", f"service:{SERVICE}"]
     scope = ",".join(tags)
 

@@ -8,7 +8,7 @@ from sightline_core.durations import format_duration
 from sightline_core.outputs import shell
 from sightline_core.outputs.times import format_date
 from sightline_core.quantities import count_of
-from sightline_secops.detection.incident_budget import ALIKE
+from sightline_secops.detection.incident_budget import MAX_SIMILAR_INCIDENTS
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -19,7 +19,10 @@ if TYPE_CHECKING:
 
 
 def explain_status(incident: Incident, state: State, load_detector: Callable[[], Detector]) -> list[str]:
-    """Return sentences; none for a raised incident. The settings are those of the last run, and may have changed."""
+    """Return why an incident did not notify, and what to do; nothing for a raised one.
+
+    The rules are those of `detection.incident_budget`. The settings are those of the last run, and may have changed.
+    """
     settings = state.read_settings()
     match incident.status:
         case "shadow":
@@ -55,7 +58,7 @@ def _explain_budget(incident: Incident, granted: list[str], size: int) -> list[s
     advice = "If such incidents should notify, raise --budget; if the others are expected work, give feedback on them."
     if len(granted) >= size:
         why = "That is all of it."
-    elif (alike := granted.count(action)) >= ALIKE:
+    elif (alike := granted.count(action)) >= MAX_SIMILAR_INCIDENTS:
         why = f"{alike} were about the same action, `{action}`. With any budget, another needs four times their score."
         advice = "If those are expected work, give feedback on them."
     else:

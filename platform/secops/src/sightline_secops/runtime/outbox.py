@@ -38,14 +38,14 @@ class Outbox:
         if datadog and finding.end >= self._state.read_note("created") - HISTORY_S:
             channels += ["logs", "events"] if notify else ["logs"]
         for channel in channels:
-            self._put(channel, Item(finding, notify))
+            self.put(channel, Item(finding, notify))
 
-    def peek(self, channel: Channel, most: int) -> list[Item]:
+    def peek(self, channel: Channel, limit: int) -> list[Item]:
         """Return the next items, first those that notify."""
         query = "SELECT id, notify FROM outbox WHERE channel = ? ORDER BY notify = 0, rowid LIMIT ?"
         self._database.execute("BEGIN")
         with self._database:
-            rows = self._database.execute(query, (channel, most)).fetchall()
+            rows = self._database.execute(query, (channel, limit)).fetchall()
             return [Item(found, notify > 0) for name, notify in rows if (found := read_finding(self._state, name))]
 
     def remove(self, channel: Channel, items: Iterable[Item]) -> None:
@@ -56,16 +56,13 @@ class Outbox:
             self._database.executemany(f"DELETE FROM outbox {where} AND revision <= ?", rows)  # noqa: S608 - a constant
             self._database.executemany(f"UPDATE outbox SET notify = 0 {where} AND notify <= ?", rows)  # noqa: S608 - as above
 
-    def put_back(self, channel: Channel, item: Item) -> None:
-        """Undo `remove`."""
-        self._put(channel, item)
-
     def count(self, channels: Iterable[Channel]) -> int:
         """Return how many items wait."""
         counts = dict(self._database.execute("SELECT channel, count(*) FROM outbox GROUP BY channel"))
         return sum(counts.get(channel, 0) for channel in channels)
 
-    def _put(self, channel: Channel, item: Item) -> None:
+    def put(self, channel: Channel, item: Item) -> None:
+        """Add an item to one channel, which also undoes `remove`."""
         # `notify` is the last revision that asked for a notification, or 0.
         revision = item.finding.revision
         self._database.execute(

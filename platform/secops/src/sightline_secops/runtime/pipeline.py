@@ -21,9 +21,9 @@ from sightline_secops.events.stream import EventStream
 from sightline_secops.runtime.feedback_journal import Journal
 from sightline_secops.runtime.findings import delete_oldest, read_finding, save_finding
 from sightline_secops.runtime.health import Health
-from sightline_secops.runtime.input_warnings import Cautions, explain_new_budget, explain_widening
+from sightline_secops.runtime.input_warnings import InputWarnings, explain_new_budget, explain_widening
 from sightline_secops.runtime.outbox import Outbox
-from sightline_secops.runtime.reader.messages import KEPT_REJECTED, Opening
+from sightline_secops.runtime.reader.messages import MAX_REJECTED_RECORDS, OpenRequest
 from sightline_secops.runtime.reader.stream import RemoteStream
 from sightline_secops.sigma.matches import Match
 
@@ -97,11 +97,11 @@ class Pipeline:
         given: dict[str, Any] = {"budget": options.budget, "shadow_s": options.shadow_s}
         earlier = state.read_settings()
         self.settings = replace(earlier, **{key: each for key, each in given.items() if each is not None})
-        self.rejected: deque[dict[str, str]] = deque(state.read_note("rejected", []), KEPT_REJECTED)
+        self.rejected: deque[dict[str, str]] = deque(state.read_note("rejected", []), MAX_REJECTED_RECORDS)
         self._detector = Detector(self.settings, state.read_snapshot("detector"))
         self.stream = self._open_stream(process)
         self._before = replace(self.stream.counts)
-        self._cautions = Cautions(self.stream, warn, clock, follow=options.follow)
+        self._warnings = InputWarnings(self.stream, warn, clock, follow=options.follow)
         if matcher and (saved := state.read_snapshot("sigma")):
             matcher.restore(saved)
         self._journal = Journal(state.folder)
@@ -156,7 +156,7 @@ class Pipeline:
                 yield saves
             else:
                 self._pending |= {each.id: each for each in self._detector.finish()}
-        self._cautions.finish()
+        self._warnings.finish()
         self.health = replace(self.health, rejected=self.counts.broken)
         self._save()
         yield True
@@ -164,7 +164,9 @@ class Pipeline:
     def _open_stream(self, process: ReadingProcess | None) -> EventStream | RemoteStream:
         options, saved = self._options, self._state.read_snapshot("stream")
         if process:
-            return RemoteStream(process, Opening(options.inputs, options.follow, options.since, saved), self._reject)
+            return RemoteStream(
+                process, OpenRequest(options.inputs, options.follow, options.since, saved), self._reject
+            )
         return EventStream(
             options.inputs,
             follow=options.follow,
@@ -194,7 +196,7 @@ class Pipeline:
         self._pending |= {incident.id: incident for incident in incidents}
         self._has_news |= bool(incidents)
         self._take_matches()
-        self._cautions.check()
+        self._warnings.check()
         if self.stream.problem != self._problem:
             self._problem = self.stream.problem
             self._warn(f"{self._problem}; trying again" if self._problem else "all inputs can be read again")

@@ -54,13 +54,13 @@ def count_statuses(statuses: Iterable[str]) -> str:
 def describe_feedback(entry: Entry, now: float) -> list[str]:
     """Return the last entry of some feedback."""
     given = entry.feedback
-    standing = "revoked" if entry.did == "revoke" else "active" if now < given.expires else "expired"
+    status = "revoked" if entry.did == "revoke" else "active" if now < given.expires else "expired"
     places = f"in {', '.join(place or '(no place)' for place in given.places)}" if given.places else "anywhere"
     marks = f", also if marked {', '.join(given.marks)}" if given.marks else ""
     networks = "from its usual networks" + (f" and those of {', '.join(given.addresses)}" if given.addresses else "")
     lines = [
         (
-            f"{given.id}  {standing}  {given.actor}, "
+            f"{given.id}  {status}  {given.actor}, "
             f"given {format_timestamp(given.start)}, until {format_timestamp(given.expires)}"
         ),
         f"  expected: {', '.join(given.actions)}; {places}, {networks}{marks}",
@@ -105,8 +105,8 @@ def _describe_step(step: Step) -> Iterator[str]:
     more = step.target_count - len(step.targets)
     targets = ", ".join(filter(None, step.targets)) + (f" and {more} more" if more > 0 else "")
     facts = {"on": targets, "in": step.place, "from": step.address, "as": " > ".join(step.via), "with": step.agent}
-    if told := "; ".join(f"{word} {text}" for word, text in facts.items() if text):
-        yield f"      {told}"
+    if details := "; ".join(f"{word} {text}" for word, text in facts.items() if text):
+        yield f"      {details}"
     if step.parameters:
         yield f"      {step.parameters}"
     yield f"      event {step.event_id}" + (f" at {step.origin}" if step.origin else "")

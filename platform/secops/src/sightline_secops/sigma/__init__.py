@@ -1,1 +1,1 @@
-"""Known bad: Sigma rules, run on raw records or converted to Datadog's detection rules."""
+"""Sigma rules, run on raw records or converted to Datadog's detection rules."""

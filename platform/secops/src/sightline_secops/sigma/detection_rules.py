@@ -30,7 +30,7 @@ from sigma.types import (
 
 from sightline_datadog.names import normalize_tag
 from sightline_secops.model.events import Source
-from sightline_secops.sigma.plain_text import disarm
+from sightline_secops.sigma.plain_text import to_plain_text
 from sightline_secops.sigma.rules import Rule, Skipped, describe_error
 from sightline_secops.sigma.sources import find_paths
 
@@ -70,13 +70,13 @@ def convert_rule(rule: Rule) -> dict[str, Any]:
     backend, state = _Backend(), ConversionState()
     backend.source = rule.source
     query = backend.convert_condition_group(rule.condition, state)
-    head = SigmaRule(title=disarm(rule.title), logsource=SigmaLogSource(service=log), detection=None)
+    head = SigmaRule(title=to_plain_text(rule.title), logsource=SigmaLogSource(service=log), detection=None)
     body: dict[str, Any] = json.loads(backend.finalize_query_siem_rule(head, query, 0, state))
     body["queries"][0] |= {"name": "a", "groupByFields": [actor]}
     body["cases"][0]["status"] = "info" if rule.level == "informational" else rule.level
     notes = {"False positives": "; ".join(rule.false_positives), "Author": rule.author, "Sigma rule": rule.id}
     lines = [rule.description or rule.title, *(f"{name}: {text}" for name, text in notes.items() if text)]
-    body["message"] = disarm("\n\n".join(lines))
+    body["message"] = to_plain_text("\n\n".join(lines))
     tags = (normalize_tag(tag.replace(".", ":", 1)) for tag in rule.tags)
     body["tags"] = [f"source:{log}", "format:sigma", *filter(None, tags)]
     return body

@@ -18,8 +18,8 @@ from sightline_secops.sigma.matches import MAX_ACTORS, Match
 from sightline_secops.sigma.rules import Rule, Skipped, describe_error
 from sightline_secops.sigma.sql import SCHEMA, clean, to_sql
 
-_MOST_RECORDS = 4000
-_MOST_CHARACTERS = 8_000_000
+_MAX_BATCH_RECORDS = 4000
+_MAX_BATCH_CHARACTERS = 8_000_000
 _KEPT_DAYS = 7
 _SESSION = re.compile(r"arn:[^/]+:assumed-role/([^/]+)/(?!(?:i-[0-9a-f]+|[0-9a-f]{32})\Z).+")
 """Not those of EC2 instances and ECS tasks: a fleet is one actor."""
@@ -80,7 +80,7 @@ class Matcher:
                 text = value if value.isascii() and "\0" not in value else clean(value)
                 batch.rows.append((field, text.lower(), text, index))
                 batch.characters += len(text)
-        if index >= _MOST_RECORDS or batch.characters > _MOST_CHARACTERS:
+        if index >= _MAX_BATCH_RECORDS or batch.characters > _MAX_BATCH_CHARACTERS:
             self._run(batch)
 
     def take(self) -> list[Match]:

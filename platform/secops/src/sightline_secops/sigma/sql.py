@@ -38,8 +38,8 @@ CREATE INDEX by_value ON fields (field, folded, record);
 
 _WILDCARDS = {SpecialChars.WILDCARD_MULTI: "*", SpecialChars.WILDCARD_SINGLE: "?"}
 _LITERAL = str.maketrans({"*": "[*]", "?": "[?]", "[": "[[]"})
-_LONGEST_PATTERN = 10_000
-_WIDEST = 50
+_MAX_PATTERN_LENGTH = 10_000
+_MAX_OR_OPERANDS = 50
 
 
 def to_sql(condition: Any, number_field: Callable[[str | None], int]) -> str:
@@ -67,7 +67,7 @@ class _Backend(sqliteBackend):  # type: ignore[misc]
 
     def convert_condition_or(self, cond: Any, state: Any) -> Any:
         # SQLite limits the depth of an expression, and a list of indicators can have thousands of values.
-        if len(cond.args) > _WIDEST:
+        if len(cond.args) > _MAX_OR_OPERANDS:
             half = len(cond.args) // 2
             cond = ConditionOR([ConditionOR(cond.args[:half]), ConditionOR(cond.args[half:])])
         return super().convert_condition_or(cond, state)
@@ -116,8 +116,8 @@ def _test_text(value: Any, *, anywhere: bool) -> str:
     if anywhere or value.contains_special():
         text = "".join(part.translate(_LITERAL) if isinstance(part, str) else _WILDCARDS[part] for part in value.s)
         operator, text = "GLOB", f"*{text}*" if anywhere else text
-        if len(text) > _LONGEST_PATTERN:
-            raise NotImplementedError(f"a value with wildcards has more than {_LONGEST_PATTERN} characters")
+        if len(text) > _MAX_PATTERN_LENGTH:
+            raise NotImplementedError(f"a value with wildcards has more than {_MAX_PATTERN_LENGTH} characters")
     else:
         operator, text = "=", "".join(value.s)
     if isinstance(value, SigmaCasedString):

@@ -3,16 +3,13 @@
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from functools import cache, partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from wrapt import register_post_import_hook
 
 from sightline_telemetry import logs, scope, shutdown
 from sightline_telemetry.frameworks import jobs, web
-from sightline_telemetry.frameworks.patches import around
-
-if TYPE_CHECKING:
-    from sightline_telemetry.telemetry import Active
+from sightline_telemetry.frameworks.patches import Active, around
 
 # A function that runs for each request: its module, class and name, and the protocol of the app.
 _SERVERS = (
@@ -27,7 +24,7 @@ _SERVERS = (
 
 
 @cache
-def install(active: "Active") -> None:
+def install(active: Active) -> None:
     """Register the hooks, once; `active` returns the telemetry of the process."""
     hooks: dict[str, Callable[[Active, Any], None]] = {
         "celery": jobs.patch_celery,
@@ -60,14 +57,14 @@ def install(active: "Active") -> None:
         return original(pool, run)
 
 
-def _run_hook(hook: Callable[["Active", Any], None], active: "Active", module: Any) -> None:
+def _run_hook(hook: Callable[[Active, Any], None], active: Active, module: Any) -> None:
     try:
         hook(active, module)
     except (AttributeError, ImportError) as error:  # another version: the program must still start
         logs.get_logger(__name__).warning("library not instrumented", library=module.__name__, reason=str(error))
 
 
-def _patch_uvicorn(active: "Active", module: Any) -> None:
+def _patch_uvicorn(active: Active, module: Any) -> None:
     around(module.Config, "configure_logging")(logs.restore_after)
     logs.restore()
 
@@ -80,7 +77,7 @@ def _patch_uvicorn(active: "Active", module: Any) -> None:
             shutdown.run_limited(active().flush)
 
 
-def _warn_without_app(owner: str, name: str, protocol: str, active: "Active", module: Any) -> None:
+def _warn_without_app(owner: str, name: str, protocol: str, active: Active, module: Any) -> None:
     @around(getattr(module, owner), name)
     def serve(original: Any, *args: Any, **kwargs: Any) -> Any:
         if not active().reporter.has_app and active().settings.mode != "none":

@@ -8,14 +8,11 @@ from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager, nullcontext
 from contextvars import ContextVar
 from importlib import import_module
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_telemetry import logs, scope, shutdown
-from sightline_telemetry.frameworks.patches import around
+from sightline_telemetry.frameworks.patches import Active, ProcessTelemetry, around
 from sightline_telemetry.frameworks.web import is_patched_by_ddtrace
-
-if TYPE_CHECKING:
-    from sightline_telemetry.telemetry import Active, Telemetry
 
 CARRIER_KEY = "sightline"
 """The header of Celery's messages, and the key in `meta` of RQ's jobs."""
@@ -27,7 +24,7 @@ def _read_carrier(value: object) -> dict[str, str]:
 
 
 @contextmanager
-def _run_job(telemetry: "Telemetry", name: str, carrier: dict[str, str], *, has_span: bool) -> Iterator[None]:
+def _run_job(telemetry: ProcessTelemetry, name: str, carrier: dict[str, str], *, has_span: bool) -> Iterator[None]:
     tracing = telemetry.tracing
     kind = telemetry.traffic_of(carrier) if carrier else scope.traffic()  # an eager task has no message
     with nullcontext() if has_span else tracing.span(name, kind="consumer", parent=tracing.extract(carrier)):
@@ -38,7 +35,7 @@ def _run_job(telemetry: "Telemetry", name: str, carrier: dict[str, str], *, has_
             yield
 
 
-def patch_celery(active: "Active", _module: Any) -> None:
+def patch_celery(active: Active, _module: Any) -> None:
     """Trace tasks by the tracer's integration, and keep the JSON logs, whose handler a worker removes."""
     signals = import_module("celery.signals")
     around(import_module("celery.app.log").Logging, "setup_logging_subsystem")(logs.restore_after)
@@ -62,7 +59,7 @@ def patch_celery(active: "Active", _module: Any) -> None:
     signals.task_postrun.connect(end, weak=False)
 
 
-def patch_rq(active: "Active", rq: Any) -> None:
+def patch_rq(active: Active, rq: Any) -> None:
     """Trace jobs, for which OpenTelemetry has no integration, and send their telemetry before their process ends."""
 
     @around(rq.Queue, "create_job")

@@ -1,8 +1,39 @@
-"""Wraps functions of other libraries."""
+"""Wraps functions of other libraries, and declares what the wrappers need."""
 
 import functools
-from collections.abc import Callable
-from typing import Any
+from collections.abc import Callable, Mapping
+from typing import Any, Protocol
+
+from sightline_telemetry.request import Reporter
+from sightline_telemetry.settings import Settings
+from sightline_telemetry.tracing import Tracing
+from sightline_telemetry.traffic_tokens import TrafficKind
+
+
+class ProcessTelemetry(Protocol):
+    """The part of `Telemetry` that hooks use."""
+
+    settings: Settings
+    tracing: Tracing
+    reporter: Reporter
+
+    def instrument_wsgi(self, app: Any) -> Any:
+        """Return the WSGI app with the middleware."""
+
+    def instrument_asgi(self, app: Any) -> Any:
+        """Return the ASGI app with the middleware."""
+
+    def inject(self) -> dict[str, str]:
+        """Return the current context as a carrier."""
+
+    def traffic_of(self, carrier: Mapping[str, str]) -> TrafficKind:
+        """Return the kind of traffic of a carrier."""
+
+    def flush(self) -> None:
+        """Send the buffered spans and metrics."""
+
+
+Active = Callable[[], ProcessTelemetry]
 
 
 def around(owner: Any, name: str) -> Callable[[Callable[..., Any]], None]:

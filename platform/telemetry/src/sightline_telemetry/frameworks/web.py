@@ -3,16 +3,13 @@
 import sys
 from collections.abc import Iterator
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_telemetry import logs, routes
 from sightline_telemetry.asgi import AsgiMiddleware, read_path
-from sightline_telemetry.frameworks.patches import around
+from sightline_telemetry.frameworks.patches import Active, around
 from sightline_telemetry.middleware import FindRoute, RequestMiddleware
 from sightline_telemetry.request import Reporter, current_request
-
-if TYPE_CHECKING:
-    from sightline_telemetry.telemetry import Active
 
 _MAX_LAYERS = 50
 
@@ -145,7 +142,7 @@ def patch_routes(*classes: type) -> None:
         around(owner, "handle")(handle)
 
 
-def patch_django(active: "Active", module: Any) -> None:
+def patch_django(active: Active, module: Any) -> None:
     """Let Django tell the request its route, and the exception that it turns into status 500."""
     active().reporter.has_app = True
 
@@ -164,12 +161,12 @@ def patch_django(active: "Active", module: Any) -> None:
     sys.modules["django.core.signals"].got_request_exception.connect(failed, weak=False)
 
 
-def patch_django_wsgi(active: "Active", module: Any) -> None:
+def patch_django_wsgi(active: Active, module: Any) -> None:
     """Instrument each WSGI application of Django, also one that exists already."""
     around(module.WSGIHandler, "__call__")(partial(_call_django, active().instrument_wsgi))
 
 
-def patch_django_asgi(active: "Active", module: Any) -> None:
+def patch_django_asgi(active: Active, module: Any) -> None:
     """Instrument each ASGI application of Django, also one that exists already."""
     around(module.ASGIHandler, "handle")(partial(_call_django, active().instrument_asgi))
 

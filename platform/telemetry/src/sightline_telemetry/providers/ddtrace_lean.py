@@ -64,8 +64,8 @@ def remove_unneeded_wrappers(flask: ModuleType) -> None:
 def remove_exit_handlers() -> None:
     """Restore the handlers that ddtrace wraps: its tracer stops at the signal.
 
-    The spans of a graceful shutdown, such as of requests that gunicorn still answers, would be lost. `exits` sends the
-    buffered ones.
+    The spans of a graceful shutdown, such as of requests that gunicorn still answers, would be lost. `shutdown` sends
+    the buffered ones.
     """
     if threading.current_thread() is not threading.main_thread():
         return  # ddtrace installs none then

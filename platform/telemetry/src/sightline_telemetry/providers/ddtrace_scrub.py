@@ -5,7 +5,7 @@ from typing import Any
 from ddtrace.trace import TraceFilter
 
 from sightline_telemetry import scope, scrub
-from sightline_telemetry.health import is_health
+from sightline_telemetry.health import is_health_check
 from sightline_telemetry.providers.call_names import CallNames
 from sightline_telemetry.routes import from_template
 
@@ -47,7 +47,7 @@ class ScrubbingFilter(TraceFilter):  # type: ignore[misc]  # ddtrace ships no ty
         kept = []
         for span in trace:
             root = span._local_root  # noqa: SLF001 - no public way
-            if is_health(root.get_tag("flask.url_rule")) or (in_health_check and root.span_type != "web"):
+            if is_health_check(root.get_tag("flask.url_rule")) or (in_health_check and root.span_type != "web"):
                 continue
             if span.resource == span.name and span.get_tag("component") == "urllib3":
                 span.resource = self._calls.name(span.get_tag("http.method") or "", span.get_tag("http.url") or "")
@@ -79,5 +79,5 @@ def _scrub_span(span: Any) -> None:
             span.set_tag(key, cleaned)
     for key, number in span.get_metrics().items():
         # Numeric tags are sent as metrics of the span and may contain a card number, too.
-        if number > scrub.SMALLEST_CARD and isinstance(cleaned_number := scrub.number(key, number), str):
+        if number > scrub.MIN_CARD_NUMBER and isinstance(cleaned_number := scrub.number(key, number), str):
             span.set_tag(key, cleaned_number)  # set_tag also removes the metric of this name

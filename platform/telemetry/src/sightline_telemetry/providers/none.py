@@ -4,7 +4,8 @@ Requests keep the caller's IDs, so that no parent is missing in the caller's tra
 generated. Uses non-recording spans of the OpenTelemetry API, without the SDK.
 """
 
-from collections.abc import Iterator, Mapping, Sequence
+import secrets
+from collections.abc import Iterator, Sequence
 from contextlib import AbstractContextManager, ExitStack, contextmanager, nullcontext
 from typing import TYPE_CHECKING, Any
 
@@ -12,9 +13,9 @@ from opentelemetry import context as otel_context
 from opentelemetry import trace
 from opentelemetry.trace import NonRecordingSpan, SpanContext, TraceFlags
 
-from sightline_telemetry.ids import SpanIds, new_span_id, new_trace_id
+from sightline_telemetry.ids import SpanIds
 from sightline_telemetry.middleware import Body
-from sightline_telemetry.propagation import CONTEXT_KEYS, create_propagator
+from sightline_telemetry.propagation import CONTEXT_KEYS
 from sightline_telemetry.providers.otel_context import OtelContext
 from sightline_telemetry.tracing import Attributes, AttributeValue, Kind, RemoteContext
 
@@ -43,9 +44,6 @@ class NoTracing(OtelContext):
 
     library = ""
 
-    def __init__(self) -> None:
-        self._propagator = create_propagator()
-
     @contextmanager
     def span(
         self,
@@ -62,8 +60,8 @@ class NoTracing(OtelContext):
         context = trace.get_current_span(base).get_span_context()
         if not context.is_valid:
             context = SpanContext(
-                trace_id=new_trace_id(),
-                span_id=new_span_id(),
+                trace_id=secrets.randbits(128) or 1,  # 0 is invalid
+                span_id=secrets.randbits(64) or 1,
                 is_remote=False,
                 # Services that we call should still record their spans.
                 trace_flags=TraceFlags(TraceFlags.SAMPLED),
@@ -87,16 +85,6 @@ class NoTracing(OtelContext):
     def suppress_tracing(self) -> AbstractContextManager[None]:
         """Do nothing."""
         return nullcontext()
-
-    def inject(self, carrier: dict[str, str]) -> None:
-        """Write the current IDs."""
-        self._propagator.inject(carrier)
-
-    def extract(self, carrier: Mapping[str, str]) -> RemoteContext:
-        """Read W3C or Datadog headers."""
-        native = self._propagator.extract(dict(carrier), otel_context.Context())
-        context = trace.get_current_span(native).get_span_context()
-        return RemoteContext(SpanIds.of(context.trace_id, context.span_id), dict(carrier), native)
 
     def instrument_flask(self, app: "Flask") -> None:
         """Set the IDs of every request."""

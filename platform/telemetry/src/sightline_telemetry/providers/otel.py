@@ -6,7 +6,6 @@ from contextlib import contextmanager
 from functools import cache
 from typing import TYPE_CHECKING, Any
 
-from opentelemetry import context as otel_context
 from opentelemetry import propagate, trace
 from opentelemetry.instrumentation.utils import suppress_instrumentation
 from opentelemetry.metrics import NoOpMeterProvider, get_meter_provider
@@ -18,7 +17,6 @@ from opentelemetry.trace import Link, Span, SpanKind, Status, StatusCode
 from sightline_telemetry.health import EXCLUDED_URLS
 from sightline_telemetry.ids import SpanIds
 from sightline_telemetry.logs import get_logger
-from sightline_telemetry.propagation import create_propagator
 from sightline_telemetry.providers.call_names import CallNames
 from sightline_telemetry.providers.otel_context import OtelContext
 from sightline_telemetry.providers.otel_scrub import ScrubbingExporter
@@ -139,7 +137,7 @@ class OtelTracing(OtelContext):
         self._processor = _Processor(ScrubbingExporter(exporter))
         self._provider.add_span_processor(self._processor)
         self._tracer = self._provider.get_tracer("sightline_telemetry")
-        self._propagator = create_propagator()
+        super().__init__()
         propagate.set_global_textmap(self._propagator)
         self._no_metrics = NoOpMeterProvider()
         self._providers: dict[str, Any] = {"tracer_provider": self._provider, "meter_provider": self._no_metrics}
@@ -190,27 +188,16 @@ class OtelTracing(OtelContext):
         with suppress_instrumentation():
             yield
 
-    def inject(self, carrier: dict[str, str]) -> None:
-        """Write W3C and Datadog headers."""
-        self._propagator.inject(carrier)
-
-    def extract(self, carrier: Mapping[str, str]) -> RemoteContext:
-        """Read W3C or Datadog headers."""
-        native = self._propagator.extract(dict(carrier), otel_context.Context())
-        context = trace.get_current_span(native).get_span_context()
-        return RemoteContext(SpanIds.of(context.trace_id, context.span_id), dict(carrier), native)
-
     def instrument_flask(self, app: "Flask") -> None:
-        """Trace requests by the Flask instrumentation, without its metrics: `middleware` records our own."""
+        """Trace requests by the Flask instrumentation, without its metrics: `request` records our own."""
         from opentelemetry.instrumentation.flask import FlaskInstrumentor
 
         FlaskInstrumentor.instrument_app(  # type: ignore[no-untyped-call]  # contrib leaves it untyped
             app,
             request_hook=_set_span_name,
-            tracer_provider=self._provider,
-            meter_provider=self._no_metrics,
             excluded_urls=EXCLUDED_URLS,
             enable_commenter=False,
+            **self._providers,
         )
 
     def wrap_wsgi(self, app: Any) -> Any:

@@ -65,6 +65,6 @@ def _value(key: str, value: AttributeValue) -> AttributeValue:
         return scrub.attribute(key, value)
     if isinstance(value, (list, tuple)):
         return [scrub.attribute(key, item) if isinstance(item, str) else item for item in value]
-    if isinstance(value, (int, float)) and value > scrub.SMALLEST_CARD:
+    if isinstance(value, (int, float)) and value > scrub.MIN_CARD_NUMBER:
         return scrub.number(key, value)
     return value

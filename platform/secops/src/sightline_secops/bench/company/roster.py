@@ -64,7 +64,7 @@ def draw_pod_address(random: Random) -> str:
     return f"10.20.{random.randrange(48)}.{random.randrange(4, 255)}"
 
 
-class Recruiter:
+class ActorFactory:
     """Invents actors for a run of `days` from the time `start`."""
 
     def __init__(self, random: Random, start: float, days: int) -> None:
@@ -78,7 +78,7 @@ class Recruiter:
         self._numbers = random.sample(range(1, 1000), 999)
         self._shoppers = (1 + 0.6 * np.sin((self._hours - 11) * np.pi / 12)) * (1 + 0.01 * self._hours / 24)
 
-    def hire_all(self, teams: tuple[str, ...], customers: int) -> list[Actor]:
+    def create_all(self, teams: tuple[str, ...], customers: int) -> list[Actor]:
         """Return everybody."""
         actors = []
         for team in teams:
@@ -86,7 +86,7 @@ class Recruiter:
             if team == PLATFORM:
                 roles = ["operator"] * (3 + len(teams) // 2) + ["security"] * 3 + ["analyst"]
             offset = self._random.choice(_UTC_OFFSETS)
-            actors += [self._hire_person(role, team, offset, number) for number, role in enumerate(roles)]
+            actors += [self._create_person(role, team, offset, number) for number, role in enumerate(roles)]
             names = _SERVICES[: self._random.randint(3, len(_SERVICES))]
             actors += [self.start_program(f"{team}-{name}", "service", team) for name in names]
             actors += [self._schedule_job(f"{team}-{name}", team) for name in ("export", "cleanup")]
@@ -116,7 +116,7 @@ class Recruiter:
         presence = load * bursts * self._noise.lognormal(0, 0.25, len(self._hours)) * (self._hours >= since)
         return Actor(name, role, team, presence, addresses, restarts * replicas, replicas)
 
-    def _hire_person(self, role: str, team: str, offset: int, number: int) -> Actor:
+    def _create_person(self, role: str, team: str, offset: int, number: int) -> Actor:
         random, days = self._random, self._days + 2
         offset = offset if random.random() < 0.75 else random.choice(_UTC_OFFSETS)
         addresses = [self._offices[offset], self._vpn, draw_address(random)]

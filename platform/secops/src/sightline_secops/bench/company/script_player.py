@@ -1,4 +1,4 @@
-"""Plays scripts: single stories, such as an attack or a chore, request by request."""
+"""Plays scripts: single stories, such as an attack or a rare task, request by request."""
 
 from __future__ import annotations
 
@@ -58,9 +58,9 @@ class Stage:
         hour = self.random.choice(fitting if fitting and when != "any" else self._hours)
         self.now = self._start + HOUR * (hour + self.random.random())
 
-    def wait(self, shortest: float, longest: float) -> None:
+    def wait(self, min_s: float, max_s: float) -> None:
         """Let some seconds pass."""
-        self.now += self.random.uniform(shortest, longest)
+        self.now += self.random.uniform(min_s, max_s)
 
     def draw_outsider(self) -> str:
         """Return a new public address, of the providers that employees and customers use."""

@@ -10,9 +10,9 @@ PIECE = 1 << 16
 _FIRST_PIECE = 1 << 13
 """Small, because a log is first opened only to look at its start."""
 _GZIP = b"\x1f\x8b"
-_LAYERS = 2
+_MAX_GZIP_LAYERS = 2
 """Firehose may compress what CloudWatch Logs has already compressed."""
-_OTHERS = {
+_UNSUPPORTED_FORMATS = {
     b"PK\x03\x04": "a zip archive",
     b"\x28\xb5\x2f\xfd": "compressed with zstd",
     b"\xfd7zX": "compressed with xz",
@@ -36,7 +36,7 @@ class Decoder:
         self.taken = 0
         self.damage = ""
         self._open_members = 0
-        self._pieces = self._decode(self._count(read), _LAYERS)
+        self._pieces = self._decode(self._count(read), _MAX_GZIP_LAYERS)
 
     @property
     def is_cut(self) -> bool:
@@ -67,7 +67,7 @@ class Decoder:
         if layers and start.startswith(_GZIP):
             self.plain = False
             yield from self._decode(self._gunzip(start, pieces), layers - 1)
-        elif other := next((what for magic, what in _OTHERS.items() if start.startswith(magic)), ""):
+        elif other := next((what for magic, what in _UNSUPPORTED_FORMATS.items() if start.startswith(magic)), ""):
             self.damage = f"the file is {other}; only JSON is read, plain or with gzip"
         elif encoding := _find_encoding(start):
             self.plain = False

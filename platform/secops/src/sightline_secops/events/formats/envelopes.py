@@ -34,7 +34,7 @@ _BESIDE_LINES = frozenset(
     | {"@timestamp", "@logStream", "@log", "@ptr", "stream", "time", "date", "attrs", "kubernetes", "docker", "_p"}
 )
 """What a shipper adds to a line. The message of a service's own record is never unwrapped: users may control it."""
-_DEEPEST = 6
+_MAX_DEPTH = 6
 
 
 class Record(NamedTuple):
@@ -54,21 +54,23 @@ def are_bare(values: Iterable[tuple[object, str]]) -> bool:
     return True
 
 
-def unwrap(value: object, origin: str, found: list[Record | Rejected], depth: int = 0) -> None:
-    """Append the records in a JSON value to `found`."""
+def unwrap(value: object, origin: str, records: list[Record | Rejected], depth: int = 0) -> None:
+    """Append the records in a JSON value to `records`."""
     if isinstance(value, dict):
-        inner = None if "eventName" in value or "auditID" in value or depth > _DEEPEST else _open(value)
+        inner = None if "eventName" in value or "auditID" in value or depth > _MAX_DEPTH else _open(value)
         if inner is None:
-            found.append(Record(value, origin))
+            records.append(Record(value, origin))
         elif isinstance(inner, ValueError):
-            found.append(Rejected(origin, str(inner)))
+            records.append(Rejected(origin, str(inner)))
         else:
-            unwrap(inner, origin, found, depth + 1)
-    elif isinstance(value, list) and depth <= _DEEPEST and (not value or any(isinstance(each, dict) for each in value)):
+            unwrap(inner, origin, records, depth + 1)
+    elif (
+        isinstance(value, list) and depth <= _MAX_DEPTH and (not value or any(isinstance(each, dict) for each in value))
+    ):
         for index, each in enumerate(value):
-            unwrap(each, f"{origin.removesuffix(':1')}#{index}", found, depth + 1)
+            unwrap(each, f"{origin.removesuffix(':1')}#{index}", records, depth + 1)
     else:
-        found.append(Rejected(origin, "the record is not a JSON object"))
+        records.append(Rejected(origin, "the record is not a JSON object"))
 
 
 def _open(value: dict[str, Any]) -> object:

@@ -11,13 +11,13 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 import orjson
 
 from sightline_secops.events.formats.envelopes import BESIDE_LISTS, LISTS, OWN_LISTS
-from sightline_secops.events.formats.json_text import LONGEST, NESTED, STRING, TOO_LONG, find_end, load
+from sightline_secops.events.formats.json_text import MAX_RECORD_BYTES, NESTED, STRING, TOO_LONG, find_end, load
 
 if TYPE_CHECKING:
-    from sightline_secops.events.formats.read_buffer import Window
+    from sightline_secops.events.formats.read_buffer import ReadBuffer
 
 _AHEAD = 1 << 16
-_SIZES = (_AHEAD, 1 << 20, 1 << 22, LONGEST)
+_SIZES = (_AHEAD, 1 << 20, 1 << 22, MAX_RECORD_BYTES)
 _LINE = rb"\n"
 _NEXT_VALUE = rb"\n[{\[]"
 """Like every pattern to skip to, it ends with the byte at which reading goes on."""
@@ -60,13 +60,13 @@ class Broken(NamedTuple):
     is_logged: bool = False
 
 
-class Framer:
-    """Reads values from a window. Each comes with its origin, and may be any JSON value, an envelope, or `Broken`."""
+class JsonSplitter:
+    """Reads values from a buffer. Each comes with its origin, and may be any JSON value, an envelope, or `Broken`."""
 
-    def __init__(self, window: Window, name: str) -> None:
-        self._window = window
+    def __init__(self, buffer: ReadBuffer, name: str) -> None:
+        self._buffer = buffer
         self._name = name
-        self._found: list[tuple[Any, str]] = []
+        self._values: list[tuple[Any, str]] = []
         self._ahead = _AHEAD
         self.repaired = 0
 
@@ -75,34 +75,34 @@ class Framer:
 
         An incomplete value at the end is left unread. Unless the file is `final`, so is text without a line break.
         """
-        position, self._ahead = self._window.position, min(size, _AHEAD)
-        self._window.is_dry = False
+        position, self._ahead = self._buffer.position, min(size, _AHEAD)
+        self._buffer.is_dry = False
         stop, more = position.offset + size, True
-        while more and position.offset < stop and len(self._found) < size >> 7:
+        while more and position.offset < stop and len(self._values) < size >> 7:
             more = self._step(final=final)
-        found, self._found = self._found, []
+        found, self._values = self._values, []
         return found, more
 
     def locate(self) -> str:
         """Return the origin of the value at the position."""
-        position = self._window.position
+        position = self._buffer.position
         return f"{self._name_list()}#{position.index}" if position.lists else f"{self._name}:{position.line}"
 
     def _name_list(self) -> str:
-        line = self._window.position.list_line
+        line = self._buffer.position.list_line
         return self._name if line == 1 else f"{self._name}:{line}"
 
     def _step(self, *, final: bool) -> bool:
-        window, position = self._window, self._window.position
-        limit = window.fill(self._ahead)
-        text, at = window.text, window.at
+        buffer, position = self._buffer, self._buffer.position
+        limit = buffer.fill(self._ahead)
+        text, at = buffer.text, buffer.at
         if at == limit:
             return False
         if position.skipping:
             return self._skip(limit, final=final)
         blanks = _BLANK_IN_LIST if position.lists else _BLANK_ASTRAY if position.astray else _BLANK
         if blank := blanks.match(text, at, limit):
-            window.advance(blank.end())
+            buffer.advance(blank.end())
             return True
         if position.lists:
             return self._step_in_list(limit)
@@ -111,8 +111,8 @@ class Framer:
         return self._take_value() if text[at] == ord("{") else self._take_text(final=final)
 
     def _step_in_list(self, limit: int) -> bool:
-        window, position = self._window, self._window.position
-        text, at = window.text, window.at
+        buffer, position = self._buffer, self._buffer.position
+        text, at = buffer.text, buffer.at
         if text[at] == ord("]"):
             trailer = _TRAILER.match(text, at, limit) if position.lists[-1] == "}" else None
             if position.lists[-1] == "}" and not trailer:
@@ -120,7 +120,7 @@ class Framer:
                     return False
                 position.astray = True
             position.lists = position.lists[:-1]
-            window.advance(trailer.end() if trailer else at + 1)
+            buffer.advance(trailer.end() if trailer else at + 1)
             return True
         if self._open_list(limit) or self._take_elements(limit):
             return True
@@ -131,35 +131,35 @@ class Framer:
 
     def _take_lines(self, limit: int) -> bool:
         """Read the whole lines of valid JSON that lie ahead, if any."""
-        window, position = self._window, self._window.position
-        text, at, line = window.text, window.at, position.line
-        found, name = self._found, self._name
+        buffer, position = self._buffer, self._buffer.position
+        text, at, line = buffer.text, buffer.at, position.line
+        found, name = self._values, self._name
         while (end := text.find(b"\n", at, limit)) > 0:
             try:
                 found.append((orjson.loads(text[at:end]), f"{name}:{line}"))
             except orjson.JSONDecodeError:
                 break
             at, line = end + 1, line + 1
-        if at == window.at:
+        if at == buffer.at:
             return False
-        position.offset += at - window.at
-        window.at, position.line = at, line
+        position.offset += at - buffer.at
+        buffer.at, position.line = at, line
         return True
 
     def _open_list(self, limit: int) -> bool:
-        window, position = self._window, self._window.position
-        header = _HEADER.match(window.text, window.at, limit)
+        buffer, position = self._buffer, self._buffer.position
+        header = _HEADER.match(buffer.text, buffer.at, limit)
         if header is None or len(position.lists) > 64:
             return False
-        position.lists += "]" if window.text[window.at] == ord("[") else "}"
+        position.lists += "]" if buffer.text[buffer.at] == ord("[") else "}"
         position.list_line, position.index = position.line, 0
-        window.advance(header.end())
+        buffer.advance(header.end())
         return True
 
     def _take_elements(self, limit: int) -> bool:
         """Read many elements at once, up to a guessed beginning of one. If they are valid JSON, the guess was right."""
-        window, position = self._window, self._window.position
-        text, at = window.text, window.at
+        buffer, position = self._buffer, self._buffer.position
+        text, at = buffer.text, buffer.at
         beginning = _BEGINNING.match(text, at, limit) if position.offset >= position.careful_until else None
         if beginning is None:
             return False
@@ -175,39 +175,39 @@ class Framer:
             position.careful_until = position.offset + (end if end > 0 else limit) - at
             return False
         name = self._name_list()
-        self._found += [(value, f"{name}#{index}") for index, value in enumerate(values, position.index)]
+        self._values += [(value, f"{name}#{index}") for index, value in enumerate(values, position.index)]
         position.index += len(values)
-        window.advance(end)
+        buffer.advance(end)
         return True
 
     def _take_value(self) -> bool:
-        window = self._window
+        buffer = self._buffer
         try:
             for size in _SIZES:
-                limit = window.fill(size)
-                if end := find_end(window.text, window.at, limit):
-                    return self._add(self._load(window.at, end), end)
-                if limit - window.at < size:
+                limit = buffer.fill(size)
+                if end := find_end(buffer.text, buffer.at, limit):
+                    return self._add(self._load(buffer.at, end), end)
+                if limit - buffer.at < size:
                     return False
         except ValueError as error:
             return self._give_up(str(error))
         return self._give_up(TOO_LONG)
 
     def _take_text(self, *, final: bool) -> bool:
-        window = self._window
+        buffer = self._buffer
         for size in _SIZES:
-            limit = window.fill(size)
-            end = window.text.find(b"\n", window.at, limit)
-            if end >= 0 or limit - window.at < size:
+            limit = buffer.fill(size)
+            end = buffer.text.find(b"\n", buffer.at, limit)
+            if end >= 0 or limit - buffer.at < size:
                 break
         else:
             return self._give_up(TOO_LONG)
         if end < 0 and not final:
             return False
         stop = limit if end < 0 else end
-        prefix = _PREFIX.match(window.text, window.at, stop)
-        reason = "not JSON" if window.text.count(b",", window.at, stop) < 3 else "not JSON; instead of CSV, export JSON"
-        text = Broken(reason, is_text=True, is_logged=bool(_TIME.match(window.text, window.at, stop)))
+        prefix = _PREFIX.match(buffer.text, buffer.at, stop)
+        reason = "not JSON" if buffer.text.count(b",", buffer.at, stop) < 3 else "not JSON; instead of CSV, export JSON"
+        text = Broken(reason, is_text=True, is_logged=bool(_TIME.match(buffer.text, buffer.at, stop)))
         try:
             value = self._load(prefix.end(), stop) if prefix else text
         except ValueError as error:
@@ -218,42 +218,42 @@ class Framer:
 
     def _load(self, start: int, end: int) -> Any:
         try:
-            value, repaired = load(self._window.text[start:end])
+            value, repaired = load(self._buffer.text[start:end])
         except ValueError as error:
-            if not self._window.position.lists:
+            if not self._buffer.position.lists:
                 raise  # the rest of the line is a part of what is broken
             return Broken(str(error))
         self.repaired += repaired
         return value
 
     def _add(self, value: object, end: int) -> bool:
-        self._found.append((value, self.locate()))
-        self._window.position.index += 1
-        self._window.advance(end)
+        self._values.append((value, self.locate()))
+        self._buffer.position.index += 1
+        self._buffer.advance(end)
         return True
 
     def _give_up(self, reason: str) -> bool:
         """Report the value at the position, and choose what to look for to find the next one."""
-        window, position = self._window, self._window.position
-        beginning = _BEGINNING.match(window.text, window.at)
+        buffer, position = self._buffer, self._buffer.position
+        beginning = _BEGINNING.match(buffer.text, buffer.at)
         if position.lists and beginning:
             rest = re.escape(bytes(beginning[0][1:]))
             position.skipping = rb"\{(?<!:\{)(?<!: \{)(?=%b)|%b" % (rest, _NEXT_VALUE)
         else:
             position.skipping = _NEXT_VALUE if position.lists or (beginning and b"\n" in beginning[0]) else _LINE
-        return self._add(Broken(reason), window.at + 1)
+        return self._add(Broken(reason), buffer.at + 1)
 
     def _skip(self, limit: int, *, final: bool) -> bool:
-        window, position = self._window, self._window.position
-        found = re.compile(position.skipping).search(window.text, window.at, limit)
+        buffer, position = self._buffer, self._buffer.position
+        found = re.compile(position.skipping).search(buffer.text, buffer.at, limit)
         if found is None:
             # The pattern may begin in the last bytes.
-            end = limit if final and limit - window.at < self._ahead else max(window.at, limit - 256)
-            moved = end > window.at
-            window.advance(end)
+            end = limit if final and limit - buffer.at < self._ahead else max(buffer.at, limit - 256)
+            moved = end > buffer.at
+            buffer.advance(end)
             return moved
         if position.lists and found[0].startswith(b"\n"):
             position.lists, position.astray = "", True
         position.skipping = b""
-        window.advance(found.end() - 1)
+        buffer.advance(found.end() - 1)
         return True

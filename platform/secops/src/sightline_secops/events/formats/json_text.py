@@ -9,12 +9,12 @@ import orjson
 
 from sightline_core.quantities import format_size
 
-LONGEST = 12 << 20
+MAX_RECORD_BYTES = 12 << 20
 """The most bytes of one record. Lists of records may have any size."""
-TOO_LONG = f"the record is longer than {format_size(LONGEST)}"
-_DEEPEST = 1024
+TOO_LONG = f"the record is longer than {format_size(MAX_RECORD_BYTES)}"
+_MAX_DEPTH = 1024
 """The limit of orjson."""
-_MOST_VALUES = 300_000
+_MAX_VALUES = 300_000
 
 STRING = rb'"(?:[^"\\\n]++|\\.)*+"'
 # A brace in the first column begins the next record, so a line that was cut does not swallow those after it.
@@ -48,8 +48,8 @@ def find_end(text: bytearray, start: int, limit: int) -> int | None:
                 return None
             raise ValueError("not JSON: the record is cut off")
         depth += 1 if text[at] in b"[{" else -1
-        if depth > _DEEPEST:
-            raise ValueError(f"the record is nested more than {_DEEPEST} levels deep")
+        if depth > _MAX_DEPTH:
+            raise ValueError(f"the record is nested more than {_MAX_DEPTH} levels deep")
         at += 1
     return at
 
@@ -60,8 +60,8 @@ def load(text: bytes | bytearray) -> tuple[Any, bool]:
     Raises:
         ValueError: It is not JSON, or would take too much memory.
     """
-    if len(text) > _MOST_VALUES and _has_too_many_values(text):
-        raise ValueError(f"the record has more than {_MOST_VALUES:,} values")
+    if len(text) > _MAX_VALUES and _has_too_many_values(text):
+        raise ValueError(f"the record has more than {_MAX_VALUES:,} values")
     try:
         return orjson.loads(text), False
     except orjson.JSONDecodeError as error:
@@ -76,6 +76,6 @@ def load(text: bytes | bytearray) -> tuple[Any, bool]:
 
 
 def _has_too_many_values(text: bytes | bytearray) -> bool:
-    if sum(map(text.count, b",[{")) <= _MOST_VALUES:
+    if sum(map(text.count, b",[{")) <= _MAX_VALUES:
         return False
-    return sum(map(_STRINGS.sub(b"", text, count=_MOST_VALUES).count, b",[{")) > _MOST_VALUES
+    return sum(map(_STRINGS.sub(b"", text, count=_MAX_VALUES).count, b",[{")) > _MAX_VALUES

@@ -43,7 +43,7 @@ class Position(msgspec.Struct, array_like=True):
     cut_at: int = -1
 
 
-class Window:
+class ReadBuffer:
     """Holds the bytes around `position.offset`, which is at `text[at]`."""
 
     def __init__(self, read: Callable[[], bytes]) -> None:

@@ -9,8 +9,8 @@ from typing import Any, Protocol
 from sightline_secops.events.counts import Rejected
 from sightline_secops.events.formats.decoder import PIECE, Decoder
 from sightline_secops.events.formats.envelopes import Record, are_bare, unwrap
-from sightline_secops.events.formats.json_splitter import Broken, Framer
-from sightline_secops.events.formats.read_buffer import BEHIND, Position, Window
+from sightline_secops.events.formats.json_splitter import Broken, JsonSplitter
+from sightline_secops.events.formats.read_buffer import BEHIND, Position, ReadBuffer
 from sightline_secops.events.parser import is_service_log
 
 HEAD = 1024
@@ -59,44 +59,44 @@ class Reader:
         self._source = source
         self._name = name
         self._decoder = Decoder(source.read)
-        self._window = Window(self._decoder.read)
-        self._framer = Framer(self._window, name)
+        self._buffer = ReadBuffer(self._decoder.read)
+        self._splitter = JsonSplitter(self._buffer, name)
 
     @property
     def position(self) -> Position:
         """The position after the last chunk. Later chunks change it."""
-        return self._window.position
+        return self._buffer.position
 
     @property
     def is_cut(self) -> bool:
         """Whether the last chunk, which had no `more`, left something incomplete."""
-        window = self._window
-        unread = window.at < len(window.text) or bool(window.position.lists)
+        buffer = self._buffer
+        unread = buffer.at < len(buffer.text) or bool(buffer.position.lists)
         return unread or self._decoder.is_cut or bool(self._decoder.damage)
 
     def read_head(self) -> bytes:
         """Return the first bytes, after decoding. Call it before anything is taken."""
-        self._window.is_dry = False
-        end = self._window.fill(HEAD)
-        return bytes(self._window.text[:end])
+        self._buffer.is_dry = False
+        end = self._buffer.fill(HEAD)
+        return bytes(self._buffer.text[:end])
 
     def resume(self, position: Position) -> bool | None:
         """Go to a position; return False if the bytes before it differ, None if the file is shorter."""
-        window = self._window
-        window.is_dry = False
-        window.fill(HEAD)
+        buffer = self._buffer
+        buffer.is_dry = False
+        buffer.fill(HEAD)
         start = position.offset - BEHIND
-        if self._decoder.plain and start > len(window.text) and self._source.seek(start):
-            window.read, window.text, window.position.offset = self._source.read, bytearray(), start
-        while missing := position.offset - window.position.offset:
-            end = window.fill(min(missing, PIECE))
-            if end == window.at:
+        if self._decoder.plain and start > len(buffer.text) and self._source.seek(start):
+            buffer.read, buffer.text, buffer.position.offset = self._source.read, bytearray(), start
+        while missing := position.offset - buffer.position.offset:
+            end = buffer.fill(min(missing, PIECE))
+            if end == buffer.at:
                 return None
-            window.position.offset += end - window.at
-            window.at = end
-        if window.sum_behind() != position.check:
+            buffer.position.offset += end - buffer.at
+            buffer.at = end
+        if buffer.sum_behind() != position.check:
             return False
-        window.position = position
+        buffer.position = position
         return True
 
     def take(self, *, size: int, final: bool) -> Chunk:
@@ -104,26 +104,26 @@ class Reader:
 
         Even then the position stays before it, in case the file grows.
         """
-        values, more = self._framer.take(size, final=final)
+        values, more = self._splitter.take(size, final=final)
         position = self.position
-        chunk = Chunk(repaired=self._framer.repaired, more=more)
-        self._framer.repaired = 0
+        chunk = Chunk(repaired=self._splitter.repaired, more=more)
+        self._splitter.repaired = 0
         if are_bare(values):
             chunk.records = values
         else:
             self._unwrap(values, chunk)
         if chunk.records:
             position.is_service_log = is_service_log(chunk.records[-1][0])
-        position.check = self._window.sum_behind()
+        position.check = self._buffer.sum_behind()
         position.count += len(chunk.records) + len(chunk.rejected) + chunk.skipped
         if self._is_bomb():
             chunk.more = False
-            chunk.rejected.append(Rejected(self._framer.locate(), "the rest is not read: it is a compression bomb"))
+            chunk.rejected.append(Rejected(self._splitter.locate(), "the rest is not read: it is a compression bomb"))
         elif not more and final and self.is_cut and position.cut_at != position.offset:
             position.cut_at = position.offset
             if self._decoder.damage or not position.skipping:
                 reason = self._decoder.damage or "the file is cut off"
-                chunk.rejected.append(Rejected(self._framer.locate(), reason))
+                chunk.rejected.append(Rejected(self._splitter.locate(), reason))
         return chunk
 
     def close(self) -> None:
@@ -132,24 +132,24 @@ class Reader:
         self._source.close()
 
     def _unwrap(self, values: Sequence[tuple[object, str]], chunk: Chunk) -> None:
-        found: list[Record | Rejected] = []
+        unwrapped: list[Record | Rejected] = []
         for value, origin in values:
             if not isinstance(value, Broken):
-                unwrap(value, origin, found)
-            elif value.is_logged or (value.is_text and self._is_in_service_log(found, values)):
+                unwrap(value, origin, unwrapped)
+            elif value.is_logged or (value.is_text and self._is_in_service_log(unwrapped, values)):
                 chunk.skipped += 1
             else:
-                found.append(Rejected(origin, value.reason))
-        chunk.records = [each for each in found if isinstance(each, Record)]
-        chunk.rejected = [each for each in found if isinstance(each, Rejected)]
+                unwrapped.append(Rejected(origin, value.reason))
+        chunk.records = [each for each in unwrapped if isinstance(each, Record)]
+        chunk.rejected = [each for each in unwrapped if isinstance(each, Rejected)]
 
     def _is_bomb(self) -> bool:
-        most = _BOMB_RECORDS + _BOMB_RECORDS_PER_BYTE * self._decoder.taken
-        return not self._decoder.plain and self.position.count > most
+        limit = _BOMB_RECORDS + _BOMB_RECORDS_PER_BYTE * self._decoder.taken
+        return not self._decoder.plain and self.position.count > limit
 
-    def _is_in_service_log(self, found: list[Record | Rejected], values: Sequence[tuple[object, str]]) -> bool:
+    def _is_in_service_log(self, unwrapped: list[Record | Rejected], values: Sequence[tuple[object, str]]) -> bool:
         """Return whether a line of text stands in a service's log, by the record before it, or else the first."""
-        if before := next((each for each in reversed(found[-64:]) if isinstance(each, Record)), None):
+        if before := next((each for each in reversed(unwrapped[-64:]) if isinstance(each, Record)), None):
             return is_service_log(before.value)
         first = next((value for value, _ in values[:256] if isinstance(value, dict)), None)
         return self.position.is_service_log or (first is not None and is_service_log(first))

@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 _NAME = re.compile(
     r"\d{12}_CloudTrail(?P<other>-[\w-]+?)?_[\w-]+?_(?:.+_)??(?P<time>\d{8}T\d{4})(?:\d\d)?Z[^/]*\.json(?:\.gz)?$"
 )
-_REMEMBERED = 40_000
+_MAX_REMEMBERED_OBJECTS = 40_000
 """The number of objects that are remembered by name, in all lanes together."""
 _PER_LANE = (36, 1000)
 
@@ -40,7 +40,7 @@ def has_no_calls(file: File) -> bool:
 
 def share(lanes: int) -> int:
     """Return how many objects are listed at once, and remembered, in each of so many lanes."""
-    return max(_PER_LANE[0], min(_PER_LANE[1], _REMEMBERED // max(1, lanes)))
+    return max(_PER_LANE[0], min(_PER_LANE[1], _MAX_REMEMBERED_OBJECTS // max(1, lanes)))
 
 
 class Lane(msgspec.Struct, array_like=True):

@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 
     from sightline_secops.events.inputs.s3 import Bucket
 
-_AT_ONCE = 20_000
+_MAX_LISTED_FILES = 20_000
 """Of more files of CloudTrail in a folder, the earliest are read before it is listed again."""
 _DELIVERY_S = 600
 """A file's events begin about this long before the time in its name."""
@@ -109,12 +109,12 @@ class Listing:
 
     def _choose(self, files: Iterator[tuple[float, File]], after: tuple[float, str]) -> list[tuple[float, File]]:
         wanted = (file for file in files if (file[0], file[1].name) > after and self._is_wanted(*file))
-        return heapq.nsmallest(_AT_ONCE, wanted, key=lambda each: (each[0], each[1].name))
+        return heapq.nsmallest(_MAX_LISTED_FILES, wanted, key=lambda each: (each[0], each[1].name))
 
     def _continue(self, chosen: list[tuple[float, File]]) -> Iterator[FileJob]:
         while chosen:
             yield from (self._plan(*each) for each in chosen)
-            if len(chosen) < _AT_ONCE:
+            if len(chosen) < _MAX_LISTED_FILES:
                 return
             after = chosen[-1][0], chosen[-1][1].name
             chosen.clear()

@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 
     from sightline_secops.events.inputs.files import File
 
-_FORMER = 1000
+_MAX_FORMER_TRACKS = 1000
 
 
 class Track(msgspec.Struct, array_like=True):
@@ -91,7 +91,7 @@ class Logs(msgspec.Struct):
             if not track.is_done:
                 unread.append((file, track))
         gone = [each for name, each in before.items() if now.get(name) is not each]
-        self.former = [each for each in (*self.former, *gone) if id(each) not in continued][-_FORMER:]
+        self.former = [each for each in (*self.former, *gone) if id(each) not in continued][-_MAX_FORMER_TRACKS:]
         self.inputs[given] = now
         return unread
 

@@ -20,15 +20,15 @@ from sightline_secops.events.inputs.file_reader import FileJob, PipeJob, Reading
 from sightline_secops.events.inputs.files import Pipe, is_pipe, show
 from sightline_secops.events.inputs.log_positions import Track
 
-_MOST_OPEN = 96
+_MAX_OPEN_FILES = 96
 _LOOK_AHEAD = 16
 _SETTLE_POLLS = 120
 """After this many polls without a change, an incomplete end is broken, and an unreadable file is tried again."""
-_MOST_KEPT = 32
-_MOST_WAITING = 10_000
+_MAX_KEPT_FILES = 32
+_MAX_WAITING_FILES = 10_000
 
 
-class Merger:
+class MergedReader:
     """Reads in rounds: `begin`, then `choose` and `take` until there is no job.
 
     When following, `failed` gets the errors of inputs, which are tried again; otherwise they are raised.
@@ -95,7 +95,9 @@ class Merger:
             if job.file.prefetch and not has_no_calls(job.file):
                 job.file.prefetch()
         first = min(self._open, key=order, default=None)
-        if self._next and (first is None or (order(self._next[0]) < order(first) and len(self._open) < _MOST_OPEN)):
+        if self._next and (
+            first is None or (order(self._next[0]) < order(first) and len(self._open) < _MAX_OPEN_FILES)
+        ):
             first = self._next.popleft()
             first.track.is_begun = True
             self._open.append(first)
@@ -168,7 +170,7 @@ class Merger:
         return Chunk()
 
     def _wait_for(self, job: FileJob) -> None:
-        if len(self._waiting) >= _MOST_WAITING:
+        if len(self._waiting) >= _MAX_WAITING_FILES:
             del self._waiting[next(iter(self._waiting))]
         self._waiting[job.file.name] = job.file.version, time.monotonic() + _SETTLE_POLLS * self._poll_s
 
@@ -185,7 +187,7 @@ class Merger:
             job.close()
             return
         self._kept.setdefault(job, time.monotonic())
-        if len(self._kept) > _MOST_KEPT and (oldest := next(iter(self._kept))) not in self._open:
+        if len(self._kept) > _MAX_KEPT_FILES and (oldest := next(iter(self._kept))) not in self._open:
             del self._kept[oldest]
             oldest.close()
 

@@ -23,11 +23,11 @@ from sightline_secops.events.inputs.files import File
 
 _LANE = re.compile(r"(?:.*/)?CloudTrail(?:-[\w-]+)?/[a-z]+(?:-[a-z]+)+-\d+/")
 _OTHER_SERVICE = re.compile(r"(?:.*/)?AWSLogs/(?:o-\w+/)?\d{12}/(?!CloudTrail)[^/]+/")
-_DEEPEST_PREFIX = 4
-_SMALL = 1 << 19
+_MAX_PREFIX_DEPTH = 4
+_MAX_PREFETCH_BYTES = 1 << 19
 _THREADS = 8
-_DENIALS = 3
-_OF_ONE_OBJECT = frozenset({"AccessDenied", "InvalidObjectState", "NoSuchKey", "KMS.DisabledException"})
+_MAX_DENIALS = 3
+_OBJECT_ERRORS = frozenset({"AccessDenied", "InvalidObjectState", "NoSuchKey", "KMS.DisabledException"})
 _HELP = "check the credentials, and that they allow s3:ListBucket, s3:GetObject and, with SSE-KMS, kms:Decrypt"
 
 
@@ -73,7 +73,7 @@ class Bucket:
         if _LANE.match(prefix):
             yield self._root + prefix
             return
-        by_folder = depth < _DEEPEST_PREFIX or "AWSLogs/" in prefix
+        by_folder = depth < _MAX_PREFIX_DEPTH or "AWSLogs/" in prefix
         for each in self._list(prefix, by_folder=by_folder):
             if isinstance(each, File):
                 yield each
@@ -98,7 +98,7 @@ class Bucket:
             del page
             for key, version, length, modified in objects:
                 if length and not key.endswith("aws-logs-write-test"):
-                    fetch = partial(self._prefetch, key) if length <= _SMALL else None
+                    fetch = partial(self._prefetch, key) if length <= _MAX_PREFETCH_BYTES else None
                     yield File(self._root + key, version, length, modified, partial(self._open, key), "", lane, fetch)
             yield from folders
             if not token:
@@ -125,7 +125,7 @@ class Bucket:
                 if code == "AccessDenied" and self._denials is not None:
                     self._denials += 1
                 # If the first objects are all denied, a permission is missing.
-                if code not in _OF_ONE_OBJECT or (self._denials or 0) >= _DENIALS:
+                if code not in _OBJECT_ERRORS or (self._denials or 0) >= _MAX_DENIALS:
                     raise
                 raise OSError(0, f"S3 answers {code}") from error
         self._denials = None

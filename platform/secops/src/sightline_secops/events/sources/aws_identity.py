@@ -144,7 +144,7 @@ def name_issued_session(record: Mapping[str, Any]) -> tuple[str, ...]:
 
 
 def link_identity_center_user(who: Identity, record: Mapping[str, Any]) -> tuple[tuple[str, ...], tuple[str, ...]]:
-    """Return `Parsed.uses` and `Parsed.issues`.
+    """Return `ParseResult.uses` and `ParseResult.issues`.
 
     Only one record of a sign-in has the user's name. The others have the user's ID or, as after a wrong password, only
     that of the sign-in.

@@ -16,7 +16,7 @@ from sightline_secops.events.sources import aws_identity
 from sightline_secops.events.sources.aws_identity import Identity
 from sightline_secops.events.sources.fields import convert, derive_id, find_text, read_time
 from sightline_secops.events.sources.parameters import list_parameters
-from sightline_secops.events.sources.parse_result import PARTIAL, WHOLE, Parsed, make_event
+from sightline_secops.events.sources.parse_result import PARTIAL, WHOLE, ParseResult, make_event
 from sightline_secops.knowledge.actions import name_cloudtrail_action
 from sightline_secops.knowledge.marks import find_marks
 from sightline_secops.knowledge.typed_values import get
@@ -58,7 +58,7 @@ class _Record(msgspec.Struct, rename="camel", gc=False):
     resources: Any = None
 
 
-def parse(record: Mapping[str, Any], origin: str) -> Parsed:
+def parse(record: Mapping[str, Any], origin: str) -> ParseResult:
     """Return the event of a record.
 
     Raises:
@@ -104,7 +104,7 @@ def parse(record: Mapping[str, Any], origin: str) -> Parsed:
     # A call across accounts is logged in both. Only the caller's account is told who the caller is.
     part = PARTIAL if call.shared_id and who.type == "AWSAccount" else WHOLE
     key = f"{call.shared_id or event_id} {call.event_time} {action}"
-    parsed = Parsed(make_event(fields), key, part, aws_identity.name_used_session(who))
+    parsed = ParseResult(make_event(fields), key, part, aws_identity.name_used_session(who))
     if who.type in aws_identity.IDENTITY_CENTER_TYPES:
         parsed.uses, parsed.issues = aws_identity.link_identity_center_user(who, record)
     elif name in aws_identity.ISSUERS and call.event_source == "sts.amazonaws.com":

@@ -19,7 +19,7 @@ from sightline_secops.events.sources.actors import (
 )
 from sightline_secops.events.sources.fields import convert, derive_id, find_text, read_time
 from sightline_secops.events.sources.parameters import list_parameters
-from sightline_secops.events.sources.parse_result import PARTIAL, STARTED, WHOLE, Parsed, make_event
+from sightline_secops.events.sources.parse_result import PARTIAL, STARTED, WHOLE, ParseResult, make_event
 from sightline_secops.knowledge.marks import find_marks
 from sightline_secops.model.events import MAX_TEXT, Outcome
 
@@ -73,7 +73,7 @@ class _Record(msgspec.Struct, rename="camel", gc=False):
     response_status: _Status | None = None
 
 
-def parse(record: Mapping[str, Any], origin: str) -> Parsed:
+def parse(record: Mapping[str, Any], origin: str) -> ParseResult:
     """Return the event of a record.
 
     Raises:
@@ -113,7 +113,7 @@ def parse(record: Mapping[str, Any], origin: str) -> Parsed:
         list_parameters("kubernetes", action, marks, record),
     )
     # A client can choose the ID with the header Audit-ID, so the ID alone must not make a request a copy.
-    return Parsed(make_event(fields), f"{event_id} {received} {action}", _PARTS.get(call.stage, WHOLE), uses)
+    return ParseResult(make_event(fields), f"{event_id} {received} {action}", _PARTS.get(call.stage, WHOLE), uses)
 
 
 def _describe(call: _Record, record: Mapping[str, Any]) -> tuple[str, str, str, str]:

@@ -14,7 +14,7 @@ from sightline_secops.knowledge.policies import parse_policy
 from sightline_secops.knowledge.typed_values import get
 from sightline_secops.model.events import MAX_TEXT, Source
 
-_LEAST_RISK = 0.2
+_MIN_RISK = 0.2
 _MAX_VALUES, _MAX_DEPTH = 40, 10
 _NAMES = {
     "cloudtrail": (
@@ -63,7 +63,7 @@ def list_parameters(source: Source, action: str, marks: tuple[str, ...], record:
 
 @lru_cache(maxsize=8192)
 def _is_risky(source: Source, action: str) -> bool:
-    return describe_action(source, action, writes=True).risk >= _LEAST_RISK
+    return describe_action(source, action, writes=True).risk >= _MIN_RISK
 
 
 def _walk(value: object, shown: frozenset[str], name: str, depth: int) -> Iterator[tuple[str, str]]:

@@ -20,7 +20,7 @@ make_event = partial(tuple.__new__, Event)
 """Takes a tuple of all fields, and is faster than calling the class."""
 
 
-class Parsed(msgspec.Struct, gc=False):
+class ParseResult(msgspec.Struct, gc=False):
     """An event whose actor is what the record alone shows.
 
     Attributes:

@@ -11,7 +11,7 @@ from typing import Any
 
 from sightline_secops.events.sources.actors import Actor, name_anonymous, name_person
 from sightline_secops.events.sources.fields import derive_id, read_time
-from sightline_secops.events.sources.parse_result import Parsed
+from sightline_secops.events.sources.parse_result import ParseResult
 from sightline_secops.knowledge.marks import find_marks
 from sightline_secops.model.events import MAX_TEXT, Event, Outcome
 
@@ -28,7 +28,7 @@ def is_sign_in(record: Mapping[str, Any]) -> bool:
     return not (isinstance(name, str) and "".join(filter(str.isalpha, name[:64].lower())).endswith(_SIGN_OUTS))
 
 
-def parse(record: Mapping[str, Any], origin: str) -> Parsed:
+def parse(record: Mapping[str, Any], origin: str) -> ParseResult:
     """Return the event of a sign-in.
 
     Raises:
@@ -65,7 +65,7 @@ def parse(record: Mapping[str, Any], origin: str) -> Parsed:
         origin=origin,
     )
     # With whole seconds, equal lines may well be separate attempts.
-    return Parsed(event, event_id if time % 1 or _get(record, "dd.trace_id") or "trace_id" in record else "")
+    return ParseResult(event, event_id if time % 1 or _get(record, "dd.trace_id") or "trace_id" in record else "")
 
 
 def _get(record: Mapping[str, Any], name: str) -> object:

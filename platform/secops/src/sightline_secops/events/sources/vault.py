@@ -21,7 +21,7 @@ from sightline_secops.events.sources.actors import (
 )
 from sightline_secops.events.sources.fields import convert, derive_id, find_text, read_time
 from sightline_secops.events.sources.parameters import list_parameters
-from sightline_secops.events.sources.parse_result import PARTIAL, STARTED, WHOLE, Parsed, make_event
+from sightline_secops.events.sources.parse_result import PARTIAL, STARTED, WHOLE, ParseResult, make_event
 from sightline_secops.knowledge.marks import find_marks
 from sightline_secops.knowledge.typed_values import get
 from sightline_secops.knowledge.vault_paths import name_action
@@ -73,7 +73,7 @@ class _Record(msgspec.Struct, gc=False):
     outcome: str = ""
 
 
-def parse(record: Mapping[str, Any], origin: str) -> Parsed | None:
+def parse(record: Mapping[str, Any], origin: str) -> ParseResult | None:
     """Return the event of a record; None for the test message that Vault writes to a new audit device.
 
     Raises:
@@ -104,7 +104,7 @@ def parse(record: Mapping[str, Any], origin: str) -> Parsed | None:
         actor.group[:MAX_TEXT],
         action[:MAX_TEXT],
         request.operation not in _READS,
-        _judge(entry, record, login=login, known=actor.kind != "anonymous"),
+        _find_outcome(entry, record, login=login, known=actor.kind != "anonymous"),
         path,
         mount,
         address,
@@ -116,7 +116,7 @@ def parse(record: Mapping[str, Any], origin: str) -> Parsed | None:
     )
     # An audit device does not log the response to the request that disables it.
     part = WHOLE if entry.type == "response" else STARTED if action == "delete sys/audit/*" else PARTIAL
-    parsed = Parsed(make_event(fields), f"vault {event_id}", part)
+    parsed = ParseResult(make_event(fields), f"vault {event_id}", part)
     if auth.entity_id:
         # A token that another token created has its creator's entity, whatever name and metadata it was given.
         entity = (f"entity {auth.entity_id[:64]}",)
@@ -126,7 +126,7 @@ def parse(record: Mapping[str, Any], origin: str) -> Parsed | None:
     return parsed
 
 
-def _judge(entry: _Record, record: Mapping[str, Any], *, login: bool, known: bool) -> Outcome:
+def _find_outcome(entry: _Record, record: Mapping[str, Any], *, login: bool, known: bool) -> Outcome:
     data = entry.response.data if entry.response else None
     error = (entry.error or "")[:4096] or (find_text(data, "error") if data else "")
     if "rate limit quota" in error:

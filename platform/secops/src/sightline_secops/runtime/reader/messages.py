@@ -1,4 +1,4 @@
-"""What the two processes tell each other. The first sends `Opening`, then requests; each has one reply."""
+"""The messages between the two processes. The first sends `OpenRequest`, then requests; each has one reply."""
 
 from __future__ import annotations
 
@@ -12,10 +12,10 @@ if TYPE_CHECKING:
 
     from sightline_secops.events.counts import Counts, Rejected
 
-KEPT_REJECTED = 1000
+MAX_REJECTED_RECORDS = 1000
 
 
-class Opening(NamedTuple):
+class OpenRequest(NamedTuple):
     """The arguments of `EventStream`. The reply is a `Report` without events."""
 
     inputs: Sequence[str]
@@ -40,7 +40,7 @@ class Report(NamedTuple):
         watermark: Likewise.
         problem: Likewise.
         empty: What its `list_empty` returns.
-        rejected: The last `KEPT_REJECTED` of those since the report before.
+        rejected: The last `MAX_REJECTED_RECORDS` of those since the report before.
     """
 
     events: bytes | None

@@ -8,7 +8,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from sightline_secops.events.stream import unpack
-from sightline_secops.runtime.reader.messages import Opening, Report, Request
+from sightline_secops.runtime.reader.messages import OpenRequest, Report, Request
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator
@@ -24,7 +24,7 @@ class RemoteStream:
     Its attributes are those just after the batch that was yielded last, also while the next are read.
     """
 
-    def __init__(self, process: ReadingProcess, opening: Opening, reject: Callable[[Rejected], None]) -> None:
+    def __init__(self, process: ReadingProcess, opening: OpenRequest, reject: Callable[[Rejected], None]) -> None:
         self._process, self._reject = process, reject
         self._unanswered = 1
         process.ask(opening)

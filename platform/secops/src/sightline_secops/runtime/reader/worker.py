@@ -20,7 +20,7 @@ from typing import Any
 from sightline_core.garbage_collector import collect_rarely
 from sightline_secops.events.counts import Rejected
 from sightline_secops.events.stream import EventStream
-from sightline_secops.runtime.reader.messages import KEPT_REJECTED, Opening, Report, Request, receive, send
+from sightline_secops.runtime.reader.messages import MAX_REJECTED_RECORDS, OpenRequest, Report, Request, receive, send
 
 
 def main() -> None:
@@ -67,7 +67,7 @@ def _listen(pipe: BufferedIOBase, put: Callable[[object], None]) -> None:
 
 
 def _reply(take: Callable[[], Any]) -> Iterator[Report | bytes]:
-    rejected: deque[Rejected] = deque(maxlen=KEPT_REJECTED)
+    rejected: deque[Rejected] = deque(maxlen=MAX_REJECTED_RECORDS)
     stream = _open(take(), rejected.append)
     batches, events = stream.read_packed(), None
     while True:
@@ -79,7 +79,7 @@ def _reply(take: Callable[[], Any]) -> Iterator[Report | bytes]:
         events = next(batches, None)
 
 
-def _open(opening: Opening, reject: Callable[[Rejected], None]) -> EventStream:
+def _open(opening: OpenRequest, reject: Callable[[Rejected], None]) -> EventStream:
     return EventStream(opening.inputs, follow=opening.follow, since=opening.since, saved=opening.saved, reject=reject)
 
 
