@@ -1,4 +1,4 @@
-"""A receiver that is away or hangs: requests go on, a stop is a stop, and the log stays readable."""
+"""An unreachable or hanging receiver blocks neither requests nor shutdown, and does not flood the log."""
 
 import logging
 import socket
@@ -34,7 +34,7 @@ def _mute() -> Iterator[str]:
 
 @pytest.mark.slow
 def test_a_receiver_that_hangs_does_not_hold_up_the_end(mute: str) -> None:
-    """The time that a shutdown may take is the time that it takes: whoever stops a service kills it soon after."""
+    """Shutdown keeps its timeout, because a service is killed soon after it is stopped."""
     started = time.monotonic()
     done = subprocess.run([sys.executable, "-c", STOP, mute], capture_output=True, text=True, timeout=60, check=True)
     assert float(done.stdout) < 3.0
@@ -46,8 +46,8 @@ def _record(text: str) -> logging.LogRecord:
     return logging.LogRecord("datadog.dogstatsd", logging.WARNING, "", 0, "%s", (text,), None)
 
 
-def test_a_line_for_each_refused_datagram_is_one_line_in_a_while() -> None:
-    """The next one that is written tells how many were not."""
+def test_logs_of_refused_datagrams_are_rate_limited() -> None:
+    """The next line has the number of suppressed ones."""
     now = [0.0]
     seldom = RateLimitFilter(30.0, lambda: now[0])
     assert [bool(seldom.filter(_record("refused"))) for _ in range(5)] == [True, False, False, False, False]

@@ -1,4 +1,4 @@
-"""The log file in trouble: a full disk, a rotation, a removal. None of it reaches who logs."""
+"""A full disk, or a rotated or removed log file, never raises in the code that logs."""
 
 import json
 import logging
@@ -28,8 +28,8 @@ def _lines(path: Path) -> list[dict[str, Any]]:
     return [json.loads(line) for line in path.read_text().splitlines()]
 
 
-def test_a_full_disk_raises_into_nobody_and_is_told_of_afterwards(tmp_path: Path) -> None:
-    """The lines are gone, the request that logged them is not; their number is in the file as soon as it takes one."""
+def test_a_full_disk_does_not_raise_and_is_reported_later(tmp_path: Path) -> None:
+    """The number of lost lines is logged once writing works again."""
     path = tmp_path / "service.jsonl"
     path.symlink_to("/dev/full")
     logs.configure(Settings("full", log_file=str(path)), lambda: None)
@@ -64,8 +64,8 @@ def test_a_line_cut_short_does_not_swallow_the_next(tmp_path: Path, monkeypatch:
 
 
 @pytest.mark.parametrize("how", ["moved", "removed"])
-def test_a_rotated_file_is_made_anew(tmp_path: Path, how: str) -> None:
-    """What is written after a rotation stands in the new file, for whoever tails it."""
+def test_a_rotated_file_is_reopened(tmp_path: Path, how: str) -> None:
+    """Lines after a rotation go to the new file."""
     path = tmp_path / "service.jsonl"
     writer = logs.LineWriter(str(path))
     writer.msg("before")
@@ -78,7 +78,7 @@ def test_a_rotated_file_is_made_anew(tmp_path: Path, how: str) -> None:
 
 
 def test_a_folder_that_is_gone_costs_lines_and_no_exception(tmp_path: Path) -> None:
-    """It is counted until there is a place again."""
+    """Lost lines are counted until the folder exists again."""
     folder = tmp_path / "logs"
     folder.mkdir()
     told: list[int] = []

@@ -32,14 +32,14 @@ def test_a_summary_is_the_operation_and_its_tables(statement: str, told: str) ->
     assert summarise(statement) == told
 
 
-def test_a_summary_has_an_end_at_a_name() -> None:
+def test_a_long_summary_is_cut_between_names() -> None:
     """A join of a hundred tables is cut between two of them."""
     told = summarise(" ".join(["SELECT 1 FROM start", *(f"JOIN table_{number}" for number in range(100))]))
     assert len(told) <= MAX_SUMMARY_LENGTH
     assert all(word in {"SELECT", "start"} or word.removeprefix("table_").isdigit() for word in told.split())
 
 
-def test_a_span_is_named_by_the_summary_and_tells_no_path(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_span_is_named_by_the_summary_and_has_no_path(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """Neither the name nor any attribute holds the folder of a SQLite file."""
     monkeypatch.setenv("OTEL_SEMCONV_STABILITY_OPT_IN", "http,database")
     monkeypatch.setattr(_OpenTelemetrySemanticConventionStability, "_initialized", False)

@@ -43,7 +43,7 @@ def test_the_canaries_were_on_the_spans(runs: dict[str, Run], mode: str) -> None
 
 @pytest.mark.slow
 def test_no_secret_in_v04(tmp_path: Path) -> None:
-    """The older wire format, chosen by the vendor's own variable, is as clean, and carries the spans."""
+    """The older wire format, chosen by ddtrace's own variable, is as clean, and carries the spans."""
     made = run("ddtrace", tmp_path, DD_TRACE_API_VERSION="v0.4")
     assert made.received.of("/v0.4/traces")
     assert not made.received.of("/v0.5/traces")

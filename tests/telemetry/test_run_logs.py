@@ -92,7 +92,7 @@ def test_a_callers_ids_are_taken_over(runs: dict[str, Run], mode: str) -> None:
 
 @pytest.mark.parametrize("mode", MODES)
 def test_nothing_is_written_to_stderr(runs: dict[str, Run], mode: str) -> None:
-    """A tracer's own narration comes as JSON lines or not at all."""
+    """A tracer's own logs are JSON lines too."""
     assert runs[mode].stderr == ""
 
 

@@ -49,7 +49,7 @@ def test_both_families_of_headers_go_out(runs: dict[str, Run], mode: str) -> Non
 
 
 @pytest.mark.parametrize("mode", TRACED)
-def test_every_span_belongs_to_the_service_and_hangs_together(runs: dict[str, Run], mode: str) -> None:
+def test_every_span_belongs_to_the_service_and_has_its_parent(runs: dict[str, Run], mode: str) -> None:
     """No `urllib3` or `sqlite` services, and no parent missing except the callers' own."""
     run = runs[mode]
     assert {span.service for span in run.spans} == {"scenario"}
@@ -148,7 +148,7 @@ def test_only_an_authentic_token_changes_the_traffic(runs: dict[str, Run], mode:
 
 @pytest.mark.parametrize("mode", TRACED)
 def test_traffic_and_fault_are_on_the_entry_span(runs: dict[str, Run], mode: str) -> None:
-    """What asked and which fault was on can be read from the request's own span."""
+    """The request's span has the kind of traffic and the injected fault."""
     assert server(runs[mode], "load").attributes["sightline.traffic"] == "load"
     assert server(runs[mode], "forged").attributes["sightline.traffic"] == "customer"
     assert server(runs[mode], "plain").attributes["sightline.fault"] == "slow_payment"

@@ -30,7 +30,7 @@ CARDS = [
 
 @pytest.mark.parametrize("card", CARDS)
 @pytest.mark.parametrize("around", ["{}", "card {}.", "card={}", '"{}"', "x:{},", "PAN{}", "#{}#", "\u00e9{}\u00e9"])
-def test_cards_go_wherever_they_stand(card: str, around: str) -> None:
+def test_card_numbers_are_removed_anywhere(card: str, around: str) -> None:
     """Every brand, plain or grouped, with whatever around it."""
     cleaned = scrub.text(around.format(card))
     assert card not in cleaned
@@ -60,8 +60,8 @@ def test_cards_go_wherever_they_stand(card: str, around: str) -> None:
         ("a" * 64, f"header synthetic.1790000000.{'a' * 64} refused"),
     ],
 )
-def test_tokens_addresses_and_secrets_in_urls_go(secret: str, text: str) -> None:
-    """Their place keeps a mark of what stood there."""
+def test_tokens_addresses_and_secrets_in_urls_are_removed(secret: str, text: str) -> None:
+    """A placeholder replaces them."""
     cleaned = scrub.text(text)
     assert secret not in cleaned
     assert "[" in cleaned
@@ -122,8 +122,8 @@ def test_named_ids_are_never_looked_at() -> None:
         "x-sightline-traffic",
     ],
 )
-def test_a_named_secret_goes_whatever_it_looks_like(key: str) -> None:
-    """The name is reason enough."""
+def test_a_named_secret_is_always_removed(key: str) -> None:
+    """The key decides, whatever the value."""
     assert scrub.attribute(key, "harmless") == scrub.SECRET
 
 
@@ -149,7 +149,7 @@ def test_fields_are_clean_at_every_depth() -> None:
 
 @given(st.text())
 def test_cleaning_twice_changes_nothing_more(text: str) -> None:
-    """The marks themselves are clean."""
+    """Placeholders are not scrubbed again."""
     once = scrub.text(text)
     assert scrub.text(once) == once
 
@@ -167,7 +167,7 @@ def test_cleaning_twice_changes_nothing_more(text: str) -> None:
         "a_token" * 9_000 + ":",
     ],
 )
-def test_hostile_text_takes_no_time(hostile: str) -> None:
+def test_hostile_text_takes_linear_time(hostile: str) -> None:
     """Work grows with the length of a text, not with its square."""
     started = time.process_time()
     scrub.text(hostile)

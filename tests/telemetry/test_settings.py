@@ -1,4 +1,4 @@
-"""Settings that are none are named, before anything starts."""
+"""Invalid settings are reported at the start."""
 
 from pathlib import Path
 
@@ -9,20 +9,20 @@ from sightline_telemetry.settings import from_env
 
 
 @pytest.mark.parametrize("text", ["", "soon", "nan", "inf", "0", "-1", "1e9"])
-def test_an_interval_of_nonsense_is_refused(text: str) -> None:
+def test_an_invalid_interval_is_refused(text: str) -> None:
     """The variable and its value are in the error, not a traceback of `float`."""
     with pytest.raises(SightlineError) as caught:
         from_env("x", {"SIGHTLINE_METRICS_INTERVAL": text})
     assert caught.value.where == f"SIGHTLINE_METRICS_INTERVAL={text}"
 
 
-def test_an_interval_of_sense_counts() -> None:
-    """Seconds, also parts of them."""
+def test_a_valid_interval_is_used() -> None:
+    """Fractions of a second are allowed."""
     assert from_env("x", {"SIGHTLINE_METRICS_INTERVAL": "0.5"}).metrics_interval_s == 0.5
 
 
-def test_an_unknown_mode_names_the_three() -> None:
-    """Whoever misspelt one sees how it is spelt."""
+def test_an_unknown_mode_lists_the_valid_ones() -> None:
+    """The error lists the modes."""
     with pytest.raises(SightlineError, match="unknown telemetry mode") as caught:
         from_env("x", {"SIGHTLINE_TELEMETRY": "otlp"})
     assert "otel" in caught.value.why

@@ -7,9 +7,8 @@ import pytest
 
 from sightline_core.errors import SightlineError
 from sightline_secops.bench import ranking
-from sightline_secops.bench.anonymisation import rename
-from sightline_secops.bench.baselines import compute_features
-from sightline_secops.bench.cloudtrail import load
+from sightline_secops.bench.cloudtrail import load, rename
+from sightline_secops.bench.ranking import compute_features
 from sightline_secops.bench.tables import format_comparison
 from tests.secops.bench.kit import build_record, name_run, write_set
 
@@ -70,7 +69,7 @@ def test_table_without_the_extra(folder, monkeypatch):
     assert "the extra `baselines`" in text
 
 
-def test_renaming_exposes_a_cheat(folder, monkeypatch):
+def test_renaming_exposes_a_detector_that_reads_names(folder, monkeypatch):
     """A detector that reads the tool's name fails the renaming."""
     monkeypatch.setattr(ranking, "find_spec", lambda _: None)
     monkeypatch.setattr(ranking, "measure", lambda *_: None)

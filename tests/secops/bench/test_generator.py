@@ -11,9 +11,8 @@ from sightline_secops.bench.attacks import ATTACK_SETS
 from sightline_secops.bench.company.records import build_record
 from sightline_secops.bench.company.roster import DAY, PLATFORM, REGIONS, ActorFactory
 from sightline_secops.bench.company.steps import Call, aws, kube
-from sightline_secops.bench.generator import POISONING, generate
+from sightline_secops.bench.generator import POISONING, generate, write_run
 from sightline_secops.bench.ground_truth import LOGS, TRUTH, read_truth
-from sightline_secops.bench.log_writer import write_run
 from sightline_secops.events.stream import EventStream
 from sightline_secops.model.events import SOURCES
 from sightline_secops.model.settings import Settings

@@ -16,7 +16,7 @@ RISKY = ("iam:CreateAccessKey", "iam:CreateLoginProfile", "iam:AttachUserPolicy"
 EXPECTED = Feedback("f-1", "user-1", (STOP,), (), (), at(7, 0), at(8, 0), "analyst", "planned")
 
 
-def test_an_attack_is_one_incident_that_tells_what_happened():
+def test_an_attack_is_one_incident_that_describes_it():
     """It has every step in order, the techniques, three reasons with what is normal, and a profile."""
     (incident,) = run(break_in())
     assert (incident.status, incident.actor, incident.severity) == ("raised", "user-1", "critical")
@@ -122,7 +122,7 @@ def test_the_threshold_follows_the_last_days():
     assert granted == [False, True, True]
 
 
-def test_the_last_incident_of_a_day_is_kept_for_a_grave_case():
+def test_the_last_incident_of_a_day_is_kept_for_a_severe_case():
     """After six at noon, a seventh like them is refused, and one with five times their score is not."""
     budget = Budget()
     scores = [*[200] * 7, 1000]
@@ -156,7 +156,7 @@ def test_feedback_on_one_step_leaves_the_rest_of_an_attack():
     assert rest.score < whole.score
 
 
-def test_a_long_timeline_keeps_the_gravest_step():
+def test_a_long_timeline_keeps_the_strongest_step():
     """Of 300 steps, the last is the grave one."""
     events = [act(at(7) + n, "user-1", f"service{n}:ListThings", writes=False) for n in range(299)]
     (incident,) = run([*events, act(at(7) + 300, "user-1", STOP)])

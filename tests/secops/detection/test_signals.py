@@ -40,13 +40,13 @@ def test_a_habit_does_not_excuse_new_circumstances(change):
     assert score(usual._replace(**change)) > 5 * score(usual)
 
 
-def test_an_odd_hour_counts_only_for_those_who_sleep():
+def test_an_odd_hour_counts_only_for_actors_with_idle_hours():
     """A developer scores higher at night than at noon; a workload that never rests does not."""
     assert score(act(at(7, 3), "user-0", READS[0])) > 5 * score(act(at(7), "user-0", READS[0]))
     assert score(act(at(7, 3), "app-0", SECRET)) == pytest.approx(score(act(at(7), "app-0", SECRET)), rel=0.1)
 
 
-def test_a_newcomer_is_judged_by_its_peers():
+def test_a_newcomer_is_compared_with_its_peers():
     """Reading a secret is routine for a new workload, and not for a new developer."""
     assert score(act(at(7), "user-new", SECRET)) > 3 * score(act(at(7), "app-new", SECRET))
 
@@ -165,7 +165,7 @@ def test_a_second_new_action_counts_more_for_a_program_than_for_a_person():
     assert 1 < gain("user-0") < 1.5 < gain("app-0")
 
 
-def test_a_new_action_in_bulk_is_more_than_a_try():
+def test_a_new_action_in_bulk_counts_more():
     """One scan by a workload is no incident; fifty, spread over hours and so below every limit, are one."""
     scans = [act(at(7) + 200 * n, "app-0", "dynamodb:Scan", writes=False) for n in range(50)]
     assert run(scans[:1]) == []
@@ -173,13 +173,13 @@ def test_a_new_action_in_bulk_is_more_than_a_try():
     assert "volume" in signals(incident)
 
 
-def test_a_precedent_explains_much():
+def test_a_precedent_lowers_the_score():
     """What a colleague did yesterday scores less than two thirds of what nobody ever did."""
     event = act(at(8), "user-0", "iam:CreateRole")
     assert score(act(at(7), "user-1", event.action), event) < 2 / 3 * score(event)
 
 
-def test_habits_speak_for_a_traveller_but_not_for_a_program():
+def test_habits_discount_a_new_network_only_for_people():
     """After its usual actions from a new network, that network counts less for a person alone."""
 
     def ratio(actor, usual):

@@ -106,7 +106,7 @@ def test_a_session_belongs_to_its_caller(tmp_path, caller, actor, kind):
         (SERVICE, "ec2.amazonaws.com", "service"),
     ],
 )
-def test_without_a_chain_the_record_tells_the_actor(tmp_path, identity, actor, kind):
+def test_without_a_chain_the_record_names_the_actor(tmp_path, identity, actor, kind):
     """A name that the caller chose for a session is not believed."""
     event = find_last(tmp_path, [], identity)
     assert (event.actor, event.kind) == (actor, kind)

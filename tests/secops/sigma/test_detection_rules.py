@@ -51,14 +51,14 @@ def test_a_rule_mentions_nobody(tmp_path):
     assert "{{" not in body["message"]
 
 
-def test_the_vendors_model_takes_what_the_command_writes(tmp_path):
+def test_datadogs_model_takes_what_the_command_writes(tmp_path):
     """It knows every field and value, also the level `informational`."""
     pytest.importorskip("datadog_api_client", reason="the extra `datadog` is not in this environment")
     from datadog_api_client.v2.model.security_monitoring_standard_rule_create_payload import (
         SecurityMonitoringStandardRuleCreatePayload as Payload,
     )
 
-    from tests.secops.running.vendor import check_body
+    from tests.secops.runtime.datadog_models import check_body
 
     assert run(["secops", "sigma", "convert", str(EXAMPLES), str(tmp_path / "out")]) == 0
     bodies = [json.loads(file.read_text()) for file in (tmp_path / "out").glob("[a-z]*.json")]

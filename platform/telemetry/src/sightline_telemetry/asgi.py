@@ -8,8 +8,8 @@ import structlog
 
 from sightline_telemetry import scope as scopes
 from sightline_telemetry import traffic_tokens
-from sightline_telemetry.middleware import ENVIRON_KEY, FindRoute
 from sightline_telemetry.request import Reporter, Request
+from sightline_telemetry.wsgi import ENVIRON_KEY, FindRoute
 
 CLIENT_CLOSED = 499
 """nginx' status for a request whose client has left before the response."""

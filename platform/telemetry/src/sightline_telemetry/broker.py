@@ -155,8 +155,8 @@ class _ConsumerLoop:
             self._claim(stop, batch)
         answer = self.redis.xreadgroup(self.group, self.consumer, {self.stream: ">"}, count=batch, block=block_ms)
         entries = answer.values() if isinstance(answer, dict) else [pair[1] for pair in answer or ()]
-        for found in entries:
-            for entry in _parse_entries(found):
+        for response in entries:
+            for entry in _parse_entries(response):
                 if stop.is_set():
                     return  # still pending: another consumer claims it later
                 self._handle(entry, 1)
@@ -226,10 +226,10 @@ class _ConsumerLoop:
         )
 
 
-def _parse_entries(found: Any) -> list[tuple[str, dict[str, str]]]:
+def _parse_entries(response: Any) -> list[tuple[str, dict[str, str]]]:
     """Return the entries of a RESP2 or RESP3 response as strings, without deleted ones, which have no values."""
     entries: list[tuple[str, dict[str, str]]] = []
-    for item in found:
+    for item in response:
         if item and isinstance(item[0], (list, tuple)):
             entries += _parse_entries(item)
         elif item and item[1] is not None:

@@ -236,3 +236,20 @@ class KpiRelay:
             if last:
                 return
             self._stop.wait(self._interval_s)
+
+
+class NoKpiTransport:
+    """The transport of the mode `none`: the cursor and the totals are updated, but nothing is sent."""
+
+    def send(self, store: KpiStore, rows: Sequence[KpiRow], totals: Mapping[Series, int]) -> bool:
+        """Accept the rows."""
+        del store, rows, totals
+        return True
+
+    def refresh(self, store: KpiStore, totals: Mapping[Series, int]) -> bool:
+        """Send nothing."""
+        del store, totals
+        return True
+
+    def close(self) -> None:
+        """Do nothing."""

@@ -16,6 +16,6 @@ def read_run_id(baggage: str) -> str:
 
     Anyone can send one, so it only labels traces: what counts as load is decided by `traffic_tokens`.
     """
-    found = _MEMBER.search(baggage) if KEY in baggage and len(baggage) <= _MAX_HEADER else None
-    run_id = unquote(found[1]) if found else ""
+    match = _MEMBER.search(baggage) if KEY in baggage and len(baggage) <= _MAX_HEADER else None
+    run_id = unquote(match[1]) if match else ""
     return run_id if len(run_id) <= _MAX_ID and run_id.isprintable() else ""

@@ -58,8 +58,8 @@ def _read_message(record: logging.LogRecord) -> tuple[str, dict[str, Any]]:
     """Return the message and the fields of a record that logs a dictionary."""
     if isinstance(record.msg, dict) and not record.args:
         fields = {scrub.as_text(key): value for key, value in record.msg.items()}
-        found = next((key for key in ("event", "message", "msg") if key in fields), None)
-        return (scrub.as_text(fields.pop(found)) if found else ""), fields
+        message_key = next((key for key in ("event", "message", "msg") if key in fields), None)
+        return (scrub.as_text(fields.pop(message_key)) if message_key else ""), fields
     try:
         return record.getMessage(), {}
     except Exception:  # noqa: BLE001 - wrong arguments, such as `%d` for a text: the line is worth more than its form

@@ -4,7 +4,9 @@ One structlog processor chain formats our own events and those of libraries that
 is written by one `write` call, so that several processes can append to one file.
 """
 
+import json
 import logging
+import math
 import os
 import sys
 import time
@@ -18,7 +20,6 @@ from structlog.types import EventDict, Processor
 
 from sightline_telemetry import log_records, scope, scrub
 from sightline_telemetry.ids import SpanIds
-from sightline_telemetry.jsonlines import dumps
 from sightline_telemetry.log_records import Origin
 from sightline_telemetry.settings import Settings
 
@@ -28,6 +29,8 @@ Clock = Callable[[], float]
 _SERVER_LOGGERS = ("uvicorn", "gunicorn.error", "django.server", "rq.")
 _handler: "JsonLogHandler | None" = None
 _plain: "tuple[dict[str, Any], EventFormatter, LineWriter] | None" = None
+
+_encoder = json.JSONEncoder(separators=(",", ":"), ensure_ascii=False, default=str, allow_nan=False)
 
 
 class LineWriter:
@@ -162,11 +165,11 @@ def _find_own_processors() -> list[Processor]:
     """
     if not structlog.is_configured():
         return []
-    found = structlog.get_config()["processors"]
+    processors = structlog.get_config()["processors"]
     return [
-        each
-        for each in found
-        if not getattr(each, "__module__", type(each).__module__).startswith(("structlog", __package__))
+        processor
+        for processor in processors
+        if not getattr(processor, "__module__", type(processor).__module__).startswith(("structlog", __package__))
     ]
 
 
@@ -274,10 +277,30 @@ def _is_outside_request(_record: logging.LogRecord) -> bool:
 
 
 def _list_loggers() -> list[logging.Logger]:
-    found = [logging.root, *logging.root.manager.loggerDict.values()]
-    return [logger for logger in found if isinstance(logger, logging.Logger)]
+    loggers = [logging.root, *logging.root.manager.loggerDict.values()]
+    return [logger for logger in loggers if isinstance(logger, logging.Logger)]
 
 
 def get_logger(name: str) -> structlog.stdlib.BoundLogger:
     """Return a logger; it uses the latest configuration."""
     return cast("structlog.stdlib.BoundLogger", structlog.get_logger(name))
+
+
+def dumps(value: Any) -> str:
+    """Return `value` as one line of JSON; values that JSON does not support become strings, so it never raises."""
+    try:
+        return _encoder.encode(value)
+    except (ValueError, TypeError, RecursionError):  # NaN, a key that is not a string, a cycle
+        return _encoder.encode(_make_encodable(value, 8))
+
+
+def _make_encodable(value: Any, depth: int) -> Any:
+    if depth == 0:
+        return "..."
+    if isinstance(value, dict):
+        return {str(key): _make_encodable(item, depth - 1) for key, item in value.items()}
+    if isinstance(value, (list, tuple)):
+        return [_make_encodable(item, depth - 1) for item in value]
+    if isinstance(value, float) and not math.isfinite(value):
+        return str(value)
+    return value

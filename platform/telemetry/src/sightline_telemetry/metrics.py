@@ -63,3 +63,16 @@ class Metrics:
         if checked is not None:
             instrument, complete = checked
             self._meter.emit(instrument, value, complete)
+
+
+class NoMeter:
+    """The meter of the mode `none`, which discards all values."""
+
+    def emit(self, instrument: Instrument, value: float, attributes: Mapping[str, str]) -> None:
+        """Do nothing."""
+
+    def flush(self, timeout_s: float) -> None:
+        """Do nothing."""
+
+    def shutdown(self, timeout_s: float) -> None:
+        """Do nothing."""

@@ -3,7 +3,7 @@
 import uuid
 from typing import TYPE_CHECKING
 
-from sightline_telemetry.metrics import Meter
+from sightline_telemetry.metrics import Meter, NoMeter
 from sightline_telemetry.settings import Settings
 from sightline_telemetry.tracing import Tracing
 
@@ -24,7 +24,6 @@ def create_tracing_and_meter(settings: Settings) -> tuple[Tracing, Meter]:
         from sightline_telemetry.providers.ddtrace import DdTracing
 
         return DdTracing(settings), DogstatsdMeter(settings)
-    from sightline_telemetry.meters.none import NoMeter
     from sightline_telemetry.providers.none import NoTracing
 
     return NoTracing(), NoMeter()
@@ -40,6 +39,6 @@ def create_kpi_transport(settings: Settings) -> "Transport":
         from sightline_telemetry.kpi_dogstatsd import DogstatsdKpiTransport
 
         return DogstatsdKpiTransport(settings)
-    from sightline_telemetry.kpi_none import NoKpiTransport
+    from sightline_telemetry.kpi import NoKpiTransport
 
     return NoKpiTransport()

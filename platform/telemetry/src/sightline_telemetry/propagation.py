@@ -6,10 +6,12 @@ and reads them if there is no `traceparent` (an old tracer, or one without the W
 """
 
 import re
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager
 
 from opentelemetry import trace
 from opentelemetry.baggage.propagation import W3CBaggagePropagator
-from opentelemetry.context import Context
+from opentelemetry.context import Context, attach, detach, get_current
 from opentelemetry.propagators.composite import CompositePropagator
 from opentelemetry.propagators.textmap import (
     CarrierT,
@@ -23,6 +25,7 @@ from opentelemetry.trace import NonRecordingSpan, SpanContext, TraceFlags
 from opentelemetry.trace.propagation.tracecontext import TraceContextTextMapPropagator
 
 from sightline_telemetry.ids import SpanIds
+from sightline_telemetry.tracing import RemoteContext
 
 TRACE_ID = "x-datadog-trace-id"
 PARENT_ID = "x-datadog-parent-id"
@@ -111,3 +114,33 @@ def _parse_high_bits(tags: str) -> int:
         if key.strip() == "_dd.p.tid":
             return int(value, 16) if _HIGH.fullmatch(value) else 0
     return 0
+
+
+class OtelContext:
+    """The context methods that the tracers of the modes `otel` and `none` share."""
+
+    def __init__(self) -> None:
+        self._propagator = create_propagator()
+
+    def inject(self, carrier: dict[str, str]) -> None:
+        """Write W3C and Datadog headers."""
+        self._propagator.inject(carrier)
+
+    def extract(self, carrier: Mapping[str, str]) -> RemoteContext:
+        """Read W3C or Datadog headers."""
+        native = self._propagator.extract(dict(carrier), Context())
+        context = trace.get_current_span(native).get_span_context()
+        return RemoteContext(SpanIds.of(context.trace_id, context.span_id), dict(carrier), native)
+
+    def context(self) -> Context:
+        """Return the current context."""
+        return get_current()
+
+    @contextmanager
+    def use_context(self, context: Context | None) -> Iterator[None]:
+        """Run the block in `context`."""
+        token = attach(context or Context())
+        try:
+            yield
+        finally:
+            detach(token)

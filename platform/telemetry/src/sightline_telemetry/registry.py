@@ -45,7 +45,7 @@ def is_own(name: str) -> bool:
 def is_known_namespace(name: str) -> bool:
     """Whether a declared instrument begins with the same word: then an unknown name is a mistake."""
     space = name.partition(".")[0]
-    return any(each.partition(".")[0] == space for each in itertools.chain(INSTRUMENTS, tuple(_declared)))
+    return any(known.partition(".")[0] == space for known in itertools.chain(INSTRUMENTS, tuple(_declared)))
 
 
 def declare(instrument: Instrument) -> Instrument:
@@ -92,16 +92,16 @@ def read_attributes(name: str, given: Attributes) -> dict[str, Values]:
         if key in _TAKEN:
             raise DeclarationError(f"`{name}`: leave out the attribute `{key}`: {_TAKEN[key]}")
         if isinstance(values, int):
-            found: Values = RuntimeValues(values)
+            allowed: Values = RuntimeValues(values)
         elif isinstance(values, str):
             raise DeclarationError(f"`{name}`: the values of `{key}` are a list: [{values!r}]")
         else:
-            found = frozenset(values)
-        if not found or found == RuntimeValues(0) or isinstance(values, bool):
+            allowed = frozenset(values)
+        if not allowed or allowed == RuntimeValues(0) or isinstance(values, bool):
             raise DeclarationError(f"`{name}`: `{key}` needs a list of values, or their highest number")
-        if isinstance(found, frozenset) and not all(isinstance(each, str) for each in found):
-            raise DeclarationError(f"`{name}`: the values of `{key}` must be text: {sorted(map(repr, found))}")
-        attributes[key] = found
+        if isinstance(allowed, frozenset) and not all(isinstance(text, str) for text in allowed):
+            raise DeclarationError(f"`{name}`: the values of `{key}` must be text: {sorted(map(repr, allowed))}")
+        attributes[key] = allowed
     return {**attributes, "traffic": TRAFFIC}
 
 

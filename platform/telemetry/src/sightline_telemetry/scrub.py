@@ -94,7 +94,7 @@ def field(key: str, value: object, *, depth: int = 8) -> object:
         if not depth:
             return "..."  # a cycle, or nested too deep to read
         if isinstance(value, dict):
-            return {(name := as_text(each)): field(name, item, depth=depth - 1) for each, item in value.items()}
+            return {(name := as_text(label)): field(name, item, depth=depth - 1) for label, item in value.items()}
         return [field(key, item, depth=depth - 1) for item in value]
     if isinstance(value, (int, float)):
         return number(key, value) if value > MIN_CARD_NUMBER else value

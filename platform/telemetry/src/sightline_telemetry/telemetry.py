@@ -3,23 +3,23 @@
 import os
 import threading
 import time
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from contextlib import AbstractContextManager, suppress
 from dataclasses import replace
+from multiprocessing import current_process
 from typing import TYPE_CHECKING, Any
 
 from sightline_telemetry import logs, scope, shutdown, traffic_tokens
-from sightline_telemetry.child_settings import ChildSettings, pass_to_children
 from sightline_telemetry.frameworks import hooks, web
 from sightline_telemetry.http_client import HttpClient, TokenSource
 from sightline_telemetry.ids import SpanIds
 from sightline_telemetry.metric_checks import Checker
 from sightline_telemetry.metrics import Meter, Metrics
-from sightline_telemetry.middleware import FindRoute
 from sightline_telemetry.modes import create_kpi_transport, create_tracing_and_meter
 from sightline_telemetry.request import Reporter
 from sightline_telemetry.settings import Mode, Settings, from_env
 from sightline_telemetry.tracing import Attributes, AttributeValue, Kind, RemoteContext, SpanHandle, Tracing
+from sightline_telemetry.wsgi import FindRoute
 
 if TYPE_CHECKING:
     from flask import Flask
@@ -27,9 +27,35 @@ if TYPE_CHECKING:
 
     from sightline_telemetry.kpi import KpiRelay, KpiStore
 
+_CHILD_SETTINGS_KEY = "sightline"
+
 CALL_TOKEN_S = 300
 # A carrier may wait this long in an outbox or a stream while a consumer is down.
 CARRIER_TOKEN_S = 7 * 24 * 3600
+
+
+class ChildSettings:
+    """Settings that call `inherit` when they are unpickled, which happens at the start of a child."""
+
+    def __init__(self, inherit: "Callable[[Settings], ChildSettings]", settings: Settings) -> None:
+        self._inherit = inherit
+        self._settings = settings
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        """Pickle the call."""
+        return self._inherit, (self._settings,)
+
+
+def _pass_to_children(settings: ChildSettings) -> None:
+    """Pass the settings to all children that this process starts from now on.
+
+    Most programs configure telemetry below `if __name__ == "__main__"`, which a spawned child of `multiprocessing`
+    skips. Unlike a forked one, it inherits no memory.
+    """
+    # The dictionary that `multiprocessing` copies into each child, for its own keys. There is no public one.
+    shared = getattr(current_process(), "_config", None)
+    if isinstance(shared, dict):
+        shared[_CHILD_SETTINGS_KEY] = settings
 
 
 class Telemetry:
@@ -160,7 +186,7 @@ def start(settings: Settings) -> Telemetry:
         tracing, meter = create_tracing_and_meter(settings)
         _active = Telemetry(settings, tracing, meter)
         logs.configure(settings, current_ids)
-        pass_to_children(ChildSettings(_inherit, settings))
+        _pass_to_children(ChildSettings(_inherit, settings))
         shutdown.at_exit(_active.shutdown)
         if settings.mode != "none":
             shutdown.handle_sigterm()

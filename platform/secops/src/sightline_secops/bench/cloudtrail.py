@@ -13,7 +13,7 @@ from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Any, Literal
+from typing import TYPE_CHECKING, Any, Literal
 
 import orjson
 
@@ -22,12 +22,25 @@ from sightline_secops.events.records import read_records
 from sightline_secops.events.stream import EventStream
 from sightline_secops.model.events import Event
 
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterator
+
 Half = Literal["first", "second", "whole"]
 Record = Mapping[str, Any]
 
 _RUN = re.compile(r"(\[?)stratus-red-team_([0-9a-f-]{36})")
 _LOGIN_CHECK = "DescribeAccountAttributes"
 _HELP = "name a copy of https://github.com/invictus-ir/aws_dataset"
+
+_TOOL = re.compile("stratus", re.IGNORECASE)
+_NAME_PARAMETER = re.compile(
+    r"(?:bucket|role|user|function|trail|group|policy|instanceProfile|roleSession|logGroup|table|key)Name"
+    r"|name|secretId|dB\w+(?:Identifier|Name)"
+)
+_AWS_PREFIXES = ("arn:", "AWS", "Amazon", "/aws/")
+_MIN_NAME_LENGTH = 6
+"""Shorter names may be words of the API as well."""
+_FIELDS_WITH_NAMES = ("userIdentity", "requestParameters", "responseElements", "resources", "errorMessage")
 
 
 @dataclass(frozen=True, slots=True)
@@ -54,15 +67,15 @@ def load(folder: Path, half: Half) -> LabelledSet:
         SightlineError: the folder has no CloudTrail records, or none of the attack tool.
     """
     logs = folder / "CloudTrail" if (folder / "CloudTrail").is_dir() else folder
-    found = [record.value for record in read_records([str(logs)])]
-    records = sorted((each for each in found if _is_cloudtrail(each)), key=lambda each: each["eventTime"])
+    values = [record.value for record in read_records([str(logs)])]
+    records = sorted((record for record in values if _is_cloudtrail(record)), key=lambda record: record["eventTime"])
     labels = label_records(records)
     if not any(labels["corrected"]):
         why = f"none of its {len(records)} CloudTrail records is of Stratus Red Team"
         raise SightlineError("not the labelled CloudTrail set", where=str(folder), why=why, help=_HELP)
     middle = len(records) // 2
     kept = records[:middle] if half == "first" else records
-    index = {each["eventID"]: number for number, each in enumerate(kept)}
+    index = {record["eventID"]: number for number, record in enumerate(kept)}
     # The stream orders the events of one second in its own way, which must not move any across the middle.
     events = sorted(read_events(kept), key=lambda event: index[event.id] >= middle)
     order = [index[event.id] for event in events]
@@ -82,8 +95,8 @@ def label_records(records: Sequence[Record]) -> dict[str, list[str]]:
     return {
         "given": [match[2] if match and not match[1] else "" for match in matches],
         "corrected": [
-            "" if sizes[run] == 1 and each.get("eventName") == _LOGIN_CHECK else run
-            for run, each in zip(runs, records, strict=True)
+            "" if sizes[run] == 1 and record.get("eventName") == _LOGIN_CHECK else run
+            for run, record in zip(runs, records, strict=True)
         ],
     }
 
@@ -98,3 +111,41 @@ def read_events(records: Sequence[Record]) -> list[Event]:
 
 def _is_cloudtrail(record: Record) -> bool:
     return isinstance(record.get("eventTime"), str) and isinstance(record.get("eventID"), str)
+
+
+def rename(records: Sequence[Record]) -> tuple[list[Record], int]:
+    """Return the records with one user agent, other names of resources and no "stratus", and the number of names.
+
+    That removes what reveals the attack tool, and what any attacker chooses freely.
+    A name is replaced by the same one everywhere, also in ARNs and policies.
+    """
+    names = dict.fromkeys(name for record in records for name in _find_names(record))
+    new = {name: f"renamed-{number}" for number, name in enumerate(names)}
+    choices = "|".join(map(re.escape, sorted(names, key=len, reverse=True))) or "(?!)"
+    pattern = re.compile(rf"(?<![A-Za-z0-9])(?:{choices})(?![A-Za-z0-9])")
+    renamed = []
+    for record in records:
+        named = {key: record[key] for key in _FIELDS_WITH_NAMES if key in record}
+        changed = {**record, **_map_texts(named, lambda text: pattern.sub(lambda match: new[match[0]], text))}
+        renamed.append(_map_texts({**changed, "userAgent": "aws-cli/2.27.0"}, lambda text: _TOOL.sub("cumulus", text)))
+    return renamed, len(names)
+
+
+def _find_names(record: Record) -> Iterator[str]:
+    for part in (record.get("requestParameters"), record.get("userIdentity")):
+        for key, value in part.items() if isinstance(part, dict) else ():
+            if (
+                _NAME_PARAMETER.fullmatch(key)
+                and isinstance(value, str)
+                and len(value) >= _MIN_NAME_LENGTH
+                and not value.startswith(_AWS_PREFIXES)
+            ):
+                yield value
+
+
+def _map_texts(value: Any, change: Callable[[str], str]) -> Any:
+    if isinstance(value, dict):
+        return {_TOOL.sub("cumulus", key): _map_texts(item, change) for key, item in value.items()}
+    if isinstance(value, list):
+        return [_map_texts(item, change) for item in value]
+    return change(value) if isinstance(value, str) else value

@@ -1,15 +1,23 @@
-"""Generates the audit events of an invented company, with attacks among them. A seed always gives the same run."""
+"""Generates the audit events of an invented company, with attacks among them, and writes them as log files.
+
+A seed always gives the same run.
+"""
 
 from __future__ import annotations
 
 import datetime as dt
+import gzip
 import inspect
 from dataclasses import dataclass
+from itertools import groupby
 from random import Random
 from typing import TYPE_CHECKING, Any, Literal
 
 import numpy as np
+import orjson
 
+from sightline_core import atomic_files
+from sightline_core.errors import SightlineError
 from sightline_core.garbage_collector import pause_collection
 from sightline_secops.bench.attacks import ATTACK_SETS
 from sightline_secops.bench.attacks.basic import slow_poisoning
@@ -19,11 +27,12 @@ from sightline_secops.bench.company.requests import ROW, Index
 from sightline_secops.bench.company.roster import DAY, HOUR, PEOPLE, PLATFORM, TEAMS, ActorFactory
 from sightline_secops.bench.company.routines import NEW_VERSION
 from sightline_secops.bench.company.script_player import Stage
-from sightline_secops.bench.ground_truth import Episode
+from sightline_secops.bench.ground_truth import LOGS, TRUTH, Episode, format_truth
 from sightline_secops.model.settings import Settings
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
+    from pathlib import Path
 
     from numpy.typing import NDArray
 
@@ -144,7 +153,14 @@ def generate(
     announced = RollOut(start + changes_at * HOUR, names) if roll_out else None
     scripted = np.concatenate([rare_rows, deployment, *(rows for _, rows in attacks)], dtype=ROW)
     return Run(
-        start, days, tuple(sorted(truth, key=lambda each: each.start)), announced, seed, index, background, scripted
+        start,
+        days,
+        tuple(sorted(truth, key=lambda episode: episode.start)),
+        announced,
+        seed,
+        index,
+        background,
+        scripted,
     )
 
 
@@ -190,3 +206,38 @@ def _deploy(stage: Stage, changed: list[Actor], start: float) -> NDArray[np.void
         stage.wait(0, HOUR / 2)
         stage.play(actor, *(PREPARE_ROLL_OUT if actor.role == "ci" else NEW_VERSION.task))
     return stage.take_rows()
+
+
+def write_run(run: Run, folder: Path) -> int:
+    """Write a gzip file for each source and hour, and last the truth. Return the number of events.
+
+    CloudTrail's files have a list of `Records`, the others have JSON lines.
+
+    Raises:
+        SightlineError: the folder is not empty, or cannot be written.
+    """
+    count = 0
+    try:
+        if folder.exists() and any(folder.iterdir()):
+            raise SightlineError("the folder is not empty", where=str(folder), help="name a new folder")
+        for hour, entries in groupby(run.records(), key=lambda entry: int(entry[0] // HOUR)):
+            by_source: dict[str, list[dict[str, Any]]] = {}
+            for _, source, record in entries:
+                by_source.setdefault(source, []).append(record)
+                count += 1
+            began = dt.datetime.fromtimestamp(hour * HOUR, dt.UTC)
+            for name, records in by_source.items():
+                _write_file(folder / LOGS / name / f"{began:%Y/%m/%d}" / f"{began:%Y%m%dT%H%MZ}", name, records)
+        atomic_files.write_bytes(folder / TRUTH, format_truth(run.episodes))
+    except OSError as error:
+        raise SightlineError("cannot write the logs", where=str(folder), why=error.strerror or "") from error
+    return count
+
+
+def _write_file(stem: Path, source: str, records: list[dict[str, Any]]) -> None:
+    if source == "cloudtrail":
+        suffix, content = ".json.gz", orjson.dumps({"Records": records})
+    else:
+        suffix, content = ".jsonl.gz", b"".join(orjson.dumps(record) + b"\n" for record in records)
+    stem.parent.mkdir(parents=True, exist_ok=True)
+    stem.with_suffix(suffix).write_bytes(gzip.compress(content, compresslevel=4, mtime=0))

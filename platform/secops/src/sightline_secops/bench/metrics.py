@@ -73,7 +73,7 @@ def measure(scorings: Sequence[Floats], runs: Sequence[str], clusters: Sequence[
         drawn = np.concatenate([random.multinomial(size, np.full(size, 1 / size)) for size in (attacks, len(numbers))])
         samples.append(_measure_once(levels[number % len(levels)], unit_of, drawn.astype(np.float64), attacks))
     low, high = np.quantile(samples, [0.025, 0.975], axis=0)
-    roc, pr, precision, hit = (Figure(*map(float, each)) for each in zip(values, low, high, strict=True))
+    roc, pr, precision, hit = (Figure(*map(float, figure)) for figure in zip(values, low, high, strict=True))
     return Quality(roc, pr, precision, hit, attacks)
 
 

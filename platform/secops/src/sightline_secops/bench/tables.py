@@ -16,22 +16,22 @@ if TYPE_CHECKING:
     from sightline_secops.bench.trial_series import Summary, Tally
 
 _ROWS: dict[str, Callable[[Summary], str]] = {
-    "runs": lambda each: str(each.runs),
-    "events": lambda each: f"{each.events:,}",
-    "episodes found": lambda each: f"{each.total.found} of {each.total.episodes}",
-    "share found (95 % interval)": lambda each: _format_figure(each.found, 2),
-    "found as the strongest step": lambda each: str(each.total.leading),
-    "median time to detection": lambda each: _format_delay(each.total.delay_s),
-    "incidents raised": lambda each: str(each.raised),
-    "false ones": lambda each: str(each.false),
-    "incidents per 100,000 events": lambda each: f"{each.per_100k:.1f}",
-    "most on one day": lambda each: f"{each.busiest_day} of {each.budget}",
-    "with three reasons": lambda each: _format_share(each.explained, each.raised),
-    "halved without the first reason": lambda each: _format_share(each.halved, each.raised),
-    "roll-out's share of a day's budget": lambda each: (
-        "{:.2f}, at most {:.2f}".format(*each.roll_out) if each.roll_out else ""
+    "runs": lambda summary: str(summary.runs),
+    "events": lambda summary: f"{summary.events:,}",
+    "episodes found": lambda summary: f"{summary.total.found} of {summary.total.episodes}",
+    "share found (95 % interval)": lambda summary: _format_figure(summary.found, 2),
+    "found as the strongest step": lambda summary: str(summary.total.leading),
+    "median time to detection": lambda summary: _format_delay(summary.total.delay_s),
+    "incidents raised": lambda summary: str(summary.raised),
+    "false ones": lambda summary: str(summary.false),
+    "incidents per 100,000 events": lambda summary: f"{summary.per_100k:.1f}",
+    "most on one day": lambda summary: f"{summary.busiest_day} of {summary.budget}",
+    "with three reasons": lambda summary: _format_share(summary.explained, summary.raised),
+    "halved without the first reason": lambda summary: _format_share(summary.halved, summary.raised),
+    "roll-out's share of a day's budget": lambda summary: (
+        "{:.2f}, at most {:.2f}".format(*summary.roll_out) if summary.roll_out else ""
     ),
-    "slow poisoning found": lambda each: _format_tally(each.poisoning),
+    "slow poisoning found": lambda summary: _format_tally(summary.poisoning),
 }
 
 
@@ -68,7 +68,7 @@ def format_summaries(summaries: Mapping[str, Summary]) -> str:
     """Return a column for each summary: the totals, and then each kind of episode."""
     totals = [(name, *map(cell, summaries.values())) for name, cell in _ROWS.items()]
     kinds = sorted({kind for summary in summaries.values() for kind in summary.kinds})
-    by_kind = [(kind, *(_format_tally(each.kinds.get(kind)) for each in summaries.values())) for kind in kinds]
+    by_kind = [(kind, *(_format_tally(summary.kinds.get(kind)) for summary in summaries.values())) for kind in kinds]
     lines = markdown.table(("", *summaries), [row for row in totals if any(row[1:])], aligned=True)
     if by_kind:
         lines += ["", *markdown.table(("kind of episode", *summaries), by_kind, aligned=True)]

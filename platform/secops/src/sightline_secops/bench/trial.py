@@ -91,10 +91,10 @@ def run_trial(
     for batch in filter(None, batches):
         shadow_ends = min(shadow_ends, batch[0].time + settings.shadow_s)
         events += len(batch)
-        watched += len(batch) if batch[0].time >= shadow_ends else sum(each.time >= shadow_ends for each in batch)
+        watched += len(batch) if batch[0].time >= shadow_ends else sum(event.time >= shadow_ends for event in batch)
         attacks.update((event.id, event) for event in batch if event.id in wanted)
-        revisions += (each for each in detector.observe(batch).incidents if each.status == "raised")
-    revisions += (each for each in detector.finish() if each.status == "raised")
+        revisions += (incident for incident in detector.observe(batch).incidents if incident.status == "raised")
+    revisions += (incident for incident in detector.finish() if incident.status == "raised")
 
     findings, true = [], set()
     for episode in episodes:
@@ -106,17 +106,17 @@ def run_trial(
         findings.append(finding)
         true |= incidents
     firsts = list({revision.id: revision for revision in reversed(revisions)}.values())
-    false = [each for each in firsts if each.id not in true]
+    false = [incident for incident in firsts if incident.id not in true]
     return Trial(
         events,
         watched,
         tuple(findings),
         len(firsts),
         len(false),
-        max(Counter(each.end // DAY for each in firsts).values(), default=0),
+        max(Counter(incident.end // DAY for incident in firsts).values(), default=0),
         sum(map(_is_explained, firsts)),
         sum(halved.values()),
-        sum(each.actor in roll_out.actors and 0 <= each.end - roll_out.start < DAY for each in false)
+        sum(incident.actor in roll_out.actors and 0 <= incident.end - roll_out.start < DAY for incident in false)
         if roll_out
         else None,
     )
@@ -136,13 +136,14 @@ def find_episode(
             return True
         alike = (incident.actor, step.action, step.outcome)
         return incident.actor in actors and any(
-            (each.actor, each.action, each.outcome) == alike and step.start <= each.time <= step.end for each in events
+            (event.actor, event.action, event.outcome) == alike and step.start <= event.time <= step.end
+            for event in events
         )
 
     showing = [revision for revision in revisions if any(shows(revision, step) for step in revision.timeline)]
-    leads = any(shows(each, max(each.timeline, key=lambda step: step.score)) for each in showing)
-    delay_s = min((each.end - start for each in showing), default=None)
-    return EpisodeResult(episode.name, episode.kind, delay_s, leads), {each.id for each in showing}
+    leads = any(shows(revision, max(revision.timeline, key=lambda step: step.score)) for revision in showing)
+    delay_s = min((revision.end - start for revision in showing), default=None)
+    return EpisodeResult(episode.name, episode.kind, delay_s, leads), {revision.id for revision in showing}
 
 
 def _is_explained(incident: Incident) -> bool:

@@ -96,7 +96,7 @@ def run_job(job: TrialJob) -> Trial:
 def summarise(trials: Sequence[Trial], budget: int) -> Summary:
     """Add up trials of one scenario."""
     by_run = [[finding for finding in trial.findings if finding.kind != POISONING] for trial in trials]
-    findings = [each for run in by_run for each in run]
+    findings = [finding for run in by_run for finding in run]
     poisonings = [finding for trial in trials for finding in trial.findings if finding.kind == POISONING]
     shares = [trial.roll_out / budget for trial in trials if trial.roll_out is not None]
     raised, kinds = sum(trial.raised for trial in trials), sorted({finding.kind for finding in findings})
@@ -121,7 +121,10 @@ def summarise(trials: Sequence[Trial], budget: int) -> Summary:
 def _tally(findings: Sequence[EpisodeResult]) -> Tally:
     delays = [finding.delay_s for finding in findings if finding.delay_s is not None]
     return Tally(
-        len(findings), len(delays), sum(each.leads for each in findings), statistics.median(delays) if delays else None
+        len(findings),
+        len(delays),
+        sum(finding.leads for finding in findings),
+        statistics.median(delays) if delays else None,
     )
 
 

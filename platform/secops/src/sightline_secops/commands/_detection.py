@@ -83,10 +83,10 @@ def open_matcher(paths: Sequence[Path], console: Console) -> Iterator[Matcher | 
 
 def report_skipped(skipped: Sequence[Skipped], console: Console) -> None:
     """Name each rule that failed, and count those that were not meant to be used."""
-    for each in skipped:
-        if each.failed:
-            console.warn(f"{each.place}: `{each.title}` is not used: {each.reason}")
-    for reason, count in sorted(Counter(each.reason for each in skipped if not each.failed).items()):
+    for rule in skipped:
+        if rule.failed:
+            console.warn(f"{rule.place}: `{rule.title}` is not used: {rule.reason}")
+    for reason, count in sorted(Counter(rule.reason for rule in skipped if not rule.failed).items()):
         console.note(f"{count_of(count, 'rule')} not used: {reason}")
 
 

@@ -107,7 +107,9 @@ def try_company(
     console, settings = Console.detect(), replace(_DETECTORS[only or "both"], budget=budget)
     trials: dict[Scenario, list[Any]] = {scenario: [] for scenario in scenarios}
     jobs = [
-        TrialJob(each, first_seed + number, events, episodes, settings) for each in trials for number in range(seeds)
+        TrialJob(scenario, first_seed + number, events, episodes, settings)
+        for scenario in trials
+        for number in range(seeds)
     ]
     progress = Progress("runs", progress_line(console))
     progress.expect(len(jobs))
@@ -158,9 +160,8 @@ def write_logs(folder: Path, *, seed: int, episodes: Episodes, events: int, as_j
 
     FOLDER must be new or empty. It gets the folder `logs`, and `truth.json`, which says what the attacks are.
     """
-    from sightline_secops.bench.generator import generate
+    from sightline_secops.bench.generator import generate, write_run
     from sightline_secops.bench.ground_truth import LOGS, TRUTH
-    from sightline_secops.bench.log_writer import write_run
 
     run = generate(seed, events=events, episodes=episodes)
     count, logs, truth = write_run(run, folder), folder / LOGS, folder / TRUTH

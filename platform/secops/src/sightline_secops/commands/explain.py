@@ -56,7 +56,10 @@ def _list(state: State, actor: str | None) -> tuple[dict[str, Any], list[str]]:
     lines = [*map(summarise_finding, incidents), count_statuses(incident.status for incident in incidents)]
     if matches:
         lines += ["", "Sigma rules", *map(summarise_finding, matches)]
-    return {"incidents": [asdict(each) for each in incidents], "matches": [asdict(match) for match in matches]}, lines
+    return {
+        "incidents": [asdict(incident) for incident in incidents],
+        "matches": [asdict(match) for match in matches],
+    }, lines
 
 
 def _describe(state: State, what: str) -> tuple[dict[str, Any], list[str]]:
@@ -66,8 +69,7 @@ def _describe(state: State, what: str) -> tuple[dict[str, Any], list[str]]:
     from sightline_core.outputs.log import visible
     from sightline_secops.model.incidents import Incident
     from sightline_secops.runtime.findings import read_finding
-    from sightline_secops.runtime.notification_status import explain_status
-    from sightline_secops.runtime.text import describe_finding
+    from sightline_secops.runtime.text import describe_finding, explain_status
 
     @cache
     def load() -> Detector:

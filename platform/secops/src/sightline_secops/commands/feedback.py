@@ -92,8 +92,8 @@ def add(
         with open_state(folder) as state:
             warnings = check_scope(state, actor or "", actions)
     else:
-        found = _read_incident(folder, incident)
-        incident, actor, steps = found.id, found.actor, _choose_steps(found, actions)
+        stored = _read_incident(folder, incident)
+        incident, actor, steps = stored.id, stored.actor, _choose_steps(stored, actions)
         actions = _unique(step.action for step in steps)
         places = places or _unique(step.place for step in steps)
         marks = marks or _unique(mark for step in steps for mark in step.marks)

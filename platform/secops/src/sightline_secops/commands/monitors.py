@@ -33,7 +33,7 @@ def command(*, folder: Path, handles: tuple[str, ...], env: str, silence_s: floa
     from sightline_secops.runtime.monitors import render_monitors
 
     for handle in handles:
-        if [each.text for each in find_handles(handle)] != [handle]:
+        if [parsed.text for parsed in find_handles(handle)] != [handle]:
             raise click.BadParameter(f"{handle!r} is not a handle such as @slack-security", param_hint="--notify")
     if not (stored := normalize_tag_value(env.strip())):
         raise click.BadParameter("it is empty as a tag", param_hint="--env")

@@ -82,7 +82,7 @@ def command(
                 "counts": asdict(pipeline.counts),
                 "total_counts": asdict(pipeline.stream.counts),
                 "rejected": list(pipeline.rejected),
-                "skipped_rules": [asdict(each) for each in matcher.skipped] if matcher else [],
+                "skipped_rules": [asdict(rule) for rule in matcher.skipped] if matcher else [],
             }
             print_json(console, data)
         else:
@@ -131,7 +131,7 @@ def _print_findings(console: Console, incidents: Sequence[Incident], matches: Se
     if matches:
         console.out_lines("\n".join(["Sigma rules", *map(summarise_finding, matches), ""]))
     known = "" if matches is None else f"; {count_of(len({match.rule for match in matches}), 'Sigma rule')} matched"
-    console.out(count_statuses(each.status for each in incidents) + known)
+    console.out(count_statuses(incident.status for incident in incidents) + known)
 
 
 def _print_counts(console: Console, pipeline: Pipeline, folder: Path | None) -> None:
@@ -140,8 +140,8 @@ def _print_counts(console: Console, pipeline: Pipeline, folder: Path | None) -> 
 
     console.out(describe_counts(pipeline.counts))
     shown = list(pipeline.rejected)[-_SHOWN_REJECTED:] if pipeline.health.rejected else []
-    for each in shown:
-        console.warn(f"{each['origin']}: rejected: {each['reason']}")
+    for record in shown:
+        console.warn(f"{record['origin']}: rejected: {record['reason']}")
     if pipeline.health.rejected > len(shown):
         console.note(f"more rejected records: {folder / REJECTED_FILE if folder else 'use --json'}")
 

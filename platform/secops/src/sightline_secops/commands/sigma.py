@@ -63,20 +63,20 @@ def run(*, rules: Path, inputs: tuple[str, ...], since_s: float | None, as_json:
         for _ in stream.read():
             pass
         warnings.check()
-        matches = sorted(matcher.take(), key=lambda each: (each.start, each.id))
-    failed = sum(each.failed for each in matcher.skipped)
+        matches = sorted(matcher.take(), key=lambda match: (match.start, match.id))
+    failed = sum(rule.failed for rule in matcher.skipped)
     if as_json:
         data = {
-            "matches": [asdict(each) for each in matches],
+            "matches": [asdict(match) for match in matches],
             "rules": [rule.id for rule in matcher.rules],
-            "skipped_rules": [asdict(each) for each in matcher.skipped],
+            "skipped_rules": [asdict(rule) for rule in matcher.skipped],
             "counts": asdict(stream.counts),
         }
         print_json(console, data)
     else:
         for match in matches:
             console.out_lines("\n".join([*describe_finding(match), ""]))
-        matched = f"{len({each.rule for each in matches})} of {count_of(len(matcher.rules), 'rule')} matched"
+        matched = f"{len({match.rule for match in matches})} of {count_of(len(matcher.rules), 'rule')} matched"
         console.out(matched + (f"; {failed} could not be run" if failed else ""))
         console.out(describe_counts(stream.counts))
     if matches or failed:
@@ -108,9 +108,9 @@ def convert(*, rules: Path, folder: Path, as_json: bool) -> int:
     report_skipped(skipped, console)
     if files:
         rendered_folder.write(folder, files, _MANIFEST)
-    failed = sum(each.failed for each in skipped)
+    failed = sum(rule.failed for rule in skipped)
     if as_json:
-        data = {"files": [str(folder / name) for name in files], "skipped_rules": [asdict(each) for each in skipped]}
+        data = {"files": [str(folder / name) for name in files], "skipped_rules": [asdict(rule) for rule in skipped]}
         print_json(console, data)
     else:
         written = f"{count_of(len(files), 'detection rule')} written to {folder}"

@@ -33,7 +33,7 @@ def describe_event(event: Event, limit: int = 3) -> str:
     marked = [MARKS[mark].does for mark in event.marks if mark in MARKS]
     # A mark that has the action's verb and noun says the same, more exactly.
     words = does.split()
-    repeated = any(each.startswith(f"{words[0]} ") and words[-1] in each.split() for each in marked)
+    repeated = any(text.startswith(f"{words[0]} ") and words[-1] in text.split() for text in marked)
     return join_names(list(dict.fromkeys(marked if repeated else [does, *marked]))[:limit])
 
 

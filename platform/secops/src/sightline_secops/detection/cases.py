@@ -6,14 +6,15 @@ import hashlib
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
-from sightline_secops.detection.clock import DAY, HOUR
-from sightline_secops.detection.event_features import name_habit
+from sightline_secops.detection.clock import DAY, HOUR, MINUTE
+from sightline_secops.detection.event_features import name_groups, name_habit
 from sightline_secops.detection.evidence import Evidence, score_event
 from sightline_secops.detection.password_spraying import restore_event
 from sightline_secops.detection.signals import Assessment
 from sightline_secops.detection.volume import Excess
 
 if TYPE_CHECKING:
+    from sightline_secops.detection.profile_store import ProfileStore
     from sightline_secops.model.events import Event
     from sightline_secops.model.incidents import Status
 
@@ -21,6 +22,17 @@ _MAX_PAUSE = 4 * HOUR
 _MAX_ENTRIES, _MAX_TARGETS = 150, 200
 _MAX_LOAD = 200_000
 _ENTRY_LOAD = 12
+
+ROLL_OUT_SPAN, ROLL_OUT_WAIT = 60 * MINUTE, 15 * MINUTE
+"""For this span after an incident about a change, further changes wait before they are raised.
+
+In a roll-out, several programs begin the same action, and the first cannot be distinguished from an attack.
+"""
+
+_MAX_CHANGE_KNOWLEDGE = 10.0
+_MIN_ADOPTERS = 3
+_BULK_CALLS, _BULK_GAP = 30, 5.0
+"""More calls than this, with fewer seconds between them on average, are bulk use."""
 
 
 @dataclass(slots=True)
@@ -106,7 +118,7 @@ class Case:
         entry = self.entries.get(key)
         if entry is None:
             if len(self.entries) >= _MAX_ENTRIES:
-                weakest = min(self.entries, key=lambda each: self.entries[each].score)
+                weakest = min(self.entries, key=lambda key: self.entries[key].score)
                 if self.entries[weakest].score >= score:
                     return 0
                 del self.entries[weakest]
@@ -159,3 +171,36 @@ class OpenCases:
             else:
                 self.load += load
         return surplus
+
+
+def is_change(entry: Entry) -> bool:
+    """Whether a deployment could explain an entry: a program's new, low-risk action from its own network."""
+    evidence = entry.finding.evidence
+    usual = entry.worst.kind == "workload" and evidence.network <= 1.5
+    return usual and evidence.first_seen > 1 and evidence.knowledge < _MAX_CHANGE_KNOWLEDGE
+
+
+def excuse_changes(case: Case, memory: ProfileStore) -> None:
+    """Take the novelty from the changes in a case that other programs have made since, too."""
+    excused = [entry for entry in case.entries.values() if is_change(entry) and _is_rolled_out(entry, memory)]
+    for entry in excused:
+        volume = entry.finding.evidence.volume if _is_bulk(entry.finding.excess) else 1.0
+        evidence = entry.finding.evidence._replace(first_seen=1.0, peers=1.0, place=1.0, hour=1.0, volume=volume)
+        entry.finding, entry.score = entry.finding._replace(evidence=evidence), score_event(evidence)
+        memory.excuse(entry.worst)
+    if excused:
+        case.top = max(entry.score for entry in case.entries.values())
+
+
+def _is_bulk(excess: Excess) -> bool:
+    """Whether a roll-out does not explain an excess: many targets, or many calls at once."""
+    return excess.kind == "spread" or (excess.count > _BULK_CALLS and excess.span < _BULK_GAP * excess.count)
+
+
+def _is_rolled_out(entry: Entry, memory: ProfileStore) -> bool:
+    everybody = memory.groups.get(name_groups(entry.worst)[1])
+    edge = everybody.actions.get(name_habit(entry.worst)) if everybody else None
+    if edge is None:
+        return False
+    # The window in which the first began may have closed since.
+    return edge.adopters + (edge.members if edge.windows <= 1 else -edge.members / 2) >= _MIN_ADOPTERS

@@ -8,15 +8,13 @@ from typing import TYPE_CHECKING, NamedTuple
 import numpy as np
 
 from sightline_secops.detection.actor_descriptions import describe_actor
-from sightline_secops.detection.cases import Case
+from sightline_secops.detection.cases import ROLL_OUT_SPAN, ROLL_OUT_WAIT, Case, excuse_changes, is_change
 from sightline_secops.detection.clock import DAY, MINUTE, measure_maturity
-from sightline_secops.detection.distributed_spraying import count_wave
 from sightline_secops.detection.event_features import find_network, is_sign_in
 from sightline_secops.detection.evidence import NOTABLE, score_event, score_evidence
 from sightline_secops.detection.incident_budget import FLOOR
-from sightline_secops.detection.password_spraying import count_crowd, is_usual_network
+from sightline_secops.detection.password_spraying import count_crowd, count_wave, is_usual_network
 from sightline_secops.detection.reports import write_incident
-from sightline_secops.detection.rollouts import ROLL_OUT_SPAN, ROLL_OUT_WAIT, excuse_changes, is_change
 from sightline_secops.detection.signals import Signals
 from sightline_secops.detection.snapshots import State, read_state, write_state
 from sightline_secops.detection.volume import NO_EXCESS
@@ -76,8 +74,8 @@ class Detector:
         clock, crowds, assess = self._state.clock, self._state.crowds, self._signals.assess
         learning, scores = self._settings.learning, []
         given: dict[str, list[Feedback]] = {}
-        for each in feedback:
-            given.setdefault(each.actor, []).append(each)
+        for entry in feedback:
+            given.setdefault(entry.actor, []).append(entry)
         for event in events:
             clock.tick(event.time)
             if clock.age >= self._next_review:
@@ -132,12 +130,12 @@ class Detector:
 
     def _find_feedback(self, given: dict[str, list[Feedback]], event: Event) -> str:
         """Return the ID of feedback that covers an event. Stolen credentials are used from elsewhere."""
-        for each in given.get(event.actor, ()):
-            if each.covers(event) and (
+        for entry in given.get(event.actor, ()):
+            if entry.covers(event) and (
                 self._state.memory.knows_network(event, self._state.clock)
-                or find_network(event.address) in map(find_network, each.addresses)
+                or find_network(event.address) in map(find_network, entry.addresses)
             ):
-                return each.id
+                return entry.id
         return ""
 
     def _is_watched(self, actor: str) -> bool:
@@ -202,7 +200,7 @@ class Detector:
                 break
             due.append(actor)
         # Of cases that are due together, the strongest has the first claim on the budget.
-        for actor in sorted(due, key=lambda each: -docket.cases[each].top):
+        for actor in sorted(due, key=lambda actor: -docket.cases[actor].top):
             del docket.reviews[actor]
             if not self._review(docket.cases[actor], now):
                 docket.reviews[actor] = now + _REVIEW_DELAY
@@ -242,7 +240,7 @@ class Detector:
     def _awaits_roll_out(self, case: Case, now: float) -> bool:
         """Excuse what was rolled out. Return whether to wait for more programs, as another one has just changed."""
         excuse_changes(case, self._state.memory)
-        entry = max(case.entries.values(), key=lambda each: each.score)
+        entry = max(case.entries.values(), key=lambda entry: entry.score)
         clock = self._state.clock
         young = abs((clock.time or 0.0) + now - clock.age - entry.start) < ROLL_OUT_WAIT
         return young and is_change(entry) and self._state.budget.follows_change(entry.start, ROLL_OUT_SPAN)
@@ -259,7 +257,7 @@ class Detector:
             budget.note(time, case.id, score)
             if case.status in {"raised", "shadow"}:
                 return case.status
-            leading = max((each for each in entries if not each.feedback), key=lambda each: each.score)
+            leading = max((entry for entry in entries if not entry.feedback), key=lambda entry: entry.score)
             topic = leading.worst.actor, leading.worst.action
             # Asking again with the same score would only spend tomorrow's budget on today's leftovers.
             if score >= 1.25 * case.refused and budget.is_incident(time, score, size):

@@ -49,14 +49,14 @@ def score_event(evidence: Evidence) -> float:
 
 def find_tactics(evidence: Sequence[Evidence]) -> list[str]:
     """Return the tactics of the steps that are no routine and have a tenth of the highest score, in their order."""
-    scores = [score_event(each) for each in evidence]
+    scores = [score_event(step) for step in evidence]
     least = max(3 * NOTABLE, max(scores, default=0.0) / 10)
-    found = (
-        each.tactic
-        for each, score in zip(evidence, scores, strict=True)
-        if score >= least and (each.rarity >= 0.5 or each.volume >= 2)
+    tactics = (
+        step.tactic
+        for step, score in zip(evidence, scores, strict=True)
+        if score >= least and (step.rarity >= 0.5 or step.volume >= 2)
     )
-    return [tactic for tactic in dict.fromkeys(found) if tactic]
+    return [tactic for tactic in dict.fromkeys(tactics) if tactic]
 
 
 def score_evidence(evidence: Sequence[Evidence]) -> float:
@@ -74,4 +74,4 @@ def remove_signal(evidence: Sequence[Evidence], signal: str) -> tuple[Evidence, 
     """Return the evidence as it would be if one signal had said nothing."""
     at = Evidence._fields.index(signal.replace("-", "_"))
     tactics = signal not in {"knowledge", "sequence"}
-    return tuple(Evidence._make((*each[:at], 1.0, *each[at + 1 : -1], each.tactic * tactics)) for each in evidence)
+    return tuple(Evidence._make((*step[:at], 1.0, *step[at + 1 : -1], step.tactic * tactics)) for step in evidence)

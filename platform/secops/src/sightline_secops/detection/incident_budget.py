@@ -77,8 +77,8 @@ class Budget:
         spent = {name: action for name, action in day.actions.items() if name.startswith("shadow ") == shadow}
         alike = [day.scores.get(name.removeprefix(prefix), FLOOR) for name in spent if spent[name] == topic[1]]
         left, key = size - len(spent), prefix + " ".join(topic)
-        recent = filter(None, (self.days.get(str(each)) for each in range(today - 3, today + 1)))
-        claim = score / 3 if any(key in each.topics for each in recent) else score
+        recent = filter(None, (self.days.get(str(number)) for number in range(today - 3, today + 1)))
+        claim = score / 3 if any(key in day.topics for day in recent) else score
         # Beside what the last week predicts, a graver attack may come in the rest of the day.
         rest = 1 - time % DAY / DAY
         unforeseen = (size - 1) / 4 * rest * min(1.0, math.sqrt(4 * FLOOR / claim))
@@ -101,7 +101,7 @@ class Budget:
 
     def follows_change(self, time: float, span: float) -> bool:
         """Whether such an incident lies within `span` of a time."""
-        days = (self.days.get(str(int(each // DAY))) for each in (time - span, time))
+        days = (self.days.get(str(int(moment // DAY))) for moment in (time - span, time))
         return any(day and abs(time - day.changed) <= span for day in days)
 
     def admit_unraised(self, time: float, score: float, size: int) -> bool:
@@ -124,7 +124,7 @@ class Budget:
         for day in filter(None, week):
             times = [day.times[case] for case, other in day.scores.items() if other > score]
             if times:
-                share = (sum(each > now for each in times) / len(times) + 1 - now / DAY) / 2 if later else 1
+                share = (sum(moment > now for moment in times) / len(times) + 1 - now / DAY) / 2 if later else 1
                 total += min(limit, len(times)) * share
         return total / min(7, max(2, self.history))
 

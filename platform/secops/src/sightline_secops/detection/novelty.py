@@ -5,9 +5,8 @@ from __future__ import annotations
 import math
 from dataclasses import dataclass
 
-from sightline_secops.detection.clock import Clock
+from sightline_secops.detection.clock import DAY, Clock
 from sightline_secops.detection.event_features import name_groups, name_habit, weigh_event
-from sightline_secops.detection.group_mobility import follow_move
 from sightline_secops.detection.profile_store import NAME_BYTES, ProfileStore
 from sightline_secops.detection.profiles import (
     ACTION,
@@ -20,6 +19,7 @@ from sightline_secops.detection.profiles import (
     Edge,
     Habit,
     Meter,
+    Moves,
     Profile,
 )
 from sightline_secops.detection.volume import find_limits
@@ -35,6 +35,14 @@ _PEERS_GAIN, _NO_PRECEDENT = 1.5, 0.5
 _MIN_PEERS, _MIN_COMMON_USERS = 3, 200
 _MIN_RARITY = 0.02
 _MAX_FOLDERS = 9
+
+MANY_NETWORKS = 4
+"""Travel does not explain this many new networks in one window."""
+
+_ACCOUNT, _ROAMING = "account", str(NETWORK)
+_MOVE_EXPONENTS = {str(PLACE): 0.25, str(FOLDER): 0.25, _ACCOUNT: 0.5, _ROAMING: 0.5}
+_MIN_ODDS, _MAX_ODDS = 3.0, 400.0
+"""The range to which a group's stays per move are clamped."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -113,7 +121,7 @@ class Novelty:
                 unknown = 0.5 * max(0.0, 1 - in_all.members / (everybody.members + 1)) if in_all.windows else 1
                 surprise += theirs * unknown / (1 + actor.weight) ** 2
         edge.surprise = _GAINS[facet] * surprise**2 * damping
-        edge.surprise += (follow_move(actor, group, key, event.source, clock) - 1) * (1 + edge.surprise) * damping
+        edge.surprise += (_follow_move(actor, group, key, event.source, clock) - 1) * (1 + edge.surprise) * damping
         if facet == FOLDER and new and actor.surprises[FOLDER]:
             # One new folder may be a new task; several in a day are a search.
             actor.folders += 1
@@ -151,8 +159,49 @@ def _measure_uniqueness(edge: Edge) -> float:
 
 def _measure_commonness(near: tuple[Profile, Edge], far: tuple[Profile, Edge], *, new: bool) -> float:
     """Return how usual an edge is among an actor's peers, from 0 to 1. For a small group, its whole kind stands in."""
-    found = 0.0
+    commonness = 0.0
     for (group, edge), trust in ((near, 1.0), (far, 0.6 if near[0].members < _MIN_PEERS else 0.0)):
         others = max(0, edge.members - (not new)) if edge.windows else 0
-        found = max(found, trust * others / (others + 0.5 + group.members / 10))
-    return found
+        commonness = max(commonness, trust * others / (others + 0.5 + group.members / 10))
+    return commonness
+
+
+def describe_moves(group: Profile | None, event: Event, actor: Profile | None) -> str:
+    """Return a sentence on how seldom a group's members move as an event does; nothing if they often do."""
+    account = actor and event.source == "cloudtrail" and _is_new_account(actor, f"{PLACE}{event.place}")
+    moves = group.moves.get(_ACCOUNT if account else str(PLACE)) if group else None
+    if moves is None or moves.odds < 3 * _MIN_ODDS:
+        return ""
+    return f"In its group, about 1 visit in {moves.odds:,.0f} is to a new {'account' if account else 'place'}."
+
+
+def _follow_move(actor: Profile, group: Profile, key: str, source: str, clock: Clock) -> float:
+    """Count an actor's window in a network, place or folder, and return the factor for how seldom its peers move.
+
+    That peers work somewhere does not make it usual to go there: each may keep to their own team's account.
+    It is 1 for an edge that the actor has learned, and while the actor or the logs are too young to tell.
+    Of networks, only the fourth new one in a window is a move, and those after it.
+    """
+    if key[0] not in _MOVE_EXPONENTS or clock.age < DAY or (actor.windows < 2 and key[0] != _ROAMING):
+        return 1.0
+    moved = {key[0]: not actor.contexts[key].windows}
+    if key[0] == _ROAMING:
+        moved[_ROAMING] &= actor.networks >= MANY_NETWORKS
+    elif source == "cloudtrail":
+        moved[_ACCOUNT] = moved[key[0]] and _is_new_account(actor, key)
+    factor = 1.0
+    for kind, new in moved.items():
+        moves = group.moves.setdefault(kind, Moves())
+        # An actor counts once in a window, or else one search would teach that everybody moves.
+        mark = f"{source} {kind} {new}"
+        if mark not in actor.counted:
+            actor.counted.append(mark)
+            moves.count(new=new)
+        if new:
+            factor *= (min(max(moves.odds, _MIN_ODDS), _MAX_ODDS) / _MIN_ODDS) ** _MOVE_EXPONENTS[kind]
+    return factor
+
+
+def _is_new_account(actor: Profile, place: str) -> bool:
+    account = place.partition("/")[0] + "/"
+    return not any(edge.windows for name, edge in actor.contexts.items() if name.startswith(account))

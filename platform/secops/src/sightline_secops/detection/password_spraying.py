@@ -1,12 +1,16 @@
-"""What no single actor shows: one address tries many accounts, as in password spraying or with bought passwords."""
+"""Attacks on many accounts, which no single actor's profile shows.
+
+A `Crowd` tracks one address that tries many accounts, as in password spraying or with bought passwords. A `Wave` tracks
+the accounts that are denied in one hour from any address, as in credential stuffing through a botnet.
+"""
 
 from __future__ import annotations
 
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
-from sightline_secops.detection.clock import DAY, MAX_WINDOW
-from sightline_secops.detection.event_features import find_network, is_sign_in, name_groups
+from sightline_secops.detection.clock import DAY, HOUR, MAX_WINDOW
+from sightline_secops.detection.event_features import MANY_ADDRESSES, find_network, is_sign_in, name_groups
 from sightline_secops.detection.profiles import NETWORK
 from sightline_secops.detection.volume import MAX_FACTOR, NO_EXCESS, Excess, saturate
 from sightline_secops.model.events import Event
@@ -18,6 +22,11 @@ _MAX_ADDRESSES, _MAX_ACCOUNTS = 2048, 64
 """Memory limits: the addresses that are tracked, and the accounts of each."""
 _MIN_ACCOUNTS = 5
 """An address that tries fewer accounts is not spraying."""
+
+_MAX_WAVE_ACCOUNTS, _MAX_WAITING = 8192, 5
+_MIN_LEARNED_HOURS = 24
+"""No wave is reported before the denials of this many hours are known."""
+_HOURLY_DECAY = 0.99
 
 
 @dataclass(slots=True)
@@ -39,7 +48,7 @@ class Crowd:
     strangers: dict[str, bool] = field(default_factory=dict)
 
     def __post_init__(self) -> None:
-        self.waiting = [restore_event(each) for each in self.waiting]
+        self.waiting = [restore_event(event) for event in self.waiting]
 
     @property
     def priority(self) -> int:
@@ -84,7 +93,9 @@ def count_crowd(crowds: dict[str, Crowd], event: Event, memory: ProfileStore, no
             crowd.waiting.append(event)
         return NO_EXCESS, []
     events, crowd.waiting = [*crowd.waiting, event] if denied or first else [], []
-    attributed = [each._replace(actor=each.address, kind="anonymous", group="", target=each.actor) for each in events]
+    attributed = [
+        event._replace(actor=event.address, kind="anonymous", group="", target=event.actor) for event in events
+    ]
     return excess, attributed
 
 
@@ -112,9 +123,9 @@ def _is_stranger(event: Event, memory: ProfileStore) -> bool:
 
 def _add_crowd(crowds: dict[str, Crowd], address: str, now: float) -> Crowd:
     if len(crowds) >= _MAX_ADDRESSES:
-        weakest = sorted(crowds, key=lambda each: crowds[each].priority if now < crowds[each].due else 0.0)
-        for each in weakest[: _MAX_ADDRESSES // 2]:
-            del crowds[each]
+        weakest = sorted(crowds, key=lambda key: crowds[key].priority if now < crowds[key].due else 0.0)
+        for key in weakest[: _MAX_ADDRESSES // 2]:
+            del crowds[key]
     crowd = crowds[address] = Crowd(now + DAY)
     return crowd
 
@@ -125,3 +136,70 @@ def is_usual_network(event: Event, memory: ProfileStore) -> bool:
         return True
     edge = memory.find_network_edge(event)
     return edge is not None and edge.windows >= 2
+
+
+@dataclass(slots=True)
+class Wave:
+    """The sign-ins of one source in the open hour, and what was learned of earlier hours.
+
+    Attributes:
+        due: The clock's age at which the hour closes.
+        denied: The accounts that were denied away from their usual networks, and have not got in since.
+        admitted: How many sign-ins succeeded.
+        waiting: The latest denials, which join the incident if it becomes one.
+        hours: How many hours with a sign-in were learned.
+        peak: The most `denied` accounts in one, slowly forgotten.
+        all_denied: Their sum, slowly forgotten.
+        all_admitted: The same for `admitted`.
+    """
+
+    due: float
+    denied: dict[str, bool] = field(default_factory=dict)
+    admitted: int = 0
+    waiting: list[Event] = field(default_factory=list)
+    hours: int = 0
+    peak: float = 0.0
+    all_denied: float = 0.0
+    all_admitted: float = 0.0
+
+    def __post_init__(self) -> None:
+        self.waiting = [restore_event(event) for event in self.waiting]
+
+    @property
+    def limit(self) -> float:
+        """The most `denied` accounts that are normal. On a busy day, more people forget their passwords."""
+        return 4 + 1.5 * max(self.peak, self.admitted * self.all_denied / (self.all_admitted + 1))
+
+    def reopen(self, now: float) -> None:
+        """Learn the hour, but of an attack no more than the limit, and open the next."""
+        count = len(self.denied) if self.hours < _MIN_LEARNED_HOURS else min(len(self.denied), self.limit)
+        self.peak = max(count, _HOURLY_DECAY * self.peak)
+        self.all_denied = _HOURLY_DECAY * self.all_denied + count
+        self.all_admitted = _HOURLY_DECAY * self.all_admitted + self.admitted
+        self.due, self.hours = now + HOUR, self.hours + 1
+        self.denied, self.admitted, self.waiting = {}, 0, []
+
+
+def count_wave(waves: dict[str, Wave], event: Event, now: float) -> tuple[Excess, list[Event]]:
+    """Count a sign-in. If too many accounts are denied, return the excess, and the events for an incident about it."""
+    wave = waves.get(event.source)
+    if wave is None:
+        wave = waves[event.source] = Wave(now + HOUR)
+    elif now >= wave.due:
+        wave.reopen(now)
+    # Vault names nobody in a refused login, but has the account in its path.
+    account = event.target or event.actor
+    if event.outcome == "ok":
+        wave.admitted += 1
+        if wave.denied.pop(account, False):
+            wave.waiting = [event for event in wave.waiting if event.target != account]
+    if event.outcome != "denied" or account in wave.denied:
+        return NO_EXCESS, []
+    if len(wave.denied) < _MAX_WAVE_ACCOUNTS:
+        wave.denied[account] = True
+    attributed = event._replace(actor=f"{MANY_ADDRESSES}{event.source}", kind="anonymous", group="", target=account)
+    wave.waiting = [*wave.waiting[1 - _MAX_WAITING :], attributed]
+    if wave.hours < _MIN_LEARNED_HOURS or len(wave.denied) <= wave.limit:
+        return NO_EXCESS, []
+    events, wave.waiting = wave.waiting, []
+    return Excess(saturate((len(wave.denied) / wave.limit) ** 3), "wave", len(wave.denied), wave.peak), events

@@ -131,7 +131,7 @@ class ProfileStore:
     def make_room(self) -> None:
         """Drop the newcomers that came first and, only if the established fill their share, the least active."""
         everyone = [(table, name) for table in (self.actors, self.groups) for name in table]
-        everyone.sort(key=lambda each: -_rank(each[0][each[1]]))
+        everyone.sort(key=lambda item: -_rank(item[0][item[1]]))
         room = {True: MAX_BYTES * 0.58, False: MAX_BYTES * 0.22}
         self.size = 0
         for table, name in everyone:

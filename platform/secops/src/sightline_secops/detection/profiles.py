@@ -128,7 +128,7 @@ class Habit(Edge):
         turn: The number of the open window, from 1.
         targets: The `turn` in which each was last used; negative while it is not learned.
         after: The same for the actions that came directly before.
-        debut: How suspicious its first calls are: 0 once it is learned or if many begin it, up to 1 for a regular actor.
+        debut: How unusual its first calls are: 0 once it is learned or if many begin it, up to 1 for a regular actor.
     """
 
     source: str = ""

@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     from sightline_secops.model.techniques import Technique
 
 _SPRAYING, _STUFFING, _GUESSING, _VALID_ACCOUNTS = (
-    load_techniques()[each] for each in ("T1110.003", "T1110.004", "T1110.001", "T1078")
+    load_techniques()[key] for key in ("T1110.003", "T1110.004", "T1110.001", "T1078")
 )
 _CROWD_TECHNIQUES = {"accounts": _SPRAYING, "strangers": _VALID_ACCOUNTS, "wave": _STUFFING}
 _MAX_TARGETS = 20
@@ -81,12 +81,12 @@ def _is_wave(entry: Entry) -> bool:
 
 
 def _name_crowd(ranked: Sequence[Entry]) -> str:
-    count = max(len(each.targets) + each.more_targets for each in ranked)
+    count = max(len(entry.targets) + entry.more_targets for entry in ranked)
     if _is_wave(ranked[0]):
         return f"Many addresses try {count_things(max(count, ranked[0].finding.excess.count), 'account')}"
     accounts = count_things(count, "account")
     if ranked[0].finding.excess.kind == "strangers":
-        admitted = max(each.finding.excess.count for each in ranked)
+        admitted = max(entry.finding.excess.count for entry in ranked)
         return f"{ranked[0].worst.actor} signs in as {count_things(admitted, 'account')}"
     attempt = f"{ranked[0].worst.actor} tries {accounts}"
     return f"{attempt} and gets in" if any(entry.worst.outcome == "ok" for entry in ranked) else attempt
@@ -106,13 +106,16 @@ def _write_title(strongest: Entry, steps: int, reasons: Sequence[Reason]) -> str
 def _list_techniques(leading: Sequence[Entry]) -> tuple[Technique, ...]:
     if _is_crowd(leading[0]):
         return (_CROWD_TECHNIQUES[leading[0].finding.excess.kind],)
-    found: list[Technique | None] = []
+    candidates: list[Technique | None] = []
     for entry in leading:
         event, evidence = entry.worst, entry.finding.evidence
         if is_guess(event) and evidence.volume > 1:
-            found.append(_GUESSING)
-        found += [find_meaning(event).technique, describe_action(event.source, event.action, event.writes).technique]
-    techniques = {each.id: each for each in found if each}
+            candidates.append(_GUESSING)
+        candidates += [
+            find_meaning(event).technique,
+            describe_action(event.source, event.action, event.writes).technique,
+        ]
+    techniques = {technique.id: technique for technique in candidates if technique}
     if not techniques or leading[0].finding.evidence.network > 2:
         techniques.setdefault(_VALID_ACCOUNTS.id, _VALID_ACCOUNTS)
     return tuple(techniques.values())[:8]
@@ -167,17 +170,17 @@ def _find_reasons(entries: Sequence[Entry], memory: ProfileStore, clock: Clock) 
     """
     evidence = [entry.finding.evidence for entry in entries]
     score, worst = score_evidence(evidence), max(entries, key=lambda entry: entry.score)
-    found = []
+    shares = []
     for signal in SIGNALS:
         without = remove_signal(evidence, signal)
         share = 1 - score_evidence(without) / score
         if share > 0.01:
-            losses = [entry.score - score_event(each) for entry, each in zip(entries, without, strict=True)]
-            found.append((share, signal, entries[losses.index(max(losses))] if max(losses) > 0 else worst))
-    found.sort(key=lambda each: -each[0])
+            losses = [entry.score - score_event(step) for entry, step in zip(entries, without, strict=True)]
+            shares.append((share, signal, entries[losses.index(max(losses))] if max(losses) > 0 else worst))
+    shares.sort(key=lambda item: -item[0])
     reasons = [
         Reason(signal, *SIGNAL_DESCRIPTIONS[signal](SignalContext(entry, entries, memory, clock)), round(share, 4))
-        for share, signal, entry in found[:3]
+        for share, signal, entry in shares[:3]
     ]
     context, shown = SignalContext(worst, entries, memory, clock), {reason.signal for reason in reasons}
     reasons += [

@@ -25,7 +25,7 @@ from sightline_secops.detection.event_features import (
     name_habit,
 )
 from sightline_secops.detection.evidence import find_tactics
-from sightline_secops.detection.group_mobility import describe_moves
+from sightline_secops.detection.novelty import describe_moves
 from sightline_secops.detection.profiles import ACTION, FOLDER, NETWORK, PLACE, ROLE
 
 if TYPE_CHECKING:
@@ -77,8 +77,8 @@ class SignalContext:
 
     def list_others(self, factor: str) -> list[Entry]:
         """Return the entries in which a factor says something, the strongest first."""
-        found = (entry for entry in self.entries if getattr(entry.finding.evidence, factor) > 1)
-        return sorted(found, key=lambda each: -each.score)
+        entries = (entry for entry in self.entries if getattr(entry.finding.evidence, factor) > 1)
+        return sorted(entries, key=lambda entry: -entry.score)
 
 
 def _describe_use(context: SignalContext) -> str:
@@ -201,10 +201,10 @@ def _describe_crowd(context: SignalContext) -> tuple[str, str]:
 
 def _describe_denials(context: SignalContext) -> tuple[str, str]:
     denied = context.list_others("denials")
-    actions = join_names(list(dict.fromkeys(each.worst.action for each in denied)))
+    actions = join_names(list(dict.fromkeys(entry.worst.action for entry in denied)))
     usual = [name for name in list_usual(context.actor, ACTION) if name.endswith("denied)")] if context.actor else []
     normal = f"Its usual denials are {join_names(usual)}." if usual else "No regular denials are known of it."
-    return f"It was denied {count_things(sum(each.count for each in denied), 'time')}: {actions}.", normal
+    return f"It was denied {count_things(sum(entry.count for entry in denied), 'time')}: {actions}.", normal
 
 
 def _describe_sequence(context: SignalContext) -> tuple[str, str]:

@@ -15,8 +15,7 @@ from sightline_secops.detection.event_features import (
     weigh_event,
 )
 from sightline_secops.detection.evidence import NOTABLE, Evidence, score_event
-from sightline_secops.detection.group_mobility import MANY_NETWORKS
-from sightline_secops.detection.novelty import Novelty
+from sightline_secops.detection.novelty import MANY_NETWORKS, Novelty
 from sightline_secops.detection.profile_store import MAX_BYTES, NAME_BYTES
 from sightline_secops.detection.profiles import ACTION, MAX_TARGETS, MIN_RISKY_FACTOR, NETWORK, PLACE, ROLE
 from sightline_secops.detection.volume import (

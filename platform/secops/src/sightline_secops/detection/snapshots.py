@@ -15,17 +15,16 @@ from typing import Any
 from sightline_core.errors import SightlineError
 from sightline_secops.detection.cases import Case, Entry, OpenCases
 from sightline_secops.detection.clock import Clock
-from sightline_secops.detection.distributed_spraying import Wave
 from sightline_secops.detection.incident_budget import Budget, Day
-from sightline_secops.detection.password_spraying import Crowd
+from sightline_secops.detection.password_spraying import Crowd, Wave
 from sightline_secops.detection.profile_store import ProfileStore
 from sightline_secops.detection.profiles import Edge, Habit, Meter, Moves, Profile
 
 _HEADER = b"sightline/secops-detector/v1\n"
 _CLASSES: dict[str, Any] = {
-    each.__name__: each for each in (Case, Clock, Crowd, Day, Edge, Entry, Habit, Meter, Moves, Profile, Wave)
+    cls.__name__: cls for cls in (Case, Clock, Crowd, Day, Edge, Entry, Habit, Meter, Moves, Profile, Wave)
 }
-_GETTERS = {each: attrgetter(*(part.name for part in fields(each))) for each in _CLASSES.values()}
+_GETTERS = {cls: attrgetter(*(part.name for part in fields(cls))) for cls in _CLASSES.values()}
 _HELP = "restore state.db, or move only that file away and replay the logs; feedback.jsonl stays valid"
 
 
@@ -102,10 +101,10 @@ def _flatten(record: object) -> dict[str, object]:
     return {type(record).__name__: _GETTERS[type(record)](record)}
 
 
-def _revive(found: dict[str, Any]) -> object:
+def _revive(decoded: dict[str, Any]) -> object:
     # No table has lists as values, so a name from the logs is never taken for that of a class.
-    if len(found) == 1:
-        ((name, values),) = found.items()
+    if len(decoded) == 1:
+        ((name, values),) = decoded.items()
         if isinstance(values, list):
             return _CLASSES[name](*values)
-    return found
+    return decoded

@@ -75,7 +75,7 @@ def find_limits(habit: Habit, in_group: Habit, *, denied: bool) -> list[float]:
 
 def measure_excess(habit: Habit, clock: Clock, event: Event, *, spreads: bool) -> Excess:
     """Return the count of a habit that is furthest above its limit. A usual target again adds nothing to `spread`."""
-    found, guessing = NO_EXCESS, is_guess(event)
+    excess, guessing = NO_EXCESS, is_guess(event)
     trust = (habit.weight + 2 * clock.maturity) / (habit.weight + 2.5)
     # A program that lacks a permission retries. A person who makes many calls is using a script.
     if not guessing:
@@ -91,10 +91,10 @@ def measure_excess(habit: Habit, clock: Clock, event: Event, *, spreads: bool) -
             significant = guessing or _KINDS[at] == "spread"
             power = 1.4 * trust + rises / 4 if significant else trust * (1 if meter else 0.5) + rises / 12
             factor = min(MAX_FACTOR, (count / limit) ** min(power, 4) * burstiness)
-            if factor > found.factor:
+            if factor > excess.factor:
                 span = min(_measure_span(habit, clock), SLOT if _KINDS[at] == "burst" else math.inf)
-                found = Excess(factor, _KINDS[at], count, meter.usual if meter else 0.0, rises, span)
-    return found
+                excess = Excess(factor, _KINDS[at], count, meter.usual if meter else 0.0, rises, span)
+    return excess
 
 
 def measure_sweep(actor: Profile, habit: Habit, clock: Clock, event: Event) -> Excess:

@@ -34,5 +34,5 @@ def read_records(
             chunk = merger.take(job)
             yield from map(Record._make, chunk.records)
             if reject:
-                for each in chunk.rejected:
-                    reject(each)
+                for rejected in chunk.rejected:
+                    reject(rejected)

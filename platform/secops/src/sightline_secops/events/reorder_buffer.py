@@ -102,7 +102,7 @@ class ReorderBuffer:
         counts.waiting += len(entries)
         return kept
 
-    def release(self, limit: int, until: float) -> list[Packed]:
+    def release(self, max_events: int, until: float) -> list[Packed]:
         """Return the earliest events, up to a time. The list is empty only if there is none."""
         held = self._held
         events: list[Packed] = []
@@ -111,7 +111,7 @@ class ReorderBuffer:
             start = bisect_left(held.entries, min(held.fresh))
             held.entries[start:], held.fresh = sorted(held.entries[start:] + held.fresh), []
         limit = _encode((float(max(0, until)), (1 << 64) - 1, None, None, None))
-        while not events and (taken := held.entries[: min(limit, bisect_left(held.entries, limit))]):
+        while not events and (taken := held.entries[: min(max_events, bisect_left(held.entries, limit))]):
             del held.entries[: len(taken)]
             held.size -= _weigh(taken)
             for time, _, event, key, uses in map(_decode, taken):
@@ -126,18 +126,18 @@ class ReorderBuffer:
 
     def _find_new(self, records: list[ParseResult]) -> list[tuple[int, ParseResult, int]]:
         """Return the records that add something, with their indexes, and the key of each that a better may replace."""
-        seen, found = self._held.seen, []
+        seen, new = self._held.seen, []
         for index, parsed in enumerate(records):
             key, part = digest(parsed.key) if parsed.key else 0, parsed.part
             parts = key and add_flags(seen, key, part)
             if not parts & (part | _HAS_EVENT):
-                found.append((index, parsed, key if part == PARTIAL else 0))
+                new.append((index, parsed, key if part == PARTIAL else 0))
             elif parts & part:
                 self._counts.double += 1
             else:
                 self._counts.paired += 1
                 self.learn(parsed)
-        return found
+        return new
 
     def _claim(self, key: int) -> bool:
         """Return whether a partial record is the event of its request, because no better one has come."""

@@ -117,4 +117,4 @@ class Sessions:
 
 def _join(first: tuple[str, ...], then: tuple[str, ...]) -> tuple[str, ...]:
     """Return the roles of two parts of a chain: each once, at its last place, and only the last ones of many."""
-    return (*(each for each in first if each not in then), *then)[-_MAX_HOPS:] if first else then
+    return (*(role for role in first if role not in then), *then)[-_MAX_HOPS:] if first else then

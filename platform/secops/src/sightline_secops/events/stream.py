@@ -182,10 +182,10 @@ class EventStream:
     def _read_chunk(self, job: ReadingJob) -> None:
         chunk = self._merger.take(job)
         parsed = self._parse(chunk)
-        times = [each.event.time for each in parsed]
+        times = [record.event.time for record in parsed]
         if chunk.more and clock_skew.ends_with_leap(times):
             parsed += self._parse(self._merger.take(job))
-            times = [each.event.time for each in parsed]
+            times = [record.event.time for record in parsed]
         if not parsed:
             return
         now = self._clock()
@@ -198,12 +198,12 @@ class EventStream:
         if true is not times or self._since is not None:
             parsed = self._set_times(parsed, true)
         if not self._state.has_cloudtrail:
-            self._state.has_cloudtrail = any(each.event.source == "cloudtrail" for each in parsed)
+            self._state.has_cloudtrail = any(record.event.source == "cloudtrail" for record in parsed)
         kept = self._buffer.add(parsed)
         if self._inspect:
-            for each in kept:
-                if each.part != PARTIAL or each.event.source == "cloudtrail":
-                    self._inspect(each.record, self._buffer.preview(each))
+            for record in kept:
+                if record.part != PARTIAL or record.event.source == "cloudtrail":
+                    self._inspect(record.record, self._buffer.preview(record))
 
     def _parse(self, chunk: Chunk) -> list[ParseResult]:
         counts = self.counts
@@ -215,33 +215,33 @@ class EventStream:
         parsed = []
         for record, origin in chunk.records:
             try:
-                found = parse_linked(record, origin)
+                result = parse_linked(record, origin)
             except ValueError as error:
                 self._refuse(Rejected(origin, str(error)))
                 continue
-            if found is None:
+            if result is None:
                 counts.skipped += 1
                 continue
             if self._inspect:
-                found.record = record
-            parsed.append(found)
+                result.record = record
+            parsed.append(result)
         return parsed
 
     def _set_times(self, parsed: list[ParseResult], times: Sequence[float]) -> list[ParseResult]:
         kept = []
-        for each, true in zip(parsed, times, strict=True):
-            if true != each.event.time or not true:
+        for record, true in zip(parsed, times, strict=True):
+            if true != record.event.time or not true:
                 self.counts.wrong_clock += 1
-                each.event = each.event._replace(time=true)
+                record.event = record.event._replace(time=true)
             if not true:
                 self._refuse(
-                    Rejected(each.event.origin, "its time cannot be true, and no record near it has a true one")
+                    Rejected(record.event.origin, "its time cannot be true, and no record near it has a true one")
                 )
             elif self._since is not None and true < self._since:
                 self.counts.skipped += 1
-                self._buffer.learn(each)
+                self._buffer.learn(record)
             else:
-                kept.append(each)
+                kept.append(record)
         return kept
 
     def _refuse(self, rejected: Rejected) -> None:

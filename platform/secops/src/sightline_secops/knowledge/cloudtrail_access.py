@@ -66,7 +66,7 @@ def _mark_other_user(call: Call) -> Iterator[str]:
 )
 def _mark_sharing(call: Call) -> Iterator[str]:
     added = list(find(call.parameters, "add", "valuestoadd", "accountidstoadd"))
-    names = [name for each in added for name in as_list(each) if isinstance(name, str)]
+    names = [name for item in added for name in as_list(item) if isinstance(name, str)]
     yield from _mark_grantees([*names, *find_texts(added, "group", "userid")], call.account)
 
 
@@ -120,7 +120,7 @@ def _mark_function_url(call: Call) -> Iterator[str]:
 @RULES.apply_to(r"ec2:(AuthorizeSecurityGroupIngress|ModifySecurityGroupRules)|lightsail:\w+InstancePublicPorts")
 def _mark_ingress(call: Call) -> Iterator[str]:
     nested = find(call.parameters, "ippermissions", "securitygrouprule", "portinfo", "portinfos")
-    rules = [rule for each in nested for rule in as_list(get(each, "items") or each) if rule] or [call.parameters]
+    rules = [rule for item in nested for rule in as_list(get(item, "items") or item) if rule] or [call.parameters]
     for rule in rules:
         ports = set(find_numbers(rule, "fromport", "toport"))
         protocols = set(find_texts(rule, "ipprotocol", "protocol"))

@@ -71,7 +71,8 @@ def _mark_selectors(call: Call) -> Iterator[str]:
     selectors = as_list(get(call.parameters, "eventSelectors"))
     advanced = as_list(get(call.parameters, "advancedEventSelectors"))
     logs_changes = "Management" in find_texts(advanced, "equals") or any(
-        not is_off(each, "includemanagementevents") and get(each, "readWriteType") != "ReadOnly" for each in selectors
+        not is_off(selector, "includemanagementevents") and get(selector, "readWriteType") != "ReadOnly"
+        for selector in selectors
     )
     if (selectors or advanced) and not logs_changes:
         yield "logging-off"
@@ -88,7 +89,7 @@ def _mark_cluster_logging(call: Call) -> Iterator[str]:
     r"s3:PutBucket(Logging|Versioning)|ec2:ModifyInstanceMetadata(Options|Defaults)|macie2:UpdateMacieSession"
 )
 def _mark_status(call: Call) -> Iterator[str]:
-    if any(not any(find(each, "loggingenabled")) for each in find(call.parameters, "bucketloggingstatus")):
+    if any(not any(find(status, "loggingenabled")) for status in find(call.parameters, "bucketloggingstatus")):
         yield "logging-off"
     states = find_texts(call.parameters, "status", "httptokens")
     if "Suspended" in states or "optional" in states:
@@ -99,8 +100,8 @@ def _mark_status(call: Call) -> Iterator[str]:
 
 @RULES.apply_to(r"s3:PutBucketLifecycle(Configuration)?|logs:PutRetentionPolicy|backup:UpdateRecoveryPointLifecycle")
 def _mark_retention(call: Call) -> Iterator[str]:
-    rules = [rule for each in find(call.parameters, "rule", "rules") for rule in as_list(each)]
-    expiries = [each for rule in rules if get(rule, "Status") != "Disabled" for each in find(rule, "expiration")]
+    rules = [rule for item in find(call.parameters, "rule", "rules") for rule in as_list(item)]
+    expiries = [expiry for rule in rules if get(rule, "Status") != "Disabled" for expiry in find(rule, "expiration")]
     days = find_numbers(expiries, "days") + find_numbers(call.parameters, "retentionindays", "deleteafterdays")
     if any(0 <= day <= _SHORT_DAYS for day in days):
         yield "short-retention"
@@ -131,7 +132,7 @@ def _mark_layers(call: Call) -> Iterator[str]:
 def _mark_capacity(call: Call) -> Iterator[str]:
     counts = find_numbers(call.parameters, "maxcount", "instancecount", "targetcapacity")
     types = find_texts(call.parameters, "instancetype")
-    if any(count >= _MANY_INSTANCES for count in counts) or any(_LARGE_TYPE.fullmatch(each[:40]) for each in types):
+    if any(count >= _MANY_INSTANCES for count in counts) or any(_LARGE_TYPE.fullmatch(name[:40]) for name in types):
         yield "large-compute"
 
 

@@ -28,5 +28,5 @@ _FINDERS: Mapping[str, Callable[[str, dict[str, Any]], Iterable[str]]] = {
 def find_marks(source: Source, action: str, record: Mapping[str, Any]) -> tuple[str, ...]:
     """Return the marks of a raw record of any shape, the riskiest first."""
     finder = _FINDERS.get(source)
-    found = finder(action, record if isinstance(record, dict) else dict(record)) if finder else ()
-    return tuple(sorted(set(found), key=_RANKS.__getitem__)) if found else ()
+    marks = finder(action, record if isinstance(record, dict) else dict(record)) if finder else ()
+    return tuple(sorted(set(marks), key=_RANKS.__getitem__)) if marks else ()

@@ -51,8 +51,8 @@ def parse_policy(document: object) -> object:
 
 
 def _allows_everything(statement: dict[str, Any]) -> bool:
-    actions = {each.lower() for each in as_texts(statement.get("Action"))}
-    excepted = {each.lower() for each in as_texts(statement.get("NotAction"))}
+    actions = {action.lower() for action in as_texts(statement.get("Action"))}
+    excepted = {action.lower() for action in as_texts(statement.get("NotAction"))}
     broad = bool(actions & _ALL_ACTIONS) or ("NotAction" in statement and not excepted & _ALL_ACTIONS)
     return broad and ("*" in as_texts(statement.get("Resource")) or "NotResource" in statement)
 

@@ -33,7 +33,7 @@ def _read_groups(name: str) -> list[Any]:
     folder = _DATA / name
     if not folder.is_dir():
         return list(read_data(name))
-    files = sorted(each.name.removesuffix(".yaml") for each in folder.iterdir() if each.name.endswith(".yaml"))
+    files = sorted(file.name.removesuffix(".yaml") for file in folder.iterdir() if file.name.endswith(".yaml"))
     return [group for file in files for group in read_data(f"{name}/{file}")]
 
 

@@ -19,8 +19,8 @@ def get(value: object, *keys: str) -> Any:
 
 def get_text(value: object, *keys: str) -> str:
     """Return the text at a path of keys."""
-    found = get(value, *keys)
-    return found if isinstance(found, str) else ""
+    leaf = get(value, *keys)
+    return leaf if isinstance(leaf, str) else ""
 
 
 def as_list(value: object) -> list[Any]:
@@ -32,7 +32,7 @@ def as_list(value: object) -> list[Any]:
 
 def as_texts(value: object) -> list[str]:
     """Return the texts of a list, or of a single value."""
-    return [each for each in as_list(value) if isinstance(each, str)]
+    return [item for item in as_list(value) if isinstance(item, str)]
 
 
 def as_number(value: object) -> float | None:
@@ -57,11 +57,11 @@ def find(value: object, *names: str) -> Iterator[Any]:
     for _ in range(_MAX_VALUES):
         if not waiting:
             return
-        each = waiting.pop()
-        if isinstance(each, list):
-            waiting.extend(reversed(each))
-        elif isinstance(each, dict):
-            for key, inner in each.items():
+        item = waiting.pop()
+        if isinstance(item, list):
+            waiting.extend(reversed(item))
+        elif isinstance(item, dict):
+            for key, inner in item.items():
                 if isinstance(key, str) and key.lower() in names:
                     yield inner
                 elif isinstance(inner, dict | list):
@@ -70,19 +70,19 @@ def find(value: object, *names: str) -> Iterator[Any]:
 
 def find_texts(value: object, *names: str) -> list[str]:
     """Return the texts under these keys at any depth."""
-    return [text for each in find(value, *names) for text in as_texts(each)]
+    return [text for item in find(value, *names) for text in as_texts(item)]
 
 
 def find_numbers(value: object, *names: str) -> list[float]:
     """Return the numbers under these keys at any depth."""
-    return [number for each in find(value, *names) if (number := as_number(each)) is not None]
+    return [number for item in find(value, *names) if (number := as_number(item)) is not None]
 
 
 def is_on(value: object, *names: str) -> bool:
     """Whether one of these keys is true, at any depth."""
-    return any(as_flag(each) is True for each in find(value, *names))
+    return any(as_flag(item) is True for item in find(value, *names))
 
 
 def is_off(value: object, *names: str) -> bool:
     """Whether one of these keys is false, at any depth."""
-    return any(as_flag(each) is False for each in find(value, *names))
+    return any(as_flag(item) is False for item in find(value, *names))

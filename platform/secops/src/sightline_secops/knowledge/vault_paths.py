@@ -70,9 +70,11 @@ def _match(kind: str, rest: str) -> str:
 @cache
 def _load_templates() -> Mapping[str, Mapping[str, list[tuple[str, str]]]]:
     """Return templates and their patterns by type and first word, those with the most fixed words first."""
-    found: dict[str, dict[str, list[tuple[str, str]]]] = {}
+    templates: dict[str, dict[str, list[tuple[str, str]]]] = {}
     for kind, text in read_data("vault_paths").items():
-        for template in sorted(text.split(), key=lambda each: (each.count("*") - each.count("/"), each.count("*"))):
+        for template in sorted(
+            text.split(), key=lambda template: (template.count("*") - template.count("/"), template.count("*"))
+        ):
             pattern = "(?s)" + re.escape(template).replace(r"\*", ".+")
-            found.setdefault(kind, {}).setdefault(template.partition("/")[0], []).append((template, pattern))
-    return found
+            templates.setdefault(kind, {}).setdefault(template.partition("/")[0], []).append((template, pattern))
+    return templates

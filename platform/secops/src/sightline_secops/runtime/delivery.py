@@ -2,6 +2,9 @@
 
 A log or an incident is sent until it is confirmed, because a second copy notifies nobody. An event does notify, so it
 is not sent again if it may have arrived.
+
+Logs and events have the time at which they are sent: Datadog refuses them after 18 hours, and a monitor would not see
+one that arrives after an outage. The times of the activity are attributes.
 """
 
 from __future__ import annotations
@@ -10,7 +13,7 @@ import threading
 import time
 from collections.abc import Callable, Iterator
 from contextlib import closing, contextmanager
-from dataclasses import dataclass
+from dataclasses import asdict, dataclass
 from pathlib import Path
 from typing import Any
 
@@ -19,14 +22,18 @@ import msgspec
 from sightline_core.errors import SightlineError
 from sightline_core.http_client import HttpClient
 from sightline_core.loopback import is_loopback
+from sightline_core.outputs.markdown import flat
+from sightline_core.outputs.times import format_timestamp
 from sightline_datadog.intake import Answer, Connection, SendResult
 from sightline_datadog.settings import Target
 from sightline_secops.model.feedback import Feedback
+from sightline_secops.model.incidents import Incident
 from sightline_secops.runtime.feedback_journal import Journal, check_feedback
-from sightline_secops.runtime.health import Health, build_series
-from sightline_secops.runtime.intake_bodies import build_event, build_log
-from sightline_secops.runtime.outbox import Channel, Item, Outbox
+from sightline_secops.runtime.findings import Channel, Finding, Item, Outbox
+from sightline_secops.runtime.health import SERVICE, Health, build_series, list_tags
 from sightline_secops.runtime.state import State, open_state
+from sightline_secops.runtime.text import describe_finding
+from sightline_secops.sigma.plain_text import to_plain_text
 
 _CONSOLE = "/api/local/v1/security"
 _MAX_BATCH_ITEMS = 100
@@ -34,6 +41,9 @@ _MAX_BODY_BYTES = 4_000_000
 _HEALTH_EVERY_S = 30
 _FEEDBACK_EVERY_S = 5
 _MAX_PAUSE_S = 60
+
+_MAX_TEXT_LENGTH = 4000
+_MAX_LOGGED_STEPS = 20
 
 
 @dataclass(frozen=True, slots=True)
@@ -73,8 +83,8 @@ class OutboxSender:
 
     def close(self) -> None:
         """Close the connections."""
-        for each in (self._console, self._datadog, self._http):
-            each.close()
+        for connection in (self._console, self._datadog, self._http):
+            connection.close()
 
     def deliver(self) -> bool:
         """Send one request on each channel that is due; return whether any item left the outbox."""
@@ -155,8 +165,8 @@ class OutboxSender:
             response = self._http.request("GET", f"{self._to.console}{_CONSOLE}/feedback")
             if not response.ok:
                 return Answer(SendResult.AWAY, f"the console answers {response.status}")
-            for each in msgspec.json.decode(response.data, type=dict[str, list[dict[str, Any]]])["feedback"]:
-                self._copy_one(msgspec.convert(each, Feedback), revoked=each.get("revoked") is True)
+            for entry in msgspec.json.decode(response.data, type=dict[str, list[dict[str, Any]]])["feedback"]:
+                self._copy_one(msgspec.convert(entry, Feedback), revoked=entry.get("revoked") is True)
         except SightlineError as error:
             return Answer(SendResult.AWAY, ": ".join(filter(None, (error.message, error.where, error.why))))
         except (msgspec.DecodeError, KeyError, UnicodeError, RecursionError) as error:
@@ -210,3 +220,52 @@ def deliver_in_background(
     finally:
         ending.set()
         thread.join(5)
+
+
+def build_log(item: Item, env: str, now: float) -> dict[str, Any]:
+    """Return an item of `POST /api/v2/logs`, with the attribute `incident` or `sigma`."""
+    finding = item.finding
+    details = asdict(finding) | {"start": format_timestamp(finding.start), "end": format_timestamp(finding.end)}
+    if isinstance(finding, Incident):
+        strongest = sorted(details["timeline"], key=lambda step: -step["score"])[:_MAX_LOGGED_STEPS]
+        details["timeline"] = sorted(strongest, key=lambda step: step["start"])
+    return {
+        "ddsource": "sightline",
+        "service": SERVICE,
+        "ddtags": ",".join(list_tags(env)),
+        "timestamp": int(now * 1000),
+        "status": _choose_level(finding) if item.notify else "info",
+        "message": _write_title(finding),
+        "notify": item.notify,
+        "incident" if isinstance(finding, Incident) else "sigma": details,
+    }
+
+
+def build_event(finding: Finding, env: str, now: float) -> dict[str, Any]:
+    """Return the body of `POST /api/v1/events`."""
+    text = to_plain_text("\n".join(describe_finding(finding, steps=5)))
+    if isinstance(finding, Incident):
+        tags = [f"severity:{finding.severity}", *(f"technique:{technique.id}" for technique in finding.techniques[:10])]
+    else:
+        tags = [f"severity:{finding.level}", f"rule:{finding.rule}"]
+    return {
+        "title": _write_title(finding),
+        "text": text if len(text) <= _MAX_TEXT_LENGTH else text[: _MAX_TEXT_LENGTH - 1] + "…",
+        "date_happened": int(now),
+        "alert_type": _choose_level(finding),
+        "aggregation_key": finding.id[:100],
+        "tags": list_tags(env, *tags),
+    }
+
+
+def _write_title(finding: Finding) -> str:
+    """Return a line that names the actor. Monitors quote it, so it must be safe in their messages."""
+    if isinstance(finding, Incident):
+        return to_plain_text(flat(f"Incident {finding.id}: {finding.title}", 300))
+    return to_plain_text(
+        flat(f"Sigma rule matched ({finding.id}): {finding.title}: {finding.actor or 'other actors'}", 300)
+    )
+
+
+def _choose_level(finding: Finding) -> str:
+    return "warning" if (finding.severity if isinstance(finding, Incident) else finding.level) == "medium" else "error"

@@ -66,7 +66,7 @@ class Journal:
 
     def list_unrevoked(self) -> list[Feedback]:
         """Return the feedback that was not revoked. Expired feedback still covers the events of its time."""
-        return [each.feedback for each in self.read().values() if each.did == "add"]
+        return [entry.feedback for entry in self.read().values() if entry.did == "add"]
 
     def add(self, feedback: Feedback, now: float) -> None:
         """Write down new feedback."""

@@ -34,10 +34,10 @@ def complete_id(word: str, ids: Collection[str]) -> str:
     Raises:
         SightlineError: There are several.
     """
-    found = _find_ids(word, ids) if word else []
-    if len(found) > 1 and word not in found:
-        raise SightlineError(f"`{word}` fits several IDs", help=f"use one of: {KnownNames(found).listing}")
-    return found[0] if len(found) == 1 else word
+    matches = _find_ids(word, ids) if word else []
+    if len(matches) > 1 and word not in matches:
+        raise SightlineError(f"`{word}` fits several IDs", help=f"use one of: {KnownNames(matches).listing}")
+    return matches[0] if len(matches) == 1 else word
 
 
 def complete_name(state: State, detector: Detector, word: str) -> str:
@@ -49,11 +49,11 @@ def complete_name(state: State, detector: Detector, word: str) -> str:
     ids, actors = list_ids(state), {*detector.list_actors(), *list_actors(state)}
     if word in actors:
         return word
-    found = _find_ids(word, ids) + _find_parts(word, actors)
-    if len(found) == 1:
-        return found[0]
-    if found:
-        raise SightlineError(f"`{word}` fits several IDs or actors", help=f"use one of: {KnownNames(found).listing}")
+    matches = _find_ids(word, ids) + _find_parts(word, actors)
+    if len(matches) == 1:
+        return matches[0]
+    if matches:
+        raise SightlineError(f"`{word}` fits several IDs or actors", help=f"use one of: {KnownNames(matches).listing}")
     help_text = suggestion(word, KnownNames([*ids, *actors]), "`sightline secops explain` lists the incidents")
     raise SightlineError(f"no incident or actor `{word}`", where=str(state.folder), help=help_text)
 
@@ -71,7 +71,7 @@ def check_scope(state: State, actor: str, actions: Sequence[str]) -> list[str]:
         advice = _advise(actor, actors, "name it as `explain` does; who assumes a role is the actor, not the role")
         warnings.append(f"the actor `{actor}` was never seen, so this feedback may cover nothing; {advice}")
     known = detector.list_actions() | _list_described()
-    for action in (each for each in actions if each not in known):
+    for action in (name for name in actions if name not in known):
         if not _ACTION.fullmatch(action):
             refuse_wildcards([action])
             raise SightlineError(f"invalid action `{action}`", help=_advise(action, known, _FORMS))
@@ -88,19 +88,23 @@ def refuse_wildcards(names: Sequence[str]) -> None:
 
 
 def _find_ids(word: str, ids: Collection[str]) -> list[str]:
-    return [each for each in ids if each.startswith((word, f"sigma-{word}", f"feedback-{word}"))]
+    return [name for name in ids if name.startswith((word, f"sigma-{word}", f"feedback-{word}"))]
 
 
 def _find_parts(word: str, names: Collection[str]) -> list[str]:
     """Return the names that end in a word as their last part, or else all that contain it, in any case."""
     word = word.casefold()
-    found = [name for name in names if word in name.casefold()]
-    return [each for each in found if f"/{each}".casefold().endswith((f"/{word}", f":{word}"))] or found
+    matches = [name for name in names if word in name.casefold()]
+    return [name for name in matches if f"/{name}".casefold().endswith((f"/{word}", f":{word}"))] or matches
 
 
 def _advise(word: str, names: Collection[str], otherwise: str) -> str:
-    if found := _find_parts(word, names):
-        return f"did you mean `{found[0]}`?" if len(found) == 1 else f"did you mean one of {KnownNames(found).listing}?"
+    if matches := _find_parts(word, names):
+        return (
+            f"did you mean `{matches[0]}`?"
+            if len(matches) == 1
+            else f"did you mean one of {KnownNames(matches).listing}?"
+        )
     return suggestion(word, KnownNames(names), otherwise)
 
 

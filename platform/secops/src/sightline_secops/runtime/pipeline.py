@@ -19,10 +19,9 @@ from sightline_core.garbage_collector import collect_rarely
 from sightline_secops.detection.detector import Detector
 from sightline_secops.events.stream import EventStream
 from sightline_secops.runtime.feedback_journal import Journal
-from sightline_secops.runtime.findings import delete_oldest, read_finding, save_finding
+from sightline_secops.runtime.findings import Outbox, delete_oldest, read_finding, save_finding
 from sightline_secops.runtime.health import Health
 from sightline_secops.runtime.input_warnings import InputWarnings, explain_new_budget, explain_widening
-from sightline_secops.runtime.outbox import Outbox
 from sightline_secops.runtime.reader.messages import MAX_REJECTED_RECORDS, OpenRequest
 from sightline_secops.runtime.reader.stream import RemoteStream
 from sightline_secops.sigma.matches import Match
@@ -96,7 +95,7 @@ class Pipeline:
         self._state, self._options, self._warn, self._matcher, self._clock = state, options, warn, matcher, clock
         given: dict[str, Any] = {"budget": options.budget, "shadow_s": options.shadow_s}
         earlier = state.read_settings()
-        self.settings = replace(earlier, **{key: each for key, each in given.items() if each is not None})
+        self.settings = replace(earlier, **{key: value for key, value in given.items() if value is not None})
         self.rejected: deque[dict[str, str]] = deque(state.read_note("rejected", []), MAX_REJECTED_RECORDS)
         self._detector = Detector(self.settings, state.read_snapshot("detector"))
         self.stream = self._open_stream(process)
@@ -155,7 +154,7 @@ class Pipeline:
                     cost_s = saved_at - began
                 yield saves
             else:
-                self._pending |= {each.id: each for each in self._detector.finish()}
+                self._pending |= {incident.id: incident for incident in self._detector.finish()}
         self._warnings.finish()
         self.health = replace(self.health, rejected=self.counts.broken)
         self._save()
@@ -214,7 +213,7 @@ class Pipeline:
                 self._warn(f"{error.message}, so the earlier feedback stays: {error.where}: {error.why}")
             self._journal_error = error.where
         oldest = min(event.time for event in batch) if self._feedback else 0
-        return [each for each in self._feedback if each.expires > oldest]
+        return [entry for entry in self._feedback if entry.expires > oldest]
 
     def _take_matches(self) -> None:
         for match in self._matcher.take() if self._matcher else ():
@@ -246,5 +245,5 @@ class Pipeline:
             state.write_note("rejected", list(self.rejected))
         self._pending, self._has_news = {}, False
         if self.rejected:
-            lines = (json.dumps({"version": 1, **each}) + "\n" for each in self.rejected)
+            lines = (json.dumps({"version": 1, **record}) + "\n" for record in self.rejected)
             atomic_files.write_text(state.folder / REJECTED_FILE, "".join(lines))

@@ -6,17 +6,22 @@ import math
 from collections import Counter
 from typing import TYPE_CHECKING
 
+from sightline_core.durations import format_duration
+from sightline_core.outputs import shell
 from sightline_core.outputs.log import visible
-from sightline_core.outputs.times import format_timestamp
+from sightline_core.outputs.times import format_date, format_timestamp
 from sightline_core.quantities import count_of
+from sightline_secops.detection.incident_budget import MAX_SIMILAR_INCIDENTS
 from sightline_secops.model.incidents import MAX_STEPS, Incident
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Sequence
+    from collections.abc import Callable, Iterable, Iterator, Sequence
 
+    from sightline_secops.detection.detector import Detector
     from sightline_secops.model.incidents import Step
     from sightline_secops.runtime.feedback_journal import Entry
     from sightline_secops.runtime.findings import Finding
+    from sightline_secops.runtime.state import State
     from sightline_secops.sigma.matches import Match
 
 
@@ -78,8 +83,10 @@ def _describe_incident(incident: Incident, steps: int, status: Sequence[str]) ->
     yield f"  severity   {incident.severity}, score {math.floor(incident.score * 10) / 10:.1f}"
     yield f"  actor      {incident.actor} ({', '.join(filter(None, (incident.kind, incident.group)))})"
     yield f"  time       {_format_period(incident)}, {count_of(incident.event_count, 'event')}"
-    yield from (f"  technique  {each.id} {each.name} ({each.tactic})" for each in incident.techniques)
-    yield from (f"  feedback   {each}" for each in incident.feedback)
+    yield from (
+        f"  technique  {technique.id} {technique.name} ({technique.tactic})" for technique in incident.techniques
+    )
+    yield from (f"  feedback   {name}" for name in incident.feedback)
     if status:
         yield from ("", f"Status {incident.status}: nobody was notified", *(f"  {line}" for line in status))
     yield from ("", "Why")
@@ -136,3 +143,56 @@ def _name_actor(match: Match) -> str:
 
 def _format_period(finding: Finding) -> str:
     return " to ".join(dict.fromkeys((format_timestamp(finding.start), format_timestamp(finding.end))))
+
+
+def explain_status(incident: Incident, state: State, load_detector: Callable[[], Detector]) -> list[str]:
+    """Return why an incident did not notify, and what to do; nothing for a raised one.
+
+    The rules are those of `detection.incident_budget`. The settings are those of the last run, and may have changed.
+    """
+    settings = state.read_settings()
+    match incident.status:
+        case "shadow":
+            return [
+                (
+                    "It would have been raised, but is from the first part of the logs "
+                    f"(--shadow, now {format_duration(settings.shadow_s)}), when little was known of what is normal."
+                ),
+                "It will not notify later. Examine it once: an attack that was already going on can pass for a habit.",
+            ]
+        case "over-budget":
+            return _explain_budget(incident, load_detector().list_granted(incident.end), settings.budget)
+        case "suppressed":
+            revoke = ("sightline", "secops", "feedback", "revoke")
+            return [
+                (
+                    "Feedback covers its actions, and only that keeps it from being an incident. The score is the one "
+                    "without feedback."
+                ),
+                "If they are no longer expected, revoke the feedback; that applies to events that are read afterwards:",
+                *(
+                    f"  {shell.command(*revoke, name, '--state', state.folder)} --author NAME --reason TEXT"
+                    for name in incident.feedback
+                ),
+            ]
+        case _:
+            return []
+
+
+def _explain_budget(incident: Incident, granted: list[str], size: int) -> list[str]:
+    """Say what became of the budget; `granted` has the leading actions of the incidents that got a part of it."""
+    action = max(incident.timeline, key=lambda step: step.score).action
+    advice = "If such incidents should notify, raise --budget; if the others are expected work, give feedback on them."
+    if len(granted) >= size:
+        why = "That is all of it."
+    elif (alike := granted.count(action)) >= MAX_SIMILAR_INCIDENTS:
+        why = f"{alike} were about the same action, `{action}`. With any budget, another needs four times their score."
+        advice = "If those are expected work, give feedback on them."
+    else:
+        why = "Any remainder was reserved for higher scores."
+    return [
+        f"It got no part of the budget (--budget, now {size}).",
+        f"The budget of {format_date(incident.end)} went to {count_of(len(granted), 'other incident')}. {why}",
+        "It is considered again if its score grows by a quarter.",
+        f"Examine it if you have time. {advice}",
+    ]

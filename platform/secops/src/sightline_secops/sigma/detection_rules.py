@@ -30,9 +30,9 @@ from sigma.types import (
 
 from sightline_datadog.names import normalize_tag
 from sightline_secops.model.events import Source
+from sightline_secops.sigma.fields import find_paths
 from sightline_secops.sigma.plain_text import to_plain_text
 from sightline_secops.sigma.rules import Rule, Skipped, describe_error
-from sightline_secops.sigma.sources import find_paths
 
 _LOGS = {
     "cloudtrail": ("cloudtrail", "@userIdentity.arn"),
@@ -101,9 +101,9 @@ class _Backend(DatadogBackend):  # type: ignore[misc]
 
 def _write_values(value: Any) -> list[str]:
     if isinstance(value, SigmaExpansion):
-        return [term for each in value.values for term in _write_values(each)]
+        return [term for item in value.values for term in _write_values(item)]
     if isinstance(value, SigmaCIDRExpression) and value.network.version == 4:
-        return [_write_text(SigmaString(each)) for each in value.expand()]
+        return [_write_text(SigmaString(pattern)) for pattern in value.expand()]
     if isinstance(value, SigmaString):
         return [_write_text(value)]
     if isinstance(value, SigmaNumber | SigmaBool) and not isinstance(value, SigmaTimestampPart):

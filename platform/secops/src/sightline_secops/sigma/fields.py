@@ -1,4 +1,4 @@
-"""Finds the values of the rules' fields in a record."""
+"""Maps the log sources and field names of Sigma rules to those of the records, and reads their values."""
 
 from __future__ import annotations
 
@@ -6,12 +6,37 @@ from typing import TYPE_CHECKING, Any
 
 import orjson
 
-from sightline_secops.sigma.sources import find_paths
-
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
     from sightline_secops.model.events import Source
+
+
+_SOURCES: dict[tuple[str, str], Source] = {
+    ("aws", "cloudtrail"): "cloudtrail",
+    ("aws", ""): "cloudtrail",
+    ("kubernetes", "audit"): "kubernetes",
+    ("kubernetes", ""): "kubernetes",
+    ("vault", "audit"): "vault",
+    ("vault", ""): "vault",
+    ("hashicorp", "vault"): "vault",
+    ("sightline", "sign-in"): "sign-in",
+}
+_POD_SPECS = ("spec", "spec.template.spec", "spec.jobTemplate.spec.template.spec")
+_CONTAINERS = ("containers", "initContainers", "ephemeralContainers")
+
+# Rules for Kubernetes use either the paths of the audit event, or only their last names:
+# https://github.com/SigmaHQ/sigma-specification/blob/main/specification/appendix-taxonomy/kubernetes_application.md
+_SHORT_NAMES = {
+    **{name: (f"objectRef.{name}",) for name in ("apiGroup", "name", "namespace", "resource", "subresource")},
+    "username": ("user.username",),
+    "hostPath": tuple(f"requestObject.{spec}.volumes.hostPath.path" for spec in _POD_SPECS),
+    "capabilities": tuple(
+        f"requestObject.{spec}.{containers}.securityContext.capabilities.add"
+        for spec in _POD_SPECS
+        for containers in _CONTAINERS
+    ),
+}
 
 
 class _Node:
@@ -46,20 +71,20 @@ class Fields:
 
     def read(self, record: Mapping[str, Any]) -> list[tuple[int, str | None]]:
         """Return the number and the text of each value; the text of an object is its JSON, and null has none."""
-        found: list[tuple[int, str | None]] = []
+        values: list[tuple[int, str | None]] = []
         pending: list[tuple[_Node, Any]] = [(self._root, record)]
         while pending:
             node, value = pending.pop()
             if isinstance(value, list) and value:
-                pending += [(node, each) for each in value]
+                pending += [(node, item) for item in value]
                 continue
             for number in node.fields:
-                found.append((number, value if value is None or isinstance(value, str) else _write(value)))  # noqa: PERF401 - mostly one or none
+                values.append((number, value if value is None or isinstance(value, str) else _write(value)))  # noqa: PERF401 - mostly one or none
             if node.below and isinstance(value, dict):
                 pending += [(node.below[key], value[key]) for key in node.below.keys() & value.keys()]
         if None in self._numbers:
-            found.append((self._numbers[None], _join_texts(record)))
-        return found
+            values.append((self._numbers[None], _join_texts(record)))
+        return values
 
     def _add(self, parts: list[str]) -> _Node:
         nodes = [self._root]
@@ -84,12 +109,23 @@ def _join_texts(value: Any) -> str:
     texts: list[str] = []
     pending = [value]
     while pending:
-        each = pending.pop()
-        if isinstance(each, dict):
-            texts += each
-            pending += each.values()
-        elif isinstance(each, list):
-            pending += each
-        elif each is not None:
-            texts.append(str(each))
+        item = pending.pop()
+        if isinstance(item, dict):
+            texts += item
+            pending += item.values()
+        elif isinstance(item, list):
+            pending += item
+        elif item is not None:
+            texts.append(str(item))
     return "\n".join(texts)
+
+
+def find_source(logsource: Mapping[str, Any]) -> Source | None:
+    """Return the source that a rule's `logsource` means; None if it is another log."""
+    product, service, category = (str(logsource.get(key) or "").lower() for key in ("product", "service", "category"))
+    return _SOURCES.get((product, service)) if service or category in {"", "application"} else None
+
+
+def find_paths(source: Source, field: str) -> tuple[str, ...]:
+    """Return the paths in a record, with dots, at which a rule's field may be."""
+    return _SHORT_NAMES.get(field, (field,)) if source == "kubernetes" else (field,)

@@ -11,8 +11,8 @@ from sightline_core.files import read_text
 from sightline_core.outputs.markdown import flat
 from sightline_core.yaml_document import load_all
 from sightline_secops.model.events import MAX_TEXT
+from sightline_secops.sigma.fields import find_source
 from sightline_secops.sigma.matches import LEVELS
-from sightline_secops.sigma.sources import find_source
 
 # pySigma 0.11 calls pyparsing by names that are deprecated.
 _OLD_NAMES = "'[a-zA-Z]+' deprecated - use"
@@ -69,8 +69,8 @@ class _Document:
         return {str(self.value[key]) for key in ("id", "name") if self.value.get(key)}
 
     def section(self, key: str) -> Mapping[str, Any]:
-        found = self.value.get(key)
-        return found if isinstance(found, dict) else {}
+        section = self.value.get(key)
+        return section if isinstance(section, dict) else {}
 
     def skip(self, reason: str, *, failed: bool = True) -> Skipped:
         return Skipped(self.place, self.title, reason, failed)
@@ -78,25 +78,27 @@ class _Document:
 
 def load_rules(paths: Iterable[Path]) -> tuple[list[Rule], list[Skipped]]:
     """Return the rules in files and below folders, and what was skipped."""
-    found = [each for file in _list_files(paths) for each in _read_documents(file)]
-    skipped = [each for each in found if isinstance(each, Skipped)]
-    documents = [each for each in found if isinstance(each, _Document)]
-    filters = [each for each in documents if "filter" in each.value]
-    correlations = [each.section("correlation") for each in documents]
-    parts = {name for each in correlations if not each.get("generate") for name in _list_texts(each.get("rules"))}
+    loaded = [item for file in _list_files(paths) for item in _read_documents(file)]
+    skipped = [item for item in loaded if isinstance(item, Skipped)]
+    documents = [item for item in loaded if isinstance(item, _Document)]
+    filters = [document for document in documents if "filter" in document.value]
+    correlations = [document.section("correlation") for document in documents]
+    parts = {
+        name for section in correlations if not section.get("generate") for name in _list_texts(section.get("rules"))
+    }
     rules: dict[str, Rule] = {}
     used: set[str] = set()
     for document in documents:
         if "filter" in document.value:
             continue
-        own = [each for each in filters if _applies(each, document)]
-        used.update(each.place for each in own)
+        own = [given for given in filters if _applies(given, document)]
+        used.update(given.place for given in own)
         rule = _read_rule(document, own, parts)
         if isinstance(rule, Skipped):
             skipped.append(rule)
         elif rules.setdefault(rule.id, rule) is not rule:
             skipped.append(document.skip(f"the rule at {rules[rule.id].place} has the same ID"))
-    skipped += [each.skip("the filter applies to none of the rules") for each in filters if each.place not in used]
+    skipped += [given.skip("the filter applies to none of the rules") for given in filters if given.place not in used]
     return list(rules.values()), sorted(skipped)
 
 
@@ -193,7 +195,7 @@ def _parse(detection: Mapping[str, Any]) -> Any:
                 raise SigmaError("the value of a field is a mapping; write nested fields as `outer.inner`")
     with warnings.catch_warnings():
         warnings.filterwarnings("ignore", _OLD_NAMES)
-        conditions = [each.parsed for each in SigmaDetections.from_dict(dict(detection)).parsed_condition]
+        conditions = [condition.parsed for condition in SigmaDetections.from_dict(dict(detection)).parsed_condition]
     tree = conditions[0] if len(conditions) == 1 else ConditionOR(conditions)
     _check_branches(tree)
     return tree
@@ -204,9 +206,9 @@ def _check_branches(tree: Any) -> None:
     is_branch = isinstance(tree, ConditionAND | ConditionOR | ConditionNOT)
     if tree is None or (is_branch and not tree.args):
         raise SigmaError("a selection is empty, or a pattern in the condition matches no selection")
-    for each in tree.args if is_branch else ():
-        _check_branches(each)
+    for branch in tree.args if is_branch else ():
+        _check_branches(branch)
 
 
 def _list_texts(value: Any) -> tuple[str, ...]:
-    return tuple(flat(str(each), MAX_TEXT) for each in (value if isinstance(value, list) else [value]) if each)
+    return tuple(flat(str(item), MAX_TEXT) for item in (value if isinstance(value, list) else [value]) if item)

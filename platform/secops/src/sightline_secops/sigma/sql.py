@@ -93,7 +93,7 @@ def _select(field: int, test: str) -> str:
 
 def _test(value: Any, *, anywhere: bool = False) -> str:
     if isinstance(value, SigmaExpansion):
-        return " OR ".join(_test(each, anywhere=anywhere) for each in value.values)
+        return " OR ".join(_test(item, anywhere=anywhere) for item in value.values)
     if isinstance(value, SigmaTimestampPart):
         raise NotImplementedError("modifiers for parts of a time, such as `hour`, are not supported")
     if isinstance(value, SigmaNumber | SigmaBool):

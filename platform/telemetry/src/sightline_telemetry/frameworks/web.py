@@ -8,8 +8,8 @@ from typing import Any
 from sightline_telemetry import logs, routes
 from sightline_telemetry.asgi import AsgiMiddleware, read_path
 from sightline_telemetry.frameworks.patches import Active, around
-from sightline_telemetry.middleware import FindRoute, RequestMiddleware
 from sightline_telemetry.request import Reporter, current_request
+from sightline_telemetry.wsgi import FindRoute, RequestMiddleware
 
 _MAX_LAYERS = 50
 

@@ -65,7 +65,7 @@ class DogstatsdMeter:
 
     def __init__(self, settings: Settings) -> None:
         client_log = logging.getLogger("datadog.dogstatsd")
-        if not any(isinstance(each, RateLimitFilter) for each in client_log.filters):
+        if not any(isinstance(existing, RateLimitFilter) for existing in client_log.filters):
             client_log.addFilter(RateLimitFilter())
         self._client = DogStatsd(
             **address(settings.dogstatsd),

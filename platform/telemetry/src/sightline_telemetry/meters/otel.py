@@ -3,19 +3,100 @@
 import os
 import threading
 import uuid
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Hashable, Mapping
+from dataclasses import replace
 from typing import Any
 
 from opentelemetry.exporter.otlp.proto.http.metric_exporter import OTLPMetricExporter
 from opentelemetry.sdk.metrics import MeterProvider
-from opentelemetry.sdk.metrics.export import MetricExportResult, MetricsData, PeriodicExportingMetricReader
+from opentelemetry.sdk.metrics.export import (
+    AggregationTemporality,
+    Histogram,
+    HistogramDataPoint,
+    Metric,
+    MetricExportResult,
+    MetricsData,
+    PeriodicExportingMetricReader,
+    Sum,
+)
 
-from sightline_telemetry.meters.zero_points import ZeroPoints
 from sightline_telemetry.providers.otel import resource
 from sightline_telemetry.settings import Settings
 from sightline_telemetry.signals import DEFAULT_BOUNDS, Instrument
 
+_MILLISECOND_NS = 10**6  # Prometheus refuses two values within one
+_MAX_AGE_NS = 60 * 10**9  # and old values, as after an outage
+
 Emit = Callable[[float, Mapping[str, str]], None]
+
+
+class _ZeroPoints:
+    """Sends a zero ahead of each new cumulative series. The time of the accepted zero is its start time.
+
+    Datadog's Agent and Prometheus' `rate()` count the differences between points, so the first value would be lost.
+    """
+
+    def __init__(self) -> None:
+        self._starts: dict[Hashable, int] = {}
+
+    def export(self, data: MetricsData, send: Callable[[MetricsData], MetricExportResult]) -> MetricExportResult:
+        """Send the zeros of new series, and once they are accepted, the data.
+
+        These are two requests, so that a zero that is sent again never follows a value.
+        """
+        new: dict[Hashable, int] = {}
+
+        def find_zeros(metric: Metric) -> list[Any]:
+            zeros = []
+            for point in metric.data.data_points if _is_cumulative(metric) else ():
+                if (key := _identify(metric, point)) not in self._starts:
+                    new[key] = max(point.start_time_unix_nano, point.time_unix_nano - _MAX_AGE_NS) - _MILLISECOND_NS
+                    zeros.append(_build_zero(point, new[key]))
+            return zeros
+
+        zeros = _replace_points(data, find_zeros)
+        if new and send(zeros) is not MetricExportResult.SUCCESS:
+            return MetricExportResult.FAILURE
+        self._starts.update(new)
+        return send(_replace_points(data, self._start_at_zero))
+
+    def _start_at_zero(self, metric: Metric) -> list[Any]:
+        points: list[Any] = list(metric.data.data_points)
+        if not _is_cumulative(metric):
+            return points
+        return [replace(point, start_time_unix_nano=self._starts[_identify(metric, point)]) for point in points]
+
+
+def _is_cumulative(metric: Metric) -> bool:
+    data = metric.data
+    return isinstance(data, Sum | Histogram) and data.aggregation_temporality == AggregationTemporality.CUMULATIVE
+
+
+def _identify(metric: Metric, point: Any) -> Hashable:
+    return metric.name, frozenset(point.attributes.items())
+
+
+def _build_zero(point: Any, at_ns: int) -> Any:
+    values: dict[str, Any] = {"value": 0}
+    if isinstance(point, HistogramDataPoint):
+        values = {"count": 0, "sum": 0, "bucket_counts": [0] * len(point.bucket_counts), "min": None, "max": None}
+    return replace(point, start_time_unix_nano=at_ns, time_unix_nano=at_ns, exemplars=[], **values)
+
+
+def _replace_points(data: MetricsData, choose: Callable[[Metric], list[Any]]) -> MetricsData:
+    """Return the data with the points chosen for each metric, and without the metrics that have none."""
+    resources = []
+    for group in data.resource_metrics:
+        scopes = []
+        for scope in group.scope_metrics:
+            metrics = [
+                replace(metric, data=replace(metric.data, data_points=points))  # type: ignore[arg-type]  # of its own kind
+                for metric in scope.metrics
+                if (points := choose(metric))
+            ]
+            scopes.append(replace(scope, metrics=metrics))
+        resources.append(replace(group, scope_metrics=scopes))
+    return MetricsData(resources)
 
 
 class _Exporter(OTLPMetricExporter):
@@ -27,7 +108,7 @@ class _Exporter(OTLPMetricExporter):
     def __init__(self, endpoint: str) -> None:
         super().__init__(endpoint=endpoint, timeout=5)
         self._process = os.getpid()
-        self._zero_points = ZeroPoints()
+        self._zero_points = _ZeroPoints()
 
     def export(self, metrics_data: MetricsData, *args: Any, **options: Any) -> MetricExportResult:
         """Export the metrics, or nothing in a forked child."""

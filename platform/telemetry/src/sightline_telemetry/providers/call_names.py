@@ -19,10 +19,10 @@ class CallNames:
     def name(self, method: str, url: str) -> str:
         """Return a name such as `POST payments:4304`, with `{ip}` for an IP address."""
         method = method.upper() if method.upper() in METHODS else "HTTP"
-        found = _PEER.match(url.lower())
-        if found is None:
+        match = _PEER.match(url.lower())
+        if match is None:
             return method
-        peer = _IP_ADDRESS.sub("{ip}", found[1])
+        peer = _IP_ADDRESS.sub("{ip}", match[1])
         if len(self._peers) < MAX_PEERS:
             self._peers.add(peer)
         return f"{method} {peer}" if peer in self._peers else method

@@ -115,7 +115,7 @@ class DdTracing:
         from ddtrace.propagation.http import HTTPPropagator
         from ddtrace.trace import tracer
 
-        from sightline_telemetry.providers.ddtrace_lean import remove_exit_handlers, remove_unneeded_wrappers
+        from sightline_telemetry.providers.ddtrace_cleanup import remove_exit_handlers, remove_unneeded_wrappers
         from sightline_telemetry.providers.ddtrace_scrub import ScrubbingFilter
 
         remove_exit_handlers()

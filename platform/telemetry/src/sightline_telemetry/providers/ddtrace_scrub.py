@@ -5,9 +5,8 @@ from typing import Any
 from ddtrace.trace import TraceFilter
 
 from sightline_telemetry import scope, scrub
-from sightline_telemetry.health import is_health_check
 from sightline_telemetry.providers.call_names import CallNames
-from sightline_telemetry.routes import from_template
+from sightline_telemetry.routes import from_template, is_health_check
 
 _OWN_ROOTS = frozenset({"wsgi.request", "asgi.request"})
 # Tags set by ddtrace that never contain user input.

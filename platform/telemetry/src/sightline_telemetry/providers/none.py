@@ -14,10 +14,9 @@ from opentelemetry import trace
 from opentelemetry.trace import NonRecordingSpan, SpanContext, TraceFlags
 
 from sightline_telemetry.ids import SpanIds
-from sightline_telemetry.middleware import Body
-from sightline_telemetry.propagation import CONTEXT_KEYS
-from sightline_telemetry.providers.otel_context import OtelContext
+from sightline_telemetry.propagation import CONTEXT_KEYS, OtelContext
 from sightline_telemetry.tracing import Attributes, AttributeValue, Kind, RemoteContext
+from sightline_telemetry.wsgi import Body
 
 if TYPE_CHECKING:
     from flask import Flask

@@ -14,14 +14,13 @@ from opentelemetry.sdk.trace import SpanProcessor, TracerProvider
 from opentelemetry.sdk.trace.export import BatchSpanProcessor
 from opentelemetry.trace import Link, Span, SpanKind, Status, StatusCode
 
-from sightline_telemetry.health import EXCLUDED_URLS
 from sightline_telemetry.ids import SpanIds
 from sightline_telemetry.logs import get_logger
+from sightline_telemetry.propagation import OtelContext
 from sightline_telemetry.providers.call_names import CallNames
-from sightline_telemetry.providers.otel_context import OtelContext
 from sightline_telemetry.providers.otel_scrub import ScrubbingExporter
 from sightline_telemetry.request import current_request
-from sightline_telemetry.routes import from_template
+from sightline_telemetry.routes import EXCLUDED_URLS, from_template
 from sightline_telemetry.settings import Settings
 from sightline_telemetry.shutdown import run_limited
 from sightline_telemetry.signals import METHODS
@@ -268,6 +267,6 @@ class OtelTracing(OtelContext):
 
     def _instrument(self, instrumentor: Any, **options: Any) -> None:
         # They are singletons, and creating one again would reset it.
-        found = instrumentor._instance or instrumentor()  # noqa: SLF001 - no public way
-        if not found.is_instrumented_by_opentelemetry:
-            found.instrument(**self._providers, **options)
+        instance = instrumentor._instance or instrumentor()  # noqa: SLF001 - no public way
+        if not instance.is_instrumented_by_opentelemetry:
+            instance.instrument(**self._providers, **options)

@@ -32,7 +32,7 @@ def summarise(statement: str) -> str:
     operation = _WORD.search(bare)
     if operation is None:
         return ""
-    targets = dict.fromkeys(found[1].replace('"', "") for found in _TARGET.finditer(bare))
+    targets = dict.fromkeys(match[1].replace('"', "") for match in _TARGET.finditer(bare))
     words = [operation[0], *targets]
     while len(" ".join(words)) > MAX_SUMMARY_LENGTH:
         words.pop()  # whole names only

@@ -28,7 +28,9 @@ RARE_TASKS = (
         aws("iam:ListAccessKeys", "user"), aws("iam:CreateAccessKey", "user"),
         aws("iam:DeleteAccessKey", "user", gap=600),
     )),
-    RareTask(0.15, _ADMINS, (aws("iam:CreateLoginProfile", "user"), aws("iam:DeactivateMFADevice", "user", chance=0.3))),
+    RareTask(0.15, _ADMINS, (
+        aws("iam:CreateLoginProfile", "user"), aws("iam:DeactivateMFADevice", "user", chance=0.3),
+    )),
     RareTask(1.5, ("operator", "ci"), (
         aws("iam:CreateRole", "new-role"), aws("iam:AttachRolePolicy", "new-role"),
         aws("iam:CreatePolicyVersion", chance=0.4),
@@ -57,7 +59,9 @@ RARE_TASKS = (
     RareTask(0.6, _ENGINEERS, (aws("rds:DescribeDBInstances"), aws("rds:ModifyDBInstance", "database"))),
     RareTask(0.15, _ENGINEERS, (aws("rds:ModifyDBInstance", "database", "password"),)),
     RareTask(0.2, ("developer", "analyst"), (aws("ec2:RunInstances", "instance", "large"),)),
-    RareTask(0.8, _ENGINEERS, (aws("ssm:DescribeParameters"), aws("ssm:GetParameter", "parameter", "decrypted", times=3))),
+    RareTask(0.8, _ENGINEERS, (
+        aws("ssm:DescribeParameters"), aws("ssm:GetParameter", "parameter", "decrypted", times=3),
+    )),
     RareTask(0.25, _ADMINS, (
         aws("cloudtrail:DescribeTrails"), aws("cloudtrail:UpdateTrail", "trail"),
         aws("cloudtrail:PutEventSelectors", "trail", chance=0.5),

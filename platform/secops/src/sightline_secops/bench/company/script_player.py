@@ -47,8 +47,8 @@ class Stage:
 
     def pick(self, *roles: str, team: str = "") -> Actor:
         """Return somebody of one of the roles who was active early in the run."""
-        actors = [each for role in roles for each in self._by_role[role] if team in {"", each.team}]
-        actor = self.random.choice([each for each in actors if each not in self.cast] or actors)
+        actors = [actor for role in roles for actor in self._by_role[role] if team in {"", actor.team}]
+        actor = self.random.choice([actor for actor in actors if actor not in self.cast] or actors)
         self.cast.add(actor)
         return actor
 

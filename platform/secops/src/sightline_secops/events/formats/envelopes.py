@@ -65,10 +65,10 @@ def unwrap(value: object, origin: str, records: list[Record | Rejected], depth: 
         else:
             unwrap(inner, origin, records, depth + 1)
     elif (
-        isinstance(value, list) and depth <= _MAX_DEPTH and (not value or any(isinstance(each, dict) for each in value))
+        isinstance(value, list) and depth <= _MAX_DEPTH and (not value or any(isinstance(item, dict) for item in value))
     ):
-        for index, each in enumerate(value):
-            unwrap(each, f"{origin.removesuffix(':1')}#{index}", records, depth + 1)
+        for index, item in enumerate(value):
+            unwrap(item, f"{origin.removesuffix(':1')}#{index}", records, depth + 1)
     else:
         records.append(Rejected(origin, "the record is not a JSON object"))
 

@@ -80,8 +80,8 @@ class JsonSplitter:
         stop, more = position.offset + size, True
         while more and position.offset < stop and len(self._values) < size >> 7:
             more = self._step(final=final)
-        found, self._values = self._values, []
-        return found, more
+        values, self._values = self._values, []
+        return values, more
 
     def locate(self) -> str:
         """Return the origin of the value at the position."""
@@ -133,10 +133,10 @@ class JsonSplitter:
         """Read the whole lines of valid JSON that lie ahead, if any."""
         buffer, position = self._buffer, self._buffer.position
         text, at, line = buffer.text, buffer.at, position.line
-        found, name = self._values, self._name
+        values, name = self._values, self._name
         while (end := text.find(b"\n", at, limit)) > 0:
             try:
-                found.append((orjson.loads(text[at:end]), f"{name}:{line}"))
+                values.append((orjson.loads(text[at:end]), f"{name}:{line}"))
             except orjson.JSONDecodeError:
                 break
             at, line = end + 1, line + 1
@@ -245,15 +245,15 @@ class JsonSplitter:
 
     def _skip(self, limit: int, *, final: bool) -> bool:
         buffer, position = self._buffer, self._buffer.position
-        found = re.compile(position.skipping).search(buffer.text, buffer.at, limit)
-        if found is None:
+        match = re.compile(position.skipping).search(buffer.text, buffer.at, limit)
+        if match is None:
             # The pattern may begin in the last bytes.
             end = limit if final and limit - buffer.at < self._ahead else max(buffer.at, limit - 256)
             moved = end > buffer.at
             buffer.advance(end)
             return moved
-        if position.lists and found[0].startswith(b"\n"):
+        if position.lists and match[0].startswith(b"\n"):
             position.lists, position.astray = "", True
         position.skipping = b""
-        buffer.advance(found.end() - 1)
+        buffer.advance(match.end() - 1)
         return True

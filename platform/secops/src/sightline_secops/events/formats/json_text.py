@@ -66,7 +66,7 @@ def load(text: bytes | bytearray) -> tuple[Any, bool]:
         return orjson.loads(text), False
     except orjson.JSONDecodeError as error:
         reason = f"not JSON: {error.msg}"
-    repaired = _ESCAPE.sub(lambda found: "\\ufffd" if found[1] else found[0], text.decode(errors="replace")).encode()
+    repaired = _ESCAPE.sub(lambda match: "\\ufffd" if match[1] else match[0], text.decode(errors="replace")).encode()
     if repaired == text:
         raise ValueError(reason)
     try:

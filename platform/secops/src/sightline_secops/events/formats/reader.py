@@ -140,8 +140,8 @@ class Reader:
                 chunk.skipped += 1
             else:
                 unwrapped.append(Rejected(origin, value.reason))
-        chunk.records = [each for each in unwrapped if isinstance(each, Record)]
-        chunk.rejected = [each for each in unwrapped if isinstance(each, Rejected)]
+        chunk.records = [record for record in unwrapped if isinstance(record, Record)]
+        chunk.rejected = [record for record in unwrapped if isinstance(record, Rejected)]
 
     def _is_bomb(self) -> bool:
         limit = _BOMB_RECORDS + _BOMB_RECORDS_PER_BYTE * self._decoder.taken
@@ -149,7 +149,7 @@ class Reader:
 
     def _is_in_service_log(self, unwrapped: list[Record | Rejected], values: Sequence[tuple[object, str]]) -> bool:
         """Return whether a line of text stands in a service's log, by the record before it, or else the first."""
-        if before := next((each for each in reversed(unwrapped[-64:]) if isinstance(each, Record)), None):
+        if before := next((record for record in reversed(unwrapped[-64:]) if isinstance(record, Record)), None):
             return is_service_log(before.value)
         first = next((value for value, _ in values[:256] if isinstance(value, dict)), None)
         return self.position.is_service_log or (first is not None and is_service_log(first))

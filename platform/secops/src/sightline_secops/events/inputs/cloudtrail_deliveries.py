@@ -25,17 +25,17 @@ _PER_LANE = (36, 1000)
 
 def find_time(file: File) -> float | None:
     """Return when CloudTrail delivered a file; None if it is not named like one of CloudTrail's."""
-    found = _NAME.match(file.name.rpartition("/")[2])
+    match = _NAME.match(file.name.rpartition("/")[2])
     try:
-        return datetime.fromisoformat(found["time"]).replace(tzinfo=UTC).timestamp() if found else None
+        return datetime.fromisoformat(match["time"]).replace(tzinfo=UTC).timestamp() if match else None
     except ValueError:
         return None
 
 
 def has_no_calls(file: File) -> bool:
     """Return whether a file is a digest or has Insights."""
-    found = _NAME.match(file.name.rpartition("/")[2])
-    return bool(found and found["other"])
+    match = _NAME.match(file.name.rpartition("/")[2])
+    return bool(match and match["other"])
 
 
 def share(lanes: int) -> int:

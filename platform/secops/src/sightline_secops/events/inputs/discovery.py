@@ -84,14 +84,14 @@ class Listing:
     def _sort_out(self, logs: list[File], lanes: list[str], *, must_exist: bool) -> Iterator[tuple[float, File]]:
         """Yield CloudTrail's files with their times, and collect the rest."""
         count = 0
-        for each in self._list(must_exist=must_exist):
+        for entry in self._list(must_exist=must_exist):
             count += 1
-            if isinstance(each, str):
-                lanes.append(each)
-            elif (time := find_time(each)) is None:
-                logs.append(each)
+            if isinstance(entry, str):
+                lanes.append(entry)
+            elif (time := find_time(entry)) is None:
+                logs.append(entry)
             else:
-                yield time, each
+                yield time, entry
         self.is_empty = not count and self.is_empty is not False
         self.polls = 1 + count // _FILES_PER_POLL
         if self._bucket:
@@ -109,11 +109,11 @@ class Listing:
 
     def _choose(self, files: Iterator[tuple[float, File]], after: tuple[float, str]) -> list[tuple[float, File]]:
         wanted = (file for file in files if (file[0], file[1].name) > after and self._is_wanted(*file))
-        return heapq.nsmallest(_MAX_LISTED_FILES, wanted, key=lambda each: (each[0], each[1].name))
+        return heapq.nsmallest(_MAX_LISTED_FILES, wanted, key=lambda item: (item[0], item[1].name))
 
     def _continue(self, chosen: list[tuple[float, File]]) -> Iterator[FileJob]:
         while chosen:
-            yield from (self._plan(*each) for each in chosen)
+            yield from (self._plan(*item) for item in chosen)
             if len(chosen) < _MAX_LISTED_FILES:
                 return
             after = chosen[-1][0], chosen[-1][1].name

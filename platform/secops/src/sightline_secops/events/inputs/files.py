@@ -161,7 +161,7 @@ def _list_rotated(path: str) -> Iterator[File]:
     log = Path(path)
     rotated = re.compile(rf"{re.escape(log.name)}[.-](?:\d.*|old|gz)|{re.escape(log.stem)}-\d{{4}}-\d\d-\d\dT.*")
     try:
-        names = sorted(each.name for each in log.parent.iterdir() if rotated.fullmatch(each.name))
+        names = sorted(file.name for file in log.parent.iterdir() if rotated.fullmatch(file.name))
     except OSError:
         return
     for name in names:

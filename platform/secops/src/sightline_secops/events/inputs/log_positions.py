@@ -76,7 +76,9 @@ class Logs(msgspec.Struct):
             if track is None or track.version != file.version:
                 if ignored.get(file.name) == file.version:
                     continue
-                known = known or _Heads([*self.former, *(each for it in self.inputs.values() for each in it.values())])
+                known = known or _Heads(
+                    [*self.former, *(track for it in self.inputs.values() for track in it.values())]
+                )
                 head, start = _examine(file)
                 earlier = track if track and track.head[0] and track.starts(head) else known.find(head)
                 if file.rotated_from and not earlier and not self._is_newer(file, before):
@@ -90,14 +92,14 @@ class Logs(msgspec.Struct):
             now[file.name] = track
             if not track.is_done:
                 unread.append((file, track))
-        gone = [each for name, each in before.items() if now.get(name) is not each]
-        self.former = [each for each in (*self.former, *gone) if id(each) not in continued][-_MAX_FORMER_TRACKS:]
+        gone = [track for name, track in before.items() if now.get(name) is not track]
+        self.former = [track for track in (*self.former, *gone) if id(track) not in continued][-_MAX_FORMER_TRACKS:]
         self.inputs[given] = now
         return unread
 
     def _is_newer(self, file: File, before: dict[str, Track]) -> bool:
         """Return whether a rotated file was written after the log was last seen: it was rotated twice since."""
-        seen = [each.modified for each in (*before.values(), *self.former) if each.name == file.rotated_from]
+        seen = [track.modified for track in (*before.values(), *self.former) if track.name == file.rotated_from]
         return bool(seen) and file.modified > max(seen)
 
 
@@ -105,8 +107,8 @@ class _Heads:
     """Finds the track that has come furthest in a file with given first bytes."""
 
     def __init__(self, tracks: list[Track]) -> None:
-        begun = sorted((track for track in tracks if track.head[0]), key=lambda each: each.position.offset)
-        self._tracks = {each.head: each for each in begun}
+        begun = sorted((track for track in tracks if track.head[0]), key=lambda track: track.position.offset)
+        self._tracks = {track.head: track for track in begun}
         self._lengths = sorted({length for length, _ in self._tracks}, reverse=True)
 
     def find(self, head: bytes) -> Track | None:

@@ -65,7 +65,7 @@ class MergedReader:
 
     def list_empty(self) -> list[str]:
         """Return the inputs in which no listing has found a file."""
-        return [show(each.given) for each in self._due if each.is_empty]
+        return [show(listing.given) for listing in self._due if listing.is_empty]
 
     def begin(self, *, must_exist: bool) -> bool:
         """List the inputs that are due, and return whether all were. With `must_exist`, errors are always raised."""
@@ -73,7 +73,7 @@ class MergedReader:
         while self._pipe_names:
             self._pipes.append(self._open_pipe(self._pipe_names.pop(0)))
         self._open = [pipe for pipe in self._pipes if not pipe.track.is_done]
-        for listing in [each for each, due in self._due.items() if due <= time.monotonic() or not self._failed]:
+        for listing in [listing for listing, due in self._due.items() if due <= time.monotonic() or not self._failed]:
             try:
                 begun, others = listing.list_jobs(must_exist=must_exist)
             except SightlineError as error:
@@ -81,7 +81,7 @@ class MergedReader:
                     raise
                 self._failed(error)
             else:
-                self._open += [each for each in begun if self._admit(each)]
+                self._open += [job for job in begun if self._admit(job)]
                 later.append(self._guard(others))
             self._due[listing] = time.monotonic() + (listing.polls - 1) * self._poll_s
         self._open += self._find_moved()
@@ -119,7 +119,7 @@ class MergedReader:
 
     def pause(self) -> None:
         """Wait for one poll, or until a pipe has more."""
-        pipe = next((each.pipe for each in self._pipes if not each.track.is_done), None)
+        pipe = next((job.pipe for job in self._pipes if not job.track.is_done), None)
         if pipe:
             pipe.wait(self._poll_s)
         else:
@@ -127,8 +127,8 @@ class MergedReader:
 
     def close(self) -> None:
         """Release all files and connections."""
-        for each in (*self._open, *self._pipes, *self._kept):
-            each.close()
+        for job in (*self._open, *self._pipes, *self._kept):
+            job.close()
         for listing in self._due:
             listing.close()
 
@@ -194,7 +194,7 @@ class MergedReader:
     def _find_moved(self) -> list[ReadingJob]:
         """Return the kept logs that no listing shows any more, and close those that are no longer needed."""
         logs, now = self._progress.logs, time.monotonic()
-        former = {id(each) for each in logs.former}
+        former = {id(track) for track in logs.former}
         moved: list[ReadingJob] = []
         for job, seen in list(self._kept.items()):
             if any(tracks.get(job.file.name) is job.track for tracks in logs.inputs.values()):

@@ -62,7 +62,7 @@ class Bucket:
         prefix = lane.removeprefix(self._root)
         region = _LANE.match(prefix)
         start = max(after.removeprefix(self._root), region[0] + day if region and day else "")
-        yield from (each for each in self._list(prefix, size=size, after=start, lane=lane) if isinstance(each, File))
+        yield from (entry for entry in self._list(prefix, size=size, after=start, lane=lane) if isinstance(entry, File))
 
     def close(self) -> None:
         """End the downloads."""
@@ -74,11 +74,11 @@ class Bucket:
             yield self._root + prefix
             return
         by_folder = depth < _MAX_PREFIX_DEPTH or "AWSLogs/" in prefix
-        for each in self._list(prefix, by_folder=by_folder):
-            if isinstance(each, File):
-                yield each
-            elif not _OTHER_SERVICE.fullmatch(each):
-                yield from self._walk(each, depth + 1)
+        for entry in self._list(prefix, by_folder=by_folder):
+            if isinstance(entry, File):
+                yield entry
+            elif not _OTHER_SERVICE.fullmatch(entry):
+                yield from self._walk(entry, depth + 1)
 
     def _list(
         self, prefix: str, *, size: int = 1000, after: str = "", by_folder: bool = False, lane: str = ""
@@ -90,10 +90,10 @@ class Bucket:
                 page = self._client.list_objects_v2(**request)
             # A thousand lanes are listed at once, so each keeps as little as possible.
             objects = [
-                (each["Key"], each.get("ETag", ""), each["Size"], each["LastModified"].timestamp())
-                for each in page.get("Contents", ())
+                (entry["Key"], entry.get("ETag", ""), entry["Size"], entry["LastModified"].timestamp())
+                for entry in page.get("Contents", ())
             ]
-            folders = [each["Prefix"] for each in page.get("CommonPrefixes", ())]
+            folders = [entry["Prefix"] for entry in page.get("CommonPrefixes", ())]
             token = page.get("NextContinuationToken")
             del page
             for key, version, length, modified in objects:

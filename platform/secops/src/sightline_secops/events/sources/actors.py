@@ -49,10 +49,10 @@ def name_principal(arn: str) -> Actor | None:
     A session is named after its role, because the caller chooses the session's name. IAM Identity Center is the
     exception: it sets the user's name, and only it can assume its roles.
     """
-    found = _ARN.fullmatch(arn)
-    if not found:
+    match = _ARN.fullmatch(arn)
+    if not match:
         return None
-    partition, account, form, path = found.groups("")
+    partition, account, form, path = match.groups("")
     prefix = f"arn:{partition}:iam::{account}"
     if form == "root":
         return Actor(f"{prefix}:root", "person", "root")

@@ -150,7 +150,7 @@ def link_identity_center_user(who: Identity, record: Mapping[str, Any]) -> tuple
     that of the sign-in.
     """
     ids = find_text(who.on_behalf_of, "userId"), find_text(record, "additionalEventData", "AuthWorkflowID")
-    names = tuple(f"identity-center {each}" for each in ids if each)
+    names = tuple(f"identity-center {key}" for key in ids if key)
     return ((), names) if _find_user_name(who, record) else (names, ())
 
 

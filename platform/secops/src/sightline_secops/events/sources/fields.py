@@ -59,8 +59,8 @@ def _read_number(text: str) -> float:
 
 def find_text(record: object, *path: str) -> str:
     """Return the text at a path of keys, cut to the length that an event allows; empty if there is none."""
-    found = get(record, *path)
-    return found[:MAX_TEXT] if isinstance(found, str) else ""
+    value = get(record, *path)
+    return value[:MAX_TEXT] if isinstance(value, str) else ""
 
 
 def derive_id(record: Mapping[str, Any]) -> str:

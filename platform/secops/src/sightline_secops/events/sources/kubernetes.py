@@ -140,7 +140,7 @@ def _identify(user: _User, address: str) -> tuple[Actor, tuple[str, ...]]:
         return name_anonymous(address), ()
     if name.startswith(SERVICE_ACCOUNT):
         return _identify_service_account(name), ()
-    groups = [each for each in user.groups or () if each != "system:authenticated"]
+    groups = [group for group in user.groups or () if group != "system:authenticated"]
     group = min(groups)[:MAX_TEXT] if groups else ""
     if name.startswith(("system:node:", "system:bootstrap:")):
         return Actor(name.rpartition(":")[0], "service", group), ()

@@ -54,10 +54,10 @@ def list_parameters(source: Source, action: str, marks: tuple[str, ...], record:
     if not (marks or _is_risky(source, action)):
         return ""
     values = _walk(get(record, *_PATHS[source]), _SHOWN[source], "", _MAX_DEPTH)
-    found: dict[str, dict[str, None]] = {}
+    by_name: dict[str, dict[str, None]] = {}
     for name, value in islice(values, _MAX_VALUES):
-        found.setdefault(name, {})[value] = None
-    text = "; ".join(f"{name}: {', '.join(values)}" for name, values in found.items())
+        by_name.setdefault(name, {})[value] = None
+    text = "; ".join(f"{name}: {', '.join(values)}" for name, values in by_name.items())
     return text if len(text) <= 2 * MAX_TEXT else text[: 2 * MAX_TEXT - 1] + "…"
 
 

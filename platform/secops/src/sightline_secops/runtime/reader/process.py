@@ -98,9 +98,9 @@ def _can_pass_on(inputs: Sequence[str]) -> bool:
 
 
 def _may_be_large(inputs: Sequence[str]) -> bool:
-    if any(each == "-" or each.startswith("s3://") or is_pipe(each) for each in inputs):
+    if any(name == "-" or name.startswith("s3://") or is_pipe(name) for name in inputs):
         return True
-    sizes = (file.size for each in inputs for file in list_path(each, must_exist=False))
+    sizes = (file.size for name in inputs for file in list_path(name, must_exist=False))
     try:
         return any(total > SMALL_BYTES for total in accumulate(sizes))
     except SightlineError:

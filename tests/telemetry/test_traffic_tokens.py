@@ -1,4 +1,4 @@
-"""A kind of traffic is believed only with a signature that is authentic and has not expired."""
+"""A traffic token counts only if its signature is valid and it has not expired."""
 
 import pytest
 from hypothesis import given
@@ -51,7 +51,7 @@ def test_anything_else_is_a_customer(token: str | None) -> None:
 
 
 def test_without_a_key_nothing_is_authentic() -> None:
-    """A service that was given no key believes nobody, and cannot sign."""
+    """Without a key, no token is accepted or created."""
     assert traffic_tokens.verify(traffic_tokens.create_token("load", KEY, int(NOW) + 60), "", NOW) == "customer"
     with pytest.raises(ValueError, match="key"):
         traffic_tokens.create_token("load", "", 1)

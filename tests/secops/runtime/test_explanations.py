@@ -6,12 +6,11 @@ from pathlib import Path
 
 import pytest
 
-from sightline_secops.runtime import pipeline as pipelines
 from sightline_secops.runtime.findings import save_finding
 from sightline_secops.runtime.pipeline import Pipeline, RunOptions
 from sightline_secops.runtime.state import open_state
 from sightline_secops.runtime.text import describe_finding
-from tests.secops.running.kit import START, attack, incident, routine, secops, write
+from tests.secops.runtime.kit import START, attack, incident, routine, secops, write
 
 STATE = ("--state", "secops-state")
 DAY = 86400
@@ -129,7 +128,7 @@ def test_an_interrupted_replay_says_what_is_saved(capsys, monkeypatch):
     def interrupt(self):
         with closing(run(self)) as steps:
             for every_s in (0, 1e9):
-                patch.setattr(pipelines, "CHECKPOINT_EVERY_S", every_s)
+                patch.setattr("sightline_secops.runtime.pipeline.CHECKPOINT_EVERY_S", every_s)
                 yield next(steps)
         raise KeyboardInterrupt
 

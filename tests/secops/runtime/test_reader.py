@@ -14,16 +14,15 @@ import pytest
 
 from sightline_secops.events.stream import EventStream
 from sightline_secops.runtime import pipeline
-from sightline_secops.runtime.reader import process as processes
 from sightline_secops.runtime.reader.messages import MAX_REJECTED_RECORDS, OpenRequest
 from sightline_secops.runtime.reader.process import SMALL_BYTES, ReadingProcess, start_reading
 from sightline_secops.runtime.reader.stream import RemoteStream
 from sightline_secops.runtime.state import lock_folder, open_state
 from tests.secops.events.kit import attempt, audit, call, entry, lines
 from tests.secops.events.test_s3 import Trail
-from tests.secops.running.kit import attack, routine, secops, write
-from tests.secops.running.test_processes import write_attacks
-from tests.secops.running.test_stored import check_it_goes_on, unpack
+from tests.secops.runtime.kit import attack, routine, secops, write
+from tests.secops.runtime.test_processes import write_attacks
+from tests.secops.runtime.test_stored import check_it_goes_on, unpack
 
 pytestmark = pytest.mark.slow
 
@@ -44,8 +43,8 @@ main(sys.argv[1:])
 @pytest.fixture
 def cores(monkeypatch):
     """Sets the number of cores; with two, any input is read by a second process."""
-    monkeypatch.setattr(processes, "SMALL_BYTES", -1)
-    return lambda count: monkeypatch.setattr(processes, "_count_cores", lambda: count)
+    monkeypatch.setattr("sightline_secops.runtime.reader.process.SMALL_BYTES", -1)
+    return lambda count: monkeypatch.setattr("sightline_secops.runtime.reader.process._count_cores", lambda: count)
 
 
 @contextmanager
@@ -233,7 +232,7 @@ def test_the_second_process_never_holds_the_lock(tmp_path):
 
 @pytest.mark.extended
 @pytest.mark.parametrize("number", [signal.SIGINT, signal.SIGTERM])
-def test_watch_saves_and_ends_when_both_processes_are_told_to(capsys, tmp_path, number):
+def test_watch_saves_and_ends_when_both_processes_get_a_signal(capsys, tmp_path, number):
     """So do a terminal and systemd."""
     with watch_until_an_incident(tmp_path) as (first, _):
         os.killpg(first.pid, number)
@@ -270,7 +269,7 @@ def test_a_second_process_is_started_only_where_it_helps(tmp_path, monkeypatch):
             return process is not None
 
     monkeypatch.chdir(tmp_path)
-    monkeypatch.setattr(processes, "_count_cores", lambda: 2)
+    monkeypatch.setattr("sightline_secops.runtime.reader.process._count_cores", lambda: 2)
     monkeypatch.setattr(sys, "stdin", None)
     for name in ("a", "b"):
         Path(name).write_bytes(b" " * SMALL_BYTES)
@@ -279,5 +278,5 @@ def test_a_second_process_is_started_only_where_it_helps(tmp_path, monkeypatch):
     with monkeypatch.context() as patch:
         patch.setattr(sys, "executable", str(tmp_path / "missing"))
         assert not is_started(".")
-    monkeypatch.setattr(processes, "_count_cores", lambda: 1)
+    monkeypatch.setattr("sightline_secops.runtime.reader.process._count_cores", lambda: 1)
     assert not is_started(".")

@@ -5,9 +5,9 @@ import re
 from functools import reduce
 
 from sightline_core.cli import run
-from sightline_secops.runtime.intake_bodies import build_log
-from sightline_secops.runtime.outbox import Item
-from tests.secops.running.kit import START, incident, secops
+from sightline_secops.runtime.delivery import build_log
+from sightline_secops.runtime.findings import Item
+from tests.secops.runtime.kit import START, incident, secops
 
 TESTS = """
 documents: monitors
@@ -38,7 +38,7 @@ def test_a_handle_is_only_a_handle(capsys, tmp_path):
     assert (code, "not a handle" in err, list(tmp_path.iterdir())) == (2, True, [])
 
 
-def test_a_notification_tells_of_the_incident_and_mentions_nobody(capsys, tmp_path):
+def test_a_notification_describes_the_incident_and_mentions_nobody(capsys, tmp_path):
     """Its variables exist in the log, and its command names the state folder."""
     secops(capsys, "monitors", tmp_path, "--state=/var/lib/secops")
     message = json.loads((tmp_path / "monitor.secops-incident.json").read_text())["message"]

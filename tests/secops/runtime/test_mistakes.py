@@ -8,7 +8,7 @@ import pytest
 from sightline_secops.runtime.findings import save_finding
 from sightline_secops.runtime.pipeline import Pipeline, RunOptions
 from sightline_secops.runtime.state import open_state
-from tests.secops.running.kit import ATTACK, START, attack, incident, record, routine, secops, write
+from tests.secops.runtime.kit import ATTACK, START, attack, incident, record, routine, secops, write
 
 WHO = ("--for=1d", "--author=analyst-1", "--reason=planned")
 USER = "arn:aws:iam::111122223333:user/"

@@ -12,7 +12,7 @@ from importlib.util import find_spec
 
 import pytest
 
-from tests.secops.running.kit import RULES, START, attack, routine, secops, write
+from tests.secops.runtime.kit import RULES, START, attack, routine, secops, write
 from tests.support.paths import SIGHTLINE
 from tests.vault.observability.backend import call, serving, states, within
 

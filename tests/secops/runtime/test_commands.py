@@ -11,7 +11,7 @@ from sightline_secops.runtime.reader.messages import MAX_REJECTED_RECORDS
 from sightline_secops.runtime.state import lock_folder
 from tests.secops.events.kit import USER, call
 from tests.secops.events.test_actors import assume, role, session
-from tests.secops.running.kit import ATTACK, RULES, START, attack, routine, secops, write
+from tests.secops.runtime.kit import ATTACK, RULES, START, attack, routine, secops, write
 
 WHO = ("--author", "analyst-1", "--reason", "planned work")
 DAY_4 = START + 4 * 86400

@@ -1,4 +1,4 @@
-"""Write a state that was stopped in the middle of an attack: `python -m tests.secops.running.write_stored FOLDER`.
+"""Write a state that was stopped in the middle of an attack: `python -m tests.secops.runtime.write_stored FOLDER`.
 
 `stored/v1` is what this wrote with the first format. Never write it again; for a new format, add a folder.
 """
@@ -13,7 +13,7 @@ from sightline_secops.model.feedback import Feedback
 from sightline_secops.runtime.feedback_journal import Journal
 from sightline_secops.runtime.pipeline import Pipeline, RunOptions
 from sightline_secops.runtime.state import DATABASE, JOURNAL, open_state
-from tests.secops.running.kit import ATTACK, START, attack, record, routine, write
+from tests.secops.runtime.kit import ATTACK, START, attack, record, routine, write
 
 BEGIN = START + 4 * 86400
 NOW = BEGIN + 1500

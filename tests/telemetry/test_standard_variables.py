@@ -150,8 +150,8 @@ def test_the_otlp_endpoints(variables: dict[str, str], traces: str, metrics: str
     assert (ours.traces_endpoint, ours.metrics_endpoint) == ("http://ours:1/v1/traces", "http://ours:1/v1/metrics")
 
 
-def test_http_on_the_port_of_grpc_is_kept_if_it_is_said() -> None:
-    """Whoever names the protocol has chosen the port."""
+def test_http_on_the_port_of_grpc_is_kept_if_the_protocol_is_set() -> None:
+    """With an explicit protocol, the port is not changed."""
     variables = {"OTEL_EXPORTER_OTLP_ENDPOINT": "http://c:4317", "OTEL_EXPORTER_OTLP_PROTOCOL": "http/protobuf"}
     assert from_env("x", variables).otlp_url == "http://c:4317"
 

@@ -10,15 +10,13 @@ import pytest
 from sightline_datadog.evaluate.message_handles import handles
 from sightline_datadog.settings import Target
 from sightline_secops.model.feedback import Feedback
-from sightline_secops.runtime.delivery import Destinations, OutboxSender
+from sightline_secops.runtime.delivery import Destinations, OutboxSender, build_event, build_log
 from sightline_secops.runtime.feedback_journal import Journal
-from sightline_secops.runtime.findings import save_finding
+from sightline_secops.runtime.findings import HISTORY_S, Item, Outbox, save_finding
 from sightline_secops.runtime.health import EVENTS, SILENCE, Health, build_series
-from sightline_secops.runtime.intake_bodies import build_event, build_log
-from sightline_secops.runtime.outbox import HISTORY_S, Item, Outbox
 from sightline_secops.runtime.state import open_state
 from sightline_secops.runtime.text import describe_finding
-from tests.secops.running.kit import START, incident
+from tests.secops.runtime.kit import START, incident
 from tests.support.socket_server import RawHandler, run_server
 
 LOGS, NOTICES, QUEUE = "/api/v2/logs", "/api/v1/events", "/api/local/v1/security/incidents"
@@ -197,14 +195,14 @@ def test_texts_of_logs_stay_text():
     assert all(line.isprintable() for line in describe_finding(hostile))
 
 
-def test_the_vendors_models_take_the_bodies():
+def test_datadogs_models_take_the_bodies():
     """Events and series have no field that they do not know."""
     pytest.importorskip("datadog_api_client", reason="the extra `datadog` is not in this environment")
     from datadog_api_client.v1.model.event_create_request import EventCreateRequest
     from datadog_api_client.v2.model.http_log_item import HTTPLogItem
     from datadog_api_client.v2.model.metric_series import MetricSeries
 
-    from tests.secops.running.vendor import check_body
+    from tests.secops.runtime.datadog_models import check_body
 
     check_body(EventCreateRequest, build_event(incident(text="x" * 4000), "prod", START))
     check_body(HTTPLogItem, build_log(Item(incident(), notify=True), "prod", START), attributes=True)

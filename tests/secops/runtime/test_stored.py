@@ -11,8 +11,8 @@ import pytest
 
 from sightline_secops.model.events import Event
 from sightline_secops.runtime.state import open_state
-from tests.secops.running.kit import ATTACK, record, secops, write
-from tests.secops.running.write_stored import NOW
+from tests.secops.runtime.kit import ATTACK, record, secops, write
+from tests.secops.runtime.write_stored import NOW
 
 STORED = Path(__file__).parent / "stored"
 REQUIRED = len(Event._fields) - len(Event._field_defaults)
