@@ -39,7 +39,7 @@ _PARAMETERS = {
 
 def template(needs: AwsNeeds, region: str) -> Json:
     """Return the template for a component in a region. The needs must have no findings of `reading.read_needs`."""
-    regions = [each for each in (region, needs.replica_region) if each]
+    regions = [name for name in (region, needs.replica_region) if name]
     made = _begin(f"Keys, buckets and roles of {needs.component}", regions)
     resources = Stack(needs, region).resources()
     outputs: Json = {}
@@ -106,9 +106,9 @@ def _begin(what: str, regions: list[str]) -> Json:
 
 def _list_arns(resources: Json) -> Json:
     return {
-        f"{name}Arn": ({"Condition": each["Condition"]} if "Condition" in each else {}) | {"Value": arn_of(name)}
-        for name, each in resources.items()
-        if each["Type"] in _WITH_ARN
+        f"{name}Arn": ({"Condition": resource["Condition"]} if "Condition" in resource else {}) | {"Value": arn_of(name)}
+        for name, resource in resources.items()
+        if resource["Type"] in _WITH_ARN
     }
 
 
@@ -186,6 +186,6 @@ def _format(value: Any, indent: str) -> str:
     if len(line) <= _WIDTH or not isinstance(value, dict | list):
         return line
     if isinstance(value, list):
-        return "[\n" + ",\n".join(inner + _format(each, inner) for each in value) + f"\n{indent}]"
-    lines = (f"{inner}{json.dumps(key)}: {_format(each, inner)}" for key, each in value.items())
+        return "[\n" + ",\n".join(inner + _format(item, inner) for item in value) + f"\n{indent}]"
+    lines = (f"{inner}{json.dumps(key)}: {_format(item, inner)}" for key, item in value.items())
     return "{\n" + ",\n".join(lines) + f"\n{indent}}}"

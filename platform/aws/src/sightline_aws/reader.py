@@ -47,13 +47,13 @@ def _check_names(spec: Spec[AwsNeeds]) -> dict[str, set[str]]:
     """Report invalid and duplicate names; return the names of each kind."""
     declared: dict[str, set[str]] = {kind: set() for kind in (*_NAMES, "endpoints")}
     for kind, names in declared.items():
-        for each in getattr(spec.value, kind):
-            name = each.service if kind == "endpoints" else each.name
+        for resource in getattr(spec.value, kind):
+            name = resource.service if kind == "endpoints" else resource.name
             if name in names:
-                spec.report(UNSAFE, f"duplicate {name} under {kind}", spec.span(each), help="remove one of the two")
+                spec.report(UNSAFE, f"duplicate {name} under {kind}", spec.span(resource), help="remove one of the two")
             names.add(name)
             if kind in _NAMES and not re.fullmatch(_NAMES[kind][0], name):
-                spec.report(UNSAFE, f"invalid name `{name}`", spec.span(each, "name"), help=_NAMES[kind][1])
+                spec.report(UNSAFE, f"invalid name `{name}`", spec.span(resource, "name"), help=_NAMES[kind][1])
     return declared
 
 
@@ -104,9 +104,9 @@ def _check_grant(spec: Spec[AwsNeeds], grant: Grant, declared: Mapping[str, Cont
     if not grant.actions:
         spec.report(UNSAFE, f"the grant on {grant.on} has no actions", spec.span(grant, "actions"), help="add actions")
     for index, action in enumerate(grant.actions):
-        found, span = _ACTION.fullmatch(action), spec.span(grant, "actions", index)
-        if found is None:
+        match, span = _ACTION.fullmatch(action), spec.span(grant, "actions", index)
+        if match is None:
             reason = "is too broad" if "*" in action else "is not an action"
             spec.report(UNSAFE, f"`{action}` {reason}", span, help=f"use one such as {service}:…")
-        elif found["service"] != service:
+        elif match["service"] != service:
             spec.report(UNSAFE, f"unsupported action `{action}` for a {kind}", span, help=f"use actions of {service}")

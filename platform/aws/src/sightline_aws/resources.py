@@ -116,7 +116,7 @@ class Stack:
 
     def _alias(self, key: str) -> str:
         """Return the alias of a key. The own key of a replica is named after the replica."""
-        if self.primary_region and not any(each.name == key and each.multi_region for each in self.needs.keys):
+        if self.primary_region and not any(other.name == key and other.multi_region for other in self.needs.keys):
             return bucket_key(self._bucket_name(next(bucket for bucket in self.needs.buckets if bucket.key == key)))
         return key
 

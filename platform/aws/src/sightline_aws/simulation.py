@@ -35,20 +35,20 @@ class Request:
 
 def verdict(document: Any, request: Request) -> Verdict:
     """Return whether a policy allows or denies a request."""
-    effects = {str(each.get("Effect")) for each in statements(document) if _matches(each, request)}
+    effects = {str(statement.get("Effect")) for statement in statements(document) if _matches(statement, request)}
     return Verdict.DENIED if "Deny" in effects else Verdict.ALLOWED if "Allow" in effects else Verdict.SILENT
 
 
 def statements(document: Any) -> Iterator[Mapping[str, Any]]:
     """Yield the statements of a policy, which may be a list or a single one."""
-    for each in _listed(_mapping(document).get("Statement")):
-        if isinstance(each, dict):
-            yield each
+    for statement in _listed(_mapping(document).get("Statement")):
+        if isinstance(statement, dict):
+            yield statement
 
 
 def texts(value: Any) -> list[str]:
     """Return a string or a list of strings as a list."""
-    return [each for each in _listed(value) if isinstance(each, str)]
+    return [item for item in _listed(value) if isinstance(item, str)]
 
 
 def _listed(value: Any) -> list[Any]:
@@ -76,7 +76,7 @@ def _matches_principal(statement: Mapping[str, Any], arn: str) -> bool:
 
 
 def _principals(value: Any) -> list[str]:
-    return texts(value) + [each for kind in _mapping(value).values() for each in texts(kind)]
+    return texts(value) + [principal for kind in _mapping(value).values() for principal in texts(kind)]
 
 
 def _matches_key(statement: Mapping[str, Any], key: str, wanted: str, fold: Callable[[str], str]) -> bool:
@@ -100,30 +100,30 @@ def _are_conditions_met(statement: Mapping[str, Any], request: Request) -> bool:
     return True
 
 
-def _is_met(operator: str, found: str | None, wanted: list[str], *, unknown: bool) -> bool:
+def _is_met(operator: str, actual: str | None, wanted: list[str], *, unknown: bool) -> bool:
     name = operator.removesuffix("IfExists")
     if name == "Null":
-        return (found is None) == (wanted == ["true"])
-    if found is None:
+        return (actual is None) == (wanted == ["true"])
+    if actual is None:
         return name != operator or "Not" in name or (name not in _OPERATORS and unknown)
     compare = _OPERATORS.get(name.replace("Not", ""))
     if compare is None:
         return unknown
-    met = any(compare(found, each) for each in wanted)
+    met = any(compare(actual, value) for value in wanted)
     return not met if "Not" in name else met
 
 
-def _equal(found: str, wanted: str) -> bool:
-    return found == wanted
+def _equal(actual: str, wanted: str) -> bool:
+    return actual == wanted
 
 
-def _like(found: str, wanted: str) -> bool:
-    return _matches_any([wanted], found, str)
+def _like(actual: str, wanted: str) -> bool:
+    return _matches_any([wanted], actual, str)
 
 
-def _less(found: str, wanted: str) -> bool:
+def _less(actual: str, wanted: str) -> bool:
     try:
-        return float(found) < float(wanted)
+        return float(actual) < float(wanted)
     except ValueError:
         return False
 

@@ -35,4 +35,4 @@ def assemble(fleet: Fleet) -> Mapping[str, tuple[Component, ...]]:
     parts = declared_parts(fleet)
     for derive in _STAGES:
         parts = {env.name: parts[env.name] + merge_values(env, derive(env, parts)) for env in fleet.environments}
-    return {name: tuple(sorted(found, key=lambda part: part.name)) for name, found in parts.items()}
+    return {name: tuple(sorted(components, key=lambda part: part.name)) for name, components in parts.items()}

@@ -40,8 +40,8 @@ def judge(
         further: additional rules; their findings can be suppressed, too.
     """
     bundle, findings = read_bundle(texts)
-    found = [(each.subject, rule.report(each)) for rule in further for each in rule.check(bundle)]
-    findings += check_bundle(bundle, today, profile=profile, found=found)
+    further_findings = [(finding.subject, rule.report(finding)) for rule in further for finding in rule.check(bundle)]
+    findings += check_bundle(bundle, today, profile=profile, found=further_findings)
     return Judged(bundle, ordered(findings), texts)
 
 
@@ -53,6 +53,6 @@ def check_bundle(
     found: Sequence[tuple[Manifest, Diagnostic]] = (),
 ) -> list[Diagnostic]:
     """Return the findings that are not suppressed. `found` are those of other checks, each with its object."""
-    own = [(each.subject, rule.report(each)) for rule in rules() for each in rule.check(bundle)]
+    own = [(finding.subject, rule.report(finding)) for rule in rules() for finding in rule.check(bundle)]
     every = [*own, *found, *podsecurity.diagnostics(bundle, profile)]
-    return [each for _, each in suppressions.apply(bundle, every, today)]
+    return [finding for _, finding in suppressions.apply(bundle, every, today)]

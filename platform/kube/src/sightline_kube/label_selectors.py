@@ -25,7 +25,7 @@ def matches(selector: Any, labels: Mapping[str, str]) -> bool:
     """
     wanted = mapping(mapping(selector).get("matchLabels"))
     return all(labels.get(key) == value for key, value in wanted.items()) and all(
-        _holds(each, labels) for each in items(mapping(selector).get("matchExpressions"))
+        _holds(expression, labels) for expression in items(mapping(selector).get("matchExpressions"))
     )
 
 

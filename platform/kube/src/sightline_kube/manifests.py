@@ -96,8 +96,8 @@ class Manifest:
     @property
     def namespace(self) -> str:
         """The namespace as written; empty if there is none."""
-        found = self.get("metadata", "namespace")
-        return found if isinstance(found, str) and self.kind not in CLUSTER_SCOPED else ""
+        namespace = self.get("metadata", "namespace")
+        return namespace if isinstance(namespace, str) and self.kind not in CLUSTER_SCOPED else ""
 
     @property
     def effective_namespace(self) -> str:

@@ -52,8 +52,8 @@ class Container:
     @property
     def name(self) -> str:
         """Its name, or its index if it has none."""
-        found = self.get("name")
-        return found if isinstance(found, str) else str(self.index)
+        name = self.get("name")
+        return name if isinstance(name, str) else str(self.index)
 
     @property
     def is_sidecar(self) -> bool:
@@ -116,15 +116,15 @@ class PodTemplate:
     @property
     def service_account(self) -> str:
         """The pods' service account."""
-        found = self.spec.get("serviceAccountName") or self.spec.get("serviceAccount")
-        return found if isinstance(found, str) else "default"
+        name = self.spec.get("serviceAccountName") or self.spec.get("serviceAccount")
+        return name if isinstance(name, str) else "default"
 
     def containers(self, *, running: bool = False) -> Iterator[Container]:
         """Yield its containers in starting order; with `running`, only those that run as long as the pod."""
         for where in CONTAINER_LISTS:
-            for index, each in enumerate(items(self.spec.get(where))):
+            for index, entry in enumerate(items(self.spec.get(where))):
                 container = Container(self, where, index)
-                if isinstance(each, dict) and (container.runs_on or not running):
+                if isinstance(entry, dict) and (container.runs_on or not running):
                     yield container
 
     def ports(self) -> Iterator[tuple[str, str, int]]:

@@ -36,16 +36,16 @@ def read_bundle(texts: Mapping[str, str]) -> tuple[Bundle, list[Diagnostic]]:
     manifests: list[Manifest] = []
     findings: list[Diagnostic] = []
     for file, text in texts.items():
-        documents, found = load_all(text, file)
-        findings += found
+        documents, syntax_findings = load_all(text, file)
+        findings += syntax_findings
         sources = _Sources(text)
         for document in documents:
             source = sources.of(document)
-            for each in _objects(document, (), source, "", ""):
-                if isinstance(each, Manifest):
-                    manifests.append(each)
+            for parsed in _objects(document, (), source, "", ""):
+                if isinstance(parsed, Manifest):
+                    manifests.append(parsed)
                 else:
-                    findings.append(each)
+                    findings.append(parsed)
     return Bundle(tuple(manifests)), findings
 
 
@@ -55,10 +55,10 @@ class _Sources:
     def __init__(self, text: str) -> None:
         self._at: list[tuple[int, str]] = []
         line, seen = 1, 0
-        for found in _SOURCE.finditer(text):
-            line += text.count("\n", seen, found.start())
-            seen = found.start()
-            self._at.append((line, found[1]))
+        for match in _SOURCE.finditer(text):
+            line += text.count("\n", seen, match.start())
+            seen = match.start()
+            self._at.append((line, match[1]))
 
     def of(self, document: Located) -> str:
         """Return the template of a document: the last comment before it."""
@@ -84,7 +84,7 @@ def _objects(
         )
         return
     known = {"apiVersion": api_version, "kind": kind}
-    known |= {each: value[each] for each in known if isinstance(value.get(each), str) and value[each]}
+    known |= {key: value[key] for key in known if isinstance(value.get(key), str) and value[key]}
     listed = known["kind"].removesuffix("List")
     if known["kind"].endswith("List") and isinstance(value.get("items"), list):
         # Items of a typed list, such as PodList, have no kind and apiVersion.
@@ -93,7 +93,7 @@ def _objects(
             yield from _objects(document, (*root, "items", index), source, inner, listed)
         return
     name = dig(value, ("metadata", "name")) or dig(value, ("metadata", "generateName"))
-    missing = [each for each in ("apiVersion", "kind") if not known[each]]
+    missing = [key for key in ("apiVersion", "kind") if not known[key]]
     if not isinstance(name, str) or not name:
         missing.append("metadata.name")
     if missing:
@@ -107,9 +107,9 @@ def _unidentified(document: Located, root: Path, missing: list[str]) -> Diagnost
     what = f"this {kind}" if isinstance(kind, str) and kind else "this object"
     place = next(
         (
-            document.span_of((*root, *each.split(".")))
-            for each in missing
-            if dig(document.value, (*root, *each.split("."))) is not None
+            document.span_of((*root, *field.split(".")))
+            for field in missing
+            if dig(document.value, (*root, *field.split("."))) is not None
         ),
         document.span_of((*root, "kind")) if isinstance(kind, str) else document.span_of(root),
     )
@@ -119,7 +119,7 @@ def _unidentified(document: Located, root: Path, missing: list[str]) -> Diagnost
         f"{what} has no {' and no '.join(missing)}",
         place,
         "must be a string",
-        help=f"add {' and '.join(f'`{each}`' for each in missing)}",
+        help=f"add {' and '.join(f'`{field}`' for field in missing)}",
         url=page(NO_IDENTITY),
     )
 

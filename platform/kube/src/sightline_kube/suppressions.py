@@ -69,39 +69,39 @@ def suppressions(bundle: Bundle) -> Iterator[Suppression]:
     """Yield the suppressions in the annotations of all objects."""
     for manifest in bundle.manifests:
         for key, value in manifest.annotations.items():
-            if key.startswith(PREFIX) and (found := _VALUE.fullmatch(value)):
+            if key.startswith(PREFIX) and (match := _VALUE.fullmatch(value)):
                 span = manifest.document.key_span((*manifest.root, "metadata", "annotations", key))
-                yield Suppression(manifest, key.removeprefix(PREFIX), found["reason"], found["until"], span)
+                yield Suppression(manifest, key.removeprefix(PREFIX), match["reason"], match["until"], span)
 
 
 def apply(
-    bundle: Bundle, found: Iterable[tuple[Manifest, Diagnostic]], today: dt.date
+    bundle: Bundle, findings: Iterable[tuple[Manifest, Diagnostic]], today: dt.date
 ) -> Iterator[tuple[Manifest, Diagnostic]]:
     """Yield the findings that are not suppressed, and findings about the suppressions, each with its object."""
-    wanted = {(id(each.manifest), each.code): each for each in suppressions(bundle)}
+    wanted = {(id(suppression.manifest), suppression.code): suppression for suppression in suppressions(bundle)}
     used: set[tuple[int, str]] = set()
-    for manifest, finding in found:
+    for manifest, finding in findings:
         key = (id(manifest), finding.code)
-        each = wanted.get(key)
-        if each is None:
+        suppression = wanted.get(key)
+        if suppression is None:
             yield manifest, finding
             continue
         used.add(key)
-        if not each.reason:
-            yield manifest, _still(UNREASONED, finding, each, "has no reason", "add the reason as the value")
-        elif each.ended(today):
+        if not suppression.reason:
+            yield manifest, _still(UNREASONED, finding, suppression, "has no reason", "add the reason as the value")
+        elif suppression.ended(today):
             help_text = finding.help or "fix it, or extend the suppression"
-            yield manifest, _still(EXPIRED, finding, each, f"expired on {each.until}", help_text)
-    for key, each in wanted.items():
+            yield manifest, _still(EXPIRED, finding, suppression, f"expired on {suppression.until}", help_text)
+    for key, suppression in wanted.items():
         if key not in used:
-            message = f"unused suppression of {each.code}: {each.manifest} has no such finding"
+            message = f"unused suppression of {suppression.code}: {suppression.manifest} has no such finding"
             yield (
-                each.manifest,
-                Diagnostic(UNUSED, Severity.WARNING, message, each.span, each.reason, "remove it", url=page(UNUSED)),
+                suppression.manifest,
+                Diagnostic(UNUSED, Severity.WARNING, message, suppression.span, suppression.reason, "remove it", url=page(UNUSED)),
             )
 
 
-def _still(code: str, finding: Diagnostic, each: Suppression, why: str, help_text: str) -> Diagnostic:
+def _still(code: str, finding: Diagnostic, suppression: Suppression, why: str, help_text: str) -> Diagnostic:
     # Keep the severity, so that an invalid suppression does not turn an error into a warning.
-    message = f"the suppression of {each.code} {why}: {finding.message}"
-    return Diagnostic(code, finding.severity, message, each.span, each.reason, help_text, url=page(code))
+    message = f"the suppression of {suppression.code} {why}: {finding.message}"
+    return Diagnostic(code, finding.severity, message, suppression.span, suppression.reason, help_text, url=page(code))

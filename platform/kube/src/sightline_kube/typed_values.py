@@ -20,7 +20,7 @@ def items(value: Any) -> Sequence[Any]:
 
 def words(value: Any) -> Mapping[str, str]:
     """Return the entries of a mapping whose values are strings, such as labels."""
-    return {key: each for key, each in mapping(value).items() if isinstance(each, str)}
+    return {key: item for key, item in mapping(value).items() if isinstance(item, str)}
 
 
 def dig(value: Any, path: Path) -> Any:

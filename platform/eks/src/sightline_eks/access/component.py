@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 def derive(env: Environment, parts: Mapping[str, tuple[Component, ...]]) -> Iterator[Component]:
     """Yield the component, with `ENV/access.yaml` for checks and `ENV/access.md` for reviews."""
     declared = declare(env, parts[env.name])
-    manifests = {"rbac.yaml": tuple(note_waivers(each, declared) for each in build_objects(declared))}
+    manifests = {"rbac.yaml": tuple(note_waivers(manifest, declared) for manifest in build_objects(declared))}
     matrix = evaluate(env, (*parts[env.name], Component("access", manifests=manifests)))
     files = {
         f"{env.name}/{DECLARATION}": HEADER + dump_declaration(declared),
@@ -32,5 +32,5 @@ def derive(env: Environment, parts: Mapping[str, tuple[Component, ...]]) -> Iter
 
 def evaluate(env: Environment, parts: Iterable[Component]) -> tuple[Column, ...]:
     """Return the matrix of an environment's access entries and of the objects of these components."""
-    objects = (each for part in parts for file in part.manifests.values() for each in file)
+    objects = (manifest for part in parts for file in part.manifests.values() for manifest in file)
     return compute_matrix(list_entries(env), objects, env.spec.access.waivers)

@@ -28,7 +28,7 @@ class Escalation:
 def _allow(verbs: Iterable[str], words: str) -> frozenset[Right]:
     """Return rights; `.GROUP` stands for all known resources of an API group."""
     wanted = set(words.split())
-    names = {name for name in KNOWN if f".{split(name)[0]}" in wanted} | {each for each in wanted if each[0] != "."}
+    names = {name for name in KNOWN if f".{split(name)[0]}" in wanted} | {word for word in wanted if word[0] != "."}
     return frozenset((name, verb) for name in names for verb in verbs)
 
 
@@ -110,11 +110,11 @@ _BY_RIGHT = {right: name for name, escalation in ESCALATIONS.items() for right i
 
 def find_escalations(rights: Iterable[Right]) -> dict[str, list[Right]]:
     """Return the escalations among some rights, in the order of `ESCALATIONS`, each with its rights."""
-    found: dict[str, list[Right]] = {name: [] for name in ESCALATIONS}
+    by_name: dict[str, list[Right]] = {name: [] for name in ESCALATIONS}
     for right in rights:
         if name := _classify(*right):
-            found[name].append(right)
-    return {name: sorted(own) for name, own in found.items() if own}
+            by_name[name].append(right)
+    return {name: sorted(own) for name, own in by_name.items() if own}
 
 
 def _classify(resource: str, verb: str) -> str:

@@ -38,7 +38,7 @@ class Rule:
     index: int
 
     def _read(self, field: str) -> list[str]:
-        return [str(each) for each in items(dig(self.role, ("rules", self.index, field)))]
+        return [str(item) for item in items(dig(self.role, ("rules", self.index, field)))]
 
     @property
     def names(self) -> list[str]:
@@ -91,13 +91,13 @@ class Evaluator:
     """
 
     def __init__(self, objects: Iterable[Mapping[str, Any]]) -> None:
-        own = [each for each in objects if str(each.get("apiVersion")).startswith(f"{RBAC}/")]
+        own = [source for source in objects if str(source.get("apiVersion")).startswith(f"{RBAC}/")]
         # Of two objects with one name, either may win: so both count.
         self._roles: dict[tuple[str, str, str], list[Rule]] = {("ClusterRole", "", ADMIN_ROLE): [Rule(_ADMIN, 0)]}
-        for each in own:
-            key = (str(each.get("kind")), _find_namespace(each), str(dig(each, ("metadata", "name"))))
-            self._roles.setdefault(key, []).extend(Rule(each, at) for at in range(len(items(each.get("rules")))))
-        self.bindings = tuple(binding for each in own for binding in self._read_binding(each))
+        for source in own:
+            key = (str(source.get("kind")), _find_namespace(source), str(dig(source, ("metadata", "name"))))
+            self._roles.setdefault(key, []).extend(Rule(source, at) for at in range(len(items(source.get("rules")))))
+        self.bindings = tuple(binding for source in own for binding in self._read_binding(source))
         self._rights: dict[str, dict[str, set[Right]]] = {}
         for binding in self.bindings:
             if binding.kind == "Group":
@@ -121,8 +121,8 @@ class Evaluator:
     def allows(self, group: str, verb: str, resource: str, namespace: str = "") -> bool:
         """Whether a signed-in member of a group may use a verb on all objects of a resource, in a namespace or all."""
         return (verb == "create" and resource in _SELF_REVIEWS) or any(
-            (resource, verb) in self.list_rights(each).get(scope, ())
-            for each in (group, EVERYONE)
+            (resource, verb) in self.list_rights(subject).get(scope, ())
+            for subject in (group, EVERYONE)
             for scope in ("", namespace)
         )
 

@@ -44,22 +44,22 @@ def merge_personas(own: Personas, *, signing: bool = False) -> Personas:
 
 def list_included(name: str, personas: Personas) -> set[str]:
     """Return the known personas that one includes, directly or not. It is among them only in a cycle."""
-    found: set[str] = set()
+    included: set[str] = set()
     waiting = list(personas[name].includes) if name in personas else []
     while waiting:
-        each = waiting.pop()
-        if each in personas and each not in found:
-            found.add(each)
-            waiting += personas[each].includes
-    return found
+        other = waiting.pop()
+        if other in personas and other not in included:
+            included.add(other)
+            waiting += personas[other].includes
+    return included
 
 
 def collect_rights(name: str, personas: Personas, scope: Literal["cluster", "namespaced"]) -> set[Right]:
     """Return the rights of a persona and of those that it includes; none if it is unknown."""
     return {
         (resource, verb)
-        for each in ({name} & personas.keys()) | list_included(name, personas)
-        for permission in getattr(personas[each], scope)
+        for persona in ({name} & personas.keys()) | list_included(name, personas)
+        for permission in getattr(personas[persona], scope)
         for resource in permission.resources
         for verb in permission.verbs
     }

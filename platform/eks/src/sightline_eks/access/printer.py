@@ -22,16 +22,16 @@ _LONGEST = 2048
 def format_markdown(name: str, matrix: Sequence[Column], waivers: Sequence[Waiver]) -> str:
     """Return the page of an environment, with one line for each resource so that a diff shows what changes."""
     lines = [f"# Access to {name}", "", "Rendered by `sightline eks render`: edit the specs instead."]
-    groups = [(_quote(each.group), ", ".join(map(_quote, each.roles)), _describe_escalations(each)) for each in matrix]
+    groups = [(_quote(col.group), ", ".join(map(_quote, col.roles)), _describe_escalations(col)) for col in matrix]
     lines += _make_table("Groups", ("group", "IAM roles", "escalations"), groups)
     rows = [
-        (each.name, each.persona, ", ".join(each.escalations), str(each.until), _quote(each.why)) for each in waivers
+        (waiver.name, waiver.persona, ", ".join(waiver.escalations), str(waiver.until), _quote(waiver.why)) for waiver in waivers
     ]
     lines += _make_table("Waivers", ("waiver", "persona", "escalations", "until", "why"), rows)
-    limited = [each for each in matrix if not each.administrator]
-    lines += _tabulate("In the cluster and all namespaces", {each.group: each.cluster for each in limited})
-    for namespace in sorted({namespace for each in limited for namespace in each.namespaces}):
-        further = {each.group: each.namespaces[namespace] for each in limited if namespace in each.namespaces}
+    limited = [column for column in matrix if not column.administrator]
+    lines += _tabulate("In the cluster and all namespaces", {column.group: column.cluster for column in limited})
+    for namespace in sorted({namespace for column in limited for namespace in column.namespaces}):
+        further = {col.group: col.namespaces[namespace] for col in limited if namespace in col.namespaces}
         lines += _tabulate(f"Also in the namespace {namespace}", further)
     return "\n".join([*lines, "", "`read` is get, list and watch.", ""])
 
@@ -79,7 +79,7 @@ def _shorten(verbs: Sequence[str]) -> str:
 
 def _tabulate(title: str, columns: dict[str, Verbs]) -> list[str]:
     resources = sorted({resource for verbs in columns.values() for resource in verbs}, key=split)
-    rows = [(each, *(_shorten(verbs.get(each, ())) for verbs in columns.values())) for each in resources]
+    rows = [(name, *(_shorten(verbs.get(name, ())) for verbs in columns.values())) for name in resources]
     return _make_table(title, ("resource", *(group.removeprefix(PREFIX) for group in columns)), rows)
 
 

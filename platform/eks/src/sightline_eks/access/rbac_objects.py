@@ -76,7 +76,7 @@ def note_waivers(role: Json, declared: Declaration) -> Json:
     waivers = [waiver for waiver in declared.waivers if PREFIX + waiver.persona == role["metadata"]["name"]]
     if not waivers or not any(check_wide_rights.check(read_bundle({"role": yaml_writer.dump(role)})[0])):
         return role
-    reason = f"waived by {', '.join(waiver.name for waiver in waivers)} (until {max(each.until for each in waivers)})"
+    reason = f"waived by {', '.join(waiver.name for waiver in waivers)} (until {max(waiver.until for waiver in waivers)})"
     return role | {
         "metadata": role["metadata"] | {"annotations": {suppressions.PREFIX + check_wide_rights.code: reason}}
     }

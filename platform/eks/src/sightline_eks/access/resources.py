@@ -84,7 +84,7 @@ def _list_names(table: dict[str, str]) -> Iterator[str]:
         for word in words.split():
             plural, _, subresources = word.partition("/")
             yield join(group, plural)
-            yield from (join(group, f"{plural}/{each}") for each in subresources.split(",") if each)
+            yield from (join(group, f"{plural}/{name}") for name in subresources.split(",") if name)
 
 
 CLUSTER_SCOPED = frozenset((*_list_names(_CLUSTER), *AUTHORIZED_ONLY))

@@ -35,8 +35,8 @@ def validate(fleet: Fleet) -> Iterator[Diagnostic]:
     for env in fleet.environments:
         place = locate(env)
         yield from map(check_fields.report, check_fields.check(env, place))
-        for each in (check_escalations, check_unused):
-            yield from map(each.report, each.check(env.spec.access, place))
+        for access_rule in (check_escalations, check_unused):
+            yield from map(access_rule.report, access_rule.check(env.spec.access, place))
 
 
 def locate(env: Environment) -> Place:
@@ -162,7 +162,7 @@ def _check_permission(permission: Permission, *, namespaced: bool) -> Iterator[P
         if "*" in name:
             yield at, f"`{name}` has a wildcard", "list the resources"
         elif name not in KNOWN and (is_built_in(group) or not _CUSTOM_RESOURCE.fullmatch(name)):
-            alike = sorted(each for each in KNOWN if split(each)[1] == resource) or sorted(KNOWN)
+            alike = sorted(known for known in KNOWN if split(known)[1] == resource) or sorted(KNOWN)
             fix = "write PLURAL.GROUP or PLURAL.GROUP/SUBRESOURCE, as `kubectl api-resources -o name` does"
             near = f"did you mean `{alike[0]}`?" if len(alike) == 1 else suggestion(name, alike, fix)
             yield at, f"unknown resource `{name}`", near
@@ -171,7 +171,7 @@ def _check_permission(permission: Permission, *, namespaced: bool) -> Iterator[P
 
 
 def _check_waivers(access: Access) -> Iterator[Problem]:
-    personas, names = merge_personas(access.personas), Counter(each.name for each in access.waivers)
+    personas, names = merge_personas(access.personas), Counter(waiver.name for waiver in access.waivers)
     for index, waiver in enumerate(access.waivers):
         at = ("waivers", index)
         if names[waiver.name] > 1:

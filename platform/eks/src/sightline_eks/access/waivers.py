@@ -54,9 +54,9 @@ def check_unused(access: Access | Declaration, place: Place) -> Iterator[Finding
             why = "needs none" if waiver.persona == BREAK_GLASS else "is not granted to any role"
             yield Finding(f"{start}: `{waiver.persona}` {why}", place((*at, "persona")), help="remove it")
             continue
-        found = list_escalations(waiver.persona, personas)
+        escalations = list_escalations(waiver.persona, personas)
         for position, name in enumerate(waiver.escalations):
-            if name in ESCALATIONS and name not in found:
+            if name in ESCALATIONS and name not in escalations:
                 message = f"{start}: `{waiver.persona}` has no escalation `{name}`"
                 yield Finding(message, place((*at, "escalations", position)), help="remove it")
 

@@ -50,16 +50,16 @@ def read_repository_credentials(file: Path, url: str) -> Data:
     """
     forms = _HTTPS if url.startswith("https://") else _SSH
     documents, findings = load_all(read_text(file), str(file))
-    found = documents[0].value if len(documents) == 1 and not findings else None
+    fields = documents[0].value if len(documents) == 1 and not findings else None
     if (
-        not isinstance(found, dict)
-        or set(found) not in forms
-        or not all(isinstance(v, str) and v for v in found.values())
+        not isinstance(fields, dict)
+        or set(fields) not in forms
+        or not all(isinstance(v, str) and v for v in fields.values())
     ):
         keys = "; or ".join(", ".join(sorted(form)) for form in forms[:2])
         fix = f"for {url}, write YAML with these keys, each a string (numbers in quotes): {keys}"
         raise SightlineError("invalid credentials for the repository", where=str(file), help=fix)
-    return _encode(found | {"type": "git", "url": url})
+    return _encode(fields | {"type": "git", "url": url})
 
 
 def write_repository(cluster: Cluster, given: Data | None, hub: Cluster | None) -> None:
@@ -84,8 +84,8 @@ def read_issued(spoke: Environment, hub: Cluster) -> Issued:
         SightlineError: The hub has not issued them, or its CA is not the rendered one.
     """
     wanted = (argocd.CLIENT_TLS, argocd.REDIS_TLS, argocd.PROXY_CLIENT_TLS)
-    found = {name: read_secret(hub, argocd.name_issued(spoke, name)) for name in wanted}
-    missing = [argocd.name_issued(spoke, name) for name, data in found.items() if not all(map(data.get, _TLS_KEYS))]
+    issued = {name: read_secret(hub, argocd.name_issued(spoke, name)) for name in wanted}
+    missing = [argocd.name_issued(spoke, name) for name, data in issued.items() if not all(map(data.get, _TLS_KEYS))]
     missing += [] if read_secret(hub, argocd.name_cluster_secret(spoke)) else [argocd.name_cluster_secret(spoke)]
     if missing:
         raise SightlineError(
@@ -93,11 +93,11 @@ def read_issued(spoke: Environment, hub: Cluster) -> Issued:
             why=f"its namespace {NAMESPACE} lacks the Secrets {', '.join(missing)}",
             help=f"push the rendered files, and wait until `{spoke.fleet.hub.name}-{argocd.ARGOCD_AGENT}` is synced",
         )
-    if _decode(found[argocd.CLIENT_TLS]["ca.crt"]).strip() not in spoke.fleet.ca:
+    if _decode(issued[argocd.CLIENT_TLS]["ca.crt"]).strip() not in spoke.fleet.ca:
         fix = "bootstrap the hub again, render and push; if the CA is new, see the runbook certificate-rotation"
         raise SightlineError(f"the agent's certificate is not from the CA in {CA}", help=fix)
     certificate = hub.get("certificates.cert-manager.io", NAMESPACE, argocd.name_issued(spoke, argocd.CLIENT_TLS)) or {}
-    certificates = {name: {key: data[key] for key in _TLS_KEYS} for name, data in found.items()}
+    certificates = {name: {key: data[key] for key in _TLS_KEYS} for name, data in issued.items()}
     return Issued(certificates, certificate.get("status", {}).get("notAfter", ""))
 
 

@@ -52,14 +52,14 @@ def render_chart(env: Environment, part: Component, release: Release, charts: Pa
 def _find_chart(folder: Path, name: str, chart: Chart) -> Path:
     fix = f"helm pull {chart.chart} --repo {chart.repository} --version {chart.version}"
     places = (folder / f"{chart.chart}-{chart.version}.tgz", folder / name, folder / chart.chart)
-    found = next((place.absolute() for place in places if place.exists()), None)
-    if found is None:
+    path = next((place.absolute() for place in places if place.exists()), None)
+    if path is None:
         raise SightlineError(f"the chart `{chart.chart}` is missing", where=str(folder), help=f"run there: {fix}")
-    documents, _ = load_all(check_output("helm", "show", "chart", str(found)), str(found))
+    documents, _ = load_all(check_output("helm", "show", "chart", str(path)), str(path))
     has = " ".join(str(document.value.get(key)) for document in documents for key in ("name", "version"))
     if has != f"{chart.chart} {chart.version}":
-        raise SightlineError(f"the chart is {has}, not {chart.chart} {chart.version}", where=str(found), help=fix)
-    return found
+        raise SightlineError(f"the chart is {has}, not {chart.chart} {chart.version}", where=str(path), help=fix)
+    return path
 
 
 def _name_namespace(part: Component) -> list[str]:
@@ -83,7 +83,7 @@ class Installer:
         """
         applied = self._apply(chart, *_name_namespace(part)) if chart else []
         self._wait(part, applied, "customresourcedefinition.", "wait", "--for=condition=Established")
-        if objects := [each for objects in part.manifests.values() for each in objects]:
+        if objects := [manifest for objects in part.manifests.values() for manifest in objects]:
             applied += self._apply(yaml_writer.dump(*objects))
         if wait:
             self._wait(part, applied, ("certificate.", "clusterissuer."), "wait", "--for=condition=Ready")
@@ -98,7 +98,7 @@ class Installer:
             try:
                 return attempt()
             except SightlineError as error:
-                if not any(each in error.why for each in _TOO_EARLY) or self.clock() >= deadline:
+                if not any(text in error.why for text in _TOO_EARLY) or self.clock() >= deadline:
                     raise
             self.sleep(_PAUSE_S)
 

@@ -51,9 +51,9 @@ def find_obstacles(env: Environment, folder: Path, rendered: Path) -> Iterator[S
             why="\n".join(unresolved),
             help="run `sightline eks lock` where the registries can be reached, then render",
         )
-    for each in dict.fromkeys((env, env.fleet.hub)):
+    for target in dict.fromkeys((env, env.fleet.hub)):
         try:
-            read_endpoint(each, folder)
+            read_endpoint(target, folder)
         except SightlineError as error:
             yield error
     if not env.spec.is_hub and not env.fleet.ca:
@@ -100,14 +100,14 @@ def verify_cluster(env: Environment, cluster: Cluster, folder: Path) -> bool:
     endpoint, where = read_endpoint(env, folder), f"context {cluster.context}"
     connect = f"`sightline eks connect --env {env.name}` writes the context and keeps its tunnel open"
     view = ("config", "view", "--minify", "--flatten", "--output=jsonpath={.clusters[0].cluster}")
-    found = json.loads(cluster.run(*view, fix=connect) or "{}")
-    server, name = found.get("server", "").rstrip("/").lower(), found.get("tls-server-name", "").lower()
-    if found.get("insecure-skip-tls-verify") or not server.startswith("https://"):
+    config = json.loads(cluster.run(*view, fix=connect) or "{}")
+    server, name = config.get("server", "").rstrip("/").lower(), config.get("tls-server-name", "").lower()
+    if config.get("insecure-skip-tls-verify") or not server.startswith("https://"):
         raise SightlineError("the context does not verify its server", where=where, help=connect)
     if (name != endpoint.host) if name else (server != endpoint.url.lower()):
         why = f"it is for {name or server}, and the stack's endpoint is {endpoint.url}"
         raise SightlineError(f"the context is not the cluster of `{env.name}`", where=where, why=why, help=connect)
-    if not endpoint.has_authority(found.get("certificate-authority-data", "")):
+    if not endpoint.has_authority(config.get("certificate-authority-data", "")):
         why = "its CA is not the one in the stack's outputs"
         raise SightlineError(f"the context is not the cluster of `{env.name}`", where=where, why=why, help=connect)
 
@@ -135,5 +135,5 @@ def build_mark(env: Environment) -> Json:
 
 def is_managed(cluster: Cluster) -> bool:
     """Return whether Argo CD has taken over its own installation."""
-    found = cluster.get("deployment", NAMESPACE, "argocd-repo-server")
-    return found is not None and "argocd.argoproj.io/tracking-id" in found["metadata"].get("annotations", {})
+    deployment = cluster.get("deployment", NAMESPACE, "argocd-repo-server")
+    return deployment is not None and "argocd.argoproj.io/tracking-id" in deployment["metadata"].get("annotations", {})

@@ -118,15 +118,15 @@ class _DryRun(Cluster):
             action, kind, key, self.context, reference, bool(owner), client_side, fields=tuple(fields), reason=owner
         )
 
-    def _describe_other_owner(self, found: Json) -> str:
+    def _describe_other_owner(self, manifest: Json) -> str:
         """Return why an object is somebody else's; empty if it is Sightline's, or a namespace that nobody uses."""
-        metadata = found["metadata"]
+        metadata = manifest["metadata"]
         managers = sorted({entry.get("manager", "") for entry in metadata.get("managedFields", [])})
         # An object that was applied with nothing but its name has no manager.
         by_argocd = not managers or any(manager.startswith("argocd-") for manager in managers)
         if OWN_MANAGER in managers or (by_argocd and self.owns_argocd) or MARK.items() <= metadata.items():
             return ""
-        if found["kind"] != "Namespace":
+        if manifest["kind"] != "Namespace":
             return f"written by {', '.join(managers) or 'another program'}"
         contents = self.run("get", _CONTENTS, f"--namespace={metadata['name']}", "--output=name").split()
         return f"in use by {min(contents)}" if contents else ""
@@ -134,13 +134,13 @@ class _DryRun(Cluster):
 
 def _split_documents(text: str) -> Iterator[tuple[Reference, str]]:
     for document in re.split(r"^---(?=\s)", text, flags=re.MULTILINE):
-        if found := yaml.load(document, yaml.CBaseLoader):  # noqa: S506 - it builds only strings, lists and mappings
-            yield _refer_to(found), document
+        if manifest := yaml.load(document, yaml.CBaseLoader):  # noqa: S506 - it builds only strings, lists and mappings
+            yield _refer_to(manifest), document
 
 
-def _refer_to(found: Json) -> Reference:
-    group, metadata = found["apiVersion"].rpartition("/")[0], found.get("metadata", {})
-    return Reference(f"{found['kind']}.{group}".rstrip("."), metadata.get("namespace", ""), metadata.get("name", ""))
+def _refer_to(manifest: Json) -> Reference:
+    group, metadata = manifest["apiVersion"].rpartition("/")[0], manifest.get("metadata", {})
+    return Reference(f"{manifest['kind']}.{group}".rstrip("."), metadata.get("namespace", ""), metadata.get("name", ""))
 
 
 def _is_custom(resource: str) -> bool:
@@ -158,9 +158,9 @@ def _diff(before: Json, after: Json) -> Iterator[FieldChange]:
                 yield change
 
 
-def _list_parts(found: Json) -> Json:
+def _list_parts(manifest: Json) -> Json:
     """Return the parts of an object that an apply can change, by path."""
-    parts = {"data": {}} | {key: value for key, value in found.items() if key not in {"metadata", "status"}}
+    parts = {"data": {}} | {key: value for key, value in manifest.items() if key not in {"metadata", "status"}}
     for key, empty in (("labels", {}), ("annotations", {}), ("finalizers", ABSENT)):
-        parts[f"metadata.{key}"] = found["metadata"].get(key, empty)
+        parts[f"metadata.{key}"] = manifest["metadata"].get(key, empty)
     return parts

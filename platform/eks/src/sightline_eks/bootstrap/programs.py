@@ -39,8 +39,8 @@ class Cluster:
     def get(self, kind: str, namespace: str, name: str) -> Json | None:
         """Return an object, or None if it does not exist."""
         text = self.run("get", kind, name, f"--namespace={namespace}", "--ignore-not-found", "--output=json")
-        found: Json | None = json.loads(text) if text.strip() else None
-        return found
+        manifest: Json | None = json.loads(text) if text.strip() else None
+        return manifest
 
     def apply(self, text: str, manager: str, *options: str) -> list[str]:
         """Apply objects on the server's side, and return their names as `KIND.GROUP/NAME`."""

@@ -51,7 +51,7 @@ def plan_tunnel(env: Environment, folder: Path, context: str, port: int | None, 
     parameters = {"host": [endpoint.host], "portNumber": [str(HTTPS)], "localPortNumber": [str(port)]}
     document = "--document-name=AWS-StartPortForwardingSessionToRemoteHost"
     session = ("aws", "ssm", "start-session", *account, f"--target={host}", document)
-    commands = tuple(("kubectl", "config", *each) for each in configuration)
+    commands = tuple(("kubectl", "config", *arguments) for arguments in configuration)
     return Tunnel(context, port, commands, (*session, f"--parameters={json.dumps(parameters)}"))
 
 

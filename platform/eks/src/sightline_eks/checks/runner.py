@@ -72,11 +72,11 @@ def judge(folders: Sequence[Files], options: Options) -> Judgement:
     environments = [env for env, _ in read if env]
 
     def check_in_process() -> Outcome:
-        found = [
+        findings = [
             [*check_by_project(env, options.today), *check_by_rules(env, options.today), *check_budget(env, options)]
             for env in environments
         ]
-        return Outcome("sightline", "ran", findings=found)
+        return Outcome("sightline", "ran", findings=findings)
 
     jobs = [*list_stock_runs(environments, options), check_in_process]
     tools = list(parallel.ordered(lambda job: job(), jobs, len(jobs)))
@@ -84,9 +84,9 @@ def judge(folders: Sequence[Files], options: Options) -> Judgement:
         Outcome(name, "ran") if programs[name] else Outcome(name, "not run", f"{describe_missing(name)}; {instead}")
         for name, instead in _WITHOUT.items()
     )
-    findings = [each for _, found in read for each in found]
+    findings = [finding for _, env_findings in read for finding in env_findings]
     findings += (finding for env in environments for finding in check_edits(env))
-    findings += (each for tool in tools for found in tool.findings for each in found)
+    findings += (finding for tool in tools for env_findings in tool.findings for finding in env_findings)
     findings += (
         report(NOT_RUN, f"{tool.tool}: {tool.state}: {tool.note}", None)
         for tool in tools
@@ -141,8 +141,8 @@ def check_budget(env: Rendered, options: Options) -> Iterator[Diagnostic]:
     prices, files = read_prices(options.prices), Rendering(env.files.name, env.files.texts)
     # A template that cannot be read has a finding already.
     with suppress(SightlineError):
-        found = estimate(files, prices, read_builtin_versions(), options.today, env.declared["budget_usd"].span)
-        yield from (finding for finding in found.findings if finding.is_error)
+        cost = estimate(files, prices, read_builtin_versions(), options.today, env.declared["budget_usd"].span)
+        yield from (finding for finding in cost.findings if finding.is_error)
 
 
 @cache

@@ -33,29 +33,29 @@ def select(folder: Path, rendered: Path, names: Sequence[str]) -> Selection:
     Raises:
         SightlineError: The folder is none of these, or a name is unknown.
     """
-    if found := {name_environment(folder): folder} if is_environment(folder) else find_environments(folder):
-        return Selection(_read_chosen(found, names))
-    found = find_environments(rendered)
+    if paths := {name_environment(folder): folder} if is_environment(folder) else find_environments(folder):
+        return Selection(_read_chosen(paths, names))
+    paths = find_environments(rendered)
     if not any(folder.glob("*.y*ml")):
-        if found:
-            return Selection(_read_chosen(found, names))
+        if paths:
+            return Selection(_read_chosen(paths, names))
         fix = "name a folder of specs, or one that `sightline eks render` wrote"
         raise SightlineError("no specs and no rendered environment", where=str(folder), help=fix)
     reading = load(folder)
     specs = {env.name: env for env in reading.fleet.environments} if reading.fleet else {}
-    if specs and not found:
+    if specs and not paths:
         raise SightlineError("nothing is rendered", where=str(rendered), help="run `sightline eks render` first")
-    folders = _read_chosen({name: rendered / name for name in specs} | found, names if found else ())
-    stale = [each for files in folders if specs for each in _compare(files, specs.get(files.name))]
+    folders = _read_chosen({name: rendered / name for name in specs} | paths, names if paths else ())
+    stale = [finding for files in folders if specs for finding in _compare(files, specs.get(files.name))]
     return Selection(folders, [*reading.findings, *stale], reading.sources)
 
 
-def _read_chosen(found: Mapping[str, Path], names: Sequence[str]) -> list[Files]:
+def _read_chosen(paths: Mapping[str, Path], names: Sequence[str]) -> list[Files]:
     for name in names:
-        if name not in found:
-            fix = suggestion(name, found, f"use one of {', '.join(found)}")
+        if name not in paths:
+            fix = suggestion(name, paths, f"use one of {', '.join(paths)}")
             raise SightlineError(f"unknown environment `{name}`", where="--env", help=fix)
-    return [read_files(found[name], name) for name in dict.fromkeys(names or found)]
+    return [read_files(paths[name], name) for name in dict.fromkeys(names or paths)]
 
 
 def _compare(files: Files, env: Environment | None) -> Iterator[Diagnostic]:

@@ -40,6 +40,6 @@ def command(folder: Path, names: tuple[str, ...], *, as_json: bool) -> int:
         data = {name: [asdict(column) for column in matrix] for name, matrix in matrices.items()}
         console.out(dumps(envelope(data, expired)), end="")
     else:
-        console.out_lines("\n".join(format_text(*each, console.width) for each in matrices.items()).rstrip())
-        console.findings(expired, {each.span.file: read_text(Path(each.span.file)) for each in expired if each.span})
+        console.out_lines("\n".join(format_text(*pair, console.width) for pair in matrices.items()).rstrip())
+        console.findings(expired, {item.span.file: read_text(Path(item.span.file)) for item in expired if item.span})
     return ExitCode.FAILED if expired else ExitCode.OK

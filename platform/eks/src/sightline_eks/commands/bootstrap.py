@@ -133,8 +133,8 @@ def _print_steps(
     env: Environment, plan: Plan[Step], obstacles: Sequence[SightlineError], console: Console, *, as_json: bool
 ) -> None:
     if as_json:
-        found = [{"message": each.message, "why": each.why, "help": each.help} for each in obstacles]
-        console.out(dumps(envelope(_summarise(env, plan) | {"done": False, "obstacles": found})), end="")
+        errors = [{"message": error.message, "why": error.why, "help": error.help} for error in obstacles]
+        console.out(dumps(envelope(_summarise(env, plan) | {"done": False, "obstacles": errors})), end="")
         return
     for number, step in enumerate(plan.changes, 1):
         console.out(f"{number:2}. {step.name} ({step.reason})")

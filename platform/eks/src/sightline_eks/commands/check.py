@@ -68,13 +68,13 @@ def command(
     with answering(name, console, silent=as_json):
         chosen = select(folder, folder / RENDERED, names)
         # kubeconform runs in another directory.
-        places = [each if each == "default" or "://" in each else str(Path(each).absolute()) for each in locations]
-        prices = next((each for each in (folder / PRICES, folder / ".." / PRICES) if each.is_file()), None)
+        places = [place if place == "default" or "://" in place else str(Path(place).absolute()) for place in locations]
+        prices = next((file for file in (folder / PRICES, folder / ".." / PRICES) if file.is_file()), None)
         today = dt.datetime.now(dt.UTC).date()
         answer = judge(chosen.folders, Options(today, read_crds(crds), places, require_tools, prices))
     findings = ordered([*chosen.findings, *answer.findings])
     cases = [
-        Case(f"{env.summary.name}: {each}", each.at()) for env in answer.environments for each in env.bundle.manifests
+        Case(f"{env.summary.name}: {item}", item.at()) for env in answer.environments for item in env.bundle.manifests
     ]
     data = _describe(answer)
     summary = _summarise(data, clean=not findings)

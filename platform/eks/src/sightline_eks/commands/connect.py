@@ -61,5 +61,5 @@ def command(
     if as_json:
         console.out(dumps(envelope({"context": tunnel.context, "port": tunnel.port, "commands": commands})), end="")
     elif dry_run:
-        console.out_lines("\n".join(shell.command(*each) for each in commands))
+        console.out_lines("\n".join(shell.command(*words) for words in commands))
     return ExitCode.OK

@@ -69,16 +69,16 @@ def command(
         estimate(files, prices, fleet.versions, day, env.document.span_of(("budget", "monthly_usd")))
         for env, files in zip(chosen, _render(chosen, folder / RENDERED if rendered else None), strict=True)
     ]
-    findings = [finding for each in estimates for finding in each.findings]
+    findings = [finding for cost in estimates for finding in cost.findings]
     if as_json:
-        tables = [{"date": str(each.date), "sources": each.sources} for each in prices.tables]
+        tables = [{"date": str(table.date), "sources": table.sources} for table in prices.tables]
         data = {"environments": list(map(_summarise, estimates)), "prices": tables, "not_included": NOT_INCLUDED}
         console.out(dumps(envelope(data, findings)), end="")
     else:
-        for each in estimates:
-            _print(each, console)
+        for cost in estimates:
+            _print(cost, console)
         *own, ours = prices.tables
-        console.out("".join(f"Your prices of {each.date}. " for each in own) + f"List prices of {ours.date}.")
+        console.out("".join(f"Your prices of {table.date}. " for table in own) + f"List prices of {ours.date}.")
         console.out_lines("\n  ".join(("Not included:", *NOT_INCLUDED)))
         console.findings(findings, _read_sources(chosen))
     return ExitCode.FAILED if findings else ExitCode.OK
@@ -90,11 +90,11 @@ def _render(chosen: Sequence[Environment], saved: Path | None) -> list[Rendering
 
     if saved is None:
         return [Rendering(env.name, render_environment(env)) for env in chosen]
-    found = read_renderings(saved)
+    renderings = read_renderings(saved)
     for env in chosen:
-        if env.name not in found:
+        if env.name not in renderings:
             raise SightlineError(f"`{env.name}` is not rendered", where=str(saved), help=RENDER_AGAIN)
-    return [found[env.name] for env in chosen]
+    return [renderings[env.name] for env in chosen]
 
 
 def _read_sources(chosen: Sequence[Environment]) -> dict[str, str]:

@@ -81,6 +81,6 @@ def _compare_folder(rendered: Path, files: Mapping[str, str], only: tuple[str, .
     after = {path: files[path] for path in (*differs.changed, *differs.missing)}
     plans = {}
     for part in sorted({path.partition("/")[0] for path in before | after}):
-        old, new = ({path: each[path] for path in each if path.partition("/")[0] == part} for each in (before, after))
+        old, new = ({path: side[path] for path in side if path.partition("/")[0] == part} for side in (before, after))
         plans[part] = compare_files(old, new, rendered)
     return plans

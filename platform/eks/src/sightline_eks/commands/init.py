@@ -46,7 +46,7 @@ def command(folder: Path, company: str, region: str, *, as_json: bool) -> int:
         "region": region,
         "path": yaml_writer.format_string(_find_path(folder)),
     }
-    files = {folder / each.name: Template(each.read_text("utf-8")) for each in sorted(DATA.glob("starter/*.yaml"))}
+    files = {folder / file.name: Template(file.read_text("utf-8")) for file in sorted(DATA.glob("starter/*.yaml"))}
     for file in files:
         if file.exists() or file.is_symlink():
             raise SightlineError(

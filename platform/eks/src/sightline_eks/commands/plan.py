@@ -55,7 +55,7 @@ def command(folder: Path, names: tuple[str, ...], profile: str | None, *, offlin
             if index:
                 console.out("")
             _print(deployment, console, offline=offline)
-    return ExitCode.OK if all(each.plan.empty for each in deployments) else ExitCode.FAILED
+    return ExitCode.OK if all(deployment.plan.empty for deployment in deployments) else ExitCode.FAILED
 
 
 def _summarise(deployment: Deployment) -> dict[str, Any]:

@@ -50,12 +50,12 @@ def command(
     chosen, saved = load_fleet(folder, console, as_json=as_json).select(names), read_renderings(rendered)
     verdicts = [judge(env, target, day, saved.get(env.name), read_applications(env, rendered)) for env in chosen]
     if as_json:
-        findings = [finding for each in verdicts for finding in each.findings]
+        findings = [finding for verdict in verdicts for finding in verdict.findings]
         console.out(dumps(envelope({"environments": list(map(_summarise, verdicts))}, findings)), end="")
     else:
         for index, verdict in enumerate(verdicts):
             _print(verdict, console, first=index == 0)
-    return ExitCode.OK if all(each.ready for each in verdicts) else ExitCode.FAILED
+    return ExitCode.OK if all(verdict.ready for verdict in verdicts) else ExitCode.FAILED
 
 
 def _summarise(verdict: Verdict) -> dict[str, Any]:
@@ -65,7 +65,7 @@ def _summarise(verdict: Verdict) -> dict[str, Any]:
 
 
 def _print(verdict: Verdict, console: Console, *, first: bool) -> None:
-    step, unknown = verdict.step, sum(each.status == "unknown" for each in verdict.reasons)
+    step, unknown = verdict.step, sum(reason.status == "unknown" for reason in verdict.reasons)
     title = f"{step.env.name}: {'ready' if verdict.ready else 'not ready'} for {step.target}"
     if step.current != step.target:
         title += f" (from {step.current})"

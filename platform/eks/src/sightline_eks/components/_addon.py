@@ -46,7 +46,7 @@ def list_arns(env: Environment, service: str, *resources: str) -> list[str]:
 def allow(sid: str, service: str, actions: str, on: str | list[str] | Json, **condition: Json) -> Json:
     """Return a statement that allows a service's actions, which spaces separate. Keywords are condition operators."""
     resource = on[0] if isinstance(on, list) and len(on) == 1 else on
-    return iam.allow(sid, [f"{service}:{each}" for each in actions.split()], resource, condition=condition)
+    return iam.allow(sid, [f"{service}:{action}" for action in actions.split()], resource, condition=condition)
 
 
 def allow_in_region(env: Environment, sid: str, service: str, actions: str) -> Json:

@@ -14,5 +14,5 @@ if TYPE_CHECKING:
 
 def build(env: Environment) -> Iterator[Component]:
     """Yield a component for each entry of `applications`."""
-    for each in env.spec.applications:
-        yield Component(each.name, Namespace(each.name, injection=each.vault, application=True), source=each.path)
+    for app in env.spec.applications:
+        yield Component(app.name, Namespace(app.name, injection=app.vault, application=True), source=app.path)

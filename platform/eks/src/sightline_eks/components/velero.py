@@ -113,7 +113,7 @@ def _declare_needs(env: Environment) -> AwsNeeds:
     objects = ("AbortMultipartUpload", "DeleteObject", "GetObject", "ListMultipartUploadParts", "PutObject")
     grants = (
         Grant(f"bucket/{bucket}", ("s3:ListBucket",)),
-        Grant(f"bucket/{bucket}/*", (*(f"s3:{each}" for each in objects), "s3:PutObjectTagging")),
+        Grant(f"bucket/{bucket}/*", (*(f"s3:{action}" for action in objects), "s3:PutObjectTagging")),
         Grant(f"key/{key}", ("kms:Decrypt", "kms:GenerateDataKey")),
     )
     lock, expiry = _LOCK_DAYS if env.spec.production else 0, max(days for _, days in _plan_schedules(env).values())

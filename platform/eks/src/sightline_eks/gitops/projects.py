@@ -51,7 +51,7 @@ def build_projects(env: Environment, parts: Sequence[Component]) -> Iterator[Jso
         members = [part for part in parts if name_project(part) == project]
         spec = _permit_platform(members) if project == PLATFORM else _permit({project}, (), APPLICATION_KINDS)
         described = [describe(env, part) for part in members]
-        spec["sourceRepos"] = sorted({source["repoURL"] for each in described for source in each["sources"]})
+        spec["sourceRepos"] = sorted({source["repoURL"] for app in described for source in app["sources"]})
         spec["destinations"] = [{"name": name_destination(env), **destination} for destination in spec["destinations"]]
         if env.spec.sync_windows:
             spec["syncWindows"] = list(_build_windows(env, members))
@@ -60,7 +60,7 @@ def build_projects(env: Environment, parts: Sequence[Component]) -> Iterator[Jso
 
 def list_kinds(kinds: Iterable[str]) -> list[Json]:
     """Return `GROUP/KIND`s as the entries of an allow-list."""
-    return [{"group": group, "kind": kind} for group, _, kind in sorted({each.rpartition("/") for each in kinds})]
+    return [{"group": group, "kind": kind} for group, _, kind in sorted({name.rpartition("/") for name in kinds})]
 
 
 def _permit_platform(parts: Sequence[Component]) -> Json:
@@ -68,11 +68,11 @@ def _permit_platform(parts: Sequence[Component]) -> Json:
     namespaces = {"default", "kube-system"} | {part.namespace.name for part in parts if part.namespace}
     cluster, namespaced = {kind for part in parts for kind in part.kinds}, set(_CHART_KINDS)
     for part in parts:
-        for each in (each for objects in part.manifests.values() for each in objects if "metadata" in each):
-            kind = f"{each['apiVersion'].rpartition('/')[0]}/{each['kind']}"
-            namespace = each["metadata"].get("namespace")
+        for manifest in (item for objects in part.manifests.values() for item in objects if "metadata" in item):
+            kind = f"{manifest['apiVersion'].rpartition('/')[0]}/{manifest['kind']}"
+            namespace = manifest["metadata"].get("namespace")
             # An overlay sets the namespace of its objects.
-            overlaid = "kustomization.yaml" in part.manifests and each["kind"] not in CLUSTER_SCOPED
+            overlaid = "kustomization.yaml" in part.manifests and manifest["kind"] not in CLUSTER_SCOPED
             (namespaced if namespace or overlaid else cluster).add(kind)
             namespaces |= {namespace} if namespace else set()
     return _permit(namespaces, cluster, namespaced)

@@ -123,7 +123,7 @@ def _check_windows(env: Environment) -> Iterator[Diagnostic]:
             env.document.span_of(("sync_windows", index, key)) for key in ("schedule", "duration", "time_zone")
         )
         for text, (name, numbers, words) in zip(window.schedule.split(), _FIELDS, strict=True):
-            if not all(_is_range(each, numbers, words.split()) for each in text.lower().split(",")):
+            if not all(_is_range(part, numbers, words.split()) for part in text.lower().split(",")):
                 fix = f"use {numbers[0]} to {numbers[-1]}, a range, a list or *"
                 yield _report(INVALID_WINDOW, f"invalid {name} `{text}`", schedule, fix)
         if not window.duration.strip("0hm"):
@@ -135,10 +135,10 @@ def _check_windows(env: Environment) -> Iterator[Diagnostic]:
 
 
 def _is_range(text: str, numbers: range, words: list[str]) -> bool:
-    found = re.fullmatch(r"(?:\*|(\w+)(?:-(\w+))?)(?:/0*[1-9][0-9]{0,3})?", text)
-    if found is None:
+    match = re.fullmatch(r"(?:\*|(\w+)(?:-(\w+))?)(?:/0*[1-9][0-9]{0,3})?", text)
+    if match is None:
         return False
     known = {form: number for number in numbers for form in (str(number), f"{number:02}")}
     known |= zip(words, numbers, strict=False)
-    ends = [known.get(each, -1) for each in found.groups() if each]
+    ends = [known.get(end, -1) for end in match.groups() if end]
     return -1 not in ends and ends == sorted(ends)

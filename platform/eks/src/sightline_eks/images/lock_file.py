@@ -60,8 +60,8 @@ def look_up(names: Iterable[str], environ: Mapping[str, str]) -> Answers:
             answers[name] = error
         else:
             by_host.setdefault(image.host, {})[name] = image
-    for found in parallel.ordered(lambda host: _ask(host, by_host[host], environ), list(by_host), _WORKERS):
-        answers |= found
+    for host_answers in parallel.ordered(lambda host: _ask(host, by_host[host], environ), list(by_host), _WORKERS):
+        answers |= host_answers
     return answers
 
 

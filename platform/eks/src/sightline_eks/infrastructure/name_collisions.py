@@ -76,7 +76,7 @@ def _claim_buckets(needs: AwsNeeds) -> Iterator[Claim]:
 
 
 def _check_texts(needs: AwsNeeds) -> Iterator[tuple[str, str]]:
-    for name, why in [(key.name, key.why) for key in needs.keys] + [(each.name, each.why) for each in needs.roles]:
+    for name, why in [(key.name, key.why) for key in needs.keys] + [(role.name, role.why) for role in needs.roles]:
         if not _DESCRIPTION.fullmatch(why):
             yield f"`why` of `{name}` cannot be a description", "use up to 1000 Latin-1 characters, without {{resolve:"
     for role in needs.roles:

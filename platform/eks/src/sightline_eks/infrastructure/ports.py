@@ -101,7 +101,7 @@ _FIXED = (
 def list_connections(env: Environment) -> tuple[Connection, ...]:
     """Return the fixed connections, those of the links with the hub, and those that components declare."""
     own = [*_FIXED, *_connect_hub(env), *_connect_components(env)]
-    return (*own, *_connect_clients({each.source for each in own}))
+    return (*own, *_connect_clients({connection.source for connection in own}))
 
 
 def _connect_hub(env: Environment) -> Iterator[Connection]:
@@ -182,7 +182,7 @@ def _find_owners(env: Environment, cidrs: Subnets) -> list[Peer]:
     for cidr in cidrs:
         if group := next((group for subnet, group in owners.items() if cidr.subnet_of(subnet)), None):
             groups[group] = None
-        elif not any(cidr.subnet_of(each) for each in _UNFILTERED):
+        elif not any(cidr.subnet_of(network) for network in _UNFILTERED):
             networks.append(cidr)
     return [*groups, *collapse_addresses(networks)]
 

@@ -34,9 +34,9 @@ _HOST = re.compile(r"(?:\w+://)?(?:[^@/]*@)?([\w.-]+)")
 def validate(fleet: Fleet) -> Iterator[Diagnostic]:
     """Yield the findings of all environments."""
     for env in fleet.environments:
-        for each in (check_node_groups, check_needs, check_stack, check_offers):
-            for path, message, fix in each.check(env):
-                yield each.report(Finding(message, env.document.span_of(path), help=fix))
+        for spec_rule in (check_node_groups, check_needs, check_stack, check_offers):
+            for path, message, fix in spec_rule.check(env):
+                yield spec_rule.report(Finding(message, env.document.span_of(path), help=fix))
 
 
 @rule(
@@ -95,7 +95,7 @@ def check_stack(env: Environment) -> Iterator[Problem]:
     spec = env.spec
     yield from _check_region(env)
     yield from _check_domains(env)
-    if not any(each.startswith(format_arn(env, "iam", "role/")) for each in spec.access.key_administrators):
+    if not any(arn.startswith(format_arn(env, "iam", "role/")) for arn in spec.access.key_administrators):
         fix = "add the role that deploys the stack: KMS refuses a policy that locks it out"
         yield ("access", "key_administrators"), f"no administrator is in the account {spec.account}", fix
     services, room = list_endpoints(env), env.addresses.endpoints[0].num_addresses - _RESERVED_ADDRESSES
@@ -127,7 +127,7 @@ def check_offers(env: Environment) -> Iterator[Problem]:
     if region in WITHOUT_BUDGETS:
         fix = "the stack has none: create it with `aws budgets create-budget`"
         yield ("budget", "monthly_usd"), f"CloudFormation cannot create a budget in {region}", fix
-    for (name, direction), count in Counter((each.group, each.direction) for each in list_rules(env)).items():
+    for (name, direction), count in Counter((entry.group, entry.direction) for entry in list_rules(env)).items():
         if count > _MOST_RULES:
             fix = f"raise the quota of rules per security group, which is {_MOST_RULES} by default"
             yield ("name",), f"the security group `{name}` has {count} {direction} rules", fix
@@ -167,7 +167,7 @@ def _check_domains(env: Environment) -> Iterator[Problem]:
     shared, zone = env.fleet.shared, env.spec.network.dns_zone
     needed = [zone] if zone else []
     if env.spec.is_hub:
-        hosts = (_HOST.match(each) for each in (shared.repository, shared.registry))
+        hosts = (_HOST.match(url) for url in (shared.repository, shared.registry))
         needed += [*(host[1] for host in hosts if host), f"api.{shared.datadog_site}"]
     for name in needed:
         if f".{name}".endswith(f".{shared.internal_domain}"):

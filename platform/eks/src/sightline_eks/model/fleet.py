@@ -141,7 +141,7 @@ class Fleet:
     def environments(self) -> tuple[Environment, ...]:
         """The hub, then the others by name."""
         return tuple(
-            Environment(each.spec, self, each.document, each.outputs, each.needs, each.policy) for each in self.members
+            Environment(member.spec, self, member.document, member.outputs, member.needs, member.policy) for member in self.members
         )
 
     @property

@@ -90,7 +90,7 @@ class _Reader:
         self.findings.extend(finding for spec in specs for finding in spec.findings)
         if hub is None or hub.value.hub is None:
             return None
-        specs.sort(key=lambda each: (each is not hub, each.value.name))
+        specs.sort(key=lambda spec: (spec is not hub, spec.value.name))
         members = tuple(map(self._read_member, specs))
         vault = self._read_vault(self.folder / hub.value.hub.vault)
         digests, ca = self._read_lock(), self._read_ca()
@@ -102,7 +102,7 @@ class _Reader:
 
     def _read_specs(self) -> tuple[versions.Versions, list[Spec[EnvironmentSpec]]]:
         table, specs = versions.read_builtin_versions(), []
-        for file in sorted(each for each in self.folder.glob("[!.]*") if each.suffix in YAML):
+        for file in sorted(path for path in self.folder.glob("[!.]*") if path.suffix in YAML):
             text = self._read_text(file)
             other = _OTHER_FORMAT.search(text)
             if other is None:
@@ -129,8 +129,8 @@ class _Reader:
             self.findings.extend(findings)
         outputs = self.folder / "outputs" / f"{spec.value.name}.json"
         policy = self._read_policy(self.folder / spec.value.signing.policy) if spec.value.signing else None
-        found = _read_outputs(outputs) if outputs.exists() else {}
-        return Member(spec.value, spec.document, found, tuple(declared), policy)
+        values = _read_outputs(outputs) if outputs.exists() else {}
+        return Member(spec.value, spec.document, values, tuple(declared), policy)
 
     def _read_policy(self, file: Path) -> Policy | None:
         fix = "check `signing.policy`; `sightline signing init` writes a policy"

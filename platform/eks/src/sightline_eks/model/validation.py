@@ -52,7 +52,7 @@ def _check_network(spec: EnvironmentSpec) -> Iterator[Problem]:
     cidr, at = spec.network.cidr, ("network", "cidr")
     if not 16 <= cidr.prefixlen <= 20:
         yield at, f"unsupported size of the network {cidr}", "use a prefix from /16 to /20"
-    if not any(cidr.subnet_of(each) for each in _PRIVATE):
+    if not any(cidr.subnet_of(network) for network in _PRIVATE):
         yield at, f"{cidr} is not a private network", f"use a part of {', '.join(map(str, _PRIVATE))}"
     for taken in filter(cidr.overlaps, _RESERVED):
         yield at, f"{cidr} overlaps {taken}, which Kubernetes' Services or Docker use", "choose another network"

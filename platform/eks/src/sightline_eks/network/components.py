@@ -23,7 +23,7 @@ def derive(env: Environment, parts: Mapping[str, Sequence[Component]]) -> Iterat
     """Yield the two components for all namespaces of an environment."""
     own = parts[env.name]
     namespaces = {_DEFAULT.name: _DEFAULT} | {part.namespace.name: part.namespace for part in own if part.namespace}
-    objects = {f"{name}.yaml": tuple(build_namespace(env, each)) for name, each in sorted(namespaces.items())}
+    objects = {f"{name}.yaml": tuple(build_namespace(env, ns)) for name, ns in sorted(namespaces.items())}
     yield Component("namespaces", manifests=objects)
 
     flows = list_flows(env, own)

@@ -25,7 +25,7 @@ def list_flows(env: Environment, parts: Sequence[Component]) -> list[Flow]:
     peers = Peers(env)
     flows = [flow for part in parts for flow in part.flows]
     for part in parts:
-        flows += (Flow(peers.control_plane, each.pods, (each.port,), f"webhook {each.name}") for each in part.webhooks)
+        flows += (Flow(peers.control_plane, hook.pods, (hook.port,), f"webhook {hook.name}") for hook in part.webhooks)
     flows += _list_vault_flows(env, parts, flows)
     known = _name_pods(end for flow in flows for end in (flow.source, flow.target))
     flows = [Flow(_find(flow.source, known), _find(flow.target, known), flow.ports, flow.why) for flow in flows]
@@ -34,7 +34,7 @@ def list_flows(env: Environment, parts: Sequence[Component]) -> list[Flow]:
     # The stack's groups for Ingresses admit this port. `addons.needs` declares an endpoint for each of its services.
     for pods in everyone:
         flows += (
-            Flow(peers.load_balancers(public=each), pods, (APPLICATION_PORT,), "Ingress") for each in (False, True)
+            Flow(peers.load_balancers(public=public), pods, (APPLICATION_PORT,), "Ingress") for public in (False, True)
         )
     own_roles = {role.namespace for needs in env.needs for role in needs.roles}
     for pods in (*known.values(), *everyone):
@@ -78,10 +78,10 @@ def _name_pods(ends: Iterable[Pods | Addresses]) -> dict[object, Pods]:
     known: dict[object, Pods] = {_identify(DNS): DNS}
     for pods in ends:
         if isinstance(pods, Pods) and pods.labels and _identify(pods) not in known:
-            taken = {each.name for each in known.values()}
+            taken = {peer.name for peer in known.values()}
             names = (pods.name, f"{pods.namespace}-{pods.name}", f"{pods.namespace}-{pods.name}-{len(known)}")
             known[_identify(pods)] = Pods(
-                next(each for each in names if each not in taken), pods.namespace, pods.labels
+                next(name for name in names if name not in taken), pods.namespace, pods.labels
             )
     return known
 
@@ -102,10 +102,10 @@ def declare(flows: Sequence[Flow], subjects: Collection[str]) -> Json:
     def name(end: Pods | Addresses) -> str | list[str]:
         if isinstance(end, Pods):
             # A selector also matches the pods that have further labels.
-            found = [pod.name for pod in pods if _covers(end, pod)]
+            peer_names = [pod.name for pod in pods if _covers(end, pod)]
         else:
-            found = ["+".join(names) for names in networks if end.name in names]
-        return found[0] if len(found) == 1 else sorted(found)
+            peer_names = ["+".join(names) for names in networks if end.name in names]
+        return peer_names[0] if len(peer_names) == 1 else sorted(peer_names)
 
     listed = [
         {"from": name(flow.source), "to": name(flow.target), "ports": list(flow.ports), "why": flow.why}

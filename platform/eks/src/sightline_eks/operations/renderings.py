@@ -50,15 +50,15 @@ class Rendering:
     @cached_property
     def bundles(self) -> dict[str, Bundle]:
         """The objects by component. An overlay has those of its bases, without its patches applied."""
-        found = {}
+        bundles = {}
         for component in self._components:
             folder = f"{self.name}/kubernetes/{component}/manifests"
             overlays = self.load(f"{folder}/kustomization.yaml")
             bases = (base for overlay in overlays for base in items(mapping(overlay.value).get("resources")))
             folders = (f"{folder}/", *(posixpath.normpath(f"{folder}/{base}") + "/" for base in bases))
             texts = {str(self.folder / path): text for path, text in self.files.items() if path.startswith(folders)}
-            found[component], _ = read_bundle(texts)
-        return found
+            bundles[component], _ = read_bundle(texts)
+        return bundles
 
     def load(self, path: str) -> list[Located]:
         """Return the documents of a file; none if it is missing or invalid."""
@@ -106,8 +106,8 @@ def walk(value: Any, place: Place = ()) -> Iterator[tuple[Place, Json]]:
     """Yield each mapping in Helm values with its path, except for what is below `enabled: false`."""
     if isinstance(value, dict) and value.get("enabled") is not False:
         yield place, value
-        for key, each in value.items():
-            yield from walk(each, (*place, key))
+        for key, item in value.items():
+            yield from walk(item, (*place, key))
     elif isinstance(value, list):
-        for index, each in enumerate(value):
-            yield from walk(each, (*place, index))
+        for index, item in enumerate(value):
+            yield from walk(item, (*place, index))

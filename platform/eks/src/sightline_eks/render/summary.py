@@ -104,10 +104,10 @@ def _summarise_component(env: Environment, part: Component) -> Json:
         "chart_version": chart.version if chart else "",
         "manifests": list(part.manifests),
         "objects": sorted(
-            f"{each['kind']}/{each['metadata'].get('namespace', '')}/{each['metadata']['name']}"
+            f"{manifest['kind']}/{manifest['metadata'].get('namespace', '')}/{manifest['metadata']['name']}"
             for objects in part.manifests.values()
-            for each in objects
-            if "metadata" in each
+            for manifest in objects
+            if "metadata" in manifest
         ),
         "files": list(part.files),
         "own_policies": part.own_policies,

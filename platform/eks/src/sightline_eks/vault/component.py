@@ -101,5 +101,5 @@ def derive(env: Environment, parts: Mapping[str, Sequence[Component]]) -> Iterat
 
 
 def _build_reviewer(spec: VaultClusterSpec) -> Component:
-    objects = tuple(plain(each) for each in build_reviewer(Naming(spec)) if each["kind"] != "Namespace")
+    objects = tuple(plain(manifest) for manifest in build_reviewer(Naming(spec)) if manifest["kind"] != "Namespace")
     return Component(VAULT, Namespace(VAULT), manifests={"reviewer.yaml": objects})

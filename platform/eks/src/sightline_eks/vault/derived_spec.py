@@ -140,7 +140,7 @@ def _derive_load_balancer(fleet: Fleet) -> Json:
     return {
         "names": [fleet.host("vault")],
         "cidrs": _format(addresses),
-        "annotations": {f"service.beta.kubernetes.io/aws-load-balancer-{key}": each for key, each in settings.items()},
+        "annotations": {f"service.beta.kubernetes.io/aws-load-balancer-{key}": text for key, text in settings.items()},
     }
 
 

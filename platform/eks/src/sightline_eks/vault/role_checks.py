@@ -34,14 +34,14 @@ def find_crossings(fleet: Fleet, spec: VaultClusterSpec) -> Iterator[Diagnostic]
     for index, role in enumerate(spec.roles):
         others = [env.name for env in fleet.environments if env.name != role.cluster and role.cluster in spokes]
         for place, name in enumerate(role.policies):
-            found = _find_reached(policies[name], others) if name in policies else None
-            if found:
+            reached = _find_reached(policies[name], others) if name in policies else None
+            if reached:
                 yield Diagnostic(
                     CROSSING,
                     Severity.ERROR,
-                    f"the role {role.name} of {role.cluster} has access to the secrets of {found[1]}",
+                    f"the role {role.name} of {role.cluster} has access to the secrets of {reached[1]}",
                     fleet.vault.span_of(("roles", index, "policies", place)),
-                    label=f"it allows {found[0]}",
+                    label=f"it allows {reached[0]}",
                     help=f"use a policy with paths below {KV_MOUNT}/data/{role.cluster}/",
                     url=page(CROSSING),
                 )

@@ -36,9 +36,9 @@ def format_secrets(env: Environment, parts: Sequence[Component]) -> str:
         rows.append((f"`{path}`", secrets[-1].why, ", ".join(dict.fromkeys(role for _, role in readers))))
     table = markdown.table(("secret", "what it is", "roles that read it"), rows)
     paragraphs = [f"# The secrets of {env.name}", _INTRODUCTION, *_list_pending(env), "\n".join(table)]
-    if given := [_format_given(env, each) for each in secrets if not each.random]:
+    if given := [_format_given(env, secret) for secret in secrets if not secret.random]:
         paragraphs += ["## Your values", _GIVEN, markdown.fenced(given, "console")]
-    if random := [_format_random(env, each) for each in secrets if each.random]:
+    if random := [_format_random(env, secret) for secret in secrets if secret.random]:
         paragraphs += ["## Random values", markdown.fenced(random, "console")]
     return "\n\n".join(paragraphs) + "\n"
 

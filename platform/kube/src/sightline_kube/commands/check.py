@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 @click.argument("paths", nargs=-1, required=True)
 @click.option(
     "--profile",
-    type=click.Choice([each.value for each in Profile]),
+    type=click.Choice([profile.value for profile in Profile]),
     default=Profile.RESTRICTED.value,
     show_default=True,
     help="Pod Security Standard to enforce.",
@@ -46,8 +46,8 @@ def command(paths: tuple[str, ...], profile: str, form: str, *, strict: bool, as
         answer = judge(read_texts(paths), dt.datetime.now(dt.UTC).date(), profile=Profile(profile))
     cases = [Case(str(manifest), manifest.at()) for manifest in answer.bundle.manifests]
     data = [
-        {"kind": each.kind, "namespace": each.effective_namespace, "name": each.name, "source": each.source}
-        for each in answer.bundle.manifests
+        {"kind": manifest.kind, "namespace": manifest.effective_namespace, "name": manifest.name, "source": manifest.source}
+        for manifest in answer.bundle.manifests
     ]
     report = Report(answer.findings, answer.sources, cases, data, _summary(answer), "sightline kube check")
     broken = has_errors(answer.findings) or (

@@ -36,7 +36,7 @@ def command(paths: tuple[str, ...], declaration: str, form: str, *, mutate: bool
     with answering(name, console, silent=as_json):
         ((file, content),) = read_texts([declaration]).items()
         # The declaration is often in the same directory, but it is not a manifest.
-        texts = {each: text for each, text in read_texts(paths).items() if not same(each, file)}
+        texts = {path: text for path, text in read_texts(paths).items() if not same(path, file)}
     proof = prove(texts, content, file, mutate=mutate)
     findings = ordered(proof.findings)
     said = f"{proof.policies} policies, {len(proof.flows)} flows allowed{'' if findings else ', no findings'}"

@@ -78,7 +78,7 @@ def compare(reach: Reach, declared: Declared, file: str) -> Iterator[Diagnostic]
     """
     names = product(sorted(reach.source.names), sorted(reach.target.names))
     wanted = [flow for pair in names for flow in declared.flows_by_pair.get(pair, ())]
-    ports, allowed = Ports.of(each for flow in wanted for each in flow.ports.ranges), reach.ports
+    ports, allowed = Ports.of(port_range for flow in wanted for port_range in flow.ports.ranges), reach.ports
     for flow in wanted:
         if lost := flow.ports - allowed:
             yield _missing(reach, flow, lost)

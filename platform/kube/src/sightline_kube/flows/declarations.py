@@ -62,10 +62,10 @@ def _port(text: str) -> Ports:
 
 
 def _cidr(text: str) -> Network:
-    found = network(text)
-    if found is None:
+    parsed = network(text)
+    if parsed is None:
         raise ParseError(f"`{text}` is not a CIDR")
-    return found
+    return parsed
 
 
 Port = Annotated[Ports, Parsed(_port, help="write 8200, 53/UDP, 1024-2048/TCP or all", scalars=str)]

@@ -71,10 +71,10 @@ def read_world(bundle: Bundle, declared: Declared) -> tuple[World, list[Diagnost
     policies: list[Policy] = []
     findings: list[Diagnostic] = []
     for manifest in bundle.of("NetworkPolicy"):
-        policy, found = read_policy(manifest)
+        policy, policy_findings = read_policy(manifest)
         policies.append(policy)
-        findings += found
-    subjects = set(declared.subjects) or {each.namespace for each in policies}
+        findings += policy_findings
+    subjects = set(declared.subjects) or {policy.namespace for policy in policies}
     pods = [_pod(template, names, subjects) for template, names in _match_peers(bundle, declared.peers)]
     known = {name for pod in pods for name in pod.names}
     for peer in declared.peers:
@@ -121,7 +121,7 @@ def _strangers(pods: Sequence[Pod], peers: Sequence[DeclaredPeer], subjects: set
     strangers = [Pod("a pod of any other namespace", "", {}, stranger=True)]
     strangers += [
         Pod(f"any other pod of {name}", name, {}, subject=name in subjects, stranger=True)
-        for name in sorted({*subjects, *(each.namespace for each in pods)})
+        for name in sorted({*subjects, *(pod.namespace for pod in pods)})
         # A peer without labels is any pod of its namespace.
         if (name, frozenset()) not in taken
     ]
@@ -130,7 +130,7 @@ def _strangers(pods: Sequence[Pod], peers: Sequence[DeclaredPeer], subjects: set
             title = f"a pod with the labels of {peer.name} in any other namespace"
             strangers.append(Pod(title, "", peer.labels, peer.ports, stranger=True))
         for key in peer.labels if len(peer.labels) > 1 else ():
-            fewer = {each: value for each, value in peer.labels.items() if each != key}
+            fewer = {label: value for label, value in peer.labels.items() if label != key}
             if (peer.namespace, frozenset(fewer.items())) not in taken:
                 title = f"a pod like {peer.name} without its label {key}"
                 strangers.append(Pod(title, peer.namespace, fewer, subject=peer.namespace in subjects, stranger=True))

@@ -96,7 +96,7 @@ def _widen(peer: Peer, number: int) -> Iterator[tuple[str, Peer]]:
     if peer.namespaces:
         yield f"allowing all namespaces for peer {number} of", replace(peer, namespaces={})
     for excluded in peer.excepted:
-        kept = tuple(each for each in peer.excepted if each != excluded)
+        kept = tuple(network for network in peer.excepted if network != excluded)
         yield f"allowing {excluded} for peer {number} of", replace(peer, excepted=kept)
 
 
@@ -164,14 +164,14 @@ def _list_changed_peers(mutant: Mutant, direction: str) -> Iterator[tuple[Peer |
             yield peer, []
 
 
-def diagnostics(found: Sequence[Mutant]) -> Iterator[Diagnostic]:
+def diagnostics(survivors: Sequence[Mutant]) -> Iterator[Diagnostic]:
     """Return a finding for each unused part."""
-    for each in found:
+    for mutant in survivors:
         yield Diagnostic(
             UNNOTICED,
             Severity.WARNING,
-            f"{each.change} has no effect",
-            (each.rule or each.policy).span,
+            f"{mutant.change} has no effect",
+            (mutant.rule or mutant.policy).span,
             "not required by a declared flow",
             "remove it, or declare the peer that it is for",
             url=page(UNNOTICED),

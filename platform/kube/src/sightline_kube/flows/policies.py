@@ -86,9 +86,9 @@ def read_policy(manifest: Manifest) -> tuple[Policy, list[Diagnostic]]:
     findings = [
         *_selector(manifest, ("spec", "podSelector")),
         *(
-            _finding(manifest, ("spec", "policyTypes", index), f"unknown policy type {each}", "use Ingress or Egress")
-            for index, each in enumerate(manifest.items("spec", "policyTypes"))
-            if each not in DIRECTIONS
+            _finding(manifest, ("spec", "policyTypes", index), f"unknown policy type {kind}", "use Ingress or Egress")
+            for index, kind in enumerate(manifest.items("spec", "policyTypes"))
+            if kind not in DIRECTIONS
         ),
     ]
     rules: dict[str, tuple[Rule, ...]] = {}
@@ -116,9 +116,9 @@ def read_policy(manifest: Manifest) -> tuple[Policy, list[Diagnostic]]:
 
 def _peers(manifest: Manifest, path: Path) -> tuple[tuple[Peer, ...], list[Diagnostic]]:
     peers, findings = [], []
-    for index, each in enumerate(items(manifest.get(*path))):
+    for index, entry in enumerate(items(manifest.get(*path))):
         here = (*path, index)
-        known = {key: value for key, value in mapping(each).items() if value is not None}
+        known = {key: value for key, value in mapping(entry).items() if value is not None}
         odd = sorted(known.keys() - {"podSelector", "namespaceSelector", "ipBlock"})
         if odd:
             findings.append(
@@ -152,10 +152,10 @@ def _block(manifest: Manifest, path: Path) -> tuple[Peer | None, list[Diagnostic
     if block is None:
         return None, [_finding(manifest, (*path, "cidr"), "not a CIDR", "write an address and a prefix: 10.0.0.0/8")]
     excepted, findings = [], []
-    for index, each in enumerate(items(manifest.get(*path, "except"))):
-        other = network(each)
+    for index, cidr in enumerate(items(manifest.get(*path, "except"))):
+        other = network(cidr)
         if other is None or not inside(other, block) or other == block:
-            text = f"{each} is not inside {block}"
+            text = f"{cidr} is not inside {block}"
             findings.append(_finding(manifest, (*path, "except", index), text, "use a smaller range inside the block"))
         else:
             excepted.append(other)
@@ -164,9 +164,9 @@ def _block(manifest: Manifest, path: Path) -> tuple[Peer | None, list[Diagnostic
 
 def _ports(manifest: Manifest, path: Path) -> tuple[tuple[PortEntry, ...], list[Diagnostic]]:
     ports, findings = [], []
-    for index, each in enumerate(items(manifest.get(*path))):
+    for index, entry in enumerate(items(manifest.get(*path))):
         here = (*path, index)
-        protocol, port, end = (dig(each, (key,)) for key in ("protocol", "port", "endPort"))
+        protocol, port, end = (dig(entry, (key,)) for key in ("protocol", "port", "endPort"))
         if protocol not in (None, *PROTOCOLS):
             findings.append(_finding(manifest, (*here, "protocol"), f"unknown protocol {protocol}", "use TCP or UDP"))
         elif port is not None and not _is_port(port) and not (isinstance(port, str) and port and not port.isdigit()):
@@ -185,8 +185,8 @@ def _is_port(value: Any) -> bool:
 
 
 def _selector(manifest: Manifest, path: Path) -> Iterator[Diagnostic]:
-    for index, each in enumerate(items(manifest.get(*path, "matchExpressions"))):
-        operator, values = dig(each, ("operator",)), items(dig(each, ("values",)))
+    for index, expression in enumerate(items(manifest.get(*path, "matchExpressions"))):
+        operator, values = dig(expression, ("operator",)), items(dig(expression, ("values",)))
         here = (*path, "matchExpressions", index)
         if operator not in OPERATORS:
             hint = f"use one of {', '.join(sorted(OPERATORS))}"

@@ -64,7 +64,7 @@ class Ports:
             return "all ports"
         return ", ".join(
             f"all {protocol}" if (first, last) == (1, HIGHEST) else f"{_spell(first, last)}/{protocol}"
-            for protocol, first, last in sorted(self.ranges, key=lambda each: (PROTOCOLS.index(each[0]), each[1]))
+            for protocol, first, last in sorted(self.ranges, key=lambda part: (PROTOCOLS.index(part[0]), part[1]))
         )
 
 
@@ -82,8 +82,8 @@ def parse(text: str) -> Ports | None:
         return ALL
     if text.startswith("all ") and text[4:] in PROTOCOLS:
         return Ports(((text[4:], 1, HIGHEST),))
-    found = _SPELLED.fullmatch(text)
-    if found is None:
+    match = _SPELLED.fullmatch(text)
+    if match is None:
         return None
-    first, last = int(found[1]), int(found[2] or found[1])
-    return Ports(((found[3] or "TCP", first, last),)) if 1 <= first <= last <= HIGHEST else None
+    first, last = int(match[1]), int(match[2] or match[1])
+    return Ports(((match[3] or "TCP", first, last),)) if 1 <= first <= last <= HIGHEST else None

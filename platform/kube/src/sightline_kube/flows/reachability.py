@@ -42,7 +42,7 @@ class Side:
         """The allowed ports."""
         if not self.policies:
             return ALL
-        return Ports.of(each for grant in self.grants for each in grant.ports.ranges)
+        return Ports.of(port_range for grant in self.grants for port_range in grant.ports.ranges)
 
 
 @dataclass(frozen=True, slots=True)
@@ -151,10 +151,10 @@ def _overlaps(peer: Peer, network: Network) -> bool:
     """Whether any address of a network is in the peer's block and not in its exceptions."""
     if peer.block is None or not (inside(network, peer.block) or inside(peer.block, network)):
         return False
-    shared = max(network, peer.block, key=lambda each: each.prefixlen)
-    if any(inside(shared, each) for each in peer.excepted):
+    shared = max(network, peer.block, key=lambda block: block.prefixlen)
+    if any(inside(shared, hole) for hole in peer.excepted):
         return False
-    return size([each for each in peer.excepted if inside(each, shared)]) < shared.num_addresses
+    return size([hole for hole in peer.excepted if inside(hole, shared)]) < shared.num_addresses
 
 
 def _open(entries: tuple[PortEntry, ...], target: Endpoint) -> Ports:

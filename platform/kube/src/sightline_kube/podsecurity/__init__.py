@@ -29,16 +29,16 @@ VERSION = "v1.36"
 @cache
 def all_controls() -> Sequence[Control]:
     """Return all controls, ordered by code."""
-    return tuple(each for each in rules_in(f"{__name__}.controls") if isinstance(each, Control))
+    return tuple(rule for rule in rules_in(f"{__name__}.controls") if isinstance(rule, Control))
 
 
 def applied(profile: Profile) -> Sequence[Control]:
     """Return the controls of a profile. `restricted` includes those of `baseline` that it does not override."""
     if profile is Profile.PRIVILEGED:
         return ()
-    chosen = [each for each in all_controls() if profile is Profile.RESTRICTED or each.profile is Profile.BASELINE]
-    overridden = {each.overrides for each in chosen}
-    return tuple(each for each in chosen if each.id not in overridden)
+    chosen = [control for control in all_controls() if profile is Profile.RESTRICTED or control.profile is Profile.BASELINE]
+    overridden = {control.overrides for control in chosen}
+    return tuple(control for control in chosen if control.id not in overridden)
 
 
 def violations(pod: PodTemplate, profile: Profile) -> Iterator[tuple[Control, Finding]]:
@@ -51,6 +51,6 @@ def violations(pod: PodTemplate, profile: Profile) -> Iterator[tuple[Control, Fi
 def diagnostics(bundle: Bundle, profile: Profile) -> Iterator[tuple[Manifest, Diagnostic]]:
     """Yield the violations of all pod templates as findings, with their objects."""
     for pod in templates(bundle):
-        for control, each in violations(pod, profile):
+        for control, finding in violations(pod, profile):
             note = f"forbidden by the {control.profile} profile of the Pod Security Standards {VERSION}"
-            yield pod.owner, control.report(replace(each, message=f"{each.message} ({pod.owner})", note=note))
+            yield pod.owner, control.report(replace(finding, message=f"{finding.message} ({pod.owner})", note=note))

@@ -92,7 +92,7 @@ def contexts(pod: PodTemplate) -> Iterator[Context]:
 
 def own_contexts(pod: PodTemplate) -> Iterator[Context]:
     """Yield each container's security context."""
-    return (each for each in contexts(pod) if each.container is not None)
+    return (context for context in contexts(pod) if context.container is not None)
 
 
 def is_windows(pod: PodTemplate) -> bool:

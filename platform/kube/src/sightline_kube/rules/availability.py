@@ -40,8 +40,8 @@ def replicas(pods: PodIndex[PodTemplate], budget: Manifest) -> int:
     total = 0
     for pod in pods.select(budget.effective_namespace, budget.get("spec", "selector")):
         if pod.owner.kind in {"Deployment", "StatefulSet"}:
-            found = pod.owner.get("spec", "replicas")
-            total += found if isinstance(found, int) else 1
+            count = pod.owner.get("spec", "replicas")
+            total += count if isinstance(count, int) else 1
     return total
 
 

@@ -92,8 +92,8 @@ def check_probe_set(bundle: Bundle) -> Iterator[Finding]:
             services.setdefault(id(pod.owner), service)
     for pod in templates(bundle):
         behind = services.get(id(pod.owner))
-        serving = [each for each in pod.containers(running=True) if items(each.get("ports"))]
-        if behind and serving and not any(each.get("readinessProbe") for each in serving):
+        serving = [container for container in pod.containers(running=True) if items(container.get("ports"))]
+        if behind and serving and not any(container.get("readinessProbe") for container in serving):
             first = serving[0]
             yield Finding(
                 f"no container of {pod.owner} has a readinessProbe",
@@ -160,9 +160,9 @@ def check_token_wanted(bundle: Bundle) -> Iterator[Finding]:
 def check_mount_exists(bundle: Bundle) -> Iterator[Finding]:
     """Report unknown volumes. The claims of a StatefulSet are volumes, too."""
     for pod in templates(bundle):
-        found = [dig(each, ("name",)) for each in items(pod.get("spec", "volumes"))]
-        found += [dig(each, ("metadata", "name")) for each in pod.owner.items("spec", "volumeClaimTemplates")]
-        names = sorted({each for each in found if isinstance(each, str)})
+        declared = [dig(volume, ("name",)) for volume in items(pod.get("spec", "volumes"))]
+        declared += [dig(claim, ("metadata", "name")) for claim in pod.owner.items("spec", "volumeClaimTemplates")]
+        names = sorted({name for name in declared if isinstance(name, str)})
         for container in pod.containers():
             for index, mount in enumerate(items(container.get("volumeMounts"))):
                 name = dig(mount, ("name",))

@@ -72,7 +72,7 @@ _POD: dict[str, Any] = {
     "serviceAccountName": str,
     "volumes": [{"name": str}],
     "os": {"name": str},
-    **{each: [_CONTAINER] for each in CONTAINER_LISTS},
+    **{key: [_CONTAINER] for key in CONTAINER_LISTS},
 }
 _METADATA = {"labels": {"*": str}, "annotations": {"*": str}, "namespace": str}
 _CALLED = {bool: "true or false", int: "a number", str: "a string"}
@@ -126,7 +126,7 @@ def _wrong(manifest: Manifest, path: Path, shape: Any) -> Iterator[Finding]:
 
 
 def _finding(manifest: Manifest, path: Path, wanted: str) -> Finding:
-    field = ".".join(str(each) for each in path if isinstance(each, str))
+    field = ".".join(str(step) for step in path if isinstance(step, str))
     value = manifest.get(*path)
     hint = "write it in quotes" if wanted == "a string" and not mapping(value) and not items(value) else f"use {wanted}"
     return Finding(f"`{field}` of {manifest} is not {wanted}", manifest.at(*path), help=hint, subject=manifest)

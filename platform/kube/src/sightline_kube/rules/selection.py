@@ -99,7 +99,7 @@ def check_service_port(bundle: Bundle) -> Iterator[Finding]:
     pods = PodIndex(templates(bundle))
     for service in bundle.of("Service"):
         behind = list(pods.select_behind(service))
-        names = {name for each in behind for name, _, _ in each.ports() if name}
+        names = {name for pod in behind for name, _, _ in pod.ports() if name}
         for index, port in enumerate(service.items("spec", "ports")):
             target = dig(port, ("targetPort",))
             if behind and isinstance(target, str) and not target.isdigit() and target not in names:

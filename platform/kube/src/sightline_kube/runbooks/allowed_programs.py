@@ -14,7 +14,7 @@ Verbs = dict[str, "Verbs"]
 
 
 def _verbs(text: str, **nested: Verbs) -> Verbs:
-    return {**{each: {} for each in text.split()}, **{key.replace("_", "-"): each for key, each in nested.items()}}
+    return {**{verb: {} for verb in text.split()}, **{key.replace("_", "-"): verbs for key, verbs in nested.items()}}
 
 
 @dataclass(frozen=True, slots=True)
@@ -34,7 +34,7 @@ _PLAIN = (
 )
 
 PROGRAMS: Mapping[str, Program] = {
-    **{each: Program() for each in _PLAIN.split()},
+    **{name: Program() for name in _PLAIN.split()},
     "kubectl": Program(
         _verbs(
             "annotate api-resources api-versions apply attach autoscale cluster-info completion config cordon cp "

@@ -43,11 +43,11 @@ _WRAPPERS = {"watch": ("-n", "--interval"), "timeout": ("-k", "-s"), "xargs": ("
 
 def check_script(block: Block) -> Iterator[Diagnostic]:
     """Yield the findings of a code block; only scripts have any."""
-    for each in read_script(block):
-        if isinstance(each, Unreadable):
-            yield _finding(UNREADABLE, f"invalid shell command: {each.why}", each.span, "close the quotes or brackets")
+    for parsed in read_script(block):
+        if isinstance(parsed, Unreadable):
+            yield _finding(UNREADABLE, f"invalid shell command: {parsed.why}", parsed.span, "close the quotes or brackets")
         else:
-            yield from _check(each)
+            yield from _check(parsed)
 
 
 def _check(call: Command) -> Iterator[Diagnostic]:
@@ -89,7 +89,7 @@ def _verb(name: str, words: tuple[str, ...], span: Span) -> Iterator[Diagnostic]
         verbs, said = verbs[word], f"{said} {word}"
         if not verbs:
             return
-    if not any(each in {"-h", "-help", "--help", "-version", "--version"} for each in words):
+    if not any(word in {"-h", "-help", "--help", "-version", "--version"} for word in words):
         yield _finding(NO_VERB, f"`{said}` requires a sub-command", span, f"available: {', '.join(sorted(verbs))}")
 
 

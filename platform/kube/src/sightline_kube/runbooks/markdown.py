@@ -87,10 +87,10 @@ def read_page(text: str, file: str) -> Page:
         elif line.strip() and filled:
             filled[-1] = True
         # Ignore links in inline code.
-        bare = _CODE.sub(lambda found: " " * len(found[0]), line)
+        bare = _CODE.sub(lambda match: " " * len(match[0]), line)
         links += [
-            Link(found["target"], Span(file, number, found.start("target") + 1, number, found.end("target") + 1))
-            for found in _LINK.finditer(bare)
+            Link(match["target"], Span(file, number, match.start("target") + 1, number, match.end("target") + 1))
+            for match in _LINK.finditer(bare)
         ]
     anchors = _anchors([title for _, title, _ in heads])
     headings = tuple(

@@ -23,16 +23,16 @@ WANTED = ("Symptoms", "Impact", "Diagnosis", "Repair", "Verification")
 
 def check(read: Page) -> Iterator[Diagnostic]:
     """Report missing and empty sections."""
-    there = {each.title.casefold(): each for each in read.headings if each.level == 2}
+    there = {heading.title.casefold(): heading for heading in read.headings if heading.level == 2}
     first = read.headings[0].span if read.headings else Span(read.file, 1, 1, 1, 1)
-    missing = [each for each in WANTED if each.casefold() not in there]
+    missing = [title for title in WANTED if title.casefold() not in there]
     if missing:
         words = " and no ".join(missing)
         yield _finding(f"this runbook has no section {words}", first, f"add `## {missing[0]}`")
-    for each in WANTED:
-        heading = there.get(each.casefold())
+    for title in WANTED:
+        heading = there.get(title.casefold())
         if heading is not None and not heading.filled:
-            yield _finding(f"the section {each} is empty", heading.span, "fill it in, or write that it does not apply")
+            yield _finding(f"the section {title} is empty", heading.span, "fill it in, or write that it does not apply")
 
 
 def _finding(message: str, span: Span, help_text: str) -> Diagnostic:

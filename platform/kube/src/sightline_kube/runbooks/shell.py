@@ -56,7 +56,7 @@ def read_script(block: Block) -> Iterator[Command | Unreadable]:
 
 
 def _typed(block: Block) -> Iterator[Line]:
-    if block.language != "console" or not any(each.text.startswith("$ ") for each in block.lines):
+    if block.language != "console" or not any(line.text.startswith("$ ") for line in block.lines):
         yield from block.lines
         return
     going = False
@@ -99,8 +99,8 @@ def _open(text: str) -> bool:
 
 
 def _calls(text: str, span: Span) -> Iterator[Command | Unreadable]:
-    for found in (*_SUBSTITUTION.finditer(text), *_BACKTICKS.finditer(text)):
-        yield from _calls(found[1], span)
+    for match in (*_SUBSTITUTION.finditer(text), *_BACKTICKS.finditer(text)):
+        yield from _calls(match[1], span)
     plain = _PLACEHOLDER.sub(HIDDEN, _BACKTICKS.sub(HIDDEN, _SUBSTITUTION.sub(HIDDEN, text)))
     lexer = shlex.shlex(plain, posix=True, punctuation_chars=True)
     lexer.whitespace_split, lexer.commenters = True, ""

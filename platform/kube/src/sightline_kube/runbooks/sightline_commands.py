@@ -37,23 +37,23 @@ def wrong_call(words: tuple[str, ...]) -> Wrong | None:
         if name.startswith("-"):
             return Wrong(f"`{context.command_path}` has no option {name}", "add a sub-command")
         try:
-            found = command.get_command(context, name)
+            subcommand = command.get_command(context, name)
         except SightlineError as error:
             return Wrong(error.message, error.help)
-        if found is None:
+        if subcommand is None:
             near = did_you_mean(name, command.list_commands(context))
             hint = f"did you mean `{context.command_path} {near}`?" if near else _listed(command, context)
             return Wrong(f"unknown sub-command `{context.command_path} {name}`", hint)
-        command, context = found, click.Context(found, parent=context, info_name=name, **found.context_settings)
+        command, context = subcommand, click.Context(subcommand, parent=context, info_name=name, **subcommand.context_settings)
     return _wrong_arguments(command, context, rest)
 
 
 def _wrong_arguments(command: click.Command, context: click.Context, words: list[str]) -> Wrong | None:
     options = {
-        name: each
-        for each in command.get_params(context)
-        if isinstance(each, click.Option)
-        for name in (*each.opts, *each.secondary_opts)
+        name: param
+        for param in command.get_params(context)
+        if isinstance(param, click.Option)
+        for name in (*param.opts, *param.secondary_opts)
     }
     given: set[str | None] = set()
     positional = 0

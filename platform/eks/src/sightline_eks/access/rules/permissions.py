@@ -36,8 +36,8 @@ def check_personas(rendered: Rendered) -> Iterator[Finding]:
     """Compare the rights of each group with those that rendering the declaration gives."""
     declared, fix = Evaluator(build_objects(rendered.declared)), "change the persona in the spec, and render again"
     for binding in rendered.list_limited():
-        for each, span in rendered.list_rules(binding):
-            if added := _list_denied(declared, binding.name, each.rights, binding.namespace):
+        for role_rule, span in rendered.list_rules(binding):
+            if added := _list_denied(declared, binding.name, role_rule.rights, binding.namespace):
                 message = f"{binding.name} may {_describe(added, binding.namespace)}, but its persona may not"
                 yield Finding(message, span, help=fix, related=_relate(rendered, binding))
     first = {group: index for index, grant in enumerate(rendered.declared.grants) for group in name_groups(grant)}
@@ -59,8 +59,8 @@ def check_escalations(rendered: Rendered) -> Iterator[Finding]:
     """Report each rule that gives a group escalations without a waiver, even if only for named objects."""
     for binding in rendered.list_limited():
         waived = list_waived(rendered.declared.waivers, find_persona(binding.name))
-        for each, span in rendered.list_rules(binding):
-            if names := [name for name in find_escalations(each.rights) if name not in waived]:
+        for role_rule, span in rendered.list_rules(binding):
+            if names := [name for name in find_escalations(role_rule.rights) if name not in waived]:
                 yield Finding(
                     f"{binding.name} has escalations without a waiver: {', '.join(names)}",
                     span,
@@ -97,9 +97,9 @@ def _judge_account(rendered: Rendered, binding: Binding) -> str:
     of_platform = namespace not in {"default", *rendered.declared.applications} and name != "default"
     if binding.role.startswith(PREFIX):
         return f"has {binding.role}, the role of a persona"
-    rules = [each for each, _ in rendered.list_rules(binding) if not (of_platform and at_home and each.names)]
-    found = find_escalations({right for each in rules for right in each.rights})
-    if names := [each for each in found if not (at_home and each in _NEEDED.get(binding.name, ()))]:
+    rules = [entry for entry, _ in rendered.list_rules(binding) if not (of_platform and at_home and entry.names)]
+    escalations = find_escalations({right for entry in rules for right in entry.rights})
+    if names := [name for name in escalations if not (at_home and name in _NEEDED.get(binding.name, ()))]:
         return f"has escalations by {binding.role}: {', '.join(names)}"
     return f"has {binding.role} outside its namespace" if rules and not of_platform and not at_home else ""
 

@@ -68,15 +68,15 @@ def check_policies(rendered: Rendered) -> Iterator[Finding]:
     for at, properties in _list_resources(template, _ENTRY):
         principal = _show(properties.get("PrincipalArn"))
         wanted = rendered.entries[principal].policies if principal in rendered.entries else ()
-        found = set()
+        granted = set()
         for index, policy in enumerate(_read_list(properties.get("AccessPolicies"))):
             name = _show(mapping(policy).get("PolicyArn", policy)).removeprefix(POLICY_ARN)
             if name not in wanted:
                 span = template.span_of((*at, "AccessPolicies", index, "PolicyArn"))
                 yield Finding(f"{principal} has the access policy {name}", span, help=_FIX)
             elif dig(policy, ("AccessScope", "Type")) == "cluster":
-                found.add(name)
-        for name in sorted(set(wanted) - found):
+                granted.add(name)
+        for name in sorted(set(wanted) - granted):
             message = f"{principal} lacks {name} for the whole cluster"
             yield Finding(message, template.span_of((*at, "PrincipalArn")), help="run `sightline eks render`")
 
@@ -106,7 +106,7 @@ def _is_for_nodes(template: Located, properties: Mapping[str, Any]) -> bool:
     """Whether an entry is that of Linux nodes, for a role of the template that only EC2 can assume."""
     name = dig(properties, ("PrincipalArn", "Fn::GetAtt", 0))
     role = mapping(dig(template.value, ("Resources", str(name), "Properties")))
-    trusted = [mapping(each).get("Principal") for each in items(dig(role, ("AssumeRolePolicyDocument", "Statement")))]
+    trusted = [mapping(item).get("Principal") for item in items(dig(role, ("AssumeRolePolicyDocument", "Statement")))]
     return (
         properties.get("Type") == "EC2_LINUX"
         and trusted == [{"Service": "ec2.amazonaws.com"}]

@@ -32,8 +32,8 @@ _WEEK_HOURS, _QUARTER_HOURS = 7 * 24, 90 * 24
 
 
 def _count_hours(node: Node) -> int:
-    found = re.match(r"([0-9]{1,9})h", node.text)
-    return int(found[1]) if found else 0
+    match = re.match(r"([0-9]{1,9})h", node.text)
+    return int(match[1]) if match else 0
 
 
 @rule(
@@ -68,7 +68,7 @@ def check_karpenter(env: Rendered) -> Iterator[Finding]:
             yield from expect(term["alias"], pinned)
         for disk in node_class["spec.blockDeviceMappings"]:
             yield from require(disk, {"ebs.encrypted": True})
-    classes = [each.name for each in env.bundle.of("EC2NodeClass")]
+    classes = [manifest.name for manifest in env.bundle.of("EC2NodeClass")]
     expiring = Want("at most 2160h", lambda node: node.value is None or 0 < _count_hours(node) <= _QUARTER_HOURS)
     few = Want("1 to 5, or 1% to 34%", lambda node: bool(re.fullmatch(r"[1-5]|([1-9]|[12][0-9]|3[0-4])%", node.text)))
     for pool in env.of("NodePool"):
@@ -102,8 +102,8 @@ def check_storage(env: Rendered) -> Iterator[Finding]:
     }
     for storage_class in env.of("StorageClass"):
         yield from require(storage_class, wanted)
-    classes = one_of(None, *sorted({STORAGE_CLASS, *(each.name for each in env.bundle.of("StorageClass"))}))
-    claims = (each for owner in env.of("StatefulSet") for each in owner["spec.volumeClaimTemplates"])
+    classes = one_of(None, *sorted({STORAGE_CLASS, *(manifest.name for manifest in env.bundle.of("StorageClass"))}))
+    claims = (claim for owner in env.of("StatefulSet") for claim in owner["spec.volumeClaimTemplates"])
     for claim in (*claims, *env.of("PersistentVolumeClaim")):
         yield from expect(claim["spec.storageClassName"], classes)
     if (values := env.values.get("velero")) is None:
@@ -116,7 +116,7 @@ def check_storage(env: Rendered) -> Iterator[Finding]:
         yield from require(location, own)
     schedules = list(values["schedules"].entries())
     yield from expect(values["schedules"], SET)
-    applications = {"*", *summary.injected, *(each.namespace for each in env.bundle.of("ResourceQuota"))}
+    applications = {"*", *summary.injected, *(quota.namespace for quota in env.bundle.of("ResourceQuota"))}
     complete = {
         "schedule": Want("a schedule for each day", _is_daily),
         "disabled": OFF,
@@ -179,5 +179,5 @@ def check_controllers(env: Rendered) -> Iterator[Finding]:
     for name, values in env.values.items():
         for account in (values["serviceAccount.name"], values["serviceAccount.server.name"]):
             namespace = summary.components[name].namespace
-            own = [each.partition("/")[2] for each in summary.pod_identities if each.startswith(f"{namespace}/")]
+            own = [pods.partition("/")[2] for pods in summary.pod_identities if pods.startswith(f"{namespace}/")]
             yield from expect(account, one_of(*own)) if account and own else ()

@@ -81,7 +81,7 @@ def _read_options(arguments: Node) -> dict[str, tuple[str | None, Node]]:
     """Return the value of each option: `--name=value`, `--name value`, or `true` for `--name` alone."""
     nodes = list(arguments)
     options: dict[str, tuple[str | None, Node]] = {}
-    for node, following in zip(nodes, [*(each.text for each in nodes[1:]), "--"], strict=False):
+    for node, following in zip(nodes, [*(argument.text for argument in nodes[1:]), "--"], strict=False):
         if node.text.startswith("--"):
             name, equals, value = node.text[2:].partition("=")
             options[name] = (value if equals else "true" if following.startswith("--") else following, node)
@@ -115,16 +115,16 @@ def _check_values(values: Node, summary: Summary) -> Iterator[Finding]:
         yield from expect(settings.child("admin.enabled"), one_of(False, "false"))  # noqa: FBT003 - a value
     for key in ("users.anonymous.enabled", "exec.enabled", "statusbadge.enabled"):
         yield from expect(settings.child(key), off)
-    for each in settings.entries():
-        if each.key.startswith(("accounts.", "kustomize.buildOptions", "resource.customizations.ignoreDifferences")):
-            yield from expect(each, EMPTY)
+    for setting in settings.entries():
+        if setting.key.startswith(("accounts.", "kustomize.buildOptions", "resource.customizations.ignoreDifferences")):
+            yield from expect(setting, EMPTY)
     for key in ("application.namespaces", "applicationsetcontroller.namespaces"):
         yield from expect(values["configs.params"].child(key), EMPTY)
     rights = values["configs.rbac"]
     yield from expect(rights.child("policy.default"), one_of(None, "", "role:readonly"))
-    for each in rights.entries():
-        if re.search(r"(?m)^\s*(g\s*,\s*\*|p\s*,\s*(\*|role:readonly))\s*,", each.text):
-            yield flag(each, "gives rights to all users", "name a group")
+    for setting in rights.entries():
+        if re.search(r"(?m)^\s*(g\s*,\s*\*|p\s*,\s*(\*|role:readonly))\s*,", setting.text):
+            yield flag(setting, "gives rights to all users", "name a group")
     wanted = {
         "crds.keep": NOT_OFF,
         "configs.clusterCredentials": EMPTY,

@@ -55,7 +55,7 @@ def check_agent(env: Rendered) -> Iterator[Finding]:
         "features.orchestratorExplorer.scrubContainers": NOT_OFF,
         "features.remoteConfiguration.enabled": False,
         "override.nodeAgent.tolerations": Want(
-            "a list with `operator: Exists`", lambda node: {"operator": "Exists"} in [each.value for each in node]
+            "a list with `operator: Exists`", lambda node: {"operator": "Exists"} in [item.value for item in node]
         ),
         "override.nodeAgent.disabled": OFF,
         "override.nodeAgent.nodeSelector": EMPTY,
@@ -66,10 +66,10 @@ def check_agent(env: Rendered) -> Iterator[Finding]:
         yield from require(agent["spec"], wanted)
         yield from require(agent["spec.features.admissionController"], allow_unset(fixed_settings.DATADOG_WEBHOOK))
         credentials = agent["spec.global.credentials"]
-        for each in {each.key: each for each in (credentials["apiKey"], *credentials.entries())}.values():
-            if not each.text.startswith(prefix):
+        for credential in {node.key: node for node in (credentials["apiKey"], *credentials.entries())}.values():
+            if not credential.text.startswith(prefix):
                 # The value may be a key, so it is not shown.
-                yield flag(each, "is no reference to this environment's secrets in Vault", f"write {prefix}…]")
+                yield flag(credential, "is no reference to this environment's secrets in Vault", f"write {prefix}…]")
         for name, _, node in list_options(list(agent.walk())):
             if name.startswith("dd") and name.endswith(("url", "site", "endpoints", "proxyhttp", "proxyhttps")):
                 yield from expect(node, EMPTY)

@@ -85,14 +85,14 @@ def _check_hub_service(annotations: Node, ranges: Node, summary: Summary) -> Ite
     yield from expect(
         annotations.child(f"{_NLB}security-groups"), one_of(*(f"{summary.stack}-{port}" for port in HUB_PORTS))
     )
-    for each in ranges:
-        if each.text.endswith(tuple(f"/{bits}" for bits in range(16))):
-            yield flag(each, "is wider than an environment", "restore the networks of the environments")
+    for cidr in ranges:
+        if cidr.text.endswith(tuple(f"/{bits}" for bits in range(16))):
+            yield flag(cidr, "is wider than an environment", "restore the networks of the environments")
 
 
 def _check_ingress(ingress: Node, summary: Summary) -> Iterator[Finding]:
-    hosts, annotations = [each["host"] for each in ingress["spec.rules"]], ingress["metadata.annotations"]
-    public = bool(hosts) and all(each.text in summary.public_hosts for each in hosts)
+    hosts, annotations = [entry["host"] for entry in ingress["spec.rules"]], ingress["metadata.annotations"]
+    public = bool(hosts) and all(host.text in summary.public_hosts for host in hosts)
     in_zone = Want(f"in {summary.dns_zone}", lambda node: f".{node.text}".endswith(f".{summary.dns_zone}"))
     modern = Want(
         "a policy for TLS 1.2 or 1.3",
@@ -133,7 +133,7 @@ def check_webhooks(env: Rendered) -> Iterator[Finding]:
     """Follow each webhook through the egress of the control plane, the ingress of the nodes and the policies."""
     summary = env.summary
     rules = list(list_group_rules(env.template, env)) if env.template else None
-    peers = [DeclaredPeer(each.name, each.pods.namespace, each.pods.labels) for each in summary.webhooks]
+    peers = [DeclaredPeer(hook.name, hook.pods.namespace, hook.pods.labels) for hook in summary.webhooks]
     source = DeclaredPeer(f"{_CONTROL_PLANE} subnets", networks=summary.addresses.control_plane)
     graph = Graph(read_world(env.bundle, Declared((source, *peers)))[0])
     ends = graph.world.endpoints
@@ -142,7 +142,7 @@ def check_webhooks(env: Rendered) -> Iterator[Finding]:
         blocked = [
             f"the {side[1]} of the security group `{side[0]}`"
             for side in sorted(sides)
-            if not any(each.allows(*side, webhook.port) for each in rules or ())
+            if not any(group_rule.allows(*side, webhook.port) for group_rule in rules or ())
         ]
         port = Ports.of([("TCP", webhook.port, webhook.port)])
         pairs = [
@@ -158,7 +158,7 @@ def check_webhooks(env: Rendered) -> Iterator[Finding]:
     for name, (path, default) in _PORT_VALUES.items():
         if name in env.values:
             ports = {
-                each.port for each in summary.webhooks if each.pods.namespace == summary.components[name].namespace
+                hook.port for hook in summary.webhooks if hook.pods.namespace == summary.components[name].namespace
             }
             unset = [None] if default in ports else []
             yield from expect(env.values[name][path], one_of(*sorted(ports), *unset))

@@ -40,16 +40,16 @@ def check_projects(env: Rendered) -> Iterator[Finding]:
     for project in env.of("AppProject"):
         name, spec = project["metadata.name"].text, project["spec"]
         own = name.removeprefix(f"{summary.name}-") if name.startswith(f"{summary.name}-") else ""
-        for node in (each for key in _LISTS for each in spec[key].walk()):
+        for node in (item for key in _LISTS for item in spec[key].walk()):
             if re.search(r"[*?!\[{]", node.text):
                 yield flag(node, f"is the pattern `{node.text}`", "list what is needed")
         yield from require(spec, {"sourceNamespaces": EMPTY, "roles": EMPTY})
         if not own and name not in {ROOT, PROJECTS}:
             yield from require(spec, dict.fromkeys(_LISTS, EMPTY))
             continue
-        for each in spec["sourceRepos"]:
+        for repo in spec["sourceRepos"]:
             yield from expect(
-                each, Want("a declared repository", lambda node: node.text in {summary.repository, *charts})
+                repo, Want("a declared repository", lambda node: node.text in {summary.repository, *charts})
             )
         namespaces = {*summary.namespaces, "default", "kube-system"} if own == PLATFORM else {own or NAMESPACE}
         cluster = IN_CLUSTER if summary.is_hub else summary.name
@@ -58,7 +58,7 @@ def check_projects(env: Rendered) -> Iterator[Finding]:
             if destination["namespace"].text not in namespaces:
                 yield flag(destination["namespace"], "is not a namespace of this project", "remove it")
         yield from _check_kinds(spec, own)
-        windows = [each for each in spec["syncWindows"] if each["applications"] and each["duration"]]
+        windows = [window for window in spec["syncWindows"] if window["applications"] and window["duration"]]
         if own and len(windows) != summary.sync_windows:
             yield flag(spec["syncWindows"], f"has {len(windows)} of the spec's {summary.sync_windows}", "restore them")
 
@@ -68,18 +68,18 @@ def _check_kinds(spec: Node, own: str) -> Iterator[Finding]:
     yield from expect(spec["namespaceResourceWhitelist"], SET)
     if own != PLATFORM:
         yield from expect(spec["clusterResourceWhitelist"], EMPTY)
-        for each in spec["namespaceResourceWhitelist"]:
-            kind = f"{each['group'].text}/{each['kind'].text}"
+        for entry in spec["namespaceResourceWhitelist"]:
+            kind = f"{entry['group'].text}/{entry['kind'].text}"
             if not (kind in APPLICATION_KINDS if own else kind.startswith("argoproj.io/")):
-                yield flag(each, f"permits {each['kind'].text}", "remove it")
+                yield flag(entry, f"permits {entry['kind'].text}", "remove it")
 
 
 def _list_applications(env: Rendered) -> Iterator[Node]:
     """Yield the spec of each Application, and of each template of one."""
-    for each in env.of("Application"):
-        yield each["spec"]
-    for each in env.of("ApplicationSet"):
-        yield each["spec.template.spec"]
+    for application in env.of("Application"):
+        yield application["spec"]
+    for application in env.of("ApplicationSet"):
+        yield application["spec.template.spec"]
 
 
 def _read_descriptions(env: Rendered) -> Iterator[tuple[Node, str, Part]]:
@@ -100,8 +100,8 @@ def check_sources(env: Rendered) -> Iterator[Finding]:
     summary = env.summary
     if summary.production and not summary.is_hub and not summary.is_pinned:
         yield flag(env.declared["revision"], "is a branch, but this is production", "pin a tag or a commit")
-    for each in env.of("Application"):
-        name, spec = each["metadata.name"].text, each["spec"]
+    for manifest in env.of("Application"):
+        name, spec = manifest["metadata.name"].text, manifest["spec"]
         target, component = (summary.hub, ROOT) if name == ROOT else (name.removesuffix(f"-{PROJECTS}"), PROJECTS)
         revisions = [summary.revisions.get(target)]
         if name == ROOT:
@@ -110,8 +110,8 @@ def check_sources(env: Rendered) -> Iterator[Finding]:
         yield from _compare(spec["source"], source | {"targetRevision": one_of(*revisions)})
         destination = {"name": IN_CLUSTER, "namespace": NAMESPACE}
         yield from require(spec, {"project": component, "destination": destination, "sources": EMPTY})
-    for each in env.of("ApplicationSet"):
-        yield from _check_set(each, summary)
+    for manifest in env.of("ApplicationSet"):
+        yield from _check_set(manifest, summary)
     for description, name, part in _read_descriptions(env):
         wanted = {"component": name, "namespace": part.namespace or "default"}
         yield from require(description, wanted)
@@ -191,10 +191,10 @@ def check_healing(env: Rendered) -> Iterator[Finding]:
         for option in spec["syncPolicy.syncOptions"]:
             if option.text in {"Validate=false", "Replace=true", "Force=true", "CreateNamespace=true", "Prune=false"}:
                 yield flag(option, f"is `{option.text}`", "remove it")
-    for each in env.of("ApplicationSet"):
-        yield from require(each["spec.syncPolicy"], fixed_settings.APPLICATION_SET_SYNC)
+    for application_set in env.of("ApplicationSet"):
+        yield from require(application_set["spec.syncPolicy"], fixed_settings.APPLICATION_SET_SYNC)
         settings = {"strategy.type": one_of(None, "AllAtOnce"), "ignoreApplicationDifferences": EMPTY}
-        yield from require(each["spec"], settings)
+        yield from require(application_set["spec"], settings)
     for description, _, _ in _read_descriptions(env):
         for ignored in description["ignoreDifferences"]:
             paths = ignored["jqPathExpressions"].texts

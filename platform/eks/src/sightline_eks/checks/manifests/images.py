@@ -62,7 +62,7 @@ def check_locked(env: Rendered) -> Iterator[Finding]:
     for use in _list_uses(env):
         name = f"{use.repository}:{use.tag}"
         if not use.tag and use.digest:
-            name = next((each for each in locked if each.startswith(name) and locked[each] == use.digest), name)
+            name = next((key for key in locked if key.startswith(name) and locked[key] == use.digest), name)
         used.add(name)
         if name not in locked:
             yield flag(use.node, f"is {name.strip(':')}, which is not in the lock file", "restore the image")
@@ -82,7 +82,7 @@ def check_locked(env: Rendered) -> Iterator[Finding]:
 
 def _list_uses(env: Rendered) -> Iterator[Use]:
     local = (values for name, values in env.values.items() if env.summary.components[name].local)
-    for node in (*env.everything, *(each for values in local for each in values.entries())):
+    for node in (*env.everything, *(entry for values in local for entry in values.entries())):
         if not node.key.endswith(("image", "Image")):
             continue
         if node.text:

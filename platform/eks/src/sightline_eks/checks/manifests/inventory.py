@@ -55,14 +55,14 @@ def check_suppressions(env: Rendered) -> Iterator[Finding]:
     """Report those of cfn-lint, checkov and `sightline kube`."""
     fix = "remove it, and fix what it hides"
     for owner in (env.template.root, *env.template.resources) if env.template else ():
-        for each in owner["Metadata"].entries():
-            if each.key.lower() in {"cfn-lint", "checkov", "bridgecrew", "cortex"}:
-                yield flag(each, "suppresses findings", fix)
+        for entry in owner["Metadata"].entries():
+            if entry.key.lower() in {"cfn-lint", "checkov", "bridgecrew", "cortex"}:
+                yield flag(entry, "suppresses findings", fix)
     for manifest in env.bundle.manifests:
-        for each in Node.of_object(manifest)["metadata.annotations"].entries():
-            ours = each.key.startswith(PREFIX) and each.key.removeprefix(PREFIX) not in _SUPPRESSIBLE
-            if ours or any(name in each.key for name in CHECKOV_ANNOTATIONS):
-                yield flag(each, "suppresses findings", fix)
+        for entry in Node.of_object(manifest)["metadata.annotations"].entries():
+            ours = entry.key.startswith(PREFIX) and entry.key.removeprefix(PREFIX) not in _SUPPRESSIBLE
+            if ours or any(name in entry.key for name in CHECKOV_ANNOTATIONS):
+                yield flag(entry, "suppresses findings", fix)
 
 
 @rule(
@@ -76,16 +76,16 @@ def check_objects(env: Rendered) -> Iterator[Finding]:
     """Compare the objects with those in `environment.json`."""
     parts = env.summary.components
     for name, part in parts.items():
-        found = {name_object(each) for each in env.objects.get(name, ())}
-        for index, declared in enumerate(part.objects if found else ()):
-            if declared not in found:
+        present = {name_object(manifest) for manifest in env.objects.get(name, ())}
+        for index, declared in enumerate(part.objects if present else ()):
+            if declared not in present:
                 place = env.declared.child("components", name, "objects", index).span
                 yield Finding(f"{name} lacks {declared.replace('//', '/')}", place, help="run `sightline eks render`")
     for name, objects in env.objects.items():
         declared_objects = parts[name].objects if name in parts else ()
-        for each in objects:
-            if name_object(each) not in declared_objects:
-                yield from _check_added(each, env.summary.namespaces)
+        for manifest in objects:
+            if name_object(manifest) not in declared_objects:
+                yield from _check_added(manifest, env.summary.namespaces)
 
 
 def _check_added(manifest: Manifest, namespaces: Mapping[str, str]) -> Iterator[Finding]:

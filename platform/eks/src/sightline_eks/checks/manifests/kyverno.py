@@ -32,9 +32,9 @@ def check_admission(env: Rendered) -> Iterator[Finding]:
     """Compare the policies with their digests in `environment.json`, and check the values of Kyverno."""
     if (declared := env.summary.signing) is None:
         return
-    for each in env.bundle.manifests:
-        node = Node.of_object(each)
-        if name_object(each) in declared.policies and declared.policies[name_object(each)] != hash_policy(node.value):
+    for manifest in env.bundle.manifests:
+        node = Node.of_object(manifest)
+        if name_object(manifest) in declared.policies and declared.policies[name_object(manifest)] != hash_policy(node.value):
             yield flag(node["spec"], "is not what the signing policy gives", "change the policy, and render again")
     wanted = {
         "config.create": NOT_OFF,

@@ -62,8 +62,8 @@ def check_injector(env: Rendered) -> Iterator[Finding]:
     if (values := env.values.get("vault-injector")) is not None:
         yield from require(values, wanted)
         yield from require(values["injector.webhook"], fixed_settings.INJECTOR_WEBHOOK)
-        for each in values["injector.extraEnvironmentVars"].entries():
-            yield from expect(each, EMPTY) if "CACERT" not in each.key else ()
+        for variable in values["injector.extraEnvironmentVars"].entries():
+            yield from expect(variable, EMPTY) if "CACERT" not in variable.key else ()
 
 
 @rule(
@@ -79,11 +79,11 @@ def check_annotations(env: Rendered) -> Iterator[Finding]:
     for template in templates(env.bundle):
         pod = find_pod(template)
         annotations = pod["metadata.annotations"]
-        own = [each for each in annotations.entries() if each.key.startswith(ANNOTATION_PREFIX)]
+        own = [entry for entry in annotations.entries() if entry.key.startswith(ANNOTATION_PREFIX)]
         tokens = [
-            (volume, each["serviceAccountToken"])
+            (volume, source["serviceAccountToken"])
             for volume in pod["spec.volumes"]
-            for each in volume["projected.sources"]
+            for source in volume["projected.sources"]
         ]
         if not own and not (template.namespace in summary.injected and tokens):
             continue
@@ -102,8 +102,8 @@ def check_annotations(env: Rendered) -> Iterator[Finding]:
                 if token
                 else ()
             )
-        for each in own:
-            yield from _check_annotation(each, summary)
+        for annotation in own:
+            yield from _check_annotation(annotation, summary)
 
 
 def _check_annotation(annotation: Node, summary: Summary) -> Iterator[Finding]:
@@ -125,7 +125,7 @@ def _check_annotation(annotation: Node, summary: Summary) -> Iterator[Finding]:
 )
 def check_certificates(env: Rendered) -> Iterator[Finding]:
     """Check cert-manager's Certificates."""
-    declared = {each for part in env.summary.components.values() for each in part.objects}
+    declared = {name for part in env.summary.components.values() for name in part.objects}
     for certificate in env.of("Certificate"):
         spec, name = certificate["spec"], certificate["metadata.name"].text
         bits = 2048 if spec["privateKey.algorithm"].text in {"", "RSA"} else 256

@@ -40,7 +40,7 @@ def find_pod(pod: PodTemplate) -> Node:
 
 def _list_application_pods(env: Rendered) -> Iterator[PodTemplate]:
     """Yield the pods of the namespaces that have a quota or secrets from the injector."""
-    namespaces = {*env.summary.injected, *(each.namespace for each in env.bundle.of("ResourceQuota"))}
+    namespaces = {*env.summary.injected, *(quota.namespace for quota in env.bundle.of("ResourceQuota"))}
     return (pod for pod in templates(env.bundle) if pod.namespace in namespaces)
 
 
@@ -60,11 +60,11 @@ def check_availability(env: Rendered) -> Iterator[Finding]:
     for pod in _list_application_pods(env):
         spec, owner = find_pod(pod)["spec"], Node.of_object(pod.owner)
         yield from require(spec, {"nodeName": EMPTY})
-        system = [each for each in spec["tolerations"] if each["key"].text in {"", SYSTEM_TOLERATION["key"]}]
-        system += [each for each in spec["nodeSelector"].entries() if SYSTEM_NODES.get(each.key) == each.text]
-        system += [each for each in spec["priorityClassName"] if each.text.startswith("system-")]
-        for each in system:
-            yield flag(each, "competes with the platform's pods", "remove it")
+        system = [node for node in spec["tolerations"] if node["key"].text in {"", SYSTEM_TOLERATION["key"]}]
+        system += [node for node in spec["nodeSelector"].entries() if SYSTEM_NODES.get(node.key) == node.text]
+        system += [node for node in spec["priorityClassName"] if node.text.startswith("system-")]
+        for setting in system:
+            yield flag(setting, "competes with the platform's pods", "remove it")
         if pod.owner.kind == "Deployment" and next(pod.ports(), None):
             yield from expect(owner["spec.replicas"], between(2))
             budgets = env.bundle.in_namespace("PodDisruptionBudget", pod.namespace)

@@ -56,7 +56,7 @@ class Rendered:
     @cached_property
     def bundle(self) -> Bundle:
         """The objects of all components."""
-        return Bundle(tuple(each for objects in self.objects.values() for each in objects))
+        return Bundle(tuple(manifest for objects in self.objects.values() for manifest in objects))
 
     @property
     def sources(self) -> dict[str, str]:
@@ -65,7 +65,7 @@ class Rendered:
 
     def of(self, *kinds: str) -> list[Node]:
         """Return the objects of some kinds."""
-        return [Node.of_object(each) for each in self.bundle.of(*kinds)]
+        return [Node.of_object(manifest) for manifest in self.bundle.of(*kinds)]
 
     @cached_property
     def settings(self) -> list[Node]:
@@ -106,8 +106,8 @@ def read_rendered(files: Files, kubectl: str | None, helm: str | None) -> tuple[
     folders = {PurePosixPath(path).parts[2] for path in files.below(f"{files.name}/kubernetes")}
     for name in sorted(folders):
         folder = f"{files.name}/kubernetes/{name}"
-        if name in summary.components and (found := _read_document(files, f"{folder}/values.yaml", findings)):
-            values[name] = Node.of(f"the values of {name}", found)
+        if name in summary.components and (parsed := _read_document(files, f"{folder}/values.yaml", findings)):
+            values[name] = Node.of(f"the values of {name}", parsed)
         _read_document(files, f"{folder}/{DESCRIPTION}", findings)
         objects[name] = tuple(_read_objects(files, f"{folder}/manifests", kubectl, findings))
         if helm and name in values and summary.components[name].local:
@@ -126,34 +126,34 @@ def read_rendered(files: Files, kubectl: str | None, helm: str | None) -> tuple[
 def _read_document(files: Files, path: str, findings: list[Diagnostic]) -> Located | None:
     if path not in files.texts:
         return None
-    document, found = parse_document(files.texts[path], files.locate(path))
-    findings += found
+    document, parse_findings = parse_document(files.texts[path], files.locate(path))
+    findings += parse_findings
     return document
 
 
 def _read_summary(document: Located, name: str, findings: list[Diagnostic]) -> Summary | None:
     # The file also has fields for other commands.
     wanted = {key: value for key, value in document.value.items() if key in {"version", *field_names(Summary)}}
-    found: list[Diagnostic] = []
-    spec = read_spec(Summary, document.changed(wanted, ()), found, Codes(BROKEN), version=SUMMARY_VERSION)
+    own_findings: list[Diagnostic] = []
+    spec = read_spec(Summary, document.changed(wanted, ()), own_findings, Codes(BROKEN), version=SUMMARY_VERSION)
     if spec and (spec.value.name != name or not {name, spec.value.hub} <= spec.value.networks.keys()):
-        found.append(report(BROKEN, f"this is not the summary of `{name}`", document.span_of(("name",))))
+        own_findings.append(report(BROKEN, f"this is not the summary of `{name}`", document.span_of(("name",))))
     for other, network in spec.value.networks.items() if spec else ():
         if not 16 <= network.prefixlen <= 20:
-            found.append(report(BROKEN, f"{network} is no network of a VPC", document.span_of(("networks", other))))
-    findings += found
-    return None if spec is None or has_errors(found) else spec.value
+            own_findings.append(report(BROKEN, f"{network} is no network of a VPC", document.span_of(("networks", other))))
+    findings += own_findings
+    return None if spec is None or has_errors(own_findings) else spec.value
 
 
 def _compare_files(files: Files, summary: Summary, declared: Node) -> Iterator[Diagnostic]:
     """Report missing files at the entry of their component, and files that no component has."""
     own = files.name
     expected = {path: declared.child(DIGESTS, path) for path in summary.digests or ()}
-    expected |= {f"{own}/{each}": declared["name"] for each in (SUMMARY, TEMPLATE, FLOWS)}
+    expected |= {f"{own}/{file}": declared["name"] for file in (SUMMARY, TEMPLATE, FLOWS)}
     for name, part in summary.components.items():
         paths = ["values.yaml"] if part.chart else []
         paths += [f"manifests/{manifest}" for manifest in part.manifests]
-        paths = [*(f"{own}/kubernetes/{name}/{each}" for each in paths), *part.files]
+        paths = [*(f"{own}/kubernetes/{name}/{file}" for file in paths), *part.files]
         expected |= dict.fromkeys(paths, declared.child("components", name))
     for path in sorted(expected.keys() - files.texts.keys() - files.unreadable.keys()):
         yield report(BROKEN, f"{files.locate(path)} is missing", expected[path].span)
@@ -173,8 +173,8 @@ def _read_objects(files: Files, folder: str, kubectl: str | None, findings: list
     if f"{folder}/{KUSTOMIZATION}" not in files.texts:
         for path, text in files.below(folder).items():
             if PurePosixPath(path).suffix.lower() in YAML_AND_JSON:
-                objects, found = parse_objects(text, files.locate(path))
-                findings += found
+                objects, parse_findings = parse_objects(text, files.locate(path))
+                findings += parse_findings
                 yield from objects
         return
     sources = collect_sources(files, folder, Sources())

@@ -56,9 +56,9 @@ def is_environment(folder: Path) -> bool:
 
 def find_environments(root: Path) -> dict[str, Path]:
     """Return the environments of a rendered folder by name, also those that were written and are gone."""
-    written = [str(each) for each in items(dig(_peek(root / MANIFEST), ("files",)))]
-    names = {each.partition("/")[0] for each in written if each.partition("/")[2] == SUMMARY} - {"", ".."}
-    names |= {each.name for each in root.glob("*") if not each.name.startswith(".") and is_environment(each)}
+    written = [str(path) for path in items(dig(_peek(root / MANIFEST), ("files",)))]
+    names = {path.partition("/")[0] for path in written if path.partition("/")[2] == SUMMARY} - {"", ".."}
+    names |= {path.name for path in root.glob("*") if not path.name.startswith(".") and is_environment(path)}
     return {name: root / name for name in sorted(names)}
 
 
@@ -72,7 +72,7 @@ def read_files(folder: Path, name: str) -> Files:
     """Read all files of an environment's folder, and of the folders that its components share with others."""
     parts = mapping(dig(_peek(folder / SUMMARY), ("components",))).values()
     shared = {str(path).partition("/")[0] for part in parts for path in items(dig(part, ("files",)))}
-    folders = {each: _find_parent(folder) / each for each in sorted(shared - {"", ".", ".."})} | {name: folder}
+    folders = {top: _find_parent(folder) / top for top in sorted(shared - {"", ".", ".."})} | {name: folder}
     texts, unreadable = {}, {}
     for first, place in folders.items():
         for file in _list_files(place):

@@ -73,8 +73,8 @@ class Node:
     def walk(self) -> Iterator[Node]:
         """Yield this node and all below it."""
         yield self
-        for each in self if isinstance(self.value, list) else self.entries():
-            yield from each.walk()
+        for child in self if isinstance(self.value, list) else self.entries():
+            yield from child.walk()
 
     @property
     def key(self) -> str:
@@ -91,7 +91,7 @@ class Node:
     @property
     def texts(self) -> list[str]:
         """The items as strings."""
-        return [each.text for each in self]
+        return [item.text for item in self]
 
     @property
     def number(self) -> int | None:

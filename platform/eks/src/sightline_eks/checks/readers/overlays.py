@@ -40,33 +40,33 @@ class Sources:
     findings: list[Diagnostic] = field(default_factory=list)
 
 
-def collect_sources(files: Files, folder: str, found: Sources) -> Sources:
+def collect_sources(files: Files, folder: str, sources: Sources) -> Sources:
     """Add a kustomization and all that it names. Anything outside of the files is a finding, and is never fetched."""
     path = f"{folder}/{KUSTOMIZATION}"
-    found.texts[path] = files.texts[path]
+    sources.texts[path] = files.texts[path]
     document, findings = parse_document(files.texts[path], files.locate(path))
-    found.findings += findings
+    sources.findings += findings
     if document is None:
-        return found
+        return sources
     root = Node.of("the kustomization", document)
-    generated = [each[key] for each in root["configMapGenerator"] for key in ("files", "envs", "env") if each[key]]
-    for each in (*(each for each in root.entries() if each.key not in _FIELDS), *generated):
-        found.findings.append(report(BROKEN, f"{each} cannot be checked", each.span, "remove it"))
-    named = [(resource, found.objects) for resource in root["resources"]]
-    for each, into in (*named, *((patch["path"], found.patches) for patch in root["patches"] if patch["path"])):
-        target = posixpath.normpath(posixpath.join(folder, each.text))
-        if f"{target}/{KUSTOMIZATION}" in files.texts.keys() - found.texts.keys():
-            collect_sources(files, target, found)
+    generated = [item[key] for item in root["configMapGenerator"] for key in ("files", "envs", "env") if item[key]]
+    for node in (*(entry for entry in root.entries() if entry.key not in _FIELDS), *generated):
+        sources.findings.append(report(BROKEN, f"{node} cannot be checked", node.span, "remove it"))
+    named = [(resource, sources.objects) for resource in root["resources"]]
+    for node, into in (*named, *((patch["path"], sources.patches) for patch in root["patches"] if patch["path"])):
+        target = posixpath.normpath(posixpath.join(folder, node.text))
+        if f"{target}/{KUSTOMIZATION}" in files.texts.keys() - sources.texts.keys():
+            collect_sources(files, target, sources)
         elif target in files.texts:
-            found.texts[target] = files.texts[target]
+            sources.texts[target] = files.texts[target]
             objects, findings = parse_objects(files.texts[target], files.locate(target))
             into.extend(objects)
             # A patch may also be a list of operations.
-            found.findings += findings if into is found.objects else ()
+            sources.findings += findings if into is sources.objects else ()
         else:
-            found.findings.append(report(BROKEN, f"`{each.text}` is no file or base of the rendered folder", each.span))
-    found.kustomizations.append(root)
-    return found
+            sources.findings.append(report(BROKEN, f"`{node.text}` is no file or base of the rendered folder", node.span))
+    sources.kustomizations.append(root)
+    return sources
 
 
 def build_overlay(sources: Sources, folder: str, kubectl: str) -> list[Manifest]:
@@ -76,7 +76,7 @@ def build_overlay(sources: Sources, folder: str, kubectl: str) -> list[Manifest]
         ToolError: It cannot build them.
     """
     objects, _ = parse_objects(_run_kustomize(kubectl, folder, tuple(sources.texts.items())), "<kustomize>")
-    return [place_object(each.get(), sources) for each in objects]
+    return [place_object(manifest.get(), sources) for manifest in objects]
 
 
 @lru_cache(maxsize=16)
@@ -92,7 +92,7 @@ def place_object(value: dict[str, Any], sources: Sources) -> Manifest:
     """Return a built object whose values have the places of the files that set them."""
     kind, name = value["kind"], str(value["metadata"].get("name"))
     origins = [
-        Node.of_object(each) for each in (*sources.objects, *sources.patches) if (each.kind, each.name) == (kind, name)
+        Node.of_object(item) for item in (*sources.objects, *sources.patches) if (item.kind, item.name) == (kind, name)
     ]
     overlay = sources.kustomizations[-1]
     values: dict[Path, Span] = {}
@@ -106,8 +106,8 @@ def place_object(value: dict[str, Any], sources: Sources) -> Manifest:
         values[path], keys[path] = origin.document.span_of(where), origin.document.key_span(where)
         steps = part.items() if isinstance(part, dict) else enumerate(part) if isinstance(part, list) else ()
         for step, inner in steps:
-            found = (_find_counterpart(candidate, step, inner) for candidate in candidates)
-            visit(inner, (*path, step), [each for each in found if each.value is not None])
+            counterparts = (_find_counterpart(candidate, step, inner) for candidate in candidates)
+            visit(inner, (*path, step), [node for node in counterparts if node.value is not None])
 
     visit(value, (), origins)
     span = values.get((), overlay["resources"].span)
@@ -116,7 +116,7 @@ def place_object(value: dict[str, Any], sources: Sources) -> Manifest:
 
 def _find_counterpart(origin: Node, step: str | int, value: Any) -> Node:
     if isinstance(step, int) and isinstance(value, dict) and "name" in value:
-        return next((each for each in origin if each["name"].value == value["name"]), origin.child(-1))
+        return next((item for item in origin if item["name"].value == value["name"]), origin.child(-1))
     return origin.child(step)
 
 
@@ -139,8 +139,8 @@ def _merge(base: Any, patch: Any) -> Any:
     if isinstance(base, dict) and isinstance(patch, dict):
         merged = base | {key: _merge(base.get(key), value) for key, value in patch.items()}
         return {key: value for key, value in merged.items() if value is not None}
-    if items(base) and items(patch) and all(isinstance(dig(each, ("name",)), str) for each in (*base, *patch)):
-        return list(_merge({each["name"]: each for each in base}, {each["name"]: each for each in patch}).values())
+    if items(base) and items(patch) and all(isinstance(dig(item, ("name",)), str) for item in (*base, *patch)):
+        return list(_merge({item["name"]: item for item in base}, {item["name"]: item for item in patch}).values())
     return patch
 
 

@@ -93,9 +93,9 @@ def check_identity(template: Template, env: Rendered) -> Iterator[Finding]:
     for budget in template.properties("Budgets::Budget"):
         yield from expect(budget["Budget.BudgetLimit.Amount"], env.declared["budget_usd"].number)
     assertions = [
-        each["Assert"].child("Fn::Equals").texts
+        assertion["Assert"].child("Fn::Equals").texts
         for one in template.root["Rules"].entries()
-        for each in one["Assertions"]
+        for assertion in one["Assertions"]
     ]
     if [summary.account] * 2 not in assertions:
         yield flag(template.root["Rules"], f"does not limit the stack to the account {summary.account}", "restore it")

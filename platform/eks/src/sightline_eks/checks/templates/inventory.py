@@ -85,9 +85,9 @@ def check_types(template: Template, _env: Rendered) -> Iterator[Finding]:
         if resource["Type"].text not in _KNOWN:
             yield flag(resource["Type"], f"is `{resource['Type'].text}`", "move it to a stack of its own")
     for name in _SINGLE:
-        found = template.of(name)
-        for resource in found[1:]:
-            yield flag(resource, f"is an AWS::{name} beside {found[0].owner}", "move one to a stack of its own")
+        resources = template.of(name)
+        for resource in resources[1:]:
+            yield flag(resource, f"is an AWS::{name} beside {resources[0].owner}", "move one to a stack of its own")
 
 
 @rule(
@@ -101,14 +101,14 @@ def check_complete(template: Template, env: Rendered) -> Iterator[Finding]:
     summary = env.summary
 
     def list_values(kind: str, *keys: str) -> set[str]:
-        return {"/".join(each[key].text for key in keys) for each in template.properties(kind)}
+        return {"/".join(resource[key].text for key in keys) for resource in template.properties(kind)}
 
     kinds = [*_SINGLE, "EC2::FlowLog", "SQS::QueuePolicy", "Events::Rule"]
     kinds += [] if summary.is_hub else ["EC2::VPCPeeringConnection"]
     kinds += [] if summary.region in WITHOUT_BUDGETS else ["Budgets::Budget"]
     endpoints = {f"com.amazonaws.{summary.region}.{endpoint}/Interface" for endpoint in summary.endpoints}
     endpoints.add(f"com.amazonaws.{summary.region}.s3/Gateway")
-    groups = {each.child("Labels", *SYSTEM_NODES).text for each in template.properties("EKS::Nodegroup")}
+    groups = {group.child("Labels", *SYSTEM_NODES).text for group in template.properties("EKS::Nodegroup")}
     missing = {
         "": [f"AWS::{kind}" for kind in kinds if not template.of(kind)],
         "add-on ": ADDONS - list_values("EKS::Addon", "AddonName"),

@@ -38,7 +38,7 @@ _ZONES = 3
 
 def list_machines(template: Template) -> list[Node]:
     """Return the settings of instances: those of launch templates, and of single instances."""
-    launched = [each["LaunchTemplateData"] for each in template.properties("EC2::LaunchTemplate")]
+    launched = [launch["LaunchTemplateData"] for launch in template.properties("EC2::LaunchTemplate")]
     return [*launched, *template.properties("EC2::Instance")]
 
 
@@ -70,11 +70,11 @@ def check_metadata(template: Template, _env: Rendered) -> Iterator[Finding]:
 )
 def check_closed(template: Template, env: Rendered) -> Iterator[Finding]:
     """Report public addresses, SSH, user data, and subnets that are not for nodes."""
-    private = {str(each) for each in env.summary.addresses.nodes}
+    private = {str(subnet) for subnet in env.summary.addresses.nodes}
 
     def is_private(node: Node) -> bool:
-        subnets = [template.follow(each, "EC2::Subnet") for each in node]
-        return bool(subnets) and all(each and each["CidrBlock"].text in private for each in subnets)
+        subnets = [template.follow(item, "EC2::Subnet") for item in node]
+        return bool(subnets) and all(subnet and subnet["CidrBlock"].text in private for subnet in subnets)
 
     for_nodes = Want("among the subnets for nodes", is_private)
     for machine in list_machines(template):
@@ -108,7 +108,7 @@ def check_capacity(template: Template, env: Rendered) -> Iterator[Finding]:
     """Check sizes, updates, zones, instance types and AMI types; and the zones of the control plane."""
 
     def has_all_zones(node: Node) -> bool:
-        subnets = filter(None, (template.follow(each, "EC2::Subnet") for each in node))
+        subnets = filter(None, (template.follow(item, "EC2::Subnet") for item in node))
         return len({subnet["AvailabilityZone"].text for subnet in subnets}) >= _ZONES
 
     spread = Want("subnets of three zones", has_all_zones)
@@ -133,11 +133,11 @@ def check_capacity(template: Template, env: Rendered) -> Iterator[Finding]:
         yield from require(group, wanted)
         if name.text in SYSTEM_NODES.values():
             yield from expect(group["Taints"], SET)
-        for each in group["InstanceTypes"]:
-            if not _is_instance_type(each.text):
-                yield flag(each, f"is `{each.text}`, which EC2 does not have", "fix it, or update botocore")
+        for instance_type in group["InstanceTypes"]:
+            if not _is_instance_type(instance_type.text):
+                yield flag(instance_type, f"is `{instance_type.text}`, which EC2 does not have", "fix it, or update botocore")
             else:
-                yield from expect(group["AmiType"], find_ami_type(each.text))
+                yield from expect(group["AmiType"], find_ami_type(instance_type.text))
 
 
 def _is_instance_type(name: str) -> bool:

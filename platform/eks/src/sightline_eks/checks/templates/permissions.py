@@ -108,11 +108,11 @@ def _is_wide(action: str, resource: str, *, narrowed: bool) -> bool:
     # The objects of one bucket, and the streams of one log group.
     if re.match(r"(\$\{\w+\.Arn\}|arn:aws:s3:::[a-z0-9.-]+)[/:]", resource):
         return False
-    found = re.fullmatch(r"arn:aws:[a-z0-9]+:[a-z0-9-]*:[0-9]*:([a-z-]+/.*)", resource)
-    if found is None or action.lower() == "iam:passrole":
+    match = re.fullmatch(r"arn:aws:[a-z0-9]+:[a-z0-9-]*:[0-9]*:([a-z-]+/.*)", resource)
+    if match is None or action.lower() == "iam:passrole":
         return True
     return not narrowed and not any(
-        re.fullmatch(actions, action, re.IGNORECASE) and re.fullmatch(resources, found[1])
+        re.fullmatch(actions, action, re.IGNORECASE) and re.fullmatch(resources, match[1])
         for actions, resources in _WITHOUT_TAGS.items()
     )
 
@@ -167,4 +167,4 @@ def _name_user(role: Node) -> str:
     statement = next(iter(role["AssumeRolePolicyDocument.Statement"]), role.child("Statement"))
     bound = read_bindings(statement)
     account = [bound.get(f"aws:requesttag/kubernetes-{key}", []) for key in ("namespace", "service-account")]
-    return "/".join(each for part in account for each in part) or " ".join(statement["Principal.Service"].texts)
+    return "/".join(name for part in account for name in part) or " ".join(statement["Principal.Service"].texts)

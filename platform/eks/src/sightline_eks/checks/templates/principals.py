@@ -39,24 +39,24 @@ _KEY_USE = re.compile(
 def check_principals(template: Template, env: Rendered) -> Iterator[Finding]:
     """Check trust policies and the policies of resources."""
     trusts = [
-        (each, role)
+        (statement, role)
         for role in template.properties("IAM::Role")
-        for each in list_allowing(role["AssumeRolePolicyDocument"])
+        for statement in list_allowing(role["AssumeRolePolicyDocument"])
     ]
     for statement, role in (*trusts, *((grant, None) for grant in list_grants(template))):
         principal = statement["Principal"]
         if statement["NotPrincipal"].value is not None or not list(principal.entries()):
             yield flag(principal, "admits everyone", "name the principals")
-        for each in (each for kind in principal.entries() for each in kind):
-            if each.key == "Service":
-                if not (role and each.text in _OWN_SERVICES) and not _has_own_source(statement, env.summary):
-                    yield flag(each, f"admits {each.text} for any account", "restore the condition on `aws:SourceArn`")
-            elif each.key != "AWS" or not (
-                _may_accept_peering(each, statement, role, env.summary)
+        for member in (item for kind in principal.entries() for item in kind):
+            if member.key == "Service":
+                if not (role and member.text in _OWN_SERVICES) and not _has_own_source(statement, env.summary):
+                    yield flag(member, f"admits {member.text} for any account", "restore the condition on `aws:SourceArn`")
+            elif member.key != "AWS" or not (
+                _may_accept_peering(member, statement, role, env.summary)
                 if role
-                else _may_use(each, statement, template, env.summary)
+                else _may_use(member, statement, template, env.summary)
             ):
-                yield flag(each, f"admits {each.text}", "remove it")
+                yield flag(member, f"admits {member.text}", "remove it")
 
 
 def _has_own_source(statement: Node, summary: Summary) -> bool:
@@ -70,7 +70,7 @@ def _has_own_source(statement: Node, summary: Summary) -> bool:
 
 def _may_accept_peering(principal: Node, statement: Node, role: Node, summary: Summary) -> bool:
     actions = {
-        each.text for policy in role["Policies"] for one in policy["PolicyDocument.Statement"] for each in one["Action"]
+        node.text for policy in role["Policies"] for one in policy["PolicyDocument.Statement"] for node in one["Action"]
     }
     roles = read_bindings(statement).get("aws:principalarn", [])
     return (
@@ -87,12 +87,12 @@ def _may_use(principal: Node, statement: Node, template: Template, summary: Summ
     actions = statement["Action"].texts
     uses = [action for action in actions if _KEY_USE.fullmatch(action)]
     if principal.text in summary.administrators:
-        return all(each.startswith("kms:") for each in actions) and set(uses) <= {"kms:DescribeKey", "kms:ListGrants"}
+        return all(name.startswith("kms:") for name in actions) and set(uses) <= {"kms:DescribeKey", "kms:ListGrants"}
     if principal.text == f"arn:aws:iam::{summary.account}:root":
         return uses == actions and bool(read_bindings(statement).get("kms:viaservice"))
     role = template.follow(principal, "IAM::Role")
     trusted = (
-        {each.text for one in role["AssumeRolePolicyDocument.Statement"] for each in one["Principal.Service"]}
+        {service.text for one in role["AssumeRolePolicyDocument.Statement"] for service in one["Principal.Service"]}
         if role
         else set()
     )
@@ -110,18 +110,18 @@ def check_pod_roles(template: Template, env: Rendered) -> Iterator[Finding]:
     """Match associations, also those of add-ons, with trust policies and with the declared accounts."""
     summary = env.summary
     own = template.properties("EKS::PodIdentityAssociation")
-    of_addons = [each for addon in template.properties("EKS::Addon") for each in addon["PodIdentityAssociations"]]
+    of_addons = [node for addon in template.properties("EKS::Addon") for node in addon["PodIdentityAssociations"]]
     cluster = f"arn:aws:eks:{summary.region}:{summary.account}:cluster/{summary.name}"
-    for each in own:
-        yield from require(each, {"TargetRoleArn": EMPTY, "DisableSessionTags": OFF})
-        if (account := f"{each['Namespace'].text}/{each['ServiceAccount'].text}") not in summary.pod_identities:
-            yield flag(each["ServiceAccount"], f"gives a role to {account}", "declare it in `addons.needs`")
-    users = group_by([*own, *of_addons], lambda each: refers_to(each["RoleArn"]))
-    roles = {each.owner: each for each in template.properties("IAM::Role")}
+    for node in own:
+        yield from require(node, {"TargetRoleArn": EMPTY, "DisableSessionTags": OFF})
+        if (account := f"{node['Namespace'].text}/{node['ServiceAccount'].text}") not in summary.pod_identities:
+            yield flag(node["ServiceAccount"], f"gives a role to {account}", "declare it in `addons.needs`")
+    users = group_by([*own, *of_addons], lambda node: refers_to(node["RoleArn"]))
+    roles = {role.owner: role for role in template.properties("IAM::Role")}
     for name, associations in users.items():
-        for each in associations[name in roles :]:
+        for node in associations[name in roles :]:
             what = "is also the role of another account" if name in roles else "is no role of the stack"
-            yield flag(each["RoleArn"], what, "give each service account a role of its own")
+            yield flag(node["RoleArn"], what, "give each service account a role of its own")
     for name, role in roles.items():
         association = next(iter(users.get(name, ())), None)
         for statement in list_allowing(role["AssumeRolePolicyDocument"]):
@@ -136,7 +136,7 @@ def check_pod_roles(template: Template, env: Rendered) -> Iterator[Finding]:
             ):
                 yield flag(statement, "does not trust just the associated service account", "restore its conditions")
     profiles = template.properties("IAM::InstanceProfile")
-    instances = [each["NodeRole"] for each in template.properties("EKS::Nodegroup")]
-    for each in (*instances, *(one for profile in profiles for one in profile["Roles"])):
-        if refers_to(each) not in roles.keys() - users.keys():
-            yield flag(each, "is no role of the stack for instances", "restore it")
+    instances = [group["NodeRole"] for group in template.properties("EKS::Nodegroup")]
+    for node in (*instances, *(one for profile in profiles for one in profile["Roles"])):
+        if refers_to(node) not in roles.keys() - users.keys():
+            yield flag(node, "is no role of the stack for instances", "restore it")

@@ -32,12 +32,12 @@ def _list_routes(summary: Summary, purpose: str) -> set[tuple[str, str]]:
     for near, far in (link if summary.is_hub else link[::-1] for link in _LINKS):
         for peer in summary.peers if near == purpose else ():
             subnets: tuple[IPv4Network, ...] = getattr(plan_addresses(summary.networks[peer]), far)
-            routes |= {(str(each), _PEERING) for each in collapse_addresses(subnets)}
+            routes |= {(str(network), _PEERING) for network in collapse_addresses(subnets)}
     return routes
 
 
 def _describe(route: Node) -> tuple[str, str]:
-    keys = [each for each in route.entries() if each.value is not None and each.key != "RouteTableId"]
+    keys = [entry for entry in route.entries() if entry.value is not None and entry.key != "RouteTableId"]
     destination = " and ".join(key.text for key in keys if key.key.startswith("Destination"))
     return destination, " and ".join(key.key for key in keys if not key.key.startswith("Destination"))
 
@@ -65,8 +65,8 @@ def check_routes(template: Template, env: Rendered) -> Iterator[Finding]:
         used.add(table.owner)
         routes, wanted = template.pointing_at(table, "EC2::Route", "RouteTableId"), _list_routes(summary, purpose)
         for route in routes:
-            if (found := _describe(route)) not in wanted:
-                message = f"{route.owner} routes from the subnets for {purpose} to {found[0]} by `{found[1]}`"
+            if (actual := _describe(route)) not in wanted:
+                message = f"{route.owner} routes from the subnets for {purpose} to {actual[0]} by `{actual[1]}`"
                 yield Finding(message, route.span, help="remove the route")
         for destination, target in sorted(wanted - set(map(_describe, routes))):
             yield Finding(f"{table.owner} has no route to {destination} by `{target}`", table.span, help="restore it")
@@ -97,7 +97,7 @@ def _check_gateways(template: Template, summary: Summary, purposes: dict[str, st
 def check_targets(template: Template, env: Rendered) -> Iterator[Finding]:
     """Check endpoints, DNS records and event rules."""
     summary = env.summary
-    services = {f"com.amazonaws.{summary.region}.{each}" for each in (*summary.endpoints, "s3")}
+    services = {f"com.amazonaws.{summary.region}.{service}" for service in (*summary.endpoints, "s3")}
     for endpoint in template.properties("EC2::VPCEndpoint"):
         yield from expect(endpoint["ServiceName"], Want("a declared service", lambda node: node.text in services))
         if endpoint["VpcEndpointType"].text == "Interface":
@@ -108,7 +108,7 @@ def check_targets(template: Template, env: Rendered) -> Iterator[Finding]:
         yield from expect(record["Name"], one_of(*hosts))
         yield from require(record, {"ResourceRecords": hosts.get(record["Name"].text), "AliasTarget": EMPTY})
     for zone in template.properties("Route53::HostedZone"):
-        vpcs = [template.follow(each["VPCId"], "EC2::VPC") for each in zone["VPCs"]]
+        vpcs = [template.follow(vpc["VPCId"], "EC2::VPC") for vpc in zone["VPCs"]]
         if zone["Name"].text != summary.dns_zone and not (vpcs and all(vpcs)):
             yield flag(zone["VPCs"], "is not just the stack's VPC", "restore it")
     queue = Want("the stack's queue", lambda node: template.follow(node, "SQS::Queue") is not None)

@@ -68,12 +68,12 @@ def list_group_rules(template: Template, env: Rendered) -> Iterator[GroupRule]:
     for direction in ("ingress", "egress"):
         key = f"SecurityGroup{direction.title()}"
         inline = [
-            (names[group.owner], each) for group in template.properties("EC2::SecurityGroup") for each in group[key]
+            (names[group.owner], node) for group in template.properties("EC2::SecurityGroup") for node in group[key]
         ]
-        apart = [(_name(each["GroupId"], names), each) for each in template.properties(f"EC2::{key}")]
+        apart = [(_name(node["GroupId"], names), node) for node in template.properties(f"EC2::{key}")]
         for group, node in (*inline, *apart):
             peer = (
-                " and ".join(_name(node[each], names) for each in _PEERS if node[each]) or "a prefix list or group name"
+                " and ".join(_name(node[field], names) for field in _PEERS if node[field]) or "a prefix list or group name"
             )
             protocol = _PROTOCOLS.get(node["IpProtocol"].text.lower(), node["IpProtocol"].text.lower())
             first, last = node["FromPort"].text, node["ToPort"].text
@@ -99,15 +99,15 @@ def _name(node: Node, names: dict[str, str]) -> str:
 def check_rules(template: Template, env: Rendered) -> Iterator[Finding]:
     """Report added, widened and dropped rules."""
     rules, declared = list(list_group_rules(template, env)), env.summary.security_group_rules
-    for each in rules:
-        if str(each) not in declared and (each.direction, each.peer) != ("egress", _NOWHERE):
-            way = "from" if each.direction == "ingress" else "to"
-            ports = "all traffic" if each.ports == "all" else f"{each.protocol} {each.ports}"
-            message = f"the security group `{each.group}` allows {ports} {way} {each.peer}, which is not declared"
-            yield Finding(message, each.node.span, help="remove the rule")
-    found = set(map(str, rules))
+    for entry in rules:
+        if str(entry) not in declared and (entry.direction, entry.peer) != ("egress", _NOWHERE):
+            way = "from" if entry.direction == "ingress" else "to"
+            ports = "all traffic" if entry.ports == "all" else f"{entry.protocol} {entry.ports}"
+            message = f"the security group `{entry.group}` allows {ports} {way} {entry.peer}, which is not declared"
+            yield Finding(message, entry.node.span, help="remove the rule")
+    present = set(map(str, rules))
     for index, each_declared in enumerate(declared):
-        if each_declared not in found:
+        if each_declared not in present:
             place = env.declared.child("security_group_rules", index).span
             yield Finding(f"the stack lacks the rule `{each_declared}`", place, help="run `sightline eks render`")
     names = name_groups(template, env)
@@ -129,17 +129,17 @@ def check_members(template: Template, env: Rendered) -> Iterator[Finding]:
     """Check who has which group, also Karpenter's nodes, which find theirs by a tag."""
     names = name_groups(template, env)
     interfaces = [
-        each for each in template.properties("EC2::VPCEndpoint") if each["VpcEndpointType"].text == "Interface"
+        node for node in template.properties("EC2::VPCEndpoint") if node["VpcEndpointType"].text == "Interface"
     ]
     members = {
-        "control-plane": [each["ResourcesVpcConfig"] for each in template.properties("EKS::Cluster")],
-        "nodes": [each["LaunchTemplateData"] for each in template.properties("EC2::LaunchTemplate")],
+        "control-plane": [cluster["ResourcesVpcConfig"] for cluster in template.properties("EKS::Cluster")],
+        "nodes": [launch["LaunchTemplateData"] for launch in template.properties("EC2::LaunchTemplate")],
         "endpoints": interfaces,
         "access-host": template.properties("EC2::Instance"),
     }
     for name, resources in members.items():
         for resource in resources:
-            if [names.get(refers_to(each)) for each in resource["SecurityGroupIds"]] != [name]:
+            if [names.get(refers_to(node)) for node in resource["SecurityGroupIds"]] != [name]:
                 yield flag(resource["SecurityGroupIds"], f"is not just the group `{name}`", "restore it")
             yield from expect(resource["SecurityGroups"], EMPTY)
     for group in template.properties("EC2::SecurityGroup"):

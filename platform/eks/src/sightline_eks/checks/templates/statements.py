@@ -16,12 +16,12 @@ _BINDING = frozenset({"StringEquals", "StringLike", "ArnEquals", "ArnLike"})
 
 def list_allowing(document: Node) -> Iterator[Node]:
     """Yield the statements of a policy that do not deny."""
-    return (each for each in document["Statement"] if each["Effect"].text != "Deny")
+    return (statement for statement in document["Statement"] if statement["Effect"].text != "Deny")
 
 
 def list_permissions(template: Template) -> Iterator[Node]:
     """Yield the allowing statements of the policies of roles."""
-    inline = (each for role in template.properties("IAM::Role") for each in role["Policies"])
+    inline = (policy for role in template.properties("IAM::Role") for policy in role["Policies"])
     for policy in (*inline, *template.properties("IAM::Policy", "IAM::ManagedPolicy", "IAM::RolePolicy")):
         yield from list_allowing(policy["PolicyDocument"])
 

@@ -65,8 +65,8 @@ def check_encrypted(template: Template, _env: Rendered) -> Iterator[Finding]:
 def _check_aliases(template: Template) -> Iterator[Finding]:
     for alias in template.properties("KMS::Alias"):
         # Vault finds the key of its seal by the alias.
-        name, found = alias.owner.removesuffix("Alias") + "Key", template.follow(alias["TargetKeyId"], "KMS::Key")
-        if found is None or found.owner != name:
+        name, key = alias.owner.removesuffix("Alias") + "Key", template.follow(alias["TargetKeyId"], "KMS::Key")
+        if key is None or key.owner != name:
             yield flag(alias["TargetKeyId"], f"is not {name}", "restore it: what that key encrypted needs it")
 
 
@@ -82,20 +82,20 @@ def check_retained(template: Template, env: Rendered) -> Iterator[Finding]:
     for cluster in template.properties("EKS::Cluster"):
         yield from require(cluster, {"DeletionProtection": True})
     zones = [
-        each for each in template.of("Route53::HostedZone") if each["Properties.Name"].text == env.summary.dns_zone
+        zone for zone in template.of("Route53::HostedZone") if zone["Properties.Name"].text == env.summary.dns_zone
     ]
     for resource in (*template.of("KMS::Key", "S3::Bucket", "S3::BucketPolicy", "Logs::LogGroup"), *zones):
         kept = {"DeletionPolicy": one_of("Retain", "RetainExceptOnCreate"), "UpdateReplacePolicy": "Retain"}
         yield from require(resource, kept)
     for key in template.properties("KMS::Key"):
-        denied = (each["Condition.NumericLessThan"].entries() for each in key["KeyPolicy.Statement"])
+        denied = (statement["Condition.NumericLessThan"].entries() for statement in key["KeyPolicy.Statement"])
         # A component may ask for a shorter time, which its policy then names.
         days = max((entry.number or 0 for entries in denied for entry in entries), default=30)
         yield from require(key, {"PendingWindowInDays": unless_unset(between(days))})
     for bucket in template.properties("S3::Bucket"):
         yield from require(bucket, {"VersioningConfiguration.Status": "Enabled"})
-        for each in bucket["LifecycleConfiguration.Rules"]:
-            yield from require(each, {"ExpirationInDays": EMPTY, "ExpirationDate": EMPTY})
+        for lifecycle in bucket["LifecycleConfiguration.Rules"]:
+            yield from require(lifecycle, {"ExpirationInDays": EMPTY, "ExpirationDate": EMPTY})
         backups = bucket["BucketName"].text.startswith((f"{env.summary.stack}-velero-", f"{env.summary.stack}-vault-"))
         if bucket["ObjectLockConfiguration"] or (backups and env.summary.production):
             lock = {"ObjectLockEnabled": True, "ObjectLockConfiguration.Rule.DefaultRetention.Mode": "COMPLIANCE"}
@@ -113,12 +113,12 @@ def check_sealed(template: Template, env: Rendered) -> Iterator[Finding]:
     """Evaluate the policies for requests that they must deny."""
     plain = {"aws:SecureTransport": "false"}
     for bucket in template.properties("S3::Bucket"):
-        wanted = {f"PublicAccessBlockConfiguration.{each}": True for each in _PUBLIC_ACCESS}
+        wanted = {f"PublicAccessBlockConfiguration.{setting}": True for setting in _PUBLIC_ACCESS}
         closed = dict.fromkeys(("AccessControl", "WebsiteConfiguration", "CorsConfiguration"), EMPTY)
         yield from require(bucket, {**wanted, **closed, "BucketName": one_of(*env.summary.buckets)})
         yield from expect(bucket["OwnershipControls.Rules"].child(0, "ObjectOwnership"), "BucketOwnerEnforced")
-        for each in bucket["ReplicationConfiguration.Rules"]:
-            yield from expect(each["Destination.Account"], one_of(None, env.summary.account))
+        for replication in bucket["ReplicationConfiguration.Rules"]:
+            yield from expect(replication["Destination.Account"], one_of(None, env.summary.account))
         arn = f"${{{bucket.owner}.Arn}}"
         requests = {
             "plain HTTP": Request(_OUTSIDER, "s3:ListBucket", arn, plain),

@@ -49,4 +49,4 @@ ACCEPTED = (
 
 def is_accepted(check: str, subject: str) -> bool:
     """Whether a resource or an object, as `TYPE/NAME`, may fail a check."""
-    return any(each.check == check and fnmatchcase(subject, one) for each in ACCEPTED for one in each.subjects)
+    return any(entry.check == check and fnmatchcase(subject, one) for entry in ACCEPTED for one in entry.subjects)

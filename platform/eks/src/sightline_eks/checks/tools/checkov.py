@@ -71,7 +71,7 @@ def _convert(failed: dict[str, Any], root: Node) -> list[Diagnostic]:
         return []
     for key in failed["check_result"].get("evaluated_keys") or ():
         steps = (int(step[1:-1]) if step[1:-1].isdigit() and step[0] == "[" else step for step in key.split("/"))
-        if (found := subject.child(*steps)).value is not None:
-            place = found
+        if (node := subject.child(*steps)).value is not None:
+            place = node
             break
     return [report(CHECKOV, f"{failed['check_id']}: {name} fails “{failed['check_name']}”", place.span)]

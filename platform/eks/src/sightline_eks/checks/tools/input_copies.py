@@ -37,7 +37,7 @@ class Copies(Generic[T]):
 def copy_template(template: Template) -> dict[str, Any]:
     """Return a template without `Metadata`, and without transforms, for which tools would ask AWS."""
     whole = _omit(template.written.value, "Metadata", "Transform")
-    resources = {name: _omit(each, "Metadata") for name, each in mapping(whole.get("Resources")).items()}
+    resources = {name: _omit(resource, "Metadata") for name, resource in mapping(whole.get("Resources")).items()}
     return whole | {"Resources": resources}
 
 
@@ -46,10 +46,10 @@ def copy_object(manifest: Manifest) -> dict[str, Any]:
     metadata = dict(manifest.mapping("metadata"))
     if isinstance(annotations := metadata.get("annotations"), dict):
         metadata["annotations"] = {
-            key: value for key, value in annotations.items() if not any(each in key for each in CHECKOV_ANNOTATIONS)
+            key: value for key, value in annotations.items() if not any(name in key for name in CHECKOV_ANNOTATIONS)
         }
     return {**manifest.mapping(), "apiVersion": manifest.api_version, "kind": manifest.kind, "metadata": metadata}
 
 
 def _omit(value: Any, *keys: str) -> dict[str, Any]:
-    return {key: each for key, each in mapping(value).items() if key not in keys}
+    return {key: item for key, item in mapping(value).items() if key not in keys}

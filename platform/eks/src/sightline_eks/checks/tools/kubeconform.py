@@ -39,8 +39,8 @@ def run_kubeconform(
             why = f"no schemas of Kubernetes {minor}: install kubernetes-validate, or give --schema-location"
             return Outcome("kubeconform", "not run", why)
         copies: Copies[tuple[int, Manifest]] = Copies()
-        objects = [(index, each) for index, env in members for each in env.bundle.manifests]
-        kinds = {(each.api_version, each.kind) for _, each in objects}
+        objects = [(index, manifest) for index, env in members for manifest in env.bundle.manifests]
+        kinds = {(manifest.api_version, manifest.kind) for _, manifest in objects}
         schemas = {kind: crds[kind] for kind in kinds & crds.keys()}
         schemas |= {kind: built_in.build_schema(kind) for kind in kinds & built_in.names.keys()} if built_in else {}
         for index, manifest in objects:
@@ -70,7 +70,7 @@ def _validate(
         for (api, kind), schema in schemas.items()
     }
     command = [program, "-strict", "-verbose", "-ignore-missing-schemas", "-output=json"]
-    command += [f"-kubernetes-version={minor}.0", *(f"-schema-location={each}" for each in (_LOCAL, *locations))]
+    command += [f"-kubernetes-version={minor}.0", *(f"-schema-location={place}" for place in (_LOCAL, *locations))]
     with make_workspace({**files, **written}) as folder:
         done = run_tool([*command, FOLDER], folder)
     try:
@@ -86,7 +86,7 @@ def _validate(
 def _convert(result: Mapping[str, Any], manifest: Manifest) -> Iterator[Diagnostic]:
     if result["status"] in {"statusValid", "statusSkipped"}:
         return
-    for each in result.get("validationErrors") or [{"path": "", "msg": result["msg"]}]:
-        steps = (int(step) if step.isdecimal() else step for step in each["path"].split("/")[1:])
+    for error in result.get("validationErrors") or [{"path": "", "msg": result["msg"]}]:
+        steps = (int(step) if step.isdecimal() else step for step in error["path"].split("/")[1:])
         node = Node.of_object(manifest).child(*steps)
-        yield report(KUBECONFORM, f"{node}: {' '.join(each['msg'].split())}", node.span if node.path else manifest.head)
+        yield report(KUBECONFORM, f"{node}: {' '.join(error['msg'].split())}", node.span if node.path else manifest.head)

@@ -35,13 +35,13 @@ class BuiltIn:
 
     def build_schema(self, kind: Kind) -> dict[str, Any]:
         """Return the schema of a kind with all that it refers to."""
-        found: dict[str, Any] = {}
+        needed: dict[str, Any] = {}
         left = [self.names[kind]]
         while left:
-            if (name := left.pop()) not in found:
-                found[name] = json.loads(self.definitions[name])
+            if (name := left.pop()) not in needed:
+                needed[name] = json.loads(self.definitions[name])
                 left += _REFERENCE.findall(self.definitions[name])
-        return {"$ref": f"#/$defs/{self.names[kind]}", "$defs": found}
+        return {"$ref": f"#/$defs/{self.names[kind]}", "$defs": needed}
 
 
 @cache
@@ -55,11 +55,11 @@ def read_built_in(minor: str) -> BuiltIn | None:
         return None
     definitions = json.loads(re.sub(r'("\$ref": ")[^"#]*#', r"\1#", file.read_text("utf-8")))["$defs"]
     names = {
-        (f"{each['group']}/{each['version']}".removeprefix("/"), each["kind"]): name
+        (f"{kind['group']}/{kind['version']}".removeprefix("/"), kind["kind"]): name
         for name, definition in definitions.items()
-        for each in definition.get("x-kubernetes-group-version-kind", ())
+        for kind in definition.get("x-kubernetes-group-version-kind", ())
     }
-    return BuiltIn({name: json.dumps(each) for name, each in definitions.items()}, names)
+    return BuiltIn({name: json.dumps(definition) for name, definition in definitions.items()}, names)
 
 
 def read_crds(folders: Sequence[Path]) -> dict[Kind, dict[str, Any]]:
@@ -78,7 +78,7 @@ def read_crds(folders: Sequence[Path]) -> dict[Kind, dict[str, Any]]:
             raise SightlineError(
                 "cannot read a CRD", where=file, why=why, help="use `kubectl get crds -o yaml`"
             ) from error
-        for crd in (each for document in documents for each in items(dig(document, ("items",))) or [document]):
+        for crd in (item for document in documents for item in items(dig(document, ("items",))) or [document]):
             for version in items(dig(crd, ("spec", "versions"))):
                 if dig(version, ("served",)) and (schema := mapping(dig(version, ("schema", "openAPIV3Schema")))):
                     api = f"{dig(crd, ('spec', 'group'))}/{version.get('name')}"
@@ -94,11 +94,11 @@ def read_crds(folders: Sequence[Path]) -> dict[Kind, dict[str, Any]]:
 
 def _close(schema: Any) -> dict[str, Any]:
     """Forbid unknown fields, which the API server would drop."""
-    closed = {key: each for key, each in mapping(schema).items() if key not in {"description", "default", "$ref"}}
+    closed = {key: value for key, value in mapping(schema).items() if key not in {"description", "default", "$ref"}}
     for key in ("items", "additionalProperties"):
         if isinstance(closed.get(key), dict):
             closed[key] = _close(closed[key])
     if "properties" in closed:
-        closed["properties"] = {name: _close(each) for name, each in mapping(closed["properties"]).items()}
+        closed["properties"] = {name: _close(field) for name, field in mapping(closed["properties"]).items()}
         closed.setdefault("additionalProperties", bool(closed.get("x-kubernetes-preserve-unknown-fields")))
     return closed

@@ -40,13 +40,13 @@ def check_objects(env: Rendered, today: dt.date) -> Iterator[Diagnostic]:
     # The pods of charts and operators are not in the files.
     hidden = {part.namespace for part in env.summary.components.values() if part.chart and not part.local}
     declared = {name for part in env.summary.components.values() for name in part.objects}
-    for namespace, objects in group_by(env.bundle.manifests, lambda each: each.effective_namespace).items():
-        bundle = Bundle(tuple(each for each in objects if not _is_cluster_address(each)))
+    for namespace, objects in group_by(env.bundle.manifests, lambda item: item.effective_namespace).items():
+        bundle = Bundle(tuple(manifest for manifest in objects if not _is_cluster_address(manifest)))
         left_out = {_UNPINNED, _NO_MATCH} if namespace in hidden else {_UNPINNED}
         yield from _adjust(check_bundle(bundle, today, profile=Profile.PRIVILEGED), left_out)
         level = env.summary.namespaces.get(namespace, "restricted")
         # A namespace's lower level is for the pods of its charts, not for those that someone adds.
-        for is_ours, some in group_by(bundle.manifests, lambda each: name_object(each) in declared).items():
+        for is_ours, some in group_by(bundle.manifests, lambda item: name_object(item) in declared).items():
             profile = Profile(level) if is_ours else Profile.RESTRICTED
             yield from (finding for _, finding in podsecurity.diagnostics(Bundle(tuple(some)), profile))
 
@@ -73,7 +73,7 @@ def check_flows(env: Rendered) -> Iterator[Diagnostic]:
 
 def _condense(findings: Iterable[Diagnostic]) -> Iterator[Diagnostic]:
     """Yield one finding for each place: a widened rule or a missing policy allows hundreds of flows."""
-    for first, *others in group_by(findings, lambda each: (each.code, each.span)).values():
+    for first, *others in group_by(findings, lambda finding: (finding.code, finding.span)).values():
         yield replace(first, message=f"{first.message} (and {len(others)} more)") if others else first
 
 

@@ -65,7 +65,7 @@ _EVERYWHERE = (
         "controller",
         8080,
         # Karpenter 1.0 renamed these.
-        {"extra_metrics": [{f"karpenter_nodepools_{each}": f"nodepool_{each}"} for each in ("usage", "limit")]},
+        {"extra_metrics": [{f"karpenter_nodepools_{name}": f"nodepool_{name}"} for name in ("usage", "limit")]},
     ),
     Check(
         "cert_manager",

@@ -88,7 +88,7 @@ def _watch_workloads(env: Environment, at: str) -> Iterator[RunbookMonitor]:
 
 def _watch_capacity(env: Environment, at: str) -> Iterator[RunbookMonitor]:
     usage, limit = (
-        f"max:karpenter.nodepool_{each}{{{at},resource_type:cpu}} by {{nodepool}}" for each in ("usage", "limit")
+        f"max:karpenter.nodepool_{name}{{{at},resource_type:cpu}} by {{nodepool}}" for name in ("usage", "limit")
     )
     yield RunbookMonitor(
         "karpenter-limit",
@@ -171,7 +171,7 @@ def _watch_agents(at: str) -> Iterator[RunbookMonitor]:
         alert_on_no_data=True,
     )
     desired, ready = (
-        f"max:kubernetes_state.daemonset.{each}{{{at},kube_daemon_set:{AGENTS.name}}}" for each in ("desired", "ready")
+        f"max:kubernetes_state.daemonset.{name}{{{at},kube_daemon_set:{AGENTS.name}}}" for name in ("desired", "ready")
     )
     yield RunbookMonitor(
         "agents-silent",
@@ -182,8 +182,8 @@ def _watch_agents(at: str) -> Iterator[RunbookMonitor]:
         "datadog-agent-down",
     )
     used, limit = (
-        f"max:kubernetes.memory.{each}{{{at},kube_namespace:{NAME}}} by {{pod_name,kube_container_name}}"
-        for each in ("working_set", "limits")
+        f"max:kubernetes.memory.{name}{{{at},kube_namespace:{NAME}}} by {{pod_name,kube_container_name}}"
+        for name in ("working_set", "limits")
     )
     yield RunbookMonitor(
         "agent-memory",

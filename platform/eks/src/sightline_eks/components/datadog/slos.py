@@ -40,10 +40,10 @@ def list_slos(env: Environment) -> list[Document]:
     """Return the SLOs with their burn-rate monitors."""
     team = {"team": env.fleet.shared.team}
     slos = [
-        _adapt(env, each, f"kube_cluster_name:{env.name}", "webhook-blocks-pods", team) for each in _compile_cluster()
+        _adapt(env, slo, f"kube_cluster_name:{env.name}", "webhook-blocks-pods", team) for slo in _compile_cluster()
     ]
     if env.spec.shop:
-        slos += (_adapt(env, each, f"env:{env.name}", "pods-crashing", {}) for each in _compile_shop())
+        slos += (_adapt(env, slo, f"env:{env.name}", "pods-crashing", {}) for slo in _compile_shop())
     return documents(slos)
 
 
@@ -96,7 +96,7 @@ def _adapt(env: Environment, slo: Slo, scope: str, runbook: str, labels: Mapping
         raise TypeError(f"the SLO {slo.key} does not count events")
 
     def limit(query: Query) -> Query:
-        return replace(query, text=_FILTER.sub(lambda found: f"{{{scope}{'' if found[1] else ','}", query.text))
+        return replace(query, text=_FILTER.sub(lambda match: f"{{{scope}{'' if match[1] else ','}", query.text))
 
     return replace(
         slo,

@@ -66,7 +66,7 @@ def _allow_instances(env: Environment) -> Iterator[Json]:
     owned, of_pool = {f"aws:ResourceTag/{owner}": "owned"}, {"aws:ResourceTag/karpenter.sh/nodepool": "false"}
     as_owned = {f"aws:RequestTag/{owner}": "owned", cluster: env.name}
     for_pool = {"aws:RequestTag/karpenter.sh/nodepool": "false"}
-    images = [f"arn:aws:ec2:{env.spec.region}::{each}/*" for each in ("image", "snapshot")]
+    images = [f"arn:aws:ec2:{env.spec.region}::{kind}/*" for kind in ("image", "snapshot")]
     yield allow("UseImages", "ec2", _LAUNCH, images)
     yield allow(
         "UseNetwork",

@@ -43,7 +43,7 @@ def build(env: Environment) -> Iterator[Component]:
         images=tuple(map(env.fleet.image, IMAGES)),
         flows=tuple(_list_flows(env)),
         webhooks=(Webhook(NAME, ADMISSION, WEBHOOK_PORT),),
-        pod_roles=tuple(PodRole(each.name, NAME, each.name, reading) for each in (ADMISSION, REPORTS) if reading),
+        pod_roles=tuple(PodRole(pods.name, NAME, pods.name, reading) for pods in (ADMISSION, REPORTS) if reading),
         kinds=(_addon.CRD, _addon.CLUSTER_ROLE, _addon.CLUSTER_ROLE_BINDING),
     )
     yield Component(POLICIES, manifests={"policies.yaml": render_policies(policy).objects})
@@ -74,5 +74,5 @@ def _list_repositories(env: Environment, pattern: str) -> Iterator[str]:
     host, _, path = pattern.partition("/")
     own = f"{env.spec.account}.dkr.ecr.{env.spec.region}.amazonaws.com"
     for registry in (host, own, env.fleet.shared.registry.partition("/")[0]):
-        if matches(host, registry) and (found := _ECR.fullmatch(registry)):
-            yield f"arn:aws:ecr:{found[2]}:{found[1]}:repository/{path.replace('**', '*') or '*'}"
+        if matches(host, registry) and (match := _ECR.fullmatch(registry)):
+            yield f"arn:aws:ecr:{match[2]}:{match[1]}:repository/{path.replace('**', '*') or '*'}"

@@ -42,7 +42,7 @@ _PUBLIC_HTTPS = re.compile(r"https://[^/:]+(:443)?(/.*)?")
 
 def validate(fleet: Fleet, components: Mapping[str, Sequence[Component]]) -> list[Diagnostic]:
     """Return the findings of all environments, each once: they share the policy."""
-    found: list[Diagnostic] = []
+    findings: list[Diagnostic] = []
     for env in fleet.environments:
         if (policy := env.admission) is None:
             continue
@@ -51,18 +51,18 @@ def validate(fleet: Fleet, components: Mapping[str, Sequence[Component]]) -> lis
             *_check_installation(env, policy),
             *_check_images(env, policy, components[env.name]),
         ]
-        found += [each for each in own if each not in found]
-    return found
+        findings += [finding for finding in own if finding not in findings]
+    return findings
 
 
 def _check_namespaces(env: Environment, policy: Policy, parts: Sequence[Component]) -> Iterator[Diagnostic]:
     present = {part.namespace for part in parts if part.namespace}
-    allowed = sorted(each.name for each in present if each.application or each.injection or each.name == VAULT)
+    allowed = sorted(ns.name for ns in present if ns.application or ns.injection or ns.name == VAULT)
     modes, listing = policy.spec.admission.namespaces, f"use one of {', '.join(allowed)}"
     if not modes:
         yield _report(UNCHECKABLE, "no namespace is checked", env.document.span_of(("signing", "namespaces")), listing)
     for name in modes:
-        if name.startswith("kube-") or name in {each.name for each in present} - {*allowed}:
+        if name.startswith("kube-") or name in {ns.name for ns in present} - {*allowed}:
             yield _report(UNCHECKABLE, f"`{name}` must start without Kyverno", _locate(env, name), listing)
         elif name not in {*allowed, "default"}:
             fix = suggestion(name, allowed, listing)
@@ -103,8 +103,8 @@ def _check_images(env: Environment, policy: Policy, parts: Sequence[Component]) 
 
 def _find_obstacle(env: Environment, policy: Policy, image: ImageRef) -> str:
     """Return how to have an image admitted; an empty string if only its signatures decide."""
-    repository, ours = (parse_image(each.repository).repository for each in (image, env.fleet.own_image("storefront")))
-    upstream = image.repository in {each.repository for each in read_builtin_versions().images.values()}
+    repository, ours = (parse_image(ref.repository).repository for ref in (image, env.fleet.own_image("storefront")))
+    upstream = image.repository in {entry.repository for entry in read_builtin_versions().images.values()}
     if not is_known(policy, repository):
         where = "`admission.exempt`" if upstream else "the `images` of a rule"
         return f"add {repository} to {where} in {policy.file.name}"

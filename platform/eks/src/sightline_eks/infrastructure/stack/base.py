@@ -52,7 +52,7 @@ class Stack(cdk.Stack):
             name,
             description=description,
             assume_role_policy_document=trust,
-            managed_policy_arns=[f"arn:aws:iam::aws:policy/{each}" for each in managed] or None,
+            managed_policy_arns=[f"arn:aws:iam::aws:policy/{policy}" for policy in managed] or None,
             policies=[own] if statements else None,
         )
 

@@ -21,7 +21,7 @@ def add_budget(stack: Stack) -> None:
     if spec.region in WITHOUT_BUDGETS:
         return
     recipients = dict.fromkeys(spec.budget.notify)
-    subscribers = [CfnBudget.SubscriberProperty(subscription_type="EMAIL", address=each) for each in recipients]
+    subscribers = [CfnBudget.SubscriberProperty(subscription_type="EMAIL", address=address) for address in recipients]
     alerts = [
         CfnBudget.NotificationWithSubscribersProperty(
             notification=CfnBudget.NotificationProperty(

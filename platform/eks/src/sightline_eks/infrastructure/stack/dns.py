@@ -31,7 +31,7 @@ def add_zones(stack: Stack, network: Network) -> None:
             name=fleet.host(service),
             type="A",
             ttl="60",
-            resource_records=[str(each.network_address) for each in fleet.hub.addresses.addresses_of(service)],
+            resource_records=[str(cidr.network_address) for cidr in fleet.hub.addresses.addresses_of(service)],
         )
     if env.spec.network.dns_zone:
         public = route53.CfnHostedZone(stack, "DnsZone", name=env.spec.network.dns_zone)

@@ -92,8 +92,8 @@ def _add_launch_template(stack: Stack, group: NodeGroup, security_group: str) ->
             http_endpoint="enabled", **as_arguments(fixed_settings.INSTANCE_METADATA)
         ),
         tag_specifications=[
-            kind.TagSpecificationProperty(resource_type=each, tags=tags)
-            for each in ("instance", "volume", "network-interface")
+            kind.TagSpecificationProperty(resource_type=resource_type, tags=tags)
+            for resource_type in ("instance", "volume", "network-interface")
         ],
     )
     return kind(stack, name_resource(group.name, "launch-template"), launch_template_data=data)

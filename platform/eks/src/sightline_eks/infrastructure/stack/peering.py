@@ -93,7 +93,7 @@ def _add_acceptor(stack: Stack, network: Network, spoke: Environment) -> None:
 def _add_routes(stack: Stack, network: Network, spoke: Environment, peering: str) -> list[ec2.CfnRoute]:
     other = spoke.name if stack.source.spec.is_hub else "hub"
     made, numbers = [], Counter[str]()
-    for route in (each for each in list_routes(stack.source) if each.spoke is spoke):
+    for route in (route for route in list_routes(stack.source) if route.spoke is spoke):
         for letter, table in network.tables[route.source].items():
             name = name_resource(route.source) + letter.upper() + name_resource("to", other, route.target, "route")
             numbers[name] += 1

@@ -37,7 +37,7 @@ def add_security_groups(stack: Stack, network: Network) -> SecurityGroups:
     rules = list_rules(stack.source)
     by_address = [rule for rule in rules if not isinstance(rule.peer, str)]
     ids = {
-        group: _add_group(stack, network, group, [each for each in by_address if each.group == group])
+        group: _add_group(stack, network, group, [rule for rule in by_address if rule.group == group])
         for group in dict.fromkeys(rule.group for rule in rules)
     }
     return SecurityGroups(ids, [_add_rule(stack, rule, ids, rule.peer) for rule in rules if isinstance(rule.peer, str)])

@@ -17,15 +17,15 @@ _NO_VALUE = {"Ref": "AWS::NoValue"}
 def resolve(template: Json, parameters: Mapping[str, str]) -> Json:
     """Return the template as it is deployed with these parameters. One without a value or default stays a `Ref`."""
     declared = template.get("Parameters", {})
-    defaults = {name: str(each["Default"]) for name, each in declared.items() if "Default" in each}
+    defaults = {name: str(parameter["Default"]) for name, parameter in declared.items() if "Default" in parameter}
     scope = _Scope(
         defaults | {name: parameters[name] for name in declared if name in parameters}, template.get("Conditions", {})
     )
     sections = {
         section: {
-            name: scope.fill({key: value for key, value in each.items() if key != "Condition"})
-            for name, each in template.get(section, {}).items()
-            if "Condition" not in each or scope.holds(each["Condition"])
+            name: scope.fill({key: value for key, value in entry.items() if key != "Condition"})
+            for name, entry in template.get(section, {}).items()
+            if "Condition" not in entry or scope.holds(entry["Condition"])
         }
         for section in ("Resources", "Outputs")
     }
@@ -56,9 +56,9 @@ class _Scope:
             case {"Fn::If": [condition, then, otherwise]}:
                 return self.fill(then if self.holds(condition) else otherwise)
             case {"Fn::Sub": str(text)}:
-                return {"Fn::Sub": re.sub(r"\$\{(\w+)\}", lambda found: self.parameters.get(found[1], found[0]), text)}
+                return {"Fn::Sub": re.sub(r"\$\{(\w+)\}", lambda match: self.parameters.get(match[1], match[0]), text)}
             case dict():
-                return {key: filled for key, each in value.items() if (filled := self.fill(each)) != _NO_VALUE}
+                return {key: filled for key, item in value.items() if (filled := self.fill(item)) != _NO_VALUE}
             case list():
-                return [filled for each in value if (filled := self.fill(each)) != _NO_VALUE]
+                return [filled for item in value if (filled := self.fill(item)) != _NO_VALUE]
         return value

@@ -47,7 +47,7 @@ def read_stack(env: Environment, profile: str | None) -> Stack:
 
 def _check_account(env: Environment, account: str) -> None:
     if account != env.spec.account:
-        owner = next((f" (`{each.name}`)" for each in env.fleet.environments if each.spec.account == account), "")
+        owner = next((f" (`{other.name}`)" for other in env.fleet.environments if other.spec.account == account), "")
         raise SightlineError(
             f"the credentials are not those of `{env.name}`",
             where=env.document.span.file,
@@ -70,14 +70,14 @@ def _read(api: Any, name: str) -> Stack:
     if not isinstance(template, dict):
         fix = "delete that stack, or change `hub.company` or `name`"
         raise SightlineError("the stack is not one of ours", where=name, why="its template is not JSON", help=fix)
-    parameters = {each["ParameterKey"]: each["ParameterValue"] for each in stack.get("Parameters", ())}
+    parameters = {entry["ParameterKey"]: entry["ParameterValue"] for entry in stack.get("Parameters", ())}
     return Stack(stack["StackStatus"], _to_plain(template), parameters)
 
 
 def _to_plain(value: Any) -> Any:
     """Replace boto3's `OrderedDict`, which differs from an equal one in another order."""
     if isinstance(value, dict):
-        return {key: _to_plain(each) for key, each in value.items()}
+        return {key: _to_plain(item) for key, item in value.items()}
     return list(map(_to_plain, value)) if isinstance(value, list) else value
 
 

@@ -76,7 +76,7 @@ def plan_deployment(env: Environment, text: str, stack: Stack, places: Places) -
     unknown = tuple(name for name in wanted if name not in known)
     before, after = resolve(stack.template, stack.parameters), resolve(template, {**stack.parameters, **known})
     plan = Plan(tuple(compare_templates(before, after)))
-    if fixed := [each.key for each in plan.changes if each.action is Action.REPLACE and each.kind in _PERMANENT]:
+    if fixed := [item.key for item in plan.changes if item.action is Action.REPLACE and item.kind in _PERMANENT]:
         note = f"Not deployable: it would replace {' and '.join(fixed)}. Undo the change, or add a new environment."
         return Deployment(env, stack.status, plan, known, unknown, (note,), ())
     commands = [] if plan.empty else list(_list_deployment(env, text, places, known, is_new=stack.status in _NEW))
@@ -127,7 +127,7 @@ def _list_deployment(
         exists = shell.command("aws", "s3api", "head-bucket", *account, "--bucket", bucket)
         yield f"{exists} >/dev/null 2>&1 || " + shell.command("aws", "s3", "mb", *account, f"s3://{bucket}")
     # A missing value stays visible, and the pattern of the parameter refuses it.
-    required = [name for name, each in json.loads(text).get("Parameters", {}).items() if "Default" not in each]
+    required = [name for name, spec in json.loads(text).get("Parameters", {}).items() if "Default" not in spec]
     values = [f"{name}={value}" for name, value in (dict.fromkeys(required, "UNKNOWN") | dict(known)).items()]
     yield shell.command(
         *("aws", "cloudformation", "deploy", *account, "--stack-name", env.prefix),

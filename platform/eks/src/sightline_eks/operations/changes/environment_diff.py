@@ -44,18 +44,18 @@ def _normalise(env: Environment, other: Environment, files: Mapping[str, str]) -
             words[str(subnet)] = f"SUBNET_{purpose.name.upper()}_{index}"
     words |= {zone: f"ZONE_{index}" for index, zone in enumerate(env.spec.zones, 1)}
     # Both names are replaced on both sides, because a name can also be an ordinary word, as in `sightline.dev`.
-    for each in (env, other):
-        words |= {each.name: "ENV", each.spec.region: "REGION"}
+    for side in (env, other):
+        words |= {side.name: "ENV", side.spec.region: "REGION"}
     choices = "|".join(map(re.escape, sorted(words, key=len, reverse=True)))
     pattern = re.compile(f"(?<![A-Za-z0-9])({choices})(?![A-Za-z0-9])")
 
     # Logical IDs have names in camel case, and those of buckets the start of the account with a hash.
-    camel = "|".join(name_resource(each.name) for each in sorted((env, other), key=lambda each: -len(each.name)))
+    camel = "|".join(name_resource(side.name) for side in sorted((env, other), key=lambda side: -len(side.name)))
     in_ids = re.compile(f"({camel})(?=[A-Z])")
     hashes = re.compile("[0-9]*[0-9a-f]{8}(?=Bucket|Key|Alias)")
 
     def replace_words(text: str) -> str:
-        return hashes.sub("", in_ids.sub("Env", pattern.sub(lambda found: words[found[0]], text)))
+        return hashes.sub("", in_ids.sub("Env", pattern.sub(lambda match: words[match[0]], text)))
 
     summary = json.loads(strip_digests(files[f"{env.name}/{SUMMARY}"]))
     own = {f"{env.name}/{SUMMARY}": json.dumps({key: summary[key] for key in summary if key not in _OF_THE_FLEET})}

@@ -55,7 +55,7 @@ def compare_files(before: Mapping[str, str], after: Mapping[str, str], folder: P
         old, new = (_parse_template(files.get(path, "{}"), folder / path) for files in (before, after))
         # The stacks of replicas can have the same logical IDs as the main one.
         stack = "" if path.endswith("aws/template.json") else f" in {path}"
-        changes += [replace(each, key=each.key + stack) for each in compare_templates(old, new)]
+        changes += [replace(change, key=change.key + stack) for change in compare_templates(old, new)]
     old_items, new_items = (
         dict(item for path in changed if path in files and path not in templates for item in _split(path, files[path]))
         for files in (before, after)
@@ -77,9 +77,9 @@ def _parse_template(text: str, file: Path) -> Json:
     """Return a template without the resources that a change by hand has made unreadable."""
     template = parse_json(text, file)
     resources = {
-        name: each | {"Properties": mapping(each.get("Properties"))}
-        for name, each in mapping(template.get("Resources")).items()
-        if isinstance(dig(each, ("Type",)), str)
+        name: resource | {"Properties": mapping(resource.get("Properties"))}
+        for name, resource in mapping(template.get("Resources")).items()
+        if isinstance(dig(resource, ("Type",)), str)
     }
     return template | {"Resources": resources}
 

@@ -38,13 +38,13 @@ def summarise(plan: Plan[ObjectChange]) -> Json:
     """Return the counts and the changes of a plan, for JSON."""
     changes = [
         {
-            "action": str(each.action),
-            "kind": each.kind,
-            "key": each.key,
-            "reason": each.reason,
-            "stateful": each.stateful,
-            "fields": list(map(to_data, each.fields)),
+            "action": str(change.action),
+            "kind": change.kind,
+            "key": change.key,
+            "reason": change.reason,
+            "stateful": change.stateful,
+            "fields": list(map(to_data, change.fields)),
         }
-        for each in plan.pending
+        for change in plan.pending
     ]
     return {"counts": {str(action): len(plan.of(action)) for action in (*CHANGES, Action.KEEP)}, "changes": changes}

@@ -82,11 +82,11 @@ def compare_templates(before: Json, after: Json) -> list[ObjectChange]:
     replaced: set[str] = set()
     while True:
         changes = [_compare(name, old.get(name), new.get(name), replaced) for name in new | old]
-        found = {change.key for change in changes if change.action is Action.REPLACE}
-        if found <= replaced:
+        keys = {change.key for change in changes if change.action is Action.REPLACE}
+        if keys <= replaced:
             break
-        replaced |= found
-    rest = diff_fields(*({key: each[key] for key in each if key != "Resources"} for each in (before, after)))
+        replaced |= keys
+    rest = diff_fields(*({key: side[key] for key in side if key != "Resources"} for side in (before, after)))
     if old and new and rest:
         changes.append(ObjectChange(Action.UPDATE, "template", "settings", fields=rest))
     return changes
@@ -142,22 +142,22 @@ def _mark(value: Any, replaced: Collection[str]) -> Any:
         case str() if "${" in value:
             return re.sub(r"(?<=\$\{)\w+", lambda name: f"{name[0]} {_ANEW}" if name[0] in replaced else name[0], value)
         case dict():
-            return {key: _mark(each, replaced) for key, each in value.items()}
+            return {key: _mark(item, replaced) for key, item in value.items()}
         case list():
-            return [_mark(each, replaced) for each in value]
+            return [_mark(item, replaced) for item in value]
     return value
 
 
 def _list_changed(pointers: tuple[Pointer, ...], before: Json, after: Json) -> str:
-    return ", ".join(".".join(each) for each in pointers if list(_select(before, each)) != list(_select(after, each)))
+    return ", ".join(".".join(path) for path in pointers if list(_select(before, path)) != list(_select(after, path)))
 
 
 def _select(value: Any, pointer: Pointer) -> Iterator[Any]:
     if not pointer:
         yield value
     elif isinstance(value, list):
-        for each in value:
-            yield from _select(each, pointer[pointer[0] == "*" :])
+        for item in value:
+            yield from _select(item, pointer[pointer[0] == "*" :])
     elif isinstance(value, dict) and pointer[0] in value:
         yield from _select(value[pointer[0]], pointer[1:])
 

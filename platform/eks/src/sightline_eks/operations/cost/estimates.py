@@ -67,18 +67,18 @@ class Estimate:
     @property
     def findings(self) -> list[Diagnostic]:
         """An error if the total is above the budget, and a warning if a price is unknown."""
-        found = []
+        findings = []
         if self.total > self.budget:
             message = f"`{self.name}` costs {self.total:,.2f} USD a month, and its budget is {self.budget:,.0f}"
             fix = f"raise `budget.monthly_usd`, or use less; the largest line is: {self.lines[0].item}"
-            found.append(Diagnostic(OVER_BUDGET, Severity.ERROR, message, self.span, help=fix, url=page(OVER_BUDGET)))
+            findings.append(Diagnostic(OVER_BUDGET, Severity.ERROR, message, self.span, help=fix, url=page(OVER_BUDGET)))
         if self.unknown:
             names = ", ".join(self.unknown)
             lack = f"no price of {names} in {self.region}" if self.covered else f"no prices for {self.region}"
             message = f"the cost of `{self.name}` is unknown: the table has {lack}"
             fix = f"add {names} to {PRICES} beside the specs; `sightline eks cost --help` has an example"
-            found.append(Diagnostic(UNKNOWN_PRICE, Severity.WARNING, message, help=fix, url=page(UNKNOWN_PRICE)))
-        return found
+            findings.append(Diagnostic(UNKNOWN_PRICE, Severity.WARNING, message, help=fix, url=page(UNKNOWN_PRICE)))
+        return findings
 
 
 def estimate(

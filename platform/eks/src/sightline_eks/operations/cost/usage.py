@@ -83,18 +83,18 @@ def _count_instances(name: str, given: Mapping[str, Any], resources: Mapping[str
 
 def _count_karpenter(rendering: Rendering) -> Iterator[Usage]:
     """Count the expected vCPUs as on-demand nodes of four, of the category `m` if the pools allow it."""
-    objects = [each for bundle in rendering.bundles.values() for each in bundle.of("NodePool", "EC2NodeClass")]
+    objects = [item for bundle in rendering.bundles.values() for item in bundle.of("NodePool", "EC2NodeClass")]
     categories = [
         category
-        for each in objects
-        for requirement in each.items("spec", "template", "spec", "requirements")
+        for pool in objects
+        for requirement in pool.items("spec", "template", "spec", "requirements")
         if dig(requirement, ("key",)) == "karpenter.k8s.aws/instance-category"
         for category in items(requirement.get("values"))
     ]
     kind = f"{'m' if 'm' in categories or not categories else categories[0]}7i.xlarge"
     nodes = to_number(rendering.summary.get("expected_cpus")) / 4
     yield Usage(f"Karpenter's expected vCPUs, as {kind}", kind, nodes)
-    devices = next((each.items("spec", "blockDeviceMappings") for each in objects if each.kind == "EC2NodeClass"), [])
+    devices = next((item.items("spec", "blockDeviceMappings") for item in objects if item.kind == "EC2NodeClass"), [])
     for device in devices:
         size, price = _to_gib(dig(device, ("ebs", "volumeSize"))), dig(device, ("ebs", "volumeType"))
         yield Usage("root volumes, GiB", str(price or "gp3"), nodes * size, 1)
@@ -102,30 +102,30 @@ def _count_karpenter(rendering: Rendering) -> Iterator[Usage]:
 
 def _count_objects(rendering: Rendering) -> Iterator[Usage]:
     for component, bundle in rendering.bundles.items():
-        for each in bundle.manifests:
-            if each.kind == "Ingress":
-                yield from _count_load_balancer(component, "application", each.annotations)
-            elif each.kind == "Service" and each.get("spec", "type") == "LoadBalancer":
-                yield from _count_load_balancer(component, "network", each.annotations)
+        for manifest in bundle.manifests:
+            if manifest.kind == "Ingress":
+                yield from _count_load_balancer(component, "application", manifest.annotations)
+            elif manifest.kind == "Service" and manifest.get("spec", "type") == "LoadBalancer":
+                yield from _count_load_balancer(component, "network", manifest.annotations)
             claims = (
-                [each.get()] if each.kind == "PersistentVolumeClaim" else each.items("spec", "volumeClaimTemplates")
+                [manifest.get()] if manifest.kind == "PersistentVolumeClaim" else manifest.items("spec", "volumeClaimTemplates")
             )
             for claim in claims:
                 size = _to_gib(dig(claim, ("spec", "resources", "requests", "storage")))
-                yield _count_volumes(component, size * to_number(each.mapping("spec").get("replicas", 1)))
+                yield _count_volumes(component, size * to_number(manifest.mapping("spec").get("replicas", 1)))
 
 
 def _count_values(component: str, values: Mapping[str, Any]) -> Iterator[Usage]:
     """Count by the conventions of charts, `type: LoadBalancer` and `persistence.size`, and by those of Vault's."""
-    for place, each in walk(values):
-        if each.get("type") == "LoadBalancer" or (place == ("loadBalancer",) and each):
-            yield from _count_load_balancer(component, "network", mapping(each.get("annotations")))
-        elif place[-1:] == ("ingress",) and each.get("enabled"):
-            yield from _count_load_balancer(component, "application", mapping(each.get("annotations")))
+    for place, section in walk(values):
+        if section.get("type") == "LoadBalancer" or (place == ("loadBalancer",) and section):
+            yield from _count_load_balancer(component, "network", mapping(section.get("annotations")))
+        elif place[-1:] == ("ingress",) and section.get("enabled"):
+            yield from _count_load_balancer(component, "application", mapping(section.get("annotations")))
         elif place[-1:] == ("persistence",):
-            yield _count_volumes(component, _to_gib(each.get("size")))
+            yield _count_volumes(component, _to_gib(section.get("size")))
         elif place == ("storage",):
-            size = to_number(each.get("dataGib")) + to_number(each.get("auditGib"))
+            size = to_number(section.get("dataGib")) + to_number(section.get("auditGib"))
             yield _count_volumes(component, size * len(values.get("servers") or ()))
 
 

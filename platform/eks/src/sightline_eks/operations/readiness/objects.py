@@ -45,14 +45,14 @@ _BUDGET = re.compile("pdb|(pod)?disruptionbudget", re.IGNORECASE)
 def check_apis(step: Step, bundles: Sequence[Bundle]) -> Iterator[Reason]:
     """Fail for each object of an API that the target does not serve."""
     objects, failed = (
-        {(each.key, each.api_version, each.head): each for one in bundles for each in one.manifests},
+        {(item.key, item.api_version, item.head): item for one in bundles for item in one.manifests},
         False,
     )
-    for each in objects.values():
-        removed = each.api_version in _REMOVED_IN and _REMOVED_IN.get(each.kind, _REMOVED_IN[each.api_version])
+    for manifest in objects.values():
+        removed = manifest.api_version in _REMOVED_IN and _REMOVED_IN.get(manifest.kind, _REMOVED_IN[manifest.api_version])
         if removed and removed <= number_of(step.target):
-            failed, text = True, f"{each} uses {each.api_version}, which 1.{removed} removed"
-            yield Reason("APIs", "fail", text, "use the stable version of its API", each.at("apiVersion"))
+            failed, text = True, f"{manifest} uses {manifest.api_version}, which 1.{removed} removed"
+            yield Reason("APIs", "fail", text, "use the stable version of its API", manifest.at("apiVersion"))
     if number_of(step.target) > _KNOWN_UNTIL:
         yield Reason("APIs", "unknown", f"removals after 1.{_KNOWN_UNTIL} are known only as far as they were announced")
     elif not failed:

@@ -53,9 +53,9 @@ class Verdict:
         """An error for each reason that blocks the step."""
         failed = [(SUPPORT_ENDS if reason.topic == versions.SUPPORT else NOT_READY, reason) for reason in self.reasons]
         return [
-            Diagnostic(code, Severity.ERROR, each.text, each.span, help=each.help, url=page(code))
-            for code, each in failed
-            if each.status == "fail"
+            Diagnostic(code, Severity.ERROR, reason.text, reason.span, help=reason.help, url=page(code))
+            for code, reason in failed
+            if reason.status == "fail"
         ]
 
 

@@ -104,7 +104,7 @@ def check_charts(step: Step) -> Iterator[Reason]:
     silent: list[str] = []
     for name in sorted({release.chart for release in releases if release and not release.local}):
         chart = step.env.fleet.versions.charts[name]
-        stated = [number_of(each) for each in chart.kubernetes if re.fullmatch(r"1\.[0-9]+", each)]
+        stated = [number_of(minor) for minor in chart.kubernetes if re.fullmatch(r"1\.[0-9]+", minor)]
         if not stated:
             silent.append(name)
         elif min(stated) <= number_of(step.target) <= max(stated):

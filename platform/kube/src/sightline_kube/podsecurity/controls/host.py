@@ -29,9 +29,9 @@ FIELD = ("windowsOptions", "hostProcess")
 )
 def check_host_process(pod: PodTemplate) -> Iterator[Finding]:
     """Report `hostProcess: true`."""
-    for each in contexts(pod):
-        if each.get(*FIELD) is True:
-            yield Finding(f"{each.who} is a Windows HostProcess container", each.at(*FIELD), help="remove it")
+    for context in contexts(pod):
+        if context.get(*FIELD) is True:
+            yield Finding(f"{context.who} is a Windows HostProcess container", context.at(*FIELD), help="remove it")
 
 
 FIELDS = ("hostNetwork", "hostPID", "hostIPC")

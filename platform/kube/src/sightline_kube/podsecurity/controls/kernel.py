@@ -38,11 +38,11 @@ HELP = "remove it, or use RuntimeDefault or Localhost"
 )
 def check_app_armor(pod: PodTemplate) -> Iterator[Finding]:
     """Report all other profiles, in fields and in the deprecated annotations."""
-    for each in contexts(pod):
-        kind = each.get("appArmorProfile", "type")
-        if each.get("appArmorProfile") is not None and kind not in _PROFILES:
-            place = each.at("appArmorProfile", "type")
-            yield Finding(f"{each.who} has the AppArmor profile {kind}", place, help=HELP)
+    for context in contexts(pod):
+        kind = context.get("appArmorProfile", "type")
+        if context.get("appArmorProfile") is not None and kind not in _PROFILES:
+            place = context.at("appArmorProfile", "type")
+            yield Finding(f"{context.who} has the AppArmor profile {kind}", place, help=HELP)
     for key, value in pod.annotations.items():
         if key.startswith(ANNOTATION) and value and value != "runtime/default" and not value.startswith("localhost/"):
             place = pod.at("metadata", "annotations", key)
@@ -66,17 +66,17 @@ _SELINUX_TYPES = ("container_t", "container_init_t", "container_kvm_t", "contain
 )
 def check_selinux(pod: PodTemplate) -> Iterator[Finding]:
     """Report all other types, and any user or role."""
-    for each in contexts(pod):
-        kind = each.get("seLinuxOptions", "type")
+    for context in contexts(pod):
+        kind = context.get("seLinuxOptions", "type")
         if kind and kind not in _SELINUX_TYPES:
-            place = each.at("seLinuxOptions", "type")
+            place = context.at("seLinuxOptions", "type")
             yield Finding(
-                f"{each.who} has the SELinux type {kind}", place, help=f"use one of {', '.join(_SELINUX_TYPES)}"
+                f"{context.who} has the SELinux type {kind}", place, help=f"use one of {', '.join(_SELINUX_TYPES)}"
             )
         for field in ("user", "role"):
-            if each.get("seLinuxOptions", field):
-                place = each.at("seLinuxOptions", field)
-                yield Finding(f"{each.who} sets the SELinux {field}", place, help="remove it")
+            if context.get("seLinuxOptions", field):
+                place = context.at("seLinuxOptions", field)
+                yield Finding(f"{context.who} sets the SELinux {field}", place, help="remove it")
 
 
 @control(
@@ -91,10 +91,10 @@ def check_selinux(pod: PodTemplate) -> Iterator[Finding]:
 )
 def check_proc_mount(pod: PodTemplate) -> Iterator[Finding]:
     """Report an unmasked /proc, except in user namespaces."""
-    for each in () if in_user_namespace(pod) else own_contexts(pod):
-        kind = each.get("procMount")
+    for context in () if in_user_namespace(pod) else own_contexts(pod):
+        kind = context.get("procMount")
         if kind is not None and kind != "Default":
-            yield Finding(f"{each.who} has procMount {kind}", each.at("procMount"), help="remove it")
+            yield Finding(f"{context.who} has procMount {kind}", context.at("procMount"), help="remove it")
 
 
 @control(
@@ -108,11 +108,11 @@ def check_proc_mount(pod: PodTemplate) -> Iterator[Finding]:
 )
 def check_seccomp_baseline(pod: PodTemplate) -> Iterator[Finding]:
     """Report all other profiles. Having none is allowed in `baseline`."""
-    for each in contexts(pod):
-        kind = each.get("seccompProfile", "type")
-        if each.get("seccompProfile") is not None and kind not in _PROFILES:
-            place = each.at("seccompProfile", "type")
-            yield Finding(f"{each.who} has the seccomp profile {kind}", place, help="use RuntimeDefault")
+    for context in contexts(pod):
+        kind = context.get("seccompProfile", "type")
+        if context.get("seccompProfile") is not None and kind not in _PROFILES:
+            place = context.at("seccompProfile", "type")
+            yield Finding(f"{context.who} has the seccomp profile {kind}", place, help="use RuntimeDefault")
 
 
 _SYSCTLS = frozenset(
@@ -139,8 +139,8 @@ _SYSCTLS = frozenset(
 )
 def check_sysctls(pod: PodTemplate) -> Iterator[Finding]:
     """Report all other sysctls."""
-    for index, each in enumerate(items(pod.get("spec", "securityContext", "sysctls"))):
-        name = dig(each, ("name",))
+    for index, sysctl in enumerate(items(pod.get("spec", "securityContext", "sysctls"))):
+        name = dig(sysctl, ("name",))
         if name not in _SYSCTLS:
             place = pod.at("spec", "securityContext", "sysctls", index, "name")
             yield Finding(f"the pod sets the unsafe sysctl {name}", place, help="set it on the node, or remove it")
@@ -161,15 +161,15 @@ def check_seccomp_restricted(pod: PodTemplate) -> Iterator[Finding]:
     if is_windows(pod):
         return
     whole = pod.get("spec", "securityContext", "seccompProfile", "type") in _PROFILES
-    for each in contexts(pod):
-        kind = each.get("seccompProfile", "type")
-        if each.get("seccompProfile") is not None and kind not in _PROFILES:
-            place = each.at("seccompProfile", "type")
-            yield Finding(f"{each.who} has the seccomp profile {kind}", place, help="use RuntimeDefault")
-        elif each.container and each.get("seccompProfile") is None and not whole:
-            place = each.at("seccompProfile")
+    for context in contexts(pod):
+        kind = context.get("seccompProfile", "type")
+        if context.get("seccompProfile") is not None and kind not in _PROFILES:
+            place = context.at("seccompProfile", "type")
+            yield Finding(f"{context.who} has the seccomp profile {kind}", place, help="use RuntimeDefault")
+        elif context.container and context.get("seccompProfile") is None and not whole:
+            place = context.at("seccompProfile")
             hint = "set `seccompProfile.type: RuntimeDefault` for the pod or here"
-            yield Finding(f"{each.who} has no seccomp profile", place, help=hint)
+            yield Finding(f"{context.who} has no seccomp profile", place, help=hint)
 
 
 @control(
@@ -184,7 +184,7 @@ def check_seccomp_restricted(pod: PodTemplate) -> Iterator[Finding]:
 )
 def check_proc_mount_restricted(pod: PodTemplate) -> Iterator[Finding]:
     """Report an unmasked /proc."""
-    for each in own_contexts(pod):
-        kind = each.get("procMount")
+    for context in own_contexts(pod):
+        kind = context.get("procMount")
         if kind is not None and kind != "Default":
-            yield Finding(f"{each.who} has procMount {kind}", each.at("procMount"), help="remove it")
+            yield Finding(f"{context.who} has procMount {kind}", context.at("procMount"), help="remove it")

@@ -32,11 +32,11 @@ if TYPE_CHECKING:
 )
 def check_privileged(pod: PodTemplate) -> Iterator[Finding]:
     """Report `privileged: true`."""
-    for each in own_contexts(pod):
-        if each.get("privileged") is True:
+    for context in own_contexts(pod):
+        if context.get("privileged") is True:
             yield Finding(
-                f"{each.who} is privileged",
-                each.at("privileged"),
+                f"{context.who} is privileged",
+                context.at("privileged"),
                 help="remove it, and add the capability that is required",
             )
 
@@ -60,11 +60,11 @@ ALLOWED = frozenset(
 )
 def check_capabilities_baseline(pod: PodTemplate) -> Iterator[Finding]:
     """Report all other capabilities."""
-    for each in own_contexts(pod):
-        for index, name in enumerate(items(each.get("capabilities", "add"))):
+    for context in own_contexts(pod):
+        for index, name in enumerate(items(context.get("capabilities", "add"))):
             if name not in ALLOWED:
-                place = each.at("capabilities", "add", index)
-                yield Finding(f"{each.who} adds the capability {name}", place, help="remove it")
+                place = context.at("capabilities", "add", index)
+                yield Finding(f"{context.who} adds the capability {name}", place, help="remove it")
 
 
 @control(
@@ -78,11 +78,11 @@ def check_capabilities_baseline(pod: PodTemplate) -> Iterator[Finding]:
 )
 def check_privilege_escalation(pod: PodTemplate) -> Iterator[Finding]:
     """Report containers without `allowPrivilegeEscalation: false`, except on Windows."""
-    for each in () if is_windows(pod) else own_contexts(pod):
-        if each.get("allowPrivilegeEscalation") is not False:
-            place = each.at("allowPrivilegeEscalation")
+    for context in () if is_windows(pod) else own_contexts(pod):
+        if context.get("allowPrivilegeEscalation") is not False:
+            place = context.at("allowPrivilegeEscalation")
             yield Finding(
-                f"{each.who} allows privilege escalation", place, help="set `allowPrivilegeEscalation: false`"
+                f"{context.who} allows privilege escalation", place, help="set `allowPrivilegeEscalation: false`"
             )
 
 
@@ -101,13 +101,13 @@ def check_run_as_non_root(pod: PodTemplate) -> Iterator[Finding]:
     if in_user_namespace(pod):
         return
     whole = pod.get("spec", "securityContext", "runAsNonRoot")
-    for each in contexts(pod):
-        own = each.get("runAsNonRoot")
+    for context in contexts(pod):
+        own = context.get("runAsNonRoot")
         if own is False:
-            yield Finding(f"{each.who} may run as root", each.at("runAsNonRoot"), help="set `runAsNonRoot: true`")
-        elif each.container and own is None and whole is None:
-            place = each.at("runAsNonRoot")
-            yield Finding(f"{each.who} may run as root", place, help="set `runAsNonRoot: true` for the pod or here")
+            yield Finding(f"{context.who} may run as root", context.at("runAsNonRoot"), help="set `runAsNonRoot: true`")
+        elif context.container and own is None and whole is None:
+            place = context.at("runAsNonRoot")
+            yield Finding(f"{context.who} may run as root", place, help="set `runAsNonRoot: true` for the pod or here")
 
 
 @control(
@@ -121,9 +121,9 @@ def check_run_as_non_root(pod: PodTemplate) -> Iterator[Finding]:
 )
 def check_run_as_user(pod: PodTemplate) -> Iterator[Finding]:
     """Report `runAsUser: 0`. Having no user is allowed."""
-    for each in () if in_user_namespace(pod) else contexts(pod):
-        if each.get("runAsUser") == 0 and each.get("runAsUser") is not False:
-            yield Finding(f"{each.who} runs as root", each.at("runAsUser"), help="use another user ID, such as 65532")
+    for context in () if in_user_namespace(pod) else contexts(pod):
+        if context.get("runAsUser") == 0 and context.get("runAsUser") is not False:
+            yield Finding(f"{context.who} runs as root", context.at("runAsUser"), help="use another user ID, such as 65532")
 
 
 @control(
@@ -138,11 +138,11 @@ def check_run_as_user(pod: PodTemplate) -> Iterator[Finding]:
 )
 def check_capabilities_restricted(pod: PodTemplate) -> Iterator[Finding]:
     """Report containers that do not drop ALL, or add anything but `NET_BIND_SERVICE`."""
-    for each in () if is_windows(pod) else own_contexts(pod):
-        if "ALL" not in items(each.get("capabilities", "drop")):
-            place = each.at("capabilities", "drop")
-            yield Finding(f"{each.who} does not drop all capabilities", place, help='set `capabilities.drop: ["ALL"]`')
-        for index, name in enumerate(items(each.get("capabilities", "add"))):
+    for context in () if is_windows(pod) else own_contexts(pod):
+        if "ALL" not in items(context.get("capabilities", "drop")):
+            place = context.at("capabilities", "drop")
+            yield Finding(f"{context.who} does not drop all capabilities", place, help='set `capabilities.drop: ["ALL"]`')
+        for index, name in enumerate(items(context.get("capabilities", "add"))):
             if name != "NET_BIND_SERVICE":
-                place = each.at("capabilities", "add", index)
-                yield Finding(f"{each.who} adds the capability {name}", place, help="remove it")
+                place = context.at("capabilities", "add", index)
+                yield Finding(f"{context.who} adds the capability {name}", place, help="remove it")
