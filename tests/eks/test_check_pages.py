@@ -19,13 +19,13 @@ from sightline_eks.loader import load
 from sightline_eks.model.reader import read_fleet
 from sightline_eks.model.versions import Image, Versions
 from sightline_eks.operations.cost import estimate, read_prices
-from sightline_eks.operations.readiness.verdict import judge
+from sightline_eks.operations.readiness.verdict import check_readiness
 from sightline_eks.operations.renderings import Rendering
 from sightline_eks.render.files import render_environment
 from sightline_kube.reader import read_bundle
 from tests.eks.access.specs import TODAY, Files, grant, parse, read_nonprod
 from tests.eks.fleets import SPECS, copy_specs, sample
-from tests.eks.gitops.reading import copy_some
+from tests.eks.gitops.helpers import copy_some
 from tests.eks.operations.aws import TODAY as OPERATIONS_TODAY
 from tests.eks.operations.aws import use_credentials
 from tests.eks.vault.rendering import complete_with
@@ -179,7 +179,7 @@ def check_operations(tmp_path, monkeypatch):
         Path(name).write_text(text)
         fleet = read_fleet(Path()).fleet
         if name < "EKS060":
-            return judge(fleet.hub, None, OPERATIONS_TODAY, None, {}).findings
+            return check_readiness(fleet.hub, None, OPERATIONS_TODAY, None, {}).findings
         files, place = Rendering("hub", render_environment(fleet.hub)), ("budget", "monthly_usd")
         return estimate(
             files, read_prices(None), fleet.versions, OPERATIONS_TODAY, fleet.hub.document.span_of(place)

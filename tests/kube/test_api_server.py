@@ -1,4 +1,4 @@
-"""A real API server says what is said here: of pods, of policies, and of what our pages recommend."""
+"""A real API server agrees with the checks on pods, policies and the documented examples."""
 
 from __future__ import annotations
 
@@ -13,8 +13,8 @@ from sightline_kube.pods import templates
 from sightline_kube.podsecurity import VERSION, violations
 from sightline_kube.podsecurity.profiles import Profile
 from sightline_kube.reader import read_bundle
-from tests.kube.flows.test_declared import REFUSED
-from tests.kube.flows.test_reach import DIRECTIONS_OF, ENTRIES_OF, PEERS_OF
+from tests.kube.flows.test_comparison import REFUSED
+from tests.kube.flows.test_reachability import DIRECTIONS_OF, ENTRIES_OF, PEERS_OF
 from tests.kube.objects import bundle, policy
 from tests.kube.podsecurity.cases import CASES
 from tests.support.check_pages import examples, good
@@ -54,7 +54,7 @@ def server(kube_apiserver: KubeApiServer) -> KubeApiServer:
 
 
 @pytest.mark.extended
-def test_pods_are_taken_and_refused_alike(server: KubeApiServer) -> None:
+def test_the_api_server_gives_pods_the_same_verdict(server: KubeApiServer) -> None:
     """Every case by control: the same verdict, and in a refusal every control that is broken here is named."""
     differing = []
     for case in CASES:
@@ -76,8 +76,7 @@ def _post(server: KubeApiServer, value: dict[str, Any]) -> Any:
     return server.ask("POST", path, {**value, "metadata": {**value["metadata"], "namespace": DEFAULT}})
 
 
-def test_policies_are_refused_alike(server: KubeApiServer) -> None:
-    """What is called unreadable here is refused there, but for what there is a warning only."""
+def test_the_api_server_rejects_or_warns_of_invalid_policies(server: KubeApiServer) -> None:
     taken = [
         rule
         for rule, message in REFUSED
@@ -86,8 +85,7 @@ def test_policies_are_refused_alike(server: KubeApiServer) -> None:
     assert taken == []
 
 
-def test_policies_are_taken_alike(server: KubeApiServer) -> None:
-    """What is computed with here is taken there, and holds the same directions."""
+def test_the_api_server_accepts_valid_policies_with_the_same_directions(server: KubeApiServer) -> None:
     rules = [{"from": peers} for peers, *_ in PEERS_OF] + [{"ports": entries} for entries, _ in ENTRIES_OF]
     specs = [*({"ingress": [rule]} for rule in rules), *(spec for spec, *_ in DIRECTIONS_OF)]
     for spec in specs:
@@ -100,7 +98,7 @@ def test_policies_are_taken_alike(server: KubeApiServer) -> None:
 
 
 @pytest.mark.parametrize("name", [*examples("KUBE"), *examples("PSS")])
-def test_what_a_page_recommends_is_taken(name: str, server: KubeApiServer) -> None:
+def test_the_api_server_accepts_the_good_examples(name: str, server: KubeApiServer) -> None:
     """Each object of a good example passes a namespace that enforces the restricted profile, field by field."""
     for _, _, content in good(name.partition(".")[0]):
         for value in yaml.safe_load_all(content):

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from sightline_core.diagnostics import Diagnostic, ordered
-from sightline_kube.checker import judge
+from sightline_kube.checker import check_manifests
 from sightline_kube.flows.checker import prove
 from sightline_kube.podsecurity.profiles import Profile
 from sightline_kube.runbooks import check
@@ -19,11 +19,11 @@ TODAY = dt.date(2026, 11, 25)
 DECLARED = "flows.yaml"
 
 
-def judged(name: str, text: str) -> list[Diagnostic]:
-    """Judge a manifest; the controls of `baseline` under that profile, since `restricted` overrides some."""
+def check_example(name: str, text: str) -> list[Diagnostic]:
+    """Check a manifest; the controls of `baseline` under that profile, since `restricted` overrides some."""
     baseline = name.startswith("PSS0")
     profile = Profile.BASELINE if baseline else Profile.RESTRICTED
-    return list(judge({name: text}, TODAY, profile=profile).findings)
+    return list(check_manifests({name: text}, TODAY, profile=profile).findings)
 
 
 def proven(texts: dict[str, str], *, mutate: bool) -> list[Diagnostic]:
@@ -36,7 +36,7 @@ def proven(texts: dict[str, str], *, mutate: bool) -> list[Diagnostic]:
 @pytest.mark.parametrize("name", [*examples("KUBE"), *examples("PSS")])
 def test_the_bad_manifest_gives_the_finding_on_the_page(name: str) -> None:
     code, text = name.partition(".")[0], (EXAMPLES / name).read_text()
-    findings = judged(name, text)
+    findings = check_example(name, text)
     assert_finding(code, findings, {name: text})
 
 
@@ -45,7 +45,7 @@ def test_the_good_manifest_has_no_findings(name: str) -> None:
     """What the page recommends passes, under the strictest profile."""
     ((language, _, text),) = good(name.partition(".")[0])
     assert language == "yaml"
-    assert judge({"good.yaml": text}, TODAY).findings == []
+    assert check_manifests({"good.yaml": text}, TODAY).findings == []
 
 
 @pytest.mark.parametrize("code", examples("FLOW"))

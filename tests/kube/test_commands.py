@@ -1,4 +1,4 @@
-"""The commands: what they print, and what they answer."""
+"""The commands: their output and exit codes."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 import pytest
 
 from sightline_core.cli import run
-from tests.kube.flows.asking import declaration
+from tests.kube.flows.helpers import declaration
 from tests.kube.objects import pod, policy, text
 from tests.support.check_pages import EXAMPLES
 
@@ -31,14 +31,13 @@ GOOD = {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "shop"}}
         ([], (), 3),
     ],
 )
-def test_check_answers(
+def test_exit_codes_of_check(
     objects: list[dict[str, object]],
     options: tuple[str, ...],
     code: int,
     tmp_path: Path,
     capsys: pytest.CaptureFixture[str],
 ) -> None:
-    """Yes without errors, no with them; warnings are a no under --strict, and no object at all is neither."""
     (tmp_path / "m.yaml").write_text(text(*objects))
     assert run(["kube", "check", str(tmp_path), *options]) == code
     captured = capsys.readouterr()
@@ -78,17 +77,16 @@ def test_the_group_lists_its_commands(capsys: pytest.CaptureFixture[str]) -> Non
 
 @pytest.mark.parametrize(("form", "start"), [("github", "::"), ("sarif", "{"), ("junit", "<?xml")])
 def test_findings_come_in_every_form(form: str, start: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
-    """The forms are those of the other commands; a SARIF file is a yes, so that it is uploaded."""
+    """The forms are those of the other commands; SARIF exits with 0, so that it is uploaded."""
     (tmp_path / "m.yaml").write_text(text(pod()))
     assert run(["kube", "check", "--format", form, str(tmp_path)]) == (0 if form == "sarif" else 1)
     assert capsys.readouterr().out.startswith(start)
 
 
 @pytest.mark.parametrize("case", ["huge", "binary", "circle"])
-def test_files_that_cannot_be_read_are_told(
+def test_an_unreadable_file_is_an_error_with_its_name(
     case: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    """Too large, no text, and a link to itself: no answer, with the file's name."""
     file = tmp_path / "m.yaml"
     monkeypatch.setattr("sightline_core.files.MAX_FILE_BYTES", 10)
     if case == "circle":
@@ -99,10 +97,7 @@ def test_files_that_cannot_be_read_are_told(
     assert str(file) in capsys.readouterr().err
 
 
-def test_hidden_files_are_left_out_and_no_file_is_read_twice(
-    tmp_path: Path, capsys: pytest.CaptureFixture[str]
-) -> None:
-    """A folder and a file in it, named both, hold each object once."""
+def test_hidden_files_are_skipped_and_no_file_is_read_twice(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     (tmp_path / ".git").mkdir()
     for name in ("m.yaml", "n.json", ".git/x.yaml", "notes.txt"):
         (tmp_path / name).write_text(json.dumps({**GOOD, "metadata": {"name": name[0].replace(".", "x")}}))
@@ -111,8 +106,7 @@ def test_hidden_files_are_left_out_and_no_file_is_read_twice(
     assert "2 objects" in capsys.readouterr().err
 
 
-def test_flows_answers(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
-    """Yes where both matrices are one, no where they differ or a mutant goes unnoticed, neither without a policy."""
+def test_exit_codes_of_flows(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     folder = EXAMPLES / "FLOW005"
     call = ["kube", "flows", str(folder / "policies.yaml"), "--declared", str(folder / "flows.yaml")]
     assert run(call) == 0
@@ -127,7 +121,7 @@ def test_flows_answers(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> No
     assert run(["kube", "flows", str(tmp_path / "m.yaml"), "--declared", str(tmp_path / "flows.yaml")]) == 1
 
 
-def test_a_declaration_beside_the_manifests_is_none_of_them(capsys: pytest.CaptureFixture[str]) -> None:
+def test_the_declaration_is_not_read_as_a_manifest(capsys: pytest.CaptureFixture[str]) -> None:
     """The folder of both is the usual layout."""
     folder = EXAMPLES / "FLOW005"
     assert run(["kube", "flows", str(folder), "--declared", str(folder / "flows.yaml")]) == 0
@@ -136,8 +130,7 @@ def test_a_declaration_beside_the_manifests_is_none_of_them(capsys: pytest.Captu
     assert run(["kube", "flows", str(folder), "--declared", str(folder / "gone.yaml")]) == 2
 
 
-def test_runbooks_answers(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
-    """Yes where they hold, no where one does not, neither where there is none."""
+def test_exit_codes_of_runbooks(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     assert run(["kube", "runbooks", str(tmp_path)]) == 3
     (tmp_path / "README.md").write_text("# Runbooks\n\n```console\n$ sightline kube check manifests\n```\n")
     assert run(["kube", "runbooks", str(tmp_path)]) == 0

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 
 from sightline_core.rules import Finding, rule
-from sightline_kube.checker import judge
+from sightline_kube.checker import check_manifests
 from sightline_kube.podsecurity.profiles import Profile
 from sightline_kube.rules import collected, rules
 from tests.kube.objects import pod, policy, text
@@ -23,8 +23,8 @@ TODAY = dt.date(2026, 11, 25)
 
 
 def said(*objects: dict[str, Any], code: str = "") -> list[str]:
-    """Return the codes that are said of objects, or the messages of one code."""
-    findings = judge({"f.yaml": text(*objects)}, TODAY, profile=Profile.PRIVILEGED).findings
+    """Return the codes reported for objects, or the messages of one code."""
+    findings = check_manifests({"f.yaml": text(*objects)}, TODAY, profile=Profile.PRIVILEGED).findings
     return [each.message for each in findings if each.code == code] if code else [finding.code for finding in findings]
 
 
@@ -38,8 +38,7 @@ def workload(kind: str = "Deployment", replicas: int = 1, **spec: Any) -> dict[s
     }
 
 
-def test_rules_are_found_by_being_there() -> None:
-    """Each has its own code, and they come in that order."""
+def test_rules_have_unique_sorted_codes() -> None:
     codes = [each.code for each in rules()]
     assert len(codes) >= 15
     assert codes == sorted(set(codes))
@@ -93,12 +92,11 @@ def role(kind: str = "Role", **rule: Any) -> dict[str, Any]:
     ],
 )
 def test_wide_rights(kind: str, rule: dict[str, Any], count: int) -> None:
-    """Stars, escalation and ways into pods count one by one; secrets by name, or of one namespace, are no fault."""
+    """Stars, escalation and ways into pods count one by one; secrets by name, or of one namespace, are allowed."""
     assert len(said(role(kind, **rule), code="KUBE020")) == count
 
 
-def test_a_token_is_asked_for_by_pod_or_account() -> None:
-    """The pods' own word goes before their account's; a yes under the default account is none."""
+def test_a_token_needs_an_explicit_setting_and_a_dedicated_account() -> None:
     account = {
         "apiVersion": "v1",
         "kind": "ServiceAccount",
@@ -111,7 +109,7 @@ def test_a_token_is_asked_for_by_pod_or_account() -> None:
     assert len(said(workload(automountServiceAccountToken=True), code="KUBE014")) == 1
 
 
-def test_selectors_are_judged_where_there_are_pods_to_select() -> None:
+def test_selectors_are_checked_only_in_namespaces_with_pods() -> None:
     """A namespace without pods in these manifests is somebody else's, and an empty selector means all."""
     lost = policy("p", {"app": "other"})
     assert said(lost, code="KUBE015") == []
@@ -133,7 +131,7 @@ def test_a_claim_template_is_a_volume() -> None:
 def test_a_secret_s_value_is_not_repeated() -> None:
     """The finding names the key; the value would stand in the log of every CI."""
     secret = {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "s"}, "data": {"key": "c2VjcmV0", "none": ""}}
-    findings = judge({"f.yaml": text(secret)}, TODAY).findings
+    findings = check_manifests({"f.yaml": text(secret)}, TODAY).findings
     assert [finding.code for finding in findings] == ["KUBE022"]
     assert "c2VjcmV0" not in repr(findings)
 
@@ -155,7 +153,7 @@ def test_other_packages_bring_rules_of_their_own() -> None:
     """They run beside ours, and are suppressed alike."""
     seen, hidden = pod(), pod("api")
     hidden["metadata"]["annotations"] = {"sightline/suppress-VLT001": "known"}
-    findings = judge({"f.yaml": text(seen, hidden)}, TODAY, further=[check_pods]).findings
+    findings = check_manifests({"f.yaml": text(seen, hidden)}, TODAY, further=[check_pods]).findings
     assert [finding.message for finding in findings if finding.code in {"VLT001", "KUBE005"}] == ["Pod/web is seen"]
 
 
@@ -172,11 +170,11 @@ def test_rules_of_the_first_release_still_run(tmp_path: Path, monkeypatch: pytes
     )
     monkeypatch.syspath_prepend(tmp_path)
     further = collected("our_rules", (str(tmp_path / "our_rules"),))
-    findings = judge({"f.yaml": text(pod())}, TODAY, further=further).findings
+    findings = check_manifests({"f.yaml": text(pod())}, TODAY, further=further).findings
     assert [(each.code, each.message) for each in findings if each.code == "OUR001"] == [("OUR001", "Pod/web is seen")]
 
 
-def test_an_object_of_a_generated_name_is_never_there_twice() -> None:
+def test_objects_with_generated_names_are_not_duplicates() -> None:
     """The API server gives each a name of its own."""
     job = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"generateName": "a-"}}
     assert said(job, job, code="KUBE003") == []
@@ -190,8 +188,7 @@ def test_an_object_of_a_generated_name_is_never_there_twice() -> None:
         ({"namespace": 1}, "`metadata.namespace` of Pod/web is not a string"),
     ],
 )
-def test_shapes(metadata: dict[str, Any], message: str) -> None:
-    """What YAML makes of a value without quotes is told at its place."""
+def test_values_of_the_wrong_type_are_reported(metadata: dict[str, Any], message: str) -> None:
     odd = pod()
     odd["metadata"] |= metadata
     assert said(odd, code="KUBE004") == [message]
@@ -203,13 +200,11 @@ class TestSuppression:
         web["metadata"]["annotations"] = {f"sightline/suppress-{code}": value}
         return [each for each in said(web) if each in {"KUBE005", "KUBE006", "KUBE007", "KUBE010"}]
 
-    def test_takes_the_finding_of_that_object_away(self) -> None:
-        """With a reason, and until its last day is over."""
+    def test_hides_the_finding_until_it_expires(self) -> None:
         assert self.suppressed("built here") == []
         assert self.suppressed("built here (until 2026-11-25)") == []
 
-    def test_is_a_finding_once_it_does_not_hold(self) -> None:
-        """After its day, without a reason, with a date that is none, and where there is nothing to take away."""
+    def test_is_reported_if_expired_invalid_or_unused(self) -> None:
         assert self.suppressed("built here (until 2026-11-24)") == ["KUBE006"]
         assert self.suppressed("built here (until 2026-02-31)") == ["KUBE006"]
         assert self.suppressed("") == ["KUBE007"]
@@ -222,20 +217,18 @@ class TestSuppression:
         web["metadata"]["annotations"] = {"sightline/suppress-KUBE010": "built here"}
         assert said(web, pod("api")).count("KUBE010") == 1
 
-    def test_of_an_error_stays_one_when_it_ends(self) -> None:
-        """A date makes nothing milder."""
+    def test_keeps_the_severity_when_it_expires(self) -> None:
         secret = {
             "apiVersion": "v1",
             "kind": "Secret",
             "metadata": {"name": "s", "annotations": {"sightline/suppress-KUBE022": "a test's (until 2020-01-01)"}},
             "stringData": {"key": "x"},
         }
-        (finding,) = judge({"f.yaml": text(secret)}, TODAY).findings
+        (finding,) = check_manifests({"f.yaml": text(secret)}, TODAY).findings
         assert (finding.code, finding.is_error) == ("KUBE006", True)
 
-    def test_takes_a_control_of_pod_security_away(self) -> None:
-        """A daemon that needs its node says so, and the other controls still hold."""
+    def test_hides_only_the_named_pod_security_control(self) -> None:
         agent = workload("DaemonSet", volumes=[{"name": "proc", "hostPath": {"path": "/proc"}}])
         agent["metadata"]["annotations"] = {"sightline/suppress-PSS005": "it reads the node's processes"}
-        found = judge({"f.yaml": text(agent)}, TODAY, profile=Profile.BASELINE).findings
+        found = check_manifests({"f.yaml": text(agent)}, TODAY, profile=Profile.BASELINE).findings
         assert [each.code for each in found if each.code.startswith("PSS")] == []

@@ -50,7 +50,7 @@ def write_specs(folder, *grants, **fields):
 
 
 def read_nonprod(folder, *grants, **fields):
-    """Return nonprod without judging its access."""
+    """Return nonprod without checking its access."""
     return read_fleet(write_specs(folder, *grants, **fields)).fleet.select(["nonprod"])[0]
 
 

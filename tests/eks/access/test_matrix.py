@@ -12,7 +12,7 @@ from sightline_eks.access.escalations import ESCALATIONS, find_escalations
 from sightline_eks.access.personas import read_builtin_personas
 from sightline_eks.access.resources import KNOWN
 from sightline_eks.commands.access import command
-from sightline_kube.checker import judge
+from sightline_kube.checker import check_manifests
 from tests.eks.access.specs import DEBUGGER, TODAY, WAIVER, grant, read_nonprod, render_access, role, write_specs
 
 DEBUGGING = {"personas": {"debugger": DEBUGGER}, "waivers": [WAIVER | {"why": "a | b\n# <c>"}]}
@@ -112,7 +112,7 @@ def test_a_right_is_an_escalation(line):
 def test_the_objects_pass_the_checks_for_manifests(env):
     """A waived right is suppressed there, and nothing else is."""
     text = yaml_writer.dump(*render_access(env).manifests["rbac.yaml"])
-    assert judge({"rbac.yaml": text}, TODAY).findings == []
+    assert check_manifests({"rbac.yaml": text}, TODAY).findings == []
     assert text.count("suppress-KUBE020: waived by shell (until 2027-01-15)") == 1
 
 

@@ -126,7 +126,7 @@ def test_a_missing_entry_and_an_identity_provider_are_found(files):
         ([bind("system:auth-delegator", "vault/vault")], ""),
     ],
 )
-def test_added_objects_are_judged(files, added, expected):
+def test_added_objects_are_checked(files, added, expected):
     """Each is found by the rules that it breaks, and harmless ones pass."""
     files.objects += added
     assert codes(files) == expected

@@ -211,7 +211,7 @@ def test_pods_have_resources_and_run_on_the_system_nodes(renderings):
 
 
 def test_an_api_server_accepts_the_addons(renderings, tmp_path):
-    """With strict validation and the charts' own CRDs, whose rules also judge the NodePool and the Schedules."""
+    """With strict validation and the charts' own CRDs, whose rules also check the NodePool and the Schedules."""
     require("etcd", "kube-apiserver")
     chosen = [rendering for rendering in renderings if rendering.part.name in ADDONS]
     definitions = {name_of(one): one for each in chosen for one in each.definitions}

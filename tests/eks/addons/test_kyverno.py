@@ -9,7 +9,7 @@ from sightline_core.diagnostic_printer import render
 from sightline_eks.loader import load
 from sightline_eks.render.files import render_kubernetes
 from tests.eks.fleets import SPECS, component, environment, fleet_of
-from tests.eks.gitops.reading import copy_some
+from tests.eks.gitops.helpers import copy_some
 from tests.support.check_pages import EXAMPLES, good, hold_answer
 
 POLICY = yaml.safe_load((SPECS / "signing.yaml").read_text())

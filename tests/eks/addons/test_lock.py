@@ -9,8 +9,7 @@ import pytest
 import yaml
 
 from sightline_core.cli import run
-from sightline_eks.images import lock_file
-from sightline_eks.images.lock_file import list_images, look_up
+from sightline_eks.images import list_images, look_up
 from tests.core.http_server import ScriptedServer, refusing
 from tests.eks.api_server.client import wait_until
 from tests.eks.fleets import SPECS, component, copy_specs, fleet_of, sample, write_test_lock
@@ -49,7 +48,7 @@ def _only_this_machine(monkeypatch, tmp_path):
     def look_up_here(names, _environ):
         return look_up([name for name in names if name.startswith("127.0.0.1:")], configure(tmp_path))
 
-    monkeypatch.setattr(lock_file, "look_up", look_up_here)
+    monkeypatch.setattr("sightline_eks.images.look_up", look_up_here)
 
 
 @pytest.mark.slow

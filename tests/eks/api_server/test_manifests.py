@@ -66,7 +66,7 @@ def test_a_pod_with_a_folder_of_its_node_is_refused(cluster):
 
 
 def test_a_misspelt_field_is_refused_in_every_kind(cluster):
-    """So the definitions that are installed do judge their objects."""
+    """So the definitions that are installed do check their objects."""
     one_of_each = {each["kind"]: (each, namespace) for each, namespace in cluster.objects}
     for kind in one_of_each.keys() - {kind for _, kind in cluster.undefined}:
         each, namespace = copy.deepcopy(one_of_each[kind])

@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from tests.eks.checks.changing import CHANGES, PROGRAMS, RULES, Change, find_own, sample_files, subtract
+from tests.eks.checks.mutations import CHANGES, PROGRAMS, RULES, Change, find_own, sample_files, subtract
 
 OWN = [change for change in CHANGES if change.code not in {*PROGRAMS, "EKS203", "EKS209"}]
 _clean = {}

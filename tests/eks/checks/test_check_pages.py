@@ -2,14 +2,14 @@
 
 import pytest
 
-from sightline_eks.checks.runner import Options, judge
-from tests.eks.checks.changing import EXAMPLE_CHANGES, PROGRAMS, TODAY, find_own, sample_files, subtract
+from sightline_eks.checks.runner import Options, check_environments
+from tests.eks.checks.mutations import EXAMPLE_CHANGES, PROGRAMS, TODAY, find_own, sample_files, subtract
 from tests.eks.checks.pages import hold_page
 from tests.support.check_pages import examples
 
 EXAMPLES = {change.code: change for change in EXAMPLE_CHANGES}
 CODES = [name[:6] for name in examples("EKS") if "EKS100" <= name < "EKS300" and name[:6] not in PROGRAMS]
-"""test_stock_tools.py holds the pages of the programs."""
+"""test_tools.py checks the pages of the programs."""
 
 
 @pytest.mark.extended
@@ -19,7 +19,7 @@ def test_the_change_gives_the_answer_of_the_page(code):
     """The samples themselves give no such finding."""
     change = EXAMPLES[code]
     if "without" in change.fields:
-        found = judge([], Options(TODAY, require_tools=True)).findings
+        found = check_environments([], Options(TODAY, require_tools=True)).findings
         new = [each for each in found if each.message.startswith(change.fields["without"])]
     else:
         new = subtract(find_own(change, change.files), find_own(change, sample_files(change.environment)))

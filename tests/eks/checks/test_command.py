@@ -10,7 +10,7 @@ from sightline_core.cli import run
 from sightline_eks.checks.readers.environment import read_rendered
 from sightline_eks.checks.runner import check_by_project, check_by_rules
 from sightline_eks.render.files import render_kubernetes
-from tests.eks.checks.changing import TODAY, load, read, sample_files
+from tests.eks.checks.mutations import TODAY, load, read, sample_files
 from tests.eks.fleets import RENDERED, copy_specs, fleet_of, write_test_lock
 
 pytestmark = pytest.mark.usefixtures("no_tools")

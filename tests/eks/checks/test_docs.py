@@ -3,8 +3,8 @@
 import re
 from pathlib import Path
 
-from sightline_eks.checks.tools.accepted_findings import ACCEPTED, REPLACED
-from tests.eks.checks.changing import CHANGES
+from sightline_eks.checks.tools.checkov import ACCEPTED, REPLACED
+from tests.eks.checks.mutations import CHANGES
 from tests.support.golden import hold
 
 PAGE = Path(__file__).resolve().parents[3] / "docs/eks/checks.md"

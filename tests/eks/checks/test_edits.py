@@ -10,7 +10,7 @@ from sightline_core.cli import run
 from sightline_eks.bootstrap.preconditions import find_obstacles
 from sightline_eks.operations.changes.file_diff import compare_files
 from sightline_eks.render.digests import add_digests, hash_file, strip_digests
-from tests.eks.checks.changing import Change
+from tests.eks.checks.mutations import Change
 from tests.eks.fleets import RENDERED, copy_specs, environment
 
 pytestmark = pytest.mark.usefixtures("no_tools")

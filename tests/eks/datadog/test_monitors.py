@@ -1,4 +1,4 @@
-"""The monitors and SLOs, judged by the project's checks and its evaluator."""
+"""The monitors and SLOs, checked by the project's checks and its evaluator."""
 
 import json
 import re
@@ -11,8 +11,7 @@ from click.testing import CliRunner
 from sightline_datadog.commands.check import command as check
 from sightline_datadog.commands.test import command as evaluate
 from sightline_eks.components import datadog
-from sightline_eks.components.datadog.monitors import list_monitors
-from sightline_eks.components.datadog.runbooks import link_runbook
+from sightline_eks.components.datadog.monitors import link_runbook, list_monitors
 from tests.eks.datadog.scenarios import AFTER, BEFORE, DURING, SCENARIOS
 from tests.eks.fleets import ENVIRONMENTS, SPECS, copy_specs, environment, fleet_of
 

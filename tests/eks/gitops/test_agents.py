@@ -7,7 +7,7 @@ import pytest
 
 from sightline_eks.model.component import CA_ISSUER
 from tests.eks.fleets import component, copy_specs, environment, fleet_of, sample
-from tests.eks.gitops.reading import container_of, named, objects_of, options_of
+from tests.eks.gitops.helpers import container_of, named, objects_of, options_of
 
 
 def certificates():

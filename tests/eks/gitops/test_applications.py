@@ -8,7 +8,7 @@ import pytest
 from sightline_eks.assembly import components_of
 from sightline_eks.render.files import render_kubernetes
 from tests.eks.fleets import ENVIRONMENTS, component, copy_specs, environment, fleet_of
-from tests.eks.gitops.reading import descriptions_of, named, objects_of
+from tests.eks.gitops.helpers import descriptions_of, named, objects_of
 
 COMMIT = "1" * 40
 

@@ -12,7 +12,7 @@ from sightline_eks.bootstrap.preconditions import find_obstacles
 from sightline_eks.bootstrap.steps import plan_steps
 from sightline_eks.bootstrap.tunnel import plan_tunnel
 from tests.eks.fleets import component, copy_specs, environment, fleet_of
-from tests.eks.gitops.reading import run, write_outputs, write_rendered
+from tests.eks.gitops.helpers import run, write_outputs, write_rendered
 
 OUTPUTS = {
     "ClusterEndpoint": "https://AB12.eks.invalid",

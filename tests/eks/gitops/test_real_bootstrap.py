@@ -13,10 +13,10 @@ from types import SimpleNamespace
 
 import pytest
 
-from sightline_eks.bootstrap.programs import Cluster
+from sightline_eks.bootstrap.kubectl import Cluster
 from tests.eks.fleets import copy_specs, sample, write_test_lock
 from tests.eks.gitops import foreign
-from tests.eks.gitops.reading import find_upstream_charts, run, write_outputs, write_rendered
+from tests.eks.gitops.helpers import find_upstream_charts, run, write_outputs, write_rendered
 from tests.eks.gitops.stand_ins import EXPIRES, play_controllers, read_secret, write_charts
 from tests.support.servers.fixtures import require
 from tests.support.servers.kube_apiserver import kube_apiserver

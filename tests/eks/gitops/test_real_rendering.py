@@ -11,7 +11,7 @@ from sightline_eks.model.component import SYSTEM_NODES
 from sightline_eks.render.files import MANIFEST, render_kubernetes
 from sightline_kube.manifests import CLUSTER_SCOPED
 from tests.eks.fleets import component, copy_specs, environment, fleet_of, write_test_lock
-from tests.eks.gitops.reading import descriptions_of, named, require_upstream_charts
+from tests.eks.gitops.helpers import descriptions_of, named, require_upstream_charts
 from tests.support.servers import commands
 from tests.support.servers.fixtures import require
 

@@ -2,7 +2,7 @@
 
 import subprocess
 
-from sightline_eks.bootstrap.preconditions import doubt_revision
+from sightline_eks.bootstrap.preconditions import check_revision
 from tests.eks.fleets import environment
 
 
@@ -16,13 +16,13 @@ def test_the_pinned_revision_must_have_the_rendered_files(tmp_path):
 
     git("init")
     git("commit", "--allow-empty", "--message=empty")
-    assert "does not find" in doubt_revision(prod, tmp_path)
+    assert "does not find" in check_revision(prod, tmp_path)
     git("update-ref", f"refs/tags/{prod.spec.revision}", "HEAD")
     file.parent.mkdir()
     file.write_text("ca: new")
-    assert "has other rendered files" in doubt_revision(prod, tmp_path)
+    assert "has other rendered files" in check_revision(prod, tmp_path)
     git("add", ".")
     git("commit", "--message=render")
-    assert "has other rendered files" in doubt_revision(prod, tmp_path)
+    assert "has other rendered files" in check_revision(prod, tmp_path)
     git("update-ref", f"refs/tags/{prod.spec.revision}", "HEAD")
-    assert doubt_revision(prod, tmp_path) == ""
+    assert check_revision(prod, tmp_path) == ""

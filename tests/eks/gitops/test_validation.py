@@ -6,7 +6,7 @@ import pytest
 
 from sightline_eks.loader import load
 from tests.eks.fleets import copy_specs
-from tests.eks.gitops.reading import copy_some
+from tests.eks.gitops.helpers import copy_some
 
 # Each test assembles a fleet.
 pytestmark = pytest.mark.slow

@@ -13,7 +13,7 @@ from sightline_eks.infrastructure import ports
 from sightline_eks.infrastructure.instance_types import find_ami_type, find_architecture, find_obstacle
 from sightline_eks.infrastructure.needs import make_resources
 from sightline_eks.infrastructure.parameters import list_parameters
-from sightline_eks.infrastructure.regions import WITHOUT_BUDGETS, read_offers
+from sightline_eks.infrastructure.regions import WITHOUT_BUDGETS, read_instance_offerings
 from sightline_eks.model.component import Addresses, Component, Flow, Pods
 from sightline_eks.model.peers import POD_IDENTITY, Peers
 from tests.eks.fleets import environment, sample
@@ -99,7 +99,7 @@ def test_the_regions_without_budgets_are_those_of_cfn_lint():
     """A new release of cfn-lint shows when AWS adds the type to a region."""
     from cfnlint.schema import PROVIDER_SCHEMA_MANAGER
 
-    regions = {offer for offer in read_offers() if not offer.startswith(("cn-", "us-gov-"))}
+    regions = {offer for offer in read_instance_offerings() if not offer.startswith(("cn-", "us-gov-"))}
     lacking = {
         region for region in regions if "AWS::Budgets::Budget" not in PROVIDER_SCHEMA_MANAGER.get_resource_types(region)
     }

@@ -10,7 +10,7 @@ import pytest
 from sightline_core import installation
 from sightline_core.errors import SightlineError
 from sightline_eks.infrastructure import synthesis
-from sightline_eks.infrastructure.replicas import render_replicas
+from sightline_eks.infrastructure.needs import render_replicas
 from tests.eks.fleets import SPECS, environment
 from tests.eks.infrastructure.stacks import find_environment, find_resources, read_template, render
 
@@ -45,7 +45,7 @@ def test_another_process_without_node_gives_the_same_bytes(tmp_path):
 @pytest.mark.extended
 @pytest.mark.parametrize("name", ["hub", "prod", "edge-2"])
 def test_cfn_lint_finds_nothing(name):
-    """No template has a suppression. Each is judged for its own region."""
+    """No template has a suppression. Each is checked for its own region."""
     from cfnlint.api import ManualArgs, lint
 
     env = find_environment(name)

@@ -140,5 +140,5 @@ def test_what_a_region_lacks_is_a_warning(monkeypatch):
         "ca-west-1 does not offer m7i.large",
         "CloudFormation cannot create a budget in ca-west-1",
     ]
-    monkeypatch.setattr(validation, "_MOST_RULES", 3)
+    monkeypatch.setattr(validation, "_MAX_RULES", 3)
     assert "the security group `vault` has 4 ingress rules" in list_messages(check_offers, environment("hub"))

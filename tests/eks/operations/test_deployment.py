@@ -9,12 +9,12 @@ import pytest
 
 from sightline_core.cli import run
 from sightline_eks.operations.changes.deployed_stack import read_stack
-from sightline_eks.operations.changes.deployment import Places, plan_deployment
+from sightline_eks.operations.changes.deployment import DeployOptions, plan_deployment
 from sightline_eks.operations.cost import estimate, read_prices
 from sightline_eks.operations.renderings import read_renderings
 from tests.eks.fleets import ENVIRONMENTS, copy_specs, fleet_of
 from tests.eks.operations.aws import TODAY, use_credentials
-from tests.eks.operations.reading_back import READERS, Resource, list_differences
+from tests.eks.operations.deployed_resources import READERS, Resource, list_differences
 from tests.support.paths import SIGHTLINE
 from tests.support.servers.cloudformation import Account, in_process
 
@@ -50,7 +50,7 @@ def plan(specs, name, text=None):
     with pytest.MonkeyPatch.context() as patch:
         use_credentials(patch, env.spec.account)
         stack = read_stack(env, None)
-    return plan_deployment(env, text or read_template(specs, name), stack, Places(specs, specs / "rendered"))
+    return plan_deployment(env, text or read_template(specs, name), stack, DeployOptions(specs, specs / "rendered"))
 
 
 def deploy(specs, name, text=None):

@@ -9,7 +9,7 @@ import pytest
 from sightline_core.cli import run
 from sightline_core.errors import SightlineError
 from sightline_eks.operations.changes.deployed_stack import Stack, read_stack
-from sightline_eks.operations.changes.deployment import Places, plan_deployment
+from sightline_eks.operations.changes.deployment import DeployOptions, plan_deployment
 from tests.eks.fleets import SPECS, environment
 from tests.eks.operations.aws import use_credentials
 
@@ -19,7 +19,7 @@ TEMPLATE = {"Parameters": {"HubVpcId": {"Type": "String"}}, "Resources": {"Vpc":
 @pytest.fixture
 def plan(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
-    places = Places(Path("my specs"), Path("my specs/rendered"), "admin")
+    places = DeployOptions(Path("my specs"), Path("my specs/rendered"), "admin")
     return lambda stack, **more: plan_deployment(environment("prod"), json.dumps(TEMPLATE | more), stack, places)
 
 

@@ -10,7 +10,7 @@ from sightline_core.cli import run
 from sightline_core.yaml_document import load_all
 from sightline_eks.model.spec import NodeGroup
 from sightline_eks.operations.readiness import objects, versions
-from sightline_eks.operations.readiness.model import Step
+from sightline_eks.operations.readiness.model import VersionChange
 from sightline_kube.reader import read_bundle
 from tests.eks.fleets import copy_specs, environment
 from tests.eks.operations.aws import TODAY
@@ -18,7 +18,7 @@ from tests.eks.operations.aws import TODAY
 
 def step(current="1.36", target="1.36", today=TODAY, name="prod", **spec):
     env = environment(name)
-    return Step(replace(env, spec=replace(env.spec, **spec)), current, target, today)
+    return VersionChange(replace(env, spec=replace(env.spec, **spec)), current, target, today)
 
 
 def statuses(reasons):

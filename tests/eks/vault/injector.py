@@ -76,7 +76,7 @@ def list_variables(values):
 
 
 def inject(pod, values):
-    """Return the pod with its agents, as far as admission judges them (container_sidecar.go)."""
+    """Return the pod with its agents, as far as admission checks them (container_sidecar.go)."""
     settings, image = read_settings(pod), values["injector"]["agentImage"]
     agent = {
         "image": f"{image['repository']}:{image['tag']}",

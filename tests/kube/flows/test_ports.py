@@ -1,4 +1,4 @@
-"""Sets of ports behave as sets, and are spelled as they are read."""
+"""Sets of ports behave as sets, and parse back from their text."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from sightline_kube.flows.ports import ALL, HIGHEST, NONE, PROTOCOLS, Ports, parse
+from sightline_kube.flows.ports import ALL, MAX_PORT, NONE, PROTOCOLS, Ports, parse
 
 PORTS = st.lists(st.tuples(st.sampled_from(PROTOCOLS), st.integers(1, 12), st.integers(0, 6)), max_size=5).map(
     lambda found: Ports.of((protocol, first, first + more) for protocol, first, more in found)
@@ -28,8 +28,7 @@ def test_the_operators_are_those_of_sets(left: Ports, right: Ports) -> None:
 
 
 @given(PORTS)
-def test_what_is_spelled_is_read(ports: Ports) -> None:
-    """Each part of the text is a declaration of itself."""
+def test_formatted_ports_parse_back(ports: Ports) -> None:
     read = NONE
     for part in str(ports).split(", ") if ports else []:
         found = parse(part)
@@ -43,8 +42,8 @@ def test_what_is_spelled_is_read(ports: Ports) -> None:
     [
         ("8200", (("TCP", 8200, 8200),)),
         ("53/UDP", (("UDP", 53, 53),)),
-        ("1-65535/SCTP", (("SCTP", 1, HIGHEST),)),
-        ("all TCP", (("TCP", 1, HIGHEST),)),
+        ("1-65535/SCTP", (("SCTP", 1, MAX_PORT),)),
+        ("all TCP", (("TCP", 1, MAX_PORT),)),
     ],
 )
 def test_spellings(text: str, ports: tuple[tuple[str, int, int], ...]) -> None:
@@ -54,6 +53,6 @@ def test_spellings(text: str, ports: tuple[tuple[str, int, int], ...]) -> None:
 
 
 @pytest.mark.parametrize("text", ["", "0", "65536", "9-8", "53/udp", "http", "-1", "8200/TCP/UDP", " 80", "٣"])
-def test_what_is_no_port(text: str) -> None:
+def test_invalid_ports_are_rejected(text: str) -> None:
     """Everything else is refused, other scripts' digits too."""
     assert parse(text) is None

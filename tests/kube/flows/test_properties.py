@@ -1,4 +1,4 @@
-"""What holds of any policies: allowing adds, order is nothing, a policy without rules only takes away."""
+"""What holds of any policies: allowing adds, order does not matter, a policy without rules only takes away."""
 
 from __future__ import annotations
 
@@ -10,11 +10,11 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from sightline_kube.flows.policies import DIRECTIONS, Policy, read_policy
-from tests.kube.flows.asking import outside, reaches
+from tests.kube.flows.helpers import outside, reaches
 from tests.kube.objects import bundle, pod, policy
 
 if TYPE_CHECKING:
-    from sightline_kube.flows.endpoints import World
+    from sightline_kube.flows.endpoints import Topology
     from sightline_kube.flows.policies import Rule
     from sightline_kube.flows.ports import Ports
 
@@ -60,7 +60,7 @@ PODS = (
 )
 
 
-def made(drawn: list[dict[str, Any]]) -> World:
+def made(drawn: list[dict[str, Any]]) -> Topology:
     base = outside(*PODS, near="10.1.1.0/28", far="192.0.2.0/24")
     return replace(base, policies=tuple(parsed(each) for each in drawn))
 
@@ -75,8 +75,8 @@ def with_rules(changed: Policy, direction: str, rules: tuple[Rule, ...]) -> Poli
     return replace(changed, ingress=rules) if direction == "Ingress" else replace(changed, egress=rules)
 
 
-def matrix(world: World) -> dict[tuple[str, str], Ports]:
-    return {(each.source.title, each.target.title): each.ports for each in reaches(world)}
+def matrix(topology: Topology) -> dict[tuple[str, str], Ports]:
+    return {(each.source.title, each.target.title): each.ports for each in reaches(topology)}
 
 
 WORLDS = st.lists(policies(), min_size=1, max_size=4).map(made)
@@ -85,25 +85,24 @@ WORLDS = st.lists(policies(), min_size=1, max_size=4).map(made)
 @pytest.mark.slow
 @settings(max_examples=40)
 @given(WORLDS, st.data())
-def test_another_rule_never_takes_a_flow_away(world: World, data: st.DataObject) -> None:
+def test_another_rule_never_takes_a_flow_away(topology: Topology, data: st.DataObject) -> None:
     """Rules only allow: with one more, every flow that was is still there."""
-    index = data.draw(st.integers(0, len(world.policies) - 1))
+    index = data.draw(st.integers(0, len(topology.policies) - 1))
     other = parsed(data.draw(policies()))
-    chosen = world.policies[index]
+    chosen = topology.policies[index]
     for direction in chosen.directions:
         wider = with_rules(chosen, direction, (*chosen.rules(direction), *other.rules(direction)))
-        changed = replace(world, policies=(*world.policies[:index], wider, *world.policies[index + 1 :]))
+        changed = replace(topology, policies=(*topology.policies[:index], wider, *topology.policies[index + 1 :]))
         after = matrix(changed)
-        assert all(not ports - after[pair] for pair, ports in matrix(world).items())
+        assert all(not ports - after[pair] for pair, ports in matrix(topology).items())
 
 
 @pytest.mark.slow
 @settings(max_examples=40)
 @given(WORLDS, st.randoms(use_true_random=False))
-def test_the_order_of_policies_rules_and_peers_is_nothing(world: World, dice: Any) -> None:
-    """Shuffled, they allow the same."""
+def test_the_order_of_policies_rules_and_peers_does_not_matter(topology: Topology, dice: Any) -> None:
     shuffled = []
-    for each in dice.sample(world.policies, len(world.policies)):
+    for each in dice.sample(topology.policies, len(topology.policies)):
         changed = each
         for direction in DIRECTIONS:
             rules = tuple(
@@ -112,26 +111,26 @@ def test_the_order_of_policies_rules_and_peers_is_nothing(world: World, dice: An
             )
             changed = with_rules(changed, direction, rules)
         shuffled.append(changed)
-    assert matrix(replace(world, policies=tuple(shuffled))) == matrix(world)
+    assert matrix(replace(topology, policies=tuple(shuffled))) == matrix(topology)
 
 
 @pytest.mark.slow
 @settings(max_examples=40)
 @given(WORLDS)
-def test_denying_by_default_adds_nothing(world: World) -> None:
+def test_denying_by_default_adds_nothing(topology: Topology) -> None:
     """A policy without rules takes flows away and opens none; a second one like it changes nothing."""
     deny = parsed(policy("deny", {}, policyTypes=["Ingress", "Egress"]))
-    before, after = matrix(world), matrix(replace(world, policies=(*world.policies, deny)))
+    before, after = matrix(topology), matrix(replace(topology, policies=(*topology.policies, deny)))
     assert all(not ports - before[pair] for pair, ports in after.items())
-    assert matrix(replace(world, policies=(*world.policies, deny, deny))) == after
+    assert matrix(replace(topology, policies=(*topology.policies, deny, deny))) == after
 
 
 @pytest.mark.slow
 @settings(max_examples=40)
 @given(WORLDS)
-def test_a_flow_is_what_both_sides_allow(world: World) -> None:
+def test_a_flow_is_what_both_sides_allow(topology: Topology) -> None:
     """No flow goes past either side, and a side without policies is open."""
-    for each in reaches(world):
+    for each in reaches(topology):
         assert each.ports == each.egress.ports & each.ingress.ports
         for side in (each.egress, each.ingress):
             assert side.policies or not side.grants

@@ -27,8 +27,7 @@ def found(text: str, profile: Profile) -> set[str]:
     return {control.id for control, _ in violations(pod, profile)}
 
 
-def test_every_control_has_cases_of_both_kinds() -> None:
-    """No control is without a pod that it takes and one that it does not."""
+def test_every_control_has_passing_and_failing_cases() -> None:
     assert {(case.control, case.passes) for case in CASES} == {
         (each.id, passes) for each in all_controls() for passes in (True, False)
     }
@@ -42,8 +41,7 @@ def test_the_control_decides(case: Case) -> None:
 
 
 @pytest.mark.parametrize("case", [each for each in CASES if not each.passes], ids=lambda each: each.title)
-def test_every_violation_has_its_place(case: Case) -> None:
-    """Each violation points into the pod, at a line that the fault or its nearest owner stands on."""
+def test_every_violation_points_into_the_pod(case: Case) -> None:
     text = yaml.safe_dump(case.pod)
     bundle, _ = read_bundle({"pod.yaml": text})
     (pod,) = templates(bundle)
@@ -62,8 +60,7 @@ def test_profiles_contain_one_another() -> None:
             assert found(json.dumps(case.pod), Profile.RESTRICTED), case.title
 
 
-def test_overridden_controls_are_said_once() -> None:
-    """Under `restricted` one fault is one finding: the stricter control stands in for the weaker."""
+def test_an_overridden_control_is_not_reported_again() -> None:
     pod = {**GOOD, "spec": {**GOOD["spec"], "volumes": [{"name": "a", "hostPath": {"path": "/"}}]}}
     assert found(json.dumps(pod), Profile.RESTRICTED) == {"restrictedVolumes"}
 
@@ -76,8 +73,7 @@ def test_the_host_network_makes_every_port_one_of_the_node() -> None:
     assert found(json.dumps(pod), Profile.BASELINE) == {"hostNamespaces", "hostPorts"}
 
 
-def test_the_annotation_of_apparmor_counts() -> None:
-    """The annotation that was before the field is read, too: the API server turns it into the field."""
+def test_the_deprecated_apparmor_annotation_is_checked() -> None:
     pod = json.loads(json.dumps(GOOD))
     key = "container.apparmor.security.beta.kubernetes.io/one"
     for value, broken in (("unconfined", {"appArmorProfile"}), ("localhost/x", set()), ("runtime/default", set())):

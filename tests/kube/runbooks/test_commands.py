@@ -1,4 +1,4 @@
-"""Commands are held to what their programs have."""
+"""Commands are compared with what their programs have."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ def said(call: str) -> list[str]:
         "sightline kube check --help",
     ],
 )
-def test_what_exists_passes(call: str) -> None:
+def test_valid_commands_pass(call: str) -> None:
     """Options before the verb, values of variables, wrapped calls and our own commands."""
     assert said(call) == []
 
@@ -74,6 +74,5 @@ def test_what_exists_passes(call: str) -> None:
         ("echo 'x", "RUN002 invalid shell command: no closing quotation"),
     ],
 )
-def test_what_does_not_exist_is_told(call: str, message: str) -> None:
-    """The program, the sub-command, the option or its value: what is wrong is named."""
+def test_unknown_programs_subcommands_options_and_values_are_reported(call: str, message: str) -> None:
     assert said(call) == [message]

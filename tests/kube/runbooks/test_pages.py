@@ -38,7 +38,7 @@ def test_a_whole_runbook_passes() -> None:
     ],
 )
 def test_sections(text: str, places: list[tuple[str, int]]) -> None:
-    """A missing one is told once, an empty one at its heading; sub-sections and blocks fill one."""
+    """A missing one is reported once, an empty one at its heading; sub-sections and blocks fill one."""
     assert said(text) == places
 
 
@@ -75,13 +75,12 @@ def test_links(tmp_path: Path) -> None:
     assert {each.code for each in found} == {"RUN005"}
 
 
-def test_a_name_that_no_file_can_have_leads_nowhere() -> None:
-    """However a link is written, it is a finding and no crash."""
+def test_a_link_with_an_invalid_file_name_is_a_finding() -> None:
     for target in ("a" * 5000, "a%00b"):
         assert said(f"# Index\n[a]({target})\n", "README.md") == [("RUN005", 2)]
 
 
-def test_a_fence_is_closed_by_its_like() -> None:
+def test_only_a_matching_fence_closes_a_block() -> None:
     """A longer fence holds a shorter one, tildes hold backticks, and one that is never closed holds the rest."""
     page = read_page("````md\n```sh\nls\n```\n````\n~~~sh\n```\n~~~\n  ```sh\n  ls\n", "r.md")
     assert [(block.language, [line.text for line in block.lines]) for block in page.blocks] == [

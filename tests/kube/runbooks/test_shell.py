@@ -44,7 +44,7 @@ def test_calls(script: str, found: list[tuple[str, ...]]) -> None:
     assert calls(script) == found
 
 
-def test_of_a_console_the_prompts_are_meant() -> None:
+def test_console_commands_follow_the_prompt() -> None:
     """Lines after `$ ` are typed, and those that a backslash continues; where none begins so, all of them are."""
     script = "$ vault \\\n  status\nSealed true\n$ ls\nkubectl is not typed here"
     assert calls(script, "console") == [("vault", "status"), ("ls",)]
@@ -57,8 +57,7 @@ def test_other_blocks_are_no_scripts(language: str) -> None:
     assert calls("kubectl get pods", language) == []
 
 
-def test_a_quote_that_is_never_closed_is_told_at_its_line() -> None:
-    """The place is the line where it begins."""
+def test_an_unclosed_quote_is_reported_where_it_begins() -> None:
     (block,) = read_page("```sh\nls\necho 'a\nb\n```\n", "r.md").blocks
     (_, found) = read_script(block)
     assert isinstance(found, Unreadable)

@@ -1,7 +1,7 @@
 """Makes one CloudFormation template of a component's resources, for its region and that of its replicas.
 
 A stack only creates resources in its own region. So the template has the resources of both, with conditions where they
-differ. The README has the order of the deployments.
+differ. docs/eks/aws-policies.md has the order of the deployments.
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ from sightline_aws.resources import PARAMETERS, Json, Stack, arn_of
 if TYPE_CHECKING:
     from sightline_aws.needs import AwsNeeds
 
-_WIDTH = 200
+_MAX_LINE_LENGTH = 200
 _NO_KEY = "none"
 _RECOVERING = {"Fn::Equals": [{"Ref": "Recovery"}, "true"]}
 _WITH_ARN = {"AWS::KMS::Key", "AWS::KMS::ReplicaKey", "AWS::S3::Bucket", "AWS::IAM::Role"}
@@ -38,7 +38,7 @@ _PARAMETERS = {
 
 
 def template(needs: AwsNeeds, region: str) -> Json:
-    """Return the template for a component in a region. The needs must have no findings of `reading.read_needs`."""
+    """Return the template for a component in a region. The needs must have no findings of `reader.read_needs`."""
     regions = [name for name in (region, needs.replica_region) if name]
     made = _begin(f"Keys, buckets and roles of {needs.component}", regions)
     resources = Stack(needs, region).resources()
@@ -106,7 +106,8 @@ def _begin(what: str, regions: list[str]) -> Json:
 
 def _list_arns(resources: Json) -> Json:
     return {
-        f"{name}Arn": ({"Condition": resource["Condition"]} if "Condition" in resource else {}) | {"Value": arn_of(name)}
+        f"{name}Arn": ({"Condition": resource["Condition"]} if "Condition" in resource else {})
+        | {"Value": arn_of(name)}
         for name, resource in resources.items()
         if resource["Type"] in _WITH_ARN
     }
@@ -183,7 +184,7 @@ def _is_structure(value: Any) -> bool:
 
 def _format(value: Any, indent: str) -> str:
     line, inner = json.dumps(value), f"{indent} "
-    if len(line) <= _WIDTH or not isinstance(value, dict | list):
+    if len(line) <= _MAX_LINE_LENGTH or not isinstance(value, dict | list):
         return line
     if isinstance(value, list):
         return "[\n" + ",\n".join(inner + _format(item, inner) for item in value) + f"\n{indent}]"

@@ -6,7 +6,7 @@ import hashlib
 import re
 
 _WORDS = re.compile(r"[a-z][a-z0-9]*(-[a-z][a-z0-9]*)*")
-_LONGEST = 63
+_MAX_NAME_LENGTH = 63
 """The limit of a bucket's name."""
 
 
@@ -17,16 +17,16 @@ def identifier(name: str) -> str:
     CloudFormation replaces a resource whose logical ID changes.
     """
     joined = "".join(word.capitalize() for word in re.findall(r"[A-Za-z0-9]+", name))
-    return joined if _WORDS.fullmatch(name) and len(name) <= _LONGEST else joined[:32] + _hash(name)
+    return joined if _WORDS.fullmatch(name) and len(name) <= _MAX_NAME_LENGTH else joined[:32] + _hash(name)
 
 
 def replica_bucket(bucket: str, region: str) -> str:
     """Return the name of a bucket's replica: `BUCKET-REGION`, shortened with a hash if that is too long."""
     name = f"{bucket}-{region}"
-    if len(name) <= _LONGEST:
+    if len(name) <= _MAX_NAME_LENGTH:
         return name
     end = f"-{_hash(bucket)}-{region}"
-    return bucket[: _LONGEST - len(end)].rstrip(".-") + end
+    return bucket[: _MAX_NAME_LENGTH - len(end)].rstrip(".-") + end
 
 
 def bucket_key(bucket: str) -> str:

@@ -99,5 +99,5 @@ class AwsNeeds:
 
 
 def render(needs: AwsNeeds) -> str:
-    """Return the needs as JSON for `reading.read_needs`."""
+    """Return the needs as JSON for `reader.read_needs`."""
     return dumps({"version": VERSION, **asdict(needs)})

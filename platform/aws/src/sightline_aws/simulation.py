@@ -113,10 +113,6 @@ def _is_met(operator: str, actual: str | None, wanted: list[str], *, unknown: bo
     return not met if "Not" in name else met
 
 
-def _equal(actual: str, wanted: str) -> bool:
-    return actual == wanted
-
-
 def _like(actual: str, wanted: str) -> bool:
     return _matches_any([wanted], actual, str)
 
@@ -129,7 +125,7 @@ def _less(actual: str, wanted: str) -> bool:
 
 
 _OPERATORS: dict[str, Callable[[str, str], bool]] = {
-    **dict.fromkeys(("StringEquals", "Bool"), _equal),
+    **dict.fromkeys(("StringEquals", "Bool"), str.__eq__),
     **dict.fromkeys(("StringLike", "ArnEquals", "ArnLike"), _like),
     "NumericLessThan": _less,
 }

@@ -1,4 +1,4 @@
-"""Reads a folder of specs, and checks what only the parts that use them can judge."""
+"""Reads a folder of specs, and runs the validations that need the components."""
 
 from __future__ import annotations
 
@@ -10,22 +10,22 @@ from sightline_eks.assembly import assemble
 from sightline_eks.components.kyverno import validation as kyverno
 from sightline_eks.gitops import validation as gitops
 from sightline_eks.infrastructure import validation as infrastructure
-from sightline_eks.model.reader import Reading, read_fleet
+from sightline_eks.model.reader import LoadResult, read_fleet
 from sightline_eks.vault import full_spec as vault
 
 
-def load(folder: Path) -> Reading:
+def load(folder: Path) -> LoadResult:
     """Return the fleet of a folder, if it can be rendered, and all findings.
 
     Raises:
         SightlineError: A file cannot be read, or the folder has no spec.
     """
-    reading = read_fleet(folder)
-    fleet = reading.fleet
+    result = read_fleet(folder)
+    fleet = result.fleet
     if fleet is None:
-        return reading
+        return result
     # Each step builds components, which needs the specs to have passed the steps before it.
-    findings = [*reading.findings, *gitops.validate_repository(fleet.hub)]
+    findings = [*result.findings, *gitops.validate_repository(fleet.hub)]
     if not has_errors(findings):
         findings += vault.validate(fleet)
     if not has_errors(findings):
@@ -35,4 +35,4 @@ def load(folder: Path) -> Reading:
         findings += kyverno.validate(fleet, assemble(fleet))
     if not has_errors(findings):
         findings += infrastructure.validate(fleet)
-    return Reading(None if has_errors(findings) else fleet, ordered(findings), reading.sources)
+    return LoadResult(None if has_errors(findings) else fleet, ordered(findings), result.sources)

@@ -16,7 +16,7 @@ from sightline_kube.rules import rules
 
 
 @dataclass(frozen=True, slots=True)
-class Judged:
+class CheckResult:
     """Parsed objects and their findings, ordered by place."""
 
     bundle: Bundle
@@ -24,13 +24,13 @@ class Judged:
     sources: Mapping[str, str]
 
 
-def judge(
+def check_manifests(
     texts: Mapping[str, str],
     today: dt.date,
     *,
     profile: Profile = Profile.RESTRICTED,
     further: Sequence[Rule[[Bundle], Finding]] = (),
-) -> Judged:
+) -> CheckResult:
     """Read manifests and check them.
 
     Args:
@@ -42,7 +42,10 @@ def judge(
     bundle, findings = read_bundle(texts)
     further_findings = [(finding.subject, rule.report(finding)) for rule in further for finding in rule.check(bundle)]
     findings += check_bundle(bundle, today, profile=profile, found=further_findings)
-    return Judged(bundle, ordered(findings), texts)
+    return CheckResult(bundle, ordered(findings), texts)
+
+
+judge = check_manifests  # the released name
 
 
 def check_bundle(

@@ -76,7 +76,7 @@ def _objects(
         yield Diagnostic(
             NO_OBJECT,
             Severity.ERROR,
-            f"expected a Kubernetes object, not {_called(value)}",
+            f"expected a Kubernetes object, not {_name_type(value)}",
             span,
             "an object is a mapping with apiVersion, kind and metadata",
             help="remove it, or separate the documents by `---`",
@@ -124,7 +124,7 @@ def _unidentified(document: Located, root: Path, missing: list[str]) -> Diagnost
     )
 
 
-def _called(value: object) -> str:
+def _name_type(value: object) -> str:
     return {list: "a list", str: "a string", bool: "a boolean", int: "a number", float: "a number"}.get(
         type(value), "null"
     )

@@ -37,7 +37,7 @@ EXPIRED = Code(
     "The suppression has expired.",
     fix="Fix the finding and remove the annotation, or extend it.",
 )
-UNREASONED = Code(
+NO_REASON = Code(
     "KUBE007",
     "suppression without a reason",
     "A suppression without a reason has no effect.",
@@ -88,20 +88,29 @@ def apply(
             continue
         used.add(key)
         if not suppression.reason:
-            yield manifest, _still(UNREASONED, finding, suppression, "has no reason", "add the reason as the value")
+            help_text = "add the reason as the value"
+            yield manifest, _report_invalid(NO_REASON, finding, suppression, "has no reason", help_text)
         elif suppression.ended(today):
             help_text = finding.help or "fix it, or extend the suppression"
-            yield manifest, _still(EXPIRED, finding, suppression, f"expired on {suppression.until}", help_text)
+            yield manifest, _report_invalid(EXPIRED, finding, suppression, f"expired on {suppression.until}", help_text)
     for key, suppression in wanted.items():
         if key not in used:
             message = f"unused suppression of {suppression.code}: {suppression.manifest} has no such finding"
             yield (
                 suppression.manifest,
-                Diagnostic(UNUSED, Severity.WARNING, message, suppression.span, suppression.reason, "remove it", url=page(UNUSED)),
+                Diagnostic(
+                    UNUSED,
+                    Severity.WARNING,
+                    message,
+                    suppression.span,
+                    suppression.reason,
+                    "remove it",
+                    url=page(UNUSED),
+                ),
             )
 
 
-def _still(code: str, finding: Diagnostic, suppression: Suppression, why: str, help_text: str) -> Diagnostic:
+def _report_invalid(code: str, finding: Diagnostic, suppression: Suppression, why: str, help_text: str) -> Diagnostic:
     # Keep the severity, so that an invalid suppression does not turn an error into a warning.
     message = f"the suppression of {suppression.code} {why}: {finding.message}"
     return Diagnostic(code, finding.severity, message, suppression.span, suppression.reason, help_text, url=page(code))

@@ -1,4 +1,4 @@
-"""`ENV/access.yaml`: what the spec declares about access, so that rendered files can be judged without the spec."""
+"""`ENV/access.yaml`: what the spec declares about access, so that rendered files can be checked without the spec."""
 
 from __future__ import annotations
 

@@ -5,6 +5,8 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
+from sightline_core.indexes import group_by
+
 if TYPE_CHECKING:
     from collections.abc import Iterable
 
@@ -42,9 +44,7 @@ def list_entries(env: Environment) -> tuple[Entry, ...]:
 
 def make_entries(grants: Iterable[Grant]) -> tuple[Entry, ...]:
     """Return one entry for each IAM role, ordered by ARN."""
-    by_role: dict[str, list[Grant]] = {}
-    for grant in grants:
-        by_role.setdefault(grant.role, []).append(grant)
+    by_role = group_by(grants, lambda grant: grant.role)
     return tuple(
         Entry(
             role,

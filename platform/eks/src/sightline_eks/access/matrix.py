@@ -71,7 +71,9 @@ def _compute_column(group: str, entries: Sequence[Entry], evaluator: Evaluator, 
     rights = evaluator.list_rights(group)
     everywhere = rights.get("", set())
     further = {name: _list_verbs(own - everywhere) for name, own in sorted(rights.items()) if own - everywhere}
-    possible = find_escalations({right for binding in bindings for rule in binding.rules or () for right in rule.rights})
+    possible = find_escalations(
+        {right for binding in bindings for rule in binding.rules or () for right in rule.rights}
+    )
     escalations = {
         name: tuple(waiver.name for waiver in waivers if waiver.persona == persona and name in waiver.escalations)
         for name in possible

@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     from sightline_eks.access.matrix import Column, Verbs
     from sightline_eks.model.spec import Waiver
 
-_LONGEST = 2048
+_MAX_CELL_LENGTH = 2048
 
 
 def format_markdown(name: str, matrix: Sequence[Column], waivers: Sequence[Waiver]) -> str:
@@ -25,7 +25,8 @@ def format_markdown(name: str, matrix: Sequence[Column], waivers: Sequence[Waive
     groups = [(_quote(col.group), ", ".join(map(_quote, col.roles)), _describe_escalations(col)) for col in matrix]
     lines += _make_table("Groups", ("group", "IAM roles", "escalations"), groups)
     rows = [
-        (waiver.name, waiver.persona, ", ".join(waiver.escalations), str(waiver.until), _quote(waiver.why)) for waiver in waivers
+        (waiver.name, waiver.persona, ", ".join(waiver.escalations), str(waiver.until), _quote(waiver.why))
+        for waiver in waivers
     ]
     lines += _make_table("Waivers", ("waiver", "persona", "escalations", "until", "why"), rows)
     limited = [column for column in matrix if not column.administrator]
@@ -89,4 +90,4 @@ def _make_table(title: str, head: Sequence[str], rows: Sequence[Iterable[str]]) 
 
 def _quote(text: str) -> str:
     """Return a code span for a cell."""
-    return markdown.code(text, _LONGEST)
+    return markdown.code(text, _MAX_CELL_LENGTH)

@@ -11,6 +11,7 @@ from sightline_eks.access.evaluator import ADMIN_ROLE, RBAC
 from sightline_eks.access.personas import collect_further_rights, collect_rights, merge_personas
 from sightline_eks.access.resources import VERBS, split
 from sightline_kube import suppressions
+from sightline_kube.builders import build_object
 from sightline_kube.reader import read_bundle
 from sightline_kube.rules.access import check_wide_rights
 
@@ -51,8 +52,7 @@ def _place_groups(declared: Declaration, persona: str) -> dict[str, set[str]]:
 
 
 def _describe(kind: str, persona: str, namespace: str) -> Json:
-    metadata = {"name": PREFIX + persona} | ({"namespace": namespace} if namespace else {})
-    return {"apiVersion": f"{RBAC}/v1", "kind": kind if namespace else f"Cluster{kind}", "metadata": metadata}
+    return build_object(f"{RBAC}/v1", kind if namespace else f"Cluster{kind}", PREFIX + persona, namespace)
 
 
 def _bind(persona: str, namespace: str, groups: Iterable[str], *, role: str) -> Json:
@@ -76,7 +76,8 @@ def note_waivers(role: Json, declared: Declaration) -> Json:
     waivers = [waiver for waiver in declared.waivers if PREFIX + waiver.persona == role["metadata"]["name"]]
     if not waivers or not any(check_wide_rights.check(read_bundle({"role": yaml_writer.dump(role)})[0])):
         return role
-    reason = f"waived by {', '.join(waiver.name for waiver in waivers)} (until {max(waiver.until for waiver in waivers)})"
+    until = max(waiver.until for waiver in waivers)
+    reason = f"waived by {', '.join(waiver.name for waiver in waivers)} (until {until})"
     return role | {
         "metadata": role["metadata"] | {"annotations": {suppressions.PREFIX + check_wide_rights.code: reason}}
     }

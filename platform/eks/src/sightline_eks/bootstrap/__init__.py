@@ -1,1 +1,1 @@
-"""The one step between a stack and Argo CD, and the way to a private endpoint."""
+"""Installs Argo CD into a new cluster, and opens tunnels to private endpoints."""

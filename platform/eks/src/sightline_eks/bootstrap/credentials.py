@@ -15,7 +15,7 @@ from pathlib import Path
 from sightline_core.errors import SightlineError
 from sightline_core.files import read_text
 from sightline_core.yaml_document import load_all
-from sightline_eks.bootstrap.programs import OWN_MANAGER, Cluster
+from sightline_eks.bootstrap.kubectl import OWN_MANAGER, Cluster
 from sightline_eks.model import argocd
 from sightline_eks.model.argocd import CERT_MANAGER, NAMESPACE
 from sightline_eks.model.component import CA_ISSUER
@@ -35,7 +35,7 @@ _HTTPS = (
 
 
 @dataclass(frozen=True, slots=True)
-class Issued:
+class IssuedCertificates:
     """What the hub has for a spoke: its certificates by the name of the Secret, and the end of the agent's."""
 
     certificates: Mapping[str, Data] = field(repr=False)
@@ -77,7 +77,7 @@ def generate_password(cluster: Cluster, name: str, key: str) -> None:
         _write_secret(cluster, name, _encode({key: secrets.token_hex(32)}), {"app.kubernetes.io/part-of": "argocd"})
 
 
-def read_issued(spoke: Environment, hub: Cluster) -> Issued:
+def read_issued(spoke: Environment, hub: Cluster) -> IssuedCertificates:
     """Return a spoke's certificates.
 
     Raises:
@@ -98,16 +98,16 @@ def read_issued(spoke: Environment, hub: Cluster) -> Issued:
         raise SightlineError(f"the agent's certificate is not from the CA in {CA}", help=fix)
     certificate = hub.get("certificates.cert-manager.io", NAMESPACE, argocd.name_issued(spoke, argocd.CLIENT_TLS)) or {}
     certificates = {name: {key: data[key] for key in _TLS_KEYS} for name, data in issued.items()}
-    return Issued(certificates, certificate.get("status", {}).get("notAfter", ""))
+    return IssuedCertificates(certificates, certificate.get("status", {}).get("notAfter", ""))
 
 
-def copy_certificates(issued: Issued, spoke: Cluster) -> None:
+def copy_certificates(issued: IssuedCertificates, spoke: Cluster) -> None:
     """Write the certificates of the agent and of Redis. Their containers restart if they changed."""
     for name in (argocd.CLIENT_TLS, argocd.REDIS_TLS):
         _write_secret(spoke, name, issued.certificates[name], kind="kubernetes.io/tls")
 
 
-def register(spoke: Environment, issued: Issued, hub: Cluster) -> None:
+def register(spoke: Environment, issued: IssuedCertificates, hub: Cluster) -> None:
     """Add to a spoke's cluster secret the certificate with which Argo CD's server calls the principal."""
     data = issued.certificates[argocd.PROXY_CLIENT_TLS]
     config = {"tlsClientConfig": {"caData": data["ca.crt"], "certData": data["tls.crt"], "keyData": data["tls.key"]}}

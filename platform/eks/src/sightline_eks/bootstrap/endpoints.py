@@ -15,7 +15,7 @@ if TYPE_CHECKING:
 
     from sightline_eks.model.fleet import Environment
 
-_FORMS = {
+_OUTPUT_PATTERNS = {
     "ClusterEndpoint": r"https://\w[\w.-]*(:[0-9]+)?",
     "CertificateAuthorityData": r"([A-Za-z0-9+/]{4})*[A-Za-z0-9+/]{2}([A-Za-z0-9+/]{2}|[A-Za-z0-9+/]=|==)",
     "AccessHostId": r"i-[0-9a-f]+",
@@ -55,7 +55,7 @@ def read_output(env: Environment, folder: Path, key: str) -> str:
         SightlineError: It is missing or invalid.
     """
     value, file = env.outputs.get(key), folder / "outputs" / f"{env.name}.json"
-    if value is None or not re.fullmatch(_FORMS[key], value, re.ASCII):
+    if value is None or not re.fullmatch(_OUTPUT_PATTERNS[key], value, re.ASCII):
         describe = f"aws cloudformation describe-stacks --region {env.spec.region} --stack-name {env.prefix}"
         describe += " --query 'Stacks[0].Outputs' --output json"
         raise SightlineError(

@@ -10,20 +10,20 @@ from sightline_core import yaml_writer
 from sightline_core.errors import SightlineError
 from sightline_core.programs import check_output
 from sightline_core.yaml_document import load_all
-from sightline_eks.bootstrap.programs import ARGOCD_MANAGER
+from sightline_eks.bootstrap.kubectl import ARGOCD_MANAGER
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
     from pathlib import Path
 
-    from sightline_eks.bootstrap.programs import Cluster
+    from sightline_eks.bootstrap.kubectl import Cluster
     from sightline_eks.model.component import Component, Release
     from sightline_eks.model.fleet import Environment
     from sightline_eks.model.versions import Chart
 
 _T = TypeVar("_T")
 _PAUSE_S = 2
-_TOO_EARLY = (
+_TRANSIENT_ERRORS = (
     "failed calling webhook",  # Its pod is starting, or its CA is not injected yet.
     "no matches for kind",  # Not all API servers know a new CRD yet.
     ".status.conditions accessor error",  # `kubectl wait` fails for a CRD without conditions.
@@ -98,7 +98,7 @@ class Installer:
             try:
                 return attempt()
             except SightlineError as error:
-                if not any(text in error.why for text in _TOO_EARLY) or self.clock() >= deadline:
+                if not any(text in error.why for text in _TRANSIENT_ERRORS) or self.clock() >= deadline:
                     raise
             self.sleep(_PAUSE_S)
 

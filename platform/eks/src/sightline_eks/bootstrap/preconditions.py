@@ -22,12 +22,12 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
     from pathlib import Path
 
-    from sightline_eks.bootstrap.programs import Cluster
+    from sightline_eks.bootstrap.kubectl import Cluster
     from sightline_eks.model.component import Json
     from sightline_eks.model.fleet import Environment
 
 MARK = {"name": "sightline-environment", "namespace": "kube-system"}
-_SHOWN = 10
+_MAX_LISTED = 10
 _EVERYTHING = {
     "apiVersion": "authorization.k8s.io/v1",
     "kind": "SelfSubjectAccessReview",
@@ -38,10 +38,12 @@ _EVERYTHING = {
 def find_obstacles(env: Environment, folder: Path, rendered: Path) -> Iterator[SightlineError]:
     """Yield the reasons against a bootstrap that the files show."""
     if names := _list_outdated(env, rendered):
+        if len(names) > _MAX_LISTED:
+            names = [*names[:_MAX_LISTED], f"and {len(names) - _MAX_LISTED} more"]
         yield SightlineError(
             "the rendered files are not up to date",
             where=str(rendered),
-            why="\n".join([*names[:_SHOWN], f"and {len(names) - _SHOWN} more"] if len(names) > _SHOWN else names),
+            why="\n".join(names),
             help=f"run `{shell.command('sightline', 'eks', 'render', folder)}`, then commit and push",
         )
     unresolved = sorted({image.name for part in components_of(env) for image in part.images if not image.digest})
@@ -73,7 +75,7 @@ def _list_outdated(env: Environment, rendered: Path) -> list[str]:
     return [*changed, *differs.missing, *stale]
 
 
-def doubt_revision(env: Environment, rendered: Path) -> str:
+def check_revision(env: Environment, rendered: Path) -> str:
     """Return a warning unless the local repository has an environment's rendered files at its revision.
 
     Argo CD replaces what is installed by the files of that revision. It is no refusal, as only the remote one counts.

@@ -12,8 +12,8 @@ import yaml
 from sightline_core.errors import SightlineError
 from sightline_core.plan.changes import Action, Change, Plan
 from sightline_core.plan.diff import ABSENT, HIDDEN, Differ, FieldChange
+from sightline_eks.bootstrap.kubectl import LAST_APPLIED, OWN_MANAGER, Cluster, build_apply
 from sightline_eks.bootstrap.preconditions import MARK
-from sightline_eks.bootstrap.programs import LAST_APPLIED, OWN_MANAGER, Cluster, build_apply
 from sightline_eks.model.reader import CA
 
 if TYPE_CHECKING:

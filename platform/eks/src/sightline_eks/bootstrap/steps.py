@@ -1,29 +1,34 @@
-"""The steps of a bootstrap. Each can be repeated, so an interrupted run is completed by the next."""
+"""The steps of a bootstrap, and their inputs.
+
+Nothing is changed until `prepare` has succeeded. Each step can be repeated, so an interrupted run is completed by the
+next.
+"""
 
 from __future__ import annotations
 
 import json
 from dataclasses import dataclass, field
+from pathlib import Path
 from typing import TYPE_CHECKING
 
 from sightline_core import atomic_files
 from sightline_core.errors import SightlineError
 from sightline_core.plan.changes import Action, Change, Plan
+from sightline_core.programs import require_program
 from sightline_eks.assembly import components_of
 from sightline_eks.bootstrap import credentials
-from sightline_eks.bootstrap.preconditions import build_mark
-from sightline_eks.bootstrap.programs import OWN_MANAGER
+from sightline_eks.bootstrap.credentials import read_issued, read_repository_credentials
+from sightline_eks.bootstrap.installer import Installer, render_chart
+from sightline_eks.bootstrap.kubectl import OWN_MANAGER, Cluster
+from sightline_eks.bootstrap.preconditions import build_mark, is_managed, verify_cluster
 from sightline_eks.model import argocd
+from sightline_eks.model.fleet import Environment
 from sightline_eks.model.reader import CA
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping
-    from pathlib import Path
 
-    from sightline_eks.bootstrap.installer import Installer
-    from sightline_eks.bootstrap.programs import Cluster
     from sightline_eks.model.component import Component
-    from sightline_eks.model.fleet import Environment
 
 
 @dataclass(frozen=True, slots=True)
@@ -31,7 +36,7 @@ class Hub:
     """The hub's part in the bootstrap of a spoke."""
 
     cluster: Cluster
-    issued: credentials.Issued
+    issued: credentials.IssuedCertificates
 
 
 @dataclass(frozen=True, slots=True)
@@ -134,3 +139,48 @@ def _save_authority(inputs: Inputs) -> None:
         atomic_files.write_text(file, text)
     except OSError as error:
         raise SightlineError("cannot write the file", where=str(file), why=str(error.strerror)) from error
+
+
+@dataclass(frozen=True, slots=True)
+class Settings:
+    """The options of `sightline eks bootstrap`. An empty context is the one called like the environment."""
+
+    folder: Path
+    context: str
+    hub_context: str
+    charts: Path | None
+    repository_credentials: Path | None
+    timeout_s: float
+    reinstall: bool
+
+
+def prepare(env: Environment, settings: Settings) -> tuple[Plan[Step], Inputs]:
+    """Return the steps for the cluster as it is, and their inputs.
+
+    Raises:
+        SightlineError: A precondition fails, or an input cannot be read.
+    """
+    file = settings.repository_credentials
+    repository = read_repository_credentials(file, env.fleet.shared.repository) if file else None
+    require_program("kubectl")
+    require_program("helm")
+    cluster = Cluster(settings.context or env.name)
+    marked = verify_cluster(env, cluster, settings.folder)
+    hub = None if env.spec.is_hub else _reach_hub(env, settings)
+    managed = is_managed(cluster)
+    if managed and not marked and not settings.reinstall:
+        fix = "use --reinstall if it is to be replaced"
+        raise SightlineError("the cluster has an Argo CD that this command did not install", help=fix)
+    plan = plan_steps(env, managed=managed and not settings.reinstall)
+    parts = [step.component for step in plan.changes if step.component]
+    charts = {part.name: render_chart(env, part, part.release, settings.charts) for part in parts if part.release}
+    installer = Installer(cluster, settings.timeout_s)
+    return plan, Inputs(installer, settings.folder, charts, repository, hub, owns_argocd=marked or managed)
+
+
+def _reach_hub(spoke: Environment, settings: Settings) -> Hub:
+    hub = spoke.fleet.hub
+    cluster = Cluster(settings.hub_context or hub.name)
+    if not verify_cluster(hub, cluster, settings.folder):
+        raise SightlineError("the hub is not bootstrapped", help=f"run `sightline eks bootstrap --env {hub.name}`")
+    return Hub(cluster, read_issued(spoke, cluster))

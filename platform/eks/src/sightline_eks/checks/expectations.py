@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
@@ -13,7 +14,7 @@ if TYPE_CHECKING:
 
     from sightline_eks.checks.readers.node import Node
 
-_LONGEST = 80
+_MAX_VALUE_LENGTH = 80
 
 
 @dataclass(frozen=True, slots=True)
@@ -32,7 +33,7 @@ def _equals(node: Node, value: Any) -> bool:
 
 def _show(value: Any) -> str:
     text = value if isinstance(value, str) and value else json.dumps(value, ensure_ascii=False, default=str)
-    if "\n" in text or (len(text) > _LONGEST and not isinstance(value, str)):
+    if "\n" in text or (len(text) > _MAX_VALUE_LENGTH and not isinstance(value, str)):
         return "set"
     return f"`{text}`"
 
@@ -60,6 +61,9 @@ def allow_unset(settings: Mapping[str, Any]) -> dict[str, Want]:
 
 
 EMPTY = Want("unset", lambda node: not node)
+MODERN_TLS = Want(
+    "a policy for TLS 1.2 or 1.3", lambda node: bool(re.match(r"ELBSecurityPolicy-TLS13-1-[23]", node.text))
+)
 SET = Want("set", bool)
 OFF = one_of(None, False)  # noqa: FBT003 - a value, not a switch
 NOT_OFF = one_of(None, True)  # noqa: FBT003 - as above
@@ -75,8 +79,8 @@ def expect(node: Node, wanted: Any) -> Iterator[Finding]:
     """Report a value that is not as wanted."""
     want = wanted if isinstance(wanted, Want) else one_of(wanted)
     if not want.holds(node):
-        said = "missing" if node.value is None else _show(node.value)
-        yield Finding(f"{node} is {said}", node.span, help=f"it must be {want.text}")
+        actual = "missing" if node.value is None else _show(node.value)
+        yield Finding(f"{node} is {actual}", node.span, help=f"it must be {want.text}")
 
 
 def flag(node: Node, what: str, fix: str) -> Finding:

@@ -25,7 +25,7 @@ class ToolError(Exception):
 
 
 @dataclass(frozen=True, slots=True)
-class Outcome:
+class ToolResult:
     """What a tool did: `note` says what it left out, or why. `findings` has a list for each environment."""
 
     tool: str

@@ -18,7 +18,7 @@ from sightline_eks.access.rules import DECLARATION, check_access
 from sightline_eks.checks.codes import NOT_RUN, report
 from sightline_eks.checks.edits import check_edits
 from sightline_eks.checks.manifests.images import list_unresolved
-from sightline_eks.checks.programs import Outcome, ToolError, describe_missing, find_tool
+from sightline_eks.checks.programs import ToolError, ToolResult, describe_missing, find_tool
 from sightline_eks.checks.readers.environment import Rendered, read_rendered
 from sightline_eks.checks.readers.files import Files
 from sightline_eks.checks.tools import sightline
@@ -56,32 +56,34 @@ class Options:
 
 
 @dataclass(frozen=True, slots=True)
-class Judgement:
+class CheckResult:
     """The environments that could be read, all findings by place, what each tool did, and the texts by file name."""
 
     environments: Sequence[Rendered]
     findings: Sequence[Diagnostic]
-    tools: Sequence[Outcome]
+    tools: Sequence[ToolResult]
     sources: Mapping[str, str]
 
 
-def judge(folders: Sequence[Files], options: Options) -> Judgement:
+def check_environments(folders: Sequence[Files], options: Options) -> CheckResult:
     """Check the files of some environments."""
     programs = {name: find_tool(name) for name in _WITHOUT}
     read = [read_rendered(files, programs["kubectl"], programs["helm"]) for files in folders]
     environments = [env for env, _ in read if env]
 
-    def check_in_process() -> Outcome:
+    def check_in_process() -> ToolResult:
         findings = [
             [*check_by_project(env, options.today), *check_by_rules(env, options.today), *check_budget(env, options)]
             for env in environments
         ]
-        return Outcome("sightline", "ran", findings=findings)
+        return ToolResult("sightline", "ran", findings=findings)
 
-    jobs = [*list_stock_runs(environments, options), check_in_process]
+    jobs = [*list_tool_runs(environments, options), check_in_process]
     tools = list(parallel.ordered(lambda job: job(), jobs, len(jobs)))
     tools += (
-        Outcome(name, "ran") if programs[name] else Outcome(name, "not run", f"{describe_missing(name)}; {instead}")
+        ToolResult(name, "ran")
+        if programs[name]
+        else ToolResult(name, "not run", f"{describe_missing(name)}; {instead}")
         for name, instead in _WITHOUT.items()
     )
     findings = [finding for _, env_findings in read for finding in env_findings]
@@ -94,24 +96,24 @@ def judge(folders: Sequence[Files], options: Options) -> Judgement:
     )
     sources = {files.locate(path): text for files in folders for path, text in files.texts.items()}
     sources |= {name: text for env in environments for name, text in env.expanded.items()}
-    return Judgement(environments, ordered(findings), tools, sources)
+    return CheckResult(environments, ordered(findings), tools, sources)
 
 
-def list_stock_runs(environments: Sequence[Rendered], options: Options) -> list[Callable[[], Outcome]]:
+def list_tool_runs(environments: Sequence[Rendered], options: Options) -> list[Callable[[], ToolResult]]:
     """Return a function for each stock program, which runs it once on all environments."""
-    runs: dict[str, Callable[[str, Sequence[Rendered]], Outcome]] = {
+    runs: dict[str, Callable[[str, Sequence[Rendered]], ToolResult]] = {
         "cfn-lint": run_cfn_lint,
         "checkov": run_checkov,
         "kubeconform": partial(run_kubeconform, crds=options.crds, locations=options.schema_locations),
     }
 
-    def run(name: str) -> Outcome:
+    def run(name: str) -> ToolResult:
         if (program := find_tool(name)) is None:
-            return Outcome(name, "not run", describe_missing(name))
+            return ToolResult(name, "not run", describe_missing(name))
         try:
             return runs[name](program, environments)
         except ToolError as error:
-            return Outcome(name, "failed", str(error))
+            return ToolResult(name, "failed", str(error))
 
     return [partial(run, name) for name in runs]
 

@@ -41,13 +41,13 @@ def select(folder: Path, rendered: Path, names: Sequence[str]) -> Selection:
             return Selection(_read_chosen(paths, names))
         fix = "name a folder of specs, or one that `sightline eks render` wrote"
         raise SightlineError("no specs and no rendered environment", where=str(folder), help=fix)
-    reading = load(folder)
-    specs = {env.name: env for env in reading.fleet.environments} if reading.fleet else {}
+    result = load(folder)
+    specs = {env.name: env for env in result.fleet.environments} if result.fleet else {}
     if specs and not paths:
         raise SightlineError("nothing is rendered", where=str(rendered), help="run `sightline eks render` first")
     folders = _read_chosen({name: rendered / name for name in specs} | paths, names if paths else ())
     stale = [finding for files in folders if specs for finding in _compare(files, specs.get(files.name))]
-    return Selection(folders, [*reading.findings, *stale], reading.sources)
+    return Selection(folders, [*result.findings, *stale], result.sources)
 
 
 def _read_chosen(paths: Mapping[str, Path], names: Sequence[str]) -> list[Files]:

@@ -1,7 +1,4 @@
-"""The arguments that the commands share.
-
-@@The option of the commands that work on exactly one cluster.
-"""
+"""The arguments and options that the commands share, and loading the fleet that they name."""
 
 from __future__ import annotations
 
@@ -40,14 +37,14 @@ def load_fleet(folder: Path, console: Console, *, as_json: bool) -> Fleet:
     """
     from sightline_eks.loader import load
 
-    reading = load(folder)
-    if reading.fleet is None and as_json:
-        console.out(dumps(envelope(None, reading.findings)), end="")
+    result = load(folder)
+    if result.fleet is None and as_json:
+        console.out(dumps(envelope(None, result.findings)), end="")
     else:
-        console.findings(reading.findings, reading.sources)
-    if reading.fleet is None:
+        console.findings(result.findings, result.sources)
+    if result.fleet is None:
         raise click.exceptions.Exit(ExitCode.FAILED)
-    return reading.fleet
+    return result.fleet
 
 
 def _take_one(_context: click.Context, _option: click.Parameter, names: tuple[str, ...]) -> str:

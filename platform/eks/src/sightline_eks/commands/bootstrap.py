@@ -60,19 +60,18 @@ _FOLDER = click.Path(file_okay=False, path_type=Path)
 def command(
     name: str, rendered: Path | None, *, dry_run: bool, yes: bool, as_json: bool, adopt: bool = False, **options: Any
 ) -> int:
-    """Check the guards, ask, and perform the steps."""
-    from sightline_eks.bootstrap.preconditions import doubt_revision, find_obstacles
-    from sightline_eks.bootstrap.preparation import Settings, prepare
-    from sightline_eks.bootstrap.programs import Cluster
-    from sightline_eks.bootstrap.steps import plan_steps
+    """Check the preconditions, ask, and perform the steps."""
+    from sightline_eks.bootstrap.kubectl import Cluster
+    from sightline_eks.bootstrap.preconditions import check_revision, find_obstacles
+    from sightline_eks.bootstrap.steps import Settings, plan_steps, prepare
 
     console, settings = Console.detect(), Settings(**options)
     (env,) = load_fleet(settings.folder, console, as_json=as_json).select([name])
     rendered = rendered or settings.folder / RENDERED
-    obstacles, doubt = list(find_obstacles(env, settings.folder, rendered)), doubt_revision(env, rendered)
+    obstacles, warning = list(find_obstacles(env, settings.folder, rendered)), check_revision(env, rendered)
     if dry_run:
-        if doubt:
-            console.warn(doubt)
+        if warning:
+            console.warn(warning)
         _print_steps(env, plan_steps(env), obstacles, console, as_json=as_json)
         return ExitCode.OK
     if len(obstacles) > 1:
@@ -81,8 +80,8 @@ def command(
         raise obstacles[0]
 
     plan, inputs = prepare(env, settings)
-    if doubt and any(step.component for step in plan.changes):
-        console.warn(doubt)
+    if warning and any(step.component for step in plan.changes):
+        console.warn(warning)
     for change in _review(env, plan, inputs, console, adopt=adopt, yes=yes).pending:
         if change.client_side:
             Cluster(change.context).keep_fields(*change.reference)

@@ -18,7 +18,7 @@ from sightline_core.quantities import count_of
 from sightline_eks.commands._options import RENDERED, env_option, folder_argument
 
 if TYPE_CHECKING:
-    from sightline_eks.checks.runner import Judgement
+    from sightline_eks.checks.runner import CheckResult
 
 
 @click.command("check", help=__doc__)
@@ -59,7 +59,7 @@ def command(
     from sightline_core.diagnostics import Severity, has_errors, ordered
     from sightline_core.formats import answering, emit
     from sightline_core.formats.report import Case, Report
-    from sightline_eks.checks.runner import Options, judge
+    from sightline_eks.checks.runner import Options, check_environments
     from sightline_eks.checks.selection import select
     from sightline_eks.checks.tools.schemas import read_crds
     from sightline_eks.operations.cost.prices import PRICES
@@ -71,19 +71,19 @@ def command(
         places = [place if place == "default" or "://" in place else str(Path(place).absolute()) for place in locations]
         prices = next((file for file in (folder / PRICES, folder / ".." / PRICES) if file.is_file()), None)
         today = dt.datetime.now(dt.UTC).date()
-        answer = judge(chosen.folders, Options(today, read_crds(crds), places, require_tools, prices))
-    findings = ordered([*chosen.findings, *answer.findings])
+        result = check_environments(chosen.folders, Options(today, read_crds(crds), places, require_tools, prices))
+    findings = ordered([*chosen.findings, *result.findings])
     cases = [
-        Case(f"{env.summary.name}: {item}", item.at()) for env in answer.environments for item in env.bundle.manifests
+        Case(f"{env.summary.name}: {item}", item.at()) for env in result.environments for item in env.bundle.manifests
     ]
-    data = _describe(answer)
+    data = _describe(result)
     summary = _summarise(data, clean=not findings)
-    report = Report(findings, {**chosen.sources, **answer.sources}, cases, data, summary, "sightline eks check")
+    report = Report(findings, {**chosen.sources, **result.sources}, cases, data, summary, "sightline eks check")
     broken = has_errors(findings) or (strict and any(finding.severity is Severity.WARNING for finding in findings))
     return emit(report, name, console, ExitCode.FAILED if broken else ExitCode.OK)
 
 
-def _describe(answer: Judgement) -> dict[str, Any]:
+def _describe(result: CheckResult) -> dict[str, Any]:
     environments = [
         {
             "name": env.summary.name,
@@ -92,9 +92,9 @@ def _describe(answer: Judgement) -> dict[str, Any]:
             "releases": len(env.values),
             "unresolved": env.summary.unresolved,
         }
-        for env in answer.environments
+        for env in result.environments
     ]
-    tools = [{"name": tool.tool, "state": tool.state, "note": tool.note} for tool in answer.tools]
+    tools = [{"name": tool.tool, "state": tool.state, "note": tool.note} for tool in result.tools]
     return {"environments": environments, "tools": tools}
 
 

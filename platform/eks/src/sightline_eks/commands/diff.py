@@ -43,7 +43,7 @@ def command(
     """Print the differences."""
     from sightline_core.json_output import dumps, envelope
     from sightline_core.plan.changes import Action
-    from sightline_eks.operations.changes.environment_diff import compare_environments
+    from sightline_eks.operations.changes.file_diff import compare_environments
     from sightline_eks.operations.changes.printer import CHANGES, print_changes, summarise
     from sightline_eks.render.files import render_environment
 

@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from pathlib import Path
 
     from sightline_core.errors import SightlineError
-    from sightline_eks.images.lock_file import Entry
+    from sightline_eks.images import Entry
 
 
 @click.command("lock", help=__doc__)
@@ -30,7 +30,7 @@ if TYPE_CHECKING:
 def command(folder: Path, names: tuple[str, ...], *, update: bool, offline: bool, as_json: bool) -> int:
     """Write the images of all environments. `--env` only limits the look-ups."""
     from sightline_core.json_output import dumps, envelope
-    from sightline_eks.images.lock_file import list_images, look_up, merge, write_lock
+    from sightline_eks.images import list_images, look_up, merge, write_lock
     from sightline_eks.model.reader import LOCK
 
     if update and offline:

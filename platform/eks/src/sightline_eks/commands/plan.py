@@ -33,7 +33,7 @@ def command(folder: Path, names: tuple[str, ...], profile: str | None, *, offlin
     from sightline_core.json_output import dumps, envelope
     from sightline_eks.infrastructure.synthesis import render_template
     from sightline_eks.operations.changes.deployed_stack import Stack, read_stack
-    from sightline_eks.operations.changes.deployment import Places, plan_deployment
+    from sightline_eks.operations.changes.deployment import DeployOptions, plan_deployment
 
     console = Console.detect()
     chosen = load_fleet(folder, console, as_json=as_json).select(names)
@@ -44,9 +44,9 @@ def command(folder: Path, names: tuple[str, ...], profile: str | None, *, offlin
             help=f"plan one at a time: --env {chosen[0].name} --profile PROFILE; or all without AWS: --offline",
         )
     stacks = [Stack() if offline else read_stack(env, profile) for env in chosen]
-    places = Places(folder, folder / RENDERED, profile)
+    options = DeployOptions(folder, folder / RENDERED, profile)
     deployments = [
-        plan_deployment(env, render_template(env), stack, places) for env, stack in zip(chosen, stacks, strict=True)
+        plan_deployment(env, render_template(env), stack, options) for env, stack in zip(chosen, stacks, strict=True)
     ]
     if as_json:
         console.out(dumps(envelope({"offline": offline, "environments": list(map(_summarise, deployments))})), end="")

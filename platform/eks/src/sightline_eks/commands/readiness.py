@@ -42,13 +42,15 @@ def command(
 ) -> int:
     """Print the verdicts."""
     from sightline_core.json_output import dumps, envelope
-    from sightline_eks.operations.readiness.applications import read_applications
-    from sightline_eks.operations.readiness.verdict import judge
+    from sightline_eks.operations.readiness.objects import read_applications
+    from sightline_eks.operations.readiness.verdict import check_readiness
     from sightline_eks.operations.renderings import read_renderings
 
     console, day, rendered = Console.detect(), (today or dt.datetime.now(dt.UTC)).date(), folder / RENDERED
     chosen, saved = load_fleet(folder, console, as_json=as_json).select(names), read_renderings(rendered)
-    verdicts = [judge(env, target, day, saved.get(env.name), read_applications(env, rendered)) for env in chosen]
+    verdicts = [
+        check_readiness(env, target, day, saved.get(env.name), read_applications(env, rendered)) for env in chosen
+    ]
     if as_json:
         findings = [finding for verdict in verdicts for finding in verdict.findings]
         console.out(dumps(envelope({"environments": list(map(_summarise, verdicts))}, findings)), end="")

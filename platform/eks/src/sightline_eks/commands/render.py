@@ -10,7 +10,7 @@ from sightline_core.console import Console
 from sightline_core.exit_codes import ExitCode
 from sightline_eks.commands._options import RENDERED, env_option, folder_argument, json_option, load_fleet
 
-_SHOWN = 30
+_MAX_LISTED = 30
 
 
 @click.command("render", help=__doc__)
@@ -37,10 +37,10 @@ def command(folder: Path, names: tuple[str, ...], out: Path | None, *, check: bo
         console.out(dumps(envelope(data)), end="")
     else:
         lines = list(differs.describe(written=not check))
-        for line in lines[:_SHOWN]:
+        for line in lines[:_MAX_LISTED]:
             console.note(line)
-        if len(lines) > _SHOWN:
-            console.note(f"and {len(lines) - _SHOWN} more; --json lists all")
+        if len(lines) > _MAX_LISTED:
+            console.note(f"and {len(lines) - _MAX_LISTED} more; --json lists all")
         summary = f"{len(files)} files of {', '.join(env.name for env in chosen)} in {out}"
         console.note(summary + (", up to date" if not differs else ", out of date: render them" if check else ""))
     return ExitCode.FAILED if check and differs else ExitCode.OK

@@ -14,6 +14,8 @@ if TYPE_CHECKING:
     from sightline_eks.model.fleet import Environment
 
 CRD = "apiextensions.k8s.io/CustomResourceDefinition"
+MUTATING_WEBHOOK = "admissionregistration.k8s.io/MutatingWebhookConfiguration"
+VALIDATING_WEBHOOK = "admissionregistration.k8s.io/ValidatingWebhookConfiguration"
 CLUSTER_ROLE = "rbac.authorization.k8s.io/ClusterRole"
 CLUSTER_ROLE_BINDING = "rbac.authorization.k8s.io/ClusterRoleBinding"
 
@@ -28,7 +30,7 @@ def reach_api_server(env: Environment, pods: Pods, why: str) -> Flow:
     return Flow(pods, Peers(env).api_server, (HTTPS,), why)
 
 
-def reserve(*, cpu: str, memory: str, memory_limit: str) -> Json:
+def reserve(cpu: str, memory: str, memory_limit: str) -> Json:
     """Return a container's resources. A whole CPU as the limit keeps a controller from being throttled at its start."""
     return {"requests": {"cpu": cpu, "memory": memory}, "limits": {"cpu": "1", "memory": memory_limit}}
 

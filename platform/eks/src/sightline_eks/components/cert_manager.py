@@ -7,6 +7,13 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from sightline_eks.components._addon import (
+    CLUSTER_ROLE,
+    CLUSTER_ROLE_BINDING,
+    CRD,
+    MUTATING_WEBHOOK,
+    VALIDATING_WEBHOOK,
+)
 from sightline_eks.model.argocd import CERT_MANAGER
 from sightline_eks.model.component import CA_ISSUER, ON_SYSTEM_NODES, Component, Flow, Namespace, Pods, Release, Webhook
 from sightline_eks.model.peers import HTTPS, Peers
@@ -24,13 +31,7 @@ _CONTROLLER, _WEBHOOK, _INJECTOR = (
     Pods(f"{CERT_MANAGER}{suffix}", CERT_MANAGER, {"app.kubernetes.io/name": name})
     for suffix, name in (("", "cert-manager"), ("-webhook", "webhook"), ("-cainjector", "cainjector"))
 )
-_KINDS = (
-    "admissionregistration.k8s.io/MutatingWebhookConfiguration",
-    "admissionregistration.k8s.io/ValidatingWebhookConfiguration",
-    "apiextensions.k8s.io/CustomResourceDefinition",
-    "rbac.authorization.k8s.io/ClusterRole",
-    "rbac.authorization.k8s.io/ClusterRoleBinding",
-)
+_KINDS = (MUTATING_WEBHOOK, VALIDATING_WEBHOOK, CRD, CLUSTER_ROLE, CLUSTER_ROLE_BINDING)
 
 
 def build(env: Environment) -> Iterator[Component]:

@@ -54,7 +54,7 @@ def build(env: Environment) -> Iterator[Component]:
 def _build_values(env: Environment, image: ImageRef, zone: str) -> Json:
     """Return the values. There is one replica, as ExternalDNS elects no leader; records stay while it is down."""
     return {
-        "image": {"repository": image.repository, "tag": image.pinned_tag},
+        "image": image.helm_values,
         **ON_SYSTEM_NODES,
         "resources": _addon.reserve(cpu="20m", memory="64Mi", memory_limit="256Mi"),
         "serviceAccount": {"name": NAME},

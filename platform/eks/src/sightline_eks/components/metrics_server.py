@@ -26,7 +26,7 @@ def build(env: Environment) -> Iterator[Component]:
     """Yield Metrics Server."""
     image = env.fleet.image(NAME)
     values = {
-        "image": {"repository": image.repository, "tag": image.pinned_tag},
+        "image": image.helm_values,
         # While an aggregated API is down, no namespace can be deleted.
         "replicas": 2,
         "podDisruptionBudget": {"enabled": True, "maxUnavailable": 1},

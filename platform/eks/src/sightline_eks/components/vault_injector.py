@@ -5,6 +5,7 @@ from __future__ import annotations
 import base64
 from typing import TYPE_CHECKING
 
+from sightline_eks.components import _addon
 from sightline_eks.model import fixed_settings
 from sightline_eks.model.component import ON_SYSTEM_NODES, Component, Flow, Namespace, Pods, Release, Webhook
 from sightline_eks.model.peers import HTTPS, Peers
@@ -37,11 +38,7 @@ def build(env: Environment) -> Iterator[Component]:
         images=(env.fleet.image("vault-k8s"), env.fleet.image("vault")),
         flows=(Flow(_PODS, Peers(env).api_server, (HTTPS,), "its Kubernetes client"),),
         webhooks=(Webhook("vault.hashicorp.com", _PODS, PORT),),
-        kinds=(
-            "admissionregistration.k8s.io/MutatingWebhookConfiguration",
-            "rbac.authorization.k8s.io/ClusterRole",
-            "rbac.authorization.k8s.io/ClusterRoleBinding",
-        ),
+        kinds=(_addon.MUTATING_WEBHOOK, _addon.CLUSTER_ROLE, _addon.CLUSTER_ROLE_BINDING),
     )
 
 
@@ -58,7 +55,7 @@ def _build_values(env: Environment) -> Json:
 def _configure_pods(env: Environment) -> Json:
     image = env.fleet.image("vault-k8s")
     return {
-        "image": {"repository": image.repository, "tag": image.pinned_tag},
+        "image": image.helm_values,
         "replicas": 2,
         "podDisruptionBudget": {"maxUnavailable": 1, "unhealthyPodEvictionPolicy": "AlwaysAllow"},
         # The chart puts each pod on a node of its own, and two system nodes have none for a third.
@@ -90,7 +87,7 @@ def _configure_agents(env: Environment) -> Json:
     # Without the CA, agents refuse Vault's certificate.
     trust = {"AGENT_INJECT_VAULT_CACERT_BYTES": base64.b64encode(ca.encode()).decode()} if ca else {}
     return {
-        "agentImage": {"repository": image.repository, "tag": image.pinned_tag},
+        "agentImage": image.helm_values,
         "authPath": auth_path(env),
         "revokeOnShutdown": True,
         "extraEnvironmentVars": trust,

@@ -60,7 +60,7 @@ def _build_pod(server: ImageRef, plugin: ImageRef) -> Json:
         "volumeMounts": [{"name": "plugins", "mountPath": "/target"}],
     }
     return {
-        "image": {"repository": server.repository, "tag": server.pinned_tag},
+        "image": server.helm_values,
         "initContainers": [copy_plugin],
         **ON_SYSTEM_NODES,
         "resources": _addon.reserve(cpu="100m", memory="256Mi", memory_limit="1Gi"),

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 from sightline_aws.names import replica_bucket
 from sightline_eks.infrastructure.names import CNI_PODS, EBS_PODS, OWN_KEYS, OWN_ROLES, name_key_alias
 from sightline_eks.infrastructure.needs import list_needs, list_pod_roles, name_account
-from sightline_eks.infrastructure.regions import read_offers
+from sightline_eks.infrastructure.regions import read_instance_offerings
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -91,7 +91,7 @@ def _check_texts(needs: AwsNeeds) -> Iterator[tuple[str, str]]:
 
 
 def _check_replica(env: Environment, needs: AwsNeeds) -> Iterator[tuple[str, str]]:
-    region, known = needs.replica_region, read_offers()
+    region, known = needs.replica_region, read_instance_offerings()
     if region and (
         region == env.spec.region or (known and region not in known) or region.startswith(("cn-", "us-gov"))
     ):

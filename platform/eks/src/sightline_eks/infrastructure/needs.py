@@ -1,7 +1,7 @@
-"""The keys, buckets and roles that components and `addons.needs` ask for, as resources of the stack.
+"""The keys, buckets, roles and endpoints that components and `addons.needs` ask for.
 
-They are CloudFormation already, and have texts of the user, in which the CDK would look for its tokens. So they are
-added to the synthesized template.
+Keys, buckets and roles are CloudFormation already, and contain users' text, in which the CDK would look for its tokens.
+So they are added to the synthesized template.
 """
 
 from __future__ import annotations
@@ -9,7 +9,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from sightline_aws import iam
-from sightline_aws.cloudformation import make_replica_output
+from sightline_aws.cloudformation import format_template, make_replica_output, replica_template
 from sightline_aws.names import identifier
 from sightline_aws.resources import Host, Stack, make_pod_role
 from sightline_eks.assembly import components_of
@@ -27,6 +27,9 @@ _TAGGED = {
     "AWS::IAM::Role",
     "AWS::EKS::PodIdentityAssociation",
 }
+
+_DEFAULT_ENDPOINTS = ("ec2", "ecr.api", "ecr.dkr", "eks-auth", "ssm", "ssmmessages")
+"""With these and the gateway to S3, nodes join and people reach the API server even while NAT is down."""
 
 
 def list_needs(env: Environment) -> tuple[AwsNeeds, ...]:
@@ -68,11 +71,11 @@ def make_resources(env: Environment) -> Json:
             name = f"{identifier(existing[name_account(role)])}Role"
             attached = {"PolicyName": "statements", "Roles": [{"Ref": name}], "PolicyDocument": policy}
             resources[f"{name}Statements"] = {"Type": "AWS::IAM::Policy", "Properties": attached}
-    tag_resources(env, resources)
+    _tag_resources(env, resources)
     return resources
 
 
-def tag_resources(env: Environment, resources: Json) -> None:
+def _tag_resources(env: Environment, resources: Json) -> None:
     """Add the environment's tags."""
     tags = [{"Key": key, "Value": value} for key, value in list_tags(env).items()]
     for resource in resources.values():
@@ -87,3 +90,33 @@ def make_outputs(env: Environment) -> Json:
         for needs in list_needs(env)
         if needs.replica_region and any(key.multi_region for key in needs.keys)
     }
+
+
+def list_endpoints(env: Environment) -> tuple[str, ...]:
+    """Return the interface endpoints, sorted: those of each cluster, of `network.endpoints`, and of the components."""
+    asked = (endpoint.service for needs in list_needs(env) for endpoint in needs.endpoints)
+    return tuple(sorted({*_DEFAULT_ENDPOINTS, *env.spec.network.endpoints, *asked}))
+
+
+def render_replicas(env: Environment) -> dict[str, str]:
+    """Return `ENV/aws/replicas/COMPONENT.json` for each component with a replicated bucket.
+
+    A stack only creates resources in its own region. Deploy such a template to the second region before the
+    environment's stack, which refers to its bucket. If it has multi-Region keys, deploy it again afterwards, with that
+    stack's output `COMPONENTReplicaParameters`.
+    """
+    return {
+        f"{env.name}/aws/replicas/{identifier(needs.component)}.json": _render_replica(env, needs)
+        for needs in list_needs(env)
+        if needs.replica_region
+    }
+
+
+def _render_replica(env: Environment, needs: AwsNeeds) -> str:
+    host = describe_host(env)
+    template = replica_template(needs, env.spec.region, host.administration)
+    _tag_resources(env, template["Resources"])
+    known = {"ClusterName": env.name, "KeyAdministrators": ",".join(host.administrators)}
+    parameters = {name: template["Parameters"][name] | {"Default": value} for name, value in known.items()}
+    template["Parameters"] |= parameters
+    return format_template({name: section for name, section in template.items() if section})

@@ -46,7 +46,7 @@ _HTTP = 80
 ANYWHERE = IPv4Network("0.0.0.0/0")
 _UNFILTERED = (SERVICE_CIDR, IPv4Network("169.254.0.0/16"))
 _NOT_IN_DESCRIPTIONS = re.compile(r"[^A-Za-z0-9. _:/()#,@\[\]+=&;!*-]")
-_LONGEST_DESCRIPTION = 255
+_MAX_DESCRIPTION_LENGTH = 255
 
 
 @dataclass(frozen=True, slots=True)
@@ -189,4 +189,4 @@ def _find_owners(env: Environment, cidrs: Subnets) -> list[Peer]:
 
 def _describe(why: str) -> str:
     """Return a text with only the characters that EC2 accepts."""
-    return _NOT_IN_DESCRIPTIONS.sub("", why)[:_LONGEST_DESCRIPTION]
+    return _NOT_IN_DESCRIPTIONS.sub("", why)[:_MAX_DESCRIPTION_LENGTH]

@@ -20,7 +20,7 @@ ODD_ZONES = {"ap-northeast-1": "acd", "ca-central-1": "abd", "us-west-1": "ac"}
 
 
 @cache
-def read_offers() -> dict[str, frozenset[str]]:
+def read_instance_offerings() -> dict[str, frozenset[str]]:
     """Return the instance types of each region; nothing without cfn-lint, whose file is read to save its import."""
     package = find_spec("cfnlint")
     if package is None or package.origin is None:

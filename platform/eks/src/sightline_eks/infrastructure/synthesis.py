@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from sightline_eks.model.fleet import Environment
 
 _SECTIONS = ("Parameters", "Rules", "Conditions", "Resources", "Outputs")
-_MOST_RESOURCES = 500
+_MAX_RESOURCES = 500
 
 
 def render_template(env: Environment) -> str:
@@ -31,11 +31,11 @@ def render_template(env: Environment) -> str:
     template = _synthesize(env)
     template["Resources"] |= needs.make_resources(env)
     template["Outputs"] |= needs.make_outputs(env)
-    if (count := len(template["Resources"])) > _MOST_RESOURCES:
+    if (count := len(template["Resources"])) > _MAX_RESOURCES:
         raise SightlineError(
             f"the stack of `{env.name}` has {count} resources",
             where=env.document.span.file,
-            why=f"CloudFormation allows {_MOST_RESOURCES}",
+            why=f"CloudFormation allows {_MAX_RESOURCES}",
             help="deploy a part of `addons.needs` in a stack of its own, or start a second hub",
         )
     head = {

@@ -11,11 +11,13 @@ from sightline_core.rules import Finding, rule
 from sightline_core.suggestions import suggestion
 from sightline_eks.assembly import components_of
 from sightline_eks.infrastructure import name_collisions
-from sightline_eks.infrastructure.endpoints import list_endpoints
 from sightline_eks.infrastructure.instance_types import find_ami_type, find_architecture, find_obstacle
 from sightline_eks.infrastructure.names import format_arn, name_resource
+from sightline_eks.infrastructure.needs import list_endpoints
 from sightline_eks.infrastructure.ports import list_rules
-from sightline_eks.infrastructure.regions import ODD_ZONES, WITHOUT_BUDGETS, read_offers
+from sightline_eks.infrastructure.regions import ODD_ZONES, WITHOUT_BUDGETS, read_instance_offerings
+from sightline_eks.model.subnets import RESERVED_ADDRESSES
+from sightline_eks.model.versions import MAX_SKEW
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -26,8 +28,11 @@ if TYPE_CHECKING:
     from sightline_eks.model.spec import NodeGroup
     from sightline_eks.model.validation import Problem
 
-_MOST_TYPES, _MOST_GIB, _MOST_SKEW, _MOST_RECIPIENTS, _MOST_RULES = 20, 65536, 3, 10, 60
-_RESERVED_ADDRESSES = 5
+# Limits of AWS
+_MAX_TYPES = 20  # instance types of a node group
+_MAX_DISK_GIB = 65536
+_MAX_RECIPIENTS = 10  # of a budget's alert
+_MAX_RULES = 60  # of a security group in each direction, by default
 _HOST = re.compile(r"(?:\w+://)?(?:[^@/]*@)?([\w.-]+)")
 
 
@@ -52,10 +57,10 @@ def check_node_groups(env: Environment) -> Iterator[Problem]:
     for index, group in enumerate(env.spec.node_groups):
         at = ("node_groups", index)
         yield from _check_types(group, (*at, "instance_types"))
-        if group.disk_gib > _MOST_GIB:
-            yield (*at, "disk_gib"), "the volume is too large", f"use up to {_MOST_GIB} GiB"
-        if group.version and not 0 <= _find_minor(cluster) - _find_minor(group.version) <= _MOST_SKEW:
-            fix = f"use {cluster}, or one of the {_MOST_SKEW} versions before it"
+        if group.disk_gib > _MAX_DISK_GIB:
+            yield (*at, "disk_gib"), "the volume is too large", f"use up to {_MAX_DISK_GIB} GiB"
+        if group.version and not 0 <= _find_minor(cluster) - _find_minor(group.version) <= MAX_SKEW:
+            fix = f"use {cluster}, or one of the {MAX_SKEW} versions before it"
             yield (*at, "version"), f"nodes of {group.version} cannot join a cluster of {cluster}", fix
 
 
@@ -98,13 +103,13 @@ def check_stack(env: Environment) -> Iterator[Problem]:
     if not any(arn.startswith(format_arn(env, "iam", "role/")) for arn in spec.access.key_administrators):
         fix = "add the role that deploys the stack: KMS refuses a policy that locks it out"
         yield ("access", "key_administrators"), f"no administrator is in the account {spec.account}", fix
-    services, room = list_endpoints(env), env.addresses.endpoints[0].num_addresses - _RESERVED_ADDRESSES
+    services, room = list_endpoints(env), env.addresses.endpoints[0].num_addresses - RESERVED_ADDRESSES
     if len(services) > room:
         yield ("network", "endpoints"), f"{len(services)} endpoints, but room for {room}", "use a larger network"
     if len(set(map(name_resource, services))) < len(services):
         yield ("network", "endpoints"), "two services differ only in . and -", "remove the misspelt one"
-    if len(set(spec.budget.notify)) > _MOST_RECIPIENTS:
-        yield ("budget", "notify"), f"a budget has at most {_MOST_RECIPIENTS} recipients", "use a mailing list"
+    if len(set(spec.budget.notify)) > _MAX_RECIPIENTS:
+        yield ("budget", "notify"), f"a budget has at most {_MAX_RECIPIENTS} recipients", "use a mailing list"
     if any("{" in address for address in spec.budget.notify):
         yield ("budget", "notify"), "an address has a `{`", "write a plain email address"
 
@@ -118,7 +123,7 @@ def check_stack(env: Environment) -> Iterator[Problem]:
 )
 def check_offers(env: Environment) -> Iterator[Problem]:
     """Report what depends on quotas, or on lists that AWS keeps extending."""
-    region, offers = env.spec.region, read_offers()
+    region, offers = env.spec.region, read_instance_offerings()
     for index, group in enumerate(env.spec.node_groups):
         for number, name in enumerate(group.instance_types):
             if region in offers and name not in offers[region] and any(name in offer for offer in offers.values()):
@@ -128,15 +133,15 @@ def check_offers(env: Environment) -> Iterator[Problem]:
         fix = "the stack has none: create it with `aws budgets create-budget`"
         yield ("budget", "monthly_usd"), f"CloudFormation cannot create a budget in {region}", fix
     for (name, direction), count in Counter((entry.group, entry.direction) for entry in list_rules(env)).items():
-        if count > _MOST_RULES:
-            fix = f"raise the quota of rules per security group, which is {_MOST_RULES} by default"
+        if count > _MAX_RULES:
+            fix = f"raise the quota of rules per security group, which is {_MAX_RULES} by default"
             yield ("name",), f"the security group `{name}` has {count} {direction} rules", fix
 
 
 def _check_types(group: NodeGroup, at: Path) -> Iterator[Problem]:
-    types, known = group.instance_types, frozenset[str]().union(*read_offers().values())
-    if len(types) > _MOST_TYPES:
-        yield at, f"a group has at most {_MOST_TYPES} instance types", "remove some"
+    types, known = group.instance_types, frozenset[str]().union(*read_instance_offerings().values())
+    if len(types) > _MAX_TYPES:
+        yield at, f"a group has at most {_MAX_TYPES} instance types", "remove some"
     first = types[0]
     for index, name in enumerate(types):
         if (known and name not in known) or not re.fullmatch(r"[a-z0-9-]+\.[a-z0-9-]+", name):
@@ -153,7 +158,7 @@ def _check_types(group: NodeGroup, at: Path) -> Iterator[Problem]:
 
 
 def _check_region(env: Environment) -> Iterator[Problem]:
-    region, known = env.spec.region, read_offers()
+    region, known = env.spec.region, read_instance_offerings()
     usual = [region + letter for letter in ODD_ZONES.get(region, "abc")]
     if known and region not in known:
         yield ("region",), f"unknown region `{region}`", suggestion(region, known, "if it is new, update cfn-lint")

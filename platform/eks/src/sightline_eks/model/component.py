@@ -25,7 +25,7 @@ SYSTEM_NODES = {"sightline.dev/node-group": "system"}
 SYSTEM_TOLERATION = {"key": "CriticalAddonsOnly", "operator": "Exists", "effect": "NoSchedule"}
 """Tolerates the taint of the system node group."""
 ON_SYSTEM_NODES: Json = {"nodeSelector": SYSTEM_NODES, "tolerations": [SYSTEM_TOLERATION]}
-"""Places pods on the system node group."""
+"""DeployOptions pods on the system node group."""
 INJECTION = {"sightline.dev/vault-injection": "enabled"}
 """The label of namespaces that the Vault Agent Injector serves."""
 STORAGE_CLASS = "gp3-encrypted"

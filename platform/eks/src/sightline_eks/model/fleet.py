@@ -39,6 +39,11 @@ class ImageRef:
         """`TAG@DIGEST`, for charts without a value for the digest."""
         return f"{self.tag}@{self.digest}" if self.digest else self.tag
 
+    @property
+    def helm_values(self) -> dict[str, str]:
+        """The value `image` of most charts."""
+        return {"repository": self.repository, "tag": self.pinned_tag}
+
     def __str__(self) -> str:
         """Return the reference for a container."""
         return f"{self.repository}:{self.pinned_tag}"
@@ -141,7 +146,8 @@ class Fleet:
     def environments(self) -> tuple[Environment, ...]:
         """The hub, then the others by name."""
         return tuple(
-            Environment(member.spec, self, member.document, member.outputs, member.needs, member.policy) for member in self.members
+            Environment(member.spec, self, member.document, member.outputs, member.needs, member.policy)
+            for member in self.members
         )
 
     @property

@@ -31,7 +31,7 @@ class Peers:
 
     @property
     def api_server(self) -> Addresses:
-        """The API server as a target. The VPC CNI judges the address of the Service, other plug-ins the endpoints."""
+        """The API server as a target. The VPC CNI matches the address of the Service, other plug-ins the endpoints."""
         return Addresses("api-server", (API_SERVICE, *self.env.addresses.control_plane))
 
     @property
@@ -57,11 +57,9 @@ class Peers:
     def load_balancers(self, *, public: bool) -> Addresses:
         """Return the load balancers of Ingresses as a source."""
         plan = self.env.addresses
-        return (
-            Addresses("public-load-balancers", plan.public)
-            if public
-            else Addresses("load-balancers", plan.load_balancers)
-        )
+        if public:
+            return Addresses("public-load-balancers", plan.public)
+        return Addresses("load-balancers", plan.load_balancers)
 
     def hub_service(self, service: HubService) -> Addresses:
         """Return the load balancer of a hub service: a target for the other environments, a source in the hub."""

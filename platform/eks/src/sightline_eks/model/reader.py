@@ -53,7 +53,7 @@ class Lock:
 
 
 @dataclass(frozen=True, slots=True)
-class Reading:
+class LoadResult:
     """The fleet, or None if there are errors; the findings; and the texts of the files, to print the findings."""
 
     fleet: Fleet | None
@@ -61,7 +61,7 @@ class Reading:
     sources: dict[str, str]
 
 
-def read_fleet(folder: Path) -> Reading:
+def read_fleet(folder: Path) -> LoadResult:
     """Read and validate all files of a folder.
 
     Raises:
@@ -69,7 +69,7 @@ def read_fleet(folder: Path) -> Reading:
     """
     reader = _Reader(folder, [], {})
     fleet = reader.read()
-    return Reading(None if has_errors(reader.findings) else fleet, ordered(reader.findings), reader.sources)
+    return LoadResult(None if has_errors(reader.findings) else fleet, ordered(reader.findings), reader.sources)
 
 
 @dataclass(frozen=True, slots=True)

@@ -14,6 +14,7 @@ SERVICE_CIDR = IPv4Network("172.20.0.0/16")
 """The addresses of the Services in each cluster."""
 API_SERVICE = IPv4Network("172.20.0.1/32")
 """The Service `kubernetes`."""
+RESERVED_ADDRESSES = 5  # by AWS, in each subnet
 POD_IDENTITY_AGENT = IPv4Network("169.254.170.23/32")
 
 Subnets = tuple[IPv4Network, ...]

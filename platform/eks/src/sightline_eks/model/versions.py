@@ -18,6 +18,8 @@ INVALID = Code(
     "A spec or the table of versions has an unknown or missing field, or a value of the wrong type.",
     fix="Fix the field in the message. `docs/eks/spec.md` lists all fields.",
 )
+MAX_SKEW = 3
+"""The number of minor versions that a kubelet may be behind the API server."""
 DATA = Path(__file__).resolve().parents[1] / "data"
 
 

@@ -1,6 +1,6 @@
 """Collects the flows of an environment: those that components declare, and those that follow from them.
 
-@@Writes flows in the format of `sightline kube flows`, which compares them with the policies.
+`declare` writes them in the format of `sightline kube flows`, which compares them with the policies.
 """
 
 from __future__ import annotations

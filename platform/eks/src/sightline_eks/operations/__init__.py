@@ -1,1 +1,1 @@
-"""What is asked of environments after rendering: their changes, their cost, and whether they can be upgraded."""
+"""Reports on rendered environments: their changes, their cost, and whether they can be upgraded."""

@@ -9,8 +9,7 @@ from typing import TYPE_CHECKING
 
 from sightline_eks.assembly import components_of
 from sightline_eks.components.kyverno import POLICIES
-from sightline_eks.infrastructure.endpoints import list_endpoints
-from sightline_eks.infrastructure.needs import list_needs
+from sightline_eks.infrastructure.needs import list_endpoints, list_needs
 from sightline_eks.infrastructure.ports import list_rules
 from sightline_eks.model.peers import HUB_PORTS
 

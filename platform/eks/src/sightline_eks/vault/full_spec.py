@@ -1,7 +1,4 @@
-"""Makes Vault's whole spec, and places Vault's findings in the user's files.
-
-@@Checks the user's part of Vault's spec, together with the fleet's.
-"""
+"""Builds and validates Vault's whole spec, and locates Vault's findings in the user's files."""
 
 from __future__ import annotations
 
@@ -30,7 +27,7 @@ if TYPE_CHECKING:
 def complete(
     fleet: Fleet, parts: Mapping[str, Sequence[Component]]
 ) -> tuple[VaultClusterSpec | None, list[Diagnostic]]:
-    """Return the spec, or None if it has errors, and the findings. `pending` removes what is not known yet."""
+    """Return the spec, or None if it has errors, and the findings. `pending_spec` removes what is not known yet."""
     findings: list[Diagnostic] = []
     merged = merge(fleet, parts, findings) | read_operators(fleet.vault, findings)
     read = read_spec(VaultClusterSpec, fleet.vault.changed(merged, ()), findings, CODES, version=VERSION)

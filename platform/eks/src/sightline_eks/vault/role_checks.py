@@ -1,7 +1,4 @@
-"""Finds roles whose policies reach the secrets of another environment.
-
-@@Finds what Vault would accept, but what gives no pod a secret.
-"""
+"""Finds roles that reach the secrets of another environment, and valid settings that give no pod a secret."""
 
 from __future__ import annotations
 

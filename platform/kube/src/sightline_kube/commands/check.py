@@ -16,7 +16,7 @@ from sightline_core.quantities import count_of
 from sightline_kube.podsecurity.profiles import Profile
 
 if TYPE_CHECKING:
-    from sightline_kube.checker import Judged
+    from sightline_kube.checker import CheckResult
 
 
 @click.command("check", help=__doc__)
@@ -39,24 +39,29 @@ def command(paths: tuple[str, ...], profile: str, form: str, *, strict: bool, as
     from sightline_core.files import read_texts
     from sightline_core.formats import answering, emit
     from sightline_core.formats.report import Case, Report
-    from sightline_kube.checker import judge
+    from sightline_kube.checker import check_manifests
 
     console, name = Console.detect(), "json" if as_json else resolve_format(form)
     with answering(name, console, silent=as_json):
-        answer = judge(read_texts(paths), dt.datetime.now(dt.UTC).date(), profile=Profile(profile))
-    cases = [Case(str(manifest), manifest.at()) for manifest in answer.bundle.manifests]
+        result = check_manifests(read_texts(paths), dt.datetime.now(dt.UTC).date(), profile=Profile(profile))
+    cases = [Case(str(manifest), manifest.at()) for manifest in result.bundle.manifests]
     data = [
-        {"kind": manifest.kind, "namespace": manifest.effective_namespace, "name": manifest.name, "source": manifest.source}
-        for manifest in answer.bundle.manifests
+        {
+            "kind": manifest.kind,
+            "namespace": manifest.effective_namespace,
+            "name": manifest.name,
+            "source": manifest.source,
+        }
+        for manifest in result.bundle.manifests
     ]
-    report = Report(answer.findings, answer.sources, cases, data, _summary(answer), "sightline kube check")
-    broken = has_errors(answer.findings) or (
-        strict and any(finding.severity is Severity.WARNING for finding in answer.findings)
+    report = Report(result.findings, result.sources, cases, data, _summary(result), "sightline kube check")
+    broken = has_errors(result.findings) or (
+        strict and any(finding.severity is Severity.WARNING for finding in result.findings)
     )
-    nothing = not answer.bundle.manifests and not broken
+    nothing = not result.bundle.manifests and not broken
     return emit(report, name, console, ExitCode.NOTHING if nothing else ExitCode.FAILED if broken else ExitCode.OK)
 
 
-def _summary(answer: Judged) -> str:
-    count = len(answer.bundle.manifests)
-    return f"{count_of(count, 'object')}{'' if answer.findings else ', no findings'}"
+def _summary(result: CheckResult) -> str:
+    count = len(result.bundle.manifests)
+    return f"{count_of(count, 'object')}{'' if result.findings else ', no findings'}"

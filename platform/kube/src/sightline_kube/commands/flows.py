@@ -39,10 +39,10 @@ def command(paths: tuple[str, ...], declaration: str, form: str, *, mutate: bool
         texts = {path: text for path, text in read_texts(paths).items() if not same(path, file)}
     proof = prove(texts, content, file, mutate=mutate)
     findings = ordered(proof.findings)
-    said = f"{proof.policies} policies, {len(proof.flows)} flows allowed{'' if findings else ', no findings'}"
+    summary = f"{proof.policies} policies, {len(proof.flows)} flows allowed{'' if findings else ', no findings'}"
     if mutate:
-        said += f"; {proof.mutants} changes tried, {proof.unnoticed} without effect"
-    report = Report(findings, {**texts, file: content}, (), proof.flows, said, "sightline kube flows")
+        summary += f"; {proof.mutants} changes tried, {proof.unnoticed} without effect"
+    report = Report(findings, {**texts, file: content}, (), proof.flows, summary, "sightline kube flows")
     broken = has_errors(findings) or proof.unnoticed > 0
     nothing = not proof.policies and not broken
     return emit(report, name, console, ExitCode.NOTHING if nothing else ExitCode.FAILED if broken else ExitCode.OK)

@@ -30,8 +30,8 @@ def command(paths: tuple[str, ...], form: str, *, as_json: bool) -> int:
     with answering(name, console, silent=as_json):
         texts = read_texts(paths, {".md"})
         findings = check(texts, Folder())
-    said = f"{count_of(len(texts), 'runbook')}{'' if findings else ', no findings'}"
-    report = Report(findings, texts, (), sorted(texts), said, "sightline kube runbooks")
+    summary = f"{count_of(len(texts), 'runbook')}{'' if findings else ', no findings'}"
+    report = Report(findings, texts, (), sorted(texts), summary, "sightline kube runbooks")
     broken = has_errors(findings)
     nothing = not texts
     return emit(report, name, console, ExitCode.NOTHING if nothing else ExitCode.FAILED if broken else ExitCode.OK)

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from sightline_core.diagnostics import Diagnostic, has_errors
 from sightline_kube.flows.comparison import compare, find_reaches, table
 from sightline_kube.flows.declarations import read_declared
-from sightline_kube.flows.endpoints import read_world
+from sightline_kube.flows.endpoints import read_topology
 from sightline_kube.flows.mutations import Baseline, diagnostics, mutants
 from sightline_kube.flows.reachability import Graph
 from sightline_kube.manifests import Bundle
@@ -44,16 +44,16 @@ def prove_bundle(
     bundle: Bundle, declaration: str, file: str, *, mutate: bool = False, earlier: Sequence[Diagnostic] = ()
 ) -> Proof:
     """As `prove`, for parsed objects; `earlier` are the findings of parsing them."""
-    declared, said = read_declared(declaration, file, bundle)
-    world, wrong = read_world(bundle, declared)
-    findings = [*earlier, *said, *wrong]
+    declared, declaration_findings = read_declared(declaration, file, bundle)
+    topology, policy_findings = read_topology(bundle, declared)
+    findings = [*earlier, *declaration_findings, *policy_findings]
     if has_errors(findings):
         # Invalid parts were left out, so the comparison would report misleading differences.
-        return Proof(findings, (), len(world.policies))
-    graph = Graph(world)
+        return Proof(findings, (), len(topology.policies))
+    graph = Graph(topology)
     reaches = find_reaches(graph, declared)
     findings += [finding for reach in reaches for finding in compare(reach, declared, file)]
-    changed = [mutant for policy in world.policies for mutant in mutants(policy)] if mutate else []
+    changed = [mutant for policy in topology.policies for mutant in mutants(policy)] if mutate else []
     survivors = list(filter(Baseline(graph, reaches, declared).is_unaffected_by, changed)) if mutate else []
     findings += diagnostics(survivors)
-    return Proof(findings, table(reaches), len(world.policies), len(changed), len(survivors))
+    return Proof(findings, table(reaches), len(topology.policies), len(changed), len(survivors))

@@ -47,7 +47,7 @@ LATENT = Code(
 def find_reaches(graph: Graph, declared: Declared) -> list[Reach]:
     """Return the checked pairs that are declared, have a rule, or are unrestricted. All others are rightly blocked."""
     pairs = {pair for _, pair in graph.links}
-    named = TermIndex(graph.world.endpoints, lambda endpoint: endpoint.names)
+    named = TermIndex(graph.topology.endpoints, lambda endpoint: endpoint.names)
     for source, target in declared.flows_by_pair:
         pairs.update(product(named.find_any([source]), named.find_any([target])))
     # In groups, because most unrestricted endpoints are unknown ones, whose pairs are not checked.
@@ -58,7 +58,7 @@ def find_reaches(graph: Graph, declared: Declared) -> list[Reach]:
     for sources, targets in product(*groups):
         if is_checked(sources[0], targets[0]):
             pairs.update(product(sources, targets))
-    order = {endpoint: position for position, endpoint in enumerate(graph.world.endpoints)}
+    order = {endpoint: position for position, endpoint in enumerate(graph.topology.endpoints)}
     in_order = sorted(pairs, key=lambda pair: (order[pair[0]], order[pair[1]]))
     return [graph.reach(*pair) for pair in in_order if is_checked(*pair)]
 

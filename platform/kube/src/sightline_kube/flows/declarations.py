@@ -1,4 +1,4 @@
-"""Reads declared flows.
+"""Reads declared flows. The ports of Services become those of their pods, which network policies apply to.
 
 version: sightline/flows/v1
 subjects: [vault]                  # namespaces to check; default: those with policies
@@ -11,8 +11,6 @@ peers:
 flows:
   - {from: vault, to: dns, ports: [53/UDP, 53/TCP]}
   - {from: vault, to: kms, ports: [443]}
-
-@@Translates the ports of Services to those of their pods, which network policies apply to.
 """
 
 from __future__ import annotations
@@ -184,13 +182,13 @@ class _Reader:
 
     def flows(self, flow: FlowSpec, peers: Mapping[str, DeclaredPeer | None]) -> Iterator[DeclaredFlow]:
         """Yield a flow for each pair of peers, without peers that had an error."""
-        sides = {"from": _several(flow.source), "to": _several(flow.target)}
+        sides = {"from": _as_tuple(flow.source), "to": _as_tuple(flow.target)}
         for side, names in sides.items():
             for name in names:
                 if name not in peers:
                     fix = suggestion(name, self.names, "declare it under `peers`")
                     self.spec.report(BAD_DECLARATION, f"unknown peer `{name}`", self.spec.span(flow, side), help=fix)
-        ports = Ports.of(part for entry in _several(flow.ports) for part in entry.ranges)
+        ports = Ports.of(part for entry in _as_tuple(flow.ports) for part in entry.ranges)
         for source, target in product(*sides.values()):
             if peers.get(source) and (there := peers.get(target)):
                 yield DeclaredFlow(source, target, self._at_pods(flow, there.service, ports), self.spec.span(flow))
@@ -199,20 +197,20 @@ class _Reader:
         """Translate the ports of a Service to those of its pods; without a Service, return them unchanged."""
         if service is None:
             return ports
-        there, unknown = translated(service, list(self.pods.select_behind(service)), ports)
+        there, unknown = _translate_ports(service, list(self.pods.select_behind(service)), ports)
         if unknown:
             message, span = f"{service} has no port {unknown}", self.spec.span(flow, "ports")
             self.spec.report(BAD_DECLARATION, message, span, help="use the Service's own ports")
         return there
 
 
-def _several(value: T | tuple[T, ...]) -> tuple[T, ...]:
+def _as_tuple(value: T | tuple[T, ...]) -> tuple[T, ...]:
     return value if isinstance(value, tuple) else (value,)
 
 
-def translated(service: Manifest, pods: Sequence[PodTemplate], wanted: Ports) -> tuple[Ports, Ports]:
+def _translate_ports(service: Manifest, pods: Sequence[PodTemplate], wanted: Ports) -> tuple[Ports, Ports]:
     """Return the pods' ports for some ports of a Service, and those that the Service does not have."""
-    led, rest = NONE, wanted
+    pod_ports, rest = NONE, wanted
     for port in service.items("spec", "ports"):
         number, target = dig(port, ("port",)), dig(port, ("targetPort",))
         protocol = str(dig(port, ("protocol",)) or "TCP")
@@ -221,8 +219,8 @@ def translated(service: Manifest, pods: Sequence[PodTemplate], wanted: Ports) ->
         own = Ports(((protocol, number, number),))
         if own & wanted:
             rest -= own
-            led |= _at_pods(protocol, target if target is not None else number, pods)
-    return led, rest
+            pod_ports |= _at_pods(protocol, target if target is not None else number, pods)
+    return pod_ports, rest
 
 
 def _at_pods(protocol: str, target: object, pods: Sequence[PodTemplate]) -> Ports:

@@ -56,7 +56,7 @@ Endpoint = Pod | Addresses
 
 
 @dataclass(frozen=True, slots=True)
-class World:
+class Topology:
     """The endpoints and policies that decide which flows are allowed."""
 
     endpoints: tuple[Endpoint, ...]
@@ -66,7 +66,7 @@ class World:
     pod_networks: tuple[Network, ...] = field(default=())
 
 
-def read_world(bundle: Bundle, declared: Declared) -> tuple[World, list[Diagnostic]]:
+def read_topology(bundle: Bundle, declared: Declared) -> tuple[Topology, list[Diagnostic]]:
     """Collect the endpoints and policies of manifests and a declaration."""
     policies: list[Policy] = []
     findings: list[Diagnostic] = []
@@ -83,10 +83,10 @@ def read_world(bundle: Bundle, declared: Declared) -> tuple[World, list[Diagnost
             pods.append(Pod(peer.name, peer.namespace, peer.labels, peer.ports, frozenset({peer.name}), held))
     endpoints: tuple[Endpoint, ...] = (
         *pods,
-        *_strangers(pods, declared.peers, subjects),
+        *_list_undeclared_pods(pods, declared.peers, subjects),
         *_addresses(declared.peers, policies),
     )
-    return World(endpoints, tuple(policies), _namespaces(bundle, declared, pods), declared.pod_networks), findings
+    return Topology(endpoints, tuple(policies), _namespaces(bundle, declared, pods), declared.pod_networks), findings
 
 
 def _match_peers(bundle: Bundle, peers: Sequence[DeclaredPeer]) -> list[tuple[PodTemplate, frozenset[str]]]:
@@ -112,14 +112,14 @@ def _pod(template: PodTemplate, names: frozenset[str], subjects: set[str]) -> Po
     )
 
 
-def _strangers(pods: Sequence[Pod], peers: Sequence[DeclaredPeer], subjects: set[str]) -> list[Pod]:
+def _list_undeclared_pods(pods: Sequence[Pod], peers: Sequence[DeclaredPeer], subjects: set[str]) -> list[Pod]:
     """Return examples of undeclared pods: some without labels, and some that lack one label or the namespace of a peer.
 
     They reveal policies that check fewer labels than the declaration.
     """
     taken = {(pod.namespace, frozenset(pod.labels.items())) for pod in pods}
-    strangers = [Pod("a pod of any other namespace", "", {}, stranger=True)]
-    strangers += [
+    undeclared = [Pod("a pod of any other namespace", "", {}, stranger=True)]
+    undeclared += [
         Pod(f"any other pod of {name}", name, {}, subject=name in subjects, stranger=True)
         for name in sorted({*subjects, *(pod.namespace for pod in pods)})
         # A peer without labels is any pod of its namespace.
@@ -128,13 +128,13 @@ def _strangers(pods: Sequence[Pod], peers: Sequence[DeclaredPeer], subjects: set
     for peer in peers:
         if peer.labels:
             title = f"a pod with the labels of {peer.name} in any other namespace"
-            strangers.append(Pod(title, "", peer.labels, peer.ports, stranger=True))
+            undeclared.append(Pod(title, "", peer.labels, peer.ports, stranger=True))
         for key in peer.labels if len(peer.labels) > 1 else ():
             fewer = {label: value for label, value in peer.labels.items() if label != key}
             if (peer.namespace, frozenset(fewer.items())) not in taken:
                 title = f"a pod like {peer.name} without its label {key}"
-                strangers.append(Pod(title, peer.namespace, fewer, subject=peer.namespace in subjects, stranger=True))
-    return strangers
+                undeclared.append(Pod(title, peer.namespace, fewer, subject=peer.namespace in subjects, stranger=True))
+    return undeclared
 
 
 def _namespaces(bundle: Bundle, declared: Declared, pods: Iterable[Pod]) -> Mapping[str, Mapping[str, str]]:

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Severity, page
 from sightline_kube.flows.networks import inside, network
-from sightline_kube.flows.ports import HIGHEST, PROTOCOLS
+from sightline_kube.flows.ports import MAX_PORT, PROTOCOLS
 from sightline_kube.label_selectors import OPERATORS
 from sightline_kube.typed_values import Path, dig, items, mapping
 
@@ -75,9 +75,9 @@ class Policy:
 
 def directions(manifest: Manifest) -> tuple[str, ...]:
     """Return the directions that a policy restricts: by default ingress, and egress if it has egress rules."""
-    said = manifest.get("spec", "policyTypes")
-    if said:
-        return tuple(direction for direction in DIRECTIONS if direction in items(said))
+    types = manifest.get("spec", "policyTypes")
+    if types:
+        return tuple(direction for direction in DIRECTIONS if direction in items(types))
     return DIRECTIONS if manifest.items("spec", "egress") else DIRECTIONS[:1]
 
 
@@ -170,7 +170,7 @@ def _ports(manifest: Manifest, path: Path) -> tuple[tuple[PortEntry, ...], list[
         if protocol not in (None, *PROTOCOLS):
             findings.append(_finding(manifest, (*here, "protocol"), f"unknown protocol {protocol}", "use TCP or UDP"))
         elif port is not None and not _is_port(port) and not (isinstance(port, str) and port and not port.isdigit()):
-            text, hint = f"invalid port {port!r}", f"use a number from 1 to {HIGHEST} without quotes, or a name"
+            text, hint = f"invalid port {port!r}", f"use a number from 1 to {MAX_PORT} without quotes, or a name"
             findings.append(_finding(manifest, (*here, "port"), text, hint))
         elif end is not None and not (_is_port(end) and _is_port(port) and end >= port):
             text = "endPort requires a numeric port that is not above it"
@@ -181,7 +181,7 @@ def _ports(manifest: Manifest, path: Path) -> tuple[tuple[PortEntry, ...], list[
 
 
 def _is_port(value: Any) -> bool:
-    return type(value) is int and 1 <= value <= HIGHEST
+    return type(value) is int and 1 <= value <= MAX_PORT
 
 
 def _selector(manifest: Manifest, path: Path) -> Iterator[Diagnostic]:

@@ -9,12 +9,12 @@ from dataclasses import dataclass
 from operator import itemgetter
 
 PROTOCOLS = ("TCP", "UDP", "SCTP")
-HIGHEST = 65535
+MAX_PORT = 65535
 
 Range = tuple[str, int, int]
 """Protocol, first and last port."""
 
-_SPELLED = re.compile(r"([0-9]{1,5})(?:-([0-9]{1,5}))?(?:/(TCP|UDP|SCTP))?")
+_PORT_RANGE = re.compile(r"([0-9]{1,5})(?:-([0-9]{1,5}))?(?:/(TCP|UDP|SCTP))?")
 
 
 @dataclass(frozen=True, slots=True)
@@ -63,16 +63,16 @@ class Ports:
         if self == ALL:
             return "all ports"
         return ", ".join(
-            f"all {protocol}" if (first, last) == (1, HIGHEST) else f"{_spell(first, last)}/{protocol}"
+            f"all {protocol}" if (first, last) == (1, MAX_PORT) else f"{_format_range(first, last)}/{protocol}"
             for protocol, first, last in sorted(self.ranges, key=lambda part: (PROTOCOLS.index(part[0]), part[1]))
         )
 
 
-def _spell(first: int, last: int) -> str:
+def _format_range(first: int, last: int) -> str:
     return str(first) if first == last else f"{first}-{last}"
 
 
-ALL = Ports.of((protocol, 1, HIGHEST) for protocol in PROTOCOLS)
+ALL = Ports.of((protocol, 1, MAX_PORT) for protocol in PROTOCOLS)
 NONE = Ports()
 
 
@@ -81,9 +81,9 @@ def parse(text: str) -> Ports | None:
     if text == "all":
         return ALL
     if text.startswith("all ") and text[4:] in PROTOCOLS:
-        return Ports(((text[4:], 1, HIGHEST),))
-    match = _SPELLED.fullmatch(text)
+        return Ports(((text[4:], 1, MAX_PORT),))
+    match = _PORT_RANGE.fullmatch(text)
     if match is None:
         return None
     first, last = int(match[1]), int(match[2] or match[1])
-    return Ports(((match[3] or "TCP", first, last),)) if 1 <= first <= last <= HIGHEST else None
+    return Ports(((match[3] or "TCP", first, last),)) if 1 <= first <= last <= MAX_PORT else None

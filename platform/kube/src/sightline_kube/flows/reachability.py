@@ -7,10 +7,10 @@ from dataclasses import dataclass
 from typing import NamedTuple
 
 from sightline_core.indexes import RangeIndex
-from sightline_kube.flows.endpoints import Addresses, Endpoint, Pod, World
+from sightline_kube.flows.endpoints import Addresses, Endpoint, Pod, Topology
 from sightline_kube.flows.networks import Network, inside, size, to_range
 from sightline_kube.flows.policies import DIRECTIONS, Peer, Policy, PortEntry, Rule
-from sightline_kube.flows.ports import ALL, HIGHEST, Ports
+from sightline_kube.flows.ports import ALL, MAX_PORT, Ports
 from sightline_kube.label_selectors import PodIndex
 
 INGRESS, EGRESS = DIRECTIONS
@@ -71,7 +71,7 @@ class Link(NamedTuple):
 def build_side(policies: Sequence[Policy], links: Iterable[Link], target: Endpoint) -> Side:
     """Return a side of a flow to `target` from the policies that restrict it and the links that match."""
     by_rule = {id(link.rule): link for link in links}
-    grants = (Grant(link.policy, link.rule, _open(link.rule.ports, target)) for link in by_rule.values())
+    grants = (Grant(link.policy, link.rule, _list_open_ports(link.rule.ports, target)) for link in by_rule.values())
     return Side(policies, tuple(grant for grant in grants if grant.ports))
 
 
@@ -86,19 +86,19 @@ class Graph:
     It is built from the rules, not from all pairs of endpoints, of which nearly all have no rule.
     """
 
-    def __init__(self, world: World) -> None:
-        self.world = world
-        self._pods = [endpoint for endpoint in world.endpoints if isinstance(endpoint, Pod)]
-        self._selectable = PodIndex((pod for pod in self._pods if not pod.on_node), world.namespaces)
-        addresses = (endpoint for endpoint in world.endpoints if isinstance(endpoint, Addresses))
+    def __init__(self, topology: Topology) -> None:
+        self.topology = topology
+        self._pods = [endpoint for endpoint in topology.endpoints if isinstance(endpoint, Pod)]
+        self._selectable = PodIndex((pod for pod in self._pods if not pod.on_node), topology.namespaces)
+        addresses = (endpoint for endpoint in topology.endpoints if isinstance(endpoint, Addresses))
         self._addresses = RangeIndex(addresses, lambda part: (to_range(part.network)[0],) * 2)
         self.policies: dict[tuple[str, Endpoint], list[Policy]] = {}
         self.links: dict[tuple[str, Pair], list[Link]] = {}
-        for policy in world.policies:
+        for policy in topology.policies:
             for direction in policy.directions:
                 self._add(policy, direction)
         self.unrestricted = {
-            direction: [endpoint for endpoint in world.endpoints if (direction, endpoint) not in self.policies]
+            direction: [endpoint for endpoint in topology.endpoints if (direction, endpoint) not in self.policies]
             for direction in DIRECTIONS
         }
 
@@ -119,12 +119,12 @@ class Graph:
     def select_peers(self, policy: Policy, peer: Peer | None) -> Iterator[Endpoint]:
         """Yield the endpoints that a peer of a policy matches; all of them for None."""
         if peer is None:
-            yield from self.world.endpoints
+            yield from self.topology.endpoints
         elif peer.block is not None:
             excepted = {part for network in peer.excepted for part in self._select_addresses(network)}
             yield from (part for part in self._select_addresses(peer.block) if part not in excepted)
             # Whether ipBlocks match pods depends on the network plug-in. With `podNetworks`, assume that they do.
-            if any(_overlaps(peer, network) for network in self.world.pod_networks):
+            if any(_overlaps(peer, network) for network in self.topology.pod_networks):
                 yield from self._pods
         elif peer.namespaces is None:
             yield from self._selectable.select(policy.namespace, peer.pods)
@@ -157,13 +157,13 @@ def _overlaps(peer: Peer, network: Network) -> bool:
     return size([hole for hole in peer.excepted if inside(hole, shared)]) < shared.num_addresses
 
 
-def _open(entries: tuple[PortEntry, ...], target: Endpoint) -> Ports:
+def _list_open_ports(entries: tuple[PortEntry, ...], target: Endpoint) -> Ports:
     if not entries:
         return ALL
     ranges = []
     for entry in entries:
         if entry.port is None:
-            ranges.append((entry.protocol, 1, HIGHEST))
+            ranges.append((entry.protocol, 1, MAX_PORT))
         elif isinstance(entry.port, int):
             ranges.append((entry.protocol, entry.port, entry.end or entry.port))
         elif isinstance(target, Pod):

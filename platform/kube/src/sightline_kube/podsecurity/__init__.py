@@ -36,7 +36,9 @@ def applied(profile: Profile) -> Sequence[Control]:
     """Return the controls of a profile. `restricted` includes those of `baseline` that it does not override."""
     if profile is Profile.PRIVILEGED:
         return ()
-    chosen = [control for control in all_controls() if profile is Profile.RESTRICTED or control.profile is Profile.BASELINE]
+    chosen = [
+        control for control in all_controls() if profile is Profile.RESTRICTED or control.profile is Profile.BASELINE
+    ]
     overridden = {control.overrides for control in chosen}
     return tuple(control for control in chosen if control.id not in overridden)
 

@@ -24,7 +24,7 @@ def rules() -> Sequence[core.Rule[[Bundle], core.Finding]]:
 
 
 def collected(package: str, path: tuple[str, ...]) -> Sequence[core.Rule[[Bundle], core.Finding]]:
-    """Return the rules of another package, for `judging.judge(…, further=…)`.
+    """Return the rules of another package, for `checker.check_manifests(…, further=…)`.
 
     They use `sightline_core.rules.rule`, or are modules with `CODE`, `SEVERITY` and `check` as in release 0.1.
     """

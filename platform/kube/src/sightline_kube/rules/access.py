@@ -38,10 +38,10 @@ def check_wide_rights(bundle: Bundle) -> Iterator[Finding]:
         for index, entry in enumerate(role.items("rules")):
             for field in ("apiGroups", "resources", "verbs"):
                 for place, word in enumerate(items(mapping(entry).get(field))):
-                    said = _describe(role.kind, mapping(entry), field, str(word))
-                    if said:
+                    right = _describe(role.kind, mapping(entry), field, str(word))
+                    if right:
                         yield Finding(
-                            f"{role} grants {said}",
+                            f"{role} grants {right}",
                             role.at("rules", index, field, place),
                             help="list only what is required",
                             subject=role,

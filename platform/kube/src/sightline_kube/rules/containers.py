@@ -45,7 +45,7 @@ def check_image_pinned(bundle: Bundle) -> Iterator[Finding]:
                 )
 
 
-WANTED = (("requests", "cpu"), ("requests", "memory"), ("limits", "memory"))
+REQUIRED_RESOURCES = (("requests", "cpu"), ("requests", "memory"), ("limits", "memory"))
 """The required resources. A limit is also the default request. CPU limits are left out: they throttle without need."""
 
 
@@ -63,7 +63,7 @@ def check_resources_set(bundle: Bundle) -> Iterator[Finding]:
         for container in pod.containers(running=True):
             missing = [
                 f"{kind}.{resource}"
-                for kind, resource in WANTED
+                for kind, resource in REQUIRED_RESOURCES
                 if container.get("resources", kind, resource) is None
                 and not (kind == "requests" and container.get("resources", "limits", resource) is not None)
             ]

@@ -55,8 +55,8 @@ def _name(manifest: Manifest) -> Iterator[Finding]:
         return
     form = _LABEL if manifest.kind in _IS_LABEL and not manifest.group else _DOMAIN
     if not form.fullmatch(name):
-        way_out = _NAME_HELP if form is _LABEL else "use lower-case letters, digits, - and ."
-        yield _finding(manifest, ("metadata", "name"), f"invalid name `{name}` of a {manifest.kind}", way_out)
+        fix = _NAME_HELP if form is _LABEL else "use lower-case letters, digits, - and ."
+        yield _finding(manifest, ("metadata", "name"), f"invalid name `{name}` of a {manifest.kind}", fix)
 
 
 def _labels(manifest: Manifest, path: Path) -> Iterator[Finding]:
@@ -68,5 +68,5 @@ def _labels(manifest: Manifest, path: Path) -> Iterator[Finding]:
             yield _finding(manifest, (*path, key), f"invalid value `{value}` of the label `{key}`", _VALUE_HELP)
 
 
-def _finding(manifest: Manifest, path: Path, message: str, way_out: str) -> Finding:
-    return Finding(message, manifest.at(*path), help=way_out, subject=manifest)
+def _finding(manifest: Manifest, path: Path, message: str, fix: str) -> Finding:
+    return Finding(message, manifest.at(*path), help=fix, subject=manifest)

@@ -75,7 +75,7 @@ _POD: dict[str, Any] = {
     **{key: [_CONTAINER] for key in CONTAINER_LISTS},
 }
 _METADATA = {"labels": {"*": str}, "annotations": {"*": str}, "namespace": str}
-_CALLED = {bool: "true or false", int: "a number", str: "a string"}
+_TYPE_NAMES = {bool: "true or false", int: "a number", str: "a string"}
 
 
 @rule(
@@ -90,20 +90,20 @@ def check_shape(bundle: Bundle) -> Iterator[Finding]:
     Other rules treat these fields as missing, so without this one an unsafe pod could pass.
     """
     for manifest in bundle.manifests:
-        yield from _wrong(manifest, ("metadata",), _METADATA)
+        yield from _check_types(manifest, ("metadata",), _METADATA)
     for pod in templates(bundle):
         if pod.root:
-            yield from _wrong(pod.owner, (*pod.root, "metadata"), _METADATA)
-        yield from _wrong(pod.owner, (*pod.root, "spec"), _POD)
-        yield from _empty(pod)
+            yield from _check_types(pod.owner, (*pod.root, "metadata"), _METADATA)
+        yield from _check_types(pod.owner, (*pod.root, "spec"), _POD)
+        yield from _check_has_container(pod)
 
 
-def _empty(pod: PodTemplate) -> Iterator[Finding]:
+def _check_has_container(pod: PodTemplate) -> Iterator[Finding]:
     if not items(pod.get("spec", "containers")):
         yield Finding(f"the pods of {pod.owner} have no container", pod.at("spec", "containers"), subject=pod.owner)
 
 
-def _wrong(manifest: Manifest, path: Path, shape: Any) -> Iterator[Finding]:
+def _check_types(manifest: Manifest, path: Path, shape: Any) -> Iterator[Finding]:
     value = manifest.get(*path)
     if value is None:
         return
@@ -114,15 +114,15 @@ def _wrong(manifest: Manifest, path: Path, shape: Any) -> Iterator[Finding]:
         every = dict.fromkeys(value, shape["*"]) if "*" in shape else shape
         for key, inner in every.items():
             if key in value:
-                yield from _wrong(manifest, (*path, key), inner)
+                yield from _check_types(manifest, (*path, key), inner)
     elif isinstance(shape, list):
         if not isinstance(value, list):
             yield _finding(manifest, path, "a list")
             return
         for index in range(len(value)):
-            yield from _wrong(manifest, (*path, index), shape[0])
+            yield from _check_types(manifest, (*path, index), shape[0])
     elif type(value) is not shape:
-        yield _finding(manifest, path, _CALLED[shape])
+        yield _finding(manifest, path, _TYPE_NAMES[shape])
 
 
 def _finding(manifest: Manifest, path: Path, wanted: str) -> Finding:

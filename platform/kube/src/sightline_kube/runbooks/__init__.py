@@ -4,13 +4,19 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from pathlib import PurePath
+from typing import TYPE_CHECKING
 
 from sightline_core.codes import Code
-from sightline_core.diagnostics import Diagnostic, Severity, ordered, page
-from sightline_kube.runbooks import links, sections
+from sightline_core.diagnostics import Diagnostic, Severity, Span, ordered, page
+from sightline_kube.runbooks import links
 from sightline_kube.runbooks.commands import check_script
-from sightline_kube.runbooks.links import Shelf
+from sightline_kube.runbooks.links import LinkTargets
 from sightline_kube.runbooks.markdown import read_page
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from sightline_kube.runbooks.markdown import Page
 
 NO_LANGUAGE = Code(
     "RUN006",
@@ -21,20 +27,28 @@ NO_LANGUAGE = Code(
 INDEX = "README.md"
 """The table of contents, which needs no sections."""
 
+NO_SECTION = Code(
+    "RUN001",
+    "missing section",
+    "A runbook requires the sections Symptoms, Impact, Diagnosis, Repair and Verification, and none may be empty.",
+    fix="Add the section, or write that it does not apply.",
+)
+REQUIRED_SECTIONS = ("Symptoms", "Impact", "Diagnosis", "Repair", "Verification")
 
-def check(texts: Mapping[str, str], shelf: Shelf) -> list[Diagnostic]:
+
+def check(texts: Mapping[str, str], targets: LinkTargets) -> list[Diagnostic]:
     """Return the findings of runbooks, ordered by place.
 
     Args:
         texts: the runbooks by file name.
-        shelf: finds the files and anchors that links lead to.
+        targets: finds the files and anchors that links lead to.
     """
     findings: list[Diagnostic] = []
     for file, text in texts.items():
         read = read_page(text, file)
         if PurePath(file).name != INDEX:
-            findings += sections.check(read)
-        findings += links.check(read, shelf)
+            findings += _check_sections(read)
+        findings += links.check(read, targets)
         for block in read.blocks:
             if not block.language:
                 message, hint = "this block has no language", "add it after the fence: console, yaml or text"
@@ -43,3 +57,23 @@ def check(texts: Mapping[str, str], shelf: Shelf) -> list[Diagnostic]:
                 )
             findings += check_script(block)
     return ordered(findings)
+
+
+def _check_sections(read: Page) -> Iterator[Diagnostic]:
+    """Report missing and empty sections."""
+    there = {heading.title.casefold(): heading for heading in read.headings if heading.level == 2}
+    first = read.headings[0].span if read.headings else Span(read.file, 1, 1, 1, 1)
+    missing = [title for title in REQUIRED_SECTIONS if title.casefold() not in there]
+    if missing:
+        words = " and no ".join(missing)
+        yield _report_section(f"this runbook has no section {words}", first, f"add `## {missing[0]}`")
+    for title in REQUIRED_SECTIONS:
+        heading = there.get(title.casefold())
+        if heading is not None and not heading.filled:
+            yield _report_section(
+                f"the section {title} is empty", heading.span, "fill it in, or write that it does not apply"
+            )
+
+
+def _report_section(message: str, span: Span, help_text: str) -> Diagnostic:
+    return Diagnostic(NO_SECTION, Severity.ERROR, message, span, help=help_text, url=page(NO_SECTION))

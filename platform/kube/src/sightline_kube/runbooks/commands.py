@@ -45,7 +45,9 @@ def check_script(block: Block) -> Iterator[Diagnostic]:
     """Yield the findings of a code block; only scripts have any."""
     for parsed in read_script(block):
         if isinstance(parsed, Unreadable):
-            yield _finding(UNREADABLE, f"invalid shell command: {parsed.why}", parsed.span, "close the quotes or brackets")
+            yield _finding(
+                UNREADABLE, f"invalid shell command: {parsed.why}", parsed.span, "close the quotes or brackets"
+            )
         else:
             yield from _check(parsed)
 
@@ -74,7 +76,7 @@ def _check(call: Command) -> Iterator[Diagnostic]:
 
 def _verb(name: str, words: tuple[str, ...], span: Span) -> Iterator[Diagnostic]:
     program = PROGRAMS[name]
-    verbs, said, skip = program.verbs, name, False
+    verbs, path, skip = program.verbs, name, False
     for word in words:
         if skip or word.startswith("-"):
             skip = not skip and word in program.valued
@@ -83,14 +85,14 @@ def _verb(name: str, words: tuple[str, ...], span: Span) -> Iterator[Diagnostic]
             return
         if word not in verbs:
             near = did_you_mean(word, verbs)
-            hint = f"did you mean `{said} {near}`?" if near else f"available: {', '.join(sorted(verbs))}"
-            yield _finding(NO_VERB, f"unknown sub-command `{said} {word}`", span, hint)
+            hint = f"did you mean `{path} {near}`?" if near else f"available: {', '.join(sorted(verbs))}"
+            yield _finding(NO_VERB, f"unknown sub-command `{path} {word}`", span, hint)
             return
-        verbs, said = verbs[word], f"{said} {word}"
+        verbs, path = verbs[word], f"{path} {word}"
         if not verbs:
             return
     if not any(word in {"-h", "-help", "--help", "-version", "--version"} for word in words):
-        yield _finding(NO_VERB, f"`{said}` requires a sub-command", span, f"available: {', '.join(sorted(verbs))}")
+        yield _finding(NO_VERB, f"`{path}` requires a sub-command", span, f"available: {', '.join(sorted(verbs))}")
 
 
 def _inner(name: str, words: tuple[str, ...]) -> tuple[str, ...]:

@@ -15,16 +15,16 @@ from sightline_core.files import read_bytes
 from sightline_core.suggestions import KnownNames, did_you_mean
 from sightline_kube.runbooks.markdown import Page, read_page
 
-NOWHERE = Code(
+BROKEN_LINK = Code(
     "RUN005",
     "broken link",
     "The link leads to a file or a heading that does not exist.",
     fix="Fix the link. Anchors are in lower case, with hyphens for spaces.",
 )
-_ELSEWHERE = ("http://", "https://", "mailto:")
+_EXTERNAL_SCHEMES = ("http://", "https://", "mailto:")
 
 
-class Shelf(Protocol):
+class LinkTargets(Protocol):
     """Finds the targets of links."""
 
     def anchors(self, file: str) -> frozenset[str] | None:
@@ -40,10 +40,10 @@ class Folder:
     def anchors(self, file: str) -> frozenset[str] | None:
         """Return the anchors of a file; the result is cached."""
         if file not in self._known:
-            self._known[file] = self._look(Path(file))
+            self._known[file] = self._read_anchors(Path(file))
         return self._known[file]
 
-    def _look(self, path: Path) -> frozenset[str] | None:
+    def _read_anchors(self, path: Path) -> frozenset[str] | None:
         try:
             if not path.exists():
                 return None
@@ -55,15 +55,15 @@ class Folder:
         return frozenset(heading.anchor for heading in read_page(text, str(path)).headings)
 
 
-def check(read: Page, shelf: Shelf) -> Iterator[Diagnostic]:
+def check(read: Page, targets: LinkTargets) -> Iterator[Diagnostic]:
     """Yield a finding for each broken link. Links to web sites are not checked."""
     own = frozenset(heading.anchor for heading in read.headings)
     for link in read.links:
-        if link.target.startswith(_ELSEWHERE):
+        if link.target.startswith(_EXTERNAL_SCHEMES):
             continue
         name, _, anchor = unquote(link.target).partition("#")
         file = os.path.normpath(os.path.join(os.path.dirname(read.file), name))  # noqa: PTH118, PTH120 - lexical, as a browser does it
-        there = shelf.anchors(file) if name else own
+        there = targets.anchors(file) if name else own
         if there is None:
             yield _finding(f"file {name} not found", link.span, "use an existing file")
         elif anchor and anchor not in there:
@@ -78,4 +78,4 @@ def _index_anchors(anchors: frozenset[str]) -> KnownNames:
 
 
 def _finding(message: str, span: Span, help_text: str) -> Diagnostic:
-    return Diagnostic(NOWHERE, Severity.ERROR, message, span, help=help_text, url=page(NOWHERE))
+    return Diagnostic(BROKEN_LINK, Severity.ERROR, message, span, help=help_text, url=page(BROKEN_LINK))

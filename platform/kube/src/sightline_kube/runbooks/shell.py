@@ -51,25 +51,25 @@ def read_script(block: Block) -> Iterator[Command | Unreadable]:
     In a `console` block, commands begin with `$ `; if no line does, all lines are commands.
     """
     if block.language in LANGUAGES:
-        for text, span in _logical(_typed(block)):
+        for text, span in _join_lines(_list_command_lines(block)):
             yield from _calls(text, span)
 
 
-def _typed(block: Block) -> Iterator[Line]:
+def _list_command_lines(block: Block) -> Iterator[Line]:
     if block.language != "console" or not any(line.text.startswith("$ ") for line in block.lines):
         yield from block.lines
         return
-    going = False
+    continued = False
     for line in block.lines:
         if line.text.startswith("$ "):
-            going = True
+            continued = True
             yield type(line)(line.text[2:], line.span.narrowed(2, max(len(line.text), 3)))
-        elif going:
+        elif continued:
             yield line
-        going = going and line.text.endswith("\\")
+        continued = continued and line.text.endswith("\\")
 
 
-def _logical(lines: Iterable[Line]) -> Iterator[tuple[str, Span]]:
+def _join_lines(lines: Iterable[Line]) -> Iterator[tuple[str, Span]]:
     """Join lines that continue after a backslash or in open quotes, and drop here-documents."""
     text, span, ends = "", None, ""
     for line in lines:
@@ -79,7 +79,7 @@ def _logical(lines: Iterable[Line]) -> Iterator[tuple[str, Span]]:
         text, span = text + line.text, span or line.span
         if text.endswith("\\"):
             text = f"{text[:-1]} "
-        elif _open(text):
+        elif _has_open_quote(text):
             text += "\n"
         else:
             if here := _HEREDOC.search(text):
@@ -90,7 +90,7 @@ def _logical(lines: Iterable[Line]) -> Iterator[tuple[str, Span]]:
         yield text, span
 
 
-def _open(text: str) -> bool:
+def _has_open_quote(text: str) -> bool:
     try:
         shlex.split(text, comments=True)
     except ValueError as error:

@@ -16,39 +16,40 @@ _HELP = frozenset({"-h", "--help", "--version"})
 
 
 @dataclass(frozen=True, slots=True)
-class Wrong:
-    """An error in a command."""
+class Problem:
+    """A mistake in a command."""
 
     message: str
     help: str
 
 
-def wrong_call(words: tuple[str, ...]) -> Wrong | None:
+def wrong_call(words: tuple[str, ...]) -> Problem | None:
     """Return the error in the arguments of `sightline`; None if they are valid."""
     command: click.Command = sightline
     context = click.Context(command, info_name=OWN, **command.context_settings)
     rest = [*words]
     while isinstance(command, click.Group):
-        if not rest or rest[0] in _HELP or _unknown(rest[0]):
-            return (
-                None if rest else Wrong(f"`{context.command_path}` requires a sub-command", _listed(command, context))
-            )
+        if not rest:
+            return Problem(f"`{context.command_path}` requires a sub-command", _listed(command, context))
+        if rest[0] in _HELP or _unknown(rest[0]):
+            return None
         name = rest.pop(0)
         if name.startswith("-"):
-            return Wrong(f"`{context.command_path}` has no option {name}", "add a sub-command")
+            return Problem(f"`{context.command_path}` has no option {name}", "add a sub-command")
         try:
             subcommand = command.get_command(context, name)
         except SightlineError as error:
-            return Wrong(error.message, error.help)
+            return Problem(error.message, error.help)
         if subcommand is None:
             near = did_you_mean(name, command.list_commands(context))
             hint = f"did you mean `{context.command_path} {near}`?" if near else _listed(command, context)
-            return Wrong(f"unknown sub-command `{context.command_path} {name}`", hint)
-        command, context = subcommand, click.Context(subcommand, parent=context, info_name=name, **subcommand.context_settings)
+            return Problem(f"unknown sub-command `{context.command_path} {name}`", hint)
+        command = subcommand
+        context = click.Context(command, parent=context, info_name=name, **command.context_settings)
     return _wrong_arguments(command, context, rest)
 
 
-def _wrong_arguments(command: click.Command, context: click.Context, words: list[str]) -> Wrong | None:
+def _wrong_arguments(command: click.Command, context: click.Context, words: list[str]) -> Problem | None:
     options = {
         name: param
         for param in command.get_params(context)
@@ -73,31 +74,31 @@ def _wrong_arguments(command: click.Command, context: click.Context, words: list
             return None
         if option is None:
             hint = suggestion(name, options, f"available: {', '.join(sorted(options))}")
-            return Wrong(f"`{context.command_path}` has no option {name}", hint)
+            return Problem(f"`{context.command_path}` has no option {name}", hint)
         given.add(option.name)
         if not option.is_flag and not option.count:
             if not equals and not queue:
-                return Wrong(f"the option {name} of `{context.command_path}` requires a value", "add a value")
+                return Problem(f"the option {name} of `{context.command_path}` requires a value", "add a value")
             value = value if equals else queue.pop(0)
             if isinstance(option.type, click.Choice) and not _unknown(value) and value not in option.type.choices:
-                return Wrong(f"invalid value `{value}` of {name} in `{context.command_path}`", _choices(option.type))
+                return Problem(f"invalid value `{value}` of {name} in `{context.command_path}`", _choices(option.type))
     if _HELP & {*words}:
         return None
     return _missing(command, context, given, positional)
 
 
-def _missing(command: click.Command, context: click.Context, given: set[str | None], positional: int) -> Wrong | None:
+def _missing(command: click.Command, context: click.Context, given: set[str | None], positional: int) -> Problem | None:
     params = command.get_params(context)
     for param in params:
         if isinstance(param, click.Option) and param.required and param.name not in given:
-            return Wrong(f"`{context.command_path}` requires the option {param.opts[0]}", "add it")
+            return Problem(f"`{context.command_path}` requires the option {param.opts[0]}", "add it")
     arguments = [param for param in params if isinstance(param, click.Argument)]
     least = sum(1 for argument in arguments if argument.required)
     many = any(argument.nargs == -1 for argument in arguments)
     if positional < least:
-        return Wrong(f"`{context.command_path}` requires {least} arguments, not {positional}", context.get_usage())
+        return Problem(f"`{context.command_path}` requires {least} arguments, not {positional}", context.get_usage())
     if positional > len(arguments) and not many:
-        return Wrong(
+        return Problem(
             f"`{context.command_path}` takes {len(arguments)} arguments, not {positional}", context.get_usage()
         )
     return None

@@ -11,7 +11,7 @@ from sightline_core.diagnostics import Diagnostic, Severity, has_errors, page
 from sightline_core.rules import rules_in
 from sightline_core.spec import Codes, read_spec
 from sightline_eks.access.declaration import DECLARATION, VERSION, Declaration
-from sightline_eks.access.rules.rule_input import NO_DECLARATION, Rendered
+from sightline_eks.access.rules.rule_input import NO_DECLARATION, AccessInput
 from sightline_eks.access.waivers import check_expired, check_unused
 
 if TYPE_CHECKING:
@@ -42,11 +42,11 @@ def check_access(
     spec = read_spec(Declaration, declaration, findings, Codes(NO_DECLARATION), version=VERSION)
     if spec is None or has_errors(findings):
         return findings
-    rendered, place = Rendered(bundle, template, spec.value, declaration), declaration.span_of
+    rendered, place = AccessInput(bundle, template, spec.value, declaration), declaration.span_of
     findings += [rule.report(finding) for rule in _RULES for finding in rule.check(rendered)]
     findings += map(check_unused.report, check_unused.check(spec.value, place))
     findings += map(check_expired.report, check_expired.check(spec.value.waivers, place, today))
     return list(dict.fromkeys(findings))
 
 
-_RULES = (*rules_in(f"{__name__}.template"), *rules_in(f"{__name__}.bindings"), *rules_in(f"{__name__}.permissions"))
+_RULES = (*rules_in(f"{__name__}.template"), *rules_in(f"{__name__}.bindings"))

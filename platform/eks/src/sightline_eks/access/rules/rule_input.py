@@ -1,4 +1,4 @@
-"""What the rules judge."""
+"""The input of the access rules."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ ADMINISTRATORS = PREFIX + BREAK_GLASS
 
 
 @dataclass(frozen=True)
-class Rendered:
+class AccessInput:
     """The files of an environment; `document` is that of `declared`."""
 
     bundle: Bundle

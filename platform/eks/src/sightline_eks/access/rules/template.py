@@ -14,7 +14,7 @@ if TYPE_CHECKING:
 
     from sightline_core.yaml_document import Located, Path
     from sightline_eks.access.entries import Entry
-    from sightline_eks.access.rules.rule_input import Rendered
+    from sightline_eks.access.rules.rule_input import AccessInput
 
 _ENTRY = "AWS::EKS::AccessEntry"
 _FIX = "change `access.grants` in the spec, and render again"
@@ -27,7 +27,7 @@ _FIX = "change `access.grants` in the spec, and render again"
     "missing. An identity provider would bring users that no grant names. cfn-lint and checkov accept all of these.",
     fix="Change `access.grants` in the spec, and render again.",
 )
-def check_entries(rendered: Rendered) -> Iterator[Finding]:
+def check_entries(rendered: AccessInput) -> Iterator[Finding]:
     """Compare the entries with the grants. Only a node role of the same template needs no grant."""
     template = rendered.template
     if template is None:
@@ -60,7 +60,7 @@ def check_entries(rendered: Rendered) -> Iterator[Finding]:
     "cfn-lint and checkov accept any policy.",
     fix="Grant a persona in the spec instead, and render again.",
 )
-def check_policies(rendered: Rendered) -> Iterator[Finding]:
+def check_policies(rendered: AccessInput) -> Iterator[Finding]:
     """Report policies that no grant gives, and a missing one of break-glass."""
     template = rendered.template
     if template is None:

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 from sightline_core.rules import Finding, rule
 from sightline_eks.checks.expectations import (
     EMPTY,
+    MODERN_TLS,
     NOT_OFF,
     OFF,
     SET,
@@ -147,14 +148,11 @@ def _is_daily(schedule: Node) -> bool:
 def check_controllers(env: Rendered) -> Iterator[Finding]:
     """Check the values of the add-ons' charts."""
     summary = env.summary
-    modern = Want(
-        "a policy for TLS 1.2 or 1.3", lambda node: bool(re.match(r"ELBSecurityPolicy-TLS13-1-[23]", node.text))
-    )
     wanted: dict[str, dict[str, object]] = {
         "aws-load-balancer-controller": {
             "clusterName": summary.name,
             "defaultLoadBalancerScheme": one_of(None, "internal"),
-            "defaultSSLPolicy": modern,
+            "defaultSSLPolicy": MODERN_TLS,
             "disableIngressGroupNameAnnotation": True,
             "enableServiceMutatorWebhook": False,
             "disableRestrictedSecurityGroupRules": OFF,

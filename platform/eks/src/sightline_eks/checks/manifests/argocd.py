@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from sightline_eks.checks.readers.node import Node
     from sightline_eks.checks.readers.summary import Summary
 
-_NEVER = ("pprof-port", "kubeconfig", "namespace-create-enable", "enable-self-cluster-registration", "create-namespace")
+_UNSET = ("pprof-port", "kubeconfig", "namespace-create-enable", "enable-self-cluster-registration", "create-namespace")
 
 
 def _list_options(summary: Summary, name: str) -> dict[str, str | None]:
@@ -28,7 +28,7 @@ def _list_options(summary: Summary, name: str) -> dict[str, str | None]:
         "namespace": NAMESPACE,
         **fixed_settings.AGENT_ROUTING,
         "redis-tls-enabled": "true",
-        **dict.fromkeys(_NEVER),
+        **dict.fromkeys(_UNSET),
     }
     if name == AGENT:
         return common | {
@@ -64,8 +64,8 @@ def check_agents(env: Rendered) -> Iterator[Finding]:
         for option, wanted in (redis if name == REDIS else _list_options(env.summary, name)).items():
             value, node = options.get(option, (None, arguments))
             if value != wanted:
-                said = f"lacks `--{option}`" if value is None else f"sets `--{option}`"
-                yield flag(node, said, f"write `--{option}={wanted}`" if wanted else "remove it")
+                problem = f"lacks `--{option}`" if value is None else f"sets `--{option}`"
+                yield flag(node, problem, f"write `--{option}={wanted}`" if wanted else "remove it")
         yield from expect(container["envFrom"], EMPTY)
         for variable in container["env"]:
             yield from expect(variable["name"], "REDIS_PASSWORD")
@@ -98,7 +98,7 @@ def _read_options(arguments: Node) -> dict[str, tuple[str | None, Node]]:
 )
 def check_argocd(env: Rendered) -> Iterator[Finding]:
     """Check the values of the chart, and the policy that keeps Argo CD from deleting data."""
-    # EKS243 judges those for images.
+    # EKS243 checks those for images.
     for_images = env.summary.signing.policies if env.summary.signing else {}
     for binding in env.of("ValidatingAdmissionPolicyBinding"):
         if f"ValidatingAdmissionPolicyBinding//{binding['metadata.name'].text}" not in for_images:

@@ -6,12 +6,12 @@ import re
 from typing import TYPE_CHECKING
 
 from sightline_core.rules import Finding, rule
-from sightline_eks.checks.expectations import EMPTY, SET, Want, expect, flag, one_of, require
+from sightline_eks.checks.expectations import EMPTY, MODERN_TLS, SET, Want, expect, flag, one_of, require, unless_unset
 from sightline_eks.checks.templates.security_groups import list_group_rules
 from sightline_eks.model import fixed_settings
 from sightline_eks.model.peers import HUB_PORTS
 from sightline_kube.flows.declarations import Declared, DeclaredPeer
-from sightline_kube.flows.endpoints import read_world
+from sightline_kube.flows.endpoints import read_topology
 from sightline_kube.flows.ports import Ports
 from sightline_kube.flows.reachability import Graph
 
@@ -94,12 +94,7 @@ def _check_ingress(ingress: Node, summary: Summary) -> Iterator[Finding]:
     hosts, annotations = [entry["host"] for entry in ingress["spec.rules"]], ingress["metadata.annotations"]
     public = bool(hosts) and all(host.text in summary.public_hosts for host in hosts)
     in_zone = Want(f"in {summary.dns_zone}", lambda node: f".{node.text}".endswith(f".{summary.dns_zone}"))
-    modern = Want(
-        "a policy for TLS 1.2 or 1.3",
-        lambda node: (
-            node.value is None or node.text.startswith(("ELBSecurityPolicy-TLS13-1-2", "ELBSecurityPolicy-TLS13-1-3"))
-        ),
-    )
+    modern = Want(MODERN_TLS.text, unless_unset(MODERN_TLS).holds)
     schemes, groups = ["internal"], [f"{summary.stack}-ingress"]
     if public:
         schemes.append("internet-facing")
@@ -135,8 +130,8 @@ def check_webhooks(env: Rendered) -> Iterator[Finding]:
     rules = list(list_group_rules(env.template, env)) if env.template else None
     peers = [DeclaredPeer(hook.name, hook.pods.namespace, hook.pods.labels) for hook in summary.webhooks]
     source = DeclaredPeer(f"{_CONTROL_PLANE} subnets", networks=summary.addresses.control_plane)
-    graph = Graph(read_world(env.bundle, Declared((source, *peers)))[0])
-    ends = graph.world.endpoints
+    graph = Graph(read_topology(env.bundle, Declared((source, *peers)))[0])
+    ends = graph.topology.endpoints
     for index, webhook in enumerate(summary.webhooks):
         sides = {(_CONTROL_PLANE, "egress", "nodes"), ("nodes", "ingress", _CONTROL_PLANE)} if rules is not None else ()
         blocked = [

@@ -9,8 +9,7 @@ from typing import TYPE_CHECKING
 from sightline_core.rules import Finding, rule
 from sightline_eks.checks.expectations import EMPTY, NOT_OFF, OFF, SET, Want, expect, flag, one_of, require
 from sightline_eks.checks.readers.node import Node
-from sightline_eks.gitops.projects import APPLICATION_KINDS
-from sightline_eks.gitops.root_application import SOURCES_PATCH
+from sightline_eks.gitops.components import APPLICATION_KINDS, SOURCES_PATCH
 from sightline_eks.gitops.sources import DESCRIPTION, PLATFORM
 from sightline_eks.model import fixed_settings
 from sightline_eks.model.argocd import IN_CLUSTER, NAMESPACE, PROJECTS, ROOT

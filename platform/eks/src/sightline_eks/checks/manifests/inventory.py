@@ -38,9 +38,9 @@ _OF_CLUSTER = {
     "karpenter.sh": "NodePool",
     "storage.k8s.io": "StorageClass",
 }
-"""The kinds that rules judge. Others, such as a webhook or a ClusterIssuer, must be declared by a component."""
+"""The kinds that rules check. Others, such as a webhook or a ClusterIssuer, must be declared by a component."""
 _SUPPRESSIBLE = {"KUBE012", "KUBE015", "KUBE017", "KUBE018", "KUBE020"}
-"""Findings about availability; and KUBE020, as the rules for access judge roles whatever their annotations say."""
+"""Findings about availability; and KUBE020, as the rules for access check roles whatever their annotations say."""
 _SECURITY = "pod-security.kubernetes.io"
 
 

@@ -33,8 +33,8 @@ def check_admission(env: Rendered) -> Iterator[Finding]:
     if (declared := env.summary.signing) is None:
         return
     for manifest in env.bundle.manifests:
-        node = Node.of_object(manifest)
-        if name_object(manifest) in declared.policies and declared.policies[name_object(manifest)] != hash_policy(node.value):
+        node, name = Node.of_object(manifest), name_object(manifest)
+        if name in declared.policies and declared.policies[name] != hash_policy(node.value):
             yield flag(node["spec"], "is not what the signing policy gives", "change the policy, and render again")
     wanted = {
         "config.create": NOT_OFF,

@@ -97,11 +97,8 @@ def check_annotations(env: Rendered) -> Iterator[Finding]:
         if not volumes:
             yield flag(pod["spec.volumes"], "has no token for Vault", "restore the volume")
         for _, token in tokens:
-            yield from (
-                require(token, {"audience": VAULT, "expirationSeconds": unless_unset(between(600, 3600))})
-                if token
-                else ()
-            )
+            if token:
+                yield from require(token, {"audience": VAULT, "expirationSeconds": unless_unset(between(600, 3600))})
         for annotation in own:
             yield from _check_annotation(annotation, summary)
 

@@ -1,6 +1,6 @@
-"""A rendered environment: what the tools and rules judge.
+"""Parses a rendered environment, the input of all tools and rules.
 
-@@Renders the charts that are in the rendered folder. Other charts are judged by their values.
+Charts in the rendered folder are expanded with Helm. Of other charts, only the values are checked.
 """
 
 from __future__ import annotations
@@ -113,7 +113,7 @@ def read_rendered(files: Files, kubectl: str | None, helm: str | None) -> tuple[
         if helm and name in values and summary.components[name].local:
             file = f"<helm template of {files.locate(f'{folder}/values.yaml')}>"
             try:
-                expanded[file] = expand_chart(files, summary, name, helm)
+                expanded[file] = _expand_chart(files, summary, name, helm)
             except ToolError as error:
                 findings.append(report(BROKEN, f"helm cannot render {name}: {error}", values[name].span))
                 continue
@@ -140,7 +140,9 @@ def _read_summary(document: Located, name: str, findings: list[Diagnostic]) -> S
         own_findings.append(report(BROKEN, f"this is not the summary of `{name}`", document.span_of(("name",))))
     for other, network in spec.value.networks.items() if spec else ():
         if not 16 <= network.prefixlen <= 20:
-            own_findings.append(report(BROKEN, f"{network} is no network of a VPC", document.span_of(("networks", other))))
+            own_findings.append(
+                report(BROKEN, f"{network} is no network of a VPC", document.span_of(("networks", other)))
+            )
     findings += own_findings
     return None if spec is None or has_errors(own_findings) else spec.value
 
@@ -190,7 +192,7 @@ def _read_objects(files: Files, folder: str, kubectl: str | None, findings: list
     yield from apply_patches(sources)
 
 
-def expand_chart(files: Files, summary: Summary, component: str, helm: str) -> str:
+def _expand_chart(files: Files, summary: Summary, component: str, helm: str) -> str:
     """Return the output of `helm template` for a component.
 
     Raises:

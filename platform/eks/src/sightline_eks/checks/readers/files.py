@@ -1,6 +1,6 @@
-"""Finds the environments of a rendered folder, and reads their files.
+"""Finds the environments of a rendered folder, and reads and parses their files.
 
-@@Parses files. Environments share files, so the results are cached; they must not be changed.
+Environments share files, so parsed results are cached and must not be changed.
 """
 
 from __future__ import annotations
@@ -99,7 +99,7 @@ def _find_parent(folder: Path) -> Path:
 
 
 def _peek(file: Path) -> object:
-    """Return the value of a JSON file, or None. Its faults are reported when it is read with its places."""
+    """Return the value of a JSON file, or None. Its errors are reported when it is read with its places."""
     with suppress(SightlineError, ValueError, RecursionError):
         return json.loads(read_text(file)) if file.is_file() else None
     return None

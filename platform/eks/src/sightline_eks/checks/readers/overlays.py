@@ -1,6 +1,6 @@
-"""Builds Kustomize overlays, and gives each value of the result its place in the base or in a patch.
+"""Builds Kustomize overlays, and gives each value of the result its position in the base or in a patch.
 
-@@Approximates Kustomize where there is no kubectl: merge patches, the namespace, labels and images.
+Without kubectl, `apply_patches` approximates Kustomize: merge patches, the namespace, labels and images.
 """
 
 from __future__ import annotations
@@ -64,7 +64,9 @@ def collect_sources(files: Files, folder: str, sources: Sources) -> Sources:
             # A patch may also be a list of operations.
             sources.findings += findings if into is sources.objects else ()
         else:
-            sources.findings.append(report(BROKEN, f"`{node.text}` is no file or base of the rendered folder", node.span))
+            sources.findings.append(
+                report(BROKEN, f"`{node.text}` is no file or base of the rendered folder", node.span)
+            )
     sources.kustomizations.append(root)
     return sources
 
@@ -76,7 +78,7 @@ def build_overlay(sources: Sources, folder: str, kubectl: str) -> list[Manifest]
         ToolError: It cannot build them.
     """
     objects, _ = parse_objects(_run_kustomize(kubectl, folder, tuple(sources.texts.items())), "<kustomize>")
-    return [place_object(manifest.get(), sources) for manifest in objects]
+    return [_place_object(manifest.get(), sources) for manifest in objects]
 
 
 @lru_cache(maxsize=16)
@@ -88,7 +90,7 @@ def _run_kustomize(kubectl: str, folder: str, texts: tuple[tuple[str, str], ...]
     return done.text
 
 
-def place_object(value: dict[str, Any], sources: Sources) -> Manifest:
+def _place_object(value: dict[str, Any], sources: Sources) -> Manifest:
     """Return a built object whose values have the places of the files that set them."""
     kind, name = value["kind"], str(value["metadata"].get("name"))
     origins = [
@@ -131,7 +133,7 @@ def apply_patches(sources: Sources) -> list[Manifest]:
         value = deepcopy(value)
         for kustomization in sources.kustomizations:
             _transform(value, kustomization)
-        built.append(place_object(value, sources))
+        built.append(_place_object(value, sources))
     return built
 
 

@@ -12,6 +12,7 @@ from sightline_eks.checks.expectations import EMPTY, NOT_OFF, OFF, SET, Want, be
 from sightline_eks.checks.readers.node import Node
 from sightline_eks.model import fixed_settings
 from sightline_eks.model.subnets import SERVICE_CIDR
+from sightline_eks.model.versions import MAX_SKEW
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -19,8 +20,6 @@ if TYPE_CHECKING:
     from sightline_eks.checks.readers.environment import Rendered
     from sightline_eks.checks.readers.template import Template
 
-_SKEW = 3
-"""The number of minor versions that a kubelet may be behind the API server."""
 ADDONS = {"vpc-cni", "kube-proxy", "coredns", "eks-pod-identity-agent", "aws-ebs-csi-driver"}
 
 
@@ -101,7 +100,7 @@ def check_identity(template: Template, env: Rendered) -> Iterator[Finding]:
         yield flag(template.root["Rules"], f"does not limit the stack to the account {summary.account}", "restore it")
     minor = int(summary.kubernetes.partition(".")[2])
     for group in template.properties("EKS::Nodegroup"):
-        yield from expect(group["Version"], one_of(*(f"1.{minor - behind}" for behind in range(_SKEW + 1))))
+        yield from expect(group["Version"], one_of(*(f"1.{minor - behind}" for behind in range(MAX_SKEW + 1))))
         if (release := group["ReleaseVersion"]) and not release.text.startswith(f"{group['Version'].text}."):
             yield flag(release, "is not of the group's version", "take it from the table of versions")
 

@@ -1,4 +1,4 @@
-"""Rules for what a stack consists of. What they cannot judge is a finding."""
+"""Rules for what a stack consists of. What they cannot check is a finding."""
 
 from __future__ import annotations
 

@@ -135,7 +135,9 @@ def check_capacity(template: Template, env: Rendered) -> Iterator[Finding]:
             yield from expect(group["Taints"], SET)
         for instance_type in group["InstanceTypes"]:
             if not _is_instance_type(instance_type.text):
-                yield flag(instance_type, f"is `{instance_type.text}`, which EC2 does not have", "fix it, or update botocore")
+                yield flag(
+                    instance_type, f"is `{instance_type.text}`, which EC2 does not have", "fix it, or update botocore"
+                )
             else:
                 yield from expect(group["AmiType"], find_ami_type(instance_type.text))
 

@@ -57,7 +57,7 @@ _SAFE_ACTIONS = {
     "ssm": r"GetParameter|UpdateInstanceInformation",
     "ssmmessages": r"\w+",
 }
-"""AWS's policies by the service, or the service account, whose role may have them."""
+"""The actions that give a role no further rights, by service."""
 
 
 @rule(

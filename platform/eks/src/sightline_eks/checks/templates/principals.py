@@ -50,7 +50,9 @@ def check_principals(template: Template, env: Rendered) -> Iterator[Finding]:
         for member in (item for kind in principal.entries() for item in kind):
             if member.key == "Service":
                 if not (role and member.text in _OWN_SERVICES) and not _has_own_source(statement, env.summary):
-                    yield flag(member, f"admits {member.text} for any account", "restore the condition on `aws:SourceArn`")
+                    yield flag(
+                        member, f"admits {member.text} for any account", "restore the condition on `aws:SourceArn`"
+                    )
             elif member.key != "AWS" or not (
                 _may_accept_peering(member, statement, role, env.summary)
                 if role

@@ -73,7 +73,8 @@ def list_group_rules(template: Template, env: Rendered) -> Iterator[GroupRule]:
         apart = [(_name(node["GroupId"], names), node) for node in template.properties(f"EC2::{key}")]
         for group, node in (*inline, *apart):
             peer = (
-                " and ".join(_name(node[field], names) for field in _PEERS if node[field]) or "a prefix list or group name"
+                " and ".join(_name(node[field], names) for field in _PEERS if node[field])
+                or "a prefix list or group name"
             )
             protocol = _PROTOCOLS.get(node["IpProtocol"].text.lower(), node["IpProtocol"].text.lower())
             first, last = node["FromPort"].text, node["ToPort"].text
@@ -106,10 +107,10 @@ def check_rules(template: Template, env: Rendered) -> Iterator[Finding]:
             message = f"the security group `{entry.group}` allows {ports} {way} {entry.peer}, which is not declared"
             yield Finding(message, entry.node.span, help="remove the rule")
     present = set(map(str, rules))
-    for index, each_declared in enumerate(declared):
-        if each_declared not in present:
+    for index, text in enumerate(declared):
+        if text not in present:
             place = env.declared.child("security_group_rules", index).span
-            yield Finding(f"the stack lacks the rule `{each_declared}`", place, help="run `sightline eks render`")
+            yield Finding(f"the stack lacks the rule `{text}`", place, help="run `sightline eks render`")
     names = name_groups(template, env)
     for group in template.properties("EC2::SecurityGroup"):
         if not group["SecurityGroupEgress"]:

@@ -1,1 +1,1 @@
-"""The stock tools. Each takes all environments at once, works offline, and returns an `Outcome`."""
+"""The external tools. Each takes all environments at once, works offline, and returns a `ToolResult`."""

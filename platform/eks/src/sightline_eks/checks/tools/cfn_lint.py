@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from sightline_core.diagnostics import Severity
 from sightline_eks.checks.codes import CFN_LINT, report
-from sightline_eks.checks.programs import Outcome, ToolError, describe_failure, make_workspace, run_tool
+from sightline_eks.checks.programs import ToolError, ToolResult, describe_failure, make_workspace, run_tool
 from sightline_eks.checks.readers.node import Node
 from sightline_eks.checks.tools.input_copies import Copies, copy_template
 
@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from sightline_eks.checks.readers.template import Template
 
 
-def run_cfn_lint(program: str, environments: Sequence[Rendered]) -> Outcome:
+def run_cfn_lint(program: str, environments: Sequence[Rendered]) -> ToolResult:
     """Lint each template for its region.
 
     Raises:
@@ -42,4 +42,4 @@ def run_cfn_lint(program: str, environments: Sequence[Rendered]) -> Outcome:
                     findings[index].append(report(CFN_LINT, f"{rule}: {match['Message']}", node.span, "", severity))
         except (ValueError, KeyError, TypeError) as error:
             raise ToolError(describe_failure(done)) from error
-    return Outcome("cfn-lint", "ran", findings=findings)
+    return ToolResult("cfn-lint", "ran", findings=findings)

@@ -1,14 +1,15 @@
-"""Runs checkov on the templates and on the objects."""
+"""Runs checkov on the templates and objects. Accepted findings are listed here, not suppressed in rendered files."""
 
 from __future__ import annotations
 
 import json
+from dataclasses import dataclass
+from fnmatch import fnmatchcase
 from typing import TYPE_CHECKING, Any
 
 from sightline_eks.checks.codes import CHECKOV, report
-from sightline_eks.checks.programs import Outcome, ToolError, describe_failure, make_workspace, run_tool
+from sightline_eks.checks.programs import ToolError, ToolResult, describe_failure, make_workspace, run_tool
 from sightline_eks.checks.readers.node import Node
-from sightline_eks.checks.tools.accepted_findings import REPLACED, is_accepted
 from sightline_eks.checks.tools.input_copies import FOLDER, Copies, copy_object, copy_template
 from sightline_kube.pods import TEMPLATES
 
@@ -17,6 +18,12 @@ if TYPE_CHECKING:
 
     from sightline_core.diagnostics import Diagnostic
     from sightline_eks.checks.readers.environment import Rendered
+
+REPLACED = {
+    "CKV_K8S_43": "EKS210 and EKS211 compare digests with the lock file.",
+    "CKV2_K8S_6": "`sightline kube flows` judges network policies.",
+}
+"""The checks of checkov that are not run."""
 
 _OFFLINE = ("--skip-download", "--skip-results-upload", "--download-external-modules=false")
 _VARIABLES = {
@@ -28,7 +35,47 @@ _KINDS = (*TEMPLATES, "Service", "ServiceAccount", "Ingress", "ConfigMap", "Secr
 """The kinds that checkov has checks for."""
 
 
-def run_checkov(program: str, environments: Sequence[Rendered]) -> Outcome:
+@dataclass(frozen=True, slots=True)
+class Accepted:
+    """A check of checkov that resources or objects may fail; `subjects` are patterns for `TYPE/NAME`."""
+
+    check: str
+    subjects: tuple[str, ...]
+    why: str
+
+
+ACCEPTED = (
+    Accepted(
+        "CKV_AWS_18", ("AWS::S3::Bucket/*",), "Their policies admit only named roles; use CloudTrail for a record."
+    ),
+    Accepted("CKV_AWS_27", ("AWS::SQS::Queue/*",), "The queue is encrypted by SQS, which the check does not know."),
+    Accepted(
+        "CKV_AWS_260",
+        ("AWS::EC2::SecurityGroup/IngressPublicSecurityGroup",),
+        "The public load balancer redirects HTTP to HTTPS.",
+    ),
+    Accepted(
+        "CKV_K8S_8", ("CronJob/*", "Deployment/secret-sample", "StatefulSet/vault"), "A restart would not help them."
+    ),
+    Accepted(
+        "CKV_K8S_9",
+        ("CronJob/*", "Deployment/vault-kms-probe", "StatefulSet/vault"),
+        "Nothing routes to these containers; Vault's server has a probe.",
+    ),
+    Accepted("CKV_K8S_11", ("*",), "A limit for the CPU throttles without need; requests share it."),
+    Accepted("CKV_K8S_15", ("*",), "An image with a digest cannot change."),
+    Accepted("CKV_K8S_35", ("Deployment/argocd-*",), "Argo CD reads the password of Redis from a variable."),
+    Accepted("CKV_K8S_38", ("Deployment/argocd-agent-*", "StatefulSet/vault"), "They call the API server."),
+    Accepted("CKV_K8S_40", ("*",), "The images have their own users; none is root, and no host path is mounted."),
+)
+
+
+def is_accepted(check: str, subject: str) -> bool:
+    """Whether a resource or an object, as `TYPE/NAME`, may fail a check."""
+    return any(entry.check == check and fnmatchcase(subject, one) for entry in ACCEPTED for one in entry.subjects)
+
+
+def run_checkov(program: str, environments: Sequence[Rendered]) -> ToolResult:
     """Run the checks for CloudFormation and Kubernetes.
 
     Raises:
@@ -42,7 +89,7 @@ def run_checkov(program: str, environments: Sequence[Rendered]) -> Outcome:
             copies.add(copy_object(manifest), (index, Node.of_object(manifest)))
     findings: list[list[Diagnostic]] = [[] for _ in environments]
     if not copies.files:
-        return Outcome("checkov", "ran", findings=findings)
+        return ToolResult("checkov", "ran", findings=findings)
     command = [program, f"--directory={FOLDER}", "--framework=cloudformation,kubernetes", *_OFFLINE]
     command += ["--output=json", "--quiet", "--compact", f"--skip-check={','.join(REPLACED)}"]
     with make_workspace(copies.files) as folder:
@@ -57,7 +104,7 @@ def run_checkov(program: str, environments: Sequence[Rendered]) -> Outcome:
                     findings[index] += _convert(failed, root)
     except (ValueError, KeyError, TypeError) as error:
         raise ToolError(describe_failure(done)) from error
-    return Outcome("checkov", "ran", findings=findings)
+    return ToolResult("checkov", "ran", findings=findings)
 
 
 def _convert(failed: dict[str, Any], root: Node) -> list[Diagnostic]:

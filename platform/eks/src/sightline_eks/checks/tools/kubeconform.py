@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_core.indexes import group_by
 from sightline_eks.checks.codes import KUBECONFORM, report
-from sightline_eks.checks.programs import Outcome, ToolError, describe_failure, make_workspace, run_tool
+from sightline_eks.checks.programs import ToolError, ToolResult, describe_failure, make_workspace, run_tool
 from sightline_eks.checks.readers.node import Node
 from sightline_eks.checks.tools.input_copies import FOLDER, Copies, copy_object
 from sightline_eks.checks.tools.schemas import read_built_in
@@ -25,7 +25,7 @@ _LOCAL = "schemas/{{.Group}}-{{.ResourceAPIVersion}}-{{.ResourceKind}}.json"
 
 def run_kubeconform(
     program: str, environments: Sequence[Rendered], crds: Mapping[Kind, Any], locations: Sequence[str]
-) -> Outcome:
+) -> ToolResult:
     """Validate each object for its cluster's version. Only `locations` can make kubeconform download a schema.
 
     Raises:
@@ -37,7 +37,7 @@ def run_kubeconform(
         built_in = read_built_in(minor)
         if built_in is None and not locations:
             why = f"no schemas of Kubernetes {minor}: install kubernetes-validate, or give --schema-location"
-            return Outcome("kubeconform", "not run", why)
+            return ToolResult("kubeconform", "not run", why)
         copies: Copies[tuple[int, Manifest]] = Copies()
         objects = [(index, manifest) for index, env in members for manifest in env.bundle.manifests]
         kinds = {(manifest.api_version, manifest.kind) for _, manifest in objects}
@@ -57,7 +57,7 @@ def run_kubeconform(
                 skipped |= {manifest.kind} if result["status"] == "statusSkipped" else set()
                 findings[index] += _convert(result, manifest)
     note = f"no schema for {', '.join(sorted(skipped))}: give --crds" if skipped else ""
-    return Outcome("kubeconform", "ran", note, findings)
+    return ToolResult("kubeconform", "ran", note, findings)
 
 
 def _validate(
@@ -89,4 +89,6 @@ def _convert(result: Mapping[str, Any], manifest: Manifest) -> Iterator[Diagnost
     for error in result.get("validationErrors") or [{"path": "", "msg": result["msg"]}]:
         steps = (int(step) if step.isdecimal() else step for step in error["path"].split("/")[1:])
         node = Node.of_object(manifest).child(*steps)
-        yield report(KUBECONFORM, f"{node}: {' '.join(error['msg'].split())}", node.span if node.path else manifest.head)
+        yield report(
+            KUBECONFORM, f"{node}: {' '.join(error['msg'].split())}", node.span if node.path else manifest.head
+        )

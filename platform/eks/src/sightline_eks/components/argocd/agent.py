@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from sightline_eks.components.argocd.installation import SHOWN
 from sightline_eks.components.argocd.objects import REDIS_PORT, Workload, build_roles, build_workload, select
-from sightline_eks.components.argocd.values import SHOWN
 from sightline_eks.model import fixed_settings
 from sightline_eks.model.argocd import AGENT, ARGOCD_AGENT, CLIENT_TLS, NAMESPACE, REDIS
 from sightline_eks.model.component import Component, Flow, Namespace

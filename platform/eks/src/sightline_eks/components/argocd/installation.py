@@ -1,21 +1,23 @@
-"""The component `argocd`: the chart, Redis with TLS, and the limits of what Argo CD may do."""
+"""The component `argocd`: the chart and its values, Redis with TLS, and the limits of what Argo CD may do."""
 
 from __future__ import annotations
 
 from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
 
+from sightline_eks.components import _addon
 from sightline_eks.components.argocd.objects import (
+    READ,
     REDIS_PORT,
     Workload,
+    build_rule,
     build_server_certificate,
     build_service,
     build_workload,
     select,
 )
-from sightline_eks.components.argocd.values import build_values
-from sightline_eks.model.argocd import ARGOCD, NAMESPACE, REDIS, REDIS_TLS, build_object
-from sightline_eks.model.component import Component, Flow, Namespace, Release
+from sightline_eks.model.argocd import ARGOCD, NAMESPACE, REDIS, REDIS_PROXY, REDIS_TLS, build_object
+from sightline_eks.model.component import ON_SYSTEM_NODES, Component, Flow, Namespace, Release
 from sightline_eks.model.peers import HTTPS, Peers
 
 if TYPE_CHECKING:
@@ -28,11 +30,16 @@ SERVER = select("argocd-server")
 _CONTROLLER, _REPOSITORIES = select("argocd-application-controller"), select("argocd-repo-server")
 _SETS = select("argocd-applicationset-controller")
 _REPOSITORY_PORT, _SSH = 8081, 22
-_KINDS = (
-    "apiextensions.k8s.io/CustomResourceDefinition",
-    "rbac.authorization.k8s.io/ClusterRole",
-    "rbac.authorization.k8s.io/ClusterRoleBinding",
+
+SHOWN = (
+    build_rule("", "configmaps events persistentvolumeclaims pods pods/log serviceaccounts services", READ),
+    build_rule("apps", "daemonsets deployments replicasets statefulsets", READ),
+    build_rule("autoscaling", "horizontalpodautoscalers", READ),
+    build_rule("batch", "cronjobs jobs", READ),
+    build_rule("networking.k8s.io", "ingresses networkpolicies", READ),
+    build_rule("policy", "poddisruptionbudgets", READ),
 )
+"""The live objects that the web interface may show. It can change none, and reads no Secret."""
 
 
 def build_argocd(env: Environment) -> Component:
@@ -40,7 +47,7 @@ def build_argocd(env: Environment) -> Component:
     return Component(
         ARGOCD,
         Namespace(NAMESPACE),
-        Release("argo-cd", build_values(env)),
+        Release("argo-cd", _build_values(env)),
         manifests={
             "default-project.yaml": (_build_default_project(),),
             "protection.yaml": tuple(_build_protection()),
@@ -48,7 +55,7 @@ def build_argocd(env: Environment) -> Component:
         },
         images=(env.fleet.image("argocd"), env.fleet.image("argocd-redis")),
         flows=tuple(_list_flows(env)),
-        kinds=_KINDS,
+        kinds=(_addon.CRD, _addon.CLUSTER_ROLE, _addon.CLUSTER_ROLE_BINDING),
     )
 
 
@@ -134,3 +141,69 @@ def _build_protection() -> Iterator[Json]:
     binding = {"policyName": metadata["name"], "validationActions": ["Deny"]}
     yield {"apiVersion": version, "kind": "ValidatingAdmissionPolicy", "metadata": metadata, "spec": policy}
     yield {"apiVersion": version, "kind": "ValidatingAdmissionPolicyBinding", "metadata": metadata, "spec": binding}
+
+
+def _build_values(env: Environment) -> Json:
+    """Return the values for the hub or for a spoke."""
+    image, hub = env.fleet.image("argocd"), env.spec.is_hub
+    return {
+        "global": {
+            "domain": "localhost:8080",
+            "image": image.helm_values,
+            "logging": {"format": "json"},
+            "networkPolicy": {"create": False},
+            "priorityClassName": "system-cluster-critical",
+            **ON_SYSTEM_NODES,
+        },
+        "crds": {"install": True, "keep": True},
+        "configs": {
+            "cm": {
+                "admin.enabled": hub,
+                "exec.enabled": False,
+                "resource.compareoptions": "ignoreAggregatedRoles: true",
+            },
+            "params": {
+                # The API server knows the defaults and the fields of its version, which Argo CD may not.
+                "controller.diff.server.side": True,
+                # A sync that waits forever would keep the next revision out.
+                "controller.sync.timeout.seconds": 1800,
+            },
+            # Only the server fills this Secret, so `sightline eks bootstrap` writes it for a spoke.
+            "secret": {"createSecret": hub},
+        },
+        "controller": _connect_redis() | _build_resources("250m", "768Mi", "2Gi"),
+        "repoServer": {
+            **_connect_redis(),
+            **_build_resources("50m", "192Mi", "1Gi"),
+            "replicas": 2,
+            "pdb": {"enabled": True, "maxUnavailable": 1},
+            # It runs Helm and Kustomize on users' files, and needs no token.
+            "automountServiceAccountToken": False,
+        },
+        # The chart cannot leave these two out.
+        "server": {
+            **_connect_redis(f"--redis={REDIS_PROXY}:{REDIS_PORT}"),
+            **_build_resources("50m", "128Mi", "512Mi"),
+            "replicas": int(hub),
+            "clusterRoleRules": {"enabled": True, "rules": list(SHOWN) if hub else []},
+        },
+        "applicationSet": {"replicas": int(hub), **_build_resources("50m", "128Mi", "512Mi")},
+        "redis": {"enabled": False},
+        "redisSecretInit": {"enabled": False},
+        "externalRedis": {"host": REDIS, "port": REDIS_PORT, "existingSecret": REDIS},
+        "dex": {"enabled": False},
+        "notifications": {"enabled": False},
+    }
+
+
+def _connect_redis(*arguments: str) -> Json:
+    authority = {"secretName": REDIS_TLS, "items": [{"key": "ca.crt", "path": "ca.crt"}]}
+    return {
+        "extraArgs": [*arguments, "--redis-use-tls", "--redis-ca-certificate=/tls/redis/ca.crt"],
+        "volumes": [{"name": "redis-ca", "secret": authority}],
+        "volumeMounts": [{"name": "redis-ca", "mountPath": "/tls/redis", "readOnly": True}],
+    }
+
+
+def _build_resources(cpu: str, memory: str, limit: str) -> Json:
+    return {"resources": {"requests": {"cpu": cpu, "memory": memory}, "limits": {"memory": limit}}}

@@ -1,6 +1,9 @@
 """The DatadogAgent, from which the operator makes the nodes' agents, the Cluster Agent and the runners.
 
 https://github.com/DataDog/datadog-operator/blob/v1.29.0/docs/configuration.v2alpha1.md
+
+Each agent reads the API key from Vault with its built-in secret backend.
+https://github.com/DataDog/datadog-agent/blob/main/cmd/secret-generic-connector/backend/hashicorp/vault.go
 """
 
 from __future__ import annotations
@@ -8,11 +11,20 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from sightline_eks.components import _addon
-from sightline_eks.components.datadog import checks, credentials
-from sightline_eks.components.datadog.pods import AGENTS, CLUSTER_AGENTS, NAME, OTLP_PORTS, RUNNERS
+from sightline_eks.components.datadog import checks
+from sightline_eks.components.datadog.pods import AGENTS, ALL_AGENTS, CLUSTER_AGENTS, NAME, OTLP_PORTS, RUNNERS
 from sightline_eks.components.datadog.sockets import APM_SOCKET, DOGSTATSD_SOCKET
 from sightline_eks.model import fixed_settings
-from sightline_eks.model.component import ON_SYSTEM_NODES
+from sightline_eks.model.component import ON_SYSTEM_NODES, Secret, VaultRole
+from sightline_eks.model.secret_injection import (
+    TOKEN_FILE,
+    TOKEN_VOLUME,
+    auth_path,
+    build_token_volume,
+    secret_path,
+    vault_address,
+)
+from sightline_kube.builders import build_object
 
 if TYPE_CHECKING:
     from sightline_eks.model.component import Json, Pods
@@ -41,6 +53,17 @@ _ANNOTATIONS = {
     "argocd.argoproj.io/sync-options": "SkipDryRunOnMissingResource=true",
 }
 
+API_KEY = Secret("datadog", ("api_key",), "an API key of your Datadog organisation")
+ROLE = VaultRole(f"{NAME}-agent", ALL_AGENTS, tuple(agent.name for agent in ALL_AGENTS), (API_KEY,))
+_CA, _CA_FOLDER, _CA_FILE = "vault-ca", "/etc/vault-ca", "ca.crt"
+_TOKEN_FOLDER = "/var/run/secrets/vault"  # noqa: S105 - a path
+
+VOLUMES: tuple[Json, ...] = (build_token_volume(), {"name": _CA, "configMap": {"name": _CA}})
+MOUNTS: tuple[Json, ...] = (
+    {"name": TOKEN_VOLUME, "mountPath": _TOKEN_FOLDER, "readOnly": True},
+    {"name": _CA, "mountPath": _CA_FOLDER, "readOnly": True},
+)
+
 
 def build_agent(env: Environment) -> Json:
     """Return the DatadogAgent of an environment."""
@@ -64,7 +87,7 @@ def _configure_all(env: Environment) -> Json:
         "site": shared.datadog_site,
         "tags": [f"env:{env.name}", f"region:{env.spec.region}"],
         "nodeLabelsAsTags": {"topology.kubernetes.io/zone": "availability-zone"},
-        **credentials.configure_backend(env),
+        **_configure_backend(env),
         "kubelet": {"tlsVerify": True},
         # The driver has its own chart: the operator's would be neither pinned nor limited.
         "csi": {"enabled": True, "autoManage": False},
@@ -152,7 +175,7 @@ def _override(image: ImageRef, containers: Json) -> Json:
     # The operator cuts a name at its second colon, so it would lose the digest of NAME:TAG@DIGEST. It reads `tag` only
     # to learn the version.
     name = f"{image.repository}@{image.digest}" if image.digest else image.name
-    return {"image": {"name": name, "tag": image.tag}, "volumes": list(credentials.VOLUMES), "containers": containers}
+    return {"image": {"name": name, "tag": image.tag}, "volumes": list(VOLUMES), "containers": containers}
 
 
 def _replicate(pods: Pods) -> Json:
@@ -166,8 +189,35 @@ def _replicate(pods: Pods) -> Json:
 
 def _configure_container(cpu: str, memory: str, limit: str) -> Json:
     resources = _addon.reserve(cpu=cpu, memory=memory, memory_limit=limit)
-    return {"resources": resources, "volumeMounts": list(credentials.MOUNTS)}
+    return {"resources": resources, "volumeMounts": list(MOUNTS)}
 
 
 def _limit_init_containers(*names: str) -> Json:
     return {name: {"resources": _addon.reserve(cpu="10m", memory="32Mi", memory_limit="128Mi")} for name in names}
+
+
+def _configure_backend(env: Environment) -> Json:
+    """Return the fields of the DatadogAgent's `global`. The agents take over a new key within an hour."""
+    login = {
+        "vault_auth_type": "kubernetes",
+        "vault_kubernetes_role": ROLE.name,
+        # Despite its name, this is the whole path of the login.
+        "vault_kubernetes_mount_path": f"{auth_path(env)}/login",
+        "vault_kubernetes_jwt_path": f"{_TOKEN_FOLDER}/{TOKEN_FILE}",
+    }
+    config = {
+        "vault_address": vault_address(env),
+        "vault_tls_config": {"ca_cert": f"{_CA_FOLDER}/{_CA_FILE}"},
+        "vault_session": login,
+    }
+    # The form `PATH;KEY` would need the right to list Vault's mounts.
+    handle = f"ENC[vault://{secret_path(env, API_KEY)}#/data/{API_KEY.keys[0]}]"
+    return {
+        "credentials": {"apiKey": handle},
+        "secretBackend": {"type": "hashicorp.vault", "config": config, "refreshInterval": 3600},
+    }
+
+
+def build_authority(env: Environment) -> Json:
+    """Return the ConfigMap with the CA of Vault's certificate, which is empty until the hub is bootstrapped."""
+    return build_object("v1", "ConfigMap", _CA, NAME, data={_CA_FILE: env.fleet.ca})

@@ -9,11 +9,12 @@ from __future__ import annotations
 
 from dataclasses import replace
 from typing import TYPE_CHECKING
+from urllib.parse import urlsplit
 
+from sightline_core.outputs.urls import remove_login
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.monitors import RunbookMonitor
 from sightline_eks.components.datadog.pods import AGENTS, NAME
-from sightline_eks.components.datadog.runbooks import link_runbook
 from sightline_eks.model import argocd
 from sightline_signing.monitoring.metrics import WEBHOOKS
 
@@ -192,3 +193,17 @@ def _watch_agents(at: str) -> Iterator[RunbookMonitor]:
         "The container {{kube_container_name.name}} of {{pod_name.name}} uses {{value}} % of its limit.",
         "datadog-agent-down",
     )
+
+
+def link_runbook(repository: str, name: str) -> str:
+    """Return the page of a runbook of the clusters."""
+    return f"{link_runbooks(repository, 'eks')}/{name}.md"
+
+
+def link_runbooks(repository: str, folder: str) -> str:
+    """Return a folder of runbooks on the default branch, as GitHub and GitLab show it."""
+    url = urlsplit(remove_login(repository if "://" in repository else f"ssh://{repository.replace(':', '/', 1)}"))
+    host = url.netloc
+    if url.scheme == "ssh":
+        host = host.partition(":")[0]
+    return f"https://{host}{url.path.rstrip('/').removesuffix('.git')}/blob/HEAD/docs/runbooks/{folder}"

@@ -1,8 +1,6 @@
-"""The SLOs of an environment: those of its API server, and the shop's from `slo/specs/shop`.
+"""The SLOs of an environment: its API server's, the shop's from `slo/specs/shop`, and those of Kyverno's admission.
 
-The specs know no environment. They are compiled once, and each environment gets a copy that counts only its events.
-
-@@The monitors and SLOs of admission by Kyverno, with their tests.
+The first two know no environment. They are compiled once, and each environment gets a copy that counts only its events.
 """
 
 from __future__ import annotations
@@ -16,7 +14,7 @@ from sightline_core import yaml_writer
 from sightline_core.files import read_texts
 from sightline_core.shop import shop_path
 from sightline_datadog.document_files import file_name, to_json
-from sightline_eks.components.datadog.runbooks import link_runbook, link_runbooks
+from sightline_eks.components.datadog.monitors import link_runbook, link_runbooks
 from sightline_signing.monitoring.files import AGENT, SLOS, render_monitoring
 from sightline_signing.monitoring.monitors import Routing
 from sightline_slo.backends.datadog.documents import documents
@@ -110,7 +108,7 @@ def _adapt(env: Environment, slo: Slo, scope: str, runbook: str, labels: Mapping
 
 
 def render_admission(env: Environment) -> dict[str, str]:
-    """Return the files by their path below the environment's folder; none without `signing`."""
+    """Return the monitors, SLOs and tests of admission by their path in the environment; none without `signing`."""
     shared, policy = env.fleet.shared, env.admission
     routing = Routing(shared.notify, link_runbooks(shared.repository, "signing"), shared.team, env.spec.production)
     files = render_monitoring(policy, [env.name], routing) if policy else {}

@@ -2,8 +2,6 @@
 
 They are two Applications, so that the policies wait for Kyverno's CRDs by retries. Kubernetes' own policies among them
 need no CRD, and so hold enforced namespaces closed until then.
-
-@@Kyverno's right to read images and their signatures in ECR.
 """
 
 from __future__ import annotations
@@ -35,7 +33,7 @@ def build(env: Environment) -> Iterator[Component]:
     policy = env.admission
     if policy is None:
         return
-    reading = allow_reading(env, policy)
+    reading = _allow_reading(env, policy)
     yield Component(
         NAME,
         Namespace(NAME),
@@ -57,7 +55,7 @@ def _list_flows(env: Environment) -> Iterator[Flow]:
         yield Flow(pods, peers.internet, (HTTPS,), "Kyverno reaches other registries, ECR's S3 and Sigstore's TUF.")
 
 
-def allow_reading(env: Environment, policy: Policy) -> tuple[Json, ...]:
+def _allow_reading(env: Environment, policy: Policy) -> tuple[Json, ...]:
     """Return the statements for the repositories of the policy's rules; none if no rule is for ECR."""
     patterns = (image for rule in policy.spec.rules for image in rule.images)
     repositories = sorted({arn for pattern in patterns for arn in _list_repositories(env, pattern)})

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from sightline_eks.components import _addon
+from sightline_eks.components._addon import reserve, spread
 from sightline_eks.model.component import ON_SYSTEM_NODES, Pods
 from sightline_signing.admission.policies import render_values
 
@@ -36,16 +36,16 @@ def build_values(env: Environment, policy: Policy) -> Json:
         "admissionController": {
             "replicas": 3,
             "podDisruptionBudget": {"enabled": True, "minAvailable": 2, "unhealthyPodEvictionPolicy": "AlwaysAllow"},
-            "topologySpreadConstraints": _addon.spread(ADMISSION),
+            "topologySpreadConstraints": spread(ADMISSION),
             **ON_SYSTEM_NODES,
             "priorityClassName": "system-cluster-critical",
             "webhookServer": {"port": WEBHOOK_PORT},
             "metering": {"port": METRICS_PORT},
             "initContainer": {"image": preparation},
             # An SBOM is in memory while its attestation is verified.
-            "container": {"image": controller, "resources": _size("100m", "256Mi", "1Gi")},
+            "container": {"image": controller, "resources": reserve("100m", "256Mi", "1Gi")},
         },
-        "reportsController": {"image": reports, **ON_SYSTEM_NODES, "resources": _size("50m", "128Mi", "768Mi")},
+        "reportsController": {"image": reports, **ON_SYSTEM_NODES, "resources": reserve("50m", "128Mi", "768Mi")},
         # No policy generates or deletes objects, and these two have the rights to.
         "backgroundController": _OFF,
         "cleanupController": _OFF,
@@ -71,7 +71,3 @@ def select_namespaces(names: Iterable[str]) -> Json:
 
 def _name_image(image: ImageRef) -> Json:
     return {"defaultRegistry": "", "repository": image.repository, "tag": image.pinned_tag}
-
-
-def _size(cpu: str, memory: str, limit: str) -> Json:
-    return _addon.reserve(cpu=cpu, memory=memory, memory_limit=limit)

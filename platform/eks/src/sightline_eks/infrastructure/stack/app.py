@@ -1,22 +1,22 @@
-"""Puts the parts of a stack together."""
+"""Puts the parts of a stack together, and adds the account's monthly budget."""
 
 from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
 import aws_cdk as cdk
+from aws_cdk.aws_budgets import CfnBudget
 
 from sightline_eks.infrastructure.names import list_tags
+from sightline_eks.infrastructure.regions import WITHOUT_BUDGETS
 from sightline_eks.infrastructure.stack import addons
 from sightline_eks.infrastructure.stack.access_host import add_access_host
 from sightline_eks.infrastructure.stack.base import Stack
-from sightline_eks.infrastructure.stack.budget import add_budget
 from sightline_eks.infrastructure.stack.cluster import add_access_entries, add_cluster
 from sightline_eks.infrastructure.stack.dns import add_zones
-from sightline_eks.infrastructure.stack.karpenter import add_interruption_queue, add_karpenter_role
 from sightline_eks.infrastructure.stack.keys import add_logs_key
 from sightline_eks.infrastructure.stack.network import add_endpoints, add_flow_logs, add_network
-from sightline_eks.infrastructure.stack.nodes import add_node_groups
+from sightline_eks.infrastructure.stack.nodes import add_interruption_queue, add_karpenter_role, add_node_groups
 from sightline_eks.infrastructure.stack.peering import add_peerings
 from sightline_eks.infrastructure.stack.security_groups import add_security_groups
 
@@ -24,6 +24,10 @@ if TYPE_CHECKING:
     from pathlib import Path
 
     from sightline_eks.model.fleet import Environment
+
+
+_BUDGET_ALERTS = (("ACTUAL", 80), ("ACTUAL", 100), ("FORECASTED", 100))
+"""In percent of the budget."""
 
 
 def synthesize(env: Environment, folder: Path) -> Path:
@@ -69,7 +73,7 @@ def _add_resources(stack: Stack) -> None:
     add_interruption_queue(stack)
 
     add_access_host(stack, network, groups.ids["access-host"], after=[*groups.rules, *endpoints])
-    add_budget(stack)
+    _add_budget(stack)
 
 
 def _restrict_target(stack: Stack) -> None:
@@ -81,4 +85,29 @@ def _restrict_target(stack: Stack) -> None:
     )
     rule.add_assertion(
         cdk.Fn.condition_equals(cdk.Aws.REGION, spec.region), f"Deploy this template with --region {spec.region}"
+    )
+
+
+def _add_budget(stack: Stack) -> None:
+    """Add the budget, where CloudFormation can. It has no fixed name, because other recipients replace it."""
+    spec = stack.source.spec
+    if spec.region in WITHOUT_BUDGETS:
+        return
+    recipients = dict.fromkeys(spec.budget.notify)
+    subscribers = [CfnBudget.SubscriberProperty(subscription_type="EMAIL", address=address) for address in recipients]
+    alerts = [
+        CfnBudget.NotificationWithSubscribersProperty(
+            notification=CfnBudget.NotificationProperty(
+                notification_type=kind, comparison_operator="GREATER_THAN", threshold=share, threshold_type="PERCENTAGE"
+            ),
+            subscribers=subscribers,
+        )
+        for kind, share in _BUDGET_ALERTS
+    ]
+    limit = CfnBudget.SpendProperty(amount=spec.budget.monthly_usd, unit="USD")
+    CfnBudget(
+        stack,
+        "Budget",
+        budget=CfnBudget.BudgetDataProperty(budget_type="COST", time_unit="MONTHLY", budget_limit=limit),
+        notifications_with_subscribers=alerts if subscribers else None,
     )

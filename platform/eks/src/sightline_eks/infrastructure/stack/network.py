@@ -9,9 +9,9 @@ from aws_cdk import Fn
 from aws_cdk import aws_ec2 as ec2
 
 from sightline_aws import iam
-from sightline_eks.infrastructure.endpoints import list_endpoints
 from sightline_eks.infrastructure.hub_links import Purpose
 from sightline_eks.infrastructure.names import DISCOVERY, format_arn, name_resource
+from sightline_eks.infrastructure.needs import list_endpoints
 from sightline_eks.infrastructure.ports import ANYWHERE
 from sightline_eks.infrastructure.stack.base import make_tags, name_role, trust_service, wait_for
 from sightline_eks.infrastructure.stack.keys import add_log_group, allow_logging
@@ -159,10 +159,8 @@ def _add_subnets(stack: Stack, network: Network, purpose: Purpose) -> None:
         # Nodes have a table in each zone even with one NAT gateway, so that adding the others only changes routes.
         letter = zone[-1] if purpose == "nodes" else ""
         if letter not in tables:
-            table, tags = (
-                name_resource(purpose, "route-table") + letter.upper(),
-                [purpose, zone] if letter else [purpose],
-            )
+            table = name_resource(purpose, "route-table") + letter.upper()
+            tags = [purpose, zone] if letter else [purpose]
             tables[letter] = ec2.CfnRouteTable(stack, table, vpc_id=network.vpc, tags=stack.tag_name(*tags)).ref
         association = ec2.CfnSubnetRouteTableAssociation(
             stack, f"{name}Routing", subnet_id=subnet.ref, route_table_id=tables[letter]

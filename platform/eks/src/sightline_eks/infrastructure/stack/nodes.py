@@ -1,4 +1,7 @@
-"""The managed node groups."""
+"""The managed node groups, and the role and interruption queue of Karpenter's nodes.
+
+https://karpenter.sh/docs/reference/cloudformation/
+"""
 
 from __future__ import annotations
 
@@ -7,10 +10,14 @@ from typing import TYPE_CHECKING
 
 from aws_cdk import aws_ec2 as ec2
 from aws_cdk import aws_eks_v2 as eks
+from aws_cdk import aws_events as events
+from aws_cdk import aws_iam
+from aws_cdk import aws_sqs as sqs
 
+from sightline_aws import iam
 from sightline_eks.infrastructure.instance_types import find_ami_type
 from sightline_eks.infrastructure.names import list_tags, name_resource
-from sightline_eks.infrastructure.stack.base import as_arguments, make_tags, name_role, trust_service, wait_for
+from sightline_eks.infrastructure.stack.base import Stack, as_arguments, make_tags, name_role, trust_service, wait_for
 from sightline_eks.model import fixed_settings
 from sightline_eks.model.component import SYSTEM_NODES, SYSTEM_TOLERATION
 
@@ -20,14 +27,20 @@ if TYPE_CHECKING:
     from aws_cdk import CfnResource
     from aws_cdk.aws_iam import CfnRole
 
-    from sightline_eks.infrastructure.stack.base import Stack
     from sightline_eks.infrastructure.stack.network import Network
     from sightline_eks.model.spec import NodeGroup
 
 ((_LABEL, _SYSTEM),) = SYSTEM_NODES.items()
 
+_EVENTS = {
+    "scheduled-change": ("aws.health", "AWS Health Event"),
+    "spot-interruption": ("aws.ec2", "EC2 Spot Instance Interruption Warning"),
+    "rebalance": ("aws.ec2", "EC2 Instance Rebalance Recommendation"),
+    "instance-state": ("aws.ec2", "EC2 Instance State-change Notification"),
+}
 
-def add_node_role(stack: Stack, name: str, description: str) -> CfnRole:
+
+def _add_node_role(stack: Stack, name: str, description: str) -> CfnRole:
     """Add a role that lets nodes join and pull images. The CNI has a role of its own."""
     policies = fixed_settings.MANAGED_POLICIES["ec2.amazonaws.com"]
     return stack.add_role(name_role(name), description, trust_service("ec2"), managed=policies)
@@ -39,7 +52,7 @@ def add_node_groups(
     """Add all groups, and return that of the system."""
     env, kind, made = stack.source, eks.CfnNodegroup, {}
     # EKS creates and deletes the access entry of this role, so Karpenter's nodes have another one.
-    role = add_node_role(stack, "node-group", "The nodes of the managed groups")
+    role = _add_node_role(stack, "node-group", "The nodes of the managed groups")
     taint = kind.TaintProperty(key=SYSTEM_TOLERATION["key"], value="true", effect="NO_SCHEDULE")
     for group in env.spec.node_groups:
         template = _add_launch_template(stack, group, security_group)
@@ -97,3 +110,45 @@ def _add_launch_template(stack: Stack, group: NodeGroup, security_group: str) ->
         ],
     )
     return kind(stack, name_resource(group.name, "launch-template"), launch_template_data=data)
+
+
+def add_karpenter_role(stack: Stack, cluster: eks.CfnCluster) -> None:
+    """Add the role of Karpenter's nodes, with its instance profile and its access entry."""
+    name = stack.source.node_role
+    role = _add_node_role(stack, "node", "The nodes that Karpenter starts")
+    role.role_name = name
+    aws_iam.CfnInstanceProfile(stack, "NodeInstanceProfile", instance_profile_name=name, roles=[role.ref])
+    eks.CfnAccessEntry(stack, "NodeAccess", cluster_name=cluster.ref, principal_arn=role.attr_arn, type="EC2_LINUX")
+
+
+def add_interruption_queue(stack: Stack) -> None:
+    """Add the queue that tells Karpenter to drain a node before EC2 takes it away."""
+    queue = sqs.CfnQueue(
+        stack,
+        "InterruptionQueue",
+        queue_name=stack.source.interruption_queue,
+        message_retention_period=300,
+        sqs_managed_sse_enabled=True,
+    )
+    rules = [
+        events.CfnRule(
+            stack,
+            name_resource(name, "rule"),
+            description=f"{kind}, for Karpenter",
+            event_pattern={"source": [source], "detail-type": [kind]},
+            targets=[events.CfnRule.TargetProperty(id="karpenter", arn=queue.attr_arn)],
+        )
+        for name, (source, kind) in _EVENTS.items()
+    ]
+    ours = {"ArnEquals": {"aws:SourceArn": [rule.attr_arn for rule in rules]}}
+    send = iam.allow("Events", ("sqs:SendMessage",), queue.attr_arn, condition=ours)
+    plaintext = {
+        "Sid": "DenyPlaintext",
+        "Effect": "Deny",
+        "Principal": "*",
+        "Action": ["sqs:DeleteMessage", "sqs:ReceiveMessage", "sqs:SendMessage"],
+        "Resource": queue.attr_arn,
+        "Condition": {"Bool": {"aws:SecureTransport": "false"}},
+    }
+    policy = iam.document([send | {"Principal": {"Service": "events.amazonaws.com"}}, plaintext])
+    sqs.CfnQueuePolicy(stack, "InterruptionQueuePolicy", queues=[queue.ref], policy_document=policy)

@@ -1,7 +1,4 @@
-"""Compares two CloudFormation templates by resource, and finds what would be replaced.
-
-@@What CloudFormation's schemas say about a resource type. They come with cfn-lint.
-"""
+"""Compares two CloudFormation templates by resource. The schemas in cfn-lint say what would be replaced."""
 
 from __future__ import annotations
 
@@ -24,7 +21,7 @@ _ALSO_STATEFUL = {"AWS::EKS::Cluster", "AWS::KMS::ReplicaKey", "AWS::Route53::Ho
 Pointer = tuple[str, ...]
 """The path of a property; `*` stands for each element of a list."""
 
-_ANEW = "(new resource)"
+_NEW_RESOURCE = "(new resource)"
 
 
 @dataclass(frozen=True, slots=True)
@@ -33,32 +30,6 @@ class Schema:
 
     replacing: tuple[Pointer, ...]
     may_replace: tuple[Pointer, ...]
-
-
-@cache
-def find_schema(kind: str) -> Schema | None:
-    """Return the schema of a resource type; None if cfn-lint has none."""
-    from cfnlint import schema as schemas  # type: ignore[import-untyped]  # cfn-lint ships none
-
-    try:
-        # This region has every type, and cfn-lint may not know a new one.
-        schema = schemas.PROVIDER_SCHEMA_MANAGER.get_resource_schema("us-east-1", kind).schema
-    except schemas.ResourceNotFoundError:
-        return None
-    replacing, may_replace = (
-        tuple(tuple(pointer.split("/")[2:]) for pointer in schema.get(key, ()))
-        for key in ("createOnlyProperties", "conditionalCreateOnlyProperties")
-    )
-    return Schema(replacing, may_replace)
-
-
-@cache
-def is_stateful(kind: str) -> bool:
-    """Whether a resource of this type holds data that a new one would not have."""
-    from cfnlint.data import AdditionalSpecs  # type: ignore[import-untyped]  # cfn-lint ships none
-    from cfnlint.helpers import load_resource  # type: ignore[import-untyped]  # cfn-lint ships none
-
-    return kind in _ALSO_STATEFUL or kind in load_resource(AdditionalSpecs, "StatefulResources.json")["ResourceTypes"]
 
 
 @dataclass(frozen=True, slots=True)
@@ -98,20 +69,20 @@ def _compare(name: str, old: Json | None, new: Json | None, replaced: Collection
     kind = old["Type"]
     if new is None:
         reason = _describe_loss(kind, old.get("DeletionPolicy"))
-        return ObjectChange(Action.DELETE, kind, name, reason=reason, stateful=is_stateful(kind))
+        return ObjectChange(Action.DELETE, kind, name, reason=reason, stateful=_is_stateful(kind))
     before, after = _flatten(old), _mark(_flatten(new), replaced)
     if before == after:
         return ObjectChange(Action.KEEP, kind, name)
     fields = diff_fields(before, after)
     if new["Type"] != kind:
         return ObjectChange(Action.UPDATE, kind, name, fields=fields, reason="will fail: a type cannot be changed")
-    action, reason = _judge_update(kind, before, after)
-    stateful = action is Action.REPLACE and is_stateful(kind)
+    action, reason = _classify_update(kind, before, after)
+    stateful = action is Action.REPLACE and _is_stateful(kind)
     return ObjectChange(action, kind, name, fields=fields, reason=reason, stateful=stateful)
 
 
-def _judge_update(kind: str, before: Json, after: Json) -> tuple[Action, str]:
-    schema = find_schema(kind)
+def _classify_update(kind: str, before: Json, after: Json) -> tuple[Action, str]:
+    schema = _find_schema(kind)
     if schema is None:
         return Action.UPDATE, "unknown type: it may be replaced"
     if causes := _list_changed(schema.replacing, before, after):
@@ -136,11 +107,13 @@ def _mark(value: Any, replaced: Collection[str]) -> Any:
     """Return a value in which each reference to a replaced resource is changed."""
     match value:
         case {"Ref": str(name)} if name in replaced:
-            return {"Ref": f"{name} {_ANEW}"}
+            return {"Ref": f"{name} {_NEW_RESOURCE}"}
         case {"Fn::GetAtt": [str(name), attribute]} if name in replaced:
-            return {"Fn::GetAtt": [f"{name} {_ANEW}", attribute]}
+            return {"Fn::GetAtt": [f"{name} {_NEW_RESOURCE}", attribute]}
         case str() if "${" in value:
-            return re.sub(r"(?<=\$\{)\w+", lambda name: f"{name[0]} {_ANEW}" if name[0] in replaced else name[0], value)
+            return re.sub(
+                r"(?<=\$\{)\w+", lambda name: f"{name[0]} {_NEW_RESOURCE}" if name[0] in replaced else name[0], value
+            )
         case dict():
             return {key: _mark(item, replaced) for key, item in value.items()}
         case list():
@@ -170,6 +143,32 @@ def _find_fixed_name(kind: str, replacing: tuple[Pointer, ...], before: Json, af
 
 def _describe_loss(kind: str, policy: str | None) -> str:
     if policy and policy.startswith("Retain"):
-        prefix = "STATEFUL: " if is_stateful(kind) else ""
+        prefix = "STATEFUL: " if _is_stateful(kind) else ""
         return f"{prefix}the old resource is retained, outside of the stack"
-    return "STATEFUL: its data is lost" if is_stateful(kind) else ""
+    return "STATEFUL: its data is lost" if _is_stateful(kind) else ""
+
+
+@cache
+def _find_schema(kind: str) -> Schema | None:
+    """Return the schema of a resource type; None if cfn-lint has none."""
+    from cfnlint import schema as schemas  # type: ignore[import-untyped]  # cfn-lint ships none
+
+    try:
+        # This region has every type, and cfn-lint may not know a new one.
+        schema = schemas.PROVIDER_SCHEMA_MANAGER.get_resource_schema("us-east-1", kind).schema
+    except schemas.ResourceNotFoundError:
+        return None
+    replacing, may_replace = (
+        tuple(tuple(pointer.split("/")[2:]) for pointer in schema.get(key, ()))
+        for key in ("createOnlyProperties", "conditionalCreateOnlyProperties")
+    )
+    return Schema(replacing, may_replace)
+
+
+@cache
+def _is_stateful(kind: str) -> bool:
+    """Whether a resource of this type holds data that a new one would not have."""
+    from cfnlint.data import AdditionalSpecs  # type: ignore[import-untyped]  # cfn-lint ships none
+    from cfnlint.helpers import load_resource  # type: ignore[import-untyped]  # cfn-lint ships none
+
+    return kind in _ALSO_STATEFUL or kind in load_resource(AdditionalSpecs, "StatefulResources.json")["ResourceTypes"]

@@ -71,7 +71,9 @@ class Estimate:
         if self.total > self.budget:
             message = f"`{self.name}` costs {self.total:,.2f} USD a month, and its budget is {self.budget:,.0f}"
             fix = f"raise `budget.monthly_usd`, or use less; the largest line is: {self.lines[0].item}"
-            findings.append(Diagnostic(OVER_BUDGET, Severity.ERROR, message, self.span, help=fix, url=page(OVER_BUDGET)))
+            findings.append(
+                Diagnostic(OVER_BUDGET, Severity.ERROR, message, self.span, help=fix, url=page(OVER_BUDGET))
+            )
         if self.unknown:
             names = ", ".join(self.unknown)
             lack = f"no price of {names} in {self.region}" if self.covered else f"no prices for {self.region}"

@@ -108,7 +108,9 @@ def _count_objects(rendering: Rendering) -> Iterator[Usage]:
             elif manifest.kind == "Service" and manifest.get("spec", "type") == "LoadBalancer":
                 yield from _count_load_balancer(component, "network", manifest.annotations)
             claims = (
-                [manifest.get()] if manifest.kind == "PersistentVolumeClaim" else manifest.items("spec", "volumeClaimTemplates")
+                [manifest.get()]
+                if manifest.kind == "PersistentVolumeClaim"
+                else manifest.items("spec", "volumeClaimTemplates")
             )
             for claim in claims:
                 size = _to_gib(dig(claim, ("spec", "resources", "requests", "storage")))

@@ -1,4 +1,4 @@
-"""The question of `sightline eks readiness`, and the reasons of its answer."""
+"""The version change that `sightline eks readiness` checks, and the reasons for its verdict."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ def number_of(minor: str) -> int:
 
 
 @dataclass(frozen=True, slots=True)
-class Step:
+class VersionChange:
     """An environment that goes from one minor version to another, or stays."""
 
     env: Environment

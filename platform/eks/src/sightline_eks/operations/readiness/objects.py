@@ -1,20 +1,28 @@
-"""Judges a step by manifests and Helm values."""
+"""Checks an upgrade against manifests and Helm values, including the applications around the rendered folder."""
 
 from __future__ import annotations
 
+import os
 import re
 from collections.abc import Iterator, Sequence
+from pathlib import Path
+from typing import TYPE_CHECKING
 
+from sightline_core.files import read_texts
 from sightline_core.quantities import count_of
 from sightline_core.yaml_document import Located
 from sightline_eks.model.component import Json
-from sightline_eks.operations.readiness.model import Reason, Step, number_of
+from sightline_eks.operations.readiness.model import Reason, VersionChange, number_of
 from sightline_eks.operations.renderings import walk
 from sightline_kube.manifests import Bundle
+from sightline_kube.reader import read_bundle
 from sightline_kube.rules.availability import check_budget_allows
 from sightline_kube.typed_values import dig
 
-_KNOWN_UNTIL = 37
+if TYPE_CHECKING:
+    from sightline_eks.model.fleet import Environment
+
+_KNOWN_UNTIL = 37  # the last minor version whose removals are all listed
 _REMOVED = {
     16: "apps/v1beta1 apps/v1beta2",
     22: "extensions/v1beta1 networking.k8s.io/v1beta1 rbac.authorization.k8s.io/v1beta1 storage.k8s.io/v1beta1 "
@@ -42,14 +50,14 @@ _REMOVED_IN = {name: minor for minor, names in _REMOVED.items() for name in name
 _BUDGET = re.compile("pdb|(pod)?disruptionbudget", re.IGNORECASE)
 
 
-def check_apis(step: Step, bundles: Sequence[Bundle]) -> Iterator[Reason]:
+def check_apis(step: VersionChange, bundles: Sequence[Bundle]) -> Iterator[Reason]:
     """Fail for each object of an API that the target does not serve."""
-    objects, failed = (
-        {(item.key, item.api_version, item.head): item for one in bundles for item in one.manifests},
-        False,
-    )
+    objects = {(item.key, item.api_version, item.head): item for bundle in bundles for item in bundle.manifests}
+    failed = False
     for manifest in objects.values():
-        removed = manifest.api_version in _REMOVED_IN and _REMOVED_IN.get(manifest.kind, _REMOVED_IN[manifest.api_version])
+        removed = manifest.api_version in _REMOVED_IN and _REMOVED_IN.get(
+            manifest.kind, _REMOVED_IN[manifest.api_version]
+        )
         if removed and removed <= number_of(step.target):
             failed, text = True, f"{manifest} uses {manifest.api_version}, which 1.{removed} removed"
             yield Reason("APIs", "fail", text, "use the stable version of its API", manifest.at("apiVersion"))
@@ -81,3 +89,20 @@ def _blocks(budget: Json, workload: Json) -> bool:
     if str(budget.get("maxUnavailable")) in {"0", "0%"} or least == "100%":
         return True
     return isinstance(least, int) and isinstance(replicas, int) and least >= replicas > 0
+
+
+def read_applications(env: Environment, rendered: Path) -> dict[str, Bundle]:
+    """Return the objects of each application that is a folder with manifests, and not a chart.
+
+    Raises:
+        SightlineError: A file cannot be read.
+    """
+    inside, parts = Path(env.fleet.shared.path).parts, rendered.resolve().parts
+    if parts[-len(inside) :] != inside:
+        return {}
+    bundles = {}
+    for application in env.spec.applications:
+        folder = Path(*parts[: -len(inside)], application.path)
+        if any(folder.rglob("*.y*ml")) and not (folder / "Chart.yaml").exists():
+            bundles[application.name], _ = read_bundle(read_texts([os.path.relpath(folder)]))
+    return {name: bundle for name, bundle in bundles.items() if bundle.manifests}

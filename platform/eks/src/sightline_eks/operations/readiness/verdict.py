@@ -10,7 +10,7 @@ from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Severity, page
 from sightline_core.outputs import shell
 from sightline_eks.operations.readiness import objects, versions
-from sightline_eks.operations.readiness.model import Reason, Step
+from sightline_eks.operations.readiness.model import Reason, VersionChange
 from sightline_eks.operations.renderings import Rendering
 from sightline_eks.render.files import render_kubernetes
 
@@ -40,7 +40,7 @@ NOT_READY = Code(
 class Verdict:
     """The reasons for and against a step."""
 
-    step: Step
+    step: VersionChange
     reasons: tuple[Reason, ...]
 
     @property
@@ -59,7 +59,7 @@ class Verdict:
         ]
 
 
-def judge(
+def check_readiness(
     env: Environment, target: str | None, today: dt.date, saved: Rendering | None, applications: Mapping[str, Bundle]
 ) -> Verdict:
     """Return the verdict on an environment.
@@ -68,7 +68,7 @@ def judge(
         env: the environment.
         target: a minor version; None for that of the spec.
         today: the day from which support is counted.
-        saved: its files in the rendered folder. They are judged beside what the spec renders, as Argo CD applies
+        saved: its files in the rendered folder. They are checked beside what the spec renders, as Argo CD applies
             them, and they tell the version before a change of the spec.
         applications: the objects of the spec's applications by name, where they could be read.
 
@@ -79,7 +79,7 @@ def judge(
     target = target or current
     if saved and target == current and re.fullmatch(r"1\.[0-9]+", before := str(saved.summary.get("kubernetes"))):
         current = before
-    step = Step(env, current, target, today)
+    step = VersionChange(env, current, target, today)
     fresh = render_kubernetes(env)
     renderings = [saved] if saved else []
     if not saved or any(saved.files.get(path, "") != text for path, text in fresh.items() if path.endswith(".yaml")):
@@ -103,7 +103,7 @@ def judge(
     return Verdict(step, tuple(unique.values()))
 
 
-def _list_unknown(step: Step, applications: Mapping[str, Bundle]) -> Iterator[Reason]:
+def _list_unknown(step: VersionChange, applications: Mapping[str, Bundle]) -> Iterator[Reason]:
     env = step.env
     if unread := [application.name for application in env.spec.applications if application.name not in applications]:
         yield Reason("applications", "unknown", f"no plain manifests were found for {', '.join(unread)}")

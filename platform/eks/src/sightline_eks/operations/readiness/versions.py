@@ -1,4 +1,4 @@
-"""Judges a step by the specs and the table of versions."""
+"""Checks an upgrade against the specs and the table of versions."""
 
 from __future__ import annotations
 
@@ -7,17 +7,17 @@ from collections.abc import Iterator
 
 from sightline_core.quantities import count_of
 from sightline_eks.assembly import components_of
-from sightline_eks.model.versions import read_builtin_versions
-from sightline_eks.operations.readiness.model import Reason, Step, number_of
+from sightline_eks.model.subnets import RESERVED_ADDRESSES
+from sightline_eks.model.versions import MAX_SKEW, read_builtin_versions
+from sightline_eks.operations.readiness.model import Reason, VersionChange, number_of
 
 SUPPORT = "support"
-LEAST_DAYS = 60
+MIN_SUPPORT_DAYS = 60
 """The time that an upgrade of all environments needs."""
-_MOST_SKEW = 3
-_ADDRESSES_FOR_UPGRADE, _RESERVED_BY_AWS, _INTERFACES = 5, 5, 4
+_ADDRESSES_FOR_UPGRADE, _INTERFACES = 5, 4
 
 
-def check_support(step: Step) -> Iterator[Reason]:
+def check_support(step: VersionChange) -> Iterator[Reason]:
     """Fail if standard support ends soon. An upgrade is the remedy for that, so it only gets a warning."""
     known = step.env.fleet.versions.kubernetes
     minor = known.get(step.target)
@@ -35,7 +35,7 @@ def check_support(step: Step) -> Iterator[Reason]:
     fix = f"upgrade: sightline eks readiness --to {following}"
     if following not in known:
         fix = f"add {following} to versions.yaml, and upgrade"
-    if days >= LEAST_DAYS:
+    if days >= MIN_SUPPORT_DAYS:
         yield Reason(SUPPORT, "ok", text)
     elif step.upgrades:
         yield Reason(SUPPORT, "warning", text, f"go on to {following} afterwards")
@@ -43,7 +43,7 @@ def check_support(step: Step) -> Iterator[Reason]:
         yield Reason(SUPPORT, "fail", text, fix, step.place)
 
 
-def check_distance(step: Step) -> Iterator[Reason]:
+def check_distance(step: VersionChange) -> Iterator[Reason]:
     """Allow one minor version at a time."""
     distance = number_of(step.target) - number_of(step.current)
     if distance > 1:
@@ -56,7 +56,7 @@ def check_distance(step: Step) -> Iterator[Reason]:
         yield Reason("step", "ok", f"{step.current} to {step.target} is one minor version")
 
 
-def check_order(step: Step) -> Iterator[Reason]:
+def check_order(step: VersionChange) -> Iterator[Reason]:
     """Require that a non-production environment has the version before production gets it."""
     if not step.env.spec.production:
         return
@@ -70,7 +70,7 @@ def check_order(step: Step) -> Iterator[Reason]:
         yield Reason("order", "warning", "there is no non-production environment to try a version in")
 
 
-def check_nodes(step: Step) -> Iterator[Reason]:
+def check_nodes(step: VersionChange) -> Iterator[Reason]:
     """EKS upgrades a control plane only if all managed node groups have its version."""
     spec, pinned = step.env.spec, False
     for index, group in enumerate(spec.node_groups):
@@ -79,14 +79,14 @@ def check_nodes(step: Step) -> Iterator[Reason]:
             continue
         pinned, place = True, step.env.document.span_of(("node_groups", index, "version"))
         text = f"the node group `{group.name}` has {group.version}, and the control plane {step.current}"
-        blocks = step.upgrades or not 0 < behind <= _MOST_SKEW
+        blocks = step.upgrades or not 0 < behind <= MAX_SKEW
         fix = "remove its `version` and deploy, before the next upgrade"
         yield Reason("nodes", "fail" if blocks else "warning", text, fix, place)
     if not pinned:
         yield Reason("nodes", "ok", "all managed node groups have the version of the control plane")
 
 
-def check_addons(step: Step) -> Iterator[Reason]:
+def check_addons(step: VersionChange) -> Iterator[Reason]:
     """Look for a version of each EKS add-on for the target."""
     addons = step.env.fleet.versions.addons
     missing = [name for name, addon in addons.items() if step.target not in addon.versions]
@@ -97,7 +97,7 @@ def check_addons(step: Step) -> Iterator[Reason]:
         yield Reason("add-ons", "unknown", f"no version for {step.target} is pinned: {', '.join(missing)}", fix)
 
 
-def check_charts(step: Step) -> Iterator[Reason]:
+def check_charts(step: VersionChange) -> Iterator[Reason]:
     """Compare the target with the minor versions that the makers of each chart support."""
     releases, builtin = (part.release for part in components_of(step.env)), read_builtin_versions()
     supported: list[str] = []
@@ -122,8 +122,8 @@ def check_charts(step: Step) -> Iterator[Reason]:
         yield Reason("charts", "unknown", text, "read their release notes")
 
 
-def count_addresses(step: Step) -> Iterator[Reason]:
+def count_addresses(step: VersionChange) -> Iterator[Reason]:
     """Count the addresses that the plan leaves for an upgrade. EKS has up to four interfaces in these subnets."""
-    free = min(subnet.num_addresses for subnet in step.env.addresses.control_plane) - _RESERVED_BY_AWS - _INTERFACES
+    free = min(subnet.num_addresses for subnet in step.env.addresses.control_plane) - RESERVED_ADDRESSES - _INTERFACES
     text = f"by plan, each control-plane subnet has {free} free addresses; an upgrade needs {_ADDRESSES_FOR_UPGRADE}"
     yield Reason("addresses", "ok" if free >= _ADDRESSES_FOR_UPGRADE else "fail", text)

@@ -14,7 +14,7 @@ if TYPE_CHECKING:
     from sightline_kube.pods import PodTemplate
 
 
-FIELD = ("windowsOptions", "hostProcess")
+_HOST_PROCESS = ("windowsOptions", "hostProcess")
 
 
 @control(
@@ -30,11 +30,13 @@ FIELD = ("windowsOptions", "hostProcess")
 def check_host_process(pod: PodTemplate) -> Iterator[Finding]:
     """Report `hostProcess: true`."""
     for context in contexts(pod):
-        if context.get(*FIELD) is True:
-            yield Finding(f"{context.who} is a Windows HostProcess container", context.at(*FIELD), help="remove it")
+        if context.get(*_HOST_PROCESS) is True:
+            yield Finding(
+                f"{context.who} is a Windows HostProcess container", context.at(*_HOST_PROCESS), help="remove it"
+            )
 
 
-FIELDS = ("hostNetwork", "hostPID", "hostIPC")
+_HOST_NAMESPACES = ("hostNetwork", "hostPID", "hostIPC")
 
 
 @control(
@@ -49,7 +51,7 @@ FIELDS = ("hostNetwork", "hostPID", "hostIPC")
 )
 def check_host_namespaces(pod: PodTemplate) -> Iterator[Finding]:
     """Report each namespace that is shared with the node."""
-    for field in FIELDS:
+    for field in _HOST_NAMESPACES:
         if pod.get("spec", field) is True:
             yield Finding(f"the pod uses the host namespace by `{field}`", pod.at("spec", field), help="remove it")
 
@@ -118,13 +120,13 @@ def check_probe_host(pod: PodTemplate) -> Iterator[Finding]:
             for way in ("httpGet", "tcpSocket"):
                 host = container.get(*place, way, "host")
                 if host:
-                    said = f"the {place[-1]} of container {container.name} has the host {host}"
+                    message = f"the {place[-1]} of container {container.name} has the host {host}"
                     yield Finding(
-                        said, container.at(*place, way, "host"), help="remove it; the default is the pod itself"
+                        message, container.at(*place, way, "host"), help="remove it; the default is the pod itself"
                     )
 
 
-ALLOWED = frozenset(
+_VOLUME_TYPES = frozenset(
     {
         *{"configMap", "csi", "downwardAPI", "emptyDir", "ephemeral", "image", "persistentVolumeClaim", "projected"},
         "secret",
@@ -147,7 +149,7 @@ def check_volume_types(pod: PodTemplate) -> Iterator[Finding]:
     """Report all other volume types. A volume without a type is an emptyDir."""
     for index, volume in enumerate(items(pod.get("spec", "volumes"))):
         kinds = [key for key, value in mapping(volume).items() if key != "name" and value is not None]
-        for kind in kinds if not ALLOWED.intersection(kinds) else ():
+        for kind in kinds if not _VOLUME_TYPES.intersection(kinds) else ():
             place = pod.at("spec", "volumes", index, kind)
             yield Finding(
                 f"the volume {dig(volume, ('name',))} has the forbidden type {kind}",

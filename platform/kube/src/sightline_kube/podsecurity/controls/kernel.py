@@ -91,10 +91,8 @@ def check_selinux(pod: PodTemplate) -> Iterator[Finding]:
 )
 def check_proc_mount(pod: PodTemplate) -> Iterator[Finding]:
     """Report an unmasked /proc, except in user namespaces."""
-    for context in () if in_user_namespace(pod) else own_contexts(pod):
-        kind = context.get("procMount")
-        if kind is not None and kind != "Default":
-            yield Finding(f"{context.who} has procMount {kind}", context.at("procMount"), help="remove it")
+    if not in_user_namespace(pod):
+        yield from check_proc_mount_restricted.check(pod)
 
 
 @control(

@@ -41,7 +41,7 @@ def check_privileged(pod: PodTemplate) -> Iterator[Finding]:
             )
 
 
-ALLOWED = frozenset(
+_DEFAULT_CAPABILITIES = frozenset(
     {
         *{"AUDIT_WRITE", "CHOWN", "DAC_OVERRIDE", "FOWNER", "FSETID", "KILL", "MKNOD", "NET_BIND_SERVICE"},
         *{"SETFCAP", "SETGID", "SETPCAP", "SETUID", "SYS_CHROOT"},
@@ -62,7 +62,7 @@ def check_capabilities_baseline(pod: PodTemplate) -> Iterator[Finding]:
     """Report all other capabilities."""
     for context in own_contexts(pod):
         for index, name in enumerate(items(context.get("capabilities", "add"))):
-            if name not in ALLOWED:
+            if name not in _DEFAULT_CAPABILITIES:
                 place = context.at("capabilities", "add", index)
                 yield Finding(f"{context.who} adds the capability {name}", place, help="remove it")
 
@@ -123,7 +123,9 @@ def check_run_as_user(pod: PodTemplate) -> Iterator[Finding]:
     """Report `runAsUser: 0`. Having no user is allowed."""
     for context in () if in_user_namespace(pod) else contexts(pod):
         if context.get("runAsUser") == 0 and context.get("runAsUser") is not False:
-            yield Finding(f"{context.who} runs as root", context.at("runAsUser"), help="use another user ID, such as 65532")
+            yield Finding(
+                f"{context.who} runs as root", context.at("runAsUser"), help="use another user ID, such as 65532"
+            )
 
 
 @control(
@@ -141,7 +143,9 @@ def check_capabilities_restricted(pod: PodTemplate) -> Iterator[Finding]:
     for context in () if is_windows(pod) else own_contexts(pod):
         if "ALL" not in items(context.get("capabilities", "drop")):
             place = context.at("capabilities", "drop")
-            yield Finding(f"{context.who} does not drop all capabilities", place, help='set `capabilities.drop: ["ALL"]`')
+            yield Finding(
+                f"{context.who} does not drop all capabilities", place, help='set `capabilities.drop: ["ALL"]`'
+            )
         for index, name in enumerate(items(context.get("capabilities", "add"))):
             if name != "NET_BIND_SERVICE":
                 place = context.at("capabilities", "add", index)

@@ -6,9 +6,9 @@ from pathlib import Path
 import pytest
 
 from sightline_core import parallel
-from sightline_eks.checks.runner import Options, check_by_project, judge, list_stock_runs
+from sightline_eks.checks.runner import Options, check_by_project, check_environments, list_tool_runs
 from sightline_eks.checks.tools.schemas import read_crds
-from tests.eks.checks.changing import CHANGES, EXAMPLE_CHANGES, PROGRAMS, RULES, TODAY, read, sample_files, subtract
+from tests.eks.checks.mutations import CHANGES, EXAMPLE_CHANGES, PROGRAMS, RULES, TODAY, read, sample_files, subtract
 from tests.eks.checks.pages import hold_page
 from tests.eks.fleets import ENVIRONMENTS
 
@@ -24,7 +24,7 @@ def run_programs(changes):
     """Return the parsed environments, and what the programs find in each: first the samples by name, then changes."""
     names = sorted({change.environment for change in changes})
     environments = [read(each, programs=True)[0] for each in (*map(sample_files, names), *(c.files for c in changes))]
-    outcomes = list(parallel.ordered(lambda run: run(), list_stock_runs(environments, make_options()), 3))
+    outcomes = list(parallel.ordered(lambda run: run(), list_tool_runs(environments, make_options()), 3))
     assert [(outcome.state, outcome.tool) for outcome in outcomes] == [("ran", name) for name in PROGRAMS.values()]
     found = [[one for outcome in outcomes for one in outcome.findings[index]] for index in range(len(environments))]
     keys = [*names, *changes]
@@ -34,7 +34,7 @@ def run_programs(changes):
 @pytest.mark.real_servers
 def test_the_samples_have_no_finding_but_unresolved_images():
     """Each is listed once for each environment: as an error in production, else as a warning."""
-    answer = judge([sample_files(name) for name in ENVIRONMENTS], make_options())
+    answer = check_environments([sample_files(name) for name in ENVIRONMENTS], make_options())
     assert [(finding.code, finding.message) for finding in answer.findings if finding.code != "EKS210"] == []
     assert sorted((finding.span.file, finding.is_error) for finding in answer.findings) == [
         ("hub/environment.json", True),

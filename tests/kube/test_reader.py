@@ -10,7 +10,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from sightline_core.diagnostics import Span
-from sightline_kube.checker import judge
+from sightline_kube.checker import check_manifests
 from sightline_kube.flows.checker import prove
 from sightline_kube.flows.declarations import VERSION
 from sightline_kube.pods import GROUPS, TEMPLATES, templates
@@ -107,14 +107,12 @@ def test_lists_are_flattened() -> None:
         ("apiVersion: v1\nkind: Pod\nmetadata: {generateName: a-}\n", []),
     ],
 )
-def test_what_cannot_be_read_is_collected(text: str, wanted: list[str]) -> None:
-    """Each fault is a finding with a place, and the rest is read."""
+def test_invalid_documents_give_findings_with_positions(text: str, wanted: list[str]) -> None:
     assert sorted(codes(text)) == sorted(wanted)
     assert all(each.span and each.span.file == "f.yaml" for each in read_bundle({"f.yaml": text})[1])
 
 
-def test_a_fault_does_not_hide_the_rest() -> None:
-    """A broken file and a broken document leave the others whole."""
+def test_a_broken_file_or_document_does_not_hide_the_rest() -> None:
     good = "apiVersion: v1\nkind: Namespace\nmetadata: {name: a}\n"
     read, findings = read_bundle({"a.yaml": f"- 1\n---\n{good}", "b.yaml": "a: b: c", "c.yaml": good})
     assert len(read.manifests) == 2
@@ -176,8 +174,7 @@ KINDS = (
 
 
 @given(st.lists(st.tuples(st.sampled_from(KINDS), JSON, JSON), min_size=1, max_size=3))
-def test_no_value_is_too_odd_to_be_judged(objects: list[tuple[str, object, object]]) -> None:
-    """Whatever stands in objects, they are read and judged to the end, and every finding has its place."""
+def test_arbitrary_values_never_crash_the_checks(objects: list[tuple[str, object, object]]) -> None:
     texts = {}
     for number, (kind, spec, template) in enumerate(objects):
         group = {"NetworkPolicy": "networking.k8s.io/v1"}.get(kind, GROUP_OF.get(kind, "v1"))
@@ -192,6 +189,6 @@ def test_no_value_is_too_odd_to_be_judged(objects: list[tuple[str, object, objec
         if isinstance(spec, dict):
             value["spec"] = {**spec, "template": {"spec": template}}
         texts[f"{number}.json"] = json.dumps(value)
-    for finding in judge(texts, dt.date(2026, 11, 25)).findings:
+    for finding in check_manifests(texts, dt.date(2026, 11, 25)).findings:
         assert finding.span is not None
     prove(texts, f"version: {VERSION}\n", "flows.yaml")

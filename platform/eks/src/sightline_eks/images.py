@@ -1,4 +1,4 @@
-"""Brings the lock file up to date."""
+"""Looks up the digests of images, and keeps them in the lock file."""
 
 from __future__ import annotations
 

@@ -4,7 +4,7 @@ import copy
 
 import pytest
 
-from sightline_eks.operations.changes.conditions import resolve
+from sightline_eks.operations.changes.deployment import resolve
 from sightline_eks.operations.changes.template_diff import compare_templates
 
 pytestmark = pytest.mark.slow

@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from sightline_kube.flows.ports import ALL, NONE
-from tests.kube.flows.asking import between, outside, ports, world
+from tests.kube.flows.helpers import between, outside, ports, topology
 from tests.kube.objects import pod, policy
 
 WEB = pod(
@@ -26,16 +26,14 @@ def ingress(*rules: dict[str, Any]) -> dict[str, Any]:
     return policy("in", {"app": "web"}, policyTypes=["Ingress"], ingress=list(rules))
 
 
-def test_nothing_is_held_without_a_policy() -> None:
-    """Pods that no policy selects are open both ways."""
-    made = world(WEB, API)
+def test_pods_without_a_policy_are_unrestricted() -> None:
+    made = topology(WEB, API)
     assert between(made, "Pod/web", "Pod/api") == ALL
     assert between(made, "Pod/api", "a pod of any other") == ALL
 
 
-def test_a_policy_of_no_rules_denies() -> None:
-    """Default deny holds both directions of every pod of its namespace, and of no other."""
-    made = world(WEB, API, OTHER, DENY)
+def test_default_deny_blocks_both_directions_in_its_namespace_only() -> None:
+    made = topology(WEB, API, OTHER, DENY)
     assert between(made, "Pod/web", "Pod/api") == NONE
     assert between(made, "Pod/other", "Pod/web") == NONE
     assert between(made, "Pod/other", "a pod of any other") == ALL
@@ -53,17 +51,16 @@ DIRECTIONS_OF: list[tuple[dict[str, Any], bool, bool]] = [
 
 
 @pytest.mark.parametrize(("spec", "inward", "outward"), DIRECTIONS_OF)
-def test_directions_default(spec: dict[str, Any], inward: bool, outward: bool) -> None:  # noqa: FBT001 - columns
+def test_default_directions(spec: dict[str, Any], inward: bool, outward: bool) -> None:  # noqa: FBT001 - columns
     """Without `policyTypes` ingress is held, and egress only where there is such a rule."""
-    made = world(WEB, API, policy("p", {"app": "web"}, **spec))
+    made = topology(WEB, API, policy("p", {"app": "web"}, **spec))
     assert (between(made, "Pod/api", "Pod/web") == ALL) is inward
     assert (between(made, "Pod/web", "Pod/api") == ALL) is outward
 
 
 def test_both_sides_must_allow() -> None:
-    """What egress opens and ingress closes is closed, and what remains are the ports of both."""
     out = policy("out", {"app": "api"}, policyTypes=["Egress"], egress=[{"ports": [{"port": 8000, "endPort": 8100}]}])
-    made = world(WEB, API, out, ingress({"ports": [{"port": 8080}, {"port": 9000}]}))
+    made = topology(WEB, API, out, ingress({"ports": [{"port": 8080}, {"port": 9000}]}))
     assert between(made, "Pod/api", "Pod/web") == ports("8080")
 
 
@@ -97,7 +94,7 @@ PEERS_OF: list[tuple[list[dict[str, Any]], bool, bool]] = [
 @pytest.mark.parametrize(("peers", "api", "other"), PEERS_OF)
 def test_peers(peers: list[dict[str, Any]], api: bool, other: bool) -> None:  # noqa: FBT001 - columns of the table
     """Selectors in one entry are joined by and, entries by or; a pod selector alone means the policy's namespace."""
-    made = world(WEB, API, OTHER, space("shop", team="a"), space("other", team="b"), ingress({"from": peers}))
+    made = topology(WEB, API, OTHER, space("shop", team="a"), space("other", team="b"), ingress({"from": peers}))
     assert (between(made, "Pod/api", "Pod/web") == ALL) is api
     assert (between(made, "Pod/other", "Pod/web") == ALL) is other
 
@@ -118,7 +115,7 @@ ENTRIES_OF: list[tuple[list[dict[str, Any]], tuple[str, ...]]] = [
 @pytest.mark.parametrize(("entries", "opened"), ENTRIES_OF)
 def test_port_entries(entries: list[dict[str, Any]], opened: tuple[str, ...]) -> None:
     """TCP is meant where nothing is said; a name is that of a port with the same protocol."""
-    assert between(world(WEB, API, ingress({"ports": entries})), "Pod/api", "Pod/web") == ports(*opened)
+    assert between(topology(WEB, API, ingress({"ports": entries})), "Pod/api", "Pod/web") == ports(*opened)
 
 
 def test_a_named_port_of_egress_is_the_target_s() -> None:
@@ -130,8 +127,7 @@ def test_a_named_port_of_egress_is_the_target_s() -> None:
     assert between(made, "Pod/web", "net") == NONE
 
 
-def test_blocks_hold_addresses() -> None:
-    """A block opens what lies in it, but for what is excepted; a peer that is cut by a rule is judged part by part."""
+def test_an_ip_block_allows_its_addresses_without_the_exceptions() -> None:
     block = {"cidr": "10.0.0.0/8", "except": ["10.9.0.0/16"]}
     out = policy("out", {}, policyTypes=["Egress"], egress=[{"to": [{"ipBlock": block}], "ports": [{"port": 443}]}])
     made = outside(WEB, out, inside="10.1.0.0/16", excepted="10.9.1.0/24", half="10.8.0.0/15", far="192.0.2.0/24")
@@ -144,8 +140,7 @@ def test_blocks_hold_addresses() -> None:
     assert between(made, "Pod/web", "half (10.9.0.0/16)") == NONE
 
 
-def test_addresses_come_in_by_blocks() -> None:
-    """Ingress from outside wants a block; selectors mean pods only. IPv6 is held apart."""
+def test_external_ingress_needs_an_ip_block_of_its_ip_version() -> None:
     made = outside(
         WEB, ingress({"from": [{"ipBlock": {"cidr": "2001:db8::/32"}}]}), six="2001:db8:1::/48", four="192.0.2.0/24"
     )
@@ -155,10 +150,9 @@ def test_addresses_come_in_by_blocks() -> None:
     assert between(made, "four", "Pod/web") == NONE
 
 
-def test_pods_on_the_node_s_network_are_not_held() -> None:
-    """No selector sees them, and no policy holds them: they have the node's address."""
+def test_policies_and_selectors_ignore_host_network_pods() -> None:
     node = pod("agent")
     node["spec"]["hostNetwork"] = True
-    made = world(WEB, node, DENY, ingress({"from": [{"podSelector": {}}]}))
+    made = topology(WEB, node, DENY, ingress({"from": [{"podSelector": {}}]}))
     assert between(made, "Pod/agent", "Pod/web") == NONE
     assert between(made, "Pod/agent", "a pod of any other") == ALL

@@ -1,4 +1,4 @@
-"""Selectors take the labels that the API server says they take."""
+"""Selectors match as in the API server."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ def test_matches(selector: Any, takes: bool) -> None:  # noqa: FBT001 - a column
     assert matches(selector, LABELS) is takes
 
 
-def test_a_service_s_empty_selector_takes_nothing() -> None:
+def test_an_empty_service_selector_matches_nothing() -> None:
     """Unlike the other kind: a Service without a selector has endpoints of its own."""
     assert not equals({}, LABELS)
     assert not equals(None, LABELS)

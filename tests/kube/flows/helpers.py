@@ -9,7 +9,7 @@ import yaml
 
 from sightline_kube.flows.checker import Proof, prove
 from sightline_kube.flows.declarations import VERSION, Declared, read_declared
-from sightline_kube.flows.endpoints import Pod, World, read_world
+from sightline_kube.flows.endpoints import Pod, Topology, read_topology
 from sightline_kube.flows.ports import NONE, Ports, parse
 from sightline_kube.flows.reachability import Graph, Reach
 from tests.kube.objects import bundle, text
@@ -23,30 +23,30 @@ def declaration(flows: list[dict[str, Any]], peers: Mapping[str, Any]) -> str:
     return yaml.safe_dump({"version": VERSION, "peers": dict(peers), "flows": flows}, sort_keys=False)
 
 
-def world(*objects: dict[str, Any], declared: Declared | None = None) -> World:
-    """Return the world of some objects."""
-    made, findings = read_world(bundle(*objects), declared or Declared())
+def topology(*objects: dict[str, Any], declared: Declared | None = None) -> Topology:
+    """Return the topology of some objects."""
+    made, findings = read_topology(bundle(*objects), declared or Declared())
     assert findings == []
     return made
 
 
-def outside(*objects: dict[str, Any], **cidrs: str) -> World:
-    """Return a world with networks beside the objects."""
+def outside(*objects: dict[str, Any], **cidrs: str) -> Topology:
+    """Return a topology with networks beside the objects."""
     read = bundle(*objects)
     declared, findings = read_declared(
         declaration([], {name: {"cidrs": [cidr]} for name, cidr in cidrs.items()}), "f", read
     )
     assert findings == []
-    return world(*objects, declared=declared)
+    return topology(*objects, declared=declared)
 
 
-def reaches(made: World) -> list[Reach]:
+def reaches(made: Topology) -> list[Reach]:
     """Return all pairs with at least one pod, whether traffic is allowed or not."""
     graph = Graph(made)
     return [graph.reach(*pair) for pair in product(made.endpoints, repeat=2) if Pod in map(type, pair)]
 
 
-def between(made: World, source: str, target: str) -> Ports:
+def between(made: Topology, source: str, target: str) -> Ports:
     """Return the ports that are open; ends are named by the start of their titles."""
     found = [
         each.ports

@@ -1,4 +1,4 @@
-"""Computed flows are held to the declared ones, each difference with its reason and its place."""
+"""Computed flows are compared with the declared ones, each difference with its reason and its place."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from sightline_kube.flows.declarations import read_declared
-from tests.kube.flows.asking import declaration, messages, proof
+from tests.kube.flows.helpers import declaration, messages, proof
 from tests.kube.objects import bundle, pod, policy
 
 PROXY = {
@@ -53,8 +53,7 @@ def test_equal_matrices_have_no_findings() -> None:
     ]
 
 
-def test_a_missing_flow_names_the_side_that_lacks_it() -> None:
-    """The place is the declaration's; the note says which policies hold the flow up."""
+def test_a_blocked_flow_names_its_declaration_and_the_blocking_policies() -> None:
     proved = proof([WEB, DENY, allow(ingress=[])], declaration(FLOWS, PEERS))
     (finding,) = proved.findings
     assert finding.code == "FLOW001"
@@ -98,27 +97,24 @@ def test_a_superfluous_flow_names_its_rule() -> None:
         ),
     ],
 )
-def test_strangers_are_seen(ingress: Any, message: str) -> None:
-    """A rule that is too wide lets somebody in whom nobody declared, and that is who is named."""
+def test_a_wide_rule_reports_the_undeclared_peer(ingress: Any, message: str) -> None:
     said = found(WEB, DENY, allow(ingress=ingress))
     assert any(each.startswith(message) for each in said), said
 
 
-def test_a_label_that_is_not_looked_at_is_seen() -> None:
-    """Of a peer that is declared by two labels, a pod with one of them is somebody else."""
+def test_a_policy_that_checks_only_one_of_two_labels_is_reported() -> None:
     two = {"proxy": {"namespace": "edge", "labels": {"app": "proxy", "tier": "front"}}}
     said = found(WEB, DENY, allow(), peers=two)
     assert list(said) == ["undeclared flow: a pod like proxy without its label tier can reach 8080/TCP of web"]
 
 
-def test_a_namespace_without_a_default_is_seen() -> None:
+def test_a_missing_default_deny_is_reported() -> None:
     """Where no policy denies by default, other pods of the namespace are open."""
     said = found(WEB, allow())
     assert any(each.startswith("undeclared flow: any other pod of shop can reach") for each in said)
 
 
-def test_a_side_that_is_too_wide_alone_is_a_warning() -> None:
-    """What only the other side stops is said, and is no error."""
+def test_a_flow_blocked_by_only_one_side_is_a_warning() -> None:
     api = pod("api")
     wide = policy("api", {"app": "api"}, policyTypes=["Egress"], egress=[{"to": [{"podSelector": {}}]}])
     said = found(WEB, api, DENY, allow(), wide)
@@ -126,14 +122,12 @@ def test_a_side_that_is_too_wide_alone_is_a_warning() -> None:
     assert any("allow Pod/api of shop to reach" in each for each in said)
 
 
-def test_a_part_of_a_network_is_a_part_of_a_flow() -> None:
-    """A rule that opens half of a declared network lacks the other half."""
+def test_the_blocked_half_of_a_network_is_reported() -> None:
     half = [{"to": [{"ipBlock": {"cidr": "10.0.9.0/29"}}], "ports": [{"port": 5432}]}]
     assert list(found(WEB, DENY, allow(egress=half))) == ["web cannot reach 5432/TCP of database (10.0.9.0/28)"]
 
 
-def test_a_service_s_port_is_its_pods() -> None:
-    """A flow to a peer by Service is declared by the Service's ports, and proven at the pods'."""
+def test_service_ports_are_translated_to_pod_ports() -> None:
     service: dict[str, Any] = {
         "apiVersion": "v1",
         "kind": "Service",
@@ -151,8 +145,7 @@ def test_a_service_s_port_is_its_pods() -> None:
     assert "Service `wbe` not found in namespace `shop`" in found(WEB, DENY, allow(), service, peers=gone)
 
 
-def test_pod_networks_make_blocks_mean_pods() -> None:
-    """Where the plug-in holds pods to blocks, too, a block over the pods' network opens them."""
+def test_ip_blocks_match_pods_if_pod_networks_are_declared() -> None:
     out = allow(egress=[{"to": [{"ipBlock": {"cidr": "10.0.0.0/8"}}]}])
     text = declaration([], PEERS)
     before = messages(proof([WEB, pod("api", namespace="other"), DENY, out], text))
@@ -171,7 +164,7 @@ def test_pod_networks_make_blocks_mean_pods() -> None:
         ({"cidr": "10.0.0.0/8", "except": ["10.4.0.0/17", "10.4.128.0/17"]}, False),
     ],
 )
-def test_a_block_means_the_pods_it_overlaps(block: dict[str, Any], meant: bool) -> None:  # noqa: FBT001 - a column
+def test_an_ip_block_matches_overlapping_pod_networks(block: dict[str, Any], meant: bool) -> None:  # noqa: FBT001 - a column
     """Some address of the pods' network in the block, and not all of those excepted, is enough."""
     text = f"podNetworks: [10.4.0.0/16]\n{declaration([], PEERS)}"
     said = messages(
@@ -212,8 +205,7 @@ def test_a_block_means_the_pods_it_overlaps(block: dict[str, Any], meant: bool) 
         ("version: sightline/flows/v1\n---\nversion: sightline/flows/v1\n", "only one document is allowed"),
     ],
 )
-def test_a_declaration_that_cannot_be_read_says_why(text: str, message: str) -> None:
-    """Each fault is one finding with a place."""
+def test_an_invalid_declaration_gives_one_finding(text: str, message: str) -> None:
     _, findings = read_declared(text, "flows.yaml", bundle())
     assert [finding.message for finding in findings] == [message]
     assert findings[0].span is not None
@@ -242,8 +234,7 @@ REFUSED: list[tuple[dict[str, Any], str]] = [
 
 
 @pytest.mark.parametrize(("rule", "message"), REFUSED)
-def test_a_policy_that_the_api_server_refuses_says_why(rule: dict[str, Any], message: str) -> None:
-    """Each fault of a rule is one finding at its place, and nothing is compared."""
+def test_an_invalid_policy_gives_one_finding_and_is_not_compared(rule: dict[str, Any], message: str) -> None:
     proved = proof([WEB, policy("p", {}, ingress=[rule])], declaration([], {}))
     assert [finding.code for finding in proved.findings] == ["FLOW004"]
     assert message in proved.findings[0].message
@@ -257,8 +248,7 @@ def test_every_mutant_of_a_needed_policy_is_noticed() -> None:
     assert (proved.mutants, proved.unnoticed) == (16, 0)
 
 
-def test_every_mutant_of_a_manifold_policy_is_noticed() -> None:
-    """Several peers and ports, and addresses that are excepted: none can go, and none can grow."""
+def test_every_mutant_of_several_peers_ports_and_exceptions_is_noticed() -> None:
     monitor = {"namespaceSelector": {"matchLabels": {"kubernetes.io/metadata.name": "watch"}}}
     peers = {
         **PEERS,

@@ -1,1 +1,0 @@
-"""Looks up the digests of images, and keeps them in the lock file."""
