@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from sightline_local.api.monitor_groups import overall_state, shown_groups
+from sightline_local.api.monitor_groups import add_overall_state, shown_groups
 from sightline_local.config.database import Database
 from sightline_local.config.group_states import GroupStates
 from sightline_local.config.objects import Objects
@@ -150,7 +150,7 @@ def test_each_group_has_a_state_and_people_hear_of_each(world: World) -> None:
     shown = shown_groups(groups)["groups"]
     assert (shown["host:a"]["status"], shown["host:b"]["status"]) == ("Alert", "OK")
     assert shown["host:a"]["last_triggered_ts"] == shown["host:a"]["last_notified_ts"] == int(world.clock.now)
-    assert overall_state(groups) == "Alert"
+    assert add_overall_state({}, groups)["overall_state"] == "Alert"
     world.objects.delete("monitor", "1")
     assert world.group_states.groups("1") == {}
 

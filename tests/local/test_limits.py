@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 import urllib3
 
-from sightline_local.api.latency import recorded_s
+from sightline_local.api.faults import recorded_s
 from tests.local import examples
 
 if TYPE_CHECKING:

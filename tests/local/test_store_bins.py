@@ -10,8 +10,7 @@ import pytest
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
-from sightline_local.store.bins import find_bin
-from sightline_local.store.quantile import compute_quantile
+from sightline_local.store.bins import compute_quantile, find_bin
 from tests.local.kit import NOW, total
 
 if TYPE_CHECKING:

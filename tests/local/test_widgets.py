@@ -10,7 +10,7 @@ import pytest
 
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_local.api.query_series import SCALAR_GRID, computed
-from sightline_local.web.widgets import render_markdown
+from sightline_local.web.markdown import render_markdown
 from tests.console.backend import running, until
 
 

@@ -1,7 +1,4 @@
-"""The command `sightline investigate`.
-
-@@Parses the times of `--from` and `--to`.
-"""
+"""The command `sightline investigate`."""
 
 from __future__ import annotations
 

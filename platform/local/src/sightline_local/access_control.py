@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING
 from urllib.parse import parse_qs, urlsplit
 
 from starlette.middleware.cors import CORSMiddleware
+from starlette.responses import Response
 
 from sightline_core.loopback import is_loopback
 
@@ -56,26 +57,30 @@ class Guard:
         headers = {name.decode("latin-1").lower(): value.decode("latin-1") for name, value in scope["headers"]}
         refusal = self._find_refusal(scope, headers)
         if refusal is not None:
-            await _refuse(send, *refusal)
+            await Response(json.dumps({"errors": [refusal]}), 403, media_type="application/json")(scope, receive, send)
             return
         given = parse_qs(scope["query_string"].decode("latin-1")).get("key", [""])[0]
         if self._rules.key and scope["path"] == "/" and given:
-            await _set_key_cookie(send, given)
+            # The redirect keeps the key out of the browser's history.
+            cookie = f"{COOKIE}={given}; HttpOnly; SameSite=Strict; Path=/"
+            redirect = Response(status_code=303, headers={"location": "/"})
+            redirect.raw_headers.append((b"set-cookie", cookie.encode("latin-1", "replace")))
+            await redirect(scope, receive, send)
             return
         await self._app(scope, receive, send)
 
-    def _find_refusal(self, scope: Scope, headers: dict[str, str]) -> tuple[int, str] | None:
+    def _find_refusal(self, scope: Scope, headers: dict[str, str]) -> str | None:
         host = headers.get("host", "")
         if not self._is_known_host(host):
             # DNS rebinding: the name of another site that resolves to this machine.
-            return 403, f"Forbidden: unknown host name {host[:200] or '(empty)'}; add it with --allow-host"
+            return f"Forbidden: unknown host name {host[:200] or '(empty)'}; add it with --allow-host"
         origin = headers.get("origin")
         if origin is not None and origin not in self._rules.origins and not _is_same_origin(origin, host):
-            return 403, f"Forbidden: cross-origin request from {origin[:200]}"
+            return f"Forbidden: cross-origin request from {origin[:200]}"
         if self._rules.key is None or scope["path"] in OPEN_PATHS:
             return None
         if not hmac.compare_digest(_read_key(scope, headers).encode(), self._rules.key.encode()):
-            return 403, "Forbidden: missing or invalid API key (header DD-API-KEY, or /?key=… in a browser)"
+            return "Forbidden: missing or invalid API key (header DD-API-KEY, or /?key=… in a browser)"
         return None
 
     def _is_known_host(self, host: str) -> bool:
@@ -106,18 +111,3 @@ def _read_key(scope: Scope, headers: dict[str, str]) -> str:
     except CookieError:
         return ""
     return str(cookie.value) if cookie else ""
-
-
-async def _refuse(send: Send, status: int, error: str) -> None:
-    body = json.dumps({"errors": [error]}).encode()
-    headers = [(b"content-type", b"application/json"), (b"content-length", str(len(body)).encode())]
-    await send({"type": "http.response.start", "status": status, "headers": headers})
-    await send({"type": "http.response.body", "body": body})
-
-
-async def _set_key_cookie(send: Send, key: str) -> None:
-    """Store the key in a cookie and redirect, so that it does not stay in the browser's history."""
-    cookie = f"{COOKIE}={key}; HttpOnly; SameSite=Strict; Path=/"
-    headers = [(b"location", b"/"), (b"set-cookie", cookie.encode("latin-1", "replace")), (b"content-length", b"0")]
-    await send({"type": "http.response.start", "status": 303, "headers": headers})
-    await send({"type": "http.response.body", "body": b""})

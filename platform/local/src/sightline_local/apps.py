@@ -21,9 +21,8 @@ from sightline_local.api import (
     events,
     gates,
     gates_evaluation,
-    key_validation,
+    metric_configurations,
     metric_names,
-    metrics,
     monitors,
     notification_rules,
     powerpacks,
@@ -58,7 +57,9 @@ def create_api_app(backend: Backend, rules: Rules) -> ASGIApp:
     app = _app(
         [
             _health(backend),
-            *key_validation.routes(),
+            # `Guard` has already checked the key.
+            Route("/api/v1/validate", lambda _: answer({"valid": True})),
+            Route("/api/v2/validate_keys", lambda _: answer({"status": "ok"})),
             *corrections.routes(backend),
             *slos.routes(backend),
             *monitors.routes(backend),
@@ -75,7 +76,7 @@ def create_api_app(backend: Backend, rules: Rules) -> ASGIApp:
             *searches.routes(backend),
             *slo_status.routes(backend),
             *queries.routes(backend),
-            *metrics.routes(backend),
+            *metric_configurations.routes(backend),
             *services.routes(backend),
             *metric_names.routes(backend),
             *backend.intake.datadog_routes(),

@@ -37,7 +37,7 @@ class Series:
 
 
 class GaugeSeries(NamedTuple):
-    """One of `usage.GAUGES` for an instance; NaN without data."""
+    """One of `resource_usage.GAUGES` for an instance; NaN without data."""
 
     service: str
     instance: str

@@ -1,22 +1,27 @@
-"""Answers a question from the tables of `tables.py`."""
+"""Answers a question from `database.TABLES`."""
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
+from contextlib import ExitStack, contextmanager
 from dataclasses import replace
 from typing import Any
 
 from sightline_investigation.model import Cause, Change, Event, Gap, Impact, Question, Report, Requests, Window
+from sightline_investigation.onset import find_split
 from sightline_investigation.ranking import find_paths, list_roots, rank
 from sightline_investigation.spans.charts import chart_finding, chart_requests
-from sightline_investigation.spans.comparison import Comparison, compare
+from sightline_investigation.spans.comparison import Comparison, compare_periods
+from sightline_investigation.spans.database import MS, Database, open_scratch
 from sightline_investigation.spans.examples import find_log, find_request, find_span, find_tags
 from sightline_investigation.spans.findings import score_rates, score_shares
+from sightline_investigation.spans.periods import Periods, choose_env, propose_periods
 from sightline_investigation.spans.precedence import Evidence, normalize_route
 
 MIN_REQUESTS = 10
 """With fewer in the window or the baseline, "nothing changed" would be a guess."""
 _MAX_IMPACTS = 3
+_MEMORY = "400MB"
 _OTHER_SYMPTOM = {"errors": {"self_time", "latency", "network"}, "latency": {"errors", "logs"}, "": set()}
 
 
@@ -28,6 +33,39 @@ def investigate(connection: Any, question: Question) -> Report:
     """
     with compare(connection, question) as comparison:
         return write_report(comparison, question, select_changes(comparison, question))
+
+
+@contextmanager
+def compare(connection: Any, question: Question, *, live: bool = False) -> Iterator[Comparison]:
+    """Compare the telemetry in `database.TABLES`. The connection is only scanned, so it needs little memory.
+
+    Unless the data is `live`, it may begin or end inside the window, which is no change of traffic.
+
+    Raises:
+        SightlineError: the environment or a service is unknown.
+    """
+    source = Database(connection)
+    end = _find_end(source) if question.end is None else question.end
+    env, gaps = choose_env(source, question, end)
+    with ExitStack() as stack:
+
+        def run(periods: Periods) -> Comparison:
+            stack.close()
+            window = periods.window
+            bound = source.bind(env=env, since=periods.since * MS, start=window.start * MS, end=window.end * MS)
+            sample = Database(stack.enter_context(open_scratch(_MEMORY)), bound.parameters)
+            return compare_periods(bound, sample, question, periods, list(gaps), live=live)
+
+        # A step without a cause, such as the end of a warm-up, must not hide another change.
+        for periods in propose_periods(source.bind(env=env), question, max(end, (question.start or 0) + 1)):
+            if (comparison := run(periods)).has_cause:
+                break
+        guessed = comparison.periods
+        if question.start is None and (onset := _correct_onset(comparison)):
+            comparison = run(Periods(guessed.since, Window(onset, guessed.window.end), onset))
+            if not comparison.has_cause:
+                comparison = run(guessed)
+        yield comparison
 
 
 def select_changes(comparison: Comparison, question: Question) -> list[Change]:
@@ -171,3 +209,27 @@ def _list_doubts(impact: Sequence[Impact]) -> Iterator[Gap]:
             yield Gap("cause", f"{service} is slower, and no single service explains it")
         elif not 1 / 3 < after.per_second / before.per_second < 3:
             yield Gap("cause", f"the traffic of {service} changed, or its spans are incomplete")
+
+
+def _correct_onset(comparison: Comparison) -> int | None:
+    """Return the onset of the strongest change, if the totals of the services gave none or another one."""
+    chart = next(chart_finding(comparison, comparison.evidence[0].finding), None) if comparison.has_cause else None
+    if chart is None:
+        return None
+    highest = max(filter(None, chart.values), default=1)
+    change = comparison.evidence[0].change
+    scale = (2 if change.after > (change.before or 0) else -2) / highest
+    split = find_split([[None if value is None else value * scale for value in chart.values]], rises_only=True)
+    if split is None:
+        return None
+    onset, known = chart.start + split[0] * chart.step, comparison.periods.onset
+    return onset if known is None or abs(onset - known) > 2 * chart.step else None
+
+
+def _find_end(source: Database) -> int:
+    ((end,),) = source.rows(
+        "SELECT coalesce((SELECT max(start_ns) FROM input_spans WHERE NOT reference), "
+        "(SELECT max(at_ns) FROM input_logs WHERE NOT reference), "
+        "(SELECT max(at_ns) FROM input_usage WHERE NOT reference), 0)"
+    )
+    return int(end) // MS + 1

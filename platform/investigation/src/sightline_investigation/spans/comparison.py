@@ -3,34 +3,29 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass
-from typing import Any
 
-from sightline_investigation.model import Change, Event, Gap, Question, Window
-from sightline_investigation.onset import find_split
+from sightline_investigation.model import Change, Event, Gap, Question
 from sightline_investigation.ranking import MIN_SCORE
 from sightline_investigation.resource_usage import compare_usage
 from sightline_investigation.spans import services
-from sightline_investigation.spans.charts import chart_finding
-from sightline_investigation.spans.database import MS, Database, open_scratch
+from sightline_investigation.spans.database import MS, Database
 from sightline_investigation.spans.durations import compare_durations
 from sightline_investigation.spans.errors import compare_errors, find_origins
 from sightline_investigation.spans.findings import MAX_SCORE, Finding
 from sightline_investigation.spans.logs import compare_untraced_logs, load_logs
-from sightline_investigation.spans.periods import Periods, choose_env, propose_periods
+from sightline_investigation.spans.periods import Periods
 from sightline_investigation.spans.precedence import Evidence, weigh
 from sightline_investigation.spans.sample import Totals, list_calls, load_sample
 from sightline_investigation.spans.steps import compare_steps
 
 COMMON_SLOWDOWN = 2
 _MIN_COVERAGE_S = 5
-_MEMORY = "400MB"
 
 
 @dataclass(frozen=True, slots=True)
 class Comparison:
-    """All changes of an environment. Its databases are open inside `compare`."""
+    """All changes of an environment. Its databases are open inside `analysis.compare`."""
 
     source: Database
     sample: Database
@@ -50,66 +45,10 @@ class Comparison:
         return _names_cause([evidence.finding for evidence in self.evidence])
 
 
-@contextmanager
-def compare(connection: Any, question: Question, *, live: bool = False) -> Iterator[Comparison]:
-    """Compare the telemetry in the tables of `tables.py`. The connection is only scanned, so it needs little memory.
-
-    Unless the data is `live`, it may begin or end inside the window, which is no change of traffic.
-
-    Raises:
-        SightlineError: the environment or a service is unknown.
-    """
-    source = Database(connection)
-    end = _find_end(source) if question.end is None else question.end
-    env, gaps = choose_env(source, question, end)
-    with ExitStack() as stack:
-
-        def run(periods: Periods) -> Comparison:
-            stack.close()
-            window = periods.window
-            bound = source.bind(env=env, since=periods.since * MS, start=window.start * MS, end=window.end * MS)
-            sample = Database(stack.enter_context(open_scratch(_MEMORY)), bound.parameters)
-            return _compare(bound, sample, question, periods, list(gaps), live=live)
-
-        # A step without a cause, such as the end of a warm-up, must not hide another change.
-        for periods in propose_periods(source.bind(env=env), question, max(end, (question.start or 0) + 1)):
-            if (comparison := run(periods)).has_cause:
-                break
-        guessed = comparison.periods
-        if question.start is None and (onset := _correct_onset(comparison)):
-            comparison = run(Periods(guessed.since, Window(onset, guessed.window.end), onset))
-            if not comparison.has_cause:
-                comparison = run(guessed)
-        yield comparison
-
-
-def _correct_onset(comparison: Comparison) -> int | None:
-    """Return the onset of the strongest change, if the totals of the services gave none or another one."""
-    chart = next(chart_finding(comparison, comparison.evidence[0].finding), None) if comparison.has_cause else None
-    if chart is None:
-        return None
-    highest = max(filter(None, chart.values), default=1)
-    change = comparison.evidence[0].change
-    scale = (2 if change.after > (change.before or 0) else -2) / highest
-    split = find_split([[None if value is None else value * scale for value in chart.values]], rises_only=True)
-    if split is None:
-        return None
-    onset, known = chart.start + split[0] * chart.step, comparison.periods.onset
-    return onset if known is None or abs(onset - known) > 2 * chart.step else None
-
-
-def _find_end(source: Database) -> int:
-    ((end,),) = source.rows(
-        "SELECT coalesce((SELECT max(start_ns) FROM input_spans WHERE NOT reference), "
-        "(SELECT max(at_ns) FROM input_logs WHERE NOT reference), "
-        "(SELECT max(at_ns) FROM input_usage WHERE NOT reference), 0)"
-    )
-    return int(end) // MS + 1
-
-
-def _compare(
+def compare_periods(
     source: Database, sample: Database, question: Question, periods: Periods, gaps: list[Gap], *, live: bool
 ) -> Comparison:
+    """Fill the empty database `sample` from `source`, and compare the periods. `gaps` is extended."""
     window, env = periods.window, source.parameters["env"]
     totals, logged, usages = load_sample(source, sample), load_logs(source, sample), services.read_usage(source)
     traced = services.measure_coverage(source, "input_spans", "start_ns")

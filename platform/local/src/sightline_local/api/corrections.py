@@ -11,8 +11,8 @@ from starlette.routing import Route
 
 from sightline_local.api import fields, users
 from sightline_local.api.json_api import attributes, offset_page
-from sightline_local.api.responses import Refusal, answer, integer, json_body, load_object
-from sightline_local.corrections import CORRECTIONS_BY_SLO
+from sightline_local.api.responses import Handlers, Refusal, answer, integer, json_body
+from sightline_local.corrections import CORRECTIONS_BY_SLO, KIND
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -21,8 +21,8 @@ if TYPE_CHECKING:
 
     from sightline_local.backend import Backend
 
-KIND = "slo_correction"
 CATEGORIES = frozenset({"Scheduled Maintenance", "Outside Business Hours", "Deployment", "Other"})
+_KEYS = ("start", "end", "description", "category", "timezone", "rrule", "duration", "slo_query")
 
 
 def routes(backend: Backend) -> list[Route]:
@@ -38,12 +38,8 @@ def routes(backend: Backend) -> list[Route]:
     ]
 
 
-class Corrections:
+class Corrections(Handlers):
     """The handlers."""
-
-    def __init__(self, backend: Backend) -> None:
-        self._backend = backend
-        self._objects = backend.objects
 
     async def create(self, request: Request) -> Response:
         """Create for one SLO or for those that a query finds; the answer does not know its clocks yet."""
@@ -115,12 +111,9 @@ class Corrections:
 
     async def _load(self, request: Request) -> dict[str, Any]:
         correction_id = request.path_params["id"]
-        return await load_object(
-            self._objects, KIND, correction_id, Refusal(404, f"slo correction public id {correction_id} not found")
+        return await self._require(
+            KIND, correction_id, Refusal(404, f"slo correction public id {correction_id} not found")
         )
-
-
-_KEYS = ("start", "end", "description", "category", "timezone", "rrule", "duration", "slo_query")
 
 
 def _checked(given: Mapping[str, Any]) -> dict[str, Any]:

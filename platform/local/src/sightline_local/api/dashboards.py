@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import datetime as dt
 import secrets
-import string
 from typing import TYPE_CHECKING, Any
 
 from starlette.concurrency import run_in_threadpool
@@ -13,8 +12,10 @@ from starlette.routing import Route
 
 from sightline_datadog.documents import Kind
 from sightline_local.api import fields
-from sightline_local.api.document_checks import refuse_invalid
-from sightline_local.api.responses import Refusal, answer, integer, json_body, load_object
+from sightline_local.api.fields import refuse_invalid
+from sightline_local.api.responses import Handlers, Refusal, answer, integer, json_body
+from sightline_local.api.synthetics_body import short_id
+from sightline_local.api.users import HANDLE
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -25,7 +26,6 @@ if TYPE_CHECKING:
 
 KIND = "dashboard"
 DELETED = "dashboard_deleted"
-HANDLE = "local@sightline"
 _SUMMARY = (
     "id",
     "title",
@@ -57,18 +57,13 @@ def routes(backend: Backend) -> list[Route]:
     ]
 
 
-class Dashboards:
+class Dashboards(Handlers):
     """The handlers."""
-
-    def __init__(self, backend: Backend) -> None:
-        self._backend = backend
-        self._objects = backend.objects
 
     async def create(self, request: Request) -> Response:
         """Create, with the vendor's defaults; each widget gets an id."""
         body = self._checked(await json_body(request))
-        letters = string.ascii_lowercase + string.digits
-        new_id = "-".join("".join(secrets.choice(letters) for _ in range(3)) for _ in range(3))
+        new_id = short_id()
         now = self._iso()
         made = {
             **body,
@@ -145,9 +140,7 @@ class Dashboards:
 
     async def _load(self, request: Request) -> dict[str, Any]:
         dashboard_id = request.path_params["id"]
-        return await load_object(
-            self._objects, KIND, dashboard_id, Refusal(404, f"Dashboard with ID {dashboard_id} not found")
-        )
+        return await self._require(KIND, dashboard_id, Refusal(404, f"Dashboard with ID {dashboard_id} not found"))
 
     def _iso(self) -> str:
         return dt.datetime.fromtimestamp(self._backend.now_s(), dt.UTC).isoformat()

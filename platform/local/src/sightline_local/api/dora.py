@@ -6,6 +6,7 @@ import datetime as dt
 import secrets
 import uuid
 from dataclasses import replace
+from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from starlette.concurrency import run_in_threadpool
@@ -14,7 +15,8 @@ from starlette.routing import Route
 
 from sightline_core.outputs.times import format_timestamp
 from sightline_local.api import fields
-from sightline_local.api.responses import Refusal, answer, json_body, load_object
+from sightline_local.api.json_api import build_error
+from sightline_local.api.responses import Handlers, answer, json_body
 from sightline_local.config.group_states import Event
 
 if TYPE_CHECKING:
@@ -28,6 +30,8 @@ DEPLOYMENT, FAILURE = "dora_deployment", "dora_failure"
 _NS = 10**9
 _MS = 10**6
 _MOST = 1000
+_PATCH = "dora_deployment_patch_request"
+_NOT_FINISHED = 'attribute "finished_at" is required'
 
 
 def routes(backend: Backend) -> list[Route]:
@@ -35,76 +39,56 @@ def routes(backend: Backend) -> list[Route]:
     family = Dora(backend)
     base = "/api/v2/dora"
     return [
-        Route(base + "/deployment", family.creator(DEPLOYMENT), methods=["POST"]),
-        Route(base + "/failure", family.creator(FAILURE), methods=["POST"]),
-        Route(base + "/incident", family.creator(FAILURE), methods=["POST"]),
-        Route(base + "/deployments", family.lister(DEPLOYMENT), methods=["POST"]),
-        Route(base + "/failures", family.lister(FAILURE), methods=["POST"]),
-        Route(base + "/deployments/{id}", family.getter(DEPLOYMENT), methods=["GET"]),
-        Route(base + "/failures/{id}", family.getter(FAILURE), methods=["GET"]),
+        Route(base + "/deployment", partial(family.create, DEPLOYMENT), methods=["POST"]),
+        Route(base + "/failure", partial(family.create, FAILURE), methods=["POST"]),
+        Route(base + "/incident", partial(family.create, FAILURE), methods=["POST"]),
+        Route(base + "/deployments", partial(family.find, DEPLOYMENT), methods=["POST"]),
+        Route(base + "/failures", partial(family.find, FAILURE), methods=["POST"]),
+        Route(base + "/deployments/{id}", partial(family.get, DEPLOYMENT), methods=["GET"]),
+        Route(base + "/failures/{id}", partial(family.get, FAILURE), methods=["GET"]),
         Route(base + "/deployments/{id}", family.judge, methods=["PATCH"]),
-        Route(base + "/deployment/{id}", family.deleter(DEPLOYMENT), methods=["DELETE"]),
-        Route(base + "/failure/{id}", family.deleter(FAILURE), methods=["DELETE"]),
+        Route(base + "/deployment/{id}", partial(family.delete, DEPLOYMENT), methods=["DELETE"]),
+        Route(base + "/failure/{id}", partial(family.delete, FAILURE), methods=["DELETE"]),
     ]
 
 
-class Dora:
+class Dora(Handlers):
     """The handlers, made for each kind."""
 
-    def __init__(self, backend: Backend) -> None:
-        self._backend = backend
-        self._objects = backend.objects
-
-    def creator(self, kind: str) -> Any:
+    async def create(self, kind: str, request: Request) -> Response:
         """Return the handler that takes one."""
+        given = fields.mapping(fields.mapping(await json_body(request), "data"), "attributes")
+        checked = _checked(given, kind)
+        new_id = secrets.token_hex(8) if kind == DEPLOYMENT else str(uuid.uuid4())
+        own = fields.text(given, "id", required=False, longest=100) or new_id
+        made = {"id": own, "type": kind, "attributes": checked}
+        await run_in_threadpool(self._objects.put, kind, own, made)
+        await run_in_threadpool(self._backend.group_states.add_event, _event(made))
+        return answer({"data": {"id": own, "type": kind}})
 
-        async def create(request: Request) -> Response:
-            given = fields.mapping(fields.mapping(await json_body(request), "data"), "attributes")
-            checked = _checked(given, kind)
-            new_id = secrets.token_hex(8) if kind == DEPLOYMENT else str(uuid.uuid4())
-            own = fields.text(given, "id", required=False, longest=100) or new_id
-            made = {"id": own, "type": kind, "attributes": checked}
-            await run_in_threadpool(self._objects.put, kind, own, made)
-            await run_in_threadpool(self._backend.group_states.add_event, _event(made))
-            return answer({"data": {"id": own, "type": kind}})
-
-        return create
-
-    def lister(self, kind: str) -> Any:
+    async def find(self, kind: str, request: Request) -> Response:
         """Return the handler that lists those that started in a window, the newest first."""
         wanted = f"{kind}s_list_request"
+        data = fields.mapping(await json_body(request), "data")
+        if data.get("type") != wanted:
+            raise build_error(400, f'got type "{str(data.get("type") or "")[:50]}" expected one of "{wanted}"')
+        given = fields.mapping(data, "attributes")
+        start, end = (_bound(given, key) for key in ("from", "to"))
+        limit = 10 if given.get("limit") is None else fields.epoch(given["limit"], "limit")
+        everything = await run_in_threadpool(self._objects.all, kind)
+        met = [each for each in everything if start <= each["attributes"]["started_at"] < end]
+        met.sort(key=lambda each: each["attributes"]["started_at"], reverse=True)
+        return answer({"data": [_shown(each) for each in met[: min(limit, _MOST)]]})
 
-        async def find(request: Request) -> Response:
-            data = fields.mapping(await json_body(request), "data")
-            if data.get("type") != wanted:
-                raise _refusal(400, f'got type "{str(data.get("type") or "")[:50]}" expected one of "{wanted}"')
-            given = fields.mapping(data, "attributes")
-            start, end = (_bound(given, key) for key in ("from", "to"))
-            limit = 10 if given.get("limit") is None else fields.epoch(given["limit"], "limit")
-            everything = await run_in_threadpool(self._objects.all, kind)
-            met = [each for each in everything if start <= each["attributes"]["started_at"] < end]
-            met.sort(key=lambda each: each["attributes"]["started_at"], reverse=True)
-            return answer({"data": [_shown(each) for each in met[: min(limit, _MOST)]]})
-
-        return find
-
-    def getter(self, kind: str) -> Any:
+    async def get(self, kind: str, request: Request) -> Response:
         """Return the handler that shows one."""
+        return answer({"data": _shown(await self._load(request, kind))})
 
-        async def get(request: Request) -> Response:
-            return answer({"data": _shown(await self._load(request, kind))})
-
-        return get
-
-    def deleter(self, kind: str) -> Any:
+    async def delete(self, kind: str, request: Request) -> Response:
         """Return the handler that deletes one."""
-
-        async def delete(request: Request) -> Response:
-            found = await self._load(request, kind)
-            await run_in_threadpool(self._objects.delete, kind, found["id"])
-            return Response(status_code=202)
-
-        return delete
+        found = await self._load(request, kind)
+        await run_in_threadpool(self._objects.delete, kind, found["id"])
+        return Response(status_code=202)
 
     async def judge(self, request: Request) -> Response:
         """Mark a deployment as a failure or as stable again."""
@@ -117,22 +101,22 @@ class Dora:
         return Response(status_code=202)
 
     async def _load(self, request: Request, kind: str) -> dict[str, Any]:
-        return await load_object(
-            self._objects, kind, request.path_params["id"], _refusal(404, f"{kind.removeprefix('dora_')} not found")
+        return await self._require(
+            kind, request.path_params["id"], build_error(404, f"{kind.removeprefix('dora_')} not found")
         )
 
 
 def _checked(given: Mapping[str, Any], kind: str) -> dict[str, Any]:
     times = {key: _nanoseconds(given, key) for key in ("started_at", "finished_at")}
     if times["started_at"] is None or (kind == DEPLOYMENT and times["finished_at"] is None):
-        raise _refusal(400, 'attribute "started_at" is required' if times["started_at"] is None else _NOT_FINISHED)
+        raise build_error(400, 'attribute "started_at" is required' if times["started_at"] is None else _NOT_FINISHED)
     texts = {
         key: fields.text(given, key, longest=fields.MAX_NAME)
         for key in ("service", "env", "team", "version", "name", "severity")
         if given.get(key)
     }
     if kind == DEPLOYMENT and "service" not in texts:
-        raise _refusal(400, 'attribute "service" is required')
+        raise build_error(400, 'attribute "service" is required')
     services = {"services": fields.items(given, "services", str)} if given.get("services") else {}
     git = {"git": fields.mapping(given, "git")} if given.get("git") else {}
     return {**texts, **services, **git, **{key: value for key, value in times.items() if value is not None}}
@@ -142,10 +126,10 @@ def _judgement(body: Mapping[str, Any]) -> dict[str, Any]:
     """Read whether a deployment failed, and what mended it."""
     data = fields.mapping(body, "data")
     if data.get("type") != _PATCH:
-        raise _refusal(400, f'got type "{str(data.get("type") or "")[:50]}" expected one of "{_PATCH}"')
+        raise build_error(400, f'got type "{str(data.get("type") or "")[:50]}" expected one of "{_PATCH}"')
     given = fields.mapping(data, "attributes")
     if not isinstance(given.get("change_failure"), bool):
-        raise _refusal(400, 'attribute "change_failure" is required')
+        raise build_error(400, 'attribute "change_failure" is required')
     remediation = fields.mapping(given, "remediation")
     if remediation:
         fields.one_of(remediation, "type", ("rollback", "rollforward"))
@@ -154,16 +138,12 @@ def _judgement(body: Mapping[str, Any]) -> dict[str, Any]:
     return {"change_failure": given["change_failure"]}
 
 
-_PATCH = "dora_deployment_patch_request"
-_NOT_FINISHED = 'attribute "finished_at" is required'
-
-
 def _nanoseconds(given: Mapping[str, Any], key: str) -> int | None:
     value = given.get(key)
     if value is None:
         return None
     if isinstance(value, bool) or not isinstance(value, int) or not 0 < value < fields.LAST_EPOCH * _NS:
-        raise _refusal(400, f'attribute "{key}" must be a time in nanoseconds')
+        raise build_error(400, f'attribute "{key}" must be a time in nanoseconds')
     return value
 
 
@@ -174,7 +154,7 @@ def _bound(given: Mapping[str, Any], key: str) -> int:
         found = dt.datetime.fromisoformat(str(fields.text(given, key)))
         return int((found if found.tzinfo else found.replace(tzinfo=dt.UTC)).timestamp()) * _NS
     except (ValueError, OverflowError):
-        raise _refusal(400, f'attribute "{key}" must be a date and time') from None
+        raise build_error(400, f'attribute "{key}" must be a date and time') from None
 
 
 def _shown(made: Mapping[str, Any]) -> dict[str, Any]:
@@ -205,8 +185,3 @@ def _event(made: Mapping[str, Any]) -> Event:
     tags = tuple(f"{key}:{said[key]}" for key in ("service", "env", "team", "version") if key in said)
     text = str(fields.mapping(said, "git").get("commit_sha") or said.get("name") or "")
     return Event(said["started_at"] // _MS, title, text, kind, tags=tags)
-
-
-def _refusal(status: int, detail: str) -> Refusal:
-    title = {400: "Bad Request", 404: "Not Found"}[status]
-    return Refusal(status, body={"errors": [{"status": str(status), "title": title, "detail": detail}]})

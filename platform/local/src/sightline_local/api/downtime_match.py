@@ -11,7 +11,7 @@ if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
     from sightline_local.api.downtime_schedules import Stretch
-    from sightline_local.backend import Backend
+    from sightline_local.config.objects import Objects
 
 KIND = "downtime"
 _SOON_S = 86_400
@@ -30,9 +30,9 @@ def list_required_keys(body: Mapping[str, Any]) -> list[int | str]:
     return [tag for tag in body["monitor_tags"] if tag != "*"] if body["monitor_id"] is None else [body["monitor_id"]]
 
 
-def _find_downtimes(backend: Backend, monitor: Mapping[str, Any]) -> list[dict[str, Any]]:
+def _find_downtimes(objects: Objects, monitor: Mapping[str, Any]) -> list[dict[str, Any]]:
     """Return the downtimes for a monitor that are not cancelled."""
-    candidates = backend.objects.derive(KIND, _index_downtimes).find_candidates([monitor["id"], *monitor["tags"]])
+    candidates = objects.derive(KIND, _index_downtimes).find_candidates([monitor["id"], *monitor["tags"]])
     return [body for body in candidates if meets(body, monitor)]
 
 
@@ -40,7 +40,7 @@ def _index_downtimes(downtimes: Sequence[dict[str, Any]]) -> SelectorIndex[dict[
     return SelectorIndex((body for body in downtimes if body["canceled"] is None), list_required_keys)
 
 
-def matching(backend: Backend, monitor: Mapping[str, Any]) -> list[dict[str, Any]]:
+def matching(objects: Objects, monitor: Mapping[str, Any], now: int) -> list[dict[str, Any]]:
     """Return the downtimes that mute a monitor now, in the form of a monitor's `matching_downtimes`."""
     return [
         {
@@ -52,18 +52,17 @@ def matching(backend: Backend, monitor: Mapping[str, Any]) -> list[dict[str, Any
             "scope": each["scope"],
             "groups": ["total"],
         }
-        for each, (start, end) in muting(backend, monitor)
+        for each, (start, end) in muting(objects, monitor, now)
     ]
 
 
-def silenced(backend: Backend, monitor: Mapping[str, Any]) -> dict[str, int | None]:
+def silenced(objects: Objects, monitor: Mapping[str, Any], now: int) -> dict[str, int | None]:
     """Return what a monitor's `silenced` tells: by scope until when it is muted.
 
     Recorded, too, is one that names it and begins in three hours, and not one that begins in 24 years.
     """
-    now = backend.now_s()
     found: dict[str, int | None] = {}
-    for downtime in _find_downtimes(backend, monitor):
+    for downtime in _find_downtimes(objects, monitor):
         when = stretch(downtime, now)
         soon = now + (0 if downtime["monitor_id"] is None else _SOON_S)
         if when is not None and (when[1] is None or now < when[1]) and when[0] <= soon:
@@ -71,8 +70,7 @@ def silenced(backend: Backend, monitor: Mapping[str, Any]) -> dict[str, int | No
     return found
 
 
-def muting(backend: Backend, monitor: Mapping[str, Any]) -> list[tuple[dict[str, Any], Stretch]]:
+def muting(objects: Objects, monitor: Mapping[str, Any], now: int) -> list[tuple[dict[str, Any], Stretch]]:
     """Return the downtimes that mute a monitor now, and from when to when."""
-    now = backend.now_s()
-    met = _find_downtimes(backend, monitor)
+    met = _find_downtimes(objects, monitor)
     return [(each, found) for each in met if (found := present(each, now)) is not None]

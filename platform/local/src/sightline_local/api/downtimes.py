@@ -12,7 +12,7 @@ from starlette.routing import Route
 from sightline_local.api import fields, users
 from sightline_local.api.downtime_match import KIND
 from sightline_local.api.downtime_schedules import active, stretch
-from sightline_local.api.responses import Refusal, answer, json_body, load_object
+from sightline_local.api.responses import Handlers, Refusal, answer, invalid_parameter, json_body
 from sightline_local.config.objects import Index
 
 if TYPE_CHECKING:
@@ -44,12 +44,8 @@ def routes(backend: Backend) -> list[Route]:
     ]
 
 
-class Downtimes:
+class Downtimes(Handlers):
     """The handlers."""
-
-    def __init__(self, backend: Backend) -> None:
-        self._backend = backend
-        self._objects = backend.objects
 
     async def create(self, request: Request) -> Response:
         """Schedule one."""
@@ -120,7 +116,7 @@ class Downtimes:
             self._objects.put(KIND, str(found["id"]), {**found, "canceled": now, "updater_id": users.NUMBER})
 
     async def _load(self, request: Request, otherwise: str) -> dict[str, Any]:
-        return await load_object(self._objects, KIND, request.path_params["id"], Refusal(404, otherwise))
+        return await self._require(KIND, request.path_params["id"], Refusal(404, otherwise))
 
 
 def new(number: int, checked: Mapping[str, Any], now: int) -> dict[str, Any]:
@@ -204,7 +200,7 @@ def _recurrence(body: Mapping[str, Any]) -> dict[str, Any] | None:
         fields.epoch(given["until_date"], "recurrence.until_date")
     for key in ("period", "until_occurrences"):
         if given.get(key) is not None and (fields.number(given[key], f"recurrence.{key}") < 1):
-            raise Refusal(400, f"The value provided for parameter 'recurrence.{key}' is invalid: expected at least 1")
+            raise invalid_parameter(f"recurrence.{key}", "expected at least 1")
     if given["type"] == "rrule":
         return {**given, "rrule": fields.text(given, "rrule")}
     return {"until_occurrences": None, "until_date": None, "week_days": None, **given}

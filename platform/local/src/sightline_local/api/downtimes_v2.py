@@ -16,12 +16,12 @@ from sightline_datadog.documents import Kind
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.evaluate.recurrence import check
 from sightline_local.api import fields, users
-from sightline_local.api.document_checks import refuse_invalid
 from sightline_local.api.downtime_match import KIND, muting
 from sightline_local.api.downtime_schedules import DURATION, active, begin, rules_of, stretch
 from sightline_local.api.downtimes import END_STATES, END_TYPES, FIRST_ID, new, status
+from sightline_local.api.fields import refuse_invalid
 from sightline_local.api.json_api import attributes, iso
-from sightline_local.api.responses import Refusal, answer, integer, json_body, load_object
+from sightline_local.api.responses import Handlers, Refusal, answer, integer, invalid_parameter, json_body
 from sightline_local.config.objects import Index
 
 if TYPE_CHECKING:
@@ -58,12 +58,8 @@ def routes(backend: Backend) -> list[Route]:
     ]
 
 
-class DowntimesV2:
+class DowntimesV2(Handlers):
     """The handlers."""
-
-    def __init__(self, backend: Backend) -> None:
-        self._backend = backend
-        self._objects = backend.objects
 
     async def create(self, request: Request) -> Response:
         """Schedule one."""
@@ -120,7 +116,7 @@ class DowntimesV2:
     async def matches(self, request: Request) -> Response:
         """Return what mutes a monitor now."""
         text = request.path_params["id"]
-        monitor = await load_object(self._objects, "monitor", text, Refusal(404, f"Monitor with id {text} not found"))
+        monitor = await self._require("monitor", text, Refusal(404, f"Monitor with id {text} not found"))
         data = [
             {
                 "type": "downtime_match",
@@ -132,7 +128,7 @@ class DowntimesV2:
                     "end": None if end is None else iso(end),
                 },
             }
-            for each, (start, end) in await run_in_threadpool(muting, self._backend, monitor)
+            for each, (start, end) in await run_in_threadpool(muting, self._objects, monitor, self._backend.now_s())
         ]
         return answer({"data": data, "meta": {"page": {"total_filtered_count": len(data)}}})
 
@@ -256,7 +252,7 @@ def _recurrence(given: Mapping[str, Any], timezone: str, now: int) -> dict[str, 
         made = {"start": start.isoformat(timespec="seconds"), "rrule": rule, "duration": duration}
         check(rule, fields.epoch(begin(made, timezone), "start"), timezone)
     except (NotEvaluatedError, ValueError, OSError, OverflowError, zoneinfo.ZoneInfoNotFoundError) as error:
-        raise Refusal(400, f"The value provided for parameter 'recurrences' is invalid: {str(error)[:200]}") from None
+        raise invalid_parameter("recurrences", f"{str(error)[:200]}") from None
     return made
 
 

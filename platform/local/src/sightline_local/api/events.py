@@ -9,7 +9,7 @@ from starlette.concurrency import run_in_threadpool
 from starlette.routing import Route
 
 from sightline_local.api.fields import LAST_EPOCH
-from sightline_local.api.responses import Refusal, answer, integer, names
+from sightline_local.api.responses import Refusal, answer, integer, invalid_parameter, names
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -34,7 +34,7 @@ def routes(backend: Backend) -> list[Route]:
         """Return a page of the events of a window, the newest first."""
         start, end = (_second(request, key) for key in ("start", "end"))
         if start >= end:
-            raise Refusal(400, "The value provided for parameter 'start' is invalid: it is not before 'end'")
+            raise invalid_parameter("start", "it is not before 'end'")
         page = integer(request, "page", 0, highest=_MOST_PAGES)
         found = await run_in_threadpool(list_events, backend, (start, end))
         tags, sources = names(request, "tags"), names(request, "sources")
@@ -52,7 +52,7 @@ def routes(backend: Backend) -> list[Route]:
         """Return one by its id."""
         text = request.path_params["id"]
         if not (text.isascii() and text.isdigit() and len(text) <= 20):
-            raise Refusal(400, "The value provided for parameter 'event_id' is invalid")
+            raise invalid_parameter("event_id")
         found = await run_in_threadpool(_event, backend, text)
         if found is None:
             raise Refusal(404, f"No event matches that event_id: {text}")

@@ -1,4 +1,4 @@
-"""Checks of bodies that the families share; each message names the field as the vendor does."""
+"""Validates request bodies and their fields, with Datadog's error messages."""
 
 from __future__ import annotations
 
@@ -6,7 +6,9 @@ import math
 from collections.abc import Collection, Mapping
 from typing import Any
 
-from sightline_local.api.responses import Refusal
+from sightline_datadog.checks import check
+from sightline_datadog.documents import Document, Kind
+from sightline_local.api.responses import Refusal, invalid_parameter
 
 MAX_TAGS = 80
 MAX_ITEMS = 1000
@@ -14,6 +16,9 @@ MAX_TAG = 200
 MAX_NAME = 2000
 MAX_TEXT = 100_000
 LAST_EPOCH = 10**11
+
+_TAKEN = frozenset({"DDC006", "DDC014"})
+"""The vendor ignores unknown fields and rewrites tags. Both are mistakes in a file, so `check` refuses them."""
 
 
 def text(body: Mapping[str, Any], key: str, *, required: bool = True, longest: int = MAX_TEXT) -> str | None:
@@ -28,9 +33,9 @@ def text(body: Mapping[str, Any], key: str, *, required: bool = True, longest: i
     if value is None or value == "":
         raise Refusal(400, f"Required parameter '{key}' is missing")
     if not isinstance(value, str):
-        raise Refusal(400, f"The value provided for parameter '{key}' is invalid: expected a string")
+        raise invalid_parameter(key, "expected a string")
     if len(value) > longest:
-        raise Refusal(400, f"The value provided for parameter '{key}' is invalid: longer than {longest} characters")
+        raise invalid_parameter(key, f"longer than {longest} characters")
     return value
 
 
@@ -65,7 +70,7 @@ def epoch(value: Any, key: str) -> int:
     """
     found = number(value, key)
     if not 0 <= found < LAST_EPOCH:
-        raise Refusal(400, f"The value provided for parameter '{key}' is invalid: expected a whole number in range")
+        raise invalid_parameter(key, "expected a whole number in range")
     return int(found)
 
 
@@ -79,9 +84,9 @@ def tags(body: Mapping[str, Any]) -> list[str]:
     if value is None:
         return []
     if not isinstance(value, list) or not all(isinstance(each, str) for each in value):
-        raise Refusal(400, "The value provided for parameter 'tags' is invalid: expected a list of strings")
+        raise invalid_parameter("tags", "expected a list of strings")
     if len(value) > MAX_TAGS:
-        raise Refusal(400, f"The value provided for parameter 'tags' is invalid: more than {MAX_TAGS} tags")
+        raise invalid_parameter("tags", f"more than {MAX_TAGS} tags")
     return sorted({each.lower()[:MAX_TAG] for each in value})
 
 
@@ -95,7 +100,7 @@ def mapping(body: Mapping[str, Any], key: str) -> dict[str, Any]:
     if value is None:
         return {}
     if not isinstance(value, dict):
-        raise Refusal(400, f"The value provided for parameter '{key}' is invalid: expected an object")
+        raise invalid_parameter(key, "expected an object")
     return dict(value)
 
 
@@ -106,13 +111,13 @@ def number(value: Any, key: str) -> float:
         Refusal: it is none, or larger than one can be.
     """
     if isinstance(value, bool) or not isinstance(value, int | float):
-        raise Refusal(400, f"The value provided for parameter '{key}' is invalid: expected a number")
+        raise invalid_parameter(key, "expected a number")
     try:
         found = float(value)
     except OverflowError:
         found = math.inf
     if not math.isfinite(found):
-        raise Refusal(400, f"The value provided for parameter '{key}' is invalid: too large a number")
+        raise invalid_parameter(key, "too large a number")
     return found
 
 
@@ -125,7 +130,7 @@ def items(body: Mapping[str, Any], key: str, kind: type) -> list[Any]:
     value = body.get(key)
     if not isinstance(value, list) or not all(isinstance(each, kind) for each in value) or len(value) > MAX_ITEMS:
         word = {int: "numbers", str: "strings", dict: "objects"}[kind]
-        raise Refusal(400, f"The value provided for parameter '{key}' is invalid: expected a list of {word}")
+        raise invalid_parameter(key, f"expected a list of {word}")
     return list(value)
 
 
@@ -137,5 +142,16 @@ def one_of(body: Mapping[str, Any], key: str, known: Collection[str]) -> str:
     """
     value = body.get(key)
     if not isinstance(value, str) or value not in known:
-        raise Refusal(400, f"The value provided for parameter '{key}' is invalid: {str(value)[:100]!r}")
+        raise invalid_parameter(key, f"{str(value)[:100]!r}")
     return value
+
+
+def refuse_invalid(kind: Kind, body: Mapping[str, Any]) -> None:
+    """Check a body by the rules for documents, after the checks whose errors are recorded.
+
+    Raises:
+        Refusal: a rule finds an error.
+    """
+    for each in check([Document(kind, "body", body)]):
+        if each.is_error and each.code not in _TAKEN:
+            raise Refusal(400, f"Invalid payload: {each.message.removeprefix(f'{kind} body: ')}")

@@ -11,8 +11,8 @@ from starlette.responses import Response
 from starlette.routing import Route
 
 from sightline_local.api import fields, users
-from sightline_local.api.json_api import attributes, iso
-from sightline_local.api.responses import Refusal, answer, integer, json_body, load_object
+from sightline_local.api.json_api import attributes, build_error, iso
+from sightline_local.api.responses import Handlers, answer, integer, json_body
 from sightline_local.config.objects import Index
 
 if TYPE_CHECKING:
@@ -53,12 +53,8 @@ def routes(backend: Backend) -> list[Route]:
     ]
 
 
-class Gates:
+class Gates(Handlers):
     """The handlers."""
-
-    def __init__(self, backend: Backend) -> None:
-        self._backend = backend
-        self._objects = backend.objects
 
     async def create(self, request: Request) -> Response:
         """Create; a service has one gate of an identifier in an environment."""
@@ -72,7 +68,7 @@ class Gates:
         }
         if await run_in_threadpool(self._objects.find, BY_IDENTITY, identify(checked)):
             detail = "Gate already exists with the given env, service and identifier"
-            raise Refusal(400, body=_errors(400, "Bad Request", detail))
+            raise build_error(400, detail)
         made = self._new(KIND, checked)
         await run_in_threadpool(self._objects.put, KIND, str(made["id"]), made)
         return answer({"data": made})
@@ -113,7 +109,7 @@ class Gates:
         kind = given.get("type")
         if kind not in RULE_TYPES:
             detail = f'attribute "type" must be one of "{" ".join(RULE_TYPES)}"'
-            raise Refusal(400, body=_errors(400, "Bad Request", detail))
+            raise build_error(400, detail)
         made = self._new(RULE, {**_rule(given, kind), "type": kind, "gate_id": gate["id"]})
         await run_in_threadpool(self._objects.put, RULE, str(made["id"]), made)
         return answer({"data": made})
@@ -155,37 +151,36 @@ class Gates:
         return made
 
     async def _found_rule(self, request: Request) -> dict[str, Any]:
-        _check_id(request.path_params["gate_id"], "gate_id")
+        check_id(request.path_params["gate_id"], "gate_id")
         rule = await self._load(request.path_params["id"], RULE)
         if rule["attributes"]["gate_id"] != request.path_params["gate_id"]:
-            raise Refusal(404, body=_errors(404, "Not Found", _MISSING[RULE]))
+            raise build_error(404, _MISSING[RULE])
         return rule
 
     async def _load(self, identity: str, kind: str, name: str = "id") -> dict[str, Any]:
-        _check_id(identity, name)
-        return await load_object(
-            self._objects, kind, identity, Refusal(404, body=_errors(404, "Not Found", _MISSING[kind]))
-        )
+        check_id(identity, name)
+        return await self._require(kind, identity, build_error(404, _MISSING[kind]))
 
 
-def _check_id(identity: str, name: str) -> None:
+def check_id(identity: str, name: str) -> None:
+    """Raise `Refusal` unless the attribute `name` is a UUID."""
     try:
         uuid.UUID(identity)
     except ValueError:
-        raise Refusal(400, body=_errors(400, "Bad Request", f'attribute "{name}" Invalid id')) from None
+        raise build_error(400, f'attribute "{name}" Invalid id') from None
 
 
 def _required(given: Mapping[str, Any], *keys: str) -> None:
     for key in keys:
         if given.get(key) in (None, ""):
-            raise Refusal(400, body=_errors(400, "Bad Request", f'attribute "{key}" is required'))
+            raise build_error(400, f'attribute "{key}" is required')
 
 
 def _rule(given: Mapping[str, Any], kind: str) -> dict[str, Any]:
     _required(given, "name")
     options = fields.mapping(given, "options")
     if kind == "monitor" and not options.keys() & {"query", "monitor_ids", "monitor_id"}:
-        raise Refusal(400, body=_errors(400, "Bad Request", "options: a monitor rule needs a query"))
+        raise build_error(400, "options: a monitor rule needs a query")
     if "query" in options:
         fields.text(options, "query")
     for key in ("duration", "warmup_seconds"):
@@ -201,9 +196,5 @@ def _rule(given: Mapping[str, Any], kind: str) -> dict[str, Any]:
 def _flag(given: Mapping[str, Any], key: str) -> bool:
     value = given.get(key, False)
     if not isinstance(value, bool):
-        raise Refusal(400, body=_errors(400, "Bad Request", f"{key}: expected true or false"))
+        raise build_error(400, f"{key}: expected true or false")
     return value
-
-
-def _errors(status: int, title: str, detail: str) -> dict[str, Any]:
-    return {"errors": [{"status": str(status), "title": title, "detail": detail}]}

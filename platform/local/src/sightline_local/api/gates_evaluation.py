@@ -15,8 +15,8 @@ from starlette.routing import Route
 
 from sightline_datadog.evaluate.states import State
 from sightline_local.api import fields, gates
-from sightline_local.api.json_api import attributes
-from sightline_local.api.responses import Refusal, answer, json_body, load_object
+from sightline_local.api.json_api import attributes, build_error
+from sightline_local.api.responses import Handlers, answer, json_body
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -28,7 +28,6 @@ if TYPE_CHECKING:
 
 KIND = "gate_evaluation"
 SHORTEST_S = 1
-_TITLES = {400: "Bad Request", 404: "Not Found"}
 
 
 def routes(backend: Backend) -> list[Route]:
@@ -41,24 +40,20 @@ def routes(backend: Backend) -> list[Route]:
     ]
 
 
-class Evaluations:
+class Evaluations(Handlers):
     """The handlers."""
-
-    def __init__(self, backend: Backend) -> None:
-        self._backend = backend
-        self._objects = backend.objects
 
     async def start(self, request: Request) -> Response:
         """Start one for the gate of a service in an environment."""
         given = attributes(await json_body(request))
         for key in ("service", "env"):
             if given.get(key) in (None, ""):
-                raise _refusal(400, f"required {key} field is missing")
+                raise build_error(400, f"required {key} field is missing")
         wanted = {key: fields.text(given, key, longest=fields.MAX_NAME) for key in ("service", "env")}
         wanted["identifier"] = fields.text(given, "identifier", required=False, longest=fields.MAX_NAME) or "default"
         found = await run_in_threadpool(self._objects.find, gates.BY_IDENTITY, gates.identify(wanted))
         if not found:
-            raise _refusal(
+            raise build_error(
                 404,
                 f"no gate found for service {wanted['service']}, env {wanted['env']},"
                 f" and identifier {wanted['identifier']}",
@@ -72,11 +67,8 @@ class Evaluations:
     async def result(self, request: Request) -> Response:
         """Return how far it is."""
         text = request.path_params["id"]
-        try:
-            uuid.UUID(text)
-        except ValueError:
-            raise _refusal(400, 'attribute "id" Invalid id') from None
-        found = await load_object(self._objects, KIND, text, _refusal(404, f"gate evaluation with id {text} not found"))
+        gates.check_id(text, "id")
+        found = await self._require(KIND, text, build_error(404, f"gate evaluation with id {text} not found"))
         body = await run_in_threadpool(self._judged, found)
         return answer({"data": {"id": text, "type": "deployment_gates_evaluation_result_response", "attributes": body}})
 
@@ -137,7 +129,3 @@ class Evaluations:
 
 def _says(monitor: Mapping[str, Any], word: str) -> bool:
     return word in monitor["name"].lower() or word in monitor["tags"] or word.removeprefix("tag:") in monitor["tags"]
-
-
-def _refusal(status: int, detail: str) -> Refusal:
-    return Refusal(status, body={"errors": [{"status": str(status), "title": _TITLES[status], "detail": detail}]})

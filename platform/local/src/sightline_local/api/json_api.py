@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
+from http import HTTPStatus
 from typing import TYPE_CHECKING, Any
 from urllib.parse import unquote
 
@@ -59,3 +60,9 @@ def offset_page(request: Request, offset: int, limit: int, total: int | None) ->
         "first": at(0),
     }
     return {"meta": {"pagination": pagination}, "links": links}
+
+
+def build_error(status: int, detail: str) -> Refusal:
+    """Return an error in the format of JSON:API."""
+    error = {"status": str(status), "title": HTTPStatus(status).phrase, "detail": detail}
+    return Refusal(status, body={"errors": [error]})

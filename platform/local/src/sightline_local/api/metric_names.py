@@ -10,7 +10,7 @@ from starlette.routing import Route
 from sightline_datadog.query import parse_metric_query, tree
 from sightline_local import metric_metadata, reads
 from sightline_local.api import fields
-from sightline_local.api.responses import Refusal, answer, integer, json_body
+from sightline_local.api.responses import Handlers, Refusal, answer, integer, invalid_parameter, json_body
 from sightline_local.store.metrics import floor_to_slice
 
 if TYPE_CHECKING:
@@ -34,11 +34,8 @@ def routes(backend: Backend) -> list[Route]:
     ]
 
 
-class MetricNames:
+class MetricNames(Handlers):
     """The handlers."""
-
-    def __init__(self, backend: Backend) -> None:
-        self._backend = backend
 
     async def list_active(self, request: Request) -> Response:
         """Return the metrics with data since `from` (Unix seconds; at any time), by `host` or `tag_filter`."""
@@ -67,7 +64,7 @@ class MetricNames:
             raise Refusal(400, f"Invalid payload: expected one of {', '.join(_EDITABLE)}")
         for key, value in changes.items():
             if not isinstance(value, str | None):
-                raise Refusal(400, f"The value provided for parameter '{key}' is invalid: expected a string")
+                raise invalid_parameter(key, "expected a string")
         return answer(await run_in_threadpool(self._update, request.path_params["name"], changes))
 
     def _update(self, name: str, changes: dict[str, Any]) -> dict[str, Any]:
@@ -91,5 +88,5 @@ def _read_filter(request: Request) -> tree.Filter:
     query, problems = parse_metric_query(f"sum:metric{{{text}}}")
     if problems or not isinstance(query, tree.MetricQuery):
         reason = problems[0].message if problems else "expected tags such as `env:prod AND service:web`"
-        raise Refusal(400, f"The value provided for parameter 'tag_filter' is invalid: {reason}")
+        raise invalid_parameter("tag_filter", f"{reason}")
     return query.where

@@ -9,8 +9,8 @@ from typing import Any
 from sightline_datadog.documents import Kind
 from sightline_datadog.query import parse_monitor_query, tree
 from sightline_local.api import fields
-from sightline_local.api.document_checks import refuse_invalid
-from sightline_local.api.responses import Refusal
+from sightline_local.api.fields import refuse_invalid
+from sightline_local.api.responses import Refusal, invalid_parameter
 
 TYPES = frozenset(
     {
@@ -30,6 +30,9 @@ _COMPARES = re.compile(r"[<>]=?|==?\s*[-\d.]+\s*$")
 _GROUPED = re.compile(r"\bby\s*\{|\.by\(")
 _MONTHLY = re.compile(r"\s*\w+\(current_1mo\)")
 """A window that the vendor makes a `query alert` of, whatever it was sent as."""
+_ASSET: dict[str, Any] = {"template_variables": {}, "options": {}, "resource_key": None, "resource_type": None}
+_TEXTS = frozenset({"comparison", "period", "timeAggregator", "critical_query", "critical_recovery_query"})
+"""The fields of thresholds that are not numbers."""
 
 
 def grouped(query: str) -> bool:
@@ -48,12 +51,12 @@ def checked(body: Mapping[str, Any]) -> dict[str, Any]:
         raise Refusal(400, "The parameter 'type' is required")
     query = fields.text(body, "query")
     if kind not in TYPES:
-        raise Refusal(400, f"The value provided for parameter 'type' is invalid: {kind}")
+        raise invalid_parameter("type", f"{kind}")
     if kind not in ("composite", "service check") and not _COMPARES.search(str(query)):
-        raise Refusal(400, "The value provided for parameter 'query' is invalid: invalid operator specified: ")
+        raise invalid_parameter("query", "invalid operator specified: ")
     _, problems = parse_monitor_query(str(kind), str(query))
     if problems:
-        raise Refusal(400, f"The value provided for parameter 'query' is invalid: {problems[0].message}")
+        raise invalid_parameter("query", f"{problems[0].message}")
     options = _options(fields.mapping(body, "options"), str(kind))
     if not options.get("thresholds", True):
         del options["thresholds"]
@@ -63,7 +66,7 @@ def checked(body: Mapping[str, Any]) -> dict[str, Any]:
     if priority == 0 and not isinstance(priority, bool):
         priority = None  # none at all, as the vendor reads it
     if priority is not None and (isinstance(priority, bool) or priority not in range(1, 6)):
-        raise Refusal(400, "The value provided for parameter 'priority' is invalid: expected 1 to 5")
+        raise invalid_parameter("priority", "expected 1 to 5")
     refuse_invalid(Kind.MONITOR, body)
     return {
         "type": _type(str(kind), str(query)),
@@ -111,15 +114,8 @@ def _assets(body: Mapping[str, Any]) -> list[dict[str, Any]]:
     if given is None:
         return []
     if not isinstance(given, list) or not all(isinstance(each, dict) for each in given):
-        raise Refusal(400, "The value provided for parameter 'assets' is invalid: expected a list of objects")
+        raise invalid_parameter("assets", "expected a list of objects")
     return [{**_ASSET, **each} for each in given]
-
-
-_ASSET: dict[str, Any] = {"template_variables": {}, "options": {}, "resource_key": None, "resource_type": None}
-
-
-_TEXTS = frozenset({"comparison", "period", "timeAggregator", "critical_query", "critical_recovery_query"})
-"""The fields of thresholds that are not numbers."""
 
 
 def _thresholds(options: Mapping[str, Any], kind: str, text: str) -> dict[str, Any]:
@@ -147,12 +143,10 @@ def check_slo_alert(query: tree.BurnRate | tree.ErrorBudget, slo: Mapping[str, A
         Refusal: there is no such SLO, it has no such timeframe, or the numbers are impossible.
     """
     if slo is None:
-        raise Refusal(400, f"The value provided for parameter 'query' is invalid: SLO {query.slo_id} not found")
+        raise invalid_parameter("query", f"SLO {query.slo_id} not found")
     targets = {threshold["timeframe"]: threshold["target"] for threshold in slo["thresholds"]}
     if query.over not in targets:
-        raise Refusal(
-            400, f"The value provided for parameter 'query' is invalid: the SLO has no timeframe {query.over}"
-        )
+        raise invalid_parameter("query", f"the SLO has no timeframe {query.over}")
     if isinstance(query, tree.BurnRate):
         highest = round(100 / (100 - targets[query.over]), 6)
         if not 0 < query.threshold <= highest:
@@ -162,4 +156,4 @@ def check_slo_alert(query: tree.BurnRate | tree.ErrorBudget, slo: Mapping[str, A
                 " (max threshold = 1/1-slo target)",
             )
         if not 3600 <= query.long_window_s <= 48 * 3600 or query.short_window_s >= query.long_window_s:
-            raise Refusal(400, "The value provided for parameter 'query' is invalid: invalid burn rate window")
+            raise invalid_parameter("query", "invalid burn rate window")

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from sightline_datadog.evaluate.interface import Group
-from sightline_datadog.evaluate.state_machine import worst_group, worst_state
+from sightline_datadog.evaluate.state_machine import worst_group
 from sightline_datadog.evaluate.states import GroupState, State
 from sightline_local.api.json_api import iso
 
@@ -26,11 +26,6 @@ def shown_groups(group_states: Mapping[Group, GroupState]) -> dict[str, Any]:
     """
     seen = {group: state for group, state in group_states.items() if state.reported is not None or not group}
     return {"groups": {",".join(group) or "*": _shown(",".join(group) or "*", each) for group, each in seen.items()}}
-
-
-def overall_state(group_states: Mapping[Group, GroupState]) -> str:
-    """Return the vendor's `overall_state`: that of the worst group."""
-    return SHOWN[worst_state(group_states)]
 
 
 def add_overall_state(body: dict[str, Any], groups: Mapping[Group, GroupState]) -> dict[str, Any]:

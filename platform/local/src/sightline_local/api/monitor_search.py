@@ -10,7 +10,7 @@ from starlette.concurrency import run_in_threadpool
 
 from sightline_local.api import users
 from sightline_local.api.monitor_groups import add_overall_state, shown_groups
-from sightline_local.api.responses import Refusal, answer, integer
+from sightline_local.api.responses import Handlers, Refusal, answer, integer
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Mapping, Sequence
@@ -20,7 +20,6 @@ if TYPE_CHECKING:
 
     from sightline_datadog.evaluate.interface import Group
     from sightline_datadog.evaluate.states import GroupState
-    from sightline_local.backend import Backend
     from sightline_local.config.objects import Body
 
     Results = tuple[Sequence[Body], dict[str, Any]]
@@ -29,11 +28,8 @@ _STATUSES = frozenset({"alert", "warn", "ok", "no data", "ignored", "skipped", "
 _HANDLE = re.compile(r"(?<![\w.])@([\w.-]+)")
 
 
-class MonitorSearch:
+class MonitorSearch(Handlers):
     """The handlers."""
-
-    def __init__(self, backend: Backend) -> None:
-        self._backend = backend
 
     async def search(self, request: Request) -> Response:
         """Return a page of the search's form; each word must stand in the name or be a tag."""

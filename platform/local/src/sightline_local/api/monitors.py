@@ -14,7 +14,15 @@ from sightline_local.api.json_api import iso
 from sightline_local.api.monitor_body import check_slo_alert, checked, grouped
 from sightline_local.api.monitor_groups import add_overall_state, shown_groups
 from sightline_local.api.monitor_references import find_unsupported, has_unknown_parts, references
-from sightline_local.api.responses import Refusal, answer, integer, json_body, load_object, names
+from sightline_local.api.responses import (
+    Handlers,
+    Refusal,
+    answer,
+    integer,
+    invalid_parameter,
+    json_body,
+    names,
+)
 from sightline_local.config.objects import Index
 
 if TYPE_CHECKING:
@@ -56,12 +64,8 @@ def routes(backend: Backend) -> list[Route]:
     ]
 
 
-class Monitors:
+class Monitors(Handlers):
     """The handlers."""
-
-    def __init__(self, backend: Backend) -> None:
-        self._backend = backend
-        self._objects = backend.objects
 
     async def create(self, request: Request) -> Response:
         """Create, with the vendor's defaults; an identical one is refused as the vendor does."""
@@ -93,11 +97,11 @@ class Monitors:
 
     async def get(self, request: Request) -> Response:
         """Return one, with what mutes it when that is asked."""
-        states = _states(request)
+        states, now = _states(request), self._backend.now_s()
         found = await self._load(request)
         groups = await run_in_threadpool(self._backend.group_states.groups, str(found["id"]))
         found = add_overall_state(found, groups) | _state(groups, states)
-        silenced = await run_in_threadpool(downtime_match.silenced, self._backend, found)
+        silenced = await run_in_threadpool(downtime_match.silenced, self._objects, found, now)
         if silenced:
             found["options"] = {
                 **found["options"],
@@ -107,13 +111,13 @@ class Monitors:
             {key: value for key, value in asset.items() if key != "monitor_id"} for asset in found["assets"]
         ]
         if request.query_params.get("with_downtimes") == "true":
-            found["matching_downtimes"] = await run_in_threadpool(downtime_match.matching, self._backend, found)
+            found["matching_downtimes"] = await run_in_threadpool(downtime_match.matching, self._objects, found, now)
         return answer(found)
 
     async def list(self, request: Request) -> Response:
         """Return those that match `name` (a part of it), `tags` and `monitor_tags` (all of them)."""
         size = integer(request, "page_size", 100, highest=1000) or 100
-        states = _states(request)
+        states, now = _states(request), self._backend.now_s()
         tags = frozenset(names(request, "tags") + names(request, "monitor_tags"))
         name = request.query_params.get("name", "").lower()
         kept = await run_in_threadpool(self._objects.derive, KIND, _filter, tags, name)
@@ -126,7 +130,9 @@ class Monitors:
             add_overall_state(each, own) | _state(own, states) | {"matching_downtimes": []} for each, own in groups
         ]
         if request.query_params.get("with_downtimes") == "true":
-            matches = await run_in_threadpool(lambda: [downtime_match.matching(self._backend, each) for each in kept])
+            matches = await run_in_threadpool(
+                lambda: [downtime_match.matching(self._objects, each, now) for each in kept]
+            )
             found = [each | {"matching_downtimes": own} for each, own in zip(found, matches, strict=True)]
         return answer(found)
 
@@ -175,8 +181,8 @@ class Monitors:
     async def _load(self, request: Request) -> dict[str, Any]:
         text = request.path_params["id"]
         if not _is_id(text):
-            raise Refusal(400, "The value provided for parameter 'monitor_id' is invalid")
-        return await load_object(self._objects, KIND, text, Refusal(404, "Monitor not found"))
+            raise invalid_parameter("monitor_id")
+        return await self._require(KIND, text, Refusal(404, "Monitor not found"))
 
     def _shown(self, body: dict[str, Any]) -> dict[str, Any]:
         return add_overall_state(body, self._backend.group_states.groups(str(body["id"])))
@@ -192,7 +198,7 @@ class Monitors:
             others = await run_in_threadpool(find_unsupported, self._objects, slo, METRIC_MONITORS) if slo else []
             if others:
                 why = "alerts need an SLO of metric monitors only"
-                raise Refusal(400, f"The value provided for parameter 'query' is invalid: {why}")
+                raise invalid_parameter("query", why)
         return made
 
 

@@ -11,9 +11,9 @@ from starlette.routing import Route
 
 from sightline_datadog.documents import Kind
 from sightline_local.api import fields, users
-from sightline_local.api.document_checks import refuse_invalid
+from sightline_local.api.fields import refuse_invalid
 from sightline_local.api.json_api import attributes, iso
-from sightline_local.api.responses import Refusal, answer, integer, json_body, load_object
+from sightline_local.api.responses import Handlers, Refusal, answer, integer, json_body
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
@@ -40,12 +40,8 @@ def routes(backend: Backend) -> list[Route]:
     ]
 
 
-class NotificationRules:
+class NotificationRules(Handlers):
     """The handlers."""
-
-    def __init__(self, backend: Backend) -> None:
-        self._backend = backend
-        self._objects = backend.objects
 
     async def create(self, request: Request) -> Response:
         """Create; it says that it was never modified."""
@@ -84,9 +80,7 @@ class NotificationRules:
         return Response(status_code=204)
 
     async def _load(self, request: Request) -> dict[str, Any]:
-        return await load_object(
-            self._objects, KIND, request.path_params["id"], Refusal(404, "Monitor Notification Rule not found")
-        )
+        return await self._require(KIND, request.path_params["id"], Refusal(404, "Monitor Notification Rule not found"))
 
 
 def _envelope(made: Mapping[str, Any]) -> dict[str, Any]:

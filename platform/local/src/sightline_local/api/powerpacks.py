@@ -12,9 +12,9 @@ from starlette.routing import Route
 
 from sightline_datadog.documents import Kind
 from sightline_local.api import fields, users
-from sightline_local.api.document_checks import refuse_invalid
+from sightline_local.api.fields import refuse_invalid
 from sightline_local.api.json_api import attributes, offset_page
-from sightline_local.api.responses import Refusal, answer, integer, json_body, load_object
+from sightline_local.api.responses import Handlers, Refusal, answer, integer, json_body
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -31,6 +31,8 @@ _INCLUDED = [
         "attributes": {"name": users.AUTHOR["name"], "email": users.HANDLE},
     }
 ]
+_LAYOUT = {"width": 12, "height": 1, "x": 0, "y": 0}
+"""Where the vendor puts a group that does not say where it is."""
 
 
 def routes(backend: Backend) -> list[Route]:
@@ -45,11 +47,8 @@ def routes(backend: Backend) -> list[Route]:
     ]
 
 
-class Powerpacks:
+class Powerpacks(Handlers):
     """The handlers."""
-
-    def __init__(self, backend: Backend) -> None:
-        self._objects = backend.objects
 
     async def create(self, request: Request) -> Response:
         """Create; each widget gets an id."""
@@ -97,11 +96,7 @@ class Powerpacks:
             uuid.UUID(text)
         except ValueError:
             raise Refusal(404, f"Powerpack has invalid UUID {text} not found") from None
-        return await load_object(self._objects, KIND, text, Refusal(404, f"Powerpack with ID {text} not found"))
-
-
-_LAYOUT = {"width": 12, "height": 1, "x": 0, "y": 0}
-"""Where the vendor puts a group that does not say where it is."""
+        return await self._require(KIND, text, Refusal(404, f"Powerpack with ID {text} not found"))
 
 
 def _checked(given: Mapping[str, Any]) -> dict[str, Any]:

@@ -19,7 +19,7 @@ from sightline_local.api.query_series import (
     query_lines,
     query_values,
 )
-from sightline_local.api.responses import Refusal, answer, integer, json_body
+from sightline_local.api.responses import Handlers, Refusal, answer, integer, invalid_parameter, json_body
 from sightline_local.api.slo_measures import PERCENTAGES
 from sightline_local.sources import open_sources
 
@@ -51,11 +51,8 @@ def routes(backend: Backend) -> list[Route]:
     ]
 
 
-class Queries:
+class Queries(Handlers):
     """The handlers."""
-
-    def __init__(self, backend: Backend) -> None:
-        self._backend = backend
 
     async def query(self, request: Request) -> Response:
         """Return the points of metric queries from `from` up to `to` (Unix seconds; the last hour)."""
@@ -66,12 +63,12 @@ class Queries:
         end = integer(request, "to", now, highest=fields.LAST_EPOCH)
         start = integer(request, "from", max(end - 3600, 0), highest=fields.LAST_EPOCH)
         if start >= end:
-            raise Refusal(400, "The value provided for parameter 'from' is invalid: it is not before 'to'")
+            raise invalid_parameter("from", "it is not before 'to'")
         window = QueryWindow(start, end, default_interval(end - start), now)
         try:
             found = await run_in_threadpool(self._compute_lines, text, window)
         except NotEvaluatedError as error:
-            raise Refusal(400, f"The value provided for parameter 'query' is invalid: {error}") from None
+            raise invalid_parameter("query", f"{error}") from None
         series = [
             _series(expression, group, line, window) | {"query_index": index}
             for index, (expression, lines) in enumerate(found)
@@ -163,16 +160,16 @@ class Queries:
         ]
 
     def _parse_window(self, given: Mapping[str, Any]) -> QueryWindow:
-        start, end = (fields.epoch(_milliseconds(given, key) / 1000, key) for key in ("from", "to"))
+        start, end = (fields.epoch(fields.number(given.get(key), key) / 1000, key) for key in ("from", "to"))
         now = self._backend.now_s()
         if start >= end:
-            raise Refusal(400, "The value provided for parameter 'from' is invalid: it is not before 'to'")
+            raise invalid_parameter("from", "it is not before 'to'")
         if end < now - RETENTION_S:
             raise Refusal(400, "Queries ending outside the retention date are invalid")
         interval = given.get("interval")
         wanted = default_interval(end - start) if interval is None else fields.number(interval, "interval") / 1000
         if not _SHORTEST_S <= wanted <= fields.LAST_EPOCH:
-            raise Refusal(400, "The value provided for parameter 'interval' is invalid: expected 1000 or more")
+            raise invalid_parameter("interval", "expected 1000 or more")
         return QueryWindow(start, end, int(wanted), now)
 
 
@@ -222,15 +219,11 @@ def _attributes(body: Mapping[str, Any], kind: str) -> dict[str, Any]:
     return fields.mapping(data, "attributes")
 
 
-def _milliseconds(given: Mapping[str, Any], key: str) -> float:
-    return fields.number(given.get(key), key)
-
-
 def _queries(given: Mapping[str, Any]) -> dict[str, Mapping[str, Any]]:
     """Return the queries by their names; one without a name is `query1`, `query2`, … by where it stands."""
     queries = fields.items(given, "queries", dict)
     if not 0 < len(queries) <= MOST_QUERIES:
-        raise Refusal(400, f"The value provided for parameter 'queries' is invalid: expected 1 to {MOST_QUERIES}")
+        raise invalid_parameter("queries", f"expected 1 to {MOST_QUERIES}")
     return {str(query.get("name") or f"query{number}"): query for number, query in enumerate(queries, 1)}
 
 

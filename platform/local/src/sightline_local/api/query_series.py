@@ -41,6 +41,7 @@ _NEVER_KEPT = frozenset(
     }
 )  # fmt: skip
 """Of these nothing is ever taken in here: an answer without data is the truth."""
+_FORMULA_FUNCTIONS = functions.KNOWN - {"timeshift"}
 
 
 @dataclass(frozen=True, slots=True)
@@ -186,9 +187,6 @@ def _value(node: tree.Expression, values: Mapping[str, Lines], grid: Sequence[in
             raise NotEvaluatedError(f"unsupported function `{name}` in a formula")
         case _:
             raise NotEvaluatedError("unsupported part of the formula")
-
-
-_FORMULA_FUNCTIONS = functions.KNOWN - {"timeshift"}
 
 
 def _aggregator(name: str) -> Callable[[Line], float]:

@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 
     from starlette.requests import Request
 
-    from sightline_local.config.objects import Objects
+    from sightline_local.backend import Backend
 
 MAX_BODY = 8 * 1024 * 1024
 MAX_DEPTH = 64
@@ -29,6 +29,27 @@ class Refusal(Exception):  # noqa: N818 - it is an answer, not an error of ours
         super().__init__("; ".join(errors))
         self.status = status
         self.body = body if body is not None else {"errors": list(errors)}
+
+
+class Handlers:
+    """The base class for the request handlers of one resource."""
+
+    def __init__(self, backend: Backend) -> None:
+        self._backend = backend
+        self._objects = backend.objects
+
+    async def _require(self, kind: str, object_id: str, missing: Refusal) -> dict[str, Any]:
+        """Return a stored object, or raise `missing`."""
+        body = await run_in_threadpool(self._objects.get, kind, object_id)
+        if body is None:
+            raise missing
+        return body
+
+
+def invalid_parameter(name: str, reason: str = "") -> Refusal:
+    """Return Datadog's error for an invalid field or query parameter."""
+    message = f"The value provided for parameter '{name}' is invalid"
+    return Refusal(400, f"{message}: {reason}" if reason else message)
 
 
 def answer(body: Any, status: int = 200) -> Response:
@@ -52,18 +73,6 @@ def _finite(value: Any) -> Any:
     if isinstance(value, list | tuple):
         return [_finite(each) for each in value]
     return value
-
-
-async def load_object(objects: Objects, kind: str, object_id: str, missing: Refusal) -> dict[str, Any]:
-    """Return a stored object.
-
-    Raises:
-        Refusal: there is none; `missing` is raised.
-    """
-    found = await run_in_threadpool(objects.get, kind, object_id)
-    if found is None:
-        raise missing
-    return found
 
 
 async def json_body(request: Request) -> dict[str, Any]:
@@ -133,7 +142,7 @@ def integer(request: Request, name: str, default: int, *, highest: int) -> int:
     if text is None or text == "":
         return default
     if not text.isascii() or not text.isdigit() or len(text) > 18:
-        raise Refusal(400, f"The value provided for parameter '{name}' is invalid")
+        raise invalid_parameter(name)
     return min(int(text), highest)
 
 

@@ -13,7 +13,7 @@ from sightline_datadog.evaluate.interface import Sources
 from sightline_datadog.evaluate.slo import Count, MetricSlo
 from sightline_datadog.evaluate.slos import Slo, down_of, measure, measure_groups, read_slo
 from sightline_datadog.query import parse_metric_query, tree
-from sightline_local.api.slo_overall_status import EMPTY
+from sightline_local.api.slo_search import EMPTY
 
 _STEPS = (60, 300, 600, 1800, 3600, 7200, 14400, 28800, 86400, 172800, 604800)
 _BUCKETS = 12

@@ -4,14 +4,13 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from starlette.concurrency import run_in_threadpool
 from starlette.routing import Route
 
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.evaluate.slo import Count, Target, status
 from sightline_datadog.evaluate.slos import measure, read_slo
 from sightline_local.api.fields import LAST_EPOCH
-from sightline_local.api.responses import Refusal, answer, integer, load_object
+from sightline_local.api.responses import Refusal, answer, integer
 from sightline_local.sources import open_sources
 
 if TYPE_CHECKING:
@@ -26,17 +25,17 @@ KIND = "slo"
 def routes(backend: Backend) -> list[Route]:
     """Return the route."""
 
-    async def show(request: Request) -> Response:
+    def show(request: Request) -> Response:
         """Return the status over `from_ts` to `to_ts` (Unix seconds), against the SLO's primary target."""
         slo_id = request.path_params["id"]
-        body = await load_object(
-            backend.objects, KIND, slo_id, _refusal(404, "Not Found", f"SLO not found: {slo_id} not found")
-        )
+        body = backend.objects.get(KIND, slo_id)
+        if body is None:
+            raise _refusal(404, "Not Found", f"SLO not found: {slo_id} not found")
         start, end = (integer(request, key, 0, highest=LAST_EPOCH) for key in ("from_ts", "to_ts"))
         if not 0 < start < end:
             raise _refusal(400, "Invalid Argument", f"invalid from {start} or to {end} timestamp")
         try:
-            target, count = await run_in_threadpool(_measured, backend, body, (start, end))
+            target, count = _measured(backend, body, (start, end))
         except NotEvaluatedError as error:
             raise _refusal(400, "Invalid Argument", f"the status of this SLO is not computed here: {error}") from None
         return answer({"data": {"type": "slo_status", "id": slo_id, "attributes": _attributes(body, target, count)}})

@@ -17,13 +17,20 @@ from sightline_datadog.evaluate.slo import TIMEFRAMES, parse_slo
 from sightline_datadog.normalise.slo import derive_query
 from sightline_datadog.query import parse_metric_query
 from sightline_local.api import fields, users
-from sightline_local.api.document_checks import refuse_invalid
+from sightline_local.api.fields import refuse_invalid
 from sightline_local.api.monitor_references import find_unsupported
-from sightline_local.api.responses import Refusal, answer, integer, json_body, load_object, names
+from sightline_local.api.responses import (
+    Handlers,
+    Refusal,
+    answer,
+    integer,
+    invalid_parameter,
+    json_body,
+    names,
+)
 from sightline_local.api.slo_count import shown
 from sightline_local.api.slo_history import history
-from sightline_local.api.slo_overall_status import overall
-from sightline_local.api.slo_search import result_attributes, result_page
+from sightline_local.api.slo_search import overall, result_attributes, result_page
 from sightline_local.config.objects import Index
 from sightline_local.corrections import CORRECTIONS_BY_SLO
 from sightline_local.sources import open_sources
@@ -60,12 +67,8 @@ def routes(backend: Backend) -> list[Route]:
     ]
 
 
-class Slos:
+class Slos(Handlers):
     """The handlers."""
-
-    def __init__(self, backend: Backend) -> None:
-        self._backend = backend
-        self._objects = backend.objects
 
     async def create(self, request: Request) -> Response:
         """Create, with the vendor's defaults."""
@@ -149,7 +152,7 @@ class Slos:
         """Say which may be deleted: those that no dashboard shows."""
         ids = names(request, "ids")
         if not ids:
-            raise Refusal(400, "The value provided for parameter 'ids are required' is invalid")
+            raise invalid_parameter("ids are required")
         blocked = {each: reason for each in ids if (reason := await self._reference(each))}
         body: dict[str, Any] = {"data": {"ok": [each for each in ids if each not in blocked]}}
         if blocked:
@@ -171,7 +174,7 @@ class Slos:
         if not wanted:
             raise Refusal(400, "'1' is invalid")
         if not all(isinstance(each, list) for each in wanted.values()):
-            raise Refusal(400, "The value provided for parameter 'timeframes' is invalid: expected a list of strings")
+            raise invalid_parameter("timeframes", "expected a list of strings")
         return answer(await run_in_threadpool(self._take_timeframes, wanted))
 
     def _take_timeframes(self, wanted: Mapping[str, Any]) -> dict[str, Any]:
@@ -200,7 +203,7 @@ class Slos:
 
     async def _load(self, request: Request, otherwise: str = "SLO not found: {id} not found") -> dict[str, Any]:
         slo_id = request.path_params["id"]
-        return await load_object(self._objects, KIND, slo_id, Refusal(404, otherwise.format(id=slo_id)))
+        return await self._require(KIND, slo_id, Refusal(404, otherwise.format(id=slo_id)))
 
     async def _reference(self, slo_id: str) -> str:
         dashboards = await run_in_threadpool(self._objects.find, _DASHBOARDS_BY_SLO, slo_id)
@@ -242,7 +245,8 @@ def checked(body: Mapping[str, Any]) -> dict[str, Any]:
             made[key] = fields.mapping(body, key)
     slice_ = made.get("sli_specification", {}).get("time_slice")
     if isinstance(slice_, dict):
-        made["sli_specification"] = {**made["sli_specification"], "time_slice": {**slice_, **_interval(slice_)}}
+        interval = {"query_interval_seconds": slice_.get("query_interval_seconds") or 300}
+        made["sli_specification"] = {**made["sli_specification"], "time_slice": slice_ | interval}
     for key, kind_of_item in (("monitor_ids", int), ("groups", str)):
         if body.get(key):
             made[key] = fields.items(body, key, kind_of_item)
@@ -289,10 +293,6 @@ def _thresholds(body: Mapping[str, Any]) -> list[dict[str, Any]]:
     if len({each["timeframe"] for each in result}) != len(result):
         raise Refusal(400, "Invalid payload: a timeframe is given twice")
     return result
-
-
-def _interval(slice_: Mapping[str, Any]) -> dict[str, Any]:
-    return {"query_interval_seconds": slice_.get("query_interval_seconds") or 300}
 
 
 def _display(value: float) -> str:

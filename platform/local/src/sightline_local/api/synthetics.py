@@ -11,7 +11,7 @@ from starlette.routing import Route
 from sightline_local.api import fields, synthetics_results, users
 from sightline_local.api.json_api import attributes, iso
 from sightline_local.api.json_patch import patched
-from sightline_local.api.responses import Refusal, answer, integer, json_body, load_object
+from sightline_local.api.responses import Handlers, Refusal, answer, integer, json_body
 from sightline_local.api.synthetics_body import checked, monitor_of, short_id, uploaded
 from sightline_local.api.synthetics_locations import place
 
@@ -26,10 +26,17 @@ if TYPE_CHECKING:
 KIND = "synthetics"
 KINDS = ("api", "browser", "mobile")
 FIRST_MONITOR = 1_000_001
-_SUMMARY = (
+_READ = (
     "public_id", "name", "status", "type", "subtype", "tags", "created_at", "modified_at", "config", "message",
-    "options", "locations", "monitor_id", "steps",
+    "options", "locations", "monitor_id",
 )  # fmt: skip
+_PATCHED = ("name", "status", "subtype", "tags", "config", "message", "options", "locations", "steps")
+_NETWORK = (
+    "public_id", "name", "status", "type", "subtype", "tags", "config", "message", "options", "locations",
+    "creation_source",
+)  # fmt: skip
+NO_DATA = 2
+"""The state of a test that was not run, as the vendor numbers them."""
 
 
 def routes(backend: Backend) -> list[Route]:
@@ -55,12 +62,8 @@ def routes(backend: Backend) -> list[Route]:
     ]
 
 
-class Synthetics:
+class Synthetics(Handlers):
     """The handlers."""
-
-    def __init__(self, backend: Backend) -> None:
-        self._backend = backend
-        self._objects = backend.objects
 
     def creator(self, kind: str) -> Any:
         """Return the handler that creates tests of a kind."""
@@ -215,13 +218,7 @@ class Synthetics:
         return answer(_network({**changed, "creation_source": _source(request)}))
 
     async def _load(self, request: Request) -> dict[str, Any]:
-        return await load_object(
-            self._objects, KIND, request.path_params["id"], Refusal(404, "Synthetics test not found")
-        )
-
-
-NO_DATA = 2
-"""The state of a test that was not run, as the vendor numbers them."""
+        return await self._require(KIND, request.path_params["id"], Refusal(404, "Synthetics test not found"))
 
 
 def _network(test: Mapping[str, Any]) -> dict[str, Any]:
@@ -230,22 +227,9 @@ def _network(test: Mapping[str, Any]) -> dict[str, Any]:
     return {"data": {"type": "network_test", "id": test["public_id"], "attributes": shown}}
 
 
-_NETWORK = (
-    "public_id", "name", "status", "type", "subtype", "tags", "config", "message", "options", "locations",
-    "creation_source",
-)  # fmt: skip
-
-
 def _shown(test: Mapping[str, Any], also: Sequence[str] = ()) -> dict[str, Any]:
     """Return one as reads show it: who made it is there, what only answers to writes know is not."""
     return {**{key: test[key] for key in (*_READ, *also) if key in test}, "creator": test["created_by"]}
-
-
-_READ = (
-    "public_id", "name", "status", "type", "subtype", "tags", "created_at", "modified_at", "config", "message",
-    "options", "locations", "monitor_id",
-)  # fmt: skip
-_PATCHED = ("name", "status", "subtype", "tags", "config", "message", "options", "locations", "steps")
 
 
 def _changed(test: Mapping[str, Any]) -> dict[str, Any]:
@@ -260,7 +244,7 @@ def _source(request: Request) -> str:
 
 
 def _summary(test: Mapping[str, Any]) -> dict[str, Any]:
-    return {key: test[key] for key in _SUMMARY if key in test}
+    return {key: test[key] for key in (*_READ, "steps") if key in test}
 
 
 def _search(tests: Sequence[dict[str, Any]], *words: str) -> list[dict[str, Any]]:

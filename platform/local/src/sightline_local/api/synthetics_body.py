@@ -10,9 +10,9 @@ from typing import Any
 
 from sightline_datadog.documents import Kind
 from sightline_local.api import fields, users
-from sightline_local.api.document_checks import refuse_invalid
+from sightline_local.api.fields import refuse_invalid
 from sightline_local.api.json_api import iso
-from sightline_local.api.responses import Refusal
+from sightline_local.api.responses import Refusal, invalid_parameter
 
 _MONITOR_OPTIONS = {"notify_audit": False, "new_host_delay": 300, "include_tags": True}
 
@@ -37,7 +37,7 @@ def checked(body: Mapping[str, Any], kind: str, *, new: bool = True) -> dict[str
     if problems:
         raise Refusal(400, "\n".join(problems))
     if fields.text(body, "type", required=False) not in (kind, None):
-        raise Refusal(400, f"The value provided for parameter 'type' is invalid: expected {kind}")
+        raise invalid_parameter("type", f"expected {kind}")
     if new and isinstance(options.get("monitor_options"), dict):
         on_missing = {} if "notify_no_data" in options["monitor_options"] else {"on_missing_data": "show_no_data"}
         options["monitor_options"] = {**_MONITOR_OPTIONS, **on_missing, **options["monitor_options"]}

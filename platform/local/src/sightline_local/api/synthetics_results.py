@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 from starlette.routing import Route
 
 from sightline_local.api import fields
-from sightline_local.api.responses import Refusal, answer, json_body, load_object
+from sightline_local.api.responses import Handlers, Refusal, answer, json_body
 
 if TYPE_CHECKING:
     from starlette.requests import Request
@@ -32,12 +32,8 @@ def routes(backend: Backend) -> list[Route]:
     ]
 
 
-class Results:
+class Results(Handlers):
     """The handlers."""
-
-    def __init__(self, backend: Backend) -> None:
-        self._backend = backend
-        self._objects = backend.objects
 
     async def latest(self, request: Request) -> Response:
         """Return no results."""
@@ -60,7 +56,7 @@ class Results:
         return answer([_uptime(test, start, end) for test in tests])
 
     async def _load(self, public_id: str) -> dict[str, Any]:
-        return await load_object(self._objects, KIND, public_id, Refusal(404, "Synthetics test not found"))
+        return await self._require(KIND, public_id, Refusal(404, "Synthetics test not found"))
 
 
 def _uptime(test: dict[str, Any], start: int, end: int) -> dict[str, Any]:

@@ -1,4 +1,4 @@
-"""Evaluate all monitors every few seconds."""
+"""Evaluates all monitors every few seconds, on a snapshot of the objects, states and telemetry."""
 
 from __future__ import annotations
 
@@ -6,25 +6,26 @@ import threading
 import time
 from contextlib import nullcontext
 from dataclasses import dataclass, field, replace
-from functools import partial
+from functools import cache, partial
 from typing import TYPE_CHECKING, Any
 
-from sightline_datadog.evaluate.interface import MonitorResult
+from sightline_datadog.evaluate.composite import list_part_ids
+from sightline_datadog.evaluate.interface import MonitorResult, Sources
 from sightline_datadog.evaluate.monitor import evaluate
 from sightline_datadog.evaluate.monitor_options import read_options
 from sightline_datadog.evaluate.state_machine import advance, worst_group
 from sightline_datadog.evaluate.states import Evaluation, State
 from sightline_local.config.group_states import Event
+from sightline_local.corrections import find_corrections
 from sightline_local.evaluator.downtimes import ActiveDowntimes
-from sightline_local.evaluator.sources import Snapshot, read_part_values, sort_by_dependency
 from sightline_local.evaluator.webhook_payload import render_notification
 from sightline_local.store.metric_source import StoreSource
 from sightline_local.store.query_batches import batch_queries
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
+    from collections.abc import Callable, Iterable, Mapping
 
-    from sightline_datadog.evaluate.interface import Group, Sources
+    from sightline_datadog.evaluate.interface import CheckSource, EventSource, Group
     from sightline_datadog.evaluate.monitor_options import MonitorOptions
     from sightline_datadog.evaluate.source import MetricSource
     from sightline_datadog.evaluate.state_machine import StateUpdate
@@ -35,7 +36,53 @@ if TYPE_CHECKING:
     from sightline_local.store.events import StoreEvents
     from sightline_local.store.service_checks import StoreChecks
 
+
 DATADOG_INTERVAL_S = 60
+
+
+class Snapshot:
+    """Objects and states at the start of a run; the run updates `group_states`."""
+
+    def __init__(
+        self,
+        objects: Objects,
+        group_states: GroupStates,
+        source: MetricSource,
+        checks: CheckSource | None = None,
+        events: EventSource | None = None,
+    ) -> None:
+        self.monitors: dict[str, dict[str, Any]] = {str(each["id"]): each for each in objects.all("monitor")}
+        self.group_states: dict[str, dict[Group, GroupState]] = group_states.every()
+        slos = {str(each["id"]): each for each in objects.all("slo")}
+        self.sources = Sources(
+            source,
+            slos.get,
+            checks,
+            events,
+            find_monitor=self.monitors.get,
+            find_standing=self.states,
+            find_corrections=cache(partial(find_corrections, objects)),
+            find_history=group_states.history,
+        )
+
+    def states(self, monitor_id: str) -> Mapping[Group, State]:
+        """Return the state of each group of a monitor."""
+        return {group: each.state for group, each in self.group_states.get(monitor_id, {}).items()}
+
+
+def sort_by_dependency(monitors: Iterable[Mapping[str, Any]]) -> list[Mapping[str, Any]]:
+    """Return the monitors, composite monitors last, since they depend on the others."""
+    return sorted(monitors, key=lambda monitor: monitor["type"] == "composite")
+
+
+def read_part_values(monitor: Mapping[str, Any], snapshot: Snapshot) -> dict[str, Any]:
+    """Return the values of a composite monitor's parts by letter, in the order of its query."""
+    found = {}
+    for letter, monitor_id in zip("abcdefghij", dict.fromkeys(list_part_ids(monitor)), strict=False):
+        group_state = worst_group(snapshot.group_states.get(monitor_id, {}))
+        if group_state is not None:
+            found[letter] = group_state.values.get("value")
+    return found
 
 
 @dataclass(slots=True)

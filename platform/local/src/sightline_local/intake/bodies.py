@@ -1,15 +1,21 @@
-"""Read request bodies: size limit, timeout, errors."""
+"""Reads request bodies in the encodings of Datadog's and OpenTelemetry's clients, within size and time limits."""
 
 from __future__ import annotations
 
 import asyncio
-from typing import TYPE_CHECKING, TypeVar
+import sys
+import zlib
+from typing import TYPE_CHECKING, Protocol, TypeVar
 
 from starlette.concurrency import run_in_threadpool
 from starlette.requests import ClientDisconnect
 
 from sightline_core.quantities import format_size
-from sightline_local.intake.compression import PackingError, TooLargeError, unpack
+
+if sys.version_info >= (3, 14):
+    from compression import zstd
+else:
+    from backports import zstd
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -22,6 +28,10 @@ MAX_BODY = 32 * 1024 * 1024
 BODY_S = 30.0
 _MAX_WAITS = 100
 _LARGE = 512 * 1024
+_MAX_FRAMES = 1000
+"""The rest of the body is copied after each frame."""
+_WINDOW_LOG = 25
+"""Frames with a window of more than 32 MB are refused: the decoder would reserve it."""
 T = TypeVar("T")
 
 
@@ -82,18 +92,69 @@ async def read_body(request: Request, limit: int = MAX_BODY) -> bytes:
 
 
 def decompress(body: bytes, encoding: str, limit: int = MAX_BODY) -> bytes:
-    """Return the decompressed body.
+    """Return the decompressed body. `encoding` is the value of `Content-Encoding`.
 
     Raises:
         RefusedError: as `read_body`.
     """
-    try:
-        return unpack(body, encoding, limit)
-    except TooLargeError as error:
-        raise _too_large(limit) from error
-    except PackingError as error:
-        raise RefusedError(error.status, str(error)) from error
+    name = encoding.strip().lower()
+    if name in {"", "identity"}:
+        return body
+    start = _ENCODINGS.get(name)
+    if start is None:
+        raise RefusedError(415, f"unsupported content-encoding `{name[:40]}`; use gzip, deflate, zstd or none")
+    plain = b""
+    for _ in range(_MAX_FRAMES):
+        decoder = start(body)
+        try:
+            plain += decoder.decompress(body, limit + 1 - len(plain))
+        except (zlib.error, zstd.ZstdError) as error:
+            raise RefusedError(400, f"invalid {name} body: {error}") from error
+        if len(plain) > limit:
+            raise _too_large(limit)
+        if not decoder.eof:
+            raise RefusedError(400, f"incomplete {name} body")
+        body = decoder.unused_data
+        if not body:
+            return plain  # else another gzip member or zstd frame follows
+    raise RefusedError(400, f"the {name} body has more than {_MAX_FRAMES:,} frames; compress it in one piece")
 
 
 def _too_large(limit: int) -> RefusedError:
     return RefusedError(413, f"the body is larger than {format_size(limit)}")
+
+
+class _Decoder(Protocol):
+    """Unpacks one gzip member, zlib stream or zstd frame; `unused_data` is what follows it."""
+
+    def decompress(self, data: bytes, max_length: int, /) -> bytes: ...
+
+    @property
+    def eof(self) -> bool: ...
+
+    @property
+    def unused_data(self) -> bytes: ...
+
+
+def _start_gzip(_: bytes) -> _Decoder:
+    return zlib.decompressobj(16 + zlib.MAX_WBITS)
+
+
+def _start_deflate(body: bytes) -> _Decoder:
+    # The standard asks for a zlib header, which some clients leave out.
+    has_header = len(body) > 1 and body[0] & 0x0F == zlib.DEFLATED and int.from_bytes(body[:2], "big") % 31 == 0
+    return zlib.decompressobj(zlib.MAX_WBITS if has_header else -zlib.MAX_WBITS)
+
+
+def _start_zstd(_: bytes) -> _Decoder:
+    return zstd.ZstdDecompressor(options={zstd.DecompressionParameter.window_log_max: _WINDOW_LOG})
+
+
+_ENCODINGS: dict[str, Callable[[bytes], _Decoder]] = {
+    "gzip": _start_gzip,
+    "x-gzip": _start_gzip,
+    "deflate": _start_deflate,
+    "zlib": _start_deflate,  # OpenTelemetry's collector
+    "zstd": _start_zstd,
+    "zstd1": _start_zstd,  # Datadog's API client
+}

@@ -98,43 +98,16 @@ class DatadogIntake:
 
     def routes(self) -> list[Route]:
         """Return the routes."""
+        logs, series = self._counters["datadog.logs"], self._counters["datadog.series"]
         return [
-            Route("/api/v2/logs", self._handler("datadog.logs", self._logs, {}), methods=["POST"]),
-            Route("/api/v2/series", self._handler("datadog.series", self._series_v2, {"errors": []}), methods=["POST"]),
-            Route(
-                "/api/v1/series", self._handler("datadog.series", self._series_v1, {"status": "ok"}), methods=["POST"]
-            ),
-            Route(
-                "/api/v1/distribution_points",
-                self._handler("datadog.series", self._distribution_points, {"status": "ok"}),
-                methods=["POST"],
-            ),
+            build_route("/api/v2/logs", self._logs, logs),
+            build_route("/api/v2/series", self._series_v2, series),
+            build_route("/api/v1/series", self._series_v1, series),
+            build_route("/api/v1/distribution_points", self._distribution_points, series),
         ]
 
-    def _handler(
-        self, protocol: str, take: Callable[[bytes, Counter], Awaitable[None]], accepted: dict[str, Any]
-    ) -> Callable[[Request], Awaitable[Response]]:
-        counter = self._counters[protocol]
-
-        async def handle(request: Request) -> Response:
-            try:
-                body = await read_body(request)
-                check_json(body)
-                await take(body, counter)
-            except RefusedError as error:
-                headers = {"retry-after": "1"} if isinstance(error, FullError) else {}
-                if not headers:
-                    counter.count(0, taken=True, rejected=1)
-                return JSONResponse({"errors": [error.reason]}, error.status, headers)
-            return JSONResponse(accepted, 202)
-
-        return handle
-
-    async def _logs(self, body: bytes, counter: Counter) -> None:
-        try:
-            found = orjson.loads(body)
-        except orjson.JSONDecodeError as error:
-            raise RefusedError(400, f"invalid JSON: {error}") from error
+    async def _logs(self, body: bytes, counter: Counter) -> dict[str, Any]:
+        found = parse_json(body)
         records = found if isinstance(found, list) else [found]
         check_counts(records=len(records))
         if not all(isinstance(record, dict) for record in records):
@@ -143,13 +116,10 @@ class DatadogIntake:
         now = time.time_ns()
         for record in records:
             log_records.append(columns, _expand(record), service="unknown", now_ns=now)
-        await wait_for_room(self._store, len(columns))
-        taken = self._store.offer_logs(columns)
-        counter.count(len(columns), taken=taken)
-        if not taken:
-            raise FullError
+        await store_logs(self._store, columns, counter)
+        return {}
 
-    async def _series_v2(self, body: bytes, counter: Counter) -> None:
+    async def _series_v2(self, body: bytes, counter: Counter) -> dict[str, Any]:
         found = []
         for series in _decode(_v2, body).series:
             host = next((resource.name for resource in series.resources if resource.type == "host"), "")
@@ -159,8 +129,9 @@ class DatadogIntake:
                 raise RefusedError(400, f"`{series.metric[:80]}`: invalid type {series.type}; use 0, 1, 2 or 3")
             found.append((series.metric, kind, _tags(series.tags, host), series.interval, points))
         self._store_points(found, counter)
+        return {"errors": []}
 
-    async def _series_v1(self, body: bytes, counter: Counter) -> None:
+    async def _series_v1(self, body: bytes, counter: Counter) -> dict[str, Any]:
         self._store_points(
             [
                 (found.metric, found.type, _tags(found.tags or [], found.host or ""), found.interval or 0, found.points)
@@ -168,8 +139,9 @@ class DatadogIntake:
             ],
             counter,
         )
+        return {"status": "ok"}
 
-    async def _distribution_points(self, body: bytes, counter: Counter) -> None:
+    async def _distribution_points(self, body: bytes, counter: Counter) -> dict[str, Any]:
         distributions = _decode(_distributions, body).series
         count = 0
         for found in distributions:
@@ -184,6 +156,7 @@ class DatadogIntake:
                     if number is not None:
                         self._store.metrics.add_sample(number, floor_to_slice(moment), value)
         counter.count(count, taken=True)
+        return {"status": "ok"}
 
     def _store_points(
         self, series: list[tuple[str, str, tuple[str, ...], int, list[tuple[float, float]]]], counter: Counter
@@ -214,6 +187,40 @@ class DatadogIntake:
         if self._store.metrics.full:
             counter.count(count, taken=False)
             raise FullError
+
+
+def build_route(path: str, receive: Callable[[bytes, Counter], Awaitable[dict[str, Any]]], counter: Counter) -> Route:
+    """Return a route that passes a JSON body to `receive`, and responds with its result or its error."""
+
+    async def handle(request: Request) -> Response:
+        try:
+            body = await read_body(request)
+            check_json(body)
+            return JSONResponse(await receive(body, counter), 202)
+        except FullError as error:
+            return JSONResponse({"errors": [error.reason]}, error.status, {"retry-after": "1"})
+        except RefusedError as error:
+            counter.count(0, taken=True, rejected=1)
+            return JSONResponse({"errors": [error.reason]}, error.status)
+
+    return Route(path, handle, methods=["POST"])
+
+
+def parse_json(body: bytes) -> Any:
+    """Return the decoded body, or raise `RefusedError`."""
+    try:
+        return orjson.loads(body)
+    except orjson.JSONDecodeError as error:
+        raise RefusedError(400, f"invalid JSON: {error}") from error
+
+
+async def store_logs(store: Store, columns: LogColumns, counter: Counter) -> None:
+    """Queue and count log records, or raise `FullError`."""
+    await wait_for_room(store, len(columns))
+    taken = store.offer_logs(columns)
+    counter.count(len(columns), taken=taken)
+    if not taken:
+        raise FullError
 
 
 def _decode(decoder: Any, body: bytes) -> Any:

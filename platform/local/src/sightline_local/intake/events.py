@@ -10,21 +10,16 @@ import secrets
 import time
 from typing import TYPE_CHECKING, Any
 
-import orjson
-from starlette.responses import JSONResponse
-from starlette.routing import Route
-
 from sightline_datadog.names import normalize_tag
 from sightline_local.intake import log_records
-from sightline_local.intake.bodies import FullError, RefusedError, read_body, wait_for_room
-from sightline_local.intake.item_limits import check_json
+from sightline_local.intake.bodies import RefusedError
+from sightline_local.intake.datadog import build_route, parse_json, store_logs
 from sightline_local.store.columns import LogColumns
 
 if TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable, Mapping, Sequence
+    from collections.abc import Callable, Mapping, Sequence
 
-    from starlette.requests import Request
-    from starlette.responses import Response
+    from starlette.routing import Route
 
     from sightline_local.intake.counters import Counter
     from sightline_local.store import Store
@@ -67,21 +62,13 @@ class EventIntake:
     def routes(self) -> list[Route]:
         """Return the routes."""
         return [
-            Route("/api/v1/events", self._handler(self._event), methods=["POST"]),
-            Route("/api/v1/check_run", self._handler(self._checks), methods=["POST"]),
+            build_route("/api/v1/events", self._event, self._counter),
+            build_route("/api/v1/check_run", self._checks, self._counter),
         ]
 
-    def _handler(self, take: Callable[[Any], Awaitable[dict[str, Any]]]) -> Callable[[Request], Awaitable[Response]]:
-        async def handle(request: Request) -> Response:
-            try:
-                return JSONResponse(await take(await self._body(request)), 202)
-            except RefusedError as error:
-                return self._reject(error)
-
-        return handle
-
-    async def _event(self, body: Any) -> dict[str, Any]:
+    async def _event(self, raw: bytes, _counter: Counter) -> dict[str, Any]:
         """Store an event and return it with its ID."""
+        body = parse_json(raw)
         if not isinstance(body, dict) or not isinstance(body.get("title"), str):
             raise RefusedError(400, "invalid event: missing title")
         now = self._clock()
@@ -107,22 +94,15 @@ class EventIntake:
         }
         return {"status": "ok", "event": shown}
 
-    async def _checks(self, body: Any) -> dict[str, Any]:
+    async def _checks(self, raw: bytes, _counter: Counter) -> dict[str, Any]:
         """Store service checks."""
+        body = parse_json(raw)
         runs = body if isinstance(body, list) else [body]
         if not runs or len(runs) > MAX_CHECKS or not all(_is_run(run) for run in runs):
             raise RefusedError(400, f"invalid body: expected 1 to {MAX_CHECKS} service checks")
         now = self._clock()
         await self._save([(_record(run), _tags(run), _moment(run.get("timestamp"), now)) for run in runs])
         return {"status": "ok"}
-
-    async def _body(self, request: Request) -> Any:
-        body = await read_body(request)
-        check_json(body)
-        try:
-            return orjson.loads(body)
-        except orjson.JSONDecodeError as error:
-            raise RefusedError(400, f"invalid JSON: {error}") from error
 
     async def _save(self, kept: Sequence[tuple[dict[str, Any], Sequence[str], float]]) -> None:
         columns = LogColumns()
@@ -132,17 +112,7 @@ class EventIntake:
                 if colon and key not in record:
                     record[key] = value
             log_records.append(columns, {**record, "timestamp": at}, service="unknown", now_ns=int(at * 1e9))
-        await wait_for_room(self._store, len(columns))
-        taken = self._store.offer_logs(columns)
-        self._counter.count(len(columns), taken=taken)
-        if not taken:
-            raise FullError
-
-    def _reject(self, error: RefusedError) -> Response:
-        headers = {"retry-after": "1"} if isinstance(error, FullError) else {}
-        if not headers:
-            self._counter.count(0, taken=True, rejected=1)
-        return JSONResponse({"errors": [error.reason]}, error.status, headers)
+        await store_logs(self._store, columns, self._counter)
 
 
 def _is_run(run: Any) -> bool:

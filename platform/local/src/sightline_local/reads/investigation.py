@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 from urllib.parse import quote, urlencode
 
 from sightline_investigation.resource_usage import GAUGES
-from sightline_investigation.spans.comparison import compare
+from sightline_investigation.spans.analysis import compare
 from sightline_investigation.spans.examples import find_span
 from sightline_local.reads.failure_origins import describe_spans, load_children
 

@@ -9,8 +9,7 @@ from collections import defaultdict
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
-from sightline_local.reads.run_records import read_check
-from sightline_local.reads.runs import COLUMNS, run_row
+from sightline_local.reads.runs import COLUMNS, read_check, run_row
 from sightline_local.reads.sql_conditions import Where
 from sightline_local.store.journey_runs import CAUSES
 

@@ -1,11 +1,4 @@
-"""Requests, errors and durations of one service over time and by resource, from its entry spans.
-
-@@The callers of a service, and how the time of its requests divides among what it calls.
-
-@@The errors of a service, grouped by type and message.
-
-@@The versions of a service, and when they were deployed.
-"""
+"""The page of one service: requests over time and by resource, versions, callers, dependencies and errors."""
 
 # ruff: noqa: S608 - only constants are formatted into the queries
 

@@ -74,6 +74,11 @@ def build_batch(names: Sequence[str], columns: Sequence[list[Any]]) -> RecordBat
     return RecordBatch.from_arrays(arrays, names=list(names))
 
 
+def transpose(rows: Iterable[Sequence[Any]]) -> list[list[Any]]:
+    """Return the columns of rows."""
+    return [list(column) for column in zip(*rows, strict=True)]
+
+
 def build_table_sql(names: Sequence[str], rows: Iterable[Sequence[int]]) -> str:
     """Return a subquery with at least one row of unsigned 32-bit integers. `VALUES` takes 40 times as long."""
     columns = (

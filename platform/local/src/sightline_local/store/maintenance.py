@@ -1,6 +1,4 @@
-"""Retention and compaction of stored data.
-
-@@Keeps the data directory within a size, by deleting the oldest data.
+"""Retention, compaction, and the size limit of the data directory, for which the oldest data is deleted.
 
 DuckDB reuses the freed blocks of its file. The tables get half of the size; the rest is for a table's copy while it is
 trimmed, the write-ahead log and the evidence of journeys.

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from sightline_local.store.columns import build_batch
+from sightline_local.store.columns import build_batch, transpose
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
@@ -28,13 +28,7 @@ class SliceWriter:
         """Save new series."""
         if rows:
             # One batch, since row by row many new series would block the writer for seconds.
-            columns: list[list[Any]] = [
-                [row.id for row in rows],
-                [row.name for row in rows],
-                [row.kind for row in rows],
-                [_BETWEEN.join(row.tags) for row in rows],
-                [row.interval_s for row in rows],
-            ]
+            columns = transpose((row.id, row.name, row.kind, _BETWEEN.join(row.tags), row.interval_s) for row in rows)
             _register(cursor, "new_series", ("id", "name", "kind", "tags", "interval_s"), columns)
             cursor.execute(
                 "INSERT INTO series SELECT id, name, kind, "
@@ -47,7 +41,7 @@ class SliceWriter:
         """Write the values. Call `mark_committed` after the transaction."""
         changed = {key: value for key, value in pending.sets.items() if self._known.get(key) != value}
         if changed:
-            _register(cursor, "changed", ("series", "ts", "value", "pinned"), _points(changed, pinned=True))
+            _register(cursor, "changed", ("series", "ts", "value", "pinned"), _points(changed, last=True))
             cursor.execute(
                 "DELETE FROM counts WHERE ts BETWEEN ? AND ? AND (series, ts) IN (SELECT (series, ts) FROM changed)",
                 (min(ts for _, ts in changed), max(ts for _, ts in changed)),
@@ -55,26 +49,15 @@ class SliceWriter:
             cursor.execute("INSERT INTO counts SELECT series, ts, value, pinned FROM changed")
             cursor.unregister("changed")
         if pending.adds:
-            _append(cursor, "counts", ("series", "ts", "value", "pinned"), _points(pending.adds, pinned=False))
+            _append(cursor, "counts", ("series", "ts", "value", "pinned"), _points(pending.adds, last=False))
         if pending.gauges:
             self._sequence += 1
-            keys = list(pending.gauges)
-            columns: list[list[Any]] = [
-                [key[0] for key in keys],
-                [key[1] for key in keys],
-                list(pending.gauges.values()),
-            ]
-            _append(cursor, "gauges", ("series", "ts", "value", "seq"), [*columns, [self._sequence] * len(keys)])
+            _append(cursor, "gauges", ("series", "ts", "value", "seq"), _points(pending.gauges, last=self._sequence))
         if pending.samples:
             rows = [(*key, *summary) for key, summary in pending.samples.items()]
-            _append(
-                cursor,
-                "samples",
-                ("series", "ts", "n", "total", "low", "high"),
-                [list(c) for c in zip(*rows, strict=True)],
-            )
+            _append(cursor, "samples", ("series", "ts", "n", "total", "low", "high"), transpose(rows))
             spread = [(*key, low, high, n) for key, bins in pending.bins.items() for (low, high), n in bins.items()]
-            _append(cursor, "bins", ("series", "ts", "low", "high", "n"), [list(c) for c in zip(*spread, strict=True)])
+            _append(cursor, "bins", ("series", "ts", "low", "high", "n"), transpose(spread))
         if pending.totals:
             self._save_totals(cursor, pending)
 
@@ -92,7 +75,7 @@ class SliceWriter:
             for (key, start), (at_ns, value, counts) in pending.totals.items()
         ]
         names = ("key", "first_ns", "last_ns", "value", "counts")
-        _register(cursor, "totals_in", names, [list(column) for column in zip(*rows, strict=True)])
+        _register(cursor, "totals_in", names, transpose(rows))
         cursor.execute("DELETE FROM cumulatives WHERE (key, start_ns) IN (SELECT (key, first_ns) FROM totals_in)")
         cursor.execute(
             "INSERT INTO cumulatives SELECT key, first_ns, last_ns, value, CAST(counts AS DOUBLE[]), ? FROM totals_in",
@@ -101,12 +84,13 @@ class SliceWriter:
         cursor.unregister("totals_in")
 
 
-def _points(values: dict[Key, float], *, pinned: bool) -> list[list[Any]]:
+def _points(values: dict[Key, float], *, last: object) -> list[list[Any]]:
+    """Return the columns of series, times and values, and one that repeats `last`."""
     return [
         [series for series, _ in values],
         [ts for _, ts in values],
         list(values.values()),
-        [pinned] * len(values),
+        [last] * len(values),
     ]
 
 

@@ -18,7 +18,7 @@ class Retention:
         slices_s: metrics and the results of journey runs; must cover the longest SLO timeframe.
         fine_s: age at which 10-second slices are merged into minutes.
         evidence_bytes: the total size of evidence, above which the oldest is deleted.
-        max_bytes: the size of all telemetry on disk (`size_limit`); None for no limit.
+        max_bytes: the size of all telemetry on disk (`maintenance.trim`); None for no limit.
     """
 
     spans_s: int = 48 * HOUR_S

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.names import normalize_operation, normalize_tag
 from sightline_local.hostname import HOSTNAME
-from sightline_local.store.columns import build_batch
+from sightline_local.store.columns import build_batch, transpose
 
 if TYPE_CHECKING:
     from sightline_local.store.series import SeriesIndex
@@ -73,7 +73,7 @@ class OperationWriter:
                 rows.append((service, name, resource, status, env, version, traffic, *ids))
         if rows:
             names = (*_KEYS, "hits", "errors", "duration", "latency")
-            cursor.register("new_operations", build_batch(names, [list(column) for column in zip(*rows, strict=True)]))
+            cursor.register("new_operations", build_batch(names, transpose(rows)))
             cursor.execute(f"INSERT INTO operations SELECT {', '.join(names)} FROM new_operations")  # noqa: S608 - only constants
             cursor.unregister("new_operations")
         cursor.execute(

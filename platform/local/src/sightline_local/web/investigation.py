@@ -13,7 +13,7 @@ from sightline_datadog.evaluate.slos import read_slo
 from sightline_datadog.evaluate.tag_filters import by_key
 from sightline_investigation.model import Gap
 from sightline_investigation.slo_lookup import find_slo
-from sightline_local.api.responses import Refusal
+from sightline_local.api.responses import Refusal, invalid_parameter
 from sightline_local.web import slo_figures
 from sightline_local.web.incidents import Symptom, ask_about
 from sightline_local.web.parameters import read_ms
@@ -38,7 +38,7 @@ def answer_request(
     """
     start, end = read_ms(request, "from"), read_ms(request, "to")
     if start is not None and start >= min(end or start + 1, backend.now_s() * 1000):
-        raise Refusal(400, "The value provided for parameter 'from' is invalid: use a time before 'to' and before now")
+        raise invalid_parameter("from", "use a time before 'to' and before now")
     query = request.query_params
     env, gaps = query.get("env", ""), []
     try:

@@ -9,7 +9,7 @@ from starlette.responses import FileResponse
 from starlette.routing import Route
 
 from sightline_local import reads
-from sightline_local.api.responses import Refusal, answer, integer, names
+from sightline_local.api.responses import Refusal, answer, integer, invalid_parameter, names
 from sightline_local.intake.bodies import RefusedError, read_body
 from sightline_local.store import evidence
 from sightline_local.store.journey_runs import CAUSES
@@ -69,7 +69,7 @@ class JourneyPages:
         """Return a page of a journey's runs. `cause` is a list."""
         causes = tuple(names(request, "cause"))
         if not set(causes) <= set(CAUSES):
-            raise Refusal(400, f"The value provided for parameter 'cause' is invalid: use {', '.join(CAUSES)}")
+            raise invalid_parameter("cause", f"use {', '.join(CAUSES)}")
         wanted = reads.RunFilter(
             journey=request.path_params["name"],
             env=request.query_params.get("env"),

@@ -14,6 +14,7 @@ from sightline_datadog.query import canonical, parse_monitor_query, tree
 from sightline_local.api.responses import Refusal, answer
 from sightline_local.metric_metadata import Metadata
 from sightline_local.sources import open_sources
+from sightline_local.store.metrics import SLICE_S
 from sightline_local.web import PREFIX, slo_figures
 from sightline_local.web.incidents import Alert, Investigator, Symptom, list_alerts
 from sightline_local.web.investigation import answer_request
@@ -34,7 +35,6 @@ MAX_GROUPS = 100
 MAX_LINES = 10
 # Each point of a chart is an evaluation of all groups.
 _POINTS, _POINTS_OF_MANY_GROUPS = 60, 12
-_SLICE_S = 10
 _STATES = ("OK", "WARN", "ALERT", "NO DATA", "NOT EVALUATED")
 
 
@@ -120,7 +120,7 @@ class MonitorPages:
         groups = self._explain_one(request.path_params["id"])
         end, window = read_end_s(request, self._backend), read_window(request)
         points = _POINTS if len(groups) <= MAX_GROUPS else _POINTS_OF_MANY_GROUPS
-        step = -(-window // points // _SLICE_S) * _SLICE_S
+        step = -(-window // points // SLICE_S) * SLICE_S
         seconds = [*range(max(end - window, 0) // step * step + step, end, step), end]
         with open_sources(self._backend) as sources:
             lines = evaluate_history(groups[0].monitor, sources, seconds)

@@ -6,7 +6,7 @@ import math
 import re
 from typing import TYPE_CHECKING
 
-from sightline_local.api.responses import Refusal, integer
+from sightline_local.api.responses import Refusal, integer, invalid_parameter
 
 if TYPE_CHECKING:
     from starlette.requests import Request
@@ -55,7 +55,7 @@ def read_duration(request: Request, name: str) -> float | None:
     except ValueError:
         value = math.nan
     if not 0 <= value < 1e9:
-        raise Refusal(400, f"The value provided for parameter '{name}' is invalid")
+        raise invalid_parameter(name)
     return value
 
 
@@ -63,7 +63,7 @@ def read_flag(request: Request, name: str) -> bool | None:
     """Return a parameter that is `true` or `false`."""
     text = request.query_params.get(name, "")
     if text not in {"", "true", "false"}:
-        raise Refusal(400, f"The value provided for parameter '{name}' is invalid: use true or false")
+        raise invalid_parameter(name, "use true or false")
     return {"true": True, "false": False}.get(text)
 
 
@@ -71,7 +71,7 @@ def read_sort(request: Request) -> str:
     """Return `sort`: `time` or `duration`."""
     text = request.query_params.get("sort") or "time"
     if text not in {"time", "duration"}:
-        raise Refusal(400, "The value provided for parameter 'sort' is invalid: use time or duration")
+        raise invalid_parameter("sort", "use time or duration")
     return text
 
 
@@ -88,5 +88,5 @@ def match_cursor(request: Request, pattern: str, name: str = "cursor") -> re.Mat
         return None
     found = re.fullmatch(pattern, text)
     if not found:
-        raise Refusal(400, f"The value provided for parameter '{name}' is invalid: use `next` of the previous page")
+        raise invalid_parameter(name, "use `next` of the previous page")
     return found

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Any
 
 from starlette.routing import Route
 
-from sightline_local.api.responses import Refusal, answer, integer
+from sightline_local.api.responses import answer, integer, invalid_parameter
 from sightline_local.intake.ids import parse_trace_id
 from sightline_local.reads.logs import LogFilter, find_log_facets, find_logs
 from sightline_local.reads.traces import TraceFilter, find_trace_facets, find_traces
@@ -71,7 +71,7 @@ def _read_log_filter(request: Request) -> LogFilter:
     query = request.query_params
     trace_id = query.get("trace_id") or None
     if trace_id is not None and parse_trace_id(trace_id) is None:
-        raise Refusal(400, "The value provided for parameter 'trace_id' is invalid")
+        raise invalid_parameter("trace_id")
     before = match_cursor(request, r"([0-9]{1,19})(?:_([0-9]{1,18}))?", "before")
     return LogFilter(
         q=query.get("q") or None,

@@ -1,7 +1,4 @@
-"""The numbers that the console shows for an SLO: status, burn rates, history. No I/O except through `Sources`.
-
-@@How much of its timeframe an SLO has data for.
-"""
+"""The figures of an SLO in the console: status, burn rates, history, data coverage. I/O only through `Sources`."""
 
 from __future__ import annotations
 
@@ -24,6 +21,7 @@ GUARD_PARTS = frozenset({"part:burn", "part:events", "part:failures"})
 """The tags of the conditions of a guarded alert, which notify nobody."""
 
 _NEARLY_ALL = 0.9
+TRACE_FILTERS = {"service": "service", "http.route": "route", "traffic": "traffic", "env": "env"}
 
 
 def list_slos(
@@ -151,9 +149,6 @@ def compute_remaining_budget(points: Sequence[tuple[int, Count]], budget: float)
         used += count.bad or 0.0
         result.append([second, 100 * (1 - used / allowed)] if allowed else [second, 100.0])
     return result
-
-
-TRACE_FILTERS = {"service": "service", "http.route": "route", "traffic": "traffic", "env": "env"}
 
 
 def find_trace_filter(slo: Slo, start: int, end: int) -> dict[str, Any]:

@@ -10,7 +10,7 @@ from starlette.routing import Route
 from sightline_datadog.evaluate.formula import NotEvaluatedError
 from sightline_datadog.evaluate.slo import TIMEFRAMES
 from sightline_datadog.evaluate.slos import read_slo
-from sightline_local.api.responses import Refusal, answer, integer
+from sightline_local.api.responses import Handlers, Refusal, answer, integer
 from sightline_local.config.objects import Index
 from sightline_local.sources import open_sources
 from sightline_local.web import PREFIX, slo_figures
@@ -44,11 +44,8 @@ def routes(backend: Backend) -> list[Route]:
     ]
 
 
-class Pages:
+class Pages(Handlers):
     """The request handlers."""
-
-    def __init__(self, backend: Backend) -> None:
-        self._backend = backend
 
     async def slos(self, request: Request) -> Response:
         """Return the status of every SLO, or only of the one with the ID `id`."""

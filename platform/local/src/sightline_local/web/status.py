@@ -1,7 +1,4 @@
-"""Routes of the status page: its data for the console, and the page as one HTML file.
-
-@@Renders the status page as one HTML file without scripts or requests.
-"""
+"""The status page: its data for the console, and one HTML file without scripts or requests."""
 
 from __future__ import annotations
 
@@ -13,7 +10,7 @@ from starlette.responses import HTMLResponse
 from starlette.routing import Route
 
 from sightline_core.outputs.times import format_date, format_time
-from sightline_local.api.responses import Refusal, answer, integer, names
+from sightline_local.api.responses import Refusal, answer, integer, invalid_parameter, names
 from sightline_local.reads.status import MAX_DAYS, StatusFilter, find_status
 from sightline_local.web import PREFIX
 
@@ -58,6 +55,36 @@ small, .axis, .legend { color: var(--muted); font-size: 12px }
 .legend li, .legend span { display: flex; align-items: flex-end; gap: 6px } .legend span { height: 18px }
 .legend i { width: 8px }
 """
+MAX_TITLE = 200
+_HEADERS = {"content-security-policy": POLICY, "x-content-type-options": "nosniff", "cache-control": "no-cache"}
+
+
+def routes(backend: Backend) -> list[Route]:
+    """Return the routes. Their parameters are `title`, `days`, `env` and `tag`, a list."""
+
+    def find(request: Request) -> dict[str, Any]:
+        return find_status(backend.store, _read_filter(request), int(backend.clock() * 1000))
+
+    def send_data(request: Request) -> Response:
+        return answer(find(request))
+
+    def send_page(request: Request) -> Response:
+        return HTMLResponse(render_status(find(request)), headers=_HEADERS)
+
+    return [Route(f"{PREFIX}/status", send_data), Route(f"{PREFIX}/status.html", send_page)]
+
+
+def _read_filter(request: Request) -> StatusFilter:
+    query = request.query_params
+    title, days = query.get("title", "").strip(), integer(request, "days", 30, highest=MAX_DAYS + 1)
+    if len(title) > MAX_TITLE:
+        raise invalid_parameter("title", f"use at most {MAX_TITLE} characters")
+    if not 1 <= days <= MAX_DAYS:
+        raise invalid_parameter("days", f"use 1 to {MAX_DAYS}")
+    if len(query.getlist("tag")) > 1:
+        # Only the last one would count, and the page would publish more journeys than were asked for.
+        raise Refusal(400, "The parameter 'tag' is given twice: separate several tags by commas")
+    return StatusFilter(title or "Service status", days, tuple(names(request, "tag")), query.get("env") or None)
 
 
 def render_status(status: Mapping[str, Any]) -> str:
@@ -116,35 +143,3 @@ def _render_sign(state: str) -> str:
 def _format_availability(share: float | None) -> str:
     """Round down, so that 100 % means no failure."""
     return "no data" if share is None else f"{math.floor(share * 10_000 + 1e-9) / 100:g}\N{NO-BREAK SPACE}% available"
-
-
-MAX_TITLE = 200
-_HEADERS = {"content-security-policy": POLICY, "x-content-type-options": "nosniff", "cache-control": "no-cache"}
-
-
-def routes(backend: Backend) -> list[Route]:
-    """Return the routes. Their parameters are `title`, `days`, `env` and `tag`, a list."""
-
-    def find(request: Request) -> dict[str, Any]:
-        return find_status(backend.store, _read_filter(request), int(backend.clock() * 1000))
-
-    def send_data(request: Request) -> Response:
-        return answer(find(request))
-
-    def send_page(request: Request) -> Response:
-        return HTMLResponse(render_status(find(request)), headers=_HEADERS)
-
-    return [Route(f"{PREFIX}/status", send_data), Route(f"{PREFIX}/status.html", send_page)]
-
-
-def _read_filter(request: Request) -> StatusFilter:
-    query = request.query_params
-    title, days = query.get("title", "").strip(), integer(request, "days", 30, highest=MAX_DAYS + 1)
-    if len(title) > MAX_TITLE:
-        raise Refusal(400, f"The value provided for parameter 'title' is invalid: use at most {MAX_TITLE} characters")
-    if not 1 <= days <= MAX_DAYS:
-        raise Refusal(400, f"The value provided for parameter 'days' is invalid: use 1 to {MAX_DAYS}")
-    if len(query.getlist("tag")) > 1:
-        # Only the last one would count, and the page would publish more journeys than were asked for.
-        raise Refusal(400, "The parameter 'tag' is given twice: separate several tags by commas")
-    return StatusFilter(title or "Service status", days, tuple(names(request, "tag")), query.get("env") or None)

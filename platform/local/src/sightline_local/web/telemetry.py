@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from starlette.concurrency import run_in_threadpool
 from starlette.routing import Route
 
 from sightline_local import reads
@@ -36,24 +35,24 @@ def routes(backend: Backend) -> list[Route]:
 
 
 class Views:
-    """The request handlers."""
+    """The request handlers. Starlette runs those that are not `async` in threads."""
 
     def __init__(self, backend: Backend) -> None:
         self._backend = backend
         self._pages = Pages(backend)
 
-    async def overview(self, request: Request) -> Response:
+    def overview(self, request: Request) -> Response:
         """Return rate, errors and duration of each service; the SLOs; the number of monitors by state."""
         window = read_window(request)
         store, end_ms = self._backend.store, read_end_s(request, self._backend) * 1000
-        found = await run_in_threadpool(reads.find_overview, store, end_ms, window)
-        slos = await run_in_threadpool(self._pages.rows)
-        states = await run_in_threadpool(count_states, self._backend)
+        found = reads.find_overview(store, end_ms, window)
+        slos = self._pages.rows()
+        states = count_states(self._backend)
         return answer({**found, "slos": slos, "monitors": states})
 
-    async def contents(self, _request: Request) -> Response:
+    def contents(self, _request: Request) -> Response:
         """Return the time of the newest data, all services, and whether data has arrived since the start."""
-        found = await run_in_threadpool(reads.find_contents, self._backend.store, self._backend.now_s() * 1000)
+        found = reads.find_contents(self._backend.store, self._backend.now_s() * 1000)
         return answer({**found, "received": any(row["received"] for row in self._backend.intake.counters().values())})
 
     async def counters(self, _request: Request) -> Response:
@@ -68,27 +67,23 @@ class Views:
             {"protocols": intake.counters(), "store": kept, "evaluator": runs, "agent_differences": differences}
         )
 
-    async def trace(self, request: Request) -> Response:
+    def trace(self, request: Request) -> Response:
         """Return one trace with its logs, by full ID or by its low 64 bits in hexadecimal or decimal."""
         text = request.path_params["id"]
-        found = await run_in_threadpool(reads.find_trace, self._backend.store, text)
+        found = reads.find_trace(self._backend.store, text)
         if found is None:
             raise Refusal(404, f"Trace not found: {text[:64]}")
         return answer(found)
 
-    async def service(self, request: Request) -> Response:
+    def service(self, request: Request) -> Response:
         """Return one service over time. Its name is a query parameter, since it may contain a slash."""
         name = request.query_params.get("name", "")
         end_ms = read_end_s(request, self._backend) * 1000
         store, window, env = self._backend.store, read_window(request), request.query_params.get("env") or None
-        deployments = await run_in_threadpool(self._backend.objects.all, DEPLOYMENT)
-        return answer(
-            await run_in_threadpool(reads.find_service, store, name, end_ms, window, env=env, deployments=deployments)
-        )
+        deployments = self._backend.objects.all(DEPLOYMENT)
+        return answer(reads.find_service(store, name, end_ms, window, env=env, deployments=deployments))
 
-    async def service_map(self, request: Request) -> Response:
+    def service_map(self, request: Request) -> Response:
         """Return the calls between services."""
         end_ms, env = read_end_s(request, self._backend) * 1000, request.query_params.get("env") or None
-        return answer(
-            await run_in_threadpool(reads.find_service_map, self._backend.store, end_ms, read_window(request), env)
-        )
+        return answer(reads.find_service_map(self._backend.store, end_ms, read_window(request), env))

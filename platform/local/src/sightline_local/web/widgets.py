@@ -1,16 +1,9 @@
-"""Routes of the console's API for the notes and lists of dashboards.
-
-@@Renders the Markdown of notes as HTML that runs no script and loads nothing.
-"""
+"""Routes of the console's API for the notes and lists of dashboards."""
 
 from __future__ import annotations
 
-import re
-from html import escape
 from typing import TYPE_CHECKING, Any
 
-from markdown_it import MarkdownIt
-from markdown_it.token import Token
 from starlette.concurrency import run_in_threadpool
 from starlette.routing import Route
 
@@ -35,10 +28,6 @@ MAX_NOTE_LENGTH = 100_000
 _KINDS = {"logs_stream": None, "event_stream": "event"}
 _ATTRIBUTES = {"timestamp": "at", "time": "at", "content": "message", "status_line": "status"}
 
-_PARSER = MarkdownIt("js-default", {"html": False, "breaks": True})
-_SAFE_URL = re.compile(r"https?://|mailto:", re.IGNORECASE)
-_BARE_URL = re.compile(r"(https?://[^\s<>]*[^\s<>.,:;!?'\")\]])")
-
 
 def routes(backend: Backend) -> list[Route]:
     """Return the routes."""
@@ -46,7 +35,7 @@ def routes(backend: Backend) -> list[Route]:
     async def render_note(request: Request) -> Response:
         """Return the `html` of the Markdown in `content`."""
         # Imported here because most runs of the backend show no note.
-        from sightline_local.web.widgets import render_markdown
+        from sightline_local.web.markdown import render_markdown
 
         content = (await json_body(request)).get("content")
         if not isinstance(content, str) or len(content) > MAX_NOTE_LENGTH:
@@ -88,46 +77,3 @@ def _sort(records: list[Record], column: str, *, descending: bool) -> list[Recor
 
     # `reverse=True` would keep the oldest record of a second first.
     return sorted(records, key=key)[:: -1 if descending else 1]
-
-
-def render_markdown(text: str) -> str:
-    """Return HTML. Raw HTML stays text, images become links, and links other than http, https and mailto are text."""
-    blocks = _PARSER.parse(text)
-    for block in blocks:
-        if block.type.startswith("heading_"):
-            # The page has its own headings; those of notes are chosen for their size.
-            block.attrs, block.tag = {"class": f"note-heading {block.tag}"} if block.nesting > 0 else {}, "p"
-        if block.children:
-            block.children = _replace_links(block.children)
-    return str(_PARSER.renderer.render(blocks, _PARSER.options, {}))
-
-
-def _replace_links(tokens: list[Token]) -> list[Token]:
-    result, closing = [], ""
-    for token in tokens:
-        if token.type == "link_open":
-            html, closing = _build_tags(str(token.attrs["href"]))
-        elif token.type == "link_close":
-            html, closing = closing, ""
-        elif token.type == "image":
-            label = f"Image: {token.content}" if token.content else "Image"
-            html = escape(label) if closing else _build_link(str(token.attrs["src"]), label)
-        elif token.type == "text" and not closing:
-            parts = enumerate(_BARE_URL.split(token.content))
-            html = "".join(_build_link(part, part) if index % 2 else escape(part) for index, part in parts)
-        else:
-            result.append(token)
-            continue
-        result.append(Token("html_inline", "", 0, content=html))
-    return result
-
-
-def _build_link(url: str, label: str) -> str:
-    opening, closing = _build_tags(url)
-    return opening + escape(label) + closing
-
-
-def _build_tags(url: str) -> tuple[str, str]:
-    if _SAFE_URL.match(url):
-        return f'<a href="{escape(url)}" target="_blank" rel="noopener noreferrer">', "</a>"
-    return f'<span title="{escape(url)}">', "</span>"

@@ -1,7 +1,4 @@
-"""Turns a monitor, an SLO or what fires now into services, an environment and alert events.
-
-@@Reads the values of a tag from the queries of monitors and SLOs.
-"""
+"""Turns a monitor, an SLO or what fires now into services, an environment and alert events."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
-"""Reads trace metrics. The number of requests grows with the names of operations, not with the services.
+"""Reads trace metrics, and infers each operation's role from its name.
 
-@@Decides by its name what an operation is to its service.
+The number of requests grows with the names of operations, not with the services.
 """
 
 from __future__ import annotations

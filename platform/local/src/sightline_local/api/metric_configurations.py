@@ -11,7 +11,7 @@ from starlette.routing import Route
 
 from sightline_local.api import fields
 from sightline_local.api.json_api import iso
-from sightline_local.api.responses import Refusal, answer, json_body, load_object
+from sightline_local.api.responses import Handlers, Refusal, answer, invalid_parameter, json_body
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -38,12 +38,8 @@ def routes(backend: Backend) -> list[Route]:
     ]
 
 
-class Metrics:
+class Metrics(Handlers):
     """The handlers."""
-
-    def __init__(self, backend: Backend) -> None:
-        self._backend = backend
-        self._objects = backend.objects
 
     async def create(self, request: Request) -> Response:
         """Create the configuration of a metric that has none."""
@@ -82,9 +78,7 @@ class Metrics:
         return Response(status_code=204)
 
     async def _load(self, name: str) -> dict[str, Any]:
-        return await load_object(
-            self._objects, KIND, name, Refusal(404, f"Tag configuration not found for metric {name}")
-        )
+        return await self._require(KIND, name, Refusal(404, f"Tag configuration not found for metric {name}"))
 
 
 def _name(request: Request) -> str:
@@ -97,22 +91,22 @@ def _name(request: Request) -> str:
 def _attributes(body: Mapping[str, Any], name: str) -> dict[str, Any]:
     data = fields.mapping(body, "data")
     if data.get("id") != name or data.get("type") != "manage_tags":
-        raise Refusal(400, "The value provided for parameter 'data' is invalid: it names another metric or type")
+        raise invalid_parameter("data", "it names another metric or type")
     given = fields.mapping(data, "attributes")
     made: dict[str, Any] = {key: given[key] for key in ("metric_type", "aggregations", *_FLAGS) if key in given}
     for flag in _FLAGS:
         if not isinstance(made.get(flag, False), bool):
-            raise Refusal(400, f"The value provided for parameter '{flag}' is invalid: expected a boolean")
+            raise invalid_parameter(flag, "expected a boolean")
     if "tags" in given:
         made = {"exclude_tags_mode": False, **made, "tags": fields.tags(given)}
     if made.get("exclude_tags_mode") and not made.get("tags"):
-        raise Refusal(400, "The value provided for parameter 'exclude_tags_mode' is invalid: it requires tags")
+        raise invalid_parameter("exclude_tags_mode", "it requires tags")
     return made
 
 
 def _check_percentiles(configuration: Mapping[str, Any]) -> None:
     if configuration.get("include_percentiles") and configuration["metric_type"] != "distribution":
-        raise Refusal(400, "The value provided for parameter 'include_percentiles' is invalid: not a distribution")
+        raise invalid_parameter("include_percentiles", "not a distribution")
 
 
 def _document(name: str, attributes: Mapping[str, Any]) -> dict[str, Any]:
