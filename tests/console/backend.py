@@ -1,4 +1,4 @@
-"""The real backend as a process of its own on free ports, and the protocols by which the world is told to it."""
+"""Runs the backend as a process on free ports, and sends it telemetry."""
 
 from __future__ import annotations
 
@@ -49,7 +49,7 @@ class Backend:
         return json.loads(_send(self.api + path, data, headers, method or None) or b"null")
 
     def logs(self, records: Sequence[dict[str, Any]]) -> None:
-        """Send log records as the vendor's intake takes them."""
+        """Send log records as Datadog's intake takes them."""
         self.ask("/api/v2/logs", list(records))
 
     def counts(self, metric: str, tags: Sequence[str], points: Sequence[tuple[int, float]]) -> None:

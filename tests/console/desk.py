@@ -1,4 +1,4 @@
-"""A reader at a console: one page of a browser, which collects every error that the page had."""
+"""A browser page on the console, which collects the page's errors."""
 
 from __future__ import annotations
 

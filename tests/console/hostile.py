@@ -1,4 +1,4 @@
-"""What nobody should send, told once to the same backend: markup everywhere, endless names, huge and broken traces.
+"""Hostile telemetry: markup, very long names, and huge or broken traces.
 
 All of it happened three hours ago: no page that shows the last hour is touched by it.
 """

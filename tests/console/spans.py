@@ -1,4 +1,4 @@
-"""Spans as the world thinks of them, before any protocol."""
+"""Builds spans, independently of their protocol."""
 
 from __future__ import annotations
 

@@ -112,7 +112,7 @@ def _grave(found: dict[str, Any]) -> list[str]:
     ]
 
 
-def test_every_page_tells_what_was_received_stored_dropped_and_rejected(desk: Desk, world: World) -> None:
+def test_every_page_shows_the_intake_counters(desk: Desk, world: World) -> None:
     """The footer's numbers are the counters' sums, and lead to the protocols."""
     desk.visit("slos")
     footer = desk.page.locator("footer")
@@ -141,7 +141,7 @@ def test_the_arithmetic_on_the_page_is_the_evaluators(desk: Desk, world: World) 
     assert float(total_shown.replace(",", "")) == pytest.approx(status["total"], rel=0.001)
 
 
-def test_a_gap_is_a_gap(desk: Desk, world: World) -> None:
+def test_missing_data_is_not_shown_as_zero(desk: Desk, world: World) -> None:
     """Four minutes without measurement are dashes in the numbers behind the chart, never zeroes."""
     desk.visit(f"slos/{world.slo}")
     points = world.backend.ask(f"/api/local/v1/slos/{world.slo}")["series"]["points"]
@@ -155,8 +155,8 @@ def test_a_gap_is_a_gap(desk: Desk, world: World) -> None:
     assert values.count(NONE) >= 7, "four minutes of half a minute each, less the edges"
 
 
-def test_an_answer_that_fails_keeps_the_page_and_says_so(desk: Desk) -> None:
-    """What was shown stays, marked as no longer new; the next good answer clears the mark."""
+def test_a_failed_refresh_marks_the_page_as_stale(desk: Desk) -> None:
+    """The next successful one clears the mark."""
     desk.page.clock.install()
     desk.visit("")
     desk.page.get_by_role("link", name="storefront").first.wait_for()
@@ -171,8 +171,7 @@ def test_an_answer_that_fails_keeps_the_page_and_says_so(desk: Desk) -> None:
     desk.trouble = [each for each in desk.trouble if "ERR_FAILED" not in each]
 
 
-def test_what_is_not_there_is_said(desk: Desk) -> None:
-    """A trace that is not stored is an error that names it; a search that finds nothing is no error."""
+def test_a_missing_trace_is_an_error_but_an_empty_search_is_not(desk: Desk) -> None:
     desk.visit("traces/abc123")
     desk.page.get_by_role("alert").get_by_text("Trace not found: abc123").wait_for()
     assert any("404" in each for each in desk.trouble)

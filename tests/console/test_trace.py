@@ -131,8 +131,8 @@ def test_ten_thousand_spans_are_usable(desk: Desk) -> None:
     assert f"row {SPANS - 3}" in desk.focused(), "the row with the focus outlives being scrolled away"
 
 
-def test_a_trace_that_is_complete_is_asked_for_once(desk: Desk) -> None:
-    """Megabytes that cannot change any more are not fetched every few seconds; a page of now is."""
+def test_a_complete_trace_is_fetched_once(desk: Desk) -> None:
+    """Only pages with live data are polled."""
     asked: list[str] = []
     desk.page.on("request", lambda request: asked.append(request.url))
     desk.page.clock.install()
@@ -144,8 +144,8 @@ def test_a_trace_that_is_complete_is_asked_for_once(desk: Desk) -> None:
     assert len([url for url in asked if url.endswith("/counters")]) >= 3
 
 
-def test_a_chain_of_thousands_and_a_circle_are_drawn(desk: Desk) -> None:
-    """No recursion breaks on depth; spans that are each other's parents appear once each; lost parents are told."""
+def test_deep_and_cyclic_traces_are_drawn(desk: Desk) -> None:
+    """Spans in a cycle appear once, and missing parents are reported."""
     _open(desk, f"{CHAIN:032x}")
     assert desk.page.get_by_role("treegrid").get_attribute("aria-rowcount") == str(DEEP + 1)
     _open(desk, f"{HOSTILE:032x}")

@@ -1,4 +1,4 @@
-"""The Datadog source, with the vendor's client against the local backend."""
+"""The Datadog source, with Datadog's client against the local backend."""
 
 import json
 import time

@@ -16,9 +16,9 @@ from opentelemetry.proto.collector.logs.v1.logs_service_pb2 import ExportLogsSer
 from opentelemetry.proto.collector.metrics.v1.metrics_service_pb2 import ExportMetricsServiceRequest
 from opentelemetry.proto.collector.trace.v1.trace_service_pb2 import ExportTraceServiceRequest
 
-from sightline_local.intake.bodies import RefusedError
+from sightline_local.intake.bodies import IntakeError
 from sightline_local.intake.otlp_common import _prepare_json
-from tests.local import written
+from tests.local import request_examples
 from tests.support.security_incidents import EXPECTED, SIGNED, delivery
 
 SECOND = 1_000_000_000
@@ -289,7 +289,7 @@ class Body:
         """Write other data as this is written; None where the encoding cannot say it, so that nobody can send it."""
         try:
             return self.encode(data)
-        except (ParseError, TypeError, ValueError, AttributeError, RefusedError):
+        except (ParseError, TypeError, ValueError, AttributeError, IntakeError):
             return None
 
 
@@ -386,7 +386,7 @@ def bodies() -> dict[tuple[str, str], list[Body]]:
         ("api", "/api/v2/deployment_gates/{id}"): [Body(gate())],
         ("api", "/api/v2/deployment_gates/{gate_id}/rules"): [Body(gate_rule())],
         ("api", "/api/v2/deployment_gates/{gate_id}/rules/{id}"): [Body(gate_rule())],
-        **written.bodies(Body, _attributes),
+        **request_examples.bodies(Body, _attributes),
         ("api", "/api/local/v1/faults"): [Body({"faults": [{"kind": "429", "path": "/none", "times": 2}]})],
         ("api", "/api/local/v1/note"): [Body({"content": "See **the runbook**."})],
         ("api", "/api/local/v1/security/incidents"): [Body(orjson.loads(orjson.dumps(delivery({}))))],

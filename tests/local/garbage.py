@@ -1,4 +1,4 @@
-"""What no route takes, and what may stand in the place of anything."""
+"""Invalid bodies, and invalid values for any field."""
 
 from __future__ import annotations
 

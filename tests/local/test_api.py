@@ -1,4 +1,4 @@
-"""The vendor's REST API, asked by the official client: SLOs, monitors, dashboards, metric configurations."""
+"""Datadog's REST API, asked by the official client: SLOs, monitors, dashboards, metric configurations."""
 
 from __future__ import annotations
 
@@ -48,7 +48,7 @@ def typed(vendor: Any, name: str, data: dict[str, Any]) -> Any:
 
 
 def refused(status: int, call: Callable[..., Any], *arguments: Any, **named: Any) -> list[str]:
-    """Call, and return the errors of the vendor's body."""
+    """Call, and return the errors of Datadog's body."""
     with pytest.raises(ApiException) as failed:
         call(*arguments, **named)
     assert failed.value.status == status
@@ -64,7 +64,7 @@ def slo_body(**values: Any) -> dict[str, Any]:
     }
 
 
-def test_slos_live_through_the_official_client(backend: Running, vendor: Any) -> None:
+def test_slo_lifecycle(backend: Running, vendor: Any) -> None:
     """Create, get, list, search, update, can_delete, delete; then it is gone."""
     api = family("ServiceLevelObjectivesApi")(vendor)
     made = api.create_slo(body=typed(vendor, "ServiceLevelObjectiveRequest", slo_body(name="Till works"))).data[0]
@@ -86,7 +86,7 @@ def test_slos_live_through_the_official_client(backend: Running, vendor: Any) ->
 
 
 def test_an_slo_that_a_dashboard_shows_is_not_deleted(backend: Running, vendor: Any) -> None:
-    """409 with the vendor's map of reasons, unless it is forced."""
+    """409 with Datadog's map of reasons, unless it is forced."""
     api = family("ServiceLevelObjectivesApi")(vendor)
     made = backend.api("POST", "/api/v1/slo", slo_body(name="Shown"))["data"][0]
     widget = {"definition": {"type": "slo", "slo_id": made["id"], "view_type": "detail"}}
@@ -102,7 +102,7 @@ def test_an_slo_that_a_dashboard_shows_is_not_deleted(backend: Running, vendor: 
     backend.api("DELETE", f"/api/v1/dashboard/{board['id']}")
 
 
-def test_monitors_live_through_the_official_client(vendor: Any) -> None:
+def test_monitor_lifecycle(vendor: Any) -> None:
     """Create, validate, get, list, search, update, can_delete, delete; a duplicate is refused."""
     api = family("MonitorsApi")(vendor)
     body = {key: value for key, value in examples.monitor(name="Too slow").items() if value is not None}
@@ -141,13 +141,13 @@ def test_monitors_live_through_the_official_client(vendor: Any) -> None:
     ],
 )
 def test_wrong_monitors_are_refused_with_the_reason(backend: Running, wrong: dict[str, Any], said: str) -> None:
-    """The field or the part of the query that is wrong is named, in the vendor's body."""
+    """The field or the part of the query that is wrong is named, in Datadog's body."""
     answer = backend.send("api", "POST", "/api/v1/monitor", json.dumps(examples.monitor(**wrong)))
     assert answer.status == 400
     assert said in json.loads(answer.data)["errors"][0]
 
 
-def test_a_monitor_that_an_slo_counts_on_is_not_deleted(backend: Running, vendor: Any) -> None:
+def test_a_monitor_used_by_an_slo_is_not_deleted(backend: Running, vendor: Any) -> None:
     """The reason names the SLO."""
     api = family("MonitorsApi")(vendor)
     made = backend.api("POST", "/api/v1/monitor", examples.monitor(name="Counted on"))
@@ -161,7 +161,7 @@ def test_a_monitor_that_an_slo_counts_on_is_not_deleted(backend: Running, vendor
     backend.api("DELETE", f"/api/v1/monitor/{made['id']}")
 
 
-def test_dashboards_live_through_the_official_client(vendor: Any) -> None:
+def test_dashboard_lifecycle(vendor: Any) -> None:
     """Create, get, list, update, delete; widgets get ids and keep them."""
     api = family("DashboardsApi")(vendor)
     body = examples.dashboard(title="Till")
@@ -182,8 +182,8 @@ def test_dashboards_live_through_the_official_client(vendor: Any) -> None:
     assert refused(404, api.get_dashboard, made.id) == [f"Dashboard with ID {made.id} not found"]
 
 
-def test_an_slo_with_wrong_ids_does_not_poison_the_others(backend: Running) -> None:
-    """`monitor_ids` that are no numbers are refused: every monitor's deletion reads them."""
+def test_an_slo_with_invalid_monitor_ids_is_rejected(backend: Running) -> None:
+    """Deleting any monitor reads the `monitor_ids` of all SLOs."""
     wrongs: tuple[Any, ...] = (5, "x", [None], [{"a": 1}], {})
     for wrong in wrongs:
         body = examples.slo(monitor_ids=wrong)
@@ -201,10 +201,8 @@ def test_objects_survive_a_restart_and_numbers_are_not_used_twice(backend: Runni
     backend.api("DELETE", f"/api/v1/monitor/{second}")
 
 
-def test_what_the_store_lost_is_shown_beside_what_was_dropped(
-    backend: Running, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    """Rows that were acknowledged and then refused by the database are counted where everybody looks."""
+def test_lost_rows_are_in_the_counters(backend: Running, monkeypatch: pytest.MonkeyPatch) -> None:
+    """These rows were acknowledged, then rejected by the database."""
     monkeypatch.setattr(backend.store._writer, "lost", 7)
     assert backend.api("GET", "/api/local/v1/counters")["store"]["lost"] == 7
 
@@ -219,7 +217,7 @@ def test_what_the_store_lost_is_shown_beside_what_was_dropped(
         ("/api/v1/synthetics/tests/api", examples.synthetics_test("api", status="sleeping")),
     ],
 )
-def test_what_check_refuses_is_refused(backend: Running, path: str, body: dict[str, Any]) -> None:
+def test_the_api_applies_the_rules_of_check(backend: Running, path: str, body: dict[str, Any]) -> None:
     """A push and `sightline datadog check` give one answer."""
     answer = backend.send("api", "POST", path, json.dumps(body))
     assert answer.status == 400, answer.body

@@ -9,8 +9,8 @@ import pytest
 
 from sightline_local.metric_metadata import guess_unit
 from sightline_local.store.columns import SpanColumns
+from tests.local.datadog_client import Client
 from tests.local.kit import add_span, running, until
-from tests.local.vendor_calls import Client
 
 COUNT, GAUGE = 1, 3
 

@@ -11,12 +11,12 @@ import pytest
 from sightline_datadog.evaluate.states import GroupState, State
 from sightline_local.config.group_states import Event
 from tests.local import examples
+from tests.local.datadog_client import Client
 from tests.local.kit import add_log
 from tests.local.kit import running as _running
+from tests.local.request_examples import logs, slo
+from tests.local.request_examples import question as _question
 from tests.local.test_api import refused
-from tests.local.vendor_calls import Client
-from tests.local.written import logs, slo
-from tests.local.written import question as _question
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -156,8 +156,8 @@ def test_an_slo_is_measured_along_the_window(world: tuple[Running, Client]) -> N
     backend.api("DELETE", f"/api/v1/slo/{made['id']}")
 
 
-def test_what_cannot_be_answered_says_why(world: tuple[Running, Client]) -> None:
-    """Sources that are not computed, formulas that name nothing, windows beyond what is kept."""
+def test_unsupported_queries_are_rejected_with_a_reason(world: tuple[Running, Client]) -> None:
+    """Unsupported sources, unknown names in formulas, and windows beyond the retention."""
     _, vendor = world
     spans = {**logs("a"), "data_source": "spans"}
     assert "spans" in refused(400, vendor, "v2", "query_scalar_data", question("scalar", spans))[0]
@@ -186,7 +186,7 @@ def test_events_and_checks_are_found_by_monitors(world: tuple[Running, Client]) 
 
 
 def test_events_are_listed_and_read(world: tuple[Running, Client]) -> None:
-    """The newest first, by tags, sources and priority, with what monitors told; one that is not there is an error."""
+    """Newest first, filtered by tags, sources and priority, including those of monitors."""
     backend, vendor = world
     now = int(time.time())
     said = {"title": "Deployed", "text": "2.0", "tags": ["env:listed"], "alert_type": "success", "priority": "low"}
@@ -212,7 +212,7 @@ def test_events_are_listed_and_read(world: tuple[Running, Client]) -> None:
 
 
 def test_a_gate_is_evaluated(world: tuple[Running, Client], monkeypatch: pytest.MonkeyPatch) -> None:
-    """In progress while its rule looks, passed after that, failed as soon as a monitor that it finds alerts."""
+    """In progress for the rule's duration, then passed; failed as soon as a matching monitor alerts."""
     backend, vendor = world
     gate = vendor("v2", "create_deployment_gate", examples.gate()).data.id
     rule = examples.gate_rule()

@@ -1,4 +1,4 @@
-"""Searches and aggregations of spans, logs and events, through the vendor's typed client."""
+"""Searches and aggregations of spans, logs and events, through Datadog's typed client."""
 
 from __future__ import annotations
 
@@ -11,11 +11,11 @@ import pytest
 from starlette.responses import Response
 
 from sightline_local.api.faults import Faults
-from sightline_local.api.rate_limits import Limits
+from sightline_local.api.rate_limits import RateLimits
 from sightline_local.store.columns import LogColumns, SpanColumns
+from tests.local.datadog_client import Client
 from tests.local.kit import Clock, add_log, add_span
 from tests.local.test_api import refused
-from tests.local.vendor_calls import Client
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -66,7 +66,7 @@ def test_pages_of_one_moment_have_each_record_once(vendor: Client, call: str) ->
     assert seen["timestamp"] == seen["-timestamp"][::-1]
 
 
-def test_records_have_the_vendors_form(vendor: Client) -> None:
+def test_records_have_datadogs_form(vendor: Client) -> None:
     (span,) = (each["attributes"] for each in ask(vendor, "list_spans", "status:error @duration:>5ms")["data"])
     assert (span["trace_id"], span["parent_id"], span["host"], span["resource_name"]) == ("6", "0", "a", "GET /")
     assert (span["custom"]["duration"], span["custom"]["http"]) == (6_000_000, {"status_code": "200"})
@@ -126,7 +126,7 @@ def test_a_page_has_at_most_1000_records(backend: Running) -> None:
 
 def test_spans_can_be_searched_300_times_an_hour() -> None:
     clock, path = Clock(3600 + 600), "/api/v2/spans/events/search"
-    limits = Limits(Response(), Faults(), clock)
+    limits = RateLimits(Response(), Faults(), clock)
 
     def post(path: str) -> tuple[int, bytes]:
         send = AsyncMock()

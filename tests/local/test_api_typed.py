@@ -1,4 +1,4 @@
-"""Every emulated route of the vendor's API is driven by the official client, unmodified, through its typed calls."""
+"""Every emulated route of Datadog's API is driven by the official client, unmodified, through its typed calls."""
 
 from __future__ import annotations
 
@@ -10,8 +10,8 @@ from typing import TYPE_CHECKING, Any
 import pytest
 
 from tests.local import examples
+from tests.local.datadog_client import Client, calls, shape
 from tests.local.test_api import refused
-from tests.local.vendor_calls import Client, calls, shape
 from tests.local.world import routes
 
 if TYPE_CHECKING:
@@ -48,13 +48,11 @@ def test_every_route_is_driven_through_a_typed_call(backend: Running) -> None:
 
 
 def test_keys_are_validated(vendor: Client) -> None:
-    """The client learns that its keys are good."""
     assert vendor("v1", "validate").valid is True
     assert str(vendor("v2", "validate_api_key").status) == "ok"
 
 
 def test_monitors_are_validated_and_searched_by_group(backend: Running, vendor: Client) -> None:
-    """One that is there is validated again; the search tells of each group."""
     number = backend.api("POST", "/api/v1/monitor", examples.monitor(name="Grouped by nobody"))["id"]
     vendor("v1", "validate_existing_monitor", examples.monitor(), monitor_id=number)
     (group,) = vendor("v1", "search_monitor_groups", query="nobody").groups
@@ -62,8 +60,8 @@ def test_monitors_are_validated_and_searched_by_group(backend: Running, vendor: 
     backend.api("DELETE", f"/api/v1/monitor/{number}")
 
 
-def test_monitors_that_others_count_on_are_kept(backend: Running, vendor: Client) -> None:
-    """A composite and an SLO hold a monitor in the vendor's words; `force` lets go of it."""
+def test_deleting_a_referenced_monitor_requires_force(backend: Running, vendor: Client) -> None:
+    """A composite and an SLO each block the deletion, with Datadog's message."""
     one, other = (backend.api("POST", "/api/v1/monitor", examples.monitor(name=name))["id"] for name in ("A", "B"))
     body = {"type": "composite", "query": f"{one} && {other}", "name": "Both", "message": ""}
     both = backend.api("POST", "/api/v1/monitor", body)["id"]
@@ -79,7 +77,7 @@ def test_monitors_that_others_count_on_are_kept(backend: Running, vendor: Client
         assert vendor("v1", "delete_monitor", monitor_id=number, force="true").deleted_monitor_id == number
 
 
-def test_timeframes_are_taken_from_slos(backend: Running, vendor: Client) -> None:
+def test_timeframes_are_removed_from_slos(backend: Running, vendor: Client) -> None:
     """An SLO that keeps one is changed, one that loses its last is deleted; what is not there is an error."""
     thresholds = [{"timeframe": "7d", "target": 99.0}, {"timeframe": "30d", "target": 99.5}]
     (two,) = backend.api("POST", "/api/v1/slo", examples.slo(thresholds=thresholds, timeframe="7d"))["data"]
@@ -92,8 +90,8 @@ def test_timeframes_are_taken_from_slos(backend: Running, vendor: Client) -> Non
     backend.api("DELETE", f"/api/v1/slo/{two['id']}")
 
 
-def test_an_slo_tells_its_status_between_two_times(backend: Running, vendor: Client) -> None:
-    """With events it has one; the budget that is left is told in requests."""
+def test_slo_status_in_a_time_range(backend: Running, vendor: Client) -> None:
+    """The remaining budget is given in requests."""
     (made,) = backend.api("POST", "/api/v1/slo", examples.slo(name="Status"))["data"]
     now = int(time.time())
     numerator, denominator = (made["query"][key] for key in ("numerator", "denominator"))
@@ -111,7 +109,7 @@ def test_an_slo_tells_its_status_between_two_times(backend: Running, vendor: Cli
 
 
 def test_downtimes_change_and_are_cancelled_by_scope(vendor: Client) -> None:
-    """In the older form and in the newer."""
+    """In v1 and v2."""
     made = vendor("v1", "create_downtime", {"scope": ["env:typed"], "end": 4_000_000_000})
     changed = vendor("v1", "update_downtime", {"scope": ["env:typed"], "message": "m"}, downtime_id=made.id)
     assert changed.message == "m"
@@ -187,8 +185,8 @@ def test_synthetics_tests_of_each_kind(vendor: Client, kind: str) -> None:
     vendor("v1", "delete_tests", {"public_ids": [made.public_id]})
 
 
-def test_a_patch_that_leads_nowhere_is_refused(backend: Running, vendor: Client) -> None:
-    """A missing place, a failed test and a place inside what is moved: 400, and nothing is changed."""
+def test_an_invalid_patch_changes_nothing(backend: Running, vendor: Client) -> None:
+    """A missing path, a failed test and a move into itself each get 400."""
     made = backend.api("POST", "/api/v1/synthetics/tests/api", examples.synthetics_test("api"))["public_id"]
     for operation in (
         {"op": "remove", "path": "/config/nothing/0"},
@@ -218,8 +216,7 @@ NETWORK = {
 }
 
 
-def test_distributions_are_taken(vendor: Client) -> None:
-    """Points of a distribution: a time with its values."""
+def test_distribution_points_are_accepted(vendor: Client) -> None:
     series = {"metric": "typed.lasted", "points": [[int(time.time()), [1.0, 2.0]]], "tags": ["env:demo"]}
     assert vendor("v1", "submit_distribution_points", {"series": [series]}).status == "ok"
 

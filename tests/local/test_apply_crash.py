@@ -40,7 +40,7 @@ class Killed(BaseException):
     """The process is gone: nothing catches this."""
 
 
-class Mortal:
+class CrashingTransport:
     """A transport whose process dies after the n-th request was answered, before anybody reads the answer."""
 
     def __init__(self, address: str, dies_at: int = 0) -> None:
@@ -95,17 +95,17 @@ def _forget(backend: Running, kind: str) -> None:
         assert objects.delete(kind, str(body.get("public_id") or body["id"]))
 
 
-def seen(transport: Mortal) -> list[RemoteObject]:
+def seen(transport: CrashingTransport) -> list[RemoteObject]:
     return read_remote(transport, DOCUMENTS, ALL, project="shop", workers=4)
 
 
-def applied(transport: Mortal) -> tuple[Outcome, ...]:
+def applied(transport: CrashingTransport) -> tuple[Outcome, ...]:
     planned = plan(DOCUMENTS, seen(transport), project="shop", kinds=ALL)
     return apply(planned, transport, workers=4, pause=lambda _seconds: None)
 
 
 def holds_each_once(backend: Running) -> None:
-    transport = Mortal(backend.addresses["api"])
+    transport = CrashingTransport(backend.addresses["api"])
     found = seen(transport)
     counts = Counter(str(each.mark) for each in found if each.mark is not None)
     assert set(counts.values()) == {1}, counts
@@ -115,10 +115,10 @@ def holds_each_once(backend: Running) -> None:
 
 
 @pytest.mark.slow
-def test_all_of_it_is_made_and_the_next_plan_is_empty(backend: Running) -> None:
+def test_all_objects_are_created_and_the_next_plan_is_empty(backend: Running) -> None:
     """Each kind as the local backend takes it, defaults and rewrites included."""
     empty(backend)
-    assert [each.error for each in applied(Mortal(backend.addresses["api"])) if each.error] == []
+    assert [each.error for each in applied(CrashingTransport(backend.addresses["api"])) if each.error] == []
     holds_each_once(backend)
 
 
@@ -126,40 +126,40 @@ def test_all_of_it_is_made_and_the_next_plan_is_empty(backend: Running) -> None:
 def test_a_process_that_dies_at_any_request_is_completed_by_the_next(backend: Running) -> None:
     """After each request's commit and before its answer: which is also before the next one is sent."""
     empty(backend)
-    whole = Mortal(backend.addresses["api"])
+    whole = CrashingTransport(backend.addresses["api"])
     applied(whole)
     for number in range(1, whole.requests + 1):
         empty(backend)
-        mortal = Mortal(backend.addresses["api"], number)
+        mortal = CrashingTransport(backend.addresses["api"], number)
         with pytest.raises(Killed):
             applied(mortal)
         # What a dead process had sent already still arrives; nobody starts the next one faster than that.
         until(mortal.silent)
-        assert not any(each.error for each in applied(Mortal(backend.addresses["api"])))
+        assert not any(each.error for each in applied(CrashingTransport(backend.addresses["api"])))
         holds_each_once(backend)
 
 
 @pytest.mark.extended
 @pytest.mark.parametrize(("kind", "step"), [("cut", 1), ("cut-after", 1), ("502-after", 4), ("512", 4)])
-def test_a_server_that_fails_at_any_request_is_borne_or_asked_again(backend: Running, kind: str, step: int) -> None:
-    """A connection cut before the deed or after it, at every request; a 502 after it and an overload, at some."""
+def test_a_server_failure_at_any_request_is_retried(backend: Running, kind: str, step: int) -> None:
+    """Connections are cut before or after each request is processed; some requests also get 502 or 512."""
     empty(backend)
-    whole = Mortal(backend.addresses["api"])
+    whole = CrashingTransport(backend.addresses["api"])
     applied(whole)
     for skip in range(0, whole.requests, step):
         empty(backend)
         rule = {"kind": kind, "path": "/api/v*", "skip": skip}
         backend.api("PUT", "/api/local/v1/faults", {"faults": [rule]})
         try:
-            applied(Mortal(backend.addresses["api"]))
+            applied(CrashingTransport(backend.addresses["api"]))
         except SightlineError:
-            applied(Mortal(backend.addresses["api"]))
+            applied(CrashingTransport(backend.addresses["api"]))
         holds_each_once(backend)
 
 
 @pytest.mark.slow
-def test_creates_that_are_done_and_answered_502_are_done_once(backend: Running) -> None:
-    """A fifth of all creates, by dice: no second object, in one run."""
+def test_a_502_after_a_create_causes_no_duplicate(backend: Running) -> None:
+    """It hits a random fifth of all creates, in one run."""
     for seed in range(5):
         empty(backend)
         rule = {
@@ -171,12 +171,12 @@ def test_creates_that_are_done_and_answered_502_are_done_once(backend: Running) 
             "seed": seed,
         }
         backend.api("PUT", "/api/local/v1/faults", {"faults": [rule]})
-        assert not any(each.error for each in applied(Mortal(backend.addresses["api"])))
+        assert not any(each.error for each in applied(CrashingTransport(backend.addresses["api"])))
         holds_each_once(backend)
 
 
 @pytest.mark.extended
-def test_a_command_that_is_killed_again_and_again_is_done_in_the_end(tmp_path: Path) -> None:
+def test_a_repeatedly_killed_apply_completes(tmp_path: Path) -> None:
     """SIGKILL after ever more requests, which the server counts; the last run completes it, nothing twice.
 
     The backend is a new one: the command waits where the others have spent what the limits of this minute allow.

@@ -69,7 +69,7 @@ def world(store: Store, clock: Clock) -> Iterator[World]:
     made.database.close()
 
 
-def test_a_monitor_goes_through_its_states_and_each_change_is_told(world: World) -> None:
+def test_state_changes_are_recorded_and_notified(world: World) -> None:
     """No data, OK, warning, alert, recovery: transitions with their numbers, events, notifications."""
     world.monitor(1)
     for value, expected in ((0, "NO DATA"), (1, "OK"), (2, "WARN"), (4, "ALERT"), (0, "ALERT")):
@@ -90,7 +90,7 @@ def test_a_monitor_goes_through_its_states_and_each_change_is_told(world: World)
 
 
 def test_a_restart_notifies_nobody_again(world: World) -> None:
-    """Where a monitor stood is remembered on disk."""
+    """States are stored on disk."""
     world.monitor(1)
     world.hits(9)
     world.evaluator.run_once()
@@ -136,8 +136,8 @@ def options(**more: Any) -> dict[str, Any]:
     return {**examples.monitor()["options"], **more}
 
 
-def test_each_group_has_a_state_and_people_hear_of_each(world: World) -> None:
-    """One host alerts and one does not; the monitor is as its worst group, and the vendor's form tells both."""
+def test_each_group_has_its_own_state_and_notifications(world: World) -> None:
+    """One host alerts and one does not. The monitor has the state of its worst group."""
     world.monitor(1, query=BY_HOST, message="{{host.name}} has {{value}} @slack-{{host.name}}")
     world.hits(9, "host:a")
     world.hits(1, "host:b")
@@ -155,7 +155,7 @@ def test_each_group_has_a_state_and_people_hear_of_each(world: World) -> None:
     assert world.group_states.groups("1") == {}
 
 
-def test_it_is_said_again_while_it_lasts_and_remembered_over_a_restart(world: World) -> None:
+def test_renotification_survives_a_restart(world: World) -> None:
     """The interval counts from the last notification, which is on disk."""
     world.monitor(1, options=options(renotify_interval=10))
     world.hits(9)
@@ -171,8 +171,8 @@ def test_it_is_said_again_while_it_lasts_and_remembered_over_a_restart(world: Wo
     assert world.look(10) == []
 
 
-def test_a_downtime_mutes_what_is_told_and_its_end_tells(world: World) -> None:
-    """Scheduled for the monitor's tags; the state goes on all the same."""
+def test_a_downtime_mutes_notifications_until_it_ends(world: World) -> None:
+    """It matches the monitor's tags. The state still changes."""
     now = int(world.clock.now)
     downtime = {
         "id": 5, "start": now - 10, "end": now + 60, "canceled": None, "monitor_id": None,
@@ -206,8 +206,8 @@ def test_a_composite_goes_by_the_states_of_the_same_run(world: World) -> None:
     assert [world.state(number) for number in (1, 2, 3)] == ["ALERT"] * 3
 
 
-def test_a_long_window_is_looked_at_in_every_so_many_runs(world: World) -> None:
-    """A run stands for the vendor's minute: a window of a day is looked at in every tenth."""
+def test_long_windows_are_evaluated_less_often(world: World) -> None:
+    """A run stands for one minute at Datadog, so a window of a day is evaluated in every tenth."""
     world.monitor(1, query="sum(last_1d):sum:hits{*}.as_count() > 5")
     world.hits(1)
     world.look()
@@ -215,8 +215,8 @@ def test_a_long_window_is_looked_at_in_every_so_many_runs(world: World) -> None:
     assert [world.look(10) for _ in range(11)] == [[]] * 9 + [[("ALERT",)], []]
 
 
-def test_how_a_monitor_went_is_told_group_by_group(world: World) -> None:
-    """For SLOs that are made of it; before its first look nothing is known."""
+def test_the_history_has_each_group(world: World) -> None:
+    """Monitor SLOs use it. There is none before the first evaluation."""
     assert world.group_states.history("1", 0, NOW) is None
     world.monitor(1, query=BY_HOST)
     world.hits(1, "host:a")
@@ -233,8 +233,7 @@ def test_how_a_monitor_went_is_told_group_by_group(world: World) -> None:
     assert [str(state) for _, state in later.states["host:a",]] == ["OK", "ALERT"]
 
 
-def test_a_monitor_that_never_moved_has_a_history(world: World) -> None:
-    """It stood where it first did, since its first look."""
+def test_a_monitor_without_transitions_has_a_history(world: World) -> None:
     world.monitor(1)
     world.look()
     first = int(world.clock.now)
@@ -244,8 +243,8 @@ def test_a_monitor_that_never_moved_has_a_history(world: World) -> None:
     assert (history.since, history.states) == (first, {(): [(first - 100, "NO DATA")]})
 
 
-def test_what_an_older_backend_remembers_is_taken_over(tmp_path: Path) -> None:
-    """The first schema had one state per monitor. An alert of then is over now: the recovery is sent."""
+def test_states_of_schema_1_are_migrated(tmp_path: Path) -> None:
+    """It had one state per monitor. The recovery of a migrated alert is notified."""
     path = tmp_path / "config.sqlite"
     old = sqlite3.connect(path)
     old.executescript(
@@ -288,8 +287,8 @@ def told(number: int) -> Notification:
 
 
 @pytest.mark.slow
-def test_a_webhook_is_told_in_order_and_again_where_it_failed(world: World) -> None:
-    """A 500, an answer that is no HTTP, then success: each notification arrives, none is lost in silence."""
+def test_webhooks_are_sent_in_order_and_retried(world: World) -> None:
+    """Each notification arrives, despite a 500 and a response that is not HTTP."""
     failures = [b"HTTP/1.1 500 No\r\n\r\n", b"what?\r\n\r\n"]
     received = []
 
@@ -315,8 +314,7 @@ def test_a_webhook_is_told_in_order_and_again_where_it_failed(world: World) -> N
     assert world.group_states.events() == []
 
 
-def test_what_a_webhook_never_took_is_an_event(world: World) -> None:
-    """Nobody listens: after the last attempt it is written down."""
+def test_an_undelivered_webhook_becomes_an_event(world: World) -> None:
     with refusing() as closed:
         webhook = Webhook(closed, world.group_states, pause=lambda _: None)
         webhook(told(1))

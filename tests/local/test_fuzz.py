@@ -16,7 +16,7 @@ from opentelemetry.proto.collector.metrics.v1.metrics_service_pb2 import ExportM
 from opentelemetry.proto.collector.trace.v1.trace_service_pb2 import ExportTraceServiceRequest
 
 from sightline_local.intake import log_records
-from sightline_local.intake.bodies import RefusedError, decompress
+from sightline_local.intake.bodies import IntakeError, decompress
 from sightline_local.intake.counters import Counter
 from sightline_local.intake.ddtrace import decode_v04, decode_v05
 from sightline_local.intake.dogstatsd import Dogstatsd
@@ -97,7 +97,7 @@ def test_bytes_decode_or_are_refused(name: str, data: st.DataObject) -> None:
     whole = data.draw(st.sampled_from([b"", *bodies]))
     start = data.draw(st.integers(0, len(whole)))
     end = data.draw(st.integers(start, len(whole)))
-    with contextlib.suppress(RefusedError):
+    with contextlib.suppress(IntakeError):
         decode(whole[:start] + data.draw(st.binary(max_size=40)) + whole[end:])
 
 
@@ -107,7 +107,7 @@ def test_bytes_decode_or_are_refused(name: str, data: st.DataObject) -> None:
 def test_spans_of_any_values_are_refused_or_stored(store: Store, spans: list[dict[str, Any]], newer: bool) -> None:  # noqa: FBT001 - drawn
     """What the decoder lets through, the database takes: no row can block the writer."""
     before = store.write_failures[0]
-    with contextlib.suppress(RefusedError):
+    with contextlib.suppress(IntakeError):
         columns = (
             decode_v05(msgspec.msgpack.encode(examples.v05_data(*spans))) if newer else decode_v04(examples.v04(*spans))
         )

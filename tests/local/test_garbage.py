@@ -72,7 +72,7 @@ def test_every_route_that_takes_a_body_has_an_example(world: World) -> None:
 @pytest.mark.parametrize(
     "name", [pytest.param(name, marks=[pytest.mark.slow] * (name in garbage.LARGE)) for name in garbage.HOPELESS]
 )
-def test_hopeless_bodies_are_refused_with_a_reason(world: World, name: str) -> None:
+def test_garbage_bodies_are_rejected_with_a_reason(world: World, name: str) -> None:
     """Each of them, on every route and method that takes a body: a 4xx that says why."""
     body, headers = garbage.HOPELESS[name]
     for app, method, path in world.taking():
@@ -222,7 +222,7 @@ def _names_read(monkeypatch: pytest.MonkeyPatch) -> set[str]:
 
 @pytest.mark.slow
 def test_wrong_methods_and_unknown_paths_have_a_reason(world: World) -> None:
-    """405 and 404 in the vendor's form."""
+    """405 and 404 in Datadog's form."""
     for app, path in {(app, path) for app, _, path in world.routes}:
         for method in {"GET", "POST", "PUT", "DELETE", "PATCH", "TRACE"} - set(world.methods(app, path)):
             answer = world.backend.send(app, method, filled(path, "x"))
@@ -234,7 +234,7 @@ def test_wrong_methods_and_unknown_paths_have_a_reason(world: World) -> None:
         assert (answer.status, has_reason(answer)) == (404, True)
 
 
-def test_unknown_ids_are_404_with_the_vendors_body(world: World) -> None:
+def test_unknown_ids_are_404_with_datadogs_body(world: World) -> None:
     """SLOs, monitors, dashboards and metric configurations that are not there."""
     for path in ("/api/v1/slo/none", "/api/v1/monitor/123", "/api/v1/dashboard/none", "/api/v2/metrics/none/tags"):
         for method in ("GET", "DELETE"):
@@ -266,7 +266,7 @@ def test_fifty_megabytes_are_refused_by_every_route_that_takes_a_body(world: Wor
 
 
 @pytest.mark.parametrize("start", [b"GET /a", b"GET / HTTP/1.1\r\nHost: localhost\r\nX: a"])
-def test_heads_without_an_end_are_cut_off(world: World, start: bytes) -> None:
+def test_endless_headers_are_cut_off(world: World, start: bytes) -> None:
     """A request line or header that goes on and on does not fill the memory."""
     with socket.create_connection(("127.0.0.1", world.backend.port("agent")), timeout=10) as connection:
         connection.sendall(start)

@@ -1,4 +1,4 @@
-"""DogStatsD, logs and series, spoken by the vendor's own clients; garbage on the sockets is counted."""
+"""DogStatsD, logs and series, spoken by Datadog's own clients; garbage on the sockets is counted."""
 
 from __future__ import annotations
 
@@ -47,7 +47,7 @@ def both(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Running]:
 
 @contextlib.contextmanager
 def client(backend: Running, kind: str) -> Iterator[Any]:
-    """Give the vendor's client, by UDP or by Unix socket."""
+    """Give Datadog's client, by UDP or by Unix socket."""
     where: dict[str, Any] = {"host": "127.0.0.1", "port": backend.port("dogstatsd")}
     if kind == "uds":
         # A Unix socket holds ten datagrams; without a timeout the client throws away what comes while it is full.
@@ -60,7 +60,7 @@ def client(backend: Running, kind: str) -> Iterator[Any]:
 
 
 @pytest.mark.parametrize("kind", ["udp", "uds"])
-def test_the_vendors_client_is_understood(both: Running, kind: str) -> None:
+def test_datadogs_client_is_understood(both: Running, kind: str) -> None:
     """Counts with rates, gauges, distributions, sets, events, service checks; each line is counted."""
     counter = f"dogstatsd.{kind}"
     before = both.counters[counter]
@@ -104,7 +104,7 @@ GARBAGE = (
 
 @pytest.mark.parametrize("kind", ["udp", "uds"])
 def test_garbage_on_a_socket_is_counted_and_the_next_line_is_read(both: Running, kind: str) -> None:
-    """Nobody can be answered there: what was not understood is in the numbers."""
+    """Datagrams get no response, so only the counters show invalid lines."""
     counter = f"dogstatsd.{kind}"
     before = both.counters[counter]
     family = socket.AF_INET if kind == "udp" else socket.AF_UNIX
@@ -166,7 +166,7 @@ def vendor(both: Running) -> Iterator[Any]:
 
 
 @pytest.mark.parametrize("packing", ["identity", "gzip", "deflate"])
-def test_logs_of_the_vendors_client(both: Running, vendor: Any, packing: str) -> None:
+def test_logs_of_datadogs_client(both: Running, vendor: Any, packing: str) -> None:
     """`/api/v2/logs` in each of its encodings; `ddtags` are fields, a JSON message is the record."""
     item = model("HTTPLogItem")(
         message=orjson.dumps({"message": f"sold {packing}", "level": "WARN", "trace_id": "0" * 30 + "ff"}).decode(),
@@ -183,7 +183,7 @@ def test_logs_of_the_vendors_client(both: Running, vendor: Any, packing: str) ->
 
 
 @pytest.mark.parametrize("packing", ["identity", "gzip", "deflate", "zstd1"])
-def test_series_of_the_vendors_client(both: Running, vendor: Any, packing: str) -> None:
+def test_series_of_datadogs_client(both: Running, vendor: Any, packing: str) -> None:
     """`/api/v2/series`: counts replace what their second held, rates are counts of their interval."""
     now = int(time.time())
     for _ in range(2):
@@ -206,8 +206,7 @@ def test_series_of_the_vendors_client(both: Running, vendor: Any, packing: str) 
 @pytest.mark.parametrize(
     ("encoding", "pack"), [("gzip", gzip.compress), ("zstd", zstandard.compress), ("zstd1", zstandard.compress)]
 )
-def test_joined_members_are_one_body(both: Running, encoding: str, pack: Any) -> None:
-    """A concatenation of packed files is a packed file; nothing behind the first is lost."""
+def test_concatenated_compressed_members_are_all_read(both: Running, encoding: str, pack: Any) -> None:
     body = pack(b'[{"message":"first %s"},' % encoding.encode()) + pack(b'{"message":"second"}]')
     assert both.send("api", "POST", "/api/v2/logs", body, content_encoding=encoding).status == 202
     assert both.count("logs", f"message = 'first {encoding}'") == 1

@@ -67,8 +67,7 @@ def test_ddtrace_sends_unchanged(backend: Running, version: str) -> None:
 
 
 @pytest.mark.slow
-def test_a_client_that_may_add_up_itself_is_counted_once(backend: Running) -> None:
-    """With its statistics switched on ddtrace counts five as five, whoever of the two adds them up."""
+def test_client_statistics_are_not_counted_twice(backend: Running) -> None:
     shop(backend, "counted", DD_TRACE_STATS_COMPUTATION_ENABLED="true")
     until(lambda: total(backend.store, "sum:trace.flask.request.hits{service:counted}"))
     assert total(backend.store, "sum:trace.flask.request.hits{service:counted}") == 5
@@ -102,7 +101,7 @@ def test_statistics_become_hits_errors_and_a_latency(backend: Running) -> None:
 
 
 def test_the_header_of_computed_stats_suppresses_counting(backend: Running) -> None:
-    """Said with true, the spans are stored and not counted; said with false, they are counted."""
+    """With `true`, spans are stored but not counted."""
     for word, expected in (("true", None), ("yes", None), ("false", 1), ("0", 2)):
         span = examples.v04_span(service="header", name="op")
         answer = backend.send("agent", "PUT", "/v0.4/traces", examples.v04(span), datadog_client_computed_stats=word)
@@ -186,8 +185,8 @@ def test_ddtrace_and_opentelemetry_join_in_one_trace(backend: Running) -> None:
         {"duration": 2**63},
     ],
 )
-def test_impossible_spans_refuse_their_payload(backend: Running, wrong: dict[str, int]) -> None:
-    """Zero ids and times that are none: 400 with a reason, and the whole payload counts as one rejected."""
+def test_an_invalid_span_rejects_its_payload(backend: Running, wrong: dict[str, int]) -> None:
+    """Zero IDs and invalid times get 400, and the payload counts as one rejected item."""
     before = backend.counters["ddtrace.v0.4"]
     answer = backend.send("agent", "PUT", "/v0.4/traces", examples.v04(examples.v04_span(**wrong)))
     assert answer.status == 400

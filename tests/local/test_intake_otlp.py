@@ -83,7 +83,7 @@ def test_both_temporalities_of_the_sdk_count_the_same(backend: Running, temporal
     assert total(backend.store, f"sum:took{{{where}}}") == pytest.approx(0.6)
 
 
-def test_json_is_protobuf_in_other_words(backend: Running) -> None:
+def test_json_is_accepted_like_protobuf(backend: Running) -> None:
     """Traces, metrics and logs in JSON, plain and gzipped; answers come in JSON."""
     for path, data in (
         ("/v1/traces", examples.otlp_traces()),

@@ -104,7 +104,7 @@ def test_invalid_histograms_are_rejected_with_a_reason(backend: Running) -> None
         assert "exponential histogram" in answer["partialSuccess"]["errorMessage"]
 
 
-def test_places_of_a_resource_are_tags(backend: Running) -> None:
+def test_resource_attributes_become_tags(backend: Running) -> None:
     """Kubernetes and cloud attributes have the names that the Agent gives them."""
     places = {"k8s.pod.name": "web-1", "k8s.namespace.name": "Shop", "cloud.region": "eu-1", "host.name": "Node 1"}
     pairs = [{"key": key, "value": {"stringValue": value}} for key, value in places.items()]

@@ -12,7 +12,7 @@ import pytest
 from opentelemetry.proto.collector.trace.v1.trace_service_pb2 import ExportTraceServiceRequest
 
 from sightline_local.intake import item_limits, otlp_item_count
-from sightline_local.intake.bodies import RefusedError, decompress
+from sightline_local.intake.bodies import IntakeError, decompress
 from sightline_local.intake.ddtrace import decode_v04
 from sightline_local.intake.otlp_common import JSON, PROTOBUF, parse
 from tests.local.test_intake_otlp_grpc import call
@@ -117,7 +117,7 @@ def test_a_refusal_takes_less_memory_than_the_body(encode, decode):
     body = encode([[]] * VALUES)
     tracemalloc.start()
     try:
-        with pytest.raises(RefusedError, match="more than"):
+        with pytest.raises(IntakeError, match="more than"):
             decode(body)
         assert tracemalloc.get_traced_memory()[1] < len(body)
     finally:
@@ -132,7 +132,7 @@ def assert_counts(check, body, **counts):
                 patch.setattr(item_limits, name, count)
             check(body)
             patch.setattr(item_limits, lowered, exact - 1)
-            with pytest.raises(RefusedError, match="more than"):
+            with pytest.raises(IntakeError, match="more than"):
                 check(body)
 
 
@@ -147,7 +147,7 @@ def test_invalid_protobuf_is_a_bad_request(monkeypatch):
     monkeypatch.setattr(otlp_item_count, "_CHUNK", 100)
     monkeypatch.setattr(item_limits, "MAX_RECORDS", 100)
     for body in (build_spans(3)[:-1], b"\xff" * 300, b"\x0f" * 300, nest([1, 1, 1, 2, *[5, 1] * 1000])):
-        with pytest.raises(RefusedError, match="invalid Export"):
+        with pytest.raises(IntakeError, match="invalid Export"):
             parse(ExportTraceServiceRequest, body, PROTOBUF)
 
 
@@ -166,5 +166,5 @@ def test_json_and_msgpack_are_counted_exactly_whatever_their_scalars_hold(monkey
 
 def test_the_frames_of_a_compressed_body_are_limited():
     assert decompress(gzip.compress(b"a") * 1000, "gzip") == b"a" * 1000
-    with pytest.raises(RefusedError, match="1,000 frames"):
+    with pytest.raises(IntakeError, match="1,000 frames"):
         decompress(gzip.compress(b"a") * 1001, "gzip")

@@ -104,8 +104,8 @@ def test_a_kill_loses_nothing_that_was_flushed_and_reopening_is_quick(tmp_path: 
 
 
 @pytest.mark.extended
-def test_a_second_process_on_the_same_data_says_who_has_it(tmp_path: Path) -> None:
-    """It ends with 2 and a frame that names the first; the first goes on."""
+def test_a_second_process_names_the_lock_holder(tmp_path: Path) -> None:
+    """It exits with 2, and the first keeps running."""
     with process(tmp_path) as first:
         done = subprocess.run(command(tmp_path), check=False, capture_output=True, text=True, timeout=30)
         assert done.returncode == 2
@@ -116,7 +116,7 @@ def test_a_second_process_on_the_same_data_says_who_has_it(tmp_path: Path) -> No
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", ["telemetry.duckdb", "config.sqlite"])
-def test_a_broken_file_ends_the_start_with_a_way_out(tmp_path: Path, name: str) -> None:
+def test_a_corrupt_file_fails_the_start_with_advice(tmp_path: Path, name: str) -> None:
     """Path, reason and advice instead of a traceback."""
     (tmp_path / name).write_bytes(b"this is no database" * 1000)
     done = subprocess.run(command(tmp_path), check=False, capture_output=True, text=True, timeout=30)
@@ -127,7 +127,7 @@ def test_a_broken_file_ends_the_start_with_a_way_out(tmp_path: Path, name: str) 
 
 
 @pytest.mark.extended
-def test_a_full_disk_is_said_refused_and_survived(tmp_path: Path) -> None:
+def test_a_full_disk_is_reported_and_loses_nothing(tmp_path: Path) -> None:
     """Health turns red, the queue fills and refuses; with room again all that was acknowledged is stored."""
 
     def small() -> None:
@@ -171,8 +171,8 @@ def test_sigterm_writes_what_is_left_and_ends_with_success(tmp_path: Path) -> No
 
 
 @pytest.mark.slow
-def test_a_directory_that_cannot_be_used_is_an_error_with_a_way_out(tmp_path: Path) -> None:
-    """A file stands where the directory should be."""
+def test_an_unusable_directory_is_an_error_with_advice(tmp_path: Path) -> None:
+    """A file has the directory's name."""
     (tmp_path / "file").write_text("")
     done = subprocess.run(command(tmp_path / "file" / "data"), check=False, capture_output=True, text=True, timeout=30)
     assert done.returncode == 2

@@ -39,7 +39,7 @@ def slow(backend: Running) -> tuple[dict[str, Any], int]:
     return made, begin
 
 
-def test_search_tells_how_a_time_slice_slo_stands(backend: Running, slow: tuple[dict[str, Any], int]) -> None:
+def test_search_has_the_status_of_a_time_slice_slo(backend: Running, slow: tuple[dict[str, Any], int]) -> None:
     """Five minutes of seven days are down; everything without data is up."""
     found = backend.api("GET", "/api/v1/slo/search?query=checkout")["data"]["attributes"]["slos"]
     (stand,) = found[0]["data"]["attributes"]["overall_status"]
@@ -48,8 +48,8 @@ def test_search_tells_how_a_time_slice_slo_stands(backend: Running, slow: tuple[
     assert stand["error"] is None
 
 
-def test_history_tells_when_it_was_down(backend: Running, slow: tuple[dict[str, Any], int]) -> None:
-    """Pairs of a time and 0 for up or 1 for down, as the vendor's specification has them."""
+def test_history_has_the_down_times(backend: Running, slow: tuple[dict[str, Any], int]) -> None:
+    """Pairs of a time and 0 for up or 1 for down, as Datadog's specification has them."""
     made, begin = slow
     path = f"/api/v1/slo/{made['id']}/history?from_ts={begin - 3600}&to_ts={begin + 1800}"
     overall = backend.api("GET", path)["data"]["overall"]
@@ -57,8 +57,7 @@ def test_history_tells_when_it_was_down(backend: Running, slow: tuple[dict[str, 
     assert overall["sli_value"] == pytest.approx(100 * (1 - SLICE / 5400))
 
 
-def test_the_console_shows_it(backend: Running, slow: tuple[dict[str, Any], int]) -> None:
-    """A row with its numbers, its seconds and what is left of the budget: no refusal."""
+def test_the_console_shows_a_time_slice_slo(backend: Running, slow: tuple[dict[str, Any], int]) -> None:
     page = backend.api("GET", f"/api/local/v1/slos/{slow[0]['id']}")
     assert page["row"]["not_evaluated"] is None
     assert page["row"]["sli"] == pytest.approx(100 * (1 - SLICE / (7 * 86400)))
@@ -67,7 +66,7 @@ def test_the_console_shows_it(backend: Running, slow: tuple[dict[str, Any], int]
     assert page["budget_series"]
 
 
-def test_a_correction_makes_it_up(backend: Running, slow: tuple[dict[str, Any], int]) -> None:
+def test_a_correction_counts_as_uptime(backend: Running, slow: tuple[dict[str, Any], int]) -> None:
     """Also one that finds the SLO by its tags."""
     made, begin = slow
     correction = {
@@ -83,8 +82,8 @@ def test_a_correction_makes_it_up(backend: Running, slow: tuple[dict[str, Any], 
     assert backend.send("api", "DELETE", f"/api/v1/slo/correction/{kept}").status == 204
 
 
-def test_a_monitor_slo_is_told_from_how_its_monitor_went(backend: Running) -> None:
-    """Ten minutes of the hour since its first look were down: the API and the console say the same, group by group."""
+def test_a_monitor_slo_follows_its_monitors_history(backend: Running) -> None:
+    """Ten minutes of the evaluated hour were down. The API and the console agree for each group."""
     query = "sum(last_5m):sum:went{*} by {host}.as_count() > 5"
     watched = backend.api("POST", "/api/v1/monitor", examples.monitor(name="Went", query=query, options={}))["id"]
     body = examples.slo(name="Went", type="monitor", query=None, monitor_ids=[watched])
@@ -104,8 +103,8 @@ def test_a_monitor_slo_is_told_from_how_its_monitor_went(backend: Running) -> No
     assert (row["not_evaluated"], row["sli"]) == (None, sli)
 
 
-def test_a_monitor_tells_its_groups_where_that_is_asked(backend: Running) -> None:
-    """All of them or those in a state, of one monitor and of a list; nothing of them else."""
+def test_group_states_are_returned_on_request(backend: Running) -> None:
+    """All groups or those in one state, for a single monitor and in a list."""
     query = "sum(last_5m):sum:grouped{*} by {host}.as_count() > 5"
     watched = backend.api("POST", "/api/v1/monitor", examples.monitor(name="Grouped", query=query, options={}))["id"]
     group_states: dict[tuple[str, ...], GroupState] = {

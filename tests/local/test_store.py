@@ -1,4 +1,4 @@
-"""The store as a whole: who owns it, what survives, what is refused, what is forgotten."""
+"""The store's locking, durability, back pressure and retention."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ def stored(store: Store, table: str = "spans") -> int:
     return int(store.rows(f"SELECT count(*) FROM {table}")[0][0])  # noqa: S608 - our own names
 
 
-def test_a_second_opener_is_told_who_holds_the_store(store: Store) -> None:
+def test_opening_a_locked_store_names_the_holder(store: Store) -> None:
     """Two owners would lose each other's rows: the second gets an error that names the first."""
     with pytest.raises(SightlineError) as refused:
         Store.open(store.directory)
@@ -57,8 +57,8 @@ def test_a_closed_store_can_be_opened_again(tmp_path: Path) -> None:
     second.close()
 
 
-def test_reset_empties_a_folder_that_cannot_go(tmp_path: Path) -> None:
-    """A folder of its own goes whole; one that is reached by a link, as one that is mounted, is left empty."""
+def test_reset_empties_a_folder_that_cannot_be_removed(tmp_path: Path) -> None:
+    """A plain folder is removed; a link, like a mount point, is only emptied."""
     for name, link in (("own", "own"), ("elsewhere", "link")):
         Store.open(tmp_path / name, clock=Clock()).close()
         (tmp_path / name / "config.sqlite").touch()
@@ -132,8 +132,8 @@ def test_a_failed_write_is_tried_again_and_nothing_is_there_twice(
 
 
 @pytest.mark.parametrize("content", [b"this is no database" * 1000, b"\0" * 9000])
-def test_a_file_that_is_no_database_is_an_error_with_a_way_out(tmp_path: Path, content: bytes) -> None:
-    """A broken file ends the start with its path and the advice to throw it away, and frees the lock."""
+def test_a_corrupt_database_is_an_error_with_advice(tmp_path: Path, content: bytes) -> None:
+    """The error has the path, and the lock is released."""
     (tmp_path / "telemetry.duckdb").write_bytes(content)
     with pytest.raises(SightlineError) as refused:
         Store.open(tmp_path)
@@ -153,7 +153,7 @@ def test_tables_of_another_version_are_not_touched(tmp_path: Path) -> None:
     assert "99" in refused.value.why
 
 
-def test_rows_past_their_time_are_deleted(store: Store, clock: Clock) -> None:
+def test_expired_rows_are_deleted(store: Store, clock: Clock) -> None:
     """Spans and logs go after their hours, slices only after more than ninety days."""
     columns, records = SpanColumns(), LogColumns()
     for age in (1, 3 * DAY):
@@ -220,7 +220,7 @@ def test_series_keep_their_tags_over_a_restart(tmp_path: Path, tags: tuple[str, 
         assert total(second, "sum:hits{*}") == 5
 
 
-def test_rows_that_the_database_refuses_do_not_stand_in_the_way(
+def test_rejected_rows_do_not_block_the_writer(
     store: Store, monkeypatch: pytest.MonkeyPatch, caplog: pytest.LogCaptureFixture
 ) -> None:
     """They are left out, counted and logged; what came with them is stored, and the writer goes on."""

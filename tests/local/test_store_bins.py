@@ -60,8 +60,7 @@ def test_a_percentile_of_evenly_spread_values_is_where_it_belongs() -> None:
         assert compute_quantile(ordered, percent / 100) == pytest.approx(expected, rel=0.002)
 
 
-def test_what_lies_beyond_the_last_bound_is_as_large_as_the_bound() -> None:
-    """A histogram's open bucket says no more."""
+def test_a_quantile_in_the_overflow_bucket_is_its_lower_bound() -> None:
     assert compute_quantile([(0.0, 1.0, 1), (1.0, math.inf, 99)], 0.99) == 1.0
     assert compute_quantile([], 0.5) is None
 

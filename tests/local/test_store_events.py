@@ -83,8 +83,7 @@ def test_groups_and_measures(logged: Store) -> None:
     assert took.groups[()].values["value"] == 12.5
 
 
-def test_what_is_not_kept_here_is_not_evaluated(logged: Store) -> None:
-    """RUM is not; neither is a search that nobody here can read."""
+def test_unsupported_sources_and_searches_are_not_evaluated(logged: Store) -> None:
     assert asked(logged, "rum alert", 'rum("*").rollup("count").last("5m") > 1').groups[()].state is State.NOT_EVALUATED
     query, _ = read_monitor_query(
         "log alert", 'logs("service:(a AND NOT b)").index("*").rollup("count").last("5m") > 1'

@@ -1,4 +1,4 @@
-"""Counts that add, counts that replace, totals that only ever grow: held against a model, over restarts."""
+"""Added, replaced and cumulative values, compared with a model across restarts."""
 
 from __future__ import annotations
 
@@ -62,7 +62,7 @@ def reopening() -> Iterator[Reopening]:
 @pytest.mark.slow
 @QUICK
 @given(OPERATIONS)
-def test_a_replaced_count_is_what_was_said_last_plus_what_was_added_since(
+def test_a_count_is_its_last_replacement_plus_later_additions(
     operations: list[tuple[str, int, float]],
 ) -> None:
     """Whatever the order of additions, replacements, writes, compactions and restarts, each second has its value."""
@@ -126,7 +126,7 @@ def test_a_cumulative_sum_is_counted_once_over_restarts_of_either_side(steps: li
         assert (total(held.store, "sum:hits{*}") or 0.0) == pytest.approx(truth)
 
 
-def test_a_total_that_falls_without_a_new_start_began_again(store: Store) -> None:
+def test_a_falling_total_is_a_reset(store: Store) -> None:
     """A sender that resets and keeps its start time is counted from zero, not backwards."""
     hits = store.index.intern("hits", "count", ()) or 0
     for second, value in enumerate((5.0, 9.0, 2.0, 3.0), 1):

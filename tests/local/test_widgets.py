@@ -9,7 +9,7 @@ from urllib.parse import urlencode
 import pytest
 
 from sightline_datadog.evaluate.errors import NotEvaluatedError
-from sightline_local.api.query_series import SCALAR_GRID, computed
+from sightline_local.api.query_series import SCALAR_GRID, compute_formula
 from sightline_local.web.markdown import render_markdown
 from tests.console.backend import running, until
 
@@ -41,9 +41,9 @@ def test_links(text, links):
 
 
 def test_a_formula_smooths_lines_but_not_single_values():
-    assert computed("ewma_3(a)", {"a": {(): {10: 0, 20: 8}}}, [10, 20]) == {(): {10: 0, 20: 4}}
+    assert compute_formula("ewma_3(a)", {"a": {(): {10: 0, 20: 8}}}, [10, 20]) == {(): {10: 0, 20: 4}}
     with pytest.raises(NotEvaluatedError, match="single value"):
-        computed("ewma_3(a)", {"a": {(): {0: 8}}}, SCALAR_GRID)
+        compute_formula("ewma_3(a)", {"a": {(): {0: 8}}}, SCALAR_GRID)
 
 
 @pytest.fixture(scope="module")

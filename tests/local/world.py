@@ -1,4 +1,4 @@
-"""A backend that holds something of everything, and what must be true of it whatever it was sent."""
+"""A backend with one object of each kind, and the invariants that hold after any request."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 import orjson
 from starlette.routing import Route
 
-from sightline_local.access_control import Rules
+from sightline_local.access_control import AccessRules
 from sightline_local.apps import create_agent_app, create_api_app, create_otlp_app
 from sightline_local.intake.agent import DISCARDED
 from tests.local import examples
@@ -72,7 +72,7 @@ def routes(backend: Running) -> list[tuple[str, str, str]]:
     """Return (application, method, path) of every route there is."""
     found = []
     for name, make in {"api": create_api_app, "agent": create_agent_app, "otlp": create_otlp_app}.items():
-        app: Any = make(backend.backend, Rules())
+        app: Any = make(backend.backend, AccessRules())
         for route in app._app.routes:
             assert isinstance(route, Route)
             found += [(name, method, route.path) for method in sorted(route.methods or ()) if method != "HEAD"]

@@ -1,1 +1,1 @@
-"""Recorded conversations with the real vendor, held with the local backend instead."""
+"""Replays recorded requests to Datadog against the local backend."""

@@ -9,7 +9,7 @@ from pathlib import Path
 
 from sightline_local.store import Store
 from tests.local.conformance.recordings import recordings
-from tests.local.conformance.replaying import replay
+from tests.local.conformance.replay import replay
 from tests.local.conformance.report import page, scoreboard
 from tests.support.conformance import ROOT, VARIABLE
 

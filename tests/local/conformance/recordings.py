@@ -1,4 +1,4 @@
-"""Recorded conversations, found wherever they lie below the conformance data, and the families they speak of."""
+"""Finds and reads the recordings, and groups their requests by resource."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ _FAMILIES = {
     "synthetics tests": r"/api/v[12]/synthetics/tests(/.*)?",
     "deployment gates": r"/api/v2/deployment(_gates|s/gates)(/.*)?",
 }
-"""The vendor's calls for the documents that are kept as code; whatever else is recorded is another family."""
+"""Datadog's calls for the documents that are kept as code; whatever else is recorded is another family."""
 
 UNKNOWN_AT_S = 1_700_000_000.0
 """The clock of a recording that has none beside it."""
@@ -34,7 +34,7 @@ UNKNOWN_AT_S = 1_700_000_000.0
 
 @dataclass(frozen=True, slots=True)
 class Exchange:
-    """One request and the vendor's answer to it; bodies as data, texts where they are no JSON."""
+    """One request and Datadog's answer to it; bodies as data, texts where they are no JSON."""
 
     method: str
     target: str

@@ -10,18 +10,18 @@ if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
     from tests.local.conformance.recordings import Recording
-    from tests.local.conformance.replaying import Outcome
+    from tests.local.conformance.replay import ReplayResult
 
 COMMAND = "python -m tests.local.conformance"
 WANTED = 0.95
 
 
-def share(outcomes: Sequence[Outcome]) -> float:
+def share(outcomes: Sequence[ReplayResult]) -> float:
     """Return which share of the requests replays."""
     return sum(not outcome.differs for outcome in outcomes) / len(outcomes)
 
 
-def scoreboard(outcomes: Sequence[Outcome]) -> Iterator[tuple[str, int, int]]:
+def scoreboard(outcomes: Sequence[ReplayResult]) -> Iterator[tuple[str, int, int]]:
     """Yield each family with how many of its requests replay, and how many there are; all of them last."""
     total = Counter(outcome.exchange.family for outcome in outcomes)
     good = Counter(outcome.exchange.family for outcome in outcomes if not outcome.differs)
@@ -35,12 +35,12 @@ def fingerprint(conversations: Sequence[Recording]) -> str:
     return f"{len(conversations)} recordings, {hashlib.sha256(names.encode()).hexdigest()[:12]}"
 
 
-def page(conversations: Sequence[Recording], outcomes: Sequence[Outcome]) -> str:
+def page(conversations: Sequence[Recording], outcomes: Sequence[ReplayResult]) -> str:
     """Return the page."""
     return "\n".join(_lines(conversations, outcomes)) + "\n"
 
 
-def _lines(conversations: Sequence[Recording], outcomes: Sequence[Outcome]) -> Iterator[str]:
+def _lines(conversations: Sequence[Recording], outcomes: Sequence[ReplayResult]) -> Iterator[str]:
     yield "# How the local Datadog compares with recordings of the real one"
     yield ""
     yield f"Written by `{COMMAND}` from {fingerprint(conversations)}."

@@ -1,4 +1,4 @@
-"""The local backend against recorded conversations with the real vendor."""
+"""The local backend against recorded conversations with Datadog."""
 
 from __future__ import annotations
 
@@ -10,17 +10,17 @@ import pytest
 
 from sightline_local.store import Store
 from tests.local.conformance.recordings import recordings
-from tests.local.conformance.replaying import replay
+from tests.local.conformance.replay import replay
 from tests.local.conformance.report import WANTED, fingerprint, page, scoreboard, share
 from tests.support.conformance import ROOT, conformance
 
 if TYPE_CHECKING:
     from tests.local.conformance.recordings import Recording
-    from tests.local.conformance.replaying import Outcome
+    from tests.local.conformance.replay import ReplayResult
 
 pytestmark = pytest.mark.slow
 
-Held = tuple[list["Recording"], list["Outcome"]]
+Held = tuple[list["Recording"], list["ReplayResult"]]
 
 
 @pytest.fixture(scope="module")
@@ -36,7 +36,7 @@ def held(tmp_path_factory: pytest.TempPathFactory) -> Held:
 
 
 def test_recorded_conversations_replay(held: Held) -> None:
-    """Of the requests to the families kept as code 95 % get the vendor's status, keys, defaults and error texts."""
+    """Of the requests to the families kept as code 95 % get Datadog's status, keys, defaults and error texts."""
     _, outcomes = held
     for family, good, total in scoreboard(outcomes):
         sys.stdout.write(f"{family:20} {good:4} of {total:4}\n")
@@ -44,8 +44,7 @@ def test_recorded_conversations_replay(held: Held) -> None:
     assert share(outcomes) >= WANTED, "\n".join(misses)
 
 
-def test_the_page_is_what_the_recordings_say(held: Held) -> None:
-    """The scoreboard and the misses in the documentation are those of these recordings."""
+def test_the_conformance_page_is_up_to_date(held: Held) -> None:
     conversations, outcomes = held
     written = (ROOT / "docs/local/conformance.md").read_text(encoding="utf-8")
     if fingerprint(conversations) not in written:

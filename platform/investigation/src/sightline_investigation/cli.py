@@ -27,7 +27,7 @@ _SOURCES = {"files": "files in", "local": "local backend at", "datadog": "Datado
 
 _AGO = Form("wdhms", r"[0-9]{1,9}(?:\.[0-9]{1,9})?", several=True)
 _UNIX = re.compile(r"[0-9]{9,13}(?:\.[0-9]{1,9})?")
-_LATEST_MS = 2**32 * 1000
+_MAX_TIME_MS = 2**32 * 1000
 
 
 @click.command("investigate")
@@ -135,9 +135,9 @@ def parse_time(text: str, now_ms: int) -> int:
     text = text.strip().lower()
     ago = 0 if text == "now" else parse_duration(re.sub("^(?:now)?-| ago$", "", text), _AGO)
     if ago is not None:
-        found = now_ms - round(ago * 1000)
+        at_ms = now_ms - round(ago * 1000)
     elif _UNIX.fullmatch(text):
-        found = round(float(text) * (1000 if float(text) < 1e11 else 1))
+        at_ms = round(float(text) * (1000 if float(text) < 1e11 else 1))
     else:
         try:
             moment = datetime.fromisoformat(text.upper().replace(" UTC", "Z"))
@@ -145,7 +145,7 @@ def parse_time(text: str, now_ms: int) -> int:
             raise ValueError("not a time") from None
         if moment.tzinfo is None:
             raise ValueError("the time zone is missing")
-        found = round(moment.timestamp() * 1000)
-    if not 0 < found < _LATEST_MS:
+        at_ms = round(moment.timestamp() * 1000)
+    if not 0 < at_ms < _MAX_TIME_MS:
         raise ValueError("not between 1970 and 2106")
-    return found
+    return at_ms

@@ -9,13 +9,14 @@ import numpy as np
 MIN_STEP = 0.4
 """The smallest change of level that counts; about half as much again, for logarithms."""
 _MIN_T = 5.0
+"""The t-statistic from which a step counts."""
 _MIN_POINTS = 2
 
 
 def find_onset(series: Iterable[Sequence[float | None]], latest: int | None = None) -> int | None:
     """Return the index of the first point of the new level, at most `latest`; None if no series has one."""
-    found = find_split(series, latest)
-    return found[0] if found else None
+    split = find_split(series, latest)
+    return split[0] if split else None
 
 
 def find_split(

@@ -47,7 +47,7 @@ def rank(
     for change in ordered:
         if change not in explained:
             own[change.service].append(change)
-    causes = [_build_cause(found, calls, services) for found in own.values() if found[0].score >= MIN_SCORE]
+    causes = [_build_cause(listed, calls, services) for listed in own.values() if listed[0].score >= MIN_SCORE]
     causes.sort(key=lambda cause: (-cause.score, cause.service))
     named = tuple(cause for cause in causes[:MAX_CAUSES] if cause.score >= causes[0].score * _MIN_SHARE_OF_BEST)
     return named, tuple(sorted(changed - {cause.service for cause in causes}))

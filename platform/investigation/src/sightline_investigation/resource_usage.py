@@ -37,7 +37,7 @@ GAUGES = {
 }
 """By the names of OpenTelemetry and Datadog."""
 _MIN_RISE = {"ratio": 0.2, "cores": 0.25, "bytes": 2**27}
-_SATURATED = 0.75
+_SATURATED = 0.75  # of the limit
 _MIN_POINTS = 2
 
 

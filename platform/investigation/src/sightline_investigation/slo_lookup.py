@@ -25,8 +25,8 @@ def find_slo(slos: Iterable[Mapping[str, Any]], wanted: str) -> Mapping[str, Any
     if wanted not in names:
         fix = suggestion(wanted, names, "use its key, ID or name")
         raise SightlineError(f"unknown SLO `{wanted}`", where="--slo", help=fix)
-    found, *others = names[wanted].values()
+    match, *others = names[wanted].values()
     if others:
         fix = f"use an ID: {', '.join(list(names[wanted])[:5])}"
         raise SightlineError(f"several SLOs are named `{wanted}`", where="--slo", help=fix)
-    return found
+    return match

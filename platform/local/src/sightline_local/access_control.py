@@ -22,7 +22,7 @@ OPEN_PATHS = frozenset({"/healthz"})
 
 
 @dataclass(frozen=True, slots=True)
-class Rules:
+class AccessRules:
     """Which requests are accepted.
 
     Args:
@@ -36,13 +36,13 @@ class Rules:
     origins: frozenset[str] = frozenset()
 
 
-class Guard:
+class AccessControl:
     """ASGI middleware that rejects requests from other web sites and requests without the API key.
 
     A page of another site can make the browser send requests here, but it cannot forge the Host and Origin headers.
     """
 
-    def __init__(self, app: ASGIApp, rules: Rules) -> None:
+    def __init__(self, app: ASGIApp, rules: AccessRules) -> None:
         if rules.origins:
             # `navigator.sendBeacon` always asks for credentials.
             app = CORSMiddleware(app, sorted(rules.origins), ["POST", "PUT"], ["*"], allow_credentials=True)
@@ -55,21 +55,21 @@ class Guard:
             await self._app(scope, receive, send)
             return
         headers = {name.decode("latin-1").lower(): value.decode("latin-1") for name, value in scope["headers"]}
-        refusal = self._find_refusal(scope, headers)
-        if refusal is not None:
-            await Response(json.dumps({"errors": [refusal]}), 403, media_type="application/json")(scope, receive, send)
+        reason = self._explain_denial(scope, headers)
+        if reason is not None:
+            await Response(json.dumps({"errors": [reason]}), 403, media_type="application/json")(scope, receive, send)
             return
-        given = parse_qs(scope["query_string"].decode("latin-1")).get("key", [""])[0]
-        if self._rules.key and scope["path"] == "/" and given:
+        key = parse_qs(scope["query_string"].decode("latin-1")).get("key", [""])[0]
+        if self._rules.key and scope["path"] == "/" and key:
             # The redirect keeps the key out of the browser's history.
-            cookie = f"{COOKIE}={given}; HttpOnly; SameSite=Strict; Path=/"
+            cookie = f"{COOKIE}={key}; HttpOnly; SameSite=Strict; Path=/"
             redirect = Response(status_code=303, headers={"location": "/"})
             redirect.raw_headers.append((b"set-cookie", cookie.encode("latin-1", "replace")))
             await redirect(scope, receive, send)
             return
         await self._app(scope, receive, send)
 
-    def _find_refusal(self, scope: Scope, headers: dict[str, str]) -> str | None:
+    def _explain_denial(self, scope: Scope, headers: dict[str, str]) -> str | None:
         host = headers.get("host", "")
         if not self._is_known_host(host):
             # DNS rebinding: the name of another site that resolves to this machine.

@@ -11,7 +11,7 @@ from starlette.exceptions import HTTPException
 from starlette.middleware import Middleware
 from starlette.routing import Route
 
-from sightline_local.access_control import Guard, Rules
+from sightline_local.access_control import AccessControl, AccessRules
 from sightline_local.api import (
     corrections,
     dashboards,
@@ -34,8 +34,8 @@ from sightline_local.api import (
     synthetics,
 )
 from sightline_local.api.faults import Faults
-from sightline_local.api.rate_limits import Limits
-from sightline_local.api.responses import Refusal, answer
+from sightline_local.api.rate_limits import RateLimits
+from sightline_local.api.responses import ApiError, respond
 from sightline_local.web import journeys, search, security, static, status, telemetry, widgets
 from sightline_local.web import metrics as metric_pages
 from sightline_local.web import monitors as monitor_pages
@@ -51,15 +51,15 @@ if TYPE_CHECKING:
     from sightline_local.backend import Backend
 
 
-def create_api_app(backend: Backend, rules: Rules) -> ASGIApp:
+def create_api_app(backend: Backend, rules: AccessRules) -> ASGIApp:
     """Return the application for Datadog's API, the console, and the intake that requires an API key."""
     faults = Faults()
     app = _app(
         [
             _health(backend),
-            # `Guard` has already checked the key.
-            Route("/api/v1/validate", lambda _: answer({"valid": True})),
-            Route("/api/v2/validate_keys", lambda _: answer({"status": "ok"})),
+            # `AccessControl` has already checked the key.
+            Route("/api/v1/validate", lambda _: respond({"valid": True})),
+            Route("/api/v2/validate_keys", lambda _: respond({"status": "ok"})),
             *corrections.routes(backend),
             *slos.routes(backend),
             *monitors.routes(backend),
@@ -92,25 +92,25 @@ def create_api_app(backend: Backend, rules: Rules) -> ASGIApp:
             *faults.routes(),
             *static.routes(),
         ],
-        [Middleware(Limits, faults=faults, clock=backend.clock)],
+        [Middleware(RateLimits, faults=faults, clock=backend.clock)],
     )
     app.state.backend = backend
-    return Guard(app, rules)
+    return AccessControl(app, rules)
 
 
-def create_agent_app(backend: Backend, rules: Rules) -> ASGIApp:
+def create_agent_app(backend: Backend, rules: AccessRules) -> ASGIApp:
     """Return the application that receives data from Datadog's tracers."""
-    return Guard(_app([_health(backend), *backend.intake.agent_routes()]), rules)
+    return AccessControl(_app([_health(backend), *backend.intake.agent_routes()]), rules)
 
 
-def create_otlp_app(backend: Backend, rules: Rules) -> ASGIApp:
+def create_otlp_app(backend: Backend, rules: AccessRules) -> ASGIApp:
     """Return the application that receives OTLP over HTTP."""
-    return Guard(_app([_health(backend), *backend.intake.otlp_routes()]), rules)
+    return AccessControl(_app([_health(backend), *backend.intake.otlp_routes()]), rules)
 
 
 def _app(routes: Sequence[Route], middleware: Sequence[Middleware] = ()) -> Starlette:
     handlers = {
-        Refusal: _handle_refusal,
+        ApiError: _handle_api_error,
         HTTPException: _handle_http_error,
         sqlite3.OperationalError: _handle_database_error,
         duckdb.IOException: _handle_database_error,
@@ -124,22 +124,22 @@ def _health(backend: Backend) -> Route:
     async def health(_request: Request) -> Response:
         """Return 503 while the store cannot write."""
         failure = backend.store.health
-        return answer({"status": "failing", "errors": [failure]}, 503) if failure else answer({"status": "ok"})
+        return respond({"status": "failing", "errors": [failure]}, 503) if failure else respond({"status": "ok"})
 
     return Route("/healthz", health)
 
 
-async def _handle_refusal(_request: Request, refusal: Refusal) -> Response:
-    return answer(refusal.body, refusal.status)
+async def _handle_api_error(_request: Request, error: ApiError) -> Response:
+    return respond(error.body, error.status)
 
 
 async def _handle_http_error(_request: Request, error: HTTPException) -> Response:
-    return answer({"errors": [error.detail]}, error.status_code)
+    return respond({"errors": [error.detail]}, error.status_code)
 
 
 async def _handle_database_error(_request: Request, error: Exception) -> Response:
-    return answer({"errors": [f"The database is unavailable: {error}"]}, 503)
+    return respond({"errors": [f"The database is unavailable: {error}"]}, 503)
 
 
 async def _handle_crash(_request: Request, error: Exception) -> Response:
-    return answer({"errors": [f"Internal error: {type(error).__name__}: {error}"]}, 500)
+    return respond({"errors": [f"Internal error: {type(error).__name__}: {error}"]}, 500)

@@ -40,18 +40,18 @@ _MIN_BYTES = 50 * 10**6
 
 
 def _parse_size(text: str) -> int:
-    found = re.fullmatch(r"([0-9]{1,9}(?:\.[0-9]+)?) ?([mgt]i?b)", text.lower())
-    if not found or (size := int(float(found[1]) * _SIZE_UNITS[found[2]])) < _MIN_BYTES:
+    match = re.fullmatch(r"([0-9]{1,9}(?:\.[0-9]+)?) ?([mgt]i?b)", text.lower())
+    if not match or (size := int(float(match[1]) * _SIZE_UNITS[match[2]])) < _MIN_BYTES:
         raise ValueError(f"{text!r} is not a size of at least 50MB, such as 500MB or 2GiB")
     return size
 
 
 def _parse_origin(text: str) -> str:
     """Return an origin as browsers send it: in lowercase, and without the default port."""
-    found = re.fullmatch(r"((https?)://(?:[a-z0-9_.-]+|\[[0-9a-f:]+\])(?::[0-9]{1,5})?)/?", text.lower())
-    if not found:
+    match = re.fullmatch(r"((https?)://(?:[a-z0-9_.-]+|\[[0-9a-f:]+\])(?::[0-9]{1,5})?)/?", text.lower())
+    if not match:
         raise ValueError(f"{text!r} is not an origin such as http://localhost:5173, without a path or wildcard")
-    return found[1].removesuffix(":80" if found[2] == "http" else ":443")
+    return match[1].removesuffix(":80" if match[2] == "http" else ":443")
 
 
 @click.group(context_settings={"help_option_names": ["-h", "--help"]})
@@ -204,11 +204,11 @@ def export_status_page(url: str, out: Path | None, tags: tuple[str, ...], **opti
     return ExitCode.OK
 
 
-def _read_page(answer: Response) -> str:
+def _read_page(response: Response) -> str:
     # Another server at this address must not get its page published.
-    if 'name="generator" content="Sightline"' not in answer.text:
+    if 'name="generator" content="Sightline"' not in response.text:
         raise ValueError("not a status page")
-    return answer.text
+    return response.text
 
 
 @main.command()
@@ -243,11 +243,11 @@ def _get(url: str, read: Callable[[Response], Any] = Response.json) -> Any:
     if not is_http_url(url):
         raise SightlineError("invalid URL of the backend", where=url, help="use http://HOST:PORT")
     client = HttpClient("the backend", help="start it with `sightline local serve`", environment_proxy=True)
-    answer = client.request("GET", url, headers={"DD-API-KEY": key} if key else {})
+    response = client.request("GET", url, headers={"DD-API-KEY": key} if key else {})
     try:
-        if answer.ok:
-            return read(answer)
-        why = f"status {answer.status}" + (f": {answer.text[:200]}" if answer.status == 400 else "")
+        if response.ok:
+            return read(response)
+        why = f"status {response.status}" + (f": {response.text[:200]}" if response.status == 400 else "")
     except ValueError as error:
         why = str(error)
     raise SightlineError("unexpected response from the backend", where=url, why=why, help="check --url and the API key")

@@ -18,15 +18,15 @@ CORRECTIONS_BY_SLO = Index(KIND, lambda correction: [correction["attributes"].ge
 
 def find_corrections(objects: Objects, slo_id: str) -> list[Mapping[str, Any]]:
     """Return the attributes of the corrections that apply to an SLO, by its ID or by a query that matches its tags."""
-    found = [correction["attributes"] for correction in objects.find(CORRECTIONS_BY_SLO, slo_id)]
+    corrections = [correction["attributes"] for correction in objects.find(CORRECTIONS_BY_SLO, slo_id)]
     if by_query := objects.derive(KIND, _index_queries):
         slo = objects.get("slo", slo_id) or {}
-        found += [
+        corrections += [
             attributes
             for attributes in by_query.find_candidates(tag.lower() for tag in slo.get("tags") or ())
             if attributes.get("slo_id") != slo_id and matches_slo(str(attributes["slo_query"]), slo)
         ]
-    return found
+    return corrections
 
 
 def _index_queries(corrections: Sequence[Body]) -> SelectorIndex[Body] | None:

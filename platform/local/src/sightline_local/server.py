@@ -15,7 +15,7 @@ from typing import Any
 
 from sightline_core.errors import SightlineError
 from sightline_core.loopback import is_loopback
-from sightline_local.access_control import Rules
+from sightline_local.access_control import AccessRules
 from sightline_local.apps import create_agent_app, create_api_app, create_otlp_app
 from sightline_local.backend import Backend
 from sightline_local.config.database import Database
@@ -92,8 +92,8 @@ async def serve(settings: Settings, ready: Callable[[dict[str, Any], Backend], N
         public = not is_loopback(settings.host)
         # Clients may use any host name for a published port (Docker, a proxy). The API key protects it.
         hosts = frozenset({*settings.allow_hosts, *(("*",) if public else ())})
-        rules = Rules(hosts, settings.api_key or None)
-        open_rules = Rules(
+        rules = AccessRules(hosts, settings.api_key or None)
+        open_rules = AccessRules(
             hosts if settings.open_intake else frozenset(settings.allow_hosts),
             origins=frozenset(settings.allow_origins),
         )

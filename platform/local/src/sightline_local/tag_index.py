@@ -55,7 +55,9 @@ class TagIndex(Generic[Item]):
             case tree.Any(parts=parts):
                 return [positions for part in parts for positions in self._narrow(part)]
             case tree.All(parts=parts):
-                return min(map(self._narrow, parts), key=lambda found: sum(map(len, found)), default=everything)
+                return min(
+                    map(self._narrow, parts), key=lambda candidates: sum(map(len, candidates)), default=everything
+                )
             case _:
                 return everything
 

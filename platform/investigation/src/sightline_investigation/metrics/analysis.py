@@ -24,8 +24,8 @@ _RECENT_MS = (900_000, 120_000)
 _MIN_POINTS = 2
 _MIN_BASELINE_POINTS = 6
 _MAX_NAMED = 3
-_DOUBTFUL = 0.5
-_OTHER_SYMPTOM = 0.3
+_MIN_DOUBTFUL_STRENGTH = 0.5
+_OTHER_SYMPTOM_WEIGHT = 0.3
 _HIGH_ERROR_RATIO = 0.05
 
 
@@ -120,7 +120,7 @@ def _compare(metrics: Metrics, question: Question, split: Split, end: int) -> Re
     changes += compare_usage(_list_usages(metrics, split, scope))
     for service in {change.service for change in changes}:
         changes += [*find_inner_changes(metrics, split, service), *volumes.compare_operations(service)]
-    versions = [found for service in scope for found in details.find_versions(metrics, split, service)]
+    versions = [version for service in scope for version in details.find_versions(metrics, split, service)]
     causes, affected = rank([*changes, *(change for change, _ in versions)], metrics.calls, asked)
     called = {callee for _, callee in metrics.calls}
     edge = sorted(scope, key=lambda name: (name in called, name not in affected, -metrics.requests[name].hits.sum()))
@@ -150,7 +150,7 @@ def _weigh(change: Change, question: Question) -> Change:
     """Rank errors lower for an alert on latency, and the reverse."""
     if {change.signal, question.symptom} != {"errors", "latency"}:
         return change
-    return replace(change, score=MIN_SCORE + (change.score - MIN_SCORE) * _OTHER_SYMPTOM)
+    return replace(change, score=MIN_SCORE + (change.score - MIN_SCORE) * _OTHER_SYMPTOM_WEIGHT)
 
 
 def _list_usages(metrics: Metrics, split: Split, scope: Sequence[str]) -> Iterator[Usage]:
@@ -164,13 +164,13 @@ def _list_doubts(metrics: Metrics, split: Split, services: Sequence[str]) -> Ite
     """Yield the rises that are too uncertain for a cause, and too large for "nothing changed"."""
     for service in services:
         for signal, compare in (("errors", compare_errors), ("latency", compare_latency)):
-            if compare(metrics.requests[service], split).strength >= _DOUBTFUL:
+            if compare(metrics.requests[service], split).strength >= _MIN_DOUBTFUL_STRENGTH:
                 yield Gap(signal, f"a rise in {service} is too small to tell from noise")
 
 
 def _find_gaps(metrics: Metrics, split: Split, services: Sequence[str]) -> Iterator[Gap]:
     """Yield the reasons why a fault of these services could go unnoticed."""
-    found: dict[tuple[str, str], list[str]] = {}
+    by_reason: dict[tuple[str, str], list[str]] = {}
     for service in services:
         series = metrics.requests.get(service)
         if series is None or min(series.hits[part].sum() for part in split) < MIN_REQUESTS:
@@ -181,8 +181,8 @@ def _find_gaps(metrics: Metrics, split: Split, services: Sequence[str]) -> Itera
             reason = "errors", "many requests already fail in the baseline of"
         else:
             continue
-        found.setdefault(reason, []).append(service)
-    yield from (Gap(signal, f"{text} {abridge(names)}") for (signal, text), names in found.items())
+        by_reason.setdefault(reason, []).append(service)
+    yield from (Gap(signal, f"{text} {abridge(names)}") for (signal, text), names in by_reason.items())
     if split.before.stop - split.before.start < _MIN_BASELINE_POINTS:
         yield Gap("baseline", "too short to tell a small change from noise")
     if not any(series.hits[split.after][-_MIN_POINTS:].any() for series in metrics.requests.values()):

@@ -16,18 +16,19 @@ from sightline_investigation.model import Change, Question
 from sightline_investigation.ranking import find_paths
 
 Symptom = Literal["errors", "latency"]
-SUPPORTING = 0.5
+SUPPORTING_SCORE = 0.5
 """The score of a change that is no cause by itself."""
 REFUSED = "requests with status 4xx"
 _COMPARISONS = {"errors": compare_errors, "latency": compare_latency}
-_VISIBLE = 0.25
+_MIN_VISIBLE_STRENGTH = 0.25
 """The strength from which a rise can be passed on to a caller, in whose other requests it is diluted."""
-_EXPLAINED = 0.5
-_ALERTED = 0.4
+_MIN_SHARE = 0.5
+"""A part explains a rise if it accounts for this share of the excess."""
+_ALERT_TOLERANCE = 0.4
 """An alert says that a smaller rise of its measure matters. The rise must be just as certain."""
-_UNNOTICED = (0.1, 0.5)
+_UNNOTICED_WEIGHTS = (0.1, 0.5)
 """A rise that does not reach the services in question is weighted by its share of requests, within these limits."""
-_SEARCHED = 0.8
+_SEARCHED_WEIGHT = 0.8
 """A window that was chosen for its difference from the baseline needs a larger one."""
 _TIMEOUT_MS = 500
 
@@ -81,7 +82,7 @@ def find_inner_changes(metrics: Metrics, split: Split, service: str) -> Iterator
     for series in metrics.select(service, ("client", "producer", "other")):
         for signal in ("errors", "latency"):
             if (shift := _COMPARISONS[signal](series, split)).strength >= 1:
-                yield _describe(service, signal, series.operation, shift, SUPPORTING)
+                yield _describe(service, signal, series.operation, shift, SUPPORTING_SCORE)
 
 
 def add_culprits(change: Change, services: Collection[str]) -> Change:
@@ -92,7 +93,7 @@ def add_culprits(change: Change, services: Collection[str]) -> Change:
 def _find_rises(
     metrics: Metrics, split: Split, scope: Collection[str], signal: str, question: Question
 ) -> dict[str, _Rise]:
-    rises, compare = {}, partial(_COMPARISONS[signal], tolerance=_ALERTED if signal == question.symptom else 1)
+    rises, compare = {}, partial(_COMPARISONS[signal], tolerance=_ALERT_TOLERANCE if signal == question.symptom else 1)
     for service in scope:
         whole = compare(metrics.requests[service], split)
         parts = [(compare(series, split), series.value) for series in metrics.select(service, ENTRIES, RESOURCE)]
@@ -100,11 +101,11 @@ def _find_rises(
         if parts and sum(shift.count for shift, _ in parts) >= 0.99 * whole.count:
             # More requests for a resource that was always slow raise the mean, though nothing became slower.
             excess = sum(max(shift.excess, 0) for shift, _ in parts)
-        if excess >= _EXPLAINED * whole.excess:
+        if excess >= _MIN_SHARE * whole.excess:
             parts.append((whole, ""))
         shift, resource = max(parts, key=lambda part: part[0].strength, default=(whole, ""))
-        if shift.strength >= _VISIBLE:
-            shift = replace(shift, strength=shift.strength * (_SEARCHED if question.start is None else 1))
+        if shift.strength >= _MIN_VISIBLE_STRENGTH:
+            shift = replace(shift, strength=shift.strength * (_SEARCHED_WEIGHT if question.start is None else 1))
             rises[service] = _Rise(shift, resource, max(excess, shift.excess))
     return rises
 
@@ -118,8 +119,8 @@ def _attribute(
     passed = dict.fromkeys(rises, 0.0)
     for caller, callee in calls:
         passed[caller] += rises[callee].excess
-    explaining = [call for call in calls if passed[call[0]] >= _EXPLAINED * rises[call[0]].excess]
-    main = [(caller, callee) for caller, callee in explaining if rises[callee].excess >= _EXPLAINED * passed[caller]]
+    explaining = [call for call in calls if passed[call[0]] >= _MIN_SHARE * rises[call[0]].excess]
+    main = [(caller, callee) for caller, callee in explaining if rises[callee].excess >= _MIN_SHARE * passed[caller]]
     strengths = {service: rise.shift.strength for service, rise in rises.items()}
     for service, rise in rises.items():
         for callee in find_paths(main, [service]):
@@ -129,13 +130,13 @@ def _attribute(
     effects = {service: min(rises[name].excess for name in path) for service, path in paths.items()}
     requests = max([1, *(metrics.requests[name].hits.sum() for name in asked if name in metrics.requests)])
     for service in rises.keys() - paths.keys():
-        weight = float(np.clip(metrics.requests[service].hits.sum() / requests, *_UNNOTICED))
+        weight = float(np.clip(metrics.requests[service].hits.sum() / requests, *_UNNOTICED_WEIGHTS))
         strengths[service] *= weight
         effects[service] = rises[service].excess * weight**2
     clear = {service: rise for service, rise in rises.items() if strengths[service] >= 1}
     largest = max((effects[service] for service in clear.keys() & paths.keys() or clear), default=0)
     for service, rise in clear.items():
-        share = min(effects[service] / largest, 1) * (1 if service in paths else _UNNOTICED[0])
+        share = min(effects[service] / largest, 1) * (1 if service in paths else _UNNOTICED_WEIGHTS[0])
         score = 1 + min(2 + 2 * math.log(strengths[service]), 8) * share
         change = _describe(service, signal, rise.resource, rise.shift, score)
         yield add_culprits(change, find_paths(explaining, [service]))

@@ -7,7 +7,7 @@ from dataclasses import replace
 
 import numpy as np
 
-from sightline_investigation.metrics.degradation import REFUSED, SUPPORTING, count_refusals
+from sightline_investigation.metrics.degradation import REFUSED, SUPPORTING_SCORE, count_refusals
 from sightline_investigation.metrics.series import ENTRIES, RESOURCE, Metrics, Series, Split, Values, add_series, divide
 from sightline_investigation.metrics.shifts import compare_latency
 from sightline_investigation.model import Change, Chart, Event, Impact, Requests, TagValue, Unit
@@ -48,7 +48,15 @@ def find_versions(metrics: Metrics, split: Split, service: str) -> Iterator[tupl
         if recent and total[:first].any() and series.hits[split.after].any():
             before, after = (min(float(series.hits[part].sum() / max(total[part].sum(), 1)), 1) for part in split)
             yield (
-                Change(service, "version", f"requests served by version {version}", before, after, "ratio", SUPPORTING),
+                Change(
+                    service,
+                    "version",
+                    f"requests served by version {version}",
+                    before,
+                    after,
+                    "ratio",
+                    SUPPORTING_SCORE,
+                ),
                 Event(metrics.time_at(first), "deployment", f"First request of {service} {version}", service),
             )
 

@@ -67,14 +67,14 @@ class Metrics:
     def requests(self) -> dict[str, Series]:
         """All requests and messages that each service received."""
         entries = {service: self.select(service, ENTRIES) for service in sorted(self._by_service)}
-        return {service: add_series(found) for service, found in entries.items() if found}
+        return {service: add_series(parts) for service, parts in entries.items() if parts}
 
     @cached_property
     def _by_service(self) -> dict[str, list[Series]]:
-        found = defaultdict(list)
+        parts = defaultdict(list)
         for series in self.series:
-            found[series.service].append(series)
-        return found
+            parts[series.service].append(series)
+        return parts
 
     def select(self, service: str, roles: Iterable[Role], key: str = "") -> list[Series]:
         """Return a series for each operation of a service, and for each value of the tag `key`."""

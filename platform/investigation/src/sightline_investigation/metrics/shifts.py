@@ -53,8 +53,8 @@ def compare_errors(series: Series, split: Split, tolerance: float = 1) -> Shift:
     # A short baseline without errors does not prove that there are none.
     usual = min(before + 1 / known, 0.5)
     noise = max(spread, math.sqrt(usual * (1 - usual) * (1 / count + 1 / known)))
-    least = max(_DEVIATIONS * noise, _MIN_ERRORS / count, tolerance * max(_MIN_ERROR_RATIO, usual / 2))
-    return Shift(before, after, count, (after - before) / least)
+    threshold = max(_DEVIATIONS * noise, _MIN_ERRORS / count, tolerance * max(_MIN_ERROR_RATIO, usual / 2))
+    return Shift(before, after, count, (after - before) / threshold)
 
 
 def compare_latency(series: Series, split: Split, tolerance: float = 1) -> Shift:
@@ -65,8 +65,8 @@ def compare_latency(series: Series, split: Split, tolerance: float = 1) -> Shift
         return Shift()
     # Single durations vary by about as much as their mean.
     noise = max(spread, before * math.sqrt(1 / count + 1 / known))
-    least = max(_DEVIATIONS * noise, tolerance * max(_MIN_SLOWDOWN * before, _MIN_DELAY_MS))
-    return Shift(before, after, count, (after - before) / least)
+    threshold = max(_DEVIATIONS * noise, tolerance * max(_MIN_SLOWDOWN * before, _MIN_DELAY_MS))
+    return Shift(before, after, count, (after - before) / threshold)
 
 
 def compare_counts(hits: Values, per: Values, split: Split) -> Shift:

@@ -8,12 +8,12 @@ from functools import cached_property
 
 import numpy as np
 
-from sightline_investigation.metrics.degradation import SUPPORTING, add_culprits
+from sightline_investigation.metrics.degradation import SUPPORTING_SCORE, add_culprits
 from sightline_investigation.metrics.series import Metrics, Split, Values
 from sightline_investigation.metrics.shifts import Shift, compare_counts, compare_errors, compare_latency
 from sightline_investigation.model import Change, Signal
 
-_CERTAIN, _LIKELY, _POSSIBLE = 10.0, 5.0, 1.5
+_CERTAIN, _LIKELY, _POSSIBLE = 10.0, 5.0, 1.5  # scores
 _MIN_SILENCE_MS = 60_000
 _MIN_MISSED = 15
 _MIN_WAIT_MS = 100
@@ -30,8 +30,8 @@ class Volumes:
     @cached_property
     def shifts(self) -> dict[str, Shift]:
         """The requests per second of the services where they changed."""
-        found = {service: self._compare_rate(series.hits) for service, series in self.metrics.requests.items()}
-        return {service: shift for service, shift in found.items() if shift.strength >= 1}
+        shifts = {service: self._compare_rate(series.hits) for service, series in self.metrics.requests.items()}
+        return {service: shift for service, shift in shifts.items() if shift.strength >= 1}
 
     @cached_property
     def silent(self) -> set[str]:
@@ -58,7 +58,7 @@ class Volumes:
     def compare_operations(self, service: str) -> Iterator[Change]:
         """Yield the queries and calls that a service makes more or less often for each request."""
         for series in self.metrics.select(service, ("client", "producer", "other")):
-            yield from self._compare_calls(service, f"calls of {series.operation}", series.hits, SUPPORTING)
+            yield from self._compare_calls(service, f"calls of {series.operation}", series.hits, SUPPORTING_SCORE)
 
     def _find_dead(self, scope: Collection[str], degradations: Sequence[Change]) -> dict[str, str]:
         """Return, by caller, the silent server on which its calls fail or wait."""
@@ -93,10 +93,10 @@ class Volumes:
             share = self.shifts[service].before / max(self.shifts[name].before for name in self.silent)
             yield self._describe(service, "traffic", "requests answered", 1 + _LIKELY * share)
             return
-        lost = self._describe(service, "traffic", "requests answered", 1 if noticed else SUPPORTING)
+        lost = self._describe(service, "traffic", "requests answered", 1 if noticed else SUPPORTING_SCORE)
         yield add_culprits(lost, metrics.find_upstream(callers))
         for caller in active:
-            score = _POSSIBLE if noticed and caller not in degraded else SUPPORTING
+            score = _POSSIBLE if noticed and caller not in degraded else SUPPORTING_SCORE
             yield from self._compare_calls(caller, f"calls to {service}", metrics.requests[service].hits, score)
 
     def _find_stopped_consumers(self, service: str) -> Iterator[Change]:
@@ -116,7 +116,7 @@ class Volumes:
     def _explain_rise(self, service: str, degraded: Collection[str]) -> Iterator[Change]:
         callers, hits = self.metrics.list_callers(service), self.metrics.requests[service].hits
         noticed = service in self.metrics.find_upstream([*degraded, *self.asked]) or not (self.asked or callers)
-        score = _POSSIBLE if noticed else SUPPORTING
+        score = _POSSIBLE if noticed else SUPPORTING_SCORE
         if len(callers) == 1 and callers[0] not in self.shifts:
             yield from self._compare_calls(callers[0], f"calls to {service}", hits, score)
         elif self.shifts[service].before:

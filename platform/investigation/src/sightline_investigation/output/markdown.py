@@ -14,7 +14,7 @@ if TYPE_CHECKING:
 
     from sightline_investigation.model import Cause, Event, Report
 
-_LONG = 500
+_MAX_LENGTH = 500
 
 
 def format_markdown(report: Report, source: str) -> str:
@@ -27,7 +27,7 @@ def format_markdown(report: Report, source: str) -> str:
         "Impact": [f"{code(impact.service)}: {phrases.describe_impact(impact)}" for impact in report.impact],
         **{f"{rank}. {code(cause.title)}": list(_describe_cause(cause)) for rank, cause in enumerate(report.causes, 1)},
         "Also affected": [code(service) for service in report.affected],
-        "Missing": [code(f"{gap.signal}: {gap.reason}", _LONG) for gap in report.missing],
+        "Missing": [code(f"{gap.signal}: {gap.reason}", _MAX_LENGTH) for gap in report.missing],
     }
     summary = f"{phrases.describe_times(report)}. Source: {code(source)}{env}{_link('details', report.link)}."
     lines = [f"## {verdict}", "", summary]
@@ -44,18 +44,18 @@ def _link(label: str, url: str) -> str:
 
 def _describe_event(event: Event, start: int) -> str:
     service = "" if event.service in event.text else f" in {code(event.service)}"
-    return f"**{phrases.format_time(event.at, beside=start)}** {event.kind}{service}: {code(event.text, _LONG)}"
+    return f"**{phrases.format_time(event.at, beside=start)}** {event.kind}{service}: {code(event.text, _MAX_LENGTH)}"
 
 
 def _describe_cause(cause: Cause) -> Iterator[str]:
     for change in cause.changes:
-        yield f"{code(change.text, _LONG)}: {phrases.format_change(change.before, change.after, change.unit)}"
+        yield f"{code(change.text, _MAX_LENGTH)}: {phrases.format_change(change.before, change.after, change.unit)}"
     for tag in cause.tags:
         yield f"{code(f'{tag.key}={tag.value}')}: {phrases.describe_shares(tag)}"
     yield f"Path: {' → '.join(map(code, cause.path or (cause.service,)))}{_link('open', cause.link)}"
     if trace := cause.trace:
         span = f"{code(trace.resource)}, {phrases.format_value(trace.duration_ms, 'ms')}"
-        error = f", {code(trace.error, _LONG)}" if trace.error else ""
+        error = f", {code(trace.error, _MAX_LENGTH)}" if trace.error else ""
         yield f"Trace {code(trace.trace_id)}{_link('open', trace.link)}: {span}{error}"
     if cause.log:
-        yield f"Log of {code(cause.log.service)}: {code(f'{cause.log.level} {cause.log.message}', _LONG)}"
+        yield f"Log of {code(cause.log.service)}: {code(f'{cause.log.level} {cause.log.message}', _MAX_LENGTH)}"

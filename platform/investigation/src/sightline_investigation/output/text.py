@@ -15,20 +15,22 @@ if TYPE_CHECKING:
     from sightline_core.console import Console
     from sightline_investigation.model import Cause, Report
 
-_LABEL = 10
+_LABEL_WIDTH = 10
 _MAX_IMPACTS = 3
 
 
 def format_text(report: Report, source: str, console: Console) -> str:
     """Return the lines, in the console's width and colours."""
-    room = console.width - _LABEL
+    room = console.width - _LABEL_WIDTH
     verdict = f"Likely cause: {report.causes[0].title}" if report.causes else phrases.VERDICTS[report.verdict]
     lines = [console.paint(flat(verdict, console.width), "bold", product=True)]
-    lines += [label.ljust(_LABEL) + text for label, text in _describe_question(report, source, room)]
+    lines += [label.ljust(_LABEL_WIDTH) + text for label, text in _describe_question(report, source, room)]
     for number, cause in enumerate(report.causes, 1):
         lines += ["", console.paint(flat(f"{number}. {cause.title}", console.width), "bold", product=True)]
-        lines += [f"   {label}".ljust(_LABEL) + text for label, text in _describe_cause(cause, room, best=number == 1)]
-    lines += ["", *(label.ljust(_LABEL) + text for label, text in _describe_rest(report, room))]
+        lines += [
+            f"   {label}".ljust(_LABEL_WIDTH) + text for label, text in _describe_cause(cause, room, best=number == 1)
+        ]
+    lines += ["", *(label.ljust(_LABEL_WIDTH) + text for label, text in _describe_rest(report, room))]
     return "\n".join(lines).rstrip()
 
 

@@ -15,7 +15,7 @@ from sightline_investigation.model import Question, Report
 _HELP = "start it with `sightline local serve`; or set DD_SITE for Datadog, or use --files"
 
 
-class _Refusal(msgspec.Struct):
+class _ErrorBody(msgspec.Struct):
     errors: list[str]
 
 
@@ -32,7 +32,7 @@ def investigate(question: Question, *, monitor: int | None, slo: str, address: s
         response = client.request("GET", url)
     try:
         if not response.ok:
-            raise SightlineError("; ".join(msgspec.json.decode(response.data, type=_Refusal).errors), where=url)
+            raise SightlineError("; ".join(msgspec.json.decode(response.data, type=_ErrorBody).errors), where=url)
         report = msgspec.json.decode(response.data, type=Report)
     except msgspec.DecodeError as error:
         raise SightlineError(

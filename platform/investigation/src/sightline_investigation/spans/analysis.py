@@ -131,7 +131,7 @@ def write_report(comparison: Comparison, question: Question, changes: Sequence[C
 
 
 def _illustrate(comparison: Comparison, cause: Cause) -> Cause:
-    own = {found.change.text: found for found in comparison.evidence if found.change.service == cause.service}
+    own = {item.change.text: item for item in comparison.evidence if item.change.service == cause.service}
     listed = [own[change.text] for change in cause.changes]
     shown = next((evidence for evidence in listed if evidence.spans), None)
     span = find_span(comparison.sample, shown) if shown else None

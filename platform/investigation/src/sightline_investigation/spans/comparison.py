@@ -69,9 +69,9 @@ def compare_periods(
             sample, totals, baseline.seconds, window_s, window.start, surge_score=surge_score
         )
     if question.symptom == "errors" and not _names_cause(findings):
-        standing = [found for found in compare_errors(sample, changed_only=False) if found.change.after >= 0.05]
-        findings = [found for found in findings if found.change.signal not in {"errors", "no_answer"}] + standing
-        if _names_cause(standing) and baseline:
+        ongoing = [item for item in compare_errors(sample, changed_only=False) if item.change.after >= 0.05]
+        findings = [item for item in findings if item.change.signal not in {"errors", "no_answer"}] + ongoing
+        if _names_cause(ongoing) and baseline:
             gaps.append(Gap("baseline", "the errors are too few or too old to show a change; this is where they begin"))
     versions = list(services.compare_versions(sample, window))
     findings += [finding for finding, _ in versions]

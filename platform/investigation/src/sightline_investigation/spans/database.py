@@ -55,8 +55,8 @@ class Database:
 
     def rows(self, sql: str, **parameters: Any) -> list[Any]:
         """Run a statement, and return its rows."""
-        found: list[Any] = self.connection.execute(sql, self._select(sql, parameters)).fetchall()
-        return found
+        result: list[Any] = self.connection.execute(sql, self._select(sql, parameters)).fetchall()
+        return result
 
     def run(self, script: str, **parameters: Any) -> None:
         """Run statements that are separated by a semicolon and an empty line."""

@@ -14,13 +14,13 @@ import numpy as np
 from sightline_investigation.model import Change, Signal
 from sightline_investigation.ranking import MIN_SCORE
 from sightline_investigation.spans.database import MS, Database
-from sightline_investigation.spans.findings import SUPPORTING, Finding, score_shares
+from sightline_investigation.spans.findings import SUPPORTING_SCORE, Finding, score_shares
 
 _QUANTILES = {0.5: "median", 0.75: "p75", 0.9: "p90", 0.95: "p95", 0.98: "p98", 0.995: "p99.5"}
 _MIN_SLOW = 3
-_LASTING = 0.8
+_MIN_LASTING_SHARE = 0.8
 _MAX_PAUSE_RATIO = 30
-_PAUSES = 0.7
+_PAUSE_WEIGHT = 0.7
 """The weight of evidence inside a service, where garbage collection and throttling delay several requests."""
 _NOISE_MS = 5
 _SHARE_OF_TRACE = 0.1
@@ -87,14 +87,14 @@ def compare_durations(sample: Database, *, name_slowest: bool) -> tuple[list[Fin
     listed = [_Series(*row) for row in sample.rows(_SERIES)]
     compared = [series for series in listed if min(len(series.before), len(series.after)) >= _MIN_SLOW]
     common = _find_common_factors(compared)
-    found = {series.key: finding for series in compared if (finding := _compare(series, common))}
+    by_key = {series.key: finding for series in compared if (finding := _compare(series, common))}
     # Of two clear rises, the one that costs more time in all comes first.
-    costs = {s.key: max(sum(s.after) - len(s.after) * median(s.before), 1) for s in compared if s.key in found}
-    for key, finding in found.items():
+    costs = {s.key: max(sum(s.after) - len(s.after) * median(s.before), 1) for s in compared if s.key in by_key}
+    for key, finding in by_key.items():
         score = finding.change.score
         score = min(score, MIN_SCORE + max(score - MIN_SCORE, 0) * (costs[key] / max(costs.values())) ** 0.25)
-        found[key] = replace(finding, change=replace(finding.change, score=score))
-    findings = list(_assign(compared, found))
+        by_key[key] = replace(finding, change=replace(finding.change, score=score))
+    findings = list(_assign(compared, by_key))
     if name_slowest:
         total = sum(sum(series.after) for series in listed if series.part != "store") or 1
         for series in listed:
@@ -112,7 +112,7 @@ def _find_common_factors(compared: Sequence[_Series]) -> list[float]:
             ratios[series.service].append(after / before)
     if len(ratios) < _MIN_SERVICES:
         return [1.0] * len(_QUANTILES)
-    by_service = [np.median(found, axis=0) for found in ratios.values()]
+    by_service = [np.median(factors, axis=0) for factors in ratios.values()]
     return [max(float(factor), 1) for factor in np.quantile(by_service, 0.5, axis=0, method="lower")]
 
 
@@ -120,7 +120,7 @@ def _compare(series: _Series, common: Sequence[float]) -> Finding | None:
     """Return the quantile that rose most clearly. Both the size of the rise and the evidence limit its score."""
     before, after, seconds = np.array(series.before), np.array(series.after), np.array(series.seconds)
     levels = (np.quantile(values, list(_QUANTILES), method="higher").tolist() for values in (before, after))
-    best, best_score = None, SUPPORTING
+    best, best_score = None, SUPPORTING_SCORE
     for quantile, factor, usual, now in zip(_QUANTILES, common, *levels, strict=True):
         expected = usual * factor
         floor = (_NOISE_MS + _SHARE_OF_TRACE * series.trace_ms) * factor
@@ -129,7 +129,7 @@ def _compare(series: _Series, common: Sequence[float]) -> Finding | None:
         if quantile == 0.5:
             # Half as much again is a lot, if this part is most of the trace.
             size = max(size, min(2 * (now - expected) / max(series.trace_ms, 100, expected), 1.5))
-        if size < SUPPORTING:
+        if size < SUPPORTING_SCORE:
             continue
         slow_ms = (expected + floor) * math.sqrt(ratio) - floor
         slow = after >= slow_ms
@@ -140,9 +140,9 @@ def _compare(series: _Series, common: Sequence[float]) -> Finding | None:
         if count < _MIN_SLOW or count / len(after) <= earlier / len(before):
             continue
         # Chance explains a few slower requests, but hardly that all are much slower from some time on.
-        lasting = slow[slow.argmax() :].mean() >= _LASTING or slow[-_MIN_SLOW - 1 :].all()
+        lasting = slow[slow.argmax() :].mean() >= _MIN_LASTING_SHARE or slow[-_MIN_SLOW - 1 :].all()
         weight = max(size / 1.2, 1) if lasting else max(size / 3, 0.7)
-        weight *= _PAUSES if series.part == "self" and ratio < _MAX_PAUSE_RATIO else 1
+        weight *= _PAUSE_WEIGHT if series.part == "self" and ratio < _MAX_PAUSE_RATIO else 1
         evidence = score_shares(earlier, len(before), count, len(after)) * weight
         score = min(size**1.5, evidence, _MAX_SCORE)
         if score > best_score * (1.25 if best_score >= MIN_SCORE else 1):
@@ -160,21 +160,21 @@ def _describe(
     return Finding(change, _OBSERVATIONS, {"key": series.key, "slow_ms": slow_ms, "quantile": quantile}, title=title)
 
 
-def _assign(compared: Sequence[_Series], found: dict[int, Finding]) -> Iterator[Finding]:
+def _assign(compared: Sequence[_Series], by_key: dict[int, Finding]) -> Iterator[Finding]:
     """Give a slow connection to the end that has more of them, and slow queries to a store that is slow for several."""
     connections, users = defaultdict(set), defaultdict(set)
-    rises = {key: finding.change.after - (finding.change.before or 0) for key, finding in found.items()}
+    rises = {key: finding.change.after - (finding.change.before or 0) for key, finding in by_key.items()}
     for series in compared:
         if series.part in {"network", "external"}:
             for end in (series.service, series.other):
                 connections[end].add(series.key)
-        elif series.part == "store" and series.key in found and found[series.key].change.score >= MIN_SCORE:
+        elif series.part == "store" and series.key in by_key and by_key[series.key].change.score >= MIN_SCORE:
             users[series.service].add(series.other)
     shared = {store: services for store, services in users.items() if len(services) > 1}
     for series in compared:
-        if series.key not in found or (series.part == "store" and series.service not in shared):
+        if series.key not in by_key or (series.part == "store" and series.service not in shared):
             continue
-        change = found[series.key].change
+        change = by_key[series.key].change
         if series.part == "self":
             change = replace(change, suffers_from=tuple(store for store in shared if series.service in shared[store]))
         elif series.part in {"network", "external"}:
@@ -184,4 +184,4 @@ def _assign(compared: Sequence[_Series], found: dict[int, Finding]) -> Iterator[
             )
             if at_caller > at_callee and 2 * at_caller > len(connections[series.other]):
                 change = replace(change, service=series.other, signal="network")
-        yield replace(found[series.key], change=change)
+        yield replace(by_key[series.key], change=change)

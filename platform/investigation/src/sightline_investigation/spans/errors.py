@@ -12,9 +12,9 @@ if TYPE_CHECKING:
 
     from sightline_investigation.spans.database import Database
 
-_HANDLED = 0.2
+_HANDLED_WEIGHT = 0.2
 """The weight of errors that a caller has survived."""
-_FAILED = 1.5
+_FAILED_WEIGHT = 1.5
 """The weight of errors that reach the request: they are rarely noise."""
 _MIN_RATIO = 2
 _NO_ANSWER = "(?i)connect|timed? ?out|refused|reset|unavailable|unreachable|deadline|no such host|resolve"
@@ -91,7 +91,7 @@ def compare_errors(sample: Database, *, changed_only: bool = True) -> Iterator[F
             text = f"failed requests of {requests}" if reaches else f"handled errors in {requests}"
         else:
             text = f"{'unanswered' if unanswered else 'failed'} calls from {seen_by} in {requests}"
-        score = min(score * (_FAILED if reaches else _HANDLED), MAX_SCORE)
+        score = min(score * (_FAILED_WEIGHT if reaches else _HANDLED_WEIGHT), MAX_SCORE)
         yield Finding(
             Change(
                 service, "no_answer" if unanswered else "errors", text, usual, share, "ratio", score, operation or ""

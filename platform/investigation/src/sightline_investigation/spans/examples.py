@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     Tags = dict[str, str]
 
 MAX_TAGS = 3
-_REQUESTS = 200
+_MAX_REQUESTS = 200
 _MIN_DIFFERENCE = 0.4
 _TRACE_ID = "printf('%016x%016x', coalesce(trace_hi, 0), trace_lo)"
 _IDS = "(SELECT unnest(from_json($ids, '[\"INTEGER\"]')))"
@@ -85,7 +85,7 @@ def find_tags(source: Database, sample: Database, listed: Sequence[Evidence]) ->
         "WHEN operation IN (SELECT operation FROM bad) THEN ['all', 'window', 'route'] ELSE ['all', 'window'] END) "
         "AS part FROM spans WHERE entry AND service IN (SELECT service FROM bad)) "
         "SELECT part, operation, version, trace_lo, span_id, root FROM compared JOIN roots USING (trace) "
-        f"QUALIFY row_number() OVER (PARTITION BY part ORDER BY hash(id), id) <= {_REQUESTS} ORDER BY id",
+        f"QUALIFY row_number() OVER (PARTITION BY part ORDER BY hash(id), id) <= {_MAX_REQUESTS} ORDER BY id",
         ids=json.dumps([span for evidence in listed for span in evidence.spans]),
     )
     wanted = [row[3:] for row in rows if row[0] in {"bad", "route"}]
@@ -94,14 +94,16 @@ def find_tags(source: Database, sample: Database, listed: Sequence[Evidence]) ->
     for part, operation, version, trace, span, root in rows:
         tags = stored.get((trace, root), {}) | stored.get((trace, span), {})
         parts[part].append(tags | {"resource_name": operation} | ({"version": version} if version else {}))
-    found = [
+    candidates = [
         *(tag for tag in _compare_tags(parts["bad"], parts["all"]) if tag.key == "version"),
         *(tag for tag in _compare_tags(parts["bad"], parts["window"]) if tag.key == "resource_name"),
         *_compare_tags(parts["bad"], parts["route"]),
     ]
-    found.sort(key=lambda tag: (round(tag.others - tag.bad, 1), not _PREFERRED.search(tag.key), tag.key, tag.value))
-    distinct = {tag.value: tag for tag in reversed(found)}
-    return tuple(dict.fromkeys(tag for tag in found if distinct[tag.value] == tag))[:MAX_TAGS]
+    candidates.sort(
+        key=lambda tag: (round(tag.others - tag.bad, 1), not _PREFERRED.search(tag.key), tag.key, tag.value)
+    )
+    distinct = {tag.value: tag for tag in reversed(candidates)}
+    return tuple(dict.fromkeys(tag for tag in candidates if distinct[tag.value] == tag))[:MAX_TAGS]
 
 
 def _read_tags(source: Database, wanted: Sequence[tuple[int, int, int]]) -> dict[tuple[int, int], Tags]:

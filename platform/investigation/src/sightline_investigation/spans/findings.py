@@ -14,7 +14,7 @@ if TYPE_CHECKING:
 MIN_EVIDENCE = 8.0
 """The log-likelihood ratio that scores 1. Chance reaches it once in about 16,000 comparisons."""
 MAX_SCORE = 10.0
-SUPPORTING = 0.5
+SUPPORTING_SCORE = 0.5
 """The lowest score that is kept."""
 
 

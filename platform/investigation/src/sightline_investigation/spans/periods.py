@@ -110,8 +110,8 @@ def propose_periods(source: Database, question: Question, end: int) -> Iterator[
         yield Periods(end - DEFAULT_WINDOW, Window(end - DEFAULT_WINDOW, end))
         return
     # The alert may be about something else, and older than the change.
-    found = (_find_onset(source, Window(first, end), at, question.services) for at in dict.fromkeys((anchor, end)))
-    for (since, onset), _ in groupby(filter(None, found)):
+    onsets = (_find_onset(source, Window(first, end), at, question.services) for at in dict.fromkeys((anchor, end)))
+    for (since, onset), _ in groupby(filter(None, onsets)):
         # A given baseline is known to be healthy; the time before a step is not.
         yield Periods(onset if has_reference else max(since, onset - BASELINE), Window(onset, end), onset)
     start = first if has_reference else max(end - DEFAULT_WINDOW, (first + end) // 2)

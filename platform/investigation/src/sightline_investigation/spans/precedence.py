@@ -9,7 +9,7 @@ from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 
 from sightline_investigation.ranking import MIN_SCORE, find_paths
-from sightline_investigation.spans.findings import SUPPORTING
+from sightline_investigation.spans.findings import SUPPORTING_SCORE
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Mapping, Sequence
@@ -42,11 +42,11 @@ def weigh(sample: Database, findings: Iterable[Finding], calls: Collection[tuple
     """Return the strongest findings, with `suffers_from`. One that explains a stronger one takes its score."""
     counts: Counter[tuple[str, str]] = Counter()
     listed: list[Evidence] = []
-    for finding in sorted(findings, key=lambda found: (-found.change.score, found.change.service, found.change.text)):
+    for finding in sorted(findings, key=lambda item: (-item.change.score, item.change.service, item.change.text)):
         change = finding.change
         counts[change.service, change.signal] += 1
         has_room = len(listed) < _MAX_FINDINGS or not finding.observations
-        if change.score >= SUPPORTING and counts[change.service, change.signal] <= _PER_SIGNAL and has_room:
+        if change.score >= SUPPORTING_SCORE and counts[change.service, change.signal] <= _PER_SIGNAL and has_room:
             listed.append(_read_evidence(sample, finding))
     scores = [evidence.change.score for evidence in listed]
     blamed = [set(evidence.change.suffers_from) for evidence in listed]

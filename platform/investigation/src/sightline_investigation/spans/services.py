@@ -18,7 +18,7 @@ RECENT = 10 * MINUTE
 DEPLOYMENT_SCORE = 0.9
 """A deployment that changes nothing is no cause."""
 _MAX_PAUSE_S = 60
-_SILENT, _SURGE = 0.1, 3
+_SILENT, _SURGE = 0.1, 3  # multiples of the usual rate
 
 
 class Coverage(NamedTuple):

@@ -16,7 +16,7 @@ _MIN_RATIO = 5
 """By which the share of the unusual requests must rise: the mix of requests varies."""
 _MIN_MULTIPLE = 2.5
 _MAX_SCORE = 6.0
-_RARE, _REGULAR = 0.02, 0.5
+_RARE, _REGULAR = 0.02, 0.5  # shares of the requests that have a step
 _NEW_ERROR, _FAMILIAR_ERROR, _OPTIONAL_STEP = 2, 0.25, 0.4
 """The weight of evidence. Errors that a system has anyway come in bursts, and so do kinds of requests."""
 _HARMFUL = frozenset({"error", "status", "empty", "outcome", "invalid"})

@@ -1,1 +1,1 @@
-"""The vendor's REST API, as far as the official client uses it to push SLOs, monitors and dashboards."""
+"""Emulates the parts of Datadog's REST API that Sightline uses."""

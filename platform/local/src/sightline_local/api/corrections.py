@@ -11,7 +11,7 @@ from starlette.routing import Route
 
 from sightline_local.api import fields, users
 from sightline_local.api.json_api import attributes, offset_page
-from sightline_local.api.responses import Handlers, Refusal, answer, integer, json_body
+from sightline_local.api.responses import ApiError, Handlers, read_int, read_json, respond
 from sightline_local.corrections import CORRECTIONS_BY_SLO, KIND
 
 if TYPE_CHECKING:
@@ -26,15 +26,15 @@ _KEYS = ("start", "end", "description", "category", "timezone", "rrule", "durati
 
 
 def routes(backend: Backend) -> list[Route]:
-    """Return the family's routes; they come before `/api/v1/slo/{id}`, which would take the first for an SLO's."""
-    family = Corrections(backend)
+    """Return the routes. Register them before `/api/v1/slo/{id}`, which would read `correction` as an ID."""
+    handlers = Corrections(backend)
     return [
-        Route("/api/v1/slo/correction", family.create, methods=["POST"]),
-        Route("/api/v1/slo/correction", family.list, methods=["GET"]),
-        Route("/api/v1/slo/correction/{id}", family.get, methods=["GET"]),
-        Route("/api/v1/slo/correction/{id}", family.update, methods=["PATCH"]),
-        Route("/api/v1/slo/correction/{id}", family.delete, methods=["DELETE"]),
-        Route("/api/v1/slo/{id}/corrections", family.of_slo, methods=["GET"]),
+        Route("/api/v1/slo/correction", handlers.create, methods=["POST"]),
+        Route("/api/v1/slo/correction", handlers.list, methods=["GET"]),
+        Route("/api/v1/slo/correction/{id}", handlers.get, methods=["GET"]),
+        Route("/api/v1/slo/correction/{id}", handlers.update, methods=["PATCH"]),
+        Route("/api/v1/slo/correction/{id}", handlers.delete, methods=["DELETE"]),
+        Route("/api/v1/slo/{id}/corrections", handlers.list_for_slo, methods=["GET"]),
     ]
 
 
@@ -42,90 +42,95 @@ class Corrections(Handlers):
     """The handlers."""
 
     async def create(self, request: Request) -> Response:
-        """Create for one SLO or for those that a query finds; the answer does not know its clocks yet."""
-        given = attributes(await json_body(request))
-        checked = _checked(given)
-        slo_id = checked["slo_id"]
-        if slo_id is None and "slo_query" not in checked:
-            raise Refusal(400, "Invalid payload: must specify one of slo_id, slo_query")
+        """Create a correction for one SLO or an SLO query. As at Datadog, the response has no timestamps."""
+        given = attributes(await read_json(request))
+        validated = _validate(given)
+        slo_id = validated["slo_id"]
+        if slo_id is None and "slo_query" not in validated:
+            raise ApiError(400, "Invalid payload: must specify one of slo_id, slo_query")
         if slo_id is not None and await run_in_threadpool(self._objects.get, "slo", slo_id) is None:
-            raise Refusal(404, f"SLO not found: {slo_id} not found")
+            raise ApiError(404, f"SLO not found: {slo_id} not found")
         now = self._backend.now_s()
-        made = {
+        correction = {
             "type": "correction",
             "id": str(uuid.uuid4()),
             "attributes": {
-                **checked,
+                **validated,
                 "created_at": now,
                 "modified_at": now,
                 "creator": users.DETAILED,
                 "modifier": None,
             },
         }
-        await run_in_threadpool(self._objects.put, KIND, str(made["id"]), made)
-        fresh = {**made, "attributes": {**made["attributes"], "created_at": None, "modified_at": None}}  # type: ignore[dict-item]  # a mapping of mixed values
-        return answer({"data": fresh})
+        await run_in_threadpool(self._objects.put, KIND, str(correction["id"]), correction)
+        without_times = {
+            **correction,
+            "attributes": {**correction["attributes"], "created_at": None, "modified_at": None},
+        }  # type: ignore[dict-item]  # a mapping of mixed values
+        return respond({"data": without_times})
 
     async def get(self, request: Request) -> Response:
-        """Return one."""
-        return answer({"data": await self._load(request)})
+        """Return a correction."""
+        return respond({"data": await self._load(request)})
 
     async def list(self, request: Request) -> Response:
         """Return a page; `total_filtered_count` counts the page, as in the recordings."""
-        limit = integer(request, "limit", 25, highest=1000)
-        offset = integer(request, "offset", 0, highest=10**9)
-        everything = await run_in_threadpool(self._objects.all, KIND)
-        shown = everything[offset : offset + limit]
-        page = {"total_count": len(everything), "total_filtered_count": len(shown)}
-        return answer({"data": shown, "meta": {"page": page}})
+        limit = read_int(request, "limit", 25, maximum=1000)
+        offset = read_int(request, "offset", 0, maximum=10**9)
+        corrections = await run_in_threadpool(self._objects.all, KIND)
+        listed = corrections[offset : offset + limit]
+        page = {"total_count": len(corrections), "total_filtered_count": len(listed)}
+        return respond({"data": listed, "meta": {"page": page}})
 
-    async def of_slo(self, request: Request) -> Response:
-        """Return those of one SLO."""
+    async def list_for_slo(self, request: Request) -> Response:
+        """List the corrections of an SLO."""
         slo_id = request.path_params["id"]
         if await run_in_threadpool(self._objects.get, "slo", slo_id) is None:
-            raise Refusal(404, f"SLO not found: {slo_id} not found")
-        limit = integer(request, "page[limit]", 10, highest=1000) or 10
-        offset = integer(request, "page[offset]", 0, highest=10**9)
-        kept = await run_in_threadpool(self._objects.find, CORRECTIONS_BY_SLO, slo_id)
-        return answer({"data": kept[offset : offset + limit], **offset_page(request, offset, limit, len(kept))})
+            raise ApiError(404, f"SLO not found: {slo_id} not found")
+        limit = read_int(request, "page[limit]", 10, maximum=1000) or 10
+        offset = read_int(request, "page[offset]", 0, maximum=10**9)
+        corrections = await run_in_threadpool(self._objects.find, CORRECTIONS_BY_SLO, slo_id)
+        return respond(
+            {"data": corrections[offset : offset + limit], **offset_page(request, offset, limit, len(corrections))}
+        )
 
     async def update(self, request: Request) -> Response:
-        """Change what is given; what it corrects stays."""
-        given = attributes(await json_body(request))
+        """Update the given fields, except the SLO's ID."""
+        given = attributes(await read_json(request))
         old = await self._load(request)
         kept = {key: old["attributes"].get(key) for key in _KEYS if old["attributes"].get(key) is not None}
         if given.get("rrule") is not None:
             kept.pop("end", None)
-        checked = _checked({**kept, **given, "slo_id": old["attributes"]["slo_id"]})
+        validated = _validate({**kept, **given, "slo_id": old["attributes"]["slo_id"]})
         now = self._backend.now_s()
-        changed = {**old["attributes"], **checked, "modified_at": now, "modifier": users.DETAILED}
-        made = {**old, "attributes": changed}
-        await run_in_threadpool(self._objects.put, KIND, old["id"], made)
-        return answer({"data": made})
+        changed = {**old["attributes"], **validated, "modified_at": now, "modifier": users.DETAILED}
+        correction = {**old, "attributes": changed}
+        await run_in_threadpool(self._objects.put, KIND, old["id"], correction)
+        return respond({"data": correction})
 
     async def delete(self, request: Request) -> Response:
-        """Delete."""
-        found = await self._load(request)
-        await run_in_threadpool(self._objects.delete, KIND, found["id"])
+        """Delete a correction."""
+        correction = await self._load(request)
+        await run_in_threadpool(self._objects.delete, KIND, correction["id"])
         return Response(status_code=204)
 
     async def _load(self, request: Request) -> dict[str, Any]:
         correction_id = request.path_params["id"]
         return await self._require(
-            KIND, correction_id, Refusal(404, f"slo correction public id {correction_id} not found")
+            KIND, correction_id, ApiError(404, f"slo correction public id {correction_id} not found")
         )
 
 
-def _checked(given: Mapping[str, Any]) -> dict[str, Any]:
+def _validate(given: Mapping[str, Any]) -> dict[str, Any]:
     fields.one_of(given, "category", CATEGORIES)
     start = fields.epoch(given.get("start"), "start")
     end, duration = (_optional_epoch(given, key) for key in ("end", "duration"))
     rrule = fields.text(given, "rrule", required=False)
     if rrule is None and end is None and duration is None:
-        raise Refusal(400, "Invalid payload: must specify one of end, rrule with duration")
+        raise ApiError(400, "Invalid payload: must specify one of end, rrule with duration")
     if end is not None and end <= start:
-        raise Refusal(400, "Invalid payload: end must be after start")
-    made: dict[str, Any] = {
+        raise ApiError(400, "Invalid payload: end must be after start")
+    correction: dict[str, Any] = {
         "slo_id": fields.text(given, "slo_id", required=False),
         "start": start,
         "end": end,
@@ -136,8 +141,8 @@ def _checked(given: Mapping[str, Any]) -> dict[str, Any]:
         "duration": duration,
     }
     if given.get("slo_query") is not None:
-        made["slo_query"] = fields.text(given, "slo_query")
-    return made
+        correction["slo_query"] = fields.text(given, "slo_query")
+    return correction
 
 
 def _optional_epoch(given: Mapping[str, Any], key: str) -> int | None:

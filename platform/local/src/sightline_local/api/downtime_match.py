@@ -1,24 +1,24 @@
-"""Which downtimes mute a monitor now."""
+"""Finds the downtimes that mute a monitor."""
 
 from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from sightline_local.api.downtime_schedules import present, stretch
+from sightline_local.api.downtime_schedules import find_active_period, find_period
 from sightline_local.tag_index import SelectorIndex
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
-    from sightline_local.api.downtime_schedules import Stretch
+    from sightline_local.api.downtime_schedules import Period
     from sightline_local.config.objects import Objects
 
 KIND = "downtime"
 _SOON_S = 86_400
 
 
-def meets(body: Mapping[str, Any], monitor: Mapping[str, Any]) -> bool:
-    """Whether a downtime is for a monitor: by its id, or by its tags, all of which the monitor has."""
+def applies_to(body: Mapping[str, Any], monitor: Mapping[str, Any]) -> bool:
+    """Return whether a downtime names a monitor's ID, or only tags that the monitor has."""
     if body["monitor_id"] is not None:
         return bool(body["monitor_id"] == monitor["id"])
     tags = set(body["monitor_tags"]) - {"*"}
@@ -26,51 +26,51 @@ def meets(body: Mapping[str, Any], monitor: Mapping[str, Any]) -> bool:
 
 
 def list_required_keys(body: Mapping[str, Any]) -> list[int | str]:
-    """Return the ID or the tags that a monitor must have for a downtime to be for it."""
+    """Return the ID or the tags that a monitor must have for a downtime to apply."""
     return [tag for tag in body["monitor_tags"] if tag != "*"] if body["monitor_id"] is None else [body["monitor_id"]]
 
 
 def _find_downtimes(objects: Objects, monitor: Mapping[str, Any]) -> list[dict[str, Any]]:
     """Return the downtimes for a monitor that are not cancelled."""
     candidates = objects.derive(KIND, _index_downtimes).find_candidates([monitor["id"], *monitor["tags"]])
-    return [body for body in candidates if meets(body, monitor)]
+    return [body for body in candidates if applies_to(body, monitor)]
 
 
 def _index_downtimes(downtimes: Sequence[dict[str, Any]]) -> SelectorIndex[dict[str, Any]]:
     return SelectorIndex((body for body in downtimes if body["canceled"] is None), list_required_keys)
 
 
-def matching(objects: Objects, monitor: Mapping[str, Any], now: int) -> list[dict[str, Any]]:
+def list_matching(objects: Objects, monitor: Mapping[str, Any], now: int) -> list[dict[str, Any]]:
     """Return the downtimes that mute a monitor now, in the form of a monitor's `matching_downtimes`."""
     return [
         {
-            "id": each["id"],
+            "id": downtime["id"],
             "active": True,
-            "monitor_id": each["monitor_id"],
+            "monitor_id": downtime["monitor_id"],
             "start": start,
             "end": end,
-            "scope": each["scope"],
+            "scope": downtime["scope"],
             "groups": ["total"],
         }
-        for each, (start, end) in muting(objects, monitor, now)
+        for downtime, (start, end) in list_active(objects, monitor, now)
     ]
 
 
-def silenced(objects: Objects, monitor: Mapping[str, Any], now: int) -> dict[str, int | None]:
-    """Return what a monitor's `silenced` tells: by scope until when it is muted.
+def list_silenced(objects: Objects, monitor: Mapping[str, Any], now: int) -> dict[str, int | None]:
+    """Return a monitor's `silenced` option: the end of the downtime by scope.
 
-    Recorded, too, is one that names it and begins in three hours, and not one that begins in 24 years.
+    In recordings, it includes a downtime for this monitor that starts in three hours, but not one in 24 years.
     """
-    found: dict[str, int | None] = {}
+    ends: dict[str, int | None] = {}
     for downtime in _find_downtimes(objects, monitor):
-        when = stretch(downtime, now)
+        period = find_period(downtime, now)
         soon = now + (0 if downtime["monitor_id"] is None else _SOON_S)
-        if when is not None and (when[1] is None or now < when[1]) and when[0] <= soon:
-            found |= dict.fromkeys(downtime["scope"], when[1])
-    return found
+        if period is not None and (period[1] is None or now < period[1]) and period[0] <= soon:
+            ends |= dict.fromkeys(downtime["scope"], period[1])
+    return ends
 
 
-def muting(objects: Objects, monitor: Mapping[str, Any], now: int) -> list[tuple[dict[str, Any], Stretch]]:
-    """Return the downtimes that mute a monitor now, and from when to when."""
-    met = _find_downtimes(objects, monitor)
-    return [(each, found) for each in met if (found := present(each, now)) is not None]
+def list_active(objects: Objects, monitor: Mapping[str, Any], now: int) -> list[tuple[dict[str, Any], Period]]:
+    """Return the downtimes that mute a monitor now, with their periods."""
+    downtimes = _find_downtimes(objects, monitor)
+    return [(downtime, period) for downtime in downtimes if (period := find_active_period(downtime, now)) is not None]

@@ -1,4 +1,4 @@
-"""`/api/v1/downtime`: the older form, which is also how a downtime is kept."""
+"""`/api/v1/downtime`. Downtimes of both API versions are stored in this format."""
 
 from __future__ import annotations
 
@@ -11,8 +11,8 @@ from starlette.routing import Route
 
 from sightline_local.api import fields, users
 from sightline_local.api.downtime_match import KIND
-from sightline_local.api.downtime_schedules import active, stretch
-from sightline_local.api.responses import Handlers, Refusal, answer, invalid_parameter, json_body
+from sightline_local.api.downtime_schedules import find_period, is_active
+from sightline_local.api.responses import ApiError, Handlers, invalid_parameter, read_json, respond
 from sightline_local.config.objects import Index
 
 if TYPE_CHECKING:
@@ -31,16 +31,16 @@ _BY_SCOPE = Index(KIND, lambda downtime: [tuple(downtime["scope"])] if downtime[
 
 
 def routes(backend: Backend) -> list[Route]:
-    """Return the family's routes."""
-    family = Downtimes(backend)
+    """Return the routes."""
+    handlers = Downtimes(backend)
     return [
-        Route("/api/v1/downtime", family.create, methods=["POST"]),
-        Route("/api/v1/downtime", family.list, methods=["GET"]),
-        Route("/api/v1/downtime/cancel/by_scope", family.cancel, methods=["POST"]),
-        Route("/api/v1/downtime/{id}", family.get, methods=["GET"]),
-        Route("/api/v1/downtime/{id}", family.update, methods=["PUT"]),
-        Route("/api/v1/downtime/{id}", family.delete, methods=["DELETE"]),
-        Route("/api/v1/monitor/{id}/downtimes", family.of_monitor, methods=["GET"]),
+        Route("/api/v1/downtime", handlers.create, methods=["POST"]),
+        Route("/api/v1/downtime", handlers.list, methods=["GET"]),
+        Route("/api/v1/downtime/cancel/by_scope", handlers.cancel, methods=["POST"]),
+        Route("/api/v1/downtime/{id}", handlers.get, methods=["GET"]),
+        Route("/api/v1/downtime/{id}", handlers.update, methods=["PUT"]),
+        Route("/api/v1/downtime/{id}", handlers.delete, methods=["DELETE"]),
+        Route("/api/v1/monitor/{id}/downtimes", handlers.list_for_monitor, methods=["GET"]),
     ]
 
 
@@ -48,79 +48,79 @@ class Downtimes(Handlers):
     """The handlers."""
 
     async def create(self, request: Request) -> Response:
-        """Schedule one."""
+        """Schedule a downtime."""
         now = self._backend.now_s()
-        checked = _checked(await json_body(request), now)
-        monitor_id = checked["monitor_id"]
+        validated = _validate(await read_json(request), now)
+        monitor_id = validated["monitor_id"]
         if monitor_id is not None and await run_in_threadpool(self._objects.get, "monitor", str(monitor_id)) is None:
-            raise Refusal(400, "monitor_id does not exist")
+            raise ApiError(400, "monitor_id does not exist")
         number = await run_in_threadpool(self._objects.next_number, KIND, FIRST_ID)
-        made = new(number, checked, now)
-        await run_in_threadpool(self._objects.put, KIND, str(number), made)
-        return answer(shown(made, now))
+        downtime = build_downtime(number, validated, now)
+        await run_in_threadpool(self._objects.put, KIND, str(number), downtime)
+        return respond(_format(downtime, now))
 
     async def get(self, request: Request) -> Response:
-        """Return one."""
-        found = await self._load(request, "Downtime not found")
-        return answer(shown(found, self._backend.now_s()))
+        """Return a downtime."""
+        downtime = await self._load(request, "Downtime not found")
+        return respond(_format(downtime, self._backend.now_s()))
 
     async def list(self, request: Request) -> Response:
-        """Return all, or those that mute now."""
+        """List all downtimes, or the active ones."""
         now = self._backend.now_s()
-        everything = await run_in_threadpool(self._objects.all, KIND)
+        downtimes = await run_in_threadpool(self._objects.all, KIND)
         current = request.query_params.get("current_only") == "true"
-        kept = [shown(each, now) for each in everything if not current or active(each, now)]
+        kept = [_format(downtime, now) for downtime in downtimes if not current or is_active(downtime, now)]
         if request.query_params.get("with_creator") == "true":
-            kept = [{**each, "creator": users.CREATOR} for each in kept]
-        return answer(kept)
+            kept = [{**downtime, "creator": users.CREATOR} for downtime in kept]
+        return respond(kept)
 
-    async def of_monitor(self, request: Request) -> Response:
-        """Return those that name a monitor."""
+    async def list_for_monitor(self, request: Request) -> Response:
+        """List the downtimes that name a monitor."""
         now = self._backend.now_s()
         downtimes = await run_in_threadpool(self._objects.find, _BY_MONITOR, request.path_params["id"])
-        return answer([shown(downtime, now) for downtime in downtimes])
+        return respond([_format(downtime, now) for downtime in downtimes])
 
     async def update(self, request: Request) -> Response:
-        """Change what is given."""
-        given = await json_body(request)
+        """Update the given fields."""
+        given = await read_json(request)
         old = await self._load(request, "Downtime not found")
         now = self._backend.now_s()
-        checked = _checked({**old, **given}, now)
-        made = {**old, **checked, "modified": now, "updater_id": users.NUMBER}
-        made.pop("schedule", None)  # the newer form's words for what was changed here
-        await run_in_threadpool(self._objects.put, KIND, str(old["id"]), made)
-        # A change is a new version at the vendor, whose own id the answer does not know.
-        return answer({**shown(made, now), "uuid": None})
+        validated = _validate({**old, **given}, now)
+        downtime = {**old, **validated, "modified": now, "updater_id": users.NUMBER}
+        downtime.pop("schedule", None)  # the v2 schedule is now outdated
+        await run_in_threadpool(self._objects.put, KIND, str(old["id"]), downtime)
+        # At Datadog, an update creates a new version, and the response lacks its UUID.
+        return respond({**_format(downtime, now), "uuid": None})
 
     async def delete(self, request: Request) -> Response:
-        """Cancel; it can still be read."""
-        found = await self._load(request, f"Downtime {request.path_params['id']} not found")
-        await run_in_threadpool(self._cancel, found)
+        """Cancel a downtime; it can still be read."""
+        downtime = await self._load(request, f"Downtime {request.path_params['id']} not found")
+        await run_in_threadpool(self._cancel, downtime)
         return Response(status_code=204)
 
     async def cancel(self, request: Request) -> Response:
-        """Cancel every one with exactly this scope."""
-        scope = (await json_body(request)).get("scope")
+        """Cancel all downtimes with exactly this scope."""
+        scope = (await read_json(request)).get("scope")
         if not isinstance(scope, str) or not scope:
-            raise Refusal(400, "Expected scope")
-        met = await run_in_threadpool(self._objects.find, _BY_SCOPE, tuple(scope.split(",")))
-        if not met:
-            raise Refusal(404, "No downtimes found")
-        for each in met:
-            await run_in_threadpool(self._cancel, each)
-        return answer({"cancelled_ids": [each["id"] for each in met]})
+            raise ApiError(400, "Expected scope")
+        matches = await run_in_threadpool(self._objects.find, _BY_SCOPE, tuple(scope.split(",")))
+        if not matches:
+            raise ApiError(404, "No downtimes found")
+        for downtime in matches:
+            await run_in_threadpool(self._cancel, downtime)
+        return respond({"cancelled_ids": [downtime["id"] for downtime in matches]})
 
-    def _cancel(self, found: Mapping[str, Any]) -> None:
-        if found["canceled"] is None:
+    def _cancel(self, downtime: Mapping[str, Any]) -> None:
+        if downtime["canceled"] is None:
             now = self._backend.now_s()
-            self._objects.put(KIND, str(found["id"]), {**found, "canceled": now, "updater_id": users.NUMBER})
+            self._objects.put(KIND, str(downtime["id"]), {**downtime, "canceled": now, "updater_id": users.NUMBER})
 
-    async def _load(self, request: Request, otherwise: str) -> dict[str, Any]:
-        return await self._require(KIND, request.path_params["id"], Refusal(404, otherwise))
+    async def _load(self, request: Request, message: str) -> dict[str, Any]:
+        return await self._require(KIND, request.path_params["id"], ApiError(404, message))
 
 
-def new(number: int, checked: Mapping[str, Any], now: int) -> dict[str, Any]:
-    """Return a downtime that was scheduled now."""
+def build_downtime(number: int, validated: Mapping[str, Any], now: int) -> dict[str, Any]:
+    """Return a new downtime with its generated fields."""
     return {
         "id": number,
         "org_id": 1,
@@ -133,45 +133,45 @@ def new(number: int, checked: Mapping[str, Any], now: int) -> dict[str, Any]:
         "creator_id": users.NUMBER,
         "updater_id": None,
         "uuid": str(uuid.uuid4()),
-        **checked,
+        **validated,
     }
 
 
-def shown(body: Mapping[str, Any], now: int) -> dict[str, Any]:
-    """Return what depends on the time as well; what only the newer form knows stays out."""
-    on = active(body, now)
+def _format(body: Mapping[str, Any], now: int) -> dict[str, Any]:
+    """Return a downtime with its current status, and without the fields of v2."""
+    on = is_active(body, now)
     one_host = len(body["scope"]) == 1 and body["scope"][0].startswith("host:")
     kind = 0 if body["scope"] == ["*"] else 1 if one_host else 2
     known = {key: value for key, value in body.items() if key != "schedule"}
-    return {**known, "active": on, "downtime_type": kind, "status": status(body, now)}
+    return {**known, "active": on, "downtime_type": kind, "status": find_status(body, now)}
 
 
-def status(body: Mapping[str, Any], now: int) -> str:
-    """Say where it stands."""
+def find_status(body: Mapping[str, Any], now: int) -> str:
+    """Return `canceled`, `scheduled`, `active` or `ended`."""
     if body["canceled"] is not None:
         return "canceled"
-    found = stretch(body, now)
-    if found is not None and found[0] > now:
+    period = find_period(body, now)
+    if period is not None and period[0] > now:
         return "scheduled"
-    return "active" if active(body, now) else "ended"
+    return "active" if is_active(body, now) else "ended"
 
 
-def _checked(body: Mapping[str, Any], now: int) -> dict[str, Any]:
+def _validate(body: Mapping[str, Any], now: int) -> dict[str, Any]:
     scope = body.get("scope")
     scope = [scope] if isinstance(scope, str) else scope
-    if not isinstance(scope, list) or not scope or not all(isinstance(each, str) for each in scope):
-        raise Refusal(400, "Invalid scope parameter")
-    whole = {
+    if not isinstance(scope, list) or not scope or not all(isinstance(tag, str) for tag in scope):
+        raise ApiError(400, "Invalid scope parameter")
+    numbers = {
         key: None if body.get(key) is None else fields.epoch(body[key], key) for key in ("start", "end", "monitor_id")
     }
-    start = now if whole["start"] is None else whole["start"]
-    if whole["end"] is not None and whole["end"] <= start:
-        raise Refusal(400, "Downtime end must be after its start")
+    start = now if numbers["start"] is None else numbers["start"]
+    if numbers["end"] is not None and numbers["end"] <= start:
+        raise ApiError(400, "Downtime end must be after its start")
     return {
-        **whole,
+        **numbers,
         "start": start,
         "message": fields.free_text(body, "message"),
-        "recurrence": _recurrence(body),
+        "recurrence": _read_recurrence(body),
         "timezone": fields.text(body, "timezone", required=False) or "UTC",
         "monitor_tags": sorted(fields.items(body, "monitor_tags", str)) if body.get("monitor_tags") else ["*"],
         "mute_first_recovery_notification": bool(body.get("mute_first_recovery_notification")),
@@ -185,17 +185,17 @@ def _checked(body: Mapping[str, Any], now: int) -> dict[str, Any]:
     }
 
 
-def _recurrence(body: Mapping[str, Any]) -> dict[str, Any] | None:
+def _read_recurrence(body: Mapping[str, Any]) -> dict[str, Any] | None:
     given = fields.mapping(body, "recurrence")
     if not given:
         return None
     if given.get("type") not in ("days", "weeks", "months", "years", "rrule"):
-        raise Refusal(400, "Invalid recurrence type")
+        raise ApiError(400, "Invalid recurrence type")
     days = given.get("week_days")
     if days is not None and not (isinstance(days, list) and all(str(day) in _WEEK_DAYS for day in days)):
-        raise Refusal(400, "Invalid set of days in week_days. Be sure that the first letter is capitalized.")
+        raise ApiError(400, "Invalid set of days in week_days. Be sure that the first letter is capitalized.")
     if given.get("until_occurrences") is not None and given.get("until_date") is not None:
-        raise Refusal(400, "You must provide only provide one of (until_occurrences, until_date)")
+        raise ApiError(400, "You must provide only provide one of (until_occurrences, until_date)")
     if given.get("until_date") is not None:
         fields.epoch(given["until_date"], "recurrence.until_date")
     for key in ("period", "until_occurrences"):

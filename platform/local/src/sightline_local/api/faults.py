@@ -19,7 +19,7 @@ rule that matches a request applies. A rule has these keys:
 | `429-epoch` | 429, `X-RateLimit-Reset` as the time of the reset, with its fraction where `seconds` has one | no |
 | `502-before` | 502 | no |
 | `502-after` | 502 | yes |
-| `512` | the vendor's 512 of an overloaded server | no |
+| `512` | Datadog's 512 of an overloaded server | no |
 | `slow` | the answer, `seconds` late | yes |
 | `cut` | a connection that ends within the answer | no |
 | `cut-after` | the same | yes |
@@ -43,7 +43,7 @@ from typing import TYPE_CHECKING, Any
 from starlette.routing import Route
 
 from sightline_local.api import fields
-from sightline_local.api.responses import Refusal, answer, invalid_parameter, json_body
+from sightline_local.api.responses import ApiError, invalid_parameter, read_json, respond
 
 if TYPE_CHECKING:
     from starlette.requests import Request
@@ -55,7 +55,7 @@ PROFILES = ("recorded",)
 MAX_SLOW_S = 30.0
 MAX_RULES = 100
 
-_MS = (
+_MEDIANS_MS = (
     ("GET", r"/api/v1/dashboard", 104),
     ("POST", r"/api/v1/dashboard", 170),
     ("PUT", r"/api/v1/dashboard/[^/]+", 219),
@@ -116,12 +116,12 @@ _MS = (
 )
 """(method, beginning of the path, median in ms); the first match applies."""
 
-_ROUTES = tuple((method, re.compile(path), ms / 1000) for method, path, ms in _MS)
+_ROUTES = tuple((method, re.compile(path), ms / 1000) for method, path, ms in _MEDIANS_MS)
 
 
 @dataclass(slots=True)
 class Rule:
-    """One rule of the module's table; `times` is None where it has no end."""
+    """A fault rule, as the module describes it. `times` is None if unlimited."""
 
     kind: str
     method: str
@@ -133,9 +133,9 @@ class Rule:
     seed: int
     generator: random.Random = field(repr=False)
 
-    def takes(self, method: str, path: str) -> bool:
-        """Say whether this request is hit, and count it."""
-        if self.times == 0 or self.method not in ("", method) or not self._names(path):
+    def consume(self, method: str, path: str) -> bool:
+        """Return whether the rule applies to a request, and update its counts."""
+        if self.times == 0 or self.method not in ("", method) or not self._matches_path(path):
             return False
         if self.skip:
             self.skip -= 1
@@ -146,10 +146,10 @@ class Rule:
             self.times -= 1
         return True
 
-    def _names(self, path: str) -> bool:
+    def _matches_path(self, path: str) -> bool:
         return fnmatch.fnmatchcase(path, self.path) if "*" in self.path else path.startswith(self.path)
 
-    def shown(self) -> dict[str, Any]:
+    def describe(self) -> dict[str, Any]:
         """Return the rule in the form of the API, with its remaining counts."""
         return {name: getattr(self, name) for name in self.__slots__ if name != "generator"}
 
@@ -170,32 +170,32 @@ class Faults:
 
     async def _set(self, request: Request) -> Response:
         """Replace the faults; an empty list ends them all."""
-        body = await json_body(request)
+        body = await read_json(request)
         given = fields.items(body, "faults", dict)
         if len(given) > MAX_RULES:
-            raise Refusal(400, f"more than {MAX_RULES} faults")
+            raise ApiError(400, f"more than {MAX_RULES} faults")
         latency = None if body.get("latency") is None else fields.one_of(body, "latency", PROFILES)
-        self.rules, self.latency = [_rule(each) for each in given], latency
-        return answer(self._shown())
+        self.rules, self.latency = [_read_rule(rule) for rule in given], latency
+        return respond(self._describe())
 
     async def _show(self, _request: Request) -> Response:
-        return answer(self._shown())
+        return respond(self._describe())
 
-    def _shown(self) -> dict[str, Any]:
-        return {"faults": [rule.shown() for rule in self.rules], "latency": self.latency}
+    def _describe(self) -> dict[str, Any]:
+        return {"faults": [rule.describe() for rule in self.rules], "latency": self.latency}
 
     def hit(self, method: str, path: str) -> Rule | None:
-        """Return the fault that this request meets."""
+        """Return the first rule that applies to a request, and count the request."""
         if not re.match(r"/api/v[12]/", path):
             return None
-        return next((rule for rule in self.rules if rule.takes(method, path)), None)
+        return next((rule for rule in self.rules if rule.consume(method, path)), None)
 
-    def late_s(self, method: str, path: str) -> float:
-        """Return how late the profile makes the answer, in seconds."""
+    def delay_s(self, method: str, path: str) -> float:
+        """Return the delay that the latency profile adds, in seconds."""
         return recorded_s(method, path) if self.latency else 0.0
 
 
-def _rule(given: dict[str, Any]) -> Rule:
+def _read_rule(given: dict[str, Any]) -> Rule:
     kind = fields.one_of(given, "kind", KINDS)
     skip, seed = (fields.epoch(given.get(key, 0), key) for key in ("skip", "seed"))
     times = None if given.get("times", 1) is None else fields.epoch(given.get("times", 1), "times")
@@ -206,20 +206,20 @@ def _rule(given: dict[str, Any]) -> Rule:
         str(fields.text(given, "path")),
         times,
         skip,
-        _between(given, "seconds", MAX_SLOW_S),
-        _between(given, "probability", 1.0),
+        _read_bounded(given, "seconds", MAX_SLOW_S),
+        _read_bounded(given, "probability", 1.0),
         seed,
         random.Random(seed),  # noqa: S311 - must be reproducible
     )
 
 
-def _between(given: dict[str, Any], key: str, highest: float) -> float:
+def _read_bounded(given: dict[str, Any], key: str, maximum: float) -> float:
     value = fields.number(given.get(key, 1.0), key)
-    if not 0 <= value <= highest:
-        raise invalid_parameter(key, f"expected 0 to {highest:g}")
+    if not 0 <= value <= maximum:
+        raise invalid_parameter(key, f"expected 0 to {maximum:g}")
     return value
 
 
 def recorded_s(method: str, path: str) -> float:
-    """Return the vendor's median in seconds; 0 where none is recorded."""
-    return next((late for known, route, late in _ROUTES if known == method and route.match(path)), 0.0)
+    """Return Datadog's median in seconds; 0 where none is recorded."""
+    return next((seconds for known, route, seconds in _ROUTES if known == method and route.match(path)), 0.0)

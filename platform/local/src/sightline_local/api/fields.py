@@ -8,56 +8,56 @@ from typing import Any
 
 from sightline_datadog.checks import check
 from sightline_datadog.documents import Document, Kind
-from sightline_local.api.responses import Refusal, invalid_parameter
+from sightline_local.api.responses import ApiError, invalid_parameter
 
 MAX_TAGS = 80
 MAX_ITEMS = 1000
-MAX_TAG = 200
-MAX_NAME = 2000
-MAX_TEXT = 100_000
-LAST_EPOCH = 10**11
+MAX_TAG_LENGTH = 200
+MAX_NAME_LENGTH = 2000
+MAX_TEXT_LENGTH = 100_000
+MAX_EPOCH = 10**11
 
-_TAKEN = frozenset({"DDC006", "DDC014"})
-"""The vendor ignores unknown fields and rewrites tags. Both are mistakes in a file, so `check` refuses them."""
+_TOLERATED_CODES = frozenset({"DDC006", "DDC014"})
+"""Datadog ignores unknown fields and rewrites tags. Both are mistakes in a file, so `check` refuses them."""
 
 
-def text(body: Mapping[str, Any], key: str, *, required: bool = True, longest: int = MAX_TEXT) -> str | None:
-    """Read a text.
+def text(body: Mapping[str, Any], key: str, *, required: bool = True, max_length: int = MAX_TEXT_LENGTH) -> str | None:
+    """Read a string.
 
     Raises:
-        Refusal: it is missing, no text, blank or too long.
+        ApiError: it is missing, not a string, blank or too long.
     """
     value = body.get(key)
     if value is None and not required:
         return None
     if value is None or value == "":
-        raise Refusal(400, f"Required parameter '{key}' is missing")
+        raise ApiError(400, f"Required parameter '{key}' is missing")
     if not isinstance(value, str):
         raise invalid_parameter(key, "expected a string")
-    if len(value) > longest:
-        raise invalid_parameter(key, f"longer than {longest} characters")
+    if len(value) > max_length:
+        raise invalid_parameter(key, f"longer than {max_length} characters")
     return value
 
 
 def required_text(body: Mapping[str, Any], key: str) -> str:
-    """Read a text that must be there, in the words of the vendor's older families.
+    """Read a required string, with the error messages of Datadog's v1 API.
 
     Raises:
-        Refusal: it is no text, or empty, or too long.
+        ApiError: it is not a string, or empty, or too long.
     """
     value = body.get(key)
     if not isinstance(value, str):
-        raise Refusal(400, f"'{key}' should be string")
+        raise ApiError(400, f"'{key}' should be string")
     if not value:
-        raise Refusal(400, f"Minimum length of parameter '{key}' should be 1")
-    return str(text(body, key, longest=MAX_NAME))
+        raise ApiError(400, f"Minimum length of parameter '{key}' should be 1")
+    return str(text(body, key, max_length=MAX_NAME_LENGTH))
 
 
 def free_text(body: Mapping[str, Any], key: str) -> str | None:
-    """Read a text that may be empty, or null, and is kept as that.
+    """Read a string that may be empty or null.
 
     Raises:
-        Refusal: it is no text, or too long.
+        ApiError: it is not a string, or too long.
     """
     return body.get(key) if body.get(key) in (None, "") else text(body, key)
 
@@ -66,35 +66,35 @@ def epoch(value: Any, key: str) -> int:
     """Read a time in seconds.
 
     Raises:
-        Refusal: it is no number, or none that a calendar knows.
+        ApiError: it is not a number, or out of range.
     """
-    found = number(value, key)
-    if not 0 <= found < LAST_EPOCH:
+    result = number(value, key)
+    if not 0 <= result < MAX_EPOCH:
         raise invalid_parameter(key, "expected a whole number in range")
-    return int(found)
+    return int(result)
 
 
 def tags(body: Mapping[str, Any]) -> list[str]:
-    """Read tags as the vendor keeps them: lower case, each once, sorted.
+    """Read tags as Datadog stores them: lower case, unique and sorted.
 
     Raises:
-        Refusal: they are no list of texts, or too many.
+        ApiError: they are not a list of strings, or too many.
     """
     value = body.get("tags")
     if value is None:
         return []
-    if not isinstance(value, list) or not all(isinstance(each, str) for each in value):
+    if not isinstance(value, list) or not all(isinstance(tag, str) for tag in value):
         raise invalid_parameter("tags", "expected a list of strings")
     if len(value) > MAX_TAGS:
         raise invalid_parameter("tags", f"more than {MAX_TAGS} tags")
-    return sorted({each.lower()[:MAX_TAG] for each in value})
+    return sorted({tag.lower()[:MAX_TAG_LENGTH] for tag in value})
 
 
 def mapping(body: Mapping[str, Any], key: str) -> dict[str, Any]:
-    """Read a mapping, empty where it is not there.
+    """Read an object; empty if it is missing.
 
     Raises:
-        Refusal: it is something else.
+        ApiError: it is not an object.
     """
     value = body.get(key)
     if value is None:
@@ -108,37 +108,37 @@ def number(value: Any, key: str) -> float:
     """Read a number.
 
     Raises:
-        Refusal: it is none, or larger than one can be.
+        ApiError: it is not a finite number.
     """
     if isinstance(value, bool) or not isinstance(value, int | float):
         raise invalid_parameter(key, "expected a number")
     try:
-        found = float(value)
+        result = float(value)
     except OverflowError:
-        found = math.inf
-    if not math.isfinite(found):
+        result = math.inf
+    if not math.isfinite(result):
         raise invalid_parameter(key, "too large a number")
-    return found
+    return result
 
 
 def items(body: Mapping[str, Any], key: str, kind: type) -> list[Any]:
-    """Read a list of texts or numbers.
+    """Read a list whose items have one type.
 
     Raises:
-        Refusal: it is no list of them, or a long one.
+        ApiError: it is not such a list, or too long.
     """
     value = body.get(key)
-    if not isinstance(value, list) or not all(isinstance(each, kind) for each in value) or len(value) > MAX_ITEMS:
+    if not isinstance(value, list) or not all(isinstance(item, kind) for item in value) or len(value) > MAX_ITEMS:
         word = {int: "numbers", str: "strings", dict: "objects"}[kind]
         raise invalid_parameter(key, f"expected a list of {word}")
     return list(value)
 
 
 def one_of(body: Mapping[str, Any], key: str, known: Collection[str]) -> str:
-    """Read one of a few words.
+    """Read one of the allowed strings.
 
     Raises:
-        Refusal: it is missing or none of them.
+        ApiError: it is missing or none of them.
     """
     value = body.get(key)
     if not isinstance(value, str) or value not in known:
@@ -146,12 +146,12 @@ def one_of(body: Mapping[str, Any], key: str, known: Collection[str]) -> str:
     return value
 
 
-def refuse_invalid(kind: Kind, body: Mapping[str, Any]) -> None:
-    """Check a body by the rules for documents, after the checks whose errors are recorded.
+def check_document(kind: Kind, body: Mapping[str, Any]) -> None:
+    """Apply the rules of `sightline datadog check`. Call it after the checks that have Datadog's own messages.
 
     Raises:
-        Refusal: a rule finds an error.
+        ApiError: a rule finds an error.
     """
-    for each in check([Document(kind, "body", body)]):
-        if each.is_error and each.code not in _TAKEN:
-            raise Refusal(400, f"Invalid payload: {each.message.removeprefix(f'{kind} body: ')}")
+    for finding in check([Document(kind, "body", body)]):
+        if finding.is_error and finding.code not in _TOLERATED_CODES:
+            raise ApiError(400, f"Invalid payload: {finding.message.removeprefix(f'{kind} body: ')}")

@@ -12,7 +12,7 @@ from starlette.routing import Route
 
 from sightline_local.api import fields, users
 from sightline_local.api.json_api import attributes, build_error, iso
-from sightline_local.api.responses import Handlers, answer, integer, json_body
+from sightline_local.api.responses import Handlers, read_int, read_json, respond
 from sightline_local.config.objects import Index
 
 if TYPE_CHECKING:
@@ -26,7 +26,7 @@ KIND = "deployment_gate"
 RULE = "deployment_rule"
 _MISSING = {KIND: "Gate does not exist", RULE: "Rule does not exist"}
 _FIXED = ("service", "env", "identifier", "type", "gate_id", "created_at", "created_by")
-"""What an update keeps of a gate or a rule."""
+"""The fields that an update cannot change."""
 RULE_TYPES = ("monitor", "faulty_deployment_detection")
 _USER = {"id": users.USER_ID, "handle": users.HANDLE, "name": users.AUTHOR["name"]}
 identify = itemgetter("service", "env", "identifier")
@@ -35,21 +35,21 @@ RULES_BY_GATE = Index(RULE, lambda rule: [rule["attributes"]["gate_id"]])
 
 
 def routes(backend: Backend) -> list[Route]:
-    """Return the family's routes."""
-    family = Gates(backend)
+    """Return the routes."""
+    handlers = Gates(backend)
     base = "/api/v2/deployment_gates"
     rules = base + "/{gate_id}/rules"
     return [
-        Route(base, family.create, methods=["POST"]),
-        Route(base, family.list, methods=["GET"]),
-        Route(base + "/{id}", family.get, methods=["GET"]),
-        Route(base + "/{id}", family.update, methods=["PUT"]),
-        Route(base + "/{id}", family.delete, methods=["DELETE"]),
-        Route(rules, family.create_rule, methods=["POST"]),
-        Route(rules, family.rules, methods=["GET"]),
-        Route(rules + "/{id}", family.get_rule, methods=["GET"]),
-        Route(rules + "/{id}", family.update_rule, methods=["PUT"]),
-        Route(rules + "/{id}", family.delete_rule, methods=["DELETE"]),
+        Route(base, handlers.create, methods=["POST"]),
+        Route(base, handlers.list, methods=["GET"]),
+        Route(base + "/{id}", handlers.get, methods=["GET"]),
+        Route(base + "/{id}", handlers.update, methods=["PUT"]),
+        Route(base + "/{id}", handlers.delete, methods=["DELETE"]),
+        Route(rules, handlers.create_rule, methods=["POST"]),
+        Route(rules, handlers.rules, methods=["GET"]),
+        Route(rules + "/{id}", handlers.get_rule, methods=["GET"]),
+        Route(rules + "/{id}", handlers.update_rule, methods=["PUT"]),
+        Route(rules + "/{id}", handlers.delete_rule, methods=["DELETE"]),
     ]
 
 
@@ -57,100 +57,100 @@ class Gates(Handlers):
     """The handlers."""
 
     async def create(self, request: Request) -> Response:
-        """Create; a service has one gate of an identifier in an environment."""
-        given = attributes(await json_body(request))
-        _required(given, "env", "service")
-        checked = {
-            "service": fields.text(given, "service", longest=fields.MAX_NAME),
-            "env": fields.text(given, "env", longest=fields.MAX_NAME),
+        """Create a gate. Service, environment and identifier together are unique."""
+        given = attributes(await read_json(request))
+        _check_required(given, "env", "service")
+        validated = {
+            "service": fields.text(given, "service", max_length=fields.MAX_NAME_LENGTH),
+            "env": fields.text(given, "env", max_length=fields.MAX_NAME_LENGTH),
             "identifier": fields.text(given, "identifier", required=False) or "default",
-            "dry_run": _flag(given, "dry_run"),
+            "dry_run": _read_flag(given, "dry_run"),
         }
-        if await run_in_threadpool(self._objects.find, BY_IDENTITY, identify(checked)):
+        if await run_in_threadpool(self._objects.find, BY_IDENTITY, identify(validated)):
             detail = "Gate already exists with the given env, service and identifier"
             raise build_error(400, detail)
-        made = self._new(KIND, checked)
-        await run_in_threadpool(self._objects.put, KIND, str(made["id"]), made)
-        return answer({"data": made})
+        resource = self._new(KIND, validated)
+        await run_in_threadpool(self._objects.put, KIND, str(resource["id"]), resource)
+        return respond({"data": resource})
 
     async def get(self, request: Request) -> Response:
-        """Return one."""
-        return answer({"data": await self._load(request.path_params["id"], KIND)})
+        """Return a gate."""
+        return respond({"data": await self._load(request.path_params["id"], KIND)})
 
     async def list(self, request: Request) -> Response:
-        """Return a page; the cursor is the id of the last one of the page before."""
-        size = integer(request, "page[size]", 50, highest=1000) or 50
+        """Return a page. The cursor is the last ID of the previous page."""
+        size = read_int(request, "page[size]", 50, maximum=1000) or 50
         cursor = request.query_params.get("page[cursor]", "")
-        everything = await run_in_threadpool(self._objects.all, KIND)
-        ids = [each["id"] for each in everything]
+        gates = await run_in_threadpool(self._objects.all, KIND)
+        ids = [gate["id"] for gate in gates]
         start = ids.index(cursor) + 1 if cursor in ids else 0
-        shown = everything[start : start + size]
-        more = shown[-1]["id"] if start + size < len(everything) else None
-        return answer({"data": shown, "meta": {"page": {"size": size, "cursor": cursor, "next_cursor": more}}})
+        page = gates[start : start + size]
+        more = page[-1]["id"] if start + size < len(gates) else None
+        return respond({"data": page, "meta": {"page": {"size": size, "cursor": cursor, "next_cursor": more}}})
 
     async def update(self, request: Request) -> Response:
-        """Change whether it only watches."""
-        given = attributes(await json_body(request))
+        """Change a gate's `dry_run`."""
+        given = attributes(await read_json(request))
         old = await self._load(request.path_params["id"], KIND)
-        return answer({"data": await self._change(old, {"dry_run": _flag(given, "dry_run")})})
+        return respond({"data": await self._change(old, {"dry_run": _read_flag(given, "dry_run")})})
 
     async def delete(self, request: Request) -> Response:
-        """Delete, and its rules with it."""
-        found = await self._load(request.path_params["id"], KIND)
-        for rule in await run_in_threadpool(self._objects.find, RULES_BY_GATE, found["id"]):
+        """Delete a gate and its rules."""
+        gate = await self._load(request.path_params["id"], KIND)
+        for rule in await run_in_threadpool(self._objects.find, RULES_BY_GATE, gate["id"]):
             await run_in_threadpool(self._objects.delete, RULE, rule["id"])
-        await run_in_threadpool(self._objects.delete, KIND, found["id"])
+        await run_in_threadpool(self._objects.delete, KIND, gate["id"])
         return Response(status_code=204)
 
     async def create_rule(self, request: Request) -> Response:
         """Create a rule of a gate."""
-        given = attributes(await json_body(request))
+        given = attributes(await read_json(request))
         gate = await self._load(request.path_params["gate_id"], KIND, "gate_id")
         kind = given.get("type")
         if kind not in RULE_TYPES:
             detail = f'attribute "type" must be one of "{" ".join(RULE_TYPES)}"'
             raise build_error(400, detail)
-        made = self._new(RULE, {**_rule(given, kind), "type": kind, "gate_id": gate["id"]})
-        await run_in_threadpool(self._objects.put, RULE, str(made["id"]), made)
-        return answer({"data": made})
+        resource = self._new(RULE, {**_read_rule(given, kind), "type": kind, "gate_id": gate["id"]})
+        await run_in_threadpool(self._objects.put, RULE, str(resource["id"]), resource)
+        return respond({"data": resource})
 
     async def rules(self, request: Request) -> Response:
         """Return the rules of a gate."""
         gate = await self._load(request.path_params["gate_id"], KIND, "gate_id")
         rules = await run_in_threadpool(self._objects.find, RULES_BY_GATE, gate["id"])
-        mine = [{"id": rule["id"], **rule["attributes"]} for rule in rules]
-        data = {"type": "list_deployment_rules", "id": gate["id"], "attributes": {"rules": mine}}
-        return answer({"data": data})
+        listed = [{"id": rule["id"], **rule["attributes"]} for rule in rules]
+        data = {"type": "list_deployment_rules", "id": gate["id"], "attributes": {"rules": listed}}
+        return respond({"data": data})
 
     async def get_rule(self, request: Request) -> Response:
         """Return one rule."""
-        return answer({"data": await self._found_rule(request)})
+        return respond({"data": await self._load_rule(request)})
 
     async def update_rule(self, request: Request) -> Response:
-        """Replace what a rule says; its type stays."""
-        given = attributes(await json_body(request))
-        old = await self._found_rule(request)
-        return answer({"data": await self._change(old, _rule(given, old["attributes"]["type"]))})
+        """Replace a rule, except its type."""
+        given = attributes(await read_json(request))
+        old = await self._load_rule(request)
+        return respond({"data": await self._change(old, _read_rule(given, old["attributes"]["type"]))})
 
     async def delete_rule(self, request: Request) -> Response:
         """Delete a rule."""
-        found = await self._found_rule(request)
-        await run_in_threadpool(self._objects.delete, RULE, found["id"])
+        rule = await self._load_rule(request)
+        await run_in_threadpool(self._objects.delete, RULE, rule["id"])
         return Response(status_code=204)
 
-    def _new(self, kind: str, checked: Mapping[str, Any]) -> dict[str, Any]:
+    def _new(self, kind: str, validated: Mapping[str, Any]) -> dict[str, Any]:
         now = iso(self._backend.now_s())
-        clocks = {"created_at": now, "created_by": _USER, "updated_at": now, "updated_by": _USER}
-        return {"type": kind, "id": str(uuid.uuid4()), "attributes": {**checked, **clocks}}
+        audit = {"created_at": now, "created_by": _USER, "updated_at": now, "updated_by": _USER}
+        return {"type": kind, "id": str(uuid.uuid4()), "attributes": {**validated, **audit}}
 
     async def _change(self, old: Mapping[str, Any], changed: Mapping[str, Any]) -> dict[str, Any]:
         kept = {key: value for key, value in old["attributes"].items() if key in _FIXED}
-        clocks = {"updated_at": iso(self._backend.now_s()), "updated_by": _USER}
-        made = {**old, "attributes": {**kept, **changed, **clocks}}
-        await run_in_threadpool(self._objects.put, str(old["type"]), str(old["id"]), made)
-        return made
+        audit = {"updated_at": iso(self._backend.now_s()), "updated_by": _USER}
+        resource = {**old, "attributes": {**kept, **changed, **audit}}
+        await run_in_threadpool(self._objects.put, str(old["type"]), str(old["id"]), resource)
+        return resource
 
-    async def _found_rule(self, request: Request) -> dict[str, Any]:
+    async def _load_rule(self, request: Request) -> dict[str, Any]:
         check_id(request.path_params["gate_id"], "gate_id")
         rule = await self._load(request.path_params["id"], RULE)
         if rule["attributes"]["gate_id"] != request.path_params["gate_id"]:
@@ -163,21 +163,21 @@ class Gates(Handlers):
 
 
 def check_id(identity: str, name: str) -> None:
-    """Raise `Refusal` unless the attribute `name` is a UUID."""
+    """Raise `ApiError` unless the attribute `name` is a UUID."""
     try:
         uuid.UUID(identity)
     except ValueError:
         raise build_error(400, f'attribute "{name}" Invalid id') from None
 
 
-def _required(given: Mapping[str, Any], *keys: str) -> None:
+def _check_required(given: Mapping[str, Any], *keys: str) -> None:
     for key in keys:
         if given.get(key) in (None, ""):
             raise build_error(400, f'attribute "{key}" is required')
 
 
-def _rule(given: Mapping[str, Any], kind: str) -> dict[str, Any]:
-    _required(given, "name")
+def _read_rule(given: Mapping[str, Any], kind: str) -> dict[str, Any]:
+    _check_required(given, "name")
     options = fields.mapping(given, "options")
     if kind == "monitor" and not options.keys() & {"query", "monitor_ids", "monitor_id"}:
         raise build_error(400, "options: a monitor rule needs a query")
@@ -187,13 +187,13 @@ def _rule(given: Mapping[str, Any], kind: str) -> dict[str, Any]:
         if options.get(key) is not None:
             fields.epoch(options[key], key)
     return {
-        "name": fields.text(given, "name", longest=fields.MAX_NAME),
+        "name": fields.text(given, "name", max_length=fields.MAX_NAME_LENGTH),
         "options": options,
-        "dry_run": _flag(given, "dry_run"),
+        "dry_run": _read_flag(given, "dry_run"),
     }
 
 
-def _flag(given: Mapping[str, Any], key: str) -> bool:
+def _read_flag(given: Mapping[str, Any], key: str) -> bool:
     value = given.get(key, False)
     if not isinstance(value, bool):
         raise build_error(400, f"{key}: expected true or false")

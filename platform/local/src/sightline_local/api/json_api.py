@@ -1,4 +1,4 @@
-"""JSON:API: what the vendor's newer families wrap their objects in, and how they page."""
+"""JSON:API, the format of Datadog's v2 routes: attributes, pagination and errors."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from http import HTTPStatus
 from typing import TYPE_CHECKING, Any
 from urllib.parse import unquote
 
-from sightline_local.api.responses import Refusal
+from sightline_local.api.responses import ApiError
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -19,22 +19,22 @@ def attributes(body: Mapping[str, Any]) -> dict[str, Any]:
     """Return the attributes of a body.
 
     Raises:
-        Refusal: it is no `{"data": {"attributes": {...}}}`.
+        ApiError: it is not `{"data": {"attributes": {...}}}`.
     """
     data = body.get("data")
-    found = data.get("attributes") if isinstance(data, dict) else None
-    if not isinstance(found, dict):
-        raise Refusal(400, "API input validation failed: {'data': ['Missing data for required field.']}")
-    return dict(found)
+    values = data.get("attributes") if isinstance(data, dict) else None
+    if not isinstance(values, dict):
+        raise ApiError(400, "API input validation failed: {'data': ['Missing data for required field.']}")
+    return dict(values)
 
 
 def iso(seconds: float) -> str:
-    """Write a time as the vendor does."""
+    """Format Unix seconds in ISO 8601, with microseconds."""
     return dt.datetime.fromtimestamp(seconds, dt.UTC).isoformat(timespec="microseconds")
 
 
 def offset_page(request: Request, offset: int, limit: int, total: int | None) -> dict[str, Any]:
-    """Return `meta` and `links` of a page that is counted by offset; a family that does not count gives no total."""
+    """Return `meta` and `links` for pagination by offset. `total` is None where Datadog gives none."""
     base = str(request.url).partition("?")[0]
     previous = max(offset - limit, 0)
 
@@ -62,7 +62,7 @@ def offset_page(request: Request, offset: int, limit: int, total: int | None) ->
     return {"meta": {"pagination": pagination}, "links": links}
 
 
-def build_error(status: int, detail: str) -> Refusal:
+def build_error(status: int, detail: str) -> ApiError:
     """Return an error in the format of JSON:API."""
     error = {"status": str(status), "title": HTTPStatus(status).phrase, "detail": detail}
-    return Refusal(status, body={"errors": [error]})
+    return ApiError(status, body={"errors": [error]})

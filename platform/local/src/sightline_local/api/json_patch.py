@@ -1,4 +1,4 @@
-"""Changes to a part of an object: JSON Patch (RFC 6902), which the vendor takes for synthetics tests."""
+"""JSON Patch (RFC 6902), which Datadog accepts for synthetic tests."""
 
 from __future__ import annotations
 
@@ -7,24 +7,24 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from sightline_local.api import fields
-from sightline_local.api.responses import Refusal
+from sightline_local.api.responses import ApiError
 
 _OPERATIONS = ("add", "copy", "move", "remove", "replace", "test")
-_MOST = 100
+_MAX_OPERATIONS = 100
 
 
-def patched(body: Mapping[str, Any], operations: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
+def apply_patch(body: Mapping[str, Any], operations: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
     """Return a changed copy.
 
     Raises:
-        Refusal: an operation is none, or its path leads nowhere.
+        ApiError: an operation is invalid, or its path does not exist.
     """
-    if len(operations) > _MOST:
-        raise Refusal(400, f"more than {_MOST} operations")
-    made = copy.deepcopy(dict(body))
+    if len(operations) > _MAX_OPERATIONS:
+        raise ApiError(400, f"more than {_MAX_OPERATIONS} operations")
+    result = copy.deepcopy(dict(body))
     for operation in operations:
-        _apply(made, operation)
-    return made
+        _apply(result, operation)
+    return result
 
 
 def _apply(body: dict[str, Any], operation: Mapping[str, Any]) -> None:
@@ -32,7 +32,7 @@ def _apply(body: dict[str, Any], operation: Mapping[str, Any]) -> None:
     if kind in ("copy", "move"):
         source = str(fields.text(operation, "from"))
         if kind == "move" and path.startswith(source + "/"):
-            raise Refusal(400, f"'{source[:100]}' cannot be moved into itself")
+            raise ApiError(400, f"'{source[:100]}' cannot be moved into itself")
         value = copy.deepcopy(_value(body, source))
         if kind == "move":
             _remove(body, source)
@@ -41,61 +41,61 @@ def _apply(body: dict[str, Any], operation: Mapping[str, Any]) -> None:
         _remove(body, path)
     elif kind == "test":
         if _value(body, path) != operation.get("value"):
-            raise Refusal(400, f"The test of '{path[:100]}' failed")
+            raise ApiError(400, f"The test of '{path[:100]}' failed")
     elif kind == "replace":
         _value(body, path)
-        holder, key = _holder(body, path)
-        holder[key] = operation.get("value")
+        container, key = _locate(body, path)
+        container[key] = operation.get("value")
     else:
         _add(body, path, operation.get("value"))
 
 
-def _holder(body: dict[str, Any], path: str) -> tuple[Any, Any]:
-    """Return what holds the place that a path names, and the place's key or index in it."""
-    *way, last = [each.replace("~1", "/").replace("~0", "~") for each in path.split("/")[1:]] or [""]
-    holder: Any = body
-    for each in way:
-        holder = _step(holder, each, path)
-    if isinstance(holder, list):
-        return holder, len(holder) if last == "-" else _index(last, path)
-    if not isinstance(holder, dict):
-        raise _nowhere(path)
-    return holder, last
+def _locate(body: dict[str, Any], path: str) -> tuple[Any, Any]:
+    """Return the container that a path points into, and the key or index in it."""
+    *parents, last = [segment.replace("~1", "/").replace("~0", "~") for segment in path.split("/")[1:]] or [""]
+    container: Any = body
+    for segment in parents:
+        container = _step(container, segment, path)
+    if isinstance(container, list):
+        return container, len(container) if last == "-" else _index(last, path)
+    if not isinstance(container, dict):
+        raise _invalid_path(path)
+    return container, last
 
 
-def _step(holder: Any, key: str, path: str) -> Any:
+def _step(container: Any, key: str, path: str) -> Any:
     try:
-        return holder[_index(key, path)] if isinstance(holder, list) else holder[key]
+        return container[_index(key, path)] if isinstance(container, list) else container[key]
     except (KeyError, IndexError, TypeError):
-        raise _nowhere(path) from None
+        raise _invalid_path(path) from None
 
 
 def _value(body: dict[str, Any], path: str) -> Any:
-    holder, key = _holder(body, path)
-    return _step(holder, str(key), path)
+    container, key = _locate(body, path)
+    return _step(container, str(key), path)
 
 
 def _add(body: dict[str, Any], path: str, value: Any) -> None:
-    holder, key = _holder(body, path)
-    if isinstance(holder, dict):
-        holder[key] = value
-    elif key > len(holder):
-        raise _nowhere(path)
+    container, key = _locate(body, path)
+    if isinstance(container, dict):
+        container[key] = value
+    elif key > len(container):
+        raise _invalid_path(path)
     else:
-        holder.insert(key, value)
+        container.insert(key, value)
 
 
 def _remove(body: dict[str, Any], path: str) -> None:
     _value(body, path)
-    holder, key = _holder(body, path)
-    del holder[key]
+    container, key = _locate(body, path)
+    del container[key]
 
 
 def _index(text: str, path: str) -> int:
     if not text.isascii() or not text.isdigit() or len(text) > 9:
-        raise _nowhere(path)
+        raise _invalid_path(path)
     return int(text)
 
 
-def _nowhere(path: str) -> Refusal:
-    return Refusal(400, f"The path '{path[:100]}' leads nowhere")
+def _invalid_path(path: str) -> ApiError:
+    return ApiError(400, f"The path '{path[:100]}' leads nowhere")

@@ -11,7 +11,7 @@ from starlette.routing import Route
 
 from sightline_local.api import fields
 from sightline_local.api.json_api import iso
-from sightline_local.api.responses import Handlers, Refusal, answer, invalid_parameter, json_body
+from sightline_local.api.responses import ApiError, Handlers, invalid_parameter, read_json, respond
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -27,81 +27,81 @@ _NAME = re.compile(r"[A-Za-z][A-Za-z0-9_.]{0,199}")
 
 
 def routes(backend: Backend) -> list[Route]:
-    """Return the family's routes."""
-    family = Metrics(backend)
+    """Return the routes."""
+    handlers = MetricConfigurations(backend)
     path = "/api/v2/metrics/{name}/tags"
     return [
-        Route(path, family.create, methods=["POST"]),
-        Route(path, family.get, methods=["GET"]),
-        Route(path, family.update, methods=["PATCH"]),
-        Route(path, family.delete, methods=["DELETE"]),
+        Route(path, handlers.create, methods=["POST"]),
+        Route(path, handlers.get, methods=["GET"]),
+        Route(path, handlers.update, methods=["PATCH"]),
+        Route(path, handlers.delete, methods=["DELETE"]),
     ]
 
 
-class Metrics(Handlers):
+class MetricConfigurations(Handlers):
     """The handlers."""
 
     async def create(self, request: Request) -> Response:
         """Create the configuration of a metric that has none."""
-        name = _name(request)
+        name = _read_name(request)
         if await run_in_threadpool(self._objects.get, KIND, name) is not None:
-            raise Refusal(409, f"Tag configuration already exists for metric {name}")
-        attributes = _attributes(await json_body(request), name)
+            raise ApiError(409, f"Tag configuration already exists for metric {name}")
+        attributes = _read_attributes(await read_json(request), name)
         fields.one_of(attributes, "metric_type", TYPES)
         now = self._backend.now_s()
         percentiles = {"include_percentiles": False} if attributes["metric_type"] == "distribution" else {}
-        made = {**percentiles, "tags": [], **attributes, "created_at": now, "modified_at": now}
-        _check_percentiles(made)
-        await run_in_threadpool(self._objects.put, KIND, name, made)
-        return answer(_document(name, made), 201)
+        config = {**percentiles, "tags": [], **attributes, "created_at": now, "modified_at": now}
+        _check_percentiles(config)
+        await run_in_threadpool(self._objects.put, KIND, name, config)
+        return respond(_format(name, config), 201)
 
     async def get(self, request: Request) -> Response:
         """Return a configuration."""
-        name = _name(request)
-        return answer(_document(name, await self._load(name)))
+        name = _read_name(request)
+        return respond(_format(name, await self._load(name)))
 
     async def update(self, request: Request) -> Response:
         """Change the fields that are given. Tags without `exclude_tags_mode` are an allow list, the default."""
-        name = _name(request)
+        name = _read_name(request)
         old = await self._load(name)
-        made = {**old, **_attributes(await json_body(request), name), "metric_type": old["metric_type"]}
-        _check_percentiles(made)
-        made["modified_at"] = self._backend.now_s()
-        await run_in_threadpool(self._objects.put, KIND, name, made)
-        return answer(_document(name, made))
+        config = {**old, **_read_attributes(await read_json(request), name), "metric_type": old["metric_type"]}
+        _check_percentiles(config)
+        config["modified_at"] = self._backend.now_s()
+        await run_in_threadpool(self._objects.put, KIND, name, config)
+        return respond(_format(name, config))
 
     async def delete(self, request: Request) -> Response:
-        """Delete."""
-        name = _name(request)
+        """Delete a configuration."""
+        name = _read_name(request)
         await self._load(name)
         await run_in_threadpool(self._objects.delete, KIND, name)
         return Response(status_code=204)
 
     async def _load(self, name: str) -> dict[str, Any]:
-        return await self._require(KIND, name, Refusal(404, f"Tag configuration not found for metric {name}"))
+        return await self._require(KIND, name, ApiError(404, f"Tag configuration not found for metric {name}"))
 
 
-def _name(request: Request) -> str:
+def _read_name(request: Request) -> str:
     name = str(request.path_params["name"])
     if not _NAME.fullmatch(name):
-        raise Refusal(400, f"Invalid metric name: {name[:200]}")
+        raise ApiError(400, f"Invalid metric name: {name[:200]}")
     return name
 
 
-def _attributes(body: Mapping[str, Any], name: str) -> dict[str, Any]:
+def _read_attributes(body: Mapping[str, Any], name: str) -> dict[str, Any]:
     data = fields.mapping(body, "data")
     if data.get("id") != name or data.get("type") != "manage_tags":
         raise invalid_parameter("data", "it names another metric or type")
     given = fields.mapping(data, "attributes")
-    made: dict[str, Any] = {key: given[key] for key in ("metric_type", "aggregations", *_FLAGS) if key in given}
+    config: dict[str, Any] = {key: given[key] for key in ("metric_type", "aggregations", *_FLAGS) if key in given}
     for flag in _FLAGS:
-        if not isinstance(made.get(flag, False), bool):
+        if not isinstance(config.get(flag, False), bool):
             raise invalid_parameter(flag, "expected a boolean")
     if "tags" in given:
-        made = {"exclude_tags_mode": False, **made, "tags": fields.tags(given)}
-    if made.get("exclude_tags_mode") and not made.get("tags"):
+        config = {"exclude_tags_mode": False, **config, "tags": fields.tags(given)}
+    if config.get("exclude_tags_mode") and not config.get("tags"):
         raise invalid_parameter("exclude_tags_mode", "it requires tags")
-    return made
+    return config
 
 
 def _check_percentiles(configuration: Mapping[str, Any]) -> None:
@@ -109,6 +109,6 @@ def _check_percentiles(configuration: Mapping[str, Any]) -> None:
         raise invalid_parameter("include_percentiles", "not a distribution")
 
 
-def _document(name: str, attributes: Mapping[str, Any]) -> dict[str, Any]:
+def _format(name: str, attributes: Mapping[str, Any]) -> dict[str, Any]:
     times = {key: iso(attributes[key]) for key in ("created_at", "modified_at") if key in attributes}
     return {"data": {"type": "manage_tags", "id": name, "attributes": {**attributes, **times}}}

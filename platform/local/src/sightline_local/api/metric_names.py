@@ -10,7 +10,7 @@ from starlette.routing import Route
 from sightline_datadog.query import parse_metric_query, tree
 from sightline_local import metric_metadata, reads
 from sightline_local.api import fields
-from sightline_local.api.responses import Handlers, Refusal, answer, integer, invalid_parameter, json_body
+from sightline_local.api.responses import ApiError, Handlers, invalid_parameter, read_int, read_json, respond
 from sightline_local.store.metrics import floor_to_slice
 
 if TYPE_CHECKING:
@@ -24,13 +24,13 @@ _EDITABLE = ("description", "short_name", "unit", "per_unit")
 
 
 def routes(backend: Backend) -> list[Route]:
-    """Return the family's routes."""
-    family = MetricNames(backend)
+    """Return the routes."""
+    handlers = MetricNames(backend)
     return [
-        Route("/api/v1/metrics", family.list_active, methods=["GET"]),
-        Route("/api/v1/metrics/{name}", family.get, methods=["GET"]),
-        Route("/api/v1/metrics/{name}", family.update, methods=["PUT"]),
-        Route("/api/v2/metrics/{name}/all-tags", family.list_tags, methods=["GET"]),
+        Route("/api/v1/metrics", handlers.list_active, methods=["GET"]),
+        Route("/api/v1/metrics/{name}", handlers.get, methods=["GET"]),
+        Route("/api/v1/metrics/{name}", handlers.update, methods=["PUT"]),
+        Route("/api/v2/metrics/{name}/all-tags", handlers.list_tags, methods=["GET"]),
     ]
 
 
@@ -39,33 +39,33 @@ class MetricNames(Handlers):
 
     async def list_active(self, request: Request) -> Response:
         """Return the metrics with data since `from` (Unix seconds; at any time), by `host` or `tag_filter`."""
-        since = integer(request, "from", 0, highest=fields.LAST_EPOCH)
+        since = read_int(request, "from", 0, maximum=fields.MAX_EPOCH)
         store, where = self._backend.store, _read_filter(request)
         names = await run_in_threadpool(reads.find_active_metrics, store, floor_to_slice(since), where)
-        return answer({"from": str(since), "metrics": names})
+        return respond({"from": str(since), "metrics": names})
 
     async def list_tags(self, request: Request) -> Response:
         """Return the tags of a metric's series that have data within `window[seconds]`, four hours or more."""
         name, store = request.path_params["name"], self._backend.store
-        window = max(integer(request, "window[seconds]", _TAG_WINDOW_S, highest=fields.LAST_EPOCH), _TAG_WINDOW_S)
+        window = max(read_int(request, "window[seconds]", _TAG_WINDOW_S, maximum=fields.MAX_EPOCH), _TAG_WINDOW_S)
         await run_in_threadpool(self._describe, name)
         tags = await run_in_threadpool(reads.find_active_tags, store, name, int(self._backend.now_s()) - window)
-        return answer({"data": {"id": name, "type": "metrics", "attributes": {"tags": tags}}})
+        return respond({"data": {"id": name, "type": "metrics", "attributes": {"tags": tags}}})
 
     async def get(self, request: Request) -> Response:
         """Return the metadata of a metric."""
-        return answer(await run_in_threadpool(self._describe, request.path_params["name"]))
+        return respond(await run_in_threadpool(self._describe, request.path_params["name"]))
 
     async def update(self, request: Request) -> Response:
         """Change the description, short name or units of a metric. Its type is that of its data."""
-        body = await json_body(request)
+        body = await read_json(request)
         changes = {key: body[key] for key in _EDITABLE if key in body}
         if not changes and not body.keys() & {"type", "statsd_interval"}:
-            raise Refusal(400, f"Invalid payload: expected one of {', '.join(_EDITABLE)}")
+            raise ApiError(400, f"Invalid payload: expected one of {', '.join(_EDITABLE)}")
         for key, value in changes.items():
             if not isinstance(value, str | None):
                 raise invalid_parameter(key, "expected a string")
-        return answer(await run_in_threadpool(self._update, request.path_params["name"], changes))
+        return respond(await run_in_threadpool(self._update, request.path_params["name"], changes))
 
     def _update(self, name: str, changes: dict[str, Any]) -> dict[str, Any]:
         described, objects = self._describe(name), self._backend.objects
@@ -75,14 +75,14 @@ class MetricNames(Handlers):
     def _describe(self, name: str) -> dict[str, Any]:
         described = metric_metadata.Metadata(self._backend).describe(name)
         if described["type"] is None:
-            raise Refusal(404, f"Metric not found: {name[:200]}")
+            raise ApiError(404, f"Metric not found: {name[:200]}")
         return {key: value for key, value in described.items() if value is not None}
 
 
 def _read_filter(request: Request) -> tree.Filter:
     host, text = request.query_params.get("host"), request.query_params.get("tag_filter")
     if host and text:
-        raise Refusal(400, "The parameters 'host' and 'tag_filter' cannot be combined")
+        raise ApiError(400, "The parameters 'host' and 'tag_filter' cannot be combined")
     if not text:
         return tree.Term(f"host:{host}" if host else "*")
     query, problems = parse_metric_query(f"sum:metric{{{text}}}")

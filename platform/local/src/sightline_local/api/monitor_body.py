@@ -1,4 +1,4 @@
-"""A monitor's body: what the vendor takes, and what it makes of it."""
+"""Validates a monitor's body, and applies Datadog's defaults and rewrites."""
 
 from __future__ import annotations
 
@@ -9,8 +9,8 @@ from typing import Any
 from sightline_datadog.documents import Kind
 from sightline_datadog.query import parse_monitor_query, tree
 from sightline_local.api import fields
-from sightline_local.api.fields import refuse_invalid
-from sightline_local.api.responses import Refusal, invalid_parameter
+from sightline_local.api.fields import check_document
+from sightline_local.api.responses import ApiError, invalid_parameter
 
 TYPES = frozenset(
     {
@@ -21,34 +21,34 @@ TYPES = frozenset(
         "llm-observability alert",
     }
 )  # fmt: skip
-_SEARCHES = re.compile(
+_SEARCH_TYPES = re.compile(
     r"(log|rum|trace-analytics|event-v2|audit|ci-pipelines|ci-tests|error-tracking|llm-observability"
     r"|database-monitoring|network-performance|network-path) alert"
 )
-"""The types that search events: only they are counted by group or as one."""
+"""The types that search events. Only they have the option `groupby_simple_monitor`."""
 _COMPARES = re.compile(r"[<>]=?|==?\s*[-\d.]+\s*$")
 _GROUPED = re.compile(r"\bby\s*\{|\.by\(")
 _MONTHLY = re.compile(r"\s*\w+\(current_1mo\)")
-"""A window that the vendor makes a `query alert` of, whatever it was sent as."""
-_ASSET: dict[str, Any] = {"template_variables": {}, "options": {}, "resource_key": None, "resource_type": None}
-_TEXTS = frozenset({"comparison", "period", "timeAggregator", "critical_query", "critical_recovery_query"})
+"""Datadog turns a `metric alert` with this window into a `query alert`."""
+_ASSET_DEFAULTS: dict[str, Any] = {"template_variables": {}, "options": {}, "resource_key": None, "resource_type": None}
+_TEXT_THRESHOLDS = frozenset({"comparison", "period", "timeAggregator", "critical_query", "critical_recovery_query"})
 """The fields of thresholds that are not numbers."""
 
 
-def grouped(query: str) -> bool:
-    """Whether it alerts for each group by itself."""
+def is_grouped(query: str) -> bool:
+    """Return whether a query alerts separately for each group."""
     return _GROUPED.search(query) is not None
 
 
-def checked(body: Mapping[str, Any]) -> dict[str, Any]:
-    """Return a monitor's body with the vendor's defaults.
+def validate_monitor(body: Mapping[str, Any]) -> dict[str, Any]:
+    """Return a monitor's body with Datadog's defaults.
 
     Raises:
-        Refusal: it is not one that the vendor takes.
+        ApiError: Datadog would reject it.
     """
     kind = fields.text(body, "type", required=False) if body.get("type") else None
     if kind is None:
-        raise Refusal(400, "The parameter 'type' is required")
+        raise ApiError(400, "The parameter 'type' is required")
     query = fields.text(body, "query")
     if kind not in TYPES:
         raise invalid_parameter("type", f"{kind}")
@@ -57,32 +57,33 @@ def checked(body: Mapping[str, Any]) -> dict[str, Any]:
     _, problems = parse_monitor_query(str(kind), str(query))
     if problems:
         raise invalid_parameter("query", f"{problems[0].message}")
-    options = _options(fields.mapping(body, "options"), str(kind))
+    options = _complete_options(fields.mapping(body, "options"), str(kind))
     if not options.get("thresholds", True):
         del options["thresholds"]
     if "thresholds" in options:
-        options["thresholds"] = _thresholds(options, str(kind), str(query))
+        options["thresholds"] = _read_thresholds(options, str(kind), str(query))
     priority = body.get("priority")
     if priority == 0 and not isinstance(priority, bool):
-        priority = None  # none at all, as the vendor reads it
+        priority = None  # Datadog reads 0 as no priority
     if priority is not None and (isinstance(priority, bool) or priority not in range(1, 6)):
         raise invalid_parameter("priority", "expected 1 to 5")
-    refuse_invalid(Kind.MONITOR, body)
+    check_document(Kind.MONITOR, body)
     return {
-        "type": _type(str(kind), str(query)),
+        "type": _normalize_type(str(kind), str(query)),
         "query": str(query).strip(),
-        "name": fields.text(body, "name", required=False, longest=fields.MAX_NAME) or str(query)[: fields.MAX_NAME],
+        "name": fields.text(body, "name", required=False, max_length=fields.MAX_NAME_LENGTH)
+        or str(query)[: fields.MAX_NAME_LENGTH],
         "message": str(fields.free_text(body, "message") or "").strip(),
         "tags": list(dict.fromkeys(body.get("tags") or [])) if fields.tags(body) else [],
         "priority": priority,
         "restricted_roles": fields.items(body, "restricted_roles", str) if body.get("restricted_roles") else None,
         "draft_status": fields.text(body, "draft_status", required=False) or "published",
-        "assets": _assets(body),
+        "assets": _read_assets(body),
         "options": options,
     }
 
 
-def _type(kind: str, query: str) -> str:
+def _normalize_type(kind: str, query: str) -> str:
     if kind not in ("metric alert", "query alert"):
         return kind
     if query.lstrip().startswith("formula("):
@@ -90,7 +91,7 @@ def _type(kind: str, query: str) -> str:
     return "query alert" if _MONTHLY.match(query) else kind
 
 
-def _options(given: Mapping[str, Any], kind: str) -> dict[str, Any]:
+def _complete_options(given: Mapping[str, Any], kind: str) -> dict[str, Any]:
     defaults: dict[str, Any] = {
         "notify_audit": False,
         "new_host_delay": 300,
@@ -99,48 +100,48 @@ def _options(given: Mapping[str, Any], kind: str) -> dict[str, Any]:
     }
     if "on_missing_data" not in given:
         defaults["notify_no_data"] = False
-    if _SEARCHES.fullmatch(kind):
+    if _SEARCH_TYPES.fullmatch(kind):
         defaults["groupby_simple_monitor"] = False
-    made = {**defaults, **given}
-    if made.get("on_missing_data") == "default":
-        del made["on_missing_data"]
-    if isinstance(made.get("escalation_message"), str):
-        made["escalation_message"] = made["escalation_message"].strip()
-    return made
+    result = {**defaults, **given}
+    if result.get("on_missing_data") == "default":
+        del result["on_missing_data"]
+    if isinstance(result.get("escalation_message"), str):
+        result["escalation_message"] = result["escalation_message"].strip()
+    return result
 
 
-def _assets(body: Mapping[str, Any]) -> list[dict[str, Any]]:
+def _read_assets(body: Mapping[str, Any]) -> list[dict[str, Any]]:
     given = body.get("assets")
     if given is None:
         return []
-    if not isinstance(given, list) or not all(isinstance(each, dict) for each in given):
+    if not isinstance(given, list) or not all(isinstance(asset, dict) for asset in given):
         raise invalid_parameter("assets", "expected a list of objects")
-    return [{**_ASSET, **each} for each in given]
+    return [{**_ASSET_DEFAULTS, **asset} for asset in given]
 
 
-def _thresholds(options: Mapping[str, Any], kind: str, text: str) -> dict[str, Any]:
+def _read_thresholds(options: Mapping[str, Any], kind: str, text: str) -> dict[str, Any]:
     given = fields.mapping(options, "thresholds")
-    made = {
-        key: value if key in _TEXTS else fields.number(value, f"thresholds.{key}")
+    result = {
+        key: value if key in _TEXT_THRESHOLDS else fields.number(value, f"thresholds.{key}")
         for key, value in given.items()
         if value is not None
     }
     query, _ = parse_monitor_query(kind, text)
     threshold = getattr(query, "threshold", None)  # a composite has none
-    if threshold is not None and made.setdefault("critical", threshold) != threshold:
-        raise Refusal(
+    if threshold is not None and result.setdefault("critical", threshold) != threshold:
+        raise ApiError(
             400,
             "The value provided for parameter 'query' is invalid: Alert threshold"
-            f" ({made['critical']}) does not match that used in query ({threshold})",
+            f" ({result['critical']}) does not match that used in query ({threshold})",
         )
-    return made
+    return result
 
 
 def check_slo_alert(query: tree.BurnRate | tree.ErrorBudget, slo: Mapping[str, Any] | None) -> None:
     """Check a burn rate or an error budget against its SLO.
 
     Raises:
-        Refusal: there is no such SLO, it has no such timeframe, or the numbers are impossible.
+        ApiError: there is no such SLO, it has no such timeframe, or the numbers are impossible.
     """
     if slo is None:
         raise invalid_parameter("query", f"SLO {query.slo_id} not found")
@@ -148,11 +149,11 @@ def check_slo_alert(query: tree.BurnRate | tree.ErrorBudget, slo: Mapping[str, A
     if query.over not in targets:
         raise invalid_parameter("query", f"the SLO has no timeframe {query.over}")
     if isinstance(query, tree.BurnRate):
-        highest = round(100 / (100 - targets[query.over]), 6)
-        if not 0 < query.threshold <= highest:
-            raise Refusal(
+        maximum = round(100 / (100 - targets[query.over]), 6)
+        if not 0 < query.threshold <= maximum:
+            raise ApiError(
                 400,
-                f"Alert threshold ({query.threshold:g}) must be in range 0 to {highest} for burn rate alerts"
+                f"Alert threshold ({query.threshold:g}) must be in range 0 to {maximum} for burn rate alerts"
                 " (max threshold = 1/1-slo target)",
             )
         if not 3600 <= query.long_window_s <= 48 * 3600 or query.short_window_s >= query.long_window_s:

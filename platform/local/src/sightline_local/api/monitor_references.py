@@ -1,6 +1,6 @@
-"""Who counts on a monitor, so that it is not deleted under them: composites and SLOs, in the vendor's words.
+"""Finds the composites and SLOs that refer to a monitor, and so block its deletion.
 
-The texts: composites as in a recording of DataDog/datadog-api-client-go (TestMonitorCanDeleteErrors), SLOs as in
+Messages: composites as in a recording of DataDog/datadog-api-client-go (TestMonitorCanDeleteErrors), SLOs as in
 DataDog/terraform-provider-datadog#439.
 """
 
@@ -12,7 +12,7 @@ from collections.abc import Collection, Iterable
 from sightline_local.config.objects import Body, Index, Objects
 
 _NUMBER = re.compile(r"\d+")
-_USERS = {
+_REFERRERS = {
     "composite monitors": Index(
         "monitor", lambda monitor: _NUMBER.findall(monitor["query"]) if monitor["type"] == "composite" else ()
     ),
@@ -20,13 +20,13 @@ _USERS = {
 }
 
 
-def references(objects: Objects, ids: Iterable[str]) -> dict[str, list[str]]:
-    """Return, by the monitor's id, why it may not be deleted; only those that may not."""
+def find_references(objects: Objects, ids: Iterable[str]) -> dict[str, list[str]]:
+    """Return why monitors cannot be deleted, by ID. Those that can are left out."""
     reasons: dict[str, list[str]] = {}
     for monitor_id in dict.fromkeys(ids):
-        for kind, index in _USERS.items():
-            if users := [f"[{user['id']},{user['name']}]" for user in objects.find(index, monitor_id)]:
-                reasons.setdefault(monitor_id, []).append(_reason(objects, monitor_id, kind, users))
+        for kind, index in _REFERRERS.items():
+            if referrers := [f"[{user['id']},{user['name']}]" for user in objects.find(index, monitor_id)]:
+                reasons.setdefault(monitor_id, []).append(_reason(objects, monitor_id, kind, referrers))
     return reasons
 
 
@@ -41,6 +41,6 @@ def has_unknown_parts(objects: Objects, query: str) -> bool:
     return any(objects.get("monitor", monitor_id) is None for monitor_id in _NUMBER.findall(query))
 
 
-def _reason(objects: Objects, monitor_id: str, kind: str, who: list[str]) -> str:
+def _reason(objects: Objects, monitor_id: str, kind: str, referrers: list[str]) -> str:
     name = (objects.get("monitor", monitor_id) or {}).get("name", "")
-    return f"monitor [{monitor_id},{name}] is referenced in {kind}: {','.join(who)}"
+    return f"monitor [{monitor_id},{name}] is referenced in {kind}: {','.join(referrers)}"

@@ -1,4 +1,4 @@
-"""`/api/v1/query`, `/api/v2/query/timeseries` and `/api/v2/query/scalar`: questions to the store of series."""
+"""`/api/v1/query`, `/api/v2/query/timeseries` and `/api/v2/query/scalar`."""
 
 from __future__ import annotations
 
@@ -13,13 +13,13 @@ from sightline_local.api import fields
 from sightline_local.api.query_series import (
     SCALAR_GRID,
     QueryWindow,
-    computed,
+    compute_formula,
     default_interval,
     metric_lines,
     query_lines,
     query_values,
 )
-from sightline_local.api.responses import Handlers, Refusal, answer, integer, invalid_parameter, json_body
+from sightline_local.api.responses import ApiError, Handlers, invalid_parameter, read_int, read_json, respond
 from sightline_local.api.slo_measures import PERCENTAGES
 from sightline_local.sources import open_sources
 
@@ -34,20 +34,20 @@ if TYPE_CHECKING:
     from sightline_local.backend import Backend
 
 RETENTION_S = 450 * 86_400
-MOST_QUERIES = 50
-_SHORTEST_S = 1
+MAX_QUERIES = 50
+_MIN_INTERVAL_S = 1
 _PERCENT = {
     "family": "percentage", "name": "percent", "plural": "percent", "scale_factor": 1.0, "short_name": "%", "id": 17,
 }  # fmt: skip
 
 
 def routes(backend: Backend) -> list[Route]:
-    """Return the family's routes."""
-    family = Queries(backend)
+    """Return the routes."""
+    handlers = Queries(backend)
     return [
-        Route("/api/v1/query", family.query, methods=["GET"]),
-        Route("/api/v2/query/timeseries", family.timeseries, methods=["POST"]),
-        Route("/api/v2/query/scalar", family.scalar, methods=["POST"]),
+        Route("/api/v1/query", handlers.query, methods=["GET"]),
+        Route("/api/v2/query/timeseries", handlers.timeseries, methods=["POST"]),
+        Route("/api/v2/query/scalar", handlers.scalar, methods=["POST"]),
     ]
 
 
@@ -58,24 +58,24 @@ class Queries(Handlers):
         """Return the points of metric queries from `from` up to `to` (Unix seconds; the last hour)."""
         text = request.query_params.get("query", "")
         if not text:
-            raise Refusal(400, "Required parameter 'query' is missing")
+            raise ApiError(400, "Required parameter 'query' is missing")
         now = self._backend.now_s()
-        end = integer(request, "to", now, highest=fields.LAST_EPOCH)
-        start = integer(request, "from", max(end - 3600, 0), highest=fields.LAST_EPOCH)
+        end = read_int(request, "to", now, maximum=fields.MAX_EPOCH)
+        start = read_int(request, "from", max(end - 3600, 0), maximum=fields.MAX_EPOCH)
         if start >= end:
             raise invalid_parameter("from", "it is not before 'to'")
         window = QueryWindow(start, end, default_interval(end - start), now)
         try:
-            found = await run_in_threadpool(self._compute_lines, text, window)
+            results = await run_in_threadpool(self._compute_lines, text, window)
         except NotEvaluatedError as error:
             raise invalid_parameter("query", f"{error}") from None
         series = [
-            _series(expression, group, line, window) | {"query_index": index}
-            for index, (expression, lines) in enumerate(found)
+            _format_series(expression, group, line, window) | {"query_index": index}
+            for index, (expression, lines) in enumerate(results)
             for group, line in sorted(lines.items())
             if line
         ]
-        return answer(
+        return respond(
             {
                 "status": "ok",
                 "resp_version": 1,
@@ -84,7 +84,7 @@ class Queries(Handlers):
                 "from_date": start * 1000,
                 "to_date": end * 1000,
                 "series": series,
-                "group_by": _by(tree.Listing(tuple(expression for expression, _ in found))),
+                "group_by": _list_group_keys(tree.Listing(tuple(expression for expression, _ in results))),
                 "times": [],
                 "values": [],
                 "message": "",
@@ -96,51 +96,53 @@ class Queries(Handlers):
             return metric_lines(text, window, sources)
 
     async def timeseries(self, request: Request) -> Response:
-        """Return lines of values over the seconds at which any of them has one."""
-        given = _attributes(await json_body(request), "timeseries_request")
+        """Return the series of each formula, on one list of timestamps."""
+        given = _read_attributes(await read_json(request), "timeseries_request")
         window = self._parse_window(given)
-        found = await run_in_threadpool(_answered, self._timeseries, given, window)
-        times = sorted({moment for _, _, line, _ in found for moment in line})
-        series = [{"group_tags": list(group), "query_index": index, "unit": unit} for index, group, _, unit in found]
-        values = [[line.get(moment) for moment in times] for _, _, line, _ in found]
+        results = await run_in_threadpool(_run_query, self._timeseries, given, window)
+        times = sorted({moment for _, _, line, _ in results for moment in line})
+        series = [{"group_tags": list(group), "query_index": index, "unit": unit} for index, group, _, unit in results]
+        values = [[line.get(moment) for moment in times] for _, _, line, _ in results]
         attributes = {"series": series, "times": [time * 1000 for time in times], "values": values}
-        return answer({"data": {"id": "0", "type": "timeseries_response", "attributes": attributes}})
+        return respond({"data": {"id": "0", "type": "timeseries_response", "attributes": attributes}})
 
     def _timeseries(
         self, given: Mapping[str, Any], window: QueryWindow
     ) -> list[tuple[int, Group, dict[int, float], Any]]:
-        queries = _queries(given)
+        queries = _read_queries(given)
         with open_sources(self._backend) as sources:
             lines = {name: query_lines(query, window, sources) for name, query in queries.items()}
-        grid = sorted({moment for each in lines.values() for line in each.values() for moment in line})
-        found = []
-        for index, (formula, limit) in enumerate(_formulas(given, queries)):
-            result = computed(formula, lines, grid)
-            kept = _limited({group: sum(line.values()) for group, line in result.items() if line}, limit)
-            found += [(index, group, result[group], _unit(queries, formula)) for group in kept]
-        return found
+        grid = sorted({moment for by_group in lines.values() for line in by_group.values() for moment in line})
+        results = []
+        for index, (formula, limit) in enumerate(_read_formulas(given, queries)):
+            result = compute_formula(formula, lines, grid)
+            kept = _apply_limit({group: sum(line.values()) for group, line in result.items() if line}, limit)
+            results += [(index, group, result[group], _unit(queries, formula)) for group in kept]
+        return results
 
     async def scalar(self, request: Request) -> Response:
         """Return a column of values for each formula, and one for each tag that they are grouped by."""
-        given = _attributes(await json_body(request), "scalar_request")
+        given = _read_attributes(await read_json(request), "scalar_request")
         window = self._parse_window(given)
-        columns = await run_in_threadpool(_answered, self._scalar, given, window)
-        return answer({"data": {"id": "0", "type": "scalar_response", "attributes": {"columns": columns}}})
+        columns = await run_in_threadpool(_run_query, self._scalar, given, window)
+        return respond({"data": {"id": "0", "type": "scalar_response", "attributes": {"columns": columns}}})
 
     def _scalar(self, given: Mapping[str, Any], window: QueryWindow) -> list[dict[str, Any]]:
-        queries = _queries(given)
+        queries = _read_queries(given)
         with open_sources(self._backend) as sources:
             values = {name: query_values(query, window, sources) for name, query in queries.items()}
         lines: dict[str, Lines] = {
-            name: {group: {0: value} for group, value in each.items()} for name, each in values.items()
+            name: {group: {0: value} for group, value in by_group.items()} for name, by_group in values.items()
         }
         rows: list[Group] | None = None
         is_limited = False
         columns = []
-        for formula, limit in _formulas(given, queries):
-            result = {group: line[0] for group, line in computed(formula, lines, SCALAR_GRID).items() if 0 in line}
+        for formula, limit in _read_formulas(given, queries):
+            result = {
+                group: line[0] for group, line in compute_formula(formula, lines, SCALAR_GRID).items() if 0 in line
+            }
             if rows is None:
-                rows, is_limited = _limited(result, limit), bool(limit)
+                rows, is_limited = _apply_limit(result, limit), bool(limit)
             elif not is_limited:
                 rows = sorted({*rows, *result})
             columns.append((formula, result))
@@ -165,15 +167,15 @@ class Queries(Handlers):
         if start >= end:
             raise invalid_parameter("from", "it is not before 'to'")
         if end < now - RETENTION_S:
-            raise Refusal(400, "Queries ending outside the retention date are invalid")
+            raise ApiError(400, "Queries ending outside the retention date are invalid")
         interval = given.get("interval")
         wanted = default_interval(end - start) if interval is None else fields.number(interval, "interval") / 1000
-        if not _SHORTEST_S <= wanted <= fields.LAST_EPOCH:
+        if not _MIN_INTERVAL_S <= wanted <= fields.MAX_EPOCH:
             raise invalid_parameter("interval", "expected 1000 or more")
         return QueryWindow(start, end, int(wanted), now)
 
 
-def _series(
+def _format_series(
     expression: tree.Expression, group: Group, line: Mapping[int, float], window: QueryWindow
 ) -> dict[str, Any]:
     query = expression if isinstance(expression, tree.MetricQuery) else None
@@ -201,44 +203,44 @@ def _scope(expression: tree.Expression) -> str:
     return text[text.find("{") + 1 : text.find("}")] if isinstance(expression, tree.MetricQuery) else "*"
 
 
-def _by(expression: tree.Expression) -> list[str]:
-    return list(dict.fromkeys(key for each in tree.queries(expression) for key in each.by))
+def _list_group_keys(expression: tree.Expression) -> list[str]:
+    return list(dict.fromkeys(key for query in tree.queries(expression) for key in query.by))
 
 
-def _answered(ask: Any, given: Mapping[str, Any], window: QueryWindow) -> Any:
+def _run_query(compute: Any, given: Mapping[str, Any], window: QueryWindow) -> Any:
     try:
-        return ask(given, window)
+        return compute(given, window)
     except NotEvaluatedError as error:
-        raise Refusal(400, f"Invalid or unsupported query: {error}") from None
+        raise ApiError(400, f"Invalid or unsupported query: {error}") from None
 
 
-def _attributes(body: Mapping[str, Any], kind: str) -> dict[str, Any]:
+def _read_attributes(body: Mapping[str, Any], kind: str) -> dict[str, Any]:
     data = fields.mapping(body, "data")
     if data.get("type") != kind:
-        raise Refusal(400, f'API input validation failed: Invalid type. Expected "{kind}".')
+        raise ApiError(400, f'API input validation failed: Invalid type. Expected "{kind}".')
     return fields.mapping(data, "attributes")
 
 
-def _queries(given: Mapping[str, Any]) -> dict[str, Mapping[str, Any]]:
-    """Return the queries by their names; one without a name is `query1`, `query2`, … by where it stands."""
+def _read_queries(given: Mapping[str, Any]) -> dict[str, Mapping[str, Any]]:
+    """Return the queries by name. Unnamed ones are `query1`, `query2`, … by position."""
     queries = fields.items(given, "queries", dict)
-    if not 0 < len(queries) <= MOST_QUERIES:
-        raise invalid_parameter("queries", f"expected 1 to {MOST_QUERIES}")
+    if not 0 < len(queries) <= MAX_QUERIES:
+        raise invalid_parameter("queries", f"expected 1 to {MAX_QUERIES}")
     return {str(query.get("name") or f"query{number}"): query for number, query in enumerate(queries, 1)}
 
 
-def _formulas(given: Mapping[str, Any], queries: Mapping[str, Any]) -> list[tuple[str, Mapping[str, Any]]]:
-    """Return the formulas with their limits; each query is one where there are none."""
+def _read_formulas(given: Mapping[str, Any], queries: Mapping[str, Any]) -> list[tuple[str, Mapping[str, Any]]]:
+    """Return the formulas with their limits; by default, one for each query."""
     if not given.get("formulas"):
         return [(name, {}) for name in queries]
     formulas = fields.items(given, "formulas", dict)
-    if len(formulas) > MOST_QUERIES:
-        raise Refusal(400, f"more than {MOST_QUERIES} formulas")
+    if len(formulas) > MAX_QUERIES:
+        raise ApiError(400, f"more than {MAX_QUERIES} formulas")
     return [(str(fields.text(formula, "formula")), fields.mapping(formula, "limit")) for formula in formulas]
 
 
-def _limited(values: Mapping[Group, float], limit: Mapping[str, Any]) -> list[Group]:
-    """Return the groups in the order of a limit, and no more than it says."""
+def _apply_limit(values: Mapping[Group, float], limit: Mapping[str, Any]) -> list[Group]:
+    """Return the groups, sorted and truncated by a formula's `limit`."""
     descending = limit.get("order", "desc") == "desc"
     groups = sorted(values, key=lambda group: values[group], reverse=descending) if limit else sorted(values)
     count = limit.get("count")

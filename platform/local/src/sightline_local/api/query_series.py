@@ -1,4 +1,4 @@
-"""What a query over a window comes to, group by group: metrics with formulas and functions, SLOs, logs and events."""
+"""Computes queries of metrics, SLOs, logs and events, and formulas over them, by group."""
 
 from __future__ import annotations
 
@@ -19,28 +19,28 @@ from sightline_datadog.query.search import parse_search
 from sightline_local.api import slo_measures
 from sightline_local.store.query_batches import batch_queries
 
-MOST_POINTS = 350
-"""Where a query does not say how far apart its points are, a window has no more of them.
+MAX_POINTS = 350
+"""The limit on points in a window, which determines the default interval.
 
 https://docs.datadoghq.com/dashboards/functions/rollup/ shows a point in 20 s for an hour and in 5 min for a day.
 """
-MOST_BUCKETS = 750
-"""What is measured bucket by bucket has no more of them: each is a search of its own."""
+MAX_BUCKETS = 750
+"""The limit for queries that need a separate search for each bucket."""
 SCALAR_GRID = (0,)
 """The grid of formulas over queries that are already reduced to one value."""
 _STEPS = (
     10, 20, 30, 60, 120, 300, 600, 1200, 1800, 3600, 7200, 14_400, 28_800, 43_200, 86_400,
     2 * 86_400, 4 * 86_400, 7 * 86_400, 14 * 86_400, 28 * 86_400, 364 * 86_400,
 )  # fmt: skip
-_KEPT_EVENTS = frozenset({"logs", "events"})
-_NEVER_KEPT = frozenset(
+_STORED_SOURCES = frozenset({"logs", "events"})
+_EMPTY_SOURCES = frozenset(
     {
         "audit", "ci_pipelines", "ci_tests", "cloud_cost", "container", "database_queries", "incident_analytics",
         "llm_observability", "network", "on_call_events", "process", "product_analytics", "profiles", "rum",
         "security_signals",
     }
 )  # fmt: skip
-"""Of these nothing is ever taken in here: an answer without data is the truth."""
+"""The backend never ingests these, so an empty result is correct."""
 _FORMULA_FUNCTIONS = functions.KNOWN - {"timeshift"}
 
 
@@ -54,20 +54,20 @@ class QueryWindow:
     now: int
 
     def buckets(self) -> list[tuple[int, int]]:
-        """Return its parts, which start at multiples of the interval.
+        """Return the buckets, which start at multiples of the interval.
 
         Raises:
             NotEvaluatedError: there are too many.
         """
         first = self.start - self.start % self.interval
-        if (self.end - first) / self.interval > MOST_BUCKETS:
-            raise NotEvaluatedError(f"more than {MOST_BUCKETS} points: ask for a longer interval")
+        if (self.end - first) / self.interval > MAX_BUCKETS:
+            raise NotEvaluatedError(f"more than {MAX_BUCKETS} points: ask for a longer interval")
         return [(at, at + self.interval) for at in range(first, self.end, self.interval)]
 
 
 def default_interval(window_s: int) -> int:
-    """Return how far apart the points of a window are that says nothing of it, in seconds."""
-    return next((step for step in _STEPS if window_s / step <= MOST_POINTS), _STEPS[-1])
+    """Return the default number of seconds between the points of a window."""
+    return next((step for step in _STEPS if window_s / step <= MAX_POINTS), _STEPS[-1])
 
 
 def metric_lines(text: str, window: QueryWindow, sources: Sources) -> list[tuple[tree.Expression, Lines]]:
@@ -118,28 +118,28 @@ def _select_top(call: tree.Function, lines: Value) -> Lines:
 
 
 def query_lines(query: Mapping[str, Any], window: QueryWindow, sources: Sources) -> Lines:
-    """Compute one query of the newer form, whatever its `data_source`.
+    """Compute a v2 query of any `data_source`.
 
     Raises:
-        NotEvaluatedError: it is not computed here.
+        NotEvaluatedError: the query is not supported.
     """
     kind = str(query.get("data_source"))
     if kind == "metrics":
         return _compute_single(query, window, sources)
     if kind == "slo":
         return slo_measures.lines(query, window.buckets(), window.now, sources)
-    found: dict[Group, Line] = {}
-    for start, end in window.buckets() if kind not in _NEVER_KEPT else ():
-        for group, value in _measured(query, (start, end), window.now, sources).items():
-            found.setdefault(group, {})[start] = value
-    return found
+    series: dict[Group, Line] = {}
+    for start, end in window.buckets() if kind not in _EMPTY_SOURCES else ():
+        for group, value in _measure(query, (start, end), window.now, sources).items():
+            series.setdefault(group, {})[start] = value
+    return series
 
 
 def query_values(query: Mapping[str, Any], window: QueryWindow, sources: Sources) -> dict[Group, float]:
-    """Compute one query of the newer form as one value for each group: its `aggregator` over the points.
+    """Compute a v2 query, and reduce each group to one value by its `aggregator`.
 
     Raises:
-        NotEvaluatedError: it is not computed here.
+        NotEvaluatedError: the query is not supported.
     """
     kind = str(query.get("data_source"))
     if kind == "metrics" and query.get("aggregator") == "percentile":
@@ -149,10 +149,10 @@ def query_values(query: Mapping[str, Any], window: QueryWindow, sources: Sources
         lines = _compute_single(query, window, sources)
         reduce = _aggregator(str(query.get("aggregator") or "avg"))
         return {group: reduce(line) for group, line in lines.items() if line}
-    return {} if kind in _NEVER_KEPT else _measured(query, (window.start, window.end), window.now, sources)
+    return {} if kind in _EMPTY_SOURCES else _measure(query, (window.start, window.end), window.now, sources)
 
 
-def computed(formula: str, values: Mapping[str, Lines], grid: Sequence[int]) -> Lines:
+def compute_formula(formula: str, values: Mapping[str, Lines], grid: Sequence[int]) -> Lines:
     """Compute a formula over the queries that it names.
 
     Raises:
@@ -161,11 +161,11 @@ def computed(formula: str, values: Mapping[str, Lines], grid: Sequence[int]) -> 
     expression, problems = parse_formula(formula)
     if expression is None or problems:
         raise NotEvaluatedError(problems[0].message if problems else "the formula is empty")
-    result = _value(expression, values, grid)
+    result = _evaluate(expression, values, grid)
     return result if isinstance(result, dict) else {(): dict.fromkeys(grid, result)}
 
 
-def _value(node: tree.Expression, values: Mapping[str, Lines], grid: Sequence[int]) -> Value:
+def _evaluate(node: tree.Expression, values: Mapping[str, Lines], grid: Sequence[int]) -> Value:
     match node:
         case tree.Number(value=value):
             return value
@@ -174,13 +174,13 @@ def _value(node: tree.Expression, values: Mapping[str, Lines], grid: Sequence[in
                 raise NotEvaluatedError(f"unknown query `{name}`")
             return values[name]
         case tree.Arithmetic(operator=operator, left=left, right=right):
-            return combine(operator, _value(left, values, grid), _value(right, values, grid))
+            return combine(operator, _evaluate(left, values, grid), _evaluate(right, values, grid))
         case tree.Function(name="top", arguments=(first, *_)):
-            return _select_top(node, _value(first, values, grid))
+            return _select_top(node, _evaluate(first, values, grid))
         case tree.Function(name=name) if grid is SCALAR_GRID and name in {"monotonic_diff", *functions.EWMA_SPANS}:
             raise NotEvaluatedError(f"unsupported function `{name}` in the formula of a single value")
         case tree.Function(name=name, arguments=arguments, calls=()) if name in _FORMULA_FUNCTIONS:
-            inner = [_value(argument, values, grid) for argument in arguments if not isinstance(argument, tree.Text)]
+            inner = [_evaluate(argument, values, grid) for argument in arguments if not isinstance(argument, tree.Text)]
             texts = [argument.value for argument in arguments if isinstance(argument, tree.Text)]
             return functions.apply(name, inner, texts, grid)
         case tree.Function(name=name, calls=()):
@@ -205,11 +205,11 @@ def _aggregator(name: str) -> Callable[[Line], float]:
     return known[name]
 
 
-def _measured(query: Mapping[str, Any], window: tuple[int, int], now: int, sources: Sources) -> dict[Group, float]:
+def _measure(query: Mapping[str, Any], window: tuple[int, int], now: int, sources: Sources) -> dict[Group, float]:
     kind = str(query.get("data_source"))
     if kind == "slo":
         return slo_measures.values(query, window, now, sources)
-    if kind not in _KEPT_EVENTS or sources.events is None:
+    if kind not in _STORED_SOURCES or sources.events is None:
         raise NotEvaluatedError(f"queries of `{kind[:50]}` are not answered here")
     compute = query.get("compute") if isinstance(query.get("compute"), dict) else {}
     search = query.get("search") if isinstance(query.get("search"), dict) else {}
@@ -218,7 +218,7 @@ def _measured(query: Mapping[str, Any], window: tuple[int, int], now: int, sourc
     except QuerySyntaxError as error:
         raise NotEvaluatedError(f"its search cannot be read: {error}") from None
     grouped = query.get("group_by") if isinstance(query.get("group_by"), list) else []
-    by = [str(each.get("facet")) for each in grouped or () if isinstance(each, dict)]
+    by = [str(entry.get("facet")) for entry in grouped or () if isinstance(entry, dict)]
     method = str((compute or {}).get("aggregation") or "count")
-    asked = alerts.SearchAlert(kind, where, (), ">", 0.0)
-    return dict(sources.events.measure(asked, by, window, method, str((compute or {}).get("metric") or "")))
+    alert = alerts.SearchAlert(kind, where, (), ">", 0.0)
+    return dict(sources.events.measure(alert, by, window, method, str((compute or {}).get("metric") or "")))

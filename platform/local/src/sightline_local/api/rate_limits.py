@@ -1,4 +1,4 @@
-"""The vendor's rate-limit headers, and the faults that a test asks for: ASGI middleware around the API."""
+"""ASGI middleware that adds Datadog's rate-limit headers, and injects faults."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ import re
 from collections import Counter
 from typing import TYPE_CHECKING
 
-from sightline_local.api.responses import answer, dumps
+from sightline_local.api.responses import dumps, respond
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -27,7 +27,7 @@ _DOCUMENTED = {"spans/events": (300, 3600), "spans/analytics": (300, 3600)}
 """Requests and seconds. These limits are so low that a client has to be written for them."""
 
 
-class Limits:
+class RateLimits:
     """ASGI middleware. Only the limits for spans are low enough to be reached."""
 
     def __init__(self, app: ASGIApp, faults: Faults, clock: Callable[[], float]) -> None:
@@ -38,83 +38,83 @@ class Limits:
         self._resets: dict[str, int] = {}
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
-        """Answer as the vendor on a bad day where that was asked, else pass on."""
+        """Apply the rate limit and any matching fault, or pass the request on."""
         if scope["type"] != "http":
             await self._app(scope, receive, send)
             return
         method, path = scope["method"], scope["path"]
-        found = _LIMITED.match(path)
-        headers = self._headers(found[1]) if found else {}
-        if found and self._spent[found[1]] > int(headers["x-ratelimit-limit"]):
-            await answer({"errors": ["Too Many Requests"]}, 429)(scope, receive, _with(send, headers))
+        match = _LIMITED.match(path)
+        headers = self._count_request(match[1]) if match else {}
+        if match and self._spent[match[1]] > int(headers["x-ratelimit-limit"]):
+            await respond({"errors": ["Too Many Requests"]}, 429)(scope, receive, _add_headers(send, headers))
             return
         rule = self._faults.hit(method, path)
-        late = self._faults.late_s(method, path) + (rule.seconds if rule and rule.kind == "slow" else 0)
-        if late:
-            await asyncio.sleep(late)
+        delay_s = self._faults.delay_s(method, path) + (rule.seconds if rule and rule.kind == "slow" else 0)
+        if delay_s:
+            await asyncio.sleep(delay_s)
         if rule is None or rule.kind == "slow":
-            await self._app(scope, receive, _with(send, headers) if headers else send)
+            await self._app(scope, receive, _add_headers(send, headers) if headers else send)
             return
         if rule.kind.endswith("-after"):
-            await self._app(scope, receive, _swallow)
+            await self._app(scope, receive, _discard)
         if rule.kind.startswith("cut"):
-            await _cut(send)
+            await _send_truncated(send)
         else:
-            await _refuse(send, rule, headers, self._clock())
+            await _send_error(send, rule, headers, self._clock())
 
-    def _headers(self, family: str) -> dict[str, str]:
-        """Count a request, and return the vendor's headers."""
+    def _count_request(self, resource: str) -> dict[str, str]:
+        """Count a request, and return Datadog's headers."""
         now = int(self._clock())
-        limit, period_s = _DOCUMENTED.get(family, (_LIMIT, _PERIOD_S))
+        limit, period_s = _DOCUMENTED.get(resource, (_LIMIT, _PERIOD_S))
         reset = (now // period_s + 1) * period_s
-        if self._resets.get(family) != reset:
-            self._resets[family], self._spent[family] = reset, 0
-        self._spent[family] += 1
+        if self._resets.get(resource) != reset:
+            self._resets[resource], self._spent[resource] = reset, 0
+        self._spent[resource] += 1
         return {
             "x-ratelimit-limit": str(limit),
             "x-ratelimit-period": str(period_s),
-            "x-ratelimit-remaining": str(max(limit - self._spent[family], 0)),
+            "x-ratelimit-remaining": str(max(limit - self._spent[resource], 0)),
             "x-ratelimit-reset": str(reset - now),
-            "x-ratelimit-name": family,
+            "x-ratelimit-name": resource,
         }
 
 
-def _with(send: Send, headers: dict[str, str]) -> Send:
+def _add_headers(send: Send, headers: dict[str, str]) -> Send:
     async def wrapped(message: Message) -> None:
         if message["type"] == "http.response.start":
-            message = {**message, "headers": [*message["headers"], *_raw(headers)]}
+            message = {**message, "headers": [*message["headers"], *_encode_headers(headers)]}
         await send(message)
 
     return wrapped
 
 
-async def _swallow(_message: Message) -> None:
-    """The answer that the caller never gets, although what it asked for was done."""
+async def _discard(_message: Message) -> None:
+    """Drop the response to a request that was processed."""
 
 
-async def _cut(send: Send) -> None:
-    """Announce more than is sent: the server can only close the connection then."""
+async def _send_truncated(send: Send) -> None:
+    """Send less than `content-length`, which makes the server close the connection."""
     start = {"type": "http.response.start", "status": 200, "headers": [(b"content-length", b"1000")]}
     await send(start)
     await send({"type": "http.response.body", "body": b'{"', "more_body": True})
 
 
-async def _refuse(send: Send, rule: Rule, headers: dict[str, str], now: float) -> None:
+async def _send_error(send: Send, rule: Rule, headers: dict[str, str], now: float) -> None:
     status = int(rule.kind.partition("-")[0])
     errors = {429: "Too Many Requests", 502: "Bad Gateway", 512: "Server overloaded"}
     body = dumps({"errors": [errors[status]]})
     if status == 429:
-        headers = {**headers, "x-ratelimit-remaining": "0", "x-ratelimit-reset": _reset(rule, now)}
+        headers = {**headers, "x-ratelimit-remaining": "0", "x-ratelimit-reset": _format_reset(rule, now)}
     kept = {**headers, "content-type": "application/json", "content-length": str(len(body))}
-    await send({"type": "http.response.start", "status": status, "headers": _raw(kept)})
+    await send({"type": "http.response.start", "status": status, "headers": _encode_headers(kept)})
     await send({"type": "http.response.body", "body": body})
 
 
-def _reset(rule: Rule, now: float) -> str:
+def _format_reset(rule: Rule, now: float) -> str:
     if rule.kind != "429-epoch":
         return f"{rule.seconds:g}"
     return f"{now + rule.seconds:.3f}" if rule.seconds % 1 else str(int(now + rule.seconds) + 1)
 
 
-def _raw(headers: dict[str, str]) -> list[tuple[bytes, bytes]]:
+def _encode_headers(headers: dict[str, str]) -> list[tuple[bytes, bytes]]:
     return [(name.encode(), value.encode()) for name, value in headers.items()]

@@ -1,4 +1,4 @@
-"""Requests in and answers out, with the vendor's bodies for errors."""
+"""Reads requests and builds responses, with errors in Datadog's format."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
-from sightline_local.intake.bodies import RefusedError, read_body
+from sightline_local.intake.bodies import IntakeError, read_body
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -18,12 +18,12 @@ if TYPE_CHECKING:
 
     from sightline_local.backend import Backend
 
-MAX_BODY = 8 * 1024 * 1024
+MAX_BODY_BYTES = 8 * 1024 * 1024
 MAX_DEPTH = 64
 
 
-class Refusal(Exception):  # noqa: N818 - it is an answer, not an error of ours
-    """Ends a request with the vendor's `{"errors": [...]}`."""
+class ApiError(Exception):
+    """Ends a request with Datadog's `{"errors": [...]}`."""
 
     def __init__(self, status: int, *errors: str, body: Mapping[str, Any] | None = None) -> None:
         super().__init__("; ".join(errors))
@@ -38,7 +38,7 @@ class Handlers:
         self._backend = backend
         self._objects = backend.objects
 
-    async def _require(self, kind: str, object_id: str, missing: Refusal) -> dict[str, Any]:
+    async def _require(self, kind: str, object_id: str, missing: ApiError) -> dict[str, Any]:
         """Return a stored object, or raise `missing`."""
         body = await run_in_threadpool(self._objects.get, kind, object_id)
         if body is None:
@@ -46,53 +46,53 @@ class Handlers:
         return body
 
 
-def invalid_parameter(name: str, reason: str = "") -> Refusal:
+def invalid_parameter(name: str, reason: str = "") -> ApiError:
     """Return Datadog's error for an invalid field or query parameter."""
     message = f"The value provided for parameter '{name}' is invalid"
-    return Refusal(400, f"{message}: {reason}" if reason else message)
+    return ApiError(400, f"{message}: {reason}" if reason else message)
 
 
-def answer(body: Any, status: int = 200) -> Response:
+def respond(body: Any, status: int = 200) -> Response:
     """Return JSON; a number that JSON cannot hold becomes null."""
     return Response(dumps(body), status, media_type="application/json")
 
 
 def dumps(body: Any) -> bytes:
-    """Serialise strictly: NaN and infinities are no JSON, and browsers refuse them."""
+    """Serialise with null for NaN and infinities, which are not JSON and which browsers reject."""
     try:
         return json.dumps(body, allow_nan=False, separators=(",", ":")).encode()
     except ValueError:
-        return json.dumps(_finite(body), allow_nan=False, separators=(",", ":")).encode()
+        return json.dumps(_replace_non_finite(body), allow_nan=False, separators=(",", ":")).encode()
 
 
-def _finite(value: Any) -> Any:
+def _replace_non_finite(value: Any) -> Any:
     if isinstance(value, float):
         return value if math.isfinite(value) else None
     if isinstance(value, dict):
-        return {key: _finite(each) for key, each in value.items()}
+        return {key: _replace_non_finite(item) for key, item in value.items()}
     if isinstance(value, list | tuple):
-        return [_finite(each) for each in value]
+        return [_replace_non_finite(item) for item in value]
     return value
 
 
-async def json_body(request: Request) -> dict[str, Any]:
+async def read_json(request: Request) -> dict[str, Any]:
     """Read a JSON object.
 
     Raises:
-        Refusal: it is too large, not all there, no JSON, no object, nested too deep, or holds what cannot be kept.
+        ApiError: it is too large, incomplete, not a JSON object, nested too deeply, or cannot be stored.
     """
     try:
-        raw = await read_body(request, MAX_BODY)
-    except RefusedError as error:
-        raise Refusal(error.status, f"Invalid payload: {error.reason}") from None
+        raw = await read_body(request, MAX_BODY_BYTES)
+    except IntakeError as error:
+        raise ApiError(error.status, f"Invalid payload: {error.reason}") from None
     try:
-        body = json.loads(raw, parse_constant=_refuse_constant, parse_float=_float, parse_int=_int)
+        body = json.loads(raw, parse_constant=_refuse_constant, parse_float=_parse_float, parse_int=_parse_int)
     except RecursionError:
-        raise Refusal(400, "Invalid JSON structure: nested too deep") from None
+        raise ApiError(400, "Invalid JSON structure: nested too deep") from None
     except ValueError as error:
-        raise Refusal(400, f"Invalid JSON structure: {error}") from None
+        raise ApiError(400, f"Invalid JSON structure: {error}") from None
     if not isinstance(body, dict):
-        raise Refusal(400, "Invalid payload: expected a JSON object")
+        raise ApiError(400, "Invalid payload: expected a JSON object")
     _check(body, MAX_DEPTH)
     return body
 
@@ -101,51 +101,51 @@ def _refuse_constant(name: str) -> float:
     raise ValueError(f"{name} is no JSON number")
 
 
-def _float(text: str) -> float:
+def _parse_float(text: str) -> float:
     value = float(text)
     if not math.isfinite(value):
         raise ValueError(f"{text[:20]} is larger than a number can be")
     return value
 
 
-def _int(text: str) -> int:
+def _parse_int(text: str) -> int:
     if len(text) > 20:
         raise ValueError(f"{text[:20]}… is larger than a number can be")
     return int(text)
 
 
-def _check(value: Any, left: int) -> None:
-    """Refuse what is nested too deep, and halves of characters, which no database takes."""
-    if left == 0:
-        raise Refusal(400, "Invalid JSON structure: nested too deep")
+def _check(value: Any, depth_left: int) -> None:
+    """Reject deep nesting, and lone surrogates, which the databases cannot store."""
+    if depth_left == 0:
+        raise ApiError(400, "Invalid JSON structure: nested too deep")
     if isinstance(value, str):
         try:
             value.encode()
         except UnicodeEncodeError:
-            raise Refusal(400, "Invalid JSON structure: half of a surrogate pair in a text") from None
+            raise ApiError(400, "Invalid JSON structure: half of a surrogate pair in a text") from None
     elif isinstance(value, dict):
-        for key, each in value.items():
-            _check(key, left)
-            _check(each, left - 1)
+        for key, item in value.items():
+            _check(key, depth_left)
+            _check(item, depth_left - 1)
     elif isinstance(value, list):
-        for each in value:
-            _check(each, left - 1)
+        for item in value:
+            _check(item, depth_left - 1)
 
 
-def integer(request: Request, name: str, default: int, *, highest: int) -> int:
-    """Read a number from the query string.
+def read_int(request: Request, name: str, default: int, *, maximum: int) -> int:
+    """Read an integer query parameter, capped at `maximum`.
 
     Raises:
-        Refusal: it is none, or negative.
+        ApiError: it is not an integer, or negative.
     """
     text = request.query_params.get(name)
     if text is None or text == "":
         return default
     if not text.isascii() or not text.isdigit() or len(text) > 18:
         raise invalid_parameter(name)
-    return min(int(text), highest)
+    return min(int(text), maximum)
 
 
-def names(request: Request, name: str) -> list[str]:
-    """Read a list of texts separated by commas."""
-    return [each.strip() for each in request.query_params.get(name, "").split(",") if each.strip()]
+def read_list(request: Request, name: str) -> list[str]:
+    """Read a comma-separated query parameter."""
+    return [item.strip() for item in request.query_params.get(name, "").split(",") if item.strip()]

@@ -9,8 +9,8 @@ from typing import Annotated, Any, Literal, TypeVar
 import msgspec
 
 from sightline_core.durations import Form, parse_seconds
-from sightline_local.api.responses import Refusal
-from sightline_local.intake.ids import LATEST_NS
+from sightline_local.api.responses import ApiError
+from sightline_local.intake.ids import MAX_TIME_NS
 
 Body = TypeVar("Body")
 Key = Annotated[str, msgspec.Meta(min_length=1, max_length=200)]
@@ -59,10 +59,10 @@ class Search(_Strict, frozen=True):
 
     def read_cursor(self) -> tuple[int, int] | None:
         """Return the time and the number of the record after which the page begins."""
-        found = re.fullmatch(r"([0-9]{1,19})_([0-9]{1,19})", self.page.cursor or "")
-        if self.page.cursor and not found:
+        match = re.fullmatch(r"([0-9]{1,19})_([0-9]{1,19})", self.page.cursor or "")
+        if self.page.cursor and not match:
             raise invalid("page", "invalid cursor")
-        return (int(found[1]), int(found[2])) if found else None
+        return (int(match[1]), int(match[2])) if match else None
 
 
 class Compute(_Strict, frozen=True):
@@ -101,28 +101,28 @@ class Aggregation(_Strict, frozen=True):
 
 
 def convert(body: Any, kind: type[Body]) -> Body:
-    """Return a body as one of the types above, or raise `Refusal`."""
+    """Return a body as one of the types above, or raise `ApiError`."""
     try:
         return msgspec.convert(body, kind)
     except msgspec.ValidationError as error:
-        raise Refusal(400, f"Invalid, or not supported by the local backend: {str(error)[:300]}") from None
+        raise ApiError(400, f"Invalid, or not supported by the local backend: {str(error)[:300]}") from None
 
 
-def invalid(field: str, reason: str, status: int = 400) -> Refusal:
-    """Return the refusal of a field, in the vendor's words."""
-    return Refusal(status, f"invalid_argument(Field '{field}' is invalid: {reason})")
+def invalid(field: str, reason: str, status: int = 400) -> ApiError:
+    """Return Datadog's error for an invalid field of a search."""
+    return ApiError(status, f"invalid_argument(Field '{field}' is invalid: {reason})")
 
 
 def _read_time(text: str, field: str, now_s: float) -> int:
     relative = re.fullmatch(r"now(?:([+-])(.+))?", text)
     if relative and (seconds := parse_seconds(relative[2] or "0s", DURATION)) is not None:
-        found = int((now_s + (-seconds if relative[1] == "-" else seconds)) * 1000)
+        at_ms = int((now_s + (-seconds if relative[1] == "-" else seconds)) * 1000)
     elif re.fullmatch(r"[0-9]{1,15}", text):
-        found = int(text)
+        at_ms = int(text)
     else:
         try:
             moment = datetime.fromisoformat(text)
         except ValueError:
             raise invalid(field, "use ISO 8601, Unix milliseconds, or a time such as now-15m") from None
-        found = round(moment.replace(tzinfo=moment.tzinfo or UTC).timestamp() * 1000)
-    return max(0, min(found, LATEST_NS // 10**6))
+        at_ms = round(moment.replace(tzinfo=moment.tzinfo or UTC).timestamp() * 1000)
+    return max(0, min(at_ms, MAX_TIME_NS // 10**6))

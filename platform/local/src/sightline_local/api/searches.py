@@ -12,7 +12,7 @@ from starlette.routing import Route
 from sightline_datadog.evaluate.search_matcher import matches_event
 from sightline_local.api.events import MAX_EVENTS, list_events
 from sightline_local.api.json_api import attributes
-from sightline_local.api.responses import Refusal, answer, json_body
+from sightline_local.api.responses import ApiError, read_json, respond
 from sightline_local.api.search_bodies import Aggregation, Filter, Search, convert, invalid
 from sightline_local.api.search_buckets import compute_buckets
 from sightline_local.api.search_records import KEYS, Record, format_event, format_log, format_span, read_event
@@ -38,18 +38,18 @@ def routes(backend: Backend) -> list[Route]:
         async def handle(request: Request) -> Response:
             started = time.monotonic()
             try:
-                wanted = _read_body(await json_body(request), kind, tables)
+                wanted = _read_body(await read_json(request), kind, tables)
                 data = await run_in_threadpool(find, backend, wanted, *tables)
-            except (Refusal, SearchError) as error:
-                refusal = error if isinstance(error, Refusal) else invalid("filter.query", str(error))
+            except (ApiError, SearchError) as error:
+                refusal = error if isinstance(error, ApiError) else invalid("filter.query", str(error))
                 errors = {"errors": [{"title": "Generic Error", "detail": str(refusal)}]}
-                return answer(errors if SPANS in tables and kind is Search else refusal.body, refusal.status)
+                return respond(errors if SPANS in tables and kind is Search else refusal.body, refusal.status)
             elapsed = int((time.monotonic() - started) * 1000)
             meta: Record = {"elapsed": elapsed, "request_id": uuid.uuid4().hex, "status": "done"}
             # As at Datadog, a full page has a cursor even if it is the last.
             if isinstance(wanted, Search) and len(data) == wanted.page.limit:
                 meta["page"] = {"after": data[-1]["id"]}
-            return answer({"data": data, "meta": meta})
+            return respond({"data": data, "meta": meta})
 
         return Route(path, handle, methods=["POST"])
 
@@ -114,12 +114,12 @@ def _search_events(backend: Backend, wanted: Search) -> list[Record]:
     events = list_events(backend, (-(-start // 1000), end // 1000 + 1))
     if len(events) >= MAX_EVENTS:
         raise invalid("filter.from,to", f"{MAX_EVENTS} events or more: use a shorter time range")
-    found = {
+    matches = {
         (event["date_happened"], event["id"]): event for event in events if matches_event(where, read_event(event))
     }
     ascending = wanted.sort == "timestamp"
-    later = [key for key in found if after is None or (key > after if ascending else key < after)]
+    later = [key for key in matches if after is None or (key > after if ascending else key < after)]
     return [
-        {"id": f"{at}_{number}", "type": "event", "attributes": format_event(found[at, number])}
+        {"id": f"{at}_{number}", "type": "event", "attributes": format_event(matches[at, number])}
         for at, number in sorted(later, reverse=not ascending)[: wanted.page.limit]
     ]

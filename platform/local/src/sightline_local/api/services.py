@@ -1,6 +1,6 @@
 """`/api/v2/apm/services` and `/api/v1/service_dependencies`: the traced services, and who calls whom.
 
-The latter is not in the vendor's specification: https://docs.datadoghq.com/api/latest/service-dependencies/.
+The latter is not in Datadog's specification: https://docs.datadoghq.com/api/latest/service-dependencies/.
 """
 
 from __future__ import annotations
@@ -10,8 +10,8 @@ from typing import TYPE_CHECKING
 from starlette.routing import Route
 
 from sightline_datadog.names import normalize_tag_value
-from sightline_local.api.fields import LAST_EPOCH
-from sightline_local.api.responses import Refusal, answer, integer
+from sightline_local.api.fields import MAX_EPOCH
+from sightline_local.api.responses import ApiError, read_int, respond
 
 if TYPE_CHECKING:
     from starlette.requests import Request
@@ -31,12 +31,12 @@ WHERE callee.entry ORDER BY ALL
 
 
 def routes(backend: Backend) -> list[Route]:
-    """Return the family's routes."""
+    """Return the routes."""
 
     def list_services(request: Request) -> Response:
         env, index = request.query_params.get("filter[env]"), backend.store.index
         if not env:
-            raise Refusal(400, "Required parameter 'filter[env]' is missing")
+            raise ApiError(400, "Required parameter 'filter[env]' is missing")
         services = {
             service
             for name in index.names()
@@ -46,22 +46,22 @@ def routes(backend: Backend) -> list[Route]:
             for service in series.values.get("service", ())
         }
         attributes = {"services": sorted(services), "metadata": [{"isTraced": True, "isUsm": False}] * len(services)}
-        return answer({"data": {"id": "0", "type": "services_list", "attributes": attributes}})
+        return respond({"data": {"id": "0", "type": "services_list", "attributes": attributes}})
 
     def list_dependencies(request: Request) -> Response:
         if not (wanted := request.query_params.get("env")):
-            raise Refusal(400, "Required parameter 'env' is missing")
+            raise ApiError(400, "Required parameter 'env' is missing")
         if request.query_params.get("primary_tag"):
-            raise Refusal(400, "The parameter 'primary_tag' is not supported here")
-        end = integer(request, "end", backend.now_s(), highest=LAST_EPOCH)
-        start = integer(request, "start", max(end - 3600, 0), highest=LAST_EPOCH)
+            raise ApiError(400, "The parameter 'primary_tag' is not supported here")
+        end = read_int(request, "end", backend.now_s(), maximum=MAX_EPOCH)
+        start = read_int(request, "start", max(end - 3600, 0), maximum=MAX_EPOCH)
         found: dict[str, dict[str, list[str]]] = {}
         for env, callee, caller in backend.store.rows(_CALLS, (start * 10**9, end * 10**9)):
             if normalize_tag_value(env) == wanted:
                 found.setdefault(callee, {"calls": []})
                 if caller not in {None, callee}:
                     found.setdefault(caller, {"calls": []})["calls"].append(callee)
-        return answer(found)
+        return respond(found)
 
     return [
         Route("/api/v2/apm/services", list_services, methods=["GET"]),

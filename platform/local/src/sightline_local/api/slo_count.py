@@ -1,4 +1,4 @@
-"""The two forms of what a metric SLO counts: the older `query`, and `sli_specification.count` with its formulas."""
+"""Converts the `query` of a metric SLO to the newer `sli_specification.count`."""
 
 from __future__ import annotations
 
@@ -8,17 +8,17 @@ from typing import Any
 from sightline_datadog.query import canonical, parse_metric_query, tree
 
 
-def shown(slo: Mapping[str, Any]) -> dict[str, Any]:
-    """Return an SLO as answers show it: since March 2026 also an older `query` as the count that it is.
+def format_slo(slo: Mapping[str, Any]) -> dict[str, Any]:
+    """Return an SLO for a response. Since March 2026, Datadog adds the count that equals its `query`.
 
     Sums and differences become formulas in brackets over their queries, each of them once. A query with functions is
-    left alone: what the vendor makes of those is in no recording.
+    left unchanged: no recording shows how Datadog converts it.
     """
     if slo["type"] != "metric" or "sli_specification" in slo:
         return dict(slo)
     good, total = (parse_metric_query(slo["query"][key])[0] for key in ("numerator", "denominator"))
     names: dict[str, str] = {}
-    formulas = [_formula(each, names) for each in (good, total)]
+    formulas = [_formula(side, names) for side in (good, total)]
     if None in formulas:
         return dict(slo)
     queries = [{"data_source": "metrics", "name": name, "query": text} for text, name in names.items()]

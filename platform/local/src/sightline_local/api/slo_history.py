@@ -1,7 +1,4 @@
-"""`/api/v1/slo/{id}/history`: of a metric SLO its counts in about a dozen buckets, else when it was up and down.
-
-How it stood in all is part of either.
-"""
+"""`/api/v1/slo/{id}/history`: the overall status, with a metric SLO's counts or another SLO's up and down times."""
 
 from __future__ import annotations
 
@@ -13,13 +10,13 @@ from sightline_datadog.evaluate.interface import Sources
 from sightline_datadog.evaluate.slo import Count, MetricSlo
 from sightline_datadog.evaluate.slos import Slo, down_of, measure, measure_groups, read_slo
 from sightline_datadog.query import parse_metric_query, tree
-from sightline_local.api.slo_search import EMPTY
+from sightline_local.api.slo_search import NO_EVENTS
 
 _STEPS = (60, 300, 600, 1800, 3600, 7200, 14400, 28800, 86400, 172800, 604800)
 _BUCKETS = 12
 
 
-def history(
+def build_history(
     slo: Mapping[str, Any], window: tuple[int, int], corrections: Sequence[Any], sources: Sources
 ) -> dict[str, Any]:
     """Return the `data` of the answer.
@@ -39,11 +36,11 @@ def history(
         "group_by": [],
     }
     if not isinstance(parsed.sli, MetricSlo):
-        return common | _of_time(slo, parsed, window, corrections, sources)
+        return common | _build_uptime_history(slo, parsed, window, corrections, sources)
     interval = next((step for step in _STEPS if (end - start) / step <= _BUCKETS), _STEPS[-1])
     edges = [start // 600 * 600, *range((start // interval + 1) * interval, end, interval), end]
-    spans = [each for each in pairwise(edges) if each[0] < each[1]]
-    *buckets, whole = measure([(parsed, each) for each in [*spans, window]], sources, end)
+    spans = [pair for pair in pairwise(edges) if pair[0] < pair[1]]
+    *buckets, whole = measure([(parsed, pair) for pair in [*spans, window]], sources, end)
     good, total = (f"default_zero({slo['query'][key]})" for key in ("numerator", "denominator"))
     bad = f"{total} - {good}"
     return {
@@ -58,35 +55,37 @@ def history(
             "message": "",
             "interval": interval,
             "times": [span[0] * 1000.0 for span in spans],
-            "numerator": _series(good, slo["query"]["numerator"], 0, [bucket.good or 0.0 for bucket in buckets]),
-            "denominator": _series(total, slo["query"]["denominator"], 1, [bucket.total or 0.0 for bucket in buckets]),
+            "numerator": _format_series(good, slo["query"]["numerator"], 0, [bucket.good or 0.0 for bucket in buckets]),
+            "denominator": _format_series(
+                total, slo["query"]["denominator"], 1, [bucket.total or 0.0 for bucket in buckets]
+            ),
             "numerator_query": good,
             "denominator_query": total,
             "bad_series_query": bad,
             "graph_query": f"{good}, {bad}",
         },
-        "overall": _overall(slo, whole, corrections),
+        "overall": _format_overall(slo, whole, corrections),
     }
 
 
-def _of_time(
+def _build_uptime_history(
     slo: Mapping[str, Any], parsed: Slo, window: tuple[int, int], corrections: Sequence[Any], sources: Sources
 ) -> dict[str, Any]:
     start, end = window
     (whole,) = measure([(parsed, window)], sources, end)
     down = down_of(parsed, window, sources, end).overall
     groups = [
-        {"name": ",".join(group), "group": ",".join(group)} | _overall(slo, count, ())
+        {"name": ",".join(group), "group": ",".join(group)} | _format_overall(slo, count, ())
         for group, count in sorted(measure_groups(parsed, window, sources, end).items())
     ]
     # A pair is when it changed, and to what: 0 up, 1 down.
     changes = [pair for one, other in down for pair in ([max(one, start), 1], [other, 0])]
     changes = changes if changes and changes[0][0] == start else [[start, 0], *changes]
     history = [pair for pair in changes if pair[0] < end]
-    return {"groups": groups, "overall": _overall(slo, whole, corrections) | {"history": history}}
+    return {"groups": groups, "overall": _format_overall(slo, whole, corrections) | {"history": history}}
 
 
-def _series(expression: str, text: str, index: int, values: list[float]) -> dict[str, Any]:
+def _format_series(expression: str, text: str, index: int, values: list[float]) -> dict[str, Any]:
     parsed, _ = parse_metric_query(text)
     name, scope = "*", "*"
     if isinstance(parsed, tree.MetricQuery):
@@ -103,9 +102,9 @@ def _series(expression: str, text: str, index: int, values: list[float]) -> dict
     return {"values": values, "metadata": metadata, "sum": float(sum(values)), "count": len(values)}
 
 
-def _overall(slo: Mapping[str, Any], whole: Count, corrections: Sequence[Any]) -> dict[str, Any]:
+def _format_overall(slo: Mapping[str, Any], whole: Count, corrections: Sequence[Any]) -> dict[str, Any]:
     value = None if whole.error_ratio is None else 100 * (1 - whole.error_ratio)
-    errors = [{"error_message": EMPTY, "error_type": "ZERO_VALUED_DENOMINATOR"}]
+    errors = [{"error_message": NO_EVENTS, "error_type": "ZERO_VALUED_DENOMINATOR"}]
     return {
         **({"errors": errors} if value is None else {}),
         "sli_value": value,
@@ -113,7 +112,7 @@ def _overall(slo: Mapping[str, Any], whole: Count, corrections: Sequence[Any]) -
         "precision": {threshold["timeframe"]: 0 for threshold in slo["thresholds"]},
         "uptime": value,
         "corrections": [
-            {"start": each["attributes"]["start"], "end": each["attributes"]["end"]} for each in corrections
+            {"start": entry["attributes"]["start"], "end": entry["attributes"]["end"]} for entry in corrections
         ],
         "state": _state(slo, value),
     }

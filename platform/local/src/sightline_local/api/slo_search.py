@@ -15,24 +15,24 @@ if TYPE_CHECKING:
     from starlette.requests import Request
 
 
-EMPTY = "The denominator is zero valued"
-"""What the vendor says of an SLO without events."""
+NO_EVENTS = "The denominator is zero valued"
+"""Datadog's message for an SLO without events."""
 
 
-def result_attributes(slo: Mapping[str, Any], stands: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
-    """Return an SLO's attributes; `status` is how it stands over its primary timeframe."""
+def result_attributes(slo: Mapping[str, Any], statuses: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
+    """Return an SLO's attributes; `status` is that of its primary timeframe."""
     tags = slo["tags"]
-    primary = next((each for each in stands if each["timeframe"] == slo["timeframe"]), None)
+    primary = next((status for status in statuses if status["timeframe"] == slo["timeframe"]), None)
     shared = ("error_budget_remaining", "raw_error_budget_remaining", "indexed_at", "span_precision", "state")
     query = slo.get("query")
     return {
         "monitor_ids": slo.get("monitor_ids"),
         "all_tags": tags,
-        "thresholds": [_threshold(threshold) for threshold in slo["thresholds"]],
+        "thresholds": [_format_threshold(threshold) for threshold in slo["thresholds"]],
         "env_tags": [tag for tag in tags if tag.startswith("env:")],
         "groups": slo.get("groups"),
         "timeframe": slo["timeframe"],
-        "overall_status": list(stands),
+        "overall_status": list(statuses),
         "query": {"metrics": None, **query} if query else None,
         "warning_threshold": slo.get("warning_threshold"),
         "slo_type": slo["type"],
@@ -52,15 +52,15 @@ def result_attributes(slo: Mapping[str, Any], stands: Sequence[Mapping[str, Any]
     }
 
 
-def _threshold(each: Mapping[str, Any]) -> dict[str, Any]:
-    """The search shows the target in both displays, without its point: the vendor's own slip, which clients read."""
-    display = f"{each['target']:g}"
-    shown = {"timeframe": each["timeframe"], "target": each["target"], "target_display": display}
-    return {**shown, "warning": each.get("warning"), "warning_display": display}
+def _format_threshold(threshold: Mapping[str, Any]) -> dict[str, Any]:
+    """Like Datadog's search, put the target in both display fields, without a trailing point."""
+    display = f"{threshold['target']:g}"
+    shown = {"timeframe": threshold["timeframe"], "target": threshold["target"], "target_display": display}
+    return {**shown, "warning": threshold.get("warning"), "warning_display": display}
 
 
-def result_page(request: Request, found: Sequence[Any], number: int, size: int, total: int) -> dict[str, Any]:
-    """Return one page of what was found."""
+def result_page(request: Request, results: Sequence[Any], number: int, size: int, total: int) -> dict[str, Any]:
+    """Return a page of results with its links."""
     base = str(request.url).partition("?")[0] + f"?query={request.query_params.get('query', '')}"
 
     def at(position: int) -> str:
@@ -85,41 +85,41 @@ def result_page(request: Request, found: Sequence[Any], number: int, size: int, 
         "first": at(0),
     }
     return {
-        "data": {"type": "service_level_objective_search_results", "attributes": {"slos": list(found)}},
+        "data": {"type": "service_level_objective_search_results", "attributes": {"slos": list(results)}},
         "meta": {"pagination": pagination},
         "links": links,
     }
 
 
-def overall(slos: Sequence[Mapping[str, Any]], now: int, sources: Sources) -> dict[str, list[dict[str, Any]]]:
-    """Return `overall_status` by the SLO's id; an SLO that is not evaluated here says why in `error`."""
+def list_statuses(slos: Sequence[Mapping[str, Any]], now: int, sources: Sources) -> dict[str, list[dict[str, Any]]]:
+    """Return `overall_status` by SLO ID. An SLO that cannot be evaluated has the reason in `error`."""
     result: dict[str, list[dict[str, Any]]] = {}
     measured = compute_statuses(slos, now, sources)
     for slo in slos:
-        found = measured[slo["id"]]
-        if isinstance(found, str):
-            result[slo["id"]] = [_unknown(threshold, now, found) for threshold in slo["thresholds"]]
+        statuses = measured[slo["id"]]
+        if isinstance(statuses, str):
+            result[slo["id"]] = [_format_error(threshold, now, statuses) for threshold in slo["thresholds"]]
         else:
-            result[slo["id"]] = [_evaluated(status, now) for status in found]
+            result[slo["id"]] = [_format_status(status, now) for status in statuses]
     return result
 
 
-def _evaluated(judged: Status, now: int) -> dict[str, Any]:
-    target = judged.target
+def _format_status(status: Status, now: int) -> dict[str, Any]:
+    target = status.target
     return {
         "timeframe": target.timeframe,
         "target": target.target,
-        "status": judged.sli,
-        "error_budget_remaining": judged.budget_remaining,
+        "status": status.sli,
+        "error_budget_remaining": status.budget_remaining,
         "raw_error_budget_remaining": None,
         "span_precision": None,
-        "state": judged.state,
+        "state": status.state,
         "indexed_at": now,
-        "error": EMPTY if judged.sli is None else None,
+        "error": NO_EVENTS if status.sli is None else None,
     }
 
 
-def _unknown(threshold: Mapping[str, Any], now: int, error: str) -> dict[str, Any]:
+def _format_error(threshold: Mapping[str, Any], now: int, error: str) -> dict[str, Any]:
     nothing = dict.fromkeys(("status", "error_budget_remaining", "raw_error_budget_remaining", "span_precision"))
     return {
         "timeframe": threshold["timeframe"],

@@ -1,4 +1,4 @@
-"""`/api/v2/slo/{id}/status`: how an SLO stands between two times."""
+"""`/api/v2/slo/{id}/status`: the status of an SLO in a time range."""
 
 from __future__ import annotations
 
@@ -9,8 +9,8 @@ from starlette.routing import Route
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.evaluate.slo import Count, Target, status
 from sightline_datadog.evaluate.slos import measure, read_slo
-from sightline_local.api.fields import LAST_EPOCH
-from sightline_local.api.responses import Refusal, answer, integer
+from sightline_local.api.fields import MAX_EPOCH
+from sightline_local.api.responses import ApiError, read_int, respond
 from sightline_local.sources import open_sources
 
 if TYPE_CHECKING:
@@ -30,20 +30,22 @@ def routes(backend: Backend) -> list[Route]:
         slo_id = request.path_params["id"]
         body = backend.objects.get(KIND, slo_id)
         if body is None:
-            raise _refusal(404, "Not Found", f"SLO not found: {slo_id} not found")
-        start, end = (integer(request, key, 0, highest=LAST_EPOCH) for key in ("from_ts", "to_ts"))
+            raise _build_error(404, "Not Found", f"SLO not found: {slo_id} not found")
+        start, end = (read_int(request, key, 0, maximum=MAX_EPOCH) for key in ("from_ts", "to_ts"))
         if not 0 < start < end:
-            raise _refusal(400, "Invalid Argument", f"invalid from {start} or to {end} timestamp")
+            raise _build_error(400, "Invalid Argument", f"invalid from {start} or to {end} timestamp")
         try:
-            target, count = _measured(backend, body, (start, end))
+            target, count = _measure(backend, body, (start, end))
         except NotEvaluatedError as error:
-            raise _refusal(400, "Invalid Argument", f"the status of this SLO is not computed here: {error}") from None
-        return answer({"data": {"type": "slo_status", "id": slo_id, "attributes": _attributes(body, target, count)}})
+            raise _build_error(
+                400, "Invalid Argument", f"the status of this SLO is not computed here: {error}"
+            ) from None
+        return respond({"data": {"type": "slo_status", "id": slo_id, "attributes": _attributes(body, target, count)}})
 
     return [Route("/api/v2/slo/{id}/status", show, methods=["GET"])]
 
 
-def _measured(backend: Backend, body: dict[str, Any], window: tuple[int, int]) -> tuple[Target, Count]:
+def _measure(backend: Backend, body: dict[str, Any], window: tuple[int, int]) -> tuple[Target, Count]:
     slo = read_slo(body)
     target = slo.target(str(body["timeframe"])) or slo.targets[0]
     with open_sources(backend) as sources:
@@ -51,17 +53,17 @@ def _measured(backend: Backend, body: dict[str, Any], window: tuple[int, int]) -
 
 
 def _attributes(body: dict[str, Any], target: Target, count: Count) -> dict[str, Any]:
-    judged = status(target, count)
+    result = status(target, count)
     left = None if count.total is None or count.bad is None else count.total * target.budget - count.bad
     unit = "requests" if body["type"] == "metric" else "seconds"
     return {
-        "sli": judged.sli,
-        "error_budget_remaining": judged.budget_remaining,
+        "sli": result.sli,
+        "error_budget_remaining": result.budget_remaining,
         "raw_error_budget_remaining": {"value": left, "unit": unit},
-        "state": judged.state,
+        "state": result.state,
         "span_precision": 2,
     }
 
 
-def _refusal(code: int, title: str, detail: str) -> Refusal:
-    return Refusal(code, body={"errors": [{"title": title, "detail": detail}]})
+def _build_error(code: int, title: str, detail: str) -> ApiError:
+    return ApiError(code, body={"errors": [{"title": title, "detail": detail}]})

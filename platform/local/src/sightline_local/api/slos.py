@@ -17,20 +17,20 @@ from sightline_datadog.evaluate.slo import TIMEFRAMES, parse_slo
 from sightline_datadog.normalise.slo import derive_query
 from sightline_datadog.query import parse_metric_query
 from sightline_local.api import fields, users
-from sightline_local.api.fields import refuse_invalid
+from sightline_local.api.fields import check_document
 from sightline_local.api.monitor_references import find_unsupported
 from sightline_local.api.responses import (
+    ApiError,
     Handlers,
-    Refusal,
-    answer,
-    integer,
     invalid_parameter,
-    json_body,
-    names,
+    read_int,
+    read_json,
+    read_list,
+    respond,
 )
-from sightline_local.api.slo_count import shown
-from sightline_local.api.slo_history import history
-from sightline_local.api.slo_search import overall, result_attributes, result_page
+from sightline_local.api.slo_count import format_slo
+from sightline_local.api.slo_history import build_history
+from sightline_local.api.slo_search import list_statuses, result_attributes, result_page
 from sightline_local.config.objects import Index
 from sightline_local.corrections import CORRECTIONS_BY_SLO
 from sightline_local.sources import open_sources
@@ -52,18 +52,18 @@ _DASHBOARDS_BY_SLO = Index(
 
 
 def routes(backend: Backend) -> list[Route]:
-    """Return the family's routes; the fixed paths come before the one with an id."""
-    family = Slos(backend)
+    """Return the routes; the fixed paths come before the one with an ID."""
+    handlers = Slos(backend)
     return [
-        Route("/api/v1/slo", family.create, methods=["POST"]),
-        Route("/api/v1/slo", family.list, methods=["GET"]),
-        Route("/api/v1/slo/search", family.search, methods=["GET"]),
-        Route("/api/v1/slo/can_delete", family.can_delete, methods=["GET"]),
-        Route("/api/v1/slo/bulk_delete", family.bulk_delete, methods=["POST"]),
-        Route("/api/v1/slo/{id}/history", family.history, methods=["GET"]),
-        Route("/api/v1/slo/{id}", family.get, methods=["GET"]),
-        Route("/api/v1/slo/{id}", family.update, methods=["PUT"]),
-        Route("/api/v1/slo/{id}", family.delete, methods=["DELETE"]),
+        Route("/api/v1/slo", handlers.create, methods=["POST"]),
+        Route("/api/v1/slo", handlers.list, methods=["GET"]),
+        Route("/api/v1/slo/search", handlers.search, methods=["GET"]),
+        Route("/api/v1/slo/can_delete", handlers.can_delete, methods=["GET"]),
+        Route("/api/v1/slo/bulk_delete", handlers.bulk_delete, methods=["POST"]),
+        Route("/api/v1/slo/{id}/history", handlers.history, methods=["GET"]),
+        Route("/api/v1/slo/{id}", handlers.get, methods=["GET"]),
+        Route("/api/v1/slo/{id}", handlers.update, methods=["PUT"]),
+        Route("/api/v1/slo/{id}", handlers.delete, methods=["DELETE"]),
     ]
 
 
@@ -71,113 +71,113 @@ class Slos(Handlers):
     """The handlers."""
 
     async def create(self, request: Request) -> Response:
-        """Create, with the vendor's defaults."""
-        body = await self._checked(await json_body(request))
+        """Create an SLO with Datadog's defaults."""
+        body = await self._validate(await read_json(request))
         now = self._backend.now_s()
         slo_id = uuid.uuid4().hex
         added = {"id": slo_id, "type_id": TYPES[body["type"]], "monitor_tags": [], "creator": users.AUTHOR}
-        made = {**body, **added, "created_at": now, "modified_at": now}
-        await run_in_threadpool(self._objects.put, KIND, slo_id, made)
-        return answer({"data": [shown(made)], "error": None})
+        slo = {**body, **added, "created_at": now, "modified_at": now}
+        await run_in_threadpool(self._objects.put, KIND, slo_id, slo)
+        return respond({"data": [format_slo(slo)], "error": None})
 
     async def get(self, request: Request) -> Response:
-        """Return one."""
-        return answer({"data": shown(await self._load(request)), "error": None})
+        """Return an SLO."""
+        return respond({"data": format_slo(await self._load(request)), "error": None})
 
     async def list(self, request: Request) -> Response:
-        """Return those that match `ids`, `query` (in the name) and `tags_query` (one tag)."""
-        limit = integer(request, "limit", 1000, highest=1000)
-        offset = integer(request, "offset", 0, highest=10**9)
-        everything = await run_in_threadpool(self._objects.all, KIND)
-        ids, wanted = names(request, "ids"), request.query_params.get("query", "").lower()
+        """List the SLOs that match `ids`, `query` (in the name) and `tags_query` (one tag)."""
+        limit = read_int(request, "limit", 1000, maximum=1000)
+        offset = read_int(request, "offset", 0, maximum=10**9)
+        slos = await run_in_threadpool(self._objects.all, KIND)
+        ids, wanted = read_list(request, "ids"), request.query_params.get("query", "").lower()
         tag = request.query_params.get("tags_query", "")
         kept = await run_in_threadpool(self._objects.derive, KIND, _filter, frozenset(ids), wanted, tag)
         if len(set(ids)) < len(ids):
-            raise Refusal(400, "All items in parameter 'True' must be unique")
+            raise ApiError(400, "All items in parameter 'True' must be unique")
         if ids and not kept:
-            listed = ", ".join(f"u'{each}'" for each in ids)  # the vendor's Python 2 shows
-            raise Refusal(404, f"no SLOs found for ids: [{listed}] not found")
-        page = {"total_count": len(everything), "total_filtered_count": len(kept)}
-        found = {"data": [shown(each) for each in kept[offset : offset + limit]], "error": None}
-        # What is asked for by its ids is not counted.
-        return answer(found if ids else {**found, "metadata": {"page": page}})
+            listed = ", ".join(f"u'{item}'" for item in ids)  # Datadog's message has Python 2 literals
+            raise ApiError(404, f"no SLOs found for ids: [{listed}] not found")
+        page = {"total_count": len(slos), "total_filtered_count": len(kept)}
+        body = {"data": [format_slo(item) for item in kept[offset : offset + limit]], "error": None}
+        # A request by IDs gets no counts.
+        return respond(body if ids else {**body, "metadata": {"page": page}})
 
     async def search(self, request: Request) -> Response:
-        """Return a page of the search's form."""
-        size = integer(request, "page[size]", 10, highest=1000) or 10
-        number = integer(request, "page[number]", 0, highest=10**6)
+        """Return a page of search results."""
+        size = read_int(request, "page[size]", 10, maximum=1000) or 10
+        number = read_int(request, "page[number]", 0, maximum=10**6)
         wanted = request.query_params.get("query", "").lower().split()
         kept = await run_in_threadpool(self._objects.derive, KIND, _search, *wanted)
         page = kept[number * size : (number + 1) * size]
-        stand = await run_in_threadpool(self._overall, page)
-        found = [
-            {"data": {"type": "slo", "id": slo["id"], "attributes": result_attributes(slo, stand[slo["id"]])}}
+        statuses = await run_in_threadpool(self._list_statuses, page)
+        results = [
+            {"data": {"type": "slo", "id": slo["id"], "attributes": result_attributes(slo, statuses[slo["id"]])}}
             for slo in page
         ]
-        return answer(result_page(request, found, number, size, len(kept)))
+        return respond(result_page(request, results, number, size, len(kept)))
 
     async def history(self, request: Request) -> Response:
-        """Return how a metric SLO stood between two times, in buckets."""
-        found = await self._load(request, "SLO ID: {id} not found")
-        start, end = (integer(request, key, 0, highest=10**11) for key in ("from_ts", "to_ts"))
+        """Return the history of an SLO in a time range."""
+        slo = await self._load(request, "SLO ID: {id} not found")
+        start, end = (read_int(request, key, 0, maximum=10**11) for key in ("from_ts", "to_ts"))
         if not 0 < start < end:
-            raise Refusal(400, f"The timeframe is incorrect: invalid from {start} or to {end} timestamp")
-        corrections = await run_in_threadpool(self._objects.find, CORRECTIONS_BY_SLO, found["id"])
+            raise ApiError(400, f"The timeframe is incorrect: invalid from {start} or to {end} timestamp")
+        corrections = await run_in_threadpool(self._objects.find, CORRECTIONS_BY_SLO, slo["id"])
         try:
-            body = await run_in_threadpool(self._history, found, (start, end), corrections)
+            body = await run_in_threadpool(self._history, slo, (start, end), corrections)
         except NotEvaluatedError as error:
-            raise Refusal(400, f"The history of this SLO is not computed here: {error}") from None
-        return answer({"data": body, "errors": None})
+            raise ApiError(400, f"The history of this SLO is not computed here: {error}") from None
+        return respond({"data": body, "errors": None})
 
-    def _overall(self, page: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
+    def _list_statuses(self, page: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
         with open_sources(self._backend) as sources:
-            return overall(page, self._backend.now_s(), sources)
+            return list_statuses(page, self._backend.now_s(), sources)
 
     def _history(self, slo: Mapping[str, Any], window: tuple[int, int], corrections: Sequence[Any]) -> dict[str, Any]:
         with open_sources(self._backend) as sources:
-            return history(slo, window, corrections, sources)
+            return build_history(slo, window, corrections, sources)
 
     async def update(self, request: Request) -> Response:
-        """Replace what may change; the type may not, and is not read."""
-        given = await json_body(request)
-        _name(given)
+        """Replace an SLO. Its type cannot change, so the given one is ignored."""
+        given = await read_json(request)
+        _read_name(given)
         old = await self._load(request)
-        body = await self._checked({**given, "type": old["type"]})
+        body = await self._validate({**given, "type": old["type"]})
         kept = {key: old[key] for key in ("id", "type_id", "monitor_tags", "creator", "created_at")}
-        made = {**body, **kept, "modified_at": self._backend.now_s()}
-        await run_in_threadpool(self._objects.put, KIND, old["id"], made)
-        return answer({"data": [shown(made)], "error": None})
+        slo = {**body, **kept, "modified_at": self._backend.now_s()}
+        await run_in_threadpool(self._objects.put, KIND, old["id"], slo)
+        return respond({"data": [format_slo(slo)], "error": None})
 
     async def can_delete(self, request: Request) -> Response:
-        """Say which may be deleted: those that no dashboard shows."""
-        ids = names(request, "ids")
+        """Report which SLOs no dashboard refers to."""
+        ids = read_list(request, "ids")
         if not ids:
             raise invalid_parameter("ids are required")
-        blocked = {each: reason for each in ids if (reason := await self._reference(each))}
-        body: dict[str, Any] = {"data": {"ok": [each for each in ids if each not in blocked]}}
+        blocked = {slo_id: reason for slo_id in ids if (reason := await self._find_reference(slo_id))}
+        body: dict[str, Any] = {"data": {"ok": [slo_id for slo_id in ids if slo_id not in blocked]}}
         if blocked:
-            return answer({**body, "errors": blocked}, 409)
-        return answer(body)
+            return respond({**body, "errors": blocked}, 409)
+        return respond(body)
 
     async def delete(self, request: Request) -> Response:
-        """Delete, unless a dashboard shows it and `force` is not said."""
-        found = await self._load(request)
-        reason = await self._reference(found["id"])
+        """Delete an SLO. One that a dashboard refers to requires `force`."""
+        slo = await self._load(request)
+        reason = await self._find_reference(slo["id"])
         if reason and request.query_params.get("force") != "true":
-            raise Refusal(409, body={"data": [], "errors": {found["id"]: reason}})
-        await run_in_threadpool(self._objects.delete, KIND, found["id"])
-        return answer({"data": [found["id"]], "error": None})
+            raise ApiError(409, body={"data": [], "errors": {slo["id"]: reason}})
+        await run_in_threadpool(self._objects.delete, KIND, slo["id"])
+        return respond({"data": [slo["id"]], "error": None})
 
     async def bulk_delete(self, request: Request) -> Response:
-        """Take timeframes from SLOs: one that loses its last is deleted, the others are changed."""
-        wanted = await json_body(request)
+        """Remove timeframes from SLOs. An SLO that loses its last one is deleted."""
+        wanted = await read_json(request)
         if not wanted:
-            raise Refusal(400, "'1' is invalid")
-        if not all(isinstance(each, list) for each in wanted.values()):
+            raise ApiError(400, "'1' is invalid")
+        if not all(isinstance(timeframes, list) for timeframes in wanted.values()):
             raise invalid_parameter("timeframes", "expected a list of strings")
-        return answer(await run_in_threadpool(self._take_timeframes, wanted))
+        return respond(await run_in_threadpool(self._remove_timeframes, wanted))
 
-    def _take_timeframes(self, wanted: Mapping[str, Any]) -> dict[str, Any]:
+    def _remove_timeframes(self, wanted: Mapping[str, Any]) -> dict[str, Any]:
         deleted, updated, errors = [], [], []
         for slo_id, timeframes in wanted.items():
             slo = self._objects.get(KIND, slo_id)
@@ -187,25 +187,25 @@ class Slos(Handlers):
             left = [threshold for threshold in slo["thresholds"] if threshold["timeframe"] not in timeframes]
             if left:
                 updated.append(slo_id)
-                self._objects.put(KIND, slo_id, {**slo, "thresholds": left, **_primary(left, slo)})
+                self._objects.put(KIND, slo_id, {**slo, "thresholds": left, **_select_primary(left, slo)})
             else:
                 deleted.append(slo_id)
                 self._objects.delete(KIND, slo_id)
         return {"data": {"deleted": deleted, "updated": updated or None, "deleted_monitors": []}, "errors": errors}
 
-    async def _checked(self, body: Mapping[str, Any]) -> dict[str, Any]:
-        made = checked(body)
-        if ids := await run_in_threadpool(find_unsupported, self._objects, made, UPTIME_MONITORS):
-            # The vendor's words, as in DataDog/terraform-provider-datadog#579.
+    async def _validate(self, body: Mapping[str, Any]) -> dict[str, Any]:
+        slo = _validate_body(body)
+        if ids := await run_in_threadpool(find_unsupported, self._objects, slo, UPTIME_MONITORS):
+            # Datadog's words, as in DataDog/terraform-provider-datadog#579.
             why = "monitors not found or not supported SLO"
-            raise Refusal(400, f"Invalid payload: invalid monitor ids: {', '.join(ids)}, {why}")
-        return made
+            raise ApiError(400, f"Invalid payload: invalid monitor ids: {', '.join(ids)}, {why}")
+        return slo
 
-    async def _load(self, request: Request, otherwise: str = "SLO not found: {id} not found") -> dict[str, Any]:
+    async def _load(self, request: Request, message: str = "SLO not found: {id} not found") -> dict[str, Any]:
         slo_id = request.path_params["id"]
-        return await self._require(KIND, slo_id, Refusal(404, otherwise.format(id=slo_id)))
+        return await self._require(KIND, slo_id, ApiError(404, message.format(id=slo_id)))
 
-    async def _reference(self, slo_id: str) -> str:
+    async def _find_reference(self, slo_id: str) -> str:
         dashboards = await run_in_threadpool(self._objects.find, _DASHBOARDS_BY_SLO, slo_id)
         return f"SLO is referenced in dashboard: {dashboards[0]['id']}" if dashboards else ""
 
@@ -222,76 +222,76 @@ def _search(slos: Sequence[Body], *words: str) -> Sequence[Body]:
     return [slo for slo in slos if all(word in slo["name"].lower() or word in slo["tags"] for word in words)]
 
 
-def checked(body: Mapping[str, Any]) -> dict[str, Any]:
-    """Return an SLO's body with the vendor's defaults.
+def _validate_body(body: Mapping[str, Any]) -> dict[str, Any]:
+    """Return an SLO's body with Datadog's defaults.
 
     Raises:
-        Refusal: it is not one that the vendor takes.
+        ApiError: Datadog would reject it.
     """
-    name = _name(body)
+    name = _read_name(body)
     kind = fields.text(body, "type")
     if kind not in TYPES:
-        raise Refusal(400, f"Invalid payload: unknown type '{kind}'")
-    made: dict[str, Any] = {
+        raise ApiError(400, f"Invalid payload: unknown type '{kind}'")
+    slo: dict[str, Any] = {
         "type": kind,
         "name": name,
         "description": fields.text(body, "description", required=False) or "",
         "tags": fields.tags(body),
-        "thresholds": _thresholds(body),
+        "thresholds": _read_thresholds(body),
     }
-    made |= _primary(made["thresholds"], body)
+    slo |= _select_primary(slo["thresholds"], body)
     for key in ("query", "sli_specification"):
         if body.get(key) is not None:
-            made[key] = fields.mapping(body, key)
-    slice_ = made.get("sli_specification", {}).get("time_slice")
+            slo[key] = fields.mapping(body, key)
+    slice_ = slo.get("sli_specification", {}).get("time_slice")
     if isinstance(slice_, dict):
         interval = {"query_interval_seconds": slice_.get("query_interval_seconds") or 300}
-        made["sli_specification"] = {**made["sli_specification"], "time_slice": slice_ | interval}
+        slo["sli_specification"] = {**slo["sli_specification"], "time_slice": slice_ | interval}
     for key, kind_of_item in (("monitor_ids", int), ("groups", str)):
         if body.get(key):
-            made[key] = fields.items(body, key, kind_of_item)
-    if kind == "monitor" and not made.get("monitor_ids"):
-        raise Refusal(400, "Invalid payload: must specify monitor_ids")
+            slo[key] = fields.items(body, key, kind_of_item)
+    if kind == "monitor" and not slo.get("monitor_ids"):
+        raise ApiError(400, "Invalid payload: must specify monitor_ids")
     if kind == "metric":
-        _check_counts(made)
-    refuse_invalid(Kind.SLO, body)
-    return made
+        _check_counts(slo)
+    check_document(Kind.SLO, body)
+    return slo
 
 
-def _name(body: Mapping[str, Any]) -> str:
+def _read_name(body: Mapping[str, Any]) -> str:
     try:
         return fields.required_text(body, "name")
-    except Refusal as refusal:
-        raise Refusal(400, f"Invalid payload: {refusal}") from None
+    except ApiError as refusal:
+        raise ApiError(400, f"Invalid payload: {refusal}") from None
 
 
-def _primary(thresholds: Sequence[Mapping[str, Any]], body: Mapping[str, Any]) -> dict[str, Any]:
-    """Return the timeframe that counts, with its numbers: the one that was chosen, else the first."""
-    chosen = next((each for each in thresholds if each["timeframe"] == body.get("timeframe")), thresholds[0])
+def _select_primary(thresholds: Sequence[Mapping[str, Any]], body: Mapping[str, Any]) -> dict[str, Any]:
+    """Return the primary timeframe with its thresholds: the chosen one, else the first."""
+    chosen = next((entry for entry in thresholds if entry["timeframe"] == body.get("timeframe")), thresholds[0])
     warning = {"warning_threshold": chosen["warning"]} if "warning" in chosen else {}
     return {"timeframe": chosen["timeframe"], "target_threshold": chosen["target"], **warning}
 
 
-def _thresholds(body: Mapping[str, Any]) -> list[dict[str, Any]]:
+def _read_thresholds(body: Mapping[str, Any]) -> list[dict[str, Any]]:
     value = body.get("thresholds")
-    if not isinstance(value, list) or not value or not all(isinstance(each, dict) for each in value):
-        raise Refusal(400, "Invalid payload: must specify at least one threshold")
+    if not isinstance(value, list) or not value or not all(isinstance(entry, dict) for entry in value):
+        raise ApiError(400, "Invalid payload: must specify at least one threshold")
     result = []
-    for each in value:
-        timeframe, target = each.get("timeframe"), fields.number(each.get("target"), "target")
+    for entry in value:
+        timeframe, target = entry.get("timeframe"), fields.number(entry.get("target"), "target")
         if not isinstance(timeframe, str) or timeframe not in TIMEFRAMES:
-            raise Refusal(400, f"Invalid payload: invalid timeframe '{timeframe}'")
+            raise ApiError(400, f"Invalid payload: invalid timeframe '{timeframe}'")
         if not 0 < target < 100:
-            raise Refusal(400, "Invalid payload: target must be a positive number between (0.0, 100.0)")
-        made = {"timeframe": timeframe, "target": target, "target_display": _display(target)}
-        if each.get("warning") is not None:
-            warning = fields.number(each["warning"], "warning")
+            raise ApiError(400, "Invalid payload: target must be a positive number between (0.0, 100.0)")
+        threshold = {"timeframe": timeframe, "target": target, "target_display": _display(target)}
+        if entry.get("warning") is not None:
+            warning = fields.number(entry["warning"], "warning")
             if not target < warning < 100:
-                raise Refusal(400, "Invalid payload: warning must be greater than target")
-            made |= {"warning": warning, "warning_display": _display(warning)}
-        result.append(made)
-    if len({each["timeframe"] for each in result}) != len(result):
-        raise Refusal(400, "Invalid payload: a timeframe is given twice")
+                raise ApiError(400, "Invalid payload: warning must be greater than target")
+            threshold |= {"warning": warning, "warning_display": _display(warning)}
+        result.append(threshold)
+    if len({entry["timeframe"] for entry in result}) != len(result):
+        raise ApiError(400, "Invalid payload: a timeframe is given twice")
     return result
 
 
@@ -300,23 +300,23 @@ def _display(value: float) -> str:
     return f"{value:.3f}".rstrip("0")
 
 
-def _check_counts(made: dict[str, Any]) -> None:
-    specification = made.get("sli_specification")
-    if not made.get("query") and not specification:
-        raise Refusal(400, "Invalid payload: must specify the query for count types")
+def _check_counts(slo: dict[str, Any]) -> None:
+    specification = slo.get("sli_specification")
+    if not slo.get("query") and not specification:
+        raise ApiError(400, "Invalid payload: must specify the query for count types")
     try:
         if specification:
             count = specification["count"]
             texts = [query["query"] for query in count["queries"]]
-            made.setdefault("query", derive_query(count))
+            slo.setdefault("query", derive_query(count))
         else:
-            texts = [made["query"]["numerator"], made["query"]["denominator"]]
+            texts = [slo["query"]["numerator"], slo["query"]["denominator"]]
         for text in texts:
             _, problems = parse_metric_query(text)
             if problems:
-                raise Refusal(400, f"Invalid payload: invalid query: {problems[0].message}: {text}")
-        parse_slo(made)
+                raise ApiError(400, f"Invalid payload: invalid query: {problems[0].message}: {text}")
+        parse_slo(slo)
     except (KeyError, TypeError, AttributeError) as error:
-        raise Refusal(400, f"Invalid payload: the count of an SLO is not complete: {error}") from None
+        raise ApiError(400, f"Invalid payload: the count of an SLO is not complete: {error}") from None
     except NotEvaluatedError as error:
-        raise Refusal(400, f"Invalid payload: {error}") from None
+        raise ApiError(400, f"Invalid payload: {error}") from None

@@ -1,4 +1,4 @@
-"""What the vendor calls the places that tests run from."""
+"""Datadog's names for the locations of synthetic tests."""
 
 from __future__ import annotations
 
@@ -28,8 +28,8 @@ _AWS = {
 }
 
 
-def place(name: str, number: int) -> dict[str, object]:
-    """Return a place as the answer to a trigger shows it."""
+def format_location(name: str, number: int) -> dict[str, object]:
+    """Return a location for the response to a trigger."""
     provider, _, region = name.partition(":")
     city, continent = _AWS.get(region, (region, region)) if provider == "aws" else (name, name)
     return {

@@ -1,4 +1,4 @@
-"""Results and uptimes of synthetics tests: none, since the tests are kept here and not run from here."""
+"""Results and uptimes of synthetic tests. They are empty, because the backend never runs the tests."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 from starlette.routing import Route
 
 from sightline_local.api import fields
-from sightline_local.api.responses import Handlers, Refusal, answer, json_body
+from sightline_local.api.responses import ApiError, Handlers, read_json, respond
 
 if TYPE_CHECKING:
     from starlette.requests import Request
@@ -20,15 +20,15 @@ NOT_RUN = "tests are not run from here"
 
 
 def routes(backend: Backend) -> list[Route]:
-    """Return the routes; those with `browser` in them come before the ones with an id in its place."""
-    family = Results(backend)
+    """Return the routes. Those with `browser` come first, or it would be read as an ID."""
+    handlers = Results(backend)
     base = "/api/v1/synthetics/tests"
     return [
-        Route(base + "/uptimes", family.uptimes, methods=["POST"]),
-        Route(base + "/browser/{id}/results", family.latest, methods=["GET"]),
-        Route(base + "/browser/{id}/results/{result_id}", family.one, methods=["GET"]),
-        Route(base + "/{id}/results", family.latest, methods=["GET"]),
-        Route(base + "/{id}/results/{result_id}", family.one, methods=["GET"]),
+        Route(base + "/uptimes", handlers.uptimes, methods=["POST"]),
+        Route(base + "/browser/{id}/results", handlers.latest, methods=["GET"]),
+        Route(base + "/browser/{id}/results/{result_id}", handlers.get, methods=["GET"]),
+        Route(base + "/{id}/results", handlers.latest, methods=["GET"]),
+        Route(base + "/{id}/results/{result_id}", handlers.get, methods=["GET"]),
     ]
 
 
@@ -38,25 +38,25 @@ class Results(Handlers):
     async def latest(self, request: Request) -> Response:
         """Return no results."""
         await self._load(request.path_params["id"])
-        return answer({"last_timestamp_fetched": self._backend.now_s() * 1000, "results": []})
+        return respond({"last_timestamp_fetched": self._backend.now_s() * 1000, "results": []})
 
-    async def one(self, request: Request) -> Response:
-        """Return that there is no such result."""
+    async def get(self, request: Request) -> Response:
+        """Respond with 404."""
         await self._load(request.path_params["id"])
-        raise Refusal(404, f"Synthetics result not found: {NOT_RUN}")
+        raise ApiError(404, f"Synthetics result not found: {NOT_RUN}")
 
     async def uptimes(self, request: Request) -> Response:
         """Return each test without an uptime, and why it has none."""
-        body = await json_body(request)
+        body = await read_json(request)
         ids = fields.items(body, "public_ids", str)
         if not ids:
-            raise Refusal(400, "Minimum number of elements in parameter 'public_ids' should be 1")
+            raise ApiError(400, "Minimum number of elements in parameter 'public_ids' should be 1")
         start, end = (fields.epoch(body.get(key), key) for key in ("from_ts", "to_ts"))
-        tests = [await self._load(each) for each in ids]
-        return answer([_uptime(test, start, end) for test in tests])
+        tests = [await self._load(public_id) for public_id in ids]
+        return respond([_uptime(test, start, end) for test in tests])
 
     async def _load(self, public_id: str) -> dict[str, Any]:
-        return await self._require(KIND, public_id, Refusal(404, "Synthetics test not found"))
+        return await self._require(KIND, public_id, ApiError(404, "Synthetics test not found"))
 
 
 def _uptime(test: dict[str, Any], start: int, end: int) -> dict[str, Any]:

@@ -1,4 +1,4 @@
-"""The one user of this backend, in each of the forms in which the vendor shows who did something."""
+"""The backend's only user, in each of Datadog's formats for authors."""
 
 from __future__ import annotations
 

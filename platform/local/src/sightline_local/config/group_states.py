@@ -19,10 +19,10 @@ if TYPE_CHECKING:
     from sightline_datadog.evaluate.states import Transition
     from sightline_local.config.database import Database
 
-KEPT_TRANSITIONS = 200
-KEPT_EVENTS = 2000
+MAX_TRANSITIONS = 200
+MAX_EVENTS = 2000
 _COLUMNS = ("state", "since", "at", "reason", "values")
-_MEMORY = tuple(each.name for each in fields(GroupState) if each.name not in _COLUMNS)
+_MEMORY = tuple(field.name for field in fields(GroupState) if field.name not in _COLUMNS)
 
 
 @dataclass(frozen=True, slots=True)
@@ -55,8 +55,8 @@ class GroupStates:
 
     def all(self, monitor_ids: Iterable[object] | None = None) -> dict[str, GroupState]:
         """Return the state of the worst group of these monitors, by default of all, by monitor ID."""
-        found = {monitor_id: worst_group(groups) for monitor_id, groups in self.every(monitor_ids).items()}
-        return {monitor_id: group_state for monitor_id, group_state in found.items() if group_state is not None}
+        by_monitor = {monitor_id: worst_group(groups) for monitor_id, groups in self.every(monitor_ids).items()}
+        return {monitor_id: group_state for monitor_id, group_state in by_monitor.items() if group_state is not None}
 
     def groups(self, monitor_id: str) -> dict[Group, GroupState]:
         """Return the state of each group of a monitor; a simple monitor has the group `()` only."""
@@ -72,23 +72,23 @@ class GroupStates:
                     "SELECT * FROM standing WHERE monitor_id IN (SELECT value FROM json_each(?))",
                     (json.dumps(list(map(str, monitor_ids))),),
                 ).fetchall()
-        found: dict[str, dict[Group, GroupState]] = {}
+        by_monitor: dict[str, dict[Group, GroupState]] = {}
         for row in rows:
-            found.setdefault(row["monitor_id"], {})[_group(row)] = _group_state(row)
-        return found
+            by_monitor.setdefault(row["monitor_id"], {})[_group(row)] = _group_state(row)
+        return by_monitor
 
-    def record(self, moved: Mapping[str, StateUpdate], events: Sequence[Event]) -> None:
+    def record(self, updates: Mapping[str, StateUpdate], events: Sequence[Event]) -> None:
         """Save the results of one run, by monitor ID, in one transaction."""
         with self._database.transaction() as db:
-            for monitor_id, each in moved.items():
-                _save(db, monitor_id, each.group_states)
-                for transition in each.transitions:
+            for monitor_id, update in updates.items():
+                _save(db, monitor_id, update.group_states)
+                for transition in update.transitions:
                     _insert_transition(db, monitor_id, transition)
-                if each.transitions:
+                if update.transitions:
                     db.execute(
                         "DELETE FROM transition WHERE monitor_id = ? AND id NOT IN"
                         " (SELECT id FROM transition WHERE monitor_id = ? ORDER BY id DESC LIMIT ?)",
-                        (monitor_id, monitor_id, KEPT_TRANSITIONS),
+                        (monitor_id, monitor_id, MAX_TRANSITIONS),
                     )
             for event in events:
                 _insert_event(db, event)
@@ -121,7 +121,7 @@ class GroupStates:
     def history(self, monitor_id: str, start: int, end: int) -> History | None:
         """Return the states of a monitor's groups over time, from `start` to `end` (Unix seconds).
 
-        None before the first evaluation. Only the last `KEPT_TRANSITIONS` are kept: before the oldest one, a group is
+        None before the first evaluation. Only the last `MAX_TRANSITIONS` are kept: before the oldest one, a group is
         assumed to have been in its `before` state.
         """
         with self._database.transaction() as db:
@@ -130,17 +130,17 @@ class GroupStates:
             ).fetchall()
         if not rows:
             # No transition: the state has not changed since the first evaluation.
-            kept = {group: each for group, each in self.groups(monitor_id).items() if each.since < end}
-            first = min((each.since for each in kept.values()), default=None)
-            states_now = {group: [(start, each.state)] for group, each in kept.items()}
+            kept = {group: state for group, state in self.groups(monitor_id).items() if state.since < end}
+            first = min((state.since for state in kept.values()), default=None)
+            states_now = {group: [(start, state.state)] for group, state in kept.items()}
             return None if first is None else History(states_now, first)
         states: dict[Group, list[tuple[int, State]]] = {}
         for row in rows:
-            found = states.setdefault(_group(row), [(start, State(row["before"]))])
+            changes = states.setdefault(_group(row), [(start, State(row["before"]))])
             if row["at"] <= start:
-                found[:] = [(start, State(row["after"]))]
+                changes[:] = [(start, State(row["after"]))]
             else:
-                found.append((row["at"], State(row["after"])))
+                changes.append((row["at"], State(row["after"])))
         return History(states, rows[0]["at"])
 
     def events(self, limit: int = 100) -> list[dict[str, Any]]:
@@ -220,7 +220,7 @@ def _insert_event(db: sqlite3.Connection, event: Event) -> None:
         "INSERT INTO event (at_ms, title, text, kind, monitor_id, state, tags) VALUES (?, ?, ?, ?, ?, ?, ?)",
         (event.at_ms, event.title, event.text, event.kind, event.monitor_id, event.state, json.dumps(event.tags)),
     )
-    db.execute("DELETE FROM event WHERE id <= (SELECT max(id) FROM event) - ?", (KEPT_EVENTS,))
+    db.execute("DELETE FROM event WHERE id <= (SELECT max(id) FROM event) - ?", (MAX_EVENTS,))
 
 
 def _json(values: Mapping[str, Any]) -> str:

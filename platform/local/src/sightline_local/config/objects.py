@@ -14,7 +14,7 @@ if TYPE_CHECKING:
 
 Body = dict[str, Any]
 Result = TypeVar("Result")
-_KEPT_RESULTS = 8
+_MAX_CACHED_RESULTS = 8
 
 
 @dataclass(frozen=True, slots=True)
@@ -117,7 +117,7 @@ class Objects:
         result = compute(bodies, *arguments)
         with self._lock:
             results[key] = result
-            if len(results) > _KEPT_RESULTS:
+            if len(results) > _MAX_CACHED_RESULTS:
                 del results[next(iter(results))]
         return result
 

@@ -9,8 +9,8 @@ from typing import Any
 from sightline_datadog.evaluate.downtimes import Downtime, end_states, muting, silenced
 from sightline_datadog.evaluate.group_state import FOREVER, Muting
 from sightline_datadog.evaluate.interface import Group
-from sightline_local.api.downtime_match import list_required_keys, meets
-from sightline_local.api.downtime_schedules import Stretch, present
+from sightline_local.api.downtime_match import applies_to, list_required_keys
+from sightline_local.api.downtime_schedules import Period, find_active_period
 from sightline_local.tag_index import SelectorIndex
 
 _PLAIN_TAG = re.compile(r"\w[\w./:-]*")
@@ -21,7 +21,7 @@ class ActiveDowntimes:
 
     def __init__(self, scheduled: Sequence[Mapping[str, Any]], now: int) -> None:
         self._now = now
-        active = [(body, _downtime(body, stretch)) for body in scheduled if (stretch := present(body, now))]
+        active = [(body, _downtime(body, period)) for body in scheduled if (period := find_active_period(body, now))]
         self._index = SelectorIndex(active, lambda pair: [*list_required_keys(pair[0]), *_list_scope_tags(pair[1])])
 
     def match(self, monitor: Mapping[str, Any]) -> Callable[[Group], Muting | None]:
@@ -30,7 +30,7 @@ class ActiveDowntimes:
 
         def find_muting(group: Group) -> Muting | None:
             candidates = self._index.find_candidates([monitor["id"], *monitor.get("tags", ()), *group])
-            scheduled = [downtime for body, downtime in candidates if meets(body, monitor)]
+            scheduled = [downtime for body, downtime in candidates if applies_to(body, monitor)]
             return muting(own.find_candidates(group) + scheduled, group, self._now)
 
         return find_muting
@@ -41,9 +41,9 @@ def _list_scope_tags(downtime: Downtime) -> list[str]:
     return [part for part in downtime.scope.replace(",", " AND ").split(" AND ") if _PLAIN_TAG.fullmatch(part)]
 
 
-def _downtime(body: Mapping[str, Any], stretch: Stretch) -> Downtime:
-    start, end = stretch
+def _downtime(body: Mapping[str, Any], period: Period) -> Downtime:
+    start, end = period
     until = FOREVER if end is None else float(end)
-    told = end_states(body["notify_end_states"]) if "expired" in body["notify_end_types"] else frozenset()
+    notify_states = end_states(body["notify_end_states"]) if "expired" in body["notify_end_types"] else frozenset()
     first = not body["mute_first_recovery_notification"]
-    return Downtime(" AND ".join(body["scope"]), float(start), until, Muting(until, first, told))
+    return Downtime(" AND ".join(body["scope"]), float(start), until, Muting(until, first, notify_states))

@@ -40,7 +40,7 @@ if TYPE_CHECKING:
 DATADOG_INTERVAL_S = 60
 
 
-class Snapshot:
+class _Snapshot:
     """Objects and states at the start of a run; the run updates `group_states`."""
 
     def __init__(
@@ -51,9 +51,9 @@ class Snapshot:
         checks: CheckSource | None = None,
         events: EventSource | None = None,
     ) -> None:
-        self.monitors: dict[str, dict[str, Any]] = {str(each["id"]): each for each in objects.all("monitor")}
+        self.monitors: dict[str, dict[str, Any]] = {str(body["id"]): body for body in objects.all("monitor")}
         self.group_states: dict[str, dict[Group, GroupState]] = group_states.every()
-        slos = {str(each["id"]): each for each in objects.all("slo")}
+        slos = {str(body["id"]): body for body in objects.all("slo")}
         self.sources = Sources(
             source,
             slos.get,
@@ -67,22 +67,22 @@ class Snapshot:
 
     def states(self, monitor_id: str) -> Mapping[Group, State]:
         """Return the state of each group of a monitor."""
-        return {group: each.state for group, each in self.group_states.get(monitor_id, {}).items()}
+        return {group: current.state for group, current in self.group_states.get(monitor_id, {}).items()}
 
 
-def sort_by_dependency(monitors: Iterable[Mapping[str, Any]]) -> list[Mapping[str, Any]]:
+def _sort_by_dependency(monitors: Iterable[Mapping[str, Any]]) -> list[Mapping[str, Any]]:
     """Return the monitors, composite monitors last, since they depend on the others."""
     return sorted(monitors, key=lambda monitor: monitor["type"] == "composite")
 
 
-def read_part_values(monitor: Mapping[str, Any], snapshot: Snapshot) -> dict[str, Any]:
+def _read_part_values(monitor: Mapping[str, Any], snapshot: _Snapshot) -> dict[str, Any]:
     """Return the values of a composite monitor's parts by letter, in the order of its query."""
-    found = {}
+    result = {}
     for letter, monitor_id in zip("abcdefghij", dict.fromkeys(list_part_ids(monitor)), strict=False):
         group_state = worst_group(snapshot.group_states.get(monitor_id, {}))
         if group_state is not None:
-            found[letter] = group_state.values.get("value")
-    return found
+            result[letter] = group_state.values.get("value")
+    return result
 
 
 @dataclass(slots=True)
@@ -154,36 +154,36 @@ class Evaluator:
 
     def _run(self, now: int) -> list[Transition]:
         checks, records = self.checks and self.checks.cached(), self.events and self.events.cached()
-        snapshot = Snapshot(self.objects, self.group_states, self.source, checks, records)
-        due = sort_by_dependency(
+        snapshot = _Snapshot(self.objects, self.group_states, self.source, checks, records)
+        due = _sort_by_dependency(
             monitor
             for key, monitor in snapshot.monitors.items()
             if self._is_due(snapshot.group_states.get(key, {}), self._rules_of(key, monitor), now)
         )
         sources = replace(snapshot.sources, metrics=batch_queries(snapshot.sources, due, partial(evaluate, now=now)))
-        moved: dict[str, StateUpdate] = {}
+        updates: dict[str, StateUpdate] = {}
         events: list[Event] = []
         notifications = []
         downtimes = ActiveDowntimes(self.objects.all("downtime"), now)
         for monitor in due:
             key = str(monitor["id"])
             before, rules = snapshot.group_states.get(key, {}), self._rules_of(key, monitor)
-            found = self._evaluate(monitor, sources, now)
-            one = moved[key] = advance(before, found, rules, downtimes.match(monitor))
-            part_values = read_part_values(monitor, snapshot) if one.notifications else {}
-            snapshot.group_states[key] = dict(one.group_states)
-            for told in one.notifications:
-                if told.muted:
+            result = self._evaluate(monitor, sources, now)
+            update = updates[key] = advance(before, result, rules, downtimes.match(monitor))
+            part_values = _read_part_values(monitor, snapshot) if update.notifications else {}
+            snapshot.group_states[key] = dict(update.group_states)
+            for notification in update.notifications:
+                if notification.muted:
                     continue
-                made = render_notification(monitor, told, part_values)
-                notifications.append(made)
-                tags = (*monitor["tags"], *told.group)
-                events.append(Event(now * 1000, made.title, made.text, "monitor", key, told.after, tags))
-        self.group_states.record(moved, events)
+                payload = render_notification(monitor, notification, part_values)
+                notifications.append(payload)
+                tags = (*monitor["tags"], *notification.group)
+                events.append(Event(now * 1000, payload.title, payload.text, "monitor", key, notification.after, tags))
+        self.group_states.record(updates, events)
         self.runs.runs += 1
-        for made in notifications:
-            self.notify(made)
-        return [transition for one in moved.values() for transition in one.transitions]
+        for payload in notifications:
+            self.notify(payload)
+        return [transition for update in updates.values() for transition in update.transitions]
 
     def _rules_of(self, key: str, monitor: Mapping[str, Any]) -> MonitorOptions:
         known, body = self._rules.get(key), (monitor["type"], monitor["query"], repr(monitor.get("options")))

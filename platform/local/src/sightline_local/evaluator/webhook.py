@@ -38,7 +38,7 @@ class Webhook:
         if not is_http_url(url):
             raise ValueError(f"{url} is not an http:// URL")
         self._url = url
-        self._standings = group_states
+        self._group_states = group_states
         # Some receivers respond with a redirect to a result page.
         self._http = HttpClient(timeout_s=TIMEOUT_S, retry=RETRY, redirects=5, environment_proxy=True, sleep=pause)
         self._queue: queue.Queue[Notification | None] = queue.Queue(MAX_QUEUED)
@@ -67,12 +67,12 @@ class Webhook:
     def _post(self, notification: Notification) -> str:
         body = json.dumps(notification.as_data()).encode()
         try:
-            answer = self._http.request("POST", self._url, body=body, headers={"content-type": "application/json"})
+            response = self._http.request("POST", self._url, body=body, headers={"content-type": "application/json"})
         except SightlineError as error:
             return error.why or error.message
-        return "" if answer.ok else f"status {answer.status}"
+        return "" if response.ok else f"status {response.status}"
 
     def _record_failure(self, notification: Notification, why: str) -> None:
         title = f"Webhook failed: {self._url}"
         text = f"{notification.title}: {why}"
-        self._standings.add_event(Event(int(time.time() * 1000), title, text, "webhook", notification.monitor_id))
+        self._group_states.add_event(Event(int(time.time() * 1000), title, text, "webhook", notification.monitor_id))

@@ -6,8 +6,8 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any
 
+from sightline_datadog.evaluate import states
 from sightline_datadog.evaluate.message import TITLES, message
-from sightline_datadog.evaluate.states import Notification as Told
 from sightline_datadog.evaluate.states import Occasion, State
 
 _TYPES = {State.ALERT: "error", State.WARN: "warning", State.OK: "success"}
@@ -47,19 +47,21 @@ class Notification:
         }
 
 
-def render_notification(monitor: Mapping[str, Any], told: Told, parts: Mapping[str, Any] | None = None) -> Notification:
+def render_notification(
+    monitor: Mapping[str, Any], event: states.Notification, parts: Mapping[str, Any] | None = None
+) -> Notification:
     """Render a monitor's message. `parts` are the values of a composite monitor's parts by letter."""
-    made = message(monitor, told, parts)
+    rendered = message(monitor, event, parts)
     return Notification(
         str(monitor["id"]),
-        made.title,
-        made.text or told.group_state.reason,
-        told.before,
-        told.after,
-        told.at,
-        told.group_state.reason,
+        rendered.title,
+        rendered.text or event.group_state.reason,
+        event.before,
+        event.after,
+        event.at,
+        event.group_state.reason,
         tuple(monitor.get("tags") or ()),
-        told.group,
-        tuple(handle.text for handle in made.handles),
-        again=told.occasion is Occasion.RENOTIFY,
+        event.group,
+        tuple(handle.text for handle in rendered.handles),
+        again=event.occasion is Occasion.RENOTIFY,
     )

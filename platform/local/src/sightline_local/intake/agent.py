@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 from starlette.responses import JSONResponse, PlainTextResponse, Response
 from starlette.routing import Route
 
-from sightline_local.intake.bodies import FullError, RefusedError, read_body, run_decoder, wait_for_room
+from sightline_local.intake.bodies import FullError, IntakeError, read_body, run_decoder, wait_for_room
 from sightline_local.intake.ddtrace import MEASURED_KINDS, decode_v04, decode_v05
 from sightline_local.intake.ddtrace_v1 import decode_v1
 from sightline_local.intake.stats import decode_stats
@@ -112,7 +112,7 @@ class Agent:
                     counter.count(len(columns), taken=taken)
                     if not taken:
                         raise FullError
-            except RefusedError as error:
+            except IntakeError as error:
                 return _reject(error, counter)
             # Tell the tracer to keep all traces.
             return JSONResponse({"rate_by_service": {"service:,env:": 1.0}})
@@ -131,7 +131,7 @@ class Agent:
             counter.count(len(groups), taken=taken)
             if not taken:
                 raise FullError
-        except RefusedError as error:
+        except IntakeError as error:
             return _reject(error, counter)
         return JSONResponse({})
 
@@ -146,7 +146,7 @@ async def _respond_accepted(request: Request) -> Response:
     return JSONResponse({}, status_code=202)
 
 
-def _reject(error: RefusedError, counter: Counter) -> Response:
+def _reject(error: IntakeError, counter: Counter) -> Response:
     headers = {}
     if isinstance(error, FullError):
         headers["retry-after"] = "1"

@@ -16,7 +16,7 @@ from typing import Any
 from opentelemetry.proto.metrics.v1 import metrics_pb2
 
 from sightline_local.intake.otlp_points import read_number
-from sightline_local.store.series import LIMIT
+from sightline_local.store.series import MAX_SERIES
 
 _EXPIRY_S = 3600  # `delta_ttl`
 _LOG = logging.getLogger(__name__)
@@ -62,7 +62,7 @@ class AgentCounts:
             return 0.0
         self._last[series] = (start_ns, at_ns, value, now + _EXPIRY_S)
         self._last.move_to_end(series)
-        if len(self._last) > LIMIT:
+        if len(self._last) > MAX_SERIES:
             self._last.popitem(last=False)
         if start_ns == at_ns:
             return 0.0

@@ -24,10 +24,10 @@ if TYPE_CHECKING:
 
     from sightline_local.store import Store
 
-MAX_BODY = 32 * 1024 * 1024
+MAX_BODY_BYTES = 32 * 1024 * 1024
 BODY_S = 30.0
 _MAX_WAITS = 100
-_LARGE = 512 * 1024
+_MAX_INLINE_BYTES = 512 * 1024
 _MAX_FRAMES = 1000
 """The rest of the body is copied after each frame."""
 _WINDOW_LOG = 25
@@ -35,7 +35,7 @@ _WINDOW_LOG = 25
 T = TypeVar("T")
 
 
-class RefusedError(Exception):
+class IntakeError(Exception):
     """A rejected request: the HTTP status and the reason that is sent to the client."""
 
     def __init__(self, status: int, reason: str) -> None:
@@ -44,7 +44,7 @@ class RefusedError(Exception):
         self.reason = reason
 
 
-class FullError(RefusedError):
+class FullError(IntakeError):
     """The store's queue is full; the client should retry."""
 
     def __init__(self) -> None:
@@ -61,14 +61,14 @@ async def wait_for_room(store: Store, rows: int) -> None:
 
 async def run_decoder(work: Callable[[], T], size: int) -> T:
     """Run `work` on a body, in a thread if the body is large, so that it does not block other requests."""
-    return await run_in_threadpool(work) if size > _LARGE else work()
+    return await run_in_threadpool(work) if size > _MAX_INLINE_BYTES else work()
 
 
-async def read_body(request: Request, limit: int = MAX_BODY) -> bytes:
+async def read_body(request: Request, limit: int = MAX_BODY_BYTES) -> bytes:
     """Return the decompressed body.
 
     Raises:
-        RefusedError: the body is larger than the limit, compressed or not (413); the compression is not supported (415)
+        IntakeError: the body is larger than the limit, compressed or not (413); the compression is not supported (415)
             or invalid (400); the body is incomplete (400) or timed out (408).
     """
     declared = request.headers.get("content-length", "")
@@ -84,44 +84,44 @@ async def read_body(request: Request, limit: int = MAX_BODY) -> bytes:
                     raise _too_large(limit)
                 parts.append(part)
     except TimeoutError as error:
-        raise RefusedError(408, f"timeout: the body was not received within {BODY_S:g} s") from error
+        raise IntakeError(408, f"timeout: the body was not received within {BODY_S:g} s") from error
     except ClientDisconnect as error:
-        raise RefusedError(400, "the connection was closed before the end of the body") from error
+        raise IntakeError(400, "the connection was closed before the end of the body") from error
     body = parts[0] if len(parts) == 1 else b"".join(parts)
     return decompress(body, request.headers.get("content-encoding", ""), limit)
 
 
-def decompress(body: bytes, encoding: str, limit: int = MAX_BODY) -> bytes:
+def decompress(body: bytes, encoding: str, limit: int = MAX_BODY_BYTES) -> bytes:
     """Return the decompressed body. `encoding` is the value of `Content-Encoding`.
 
     Raises:
-        RefusedError: as `read_body`.
+        IntakeError: as `read_body`.
     """
     name = encoding.strip().lower()
     if name in {"", "identity"}:
         return body
     start = _ENCODINGS.get(name)
     if start is None:
-        raise RefusedError(415, f"unsupported content-encoding `{name[:40]}`; use gzip, deflate, zstd or none")
+        raise IntakeError(415, f"unsupported content-encoding `{name[:40]}`; use gzip, deflate, zstd or none")
     plain = b""
     for _ in range(_MAX_FRAMES):
         decoder = start(body)
         try:
             plain += decoder.decompress(body, limit + 1 - len(plain))
         except (zlib.error, zstd.ZstdError) as error:
-            raise RefusedError(400, f"invalid {name} body: {error}") from error
+            raise IntakeError(400, f"invalid {name} body: {error}") from error
         if len(plain) > limit:
             raise _too_large(limit)
         if not decoder.eof:
-            raise RefusedError(400, f"incomplete {name} body")
+            raise IntakeError(400, f"incomplete {name} body")
         body = decoder.unused_data
         if not body:
             return plain  # else another gzip member or zstd frame follows
-    raise RefusedError(400, f"the {name} body has more than {_MAX_FRAMES:,} frames; compress it in one piece")
+    raise IntakeError(400, f"the {name} body has more than {_MAX_FRAMES:,} frames; compress it in one piece")
 
 
-def _too_large(limit: int) -> RefusedError:
-    return RefusedError(413, f"the body is larger than {format_size(limit)}")
+def _too_large(limit: int) -> IntakeError:
+    return IntakeError(413, f"the body is larger than {format_size(limit)}")
 
 
 class _Decoder(Protocol):

@@ -13,7 +13,7 @@ from starlette.routing import Route
 
 from sightline_datadog.names import MAX_METRIC_LENGTH, normalize_metric, normalize_tag
 from sightline_local.intake import log_records
-from sightline_local.intake.bodies import FullError, RefusedError, read_body, wait_for_room
+from sightline_local.intake.bodies import FullError, IntakeError, read_body, wait_for_room
 from sightline_local.intake.item_limits import check_counts, check_json
 from sightline_local.intake.metric_tags import build_tags
 from sightline_local.store.columns import LogColumns
@@ -28,12 +28,12 @@ if TYPE_CHECKING:
     from sightline_local.store import Store
 
 _MAX_TAGS = 200
-_LATEST_S = 1 << 32
-_RATE_S = 10
+_MAX_TIME_S = 1 << 32
+_DEFAULT_INTERVAL_S = 10
 _V2_TYPES = {0: "gauge", 1: "count", 2: "rate", 3: "gauge"}
 
 
-_Second = Annotated[int, msgspec.Meta(gt=0, lt=_LATEST_S)]
+_Second = Annotated[int, msgspec.Meta(gt=0, lt=_MAX_TIME_S)]
 _Interval = Annotated[int, msgspec.Meta(ge=0, le=31 * 86400)]
 
 
@@ -107,11 +107,11 @@ class DatadogIntake:
         ]
 
     async def _logs(self, body: bytes, counter: Counter) -> dict[str, Any]:
-        found = parse_json(body)
-        records = found if isinstance(found, list) else [found]
+        decoded = parse_json(body)
+        records = decoded if isinstance(decoded, list) else [decoded]
         check_counts(records=len(records))
         if not all(isinstance(record, dict) for record in records):
-            raise RefusedError(400, "invalid body: expected an array of log objects")
+            raise IntakeError(400, "invalid body: expected an array of log objects")
         columns = LogColumns()
         now = time.time_ns()
         for record in records:
@@ -120,22 +120,28 @@ class DatadogIntake:
         return {}
 
     async def _series_v2(self, body: bytes, counter: Counter) -> dict[str, Any]:
-        found = []
+        decoded = []
         for series in _decode(_v2, body).series:
             host = next((resource.name for resource in series.resources if resource.type == "host"), "")
             points = [(float(point.timestamp), point.value) for point in series.points]
             kind = _V2_TYPES.get(series.type)
             if kind is None:
-                raise RefusedError(400, f"`{series.metric[:80]}`: invalid type {series.type}; use 0, 1, 2 or 3")
-            found.append((series.metric, kind, _tags(series.tags, host), series.interval, points))
-        self._store_points(found, counter)
+                raise IntakeError(400, f"`{series.metric[:80]}`: invalid type {series.type}; use 0, 1, 2 or 3")
+            decoded.append((series.metric, kind, _tags(series.tags, host), series.interval, points))
+        self._store_points(decoded, counter)
         return {"errors": []}
 
     async def _series_v1(self, body: bytes, counter: Counter) -> dict[str, Any]:
         self._store_points(
             [
-                (found.metric, found.type, _tags(found.tags or [], found.host or ""), found.interval or 0, found.points)
-                for found in _decode(_v1, body).series
+                (
+                    series.metric,
+                    series.type,
+                    _tags(series.tags or [], series.host or ""),
+                    series.interval or 0,
+                    series.points,
+                )
+                for series in _decode(_v1, body).series
             ],
             counter,
         )
@@ -144,14 +150,14 @@ class DatadogIntake:
     async def _distribution_points(self, body: bytes, counter: Counter) -> dict[str, Any]:
         distributions = _decode(_distributions, body).series
         count = 0
-        for found in distributions:
-            _check(found.metric, ((moment, value) for moment, values in found.points for value in values))
-            count += sum(len(values) for _, values in found.points)
+        for series in distributions:
+            _check(series.metric, ((moment, value) for moment, values in series.points for value in values))
+            count += sum(len(values) for _, values in series.points)
         self._check_capacity(count, counter)
-        for found in distributions:
-            tags = _tags(found.tags or [], found.host or "")
-            number = self._store.index.intern(normalize_metric(found.metric), "distribution", tags)
-            for moment, values in found.points:
+        for series in distributions:
+            tags = _tags(series.tags or [], series.host or "")
+            number = self._store.index.intern(normalize_metric(series.metric), "distribution", tags)
+            for moment, values in series.points:
                 for value in values:
                     if number is not None:
                         self._store.metrics.add_sample(number, floor_to_slice(moment), value)
@@ -163,13 +169,13 @@ class DatadogIntake:
     ) -> None:
         for metric, kind, _, _, points in series:
             if kind not in {"count", "rate", "gauge"}:
-                raise RefusedError(400, f"`{metric[:80]}`: invalid type `{kind[:20]}`; use count, rate or gauge")
+                raise IntakeError(400, f"`{metric[:80]}`: invalid type `{kind[:20]}`; use count, rate or gauge")
             _check(metric, points)
         count = sum(len(points) for *_, points in series)
         self._check_capacity(count, counter)
         refused = 0
         for metric, kind, tags, interval, points in series:
-            seconds = (interval or _RATE_S) if kind == "rate" else 0
+            seconds = (interval or _DEFAULT_INTERVAL_S) if kind == "rate" else 0
             name = normalize_metric(metric)
             number = self._store.index.intern(name, "gauge" if kind == "gauge" else "count", tags, seconds)
             if number is None:
@@ -199,7 +205,7 @@ def build_route(path: str, receive: Callable[[bytes, Counter], Awaitable[dict[st
             return JSONResponse(await receive(body, counter), 202)
         except FullError as error:
             return JSONResponse({"errors": [error.reason]}, error.status, {"retry-after": "1"})
-        except RefusedError as error:
+        except IntakeError as error:
             counter.count(0, taken=True, rejected=1)
             return JSONResponse({"errors": [error.reason]}, error.status)
 
@@ -207,11 +213,11 @@ def build_route(path: str, receive: Callable[[bytes, Counter], Awaitable[dict[st
 
 
 def parse_json(body: bytes) -> Any:
-    """Return the decoded body, or raise `RefusedError`."""
+    """Return the decoded body, or raise `IntakeError`."""
     try:
         return orjson.loads(body)
     except orjson.JSONDecodeError as error:
-        raise RefusedError(400, f"invalid JSON: {error}") from error
+        raise IntakeError(400, f"invalid JSON: {error}") from error
 
 
 async def store_logs(store: Store, columns: LogColumns, counter: Counter) -> None:
@@ -227,34 +233,34 @@ def _decode(decoder: Any, body: bytes) -> Any:
     try:
         payload = decoder.decode(body)
     except (msgspec.DecodeError, RecursionError, UnicodeDecodeError, OverflowError) as error:
-        raise RefusedError(400, f"invalid series payload: {error}") from error
+        raise IntakeError(400, f"invalid series payload: {error}") from error
     check_counts(records=sum(len(series.points) or 1 for series in payload.series))
     return payload
 
 
 def _check(metric: str, points: Iterable[tuple[float, float]]) -> None:
     if not normalize_metric(metric):
-        raise RefusedError(
+        raise IntakeError(
             400, f"`{metric[:80]}`: the name of a metric needs a letter, and at most {MAX_METRIC_LENGTH} characters"
         )
     for moment, value in points:
-        if not 0 < moment < _LATEST_S:
-            raise RefusedError(400, f"`{metric}`: invalid timestamp {moment:g}; use Unix seconds")
+        if not 0 < moment < _MAX_TIME_S:
+            raise IntakeError(400, f"`{metric}`: invalid timestamp {moment:g}; use Unix seconds")
         if not math.isfinite(value):
-            raise RefusedError(400, f"`{metric}`: infinite or NaN value")
+            raise IntakeError(400, f"`{metric}`: infinite or NaN value")
 
 
 def _tags(tags: list[str], host: str) -> tuple[str, ...]:
     if len(tags) > _MAX_TAGS:
-        raise RefusedError(400, f"a series has more than {_MAX_TAGS} tags")
+        raise IntakeError(400, f"a series has more than {_MAX_TAGS} tags")
     return build_tags(tags, host)
 
 
 def _expand(record: dict[str, Any]) -> dict[str, Any]:
     """Return a record with the tags of `ddtags` and the fields of a JSON message as attributes, like Datadog."""
-    found = dict(record)
-    tags = found.pop("ddtags", None)
-    message = found.get("message")
+    expanded = dict(record)
+    tags = expanded.pop("ddtags", None)
+    message = expanded.get("message")
     if isinstance(message, str) and message.startswith("{"):
         check_json(message.encode())
         try:
@@ -262,11 +268,11 @@ def _expand(record: dict[str, Any]) -> dict[str, Any]:
         except orjson.JSONDecodeError:
             inner = None
         if isinstance(inner, dict):
-            del found["message"]
-            found = {**found, **inner}
+            del expanded["message"]
+            expanded = {**expanded, **inner}
     if isinstance(tags, str):
         for tag in tags.split(",", _MAX_TAGS)[:_MAX_TAGS]:
             key, colon, value = normalize_tag(tag.strip()).partition(":")
             if colon:
-                found.setdefault(key, value)
-    return found
+                expanded.setdefault(key, value)
+    return expanded

@@ -16,8 +16,8 @@ import msgspec
 from orjson import dumps
 
 from sightline_datadog.names import MAX_RESOURCE_LENGTH, normalize_operation, normalize_service, normalize_tag
-from sightline_local.intake.bodies import RefusedError
-from sightline_local.intake.ids import LATEST_NS, U64, parse_hex_id, parse_status_code
+from sightline_local.intake.bodies import IntakeError
+from sightline_local.intake.ids import MAX_TIME_NS, U64, parse_hex_id, parse_status_code
 from sightline_local.intake.item_limits import MAX_SHARED_TEXT, check_counts, check_msgpack
 from sightline_local.intake.span_details import EVENTS, LINKS, Event, Link, read_structs, write_events, write_links
 from sightline_local.store.columns import SpanColumns
@@ -26,7 +26,7 @@ TOP = "_dd.top_level"
 _MEASURED = "_dd.measured"
 _PARTIAL = "_dd.partial_version"
 MAX_TAGS = 2000
-_EXACT = 1 << 53
+_MAX_EXACT_INTEGER = 1 << 53
 _ENTRY_KINDS = frozenset({"server", "consumer"})
 MEASURED_KINDS = frozenset({"server", "client", "producer", "consumer"})
 """The kinds of spans that have trace metrics even inside of a service."""
@@ -61,13 +61,13 @@ def decode_v04(body: bytes) -> SpanColumns:
     """Decode a v0.4 payload.
 
     Raises:
-        RefusedError: the payload is invalid.
+        IntakeError: the payload is invalid.
     """
     check_msgpack(body)
     try:
         chunks = _v04.decode(body)
     except (msgspec.DecodeError, RecursionError, UnicodeDecodeError) as error:
-        raise RefusedError(400, f"invalid v0.4 payload: {error}") from error
+        raise IntakeError(400, f"invalid v0.4 payload: {error}") from error
     check_counts(records=sum(map(len, chunks)))
     return build_columns(chunks)
 
@@ -76,7 +76,7 @@ def build_columns(chunks: Sequence[Sequence[Span]]) -> SpanColumns:
     """Return the spans of chunks.
 
     Raises:
-        RefusedError: a span is invalid.
+        IntakeError: a span is invalid.
     """
     spans = [span for chunk in chunks for span in chunk]
     metas = [span.meta or {} for span in spans]
@@ -110,13 +110,13 @@ def decode_v05(body: bytes) -> SpanColumns:
     """Decode a v0.5 payload.
 
     Raises:
-        RefusedError: the payload is invalid.
+        IntakeError: the payload is invalid.
     """
     check_msgpack(body)
     try:
         strings, chunks = _v05.decode(body)
     except (msgspec.DecodeError, RecursionError, UnicodeDecodeError) as error:
-        raise RefusedError(400, f"invalid v0.5 payload: {error}") from error
+        raise IntakeError(400, f"invalid v0.5 payload: {error}") from error
     check_counts(records=sum(map(len, chunks)), objects=len(strings))
     columns = SpanColumns()
     spans = [span for chunk in chunks for span in chunk]
@@ -160,24 +160,24 @@ def decode_v05(body: bytes) -> SpanColumns:
             for meta, numbers in zip(metas, metrics, strict=True)
         ]
     except IndexError as error:
-        raise RefusedError(400, "invalid v0.5 payload: string index out of range") from error
+        raise IntakeError(400, "invalid v0.5 payload: string index out of range") from error
     return columns
 
 
 def _check(columns: SpanColumns, metas: Iterable[Sized], metrics: Iterable[Sized]) -> None:
-    """Raise RefusedError if a value does not fit into its column."""
+    """Raise IntakeError if a value does not fit into its column."""
     if not columns.trace_lo:
         return
-    for ids, least in ((columns.trace_lo, 1), (columns.span_id, 1), (columns.parent_id, 0)):
-        if not least <= min(ids) or max(ids) > U64:
-            raise RefusedError(400, "invalid span: IDs must be unsigned 64-bit integers other than zero")
-    for times, least in ((columns.start_ns, 1), (columns.duration_ns, 0)):
-        if not least <= min(times) or max(times) >= LATEST_NS:
-            raise RefusedError(400, "invalid span: start and duration must be in nanoseconds")
-    if max(map(add, columns.start_ns, columns.duration_ns)) >= LATEST_NS:
-        raise RefusedError(400, "invalid span: the end is out of range")
+    for ids, minimum in ((columns.trace_lo, 1), (columns.span_id, 1), (columns.parent_id, 0)):
+        if not minimum <= min(ids) or max(ids) > U64:
+            raise IntakeError(400, "invalid span: IDs must be unsigned 64-bit integers other than zero")
+    for times, minimum in ((columns.start_ns, 1), (columns.duration_ns, 0)):
+        if not minimum <= min(times) or max(times) >= MAX_TIME_NS:
+            raise IntakeError(400, "invalid span: start and duration must be in nanoseconds")
+    if max(map(add, columns.start_ns, columns.duration_ns)) >= MAX_TIME_NS:
+        raise IntakeError(400, "invalid span: the end is out of range")
     if max(map(len, metas)) > MAX_TAGS or max(map(len, metrics)) > MAX_TAGS:
-        raise RefusedError(400, f"a span has more than {MAX_TAGS} tags")
+        raise IntakeError(400, f"a span has more than {MAX_TAGS} tags")
 
 
 def _complete(
@@ -233,16 +233,16 @@ def _find_entries(columns: SpanColumns, kinds: list[str], start: int, end: int) 
 
 def _read_details(span: Span) -> dict[str, Any]:
     """Return the links, events and structured tags of a span as tags."""
-    found = read_structs(span.meta_struct) if span.meta_struct else {}
+    tags = read_structs(span.meta_struct) if span.meta_struct else {}
     if span.span_links:
-        found[LINKS] = write_links(span.span_links)
+        tags[LINKS] = write_links(span.span_links)
     if span.span_events:
-        found[EVENTS] = write_events(span.span_events)
-    return found
+        tags[EVENTS] = write_events(span.span_events)
+    return tags
 
 
 def _tags(tags: dict[str, Any], numbers: Mapping[str, float]) -> str:
     for key, value in numbers.items():
         if isfinite(value):
-            tags[key] = int(value) if abs(value) < _EXACT and value == int(value) else value
+            tags[key] = int(value) if abs(value) < _MAX_EXACT_INTEGER and value == int(value) else value
     return dumps(tags).decode()

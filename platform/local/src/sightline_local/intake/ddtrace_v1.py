@@ -12,7 +12,7 @@ from typing import Any
 import msgspec
 import orjson
 
-from sightline_local.intake.bodies import RefusedError
+from sightline_local.intake.bodies import IntakeError
 from sightline_local.intake.ddtrace import Span, build_columns
 from sightline_local.intake.item_limits import MAX_SHARED_TEXT, check_counts, check_msgpack
 from sightline_local.intake.span_details import EVENTS
@@ -28,7 +28,7 @@ def decode_v1(body: bytes) -> SpanColumns:
     """Decode a payload.
 
     Raises:
-        RefusedError: the payload is invalid.
+        IntakeError: the payload is invalid.
     """
     check_msgpack(body)
     try:
@@ -40,9 +40,9 @@ def decode_v1(body: bytes) -> SpanColumns:
         check_counts(shared_text=spans * sum(map(len, common.values())))
         chunks = [reader.chunk(chunk, common) for chunk in payload.get(11) or ()]
     except (msgspec.DecodeError, RecursionError, UnicodeDecodeError) as error:
-        raise RefusedError(400, f"invalid v1.0 payload: {error}") from error
+        raise IntakeError(400, f"invalid v1.0 payload: {error}") from error
     except (AttributeError, IndexError, KeyError, TypeError, ValueError) as error:
-        raise RefusedError(400, f"invalid v1.0 payload: a field has the wrong type or index ({error})") from error
+        raise IntakeError(400, f"invalid v1.0 payload: a field has the wrong type or index ({error})") from error
     return build_columns(chunks)
 
 
@@ -100,7 +100,7 @@ class _Reader:
             meta["span.kind"] = kind
         if events := fields.get(12):
             meta[EVENTS] = orjson.dumps([self._event(event) for event in events]).decode()
-        found = {
+        decoded = {
             "trace_id": trace_id & 0xFFFF_FFFF_FFFF_FFFF,
             "span_id": fields[4],
             "parent_id": fields.get(5, 0),
@@ -116,7 +116,7 @@ class _Reader:
             "meta_struct": structs,
             "span_links": [self._link(link) for link in fields.get(11) or ()],
         }
-        return msgspec.convert(found, Span)
+        return msgspec.convert(decoded, Span)
 
     def _link(self, fields: Mapping[int, Any]) -> dict[str, Any]:
         trace_id = int.from_bytes(fields[1], "big")
@@ -131,8 +131,8 @@ class _Reader:
 
     def _event(self, fields: Mapping[int, Any]) -> dict[str, Any]:
         attributes = self._attributes(fields.get(3) or ())
-        found = {"name": self.text(fields.get(2, 0)), "time_unix_nano": fields.get(1, 0)}
-        return found | ({"attributes": attributes} if attributes else {})
+        decoded = {"name": self.text(fields.get(2, 0)), "time_unix_nano": fields.get(1, 0)}
+        return decoded | ({"attributes": attributes} if attributes else {})
 
     def _attributes(self, flat: Sequence[Any]) -> dict[str, Any]:
         """Return attributes, which are a list of keys, types and values."""

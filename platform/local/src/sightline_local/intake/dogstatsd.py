@@ -46,7 +46,7 @@ _EVENT_FIELDS = {"p:": "priority", "t:": "alert_type", "s:": "source_type_name",
 _EVENT_LEVELS = {"error": "error", "warning": "warning"}
 _CACHED_SERIES = 50_000
 _MAX_TAGS = 200
-_LATEST_S = 1 << 32
+_MAX_TIME_S = 1 << 32
 
 
 class Dogstatsd:
@@ -82,21 +82,21 @@ class Dogstatsd:
         counter.count(stored, taken=True, rejected=rejected)
 
     def _metric(self, line: str, now: int) -> bool:
-        found = _LINE.fullmatch(line)
-        options = _read_options(found["rest"]) if found else None
-        if found is None or options is None:
+        match = _LINE.fullmatch(line)
+        options = _read_options(match["rest"]) if match else None
+        if match is None or options is None:
             return False
         rate, tags, moment = options
-        code, values = found["type"], found["values"].split(":")
+        code, values = match["type"], match["values"].split(":")
         if code != "s" and not all(_is_finite(value, rate) for value in values):
             return False
         if code in _HISTOGRAMS:
-            histogram = self._intern_histogram(found["name"], tags)
+            histogram = self._intern_histogram(match["name"], tags)
             if histogram is not None:
                 for value in values:
                     self._store.metrics.add_to_histogram(histogram, floor_to_slice(moment) or now, float(value), rate)
             return histogram is not None
-        series = self._intern(found["name"], _KINDS[code], tags)
+        series = self._intern(match["name"], _KINDS[code], tags)
         if series is not None:
             for value in values:
                 if code == "s":
@@ -134,12 +134,12 @@ class Dogstatsd:
     def _record(self, line: str, records: LogColumns) -> bool:
         """Append an event (`_e{5,4}:title|text|…`) or a service check (`_sc|name|status|…`) to the log records."""
         now = self._clock()
-        found = _EVENT.match(line)
+        match = _EVENT.match(line)
         record: dict[str, Any]
-        if found:
-            title_end = int(found[1])
-            text_end = title_end + 1 + int(found[2])
-            body = line[found.end() :]
+        if match:
+            title_end = int(match[1])
+            text_end = title_end + 1 + int(match[2])
+            body = line[match.end() :]
             if body[title_end : title_end + 1] != "|" or len(body) < text_end:
                 return False
             fields = body[text_end:].split("|")
@@ -202,7 +202,7 @@ def _read_options(rest: str) -> tuple[float, str, int] | None:
                 return None
             rate = float(part[1:])
         elif part.startswith("T"):
-            if not _SECONDS.fullmatch(part[1:]) or not 0 < int(part[1:]) < _LATEST_S:
+            if not _SECONDS.fullmatch(part[1:]) or not 0 < int(part[1:]) < _MAX_TIME_S:
                 return None
             moment = int(part[1:])
     return rate, tags, moment

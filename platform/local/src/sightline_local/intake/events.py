@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.names import normalize_tag
 from sightline_local.intake import log_records
-from sightline_local.intake.bodies import RefusedError
+from sightline_local.intake.bodies import IntakeError
 from sightline_local.intake.datadog import build_route, parse_json, store_logs
 from sightline_local.store.columns import LogColumns
 
@@ -24,7 +24,7 @@ if TYPE_CHECKING:
     from sightline_local.intake.counters import Counter
     from sightline_local.store import Store
 
-OLDEST_S = 18 * 3600
+MAX_AGE_S = 18 * 3600
 """Maximum age of an event, as in Datadog's API."""
 MAX_CHECKS = 1000
 MAX_TAGS = 100
@@ -45,9 +45,9 @@ def build_event(title: str, text: str, level: str, tags: Sequence[str], fields: 
     `GET /api/v1/events` returns the fields in `EVENT_FIELDS`; values that Datadog does not know are left out.
     """
     texts = {key: value for key, value in fields.items() if key in EVENT_FIELDS and isinstance(value, str) and value}
-    kept = {key: value for key, value in texts.items() if key not in _ALLOWED or value in _ALLOWED[key]}
+    known = {key: value for key, value in texts.items() if key not in _ALLOWED or value in _ALLOWED[key]}
     event_id = str(secrets.randbelow(9 * 10**18) + 10**17)
-    event = {"id": event_id, "title": title, "text": text, "tags": list(tags), **kept}
+    event = {"id": event_id, "title": title, "text": text, "tags": list(tags), **known}
     return {"message": f"{title}: {text}", "level": level, "dogstatsd": "event", "event": event}
 
 
@@ -70,17 +70,17 @@ class EventIntake:
         """Store an event and return it with its ID."""
         body = parse_json(raw)
         if not isinstance(body, dict) or not isinstance(body.get("title"), str):
-            raise RefusedError(400, "invalid event: missing title")
+            raise IntakeError(400, "invalid event: missing title")
         now = self._clock()
         at = _moment(body.get("date_happened"), now)
-        if at < now - OLDEST_S:
-            raise RefusedError(400, "Event too far in the past")
+        if at < now - MAX_AGE_S:
+            raise IntakeError(400, "Event too far in the past")
         text, tags = str(body.get("text") or ""), _tags(body)
         level = _LEVELS.get(str(body.get("alert_type")), "info")
-        kept = build_event(body["title"], text, level, tags, body)
-        await self._save([(kept, tags, at)])
-        number = int(kept["event"]["id"])
-        shown = {
+        record = build_event(body["title"], text, level, tags, body)
+        await self._save([(record, tags, at)])
+        number = int(record["event"]["id"])
+        event = {
             "id": number,
             "id_str": str(number),
             "title": body["title"],
@@ -92,21 +92,21 @@ class EventIntake:
             "tags": tags,
             "url": f"/event/event?id={number}",
         }
-        return {"status": "ok", "event": shown}
+        return {"status": "ok", "event": event}
 
     async def _checks(self, raw: bytes, _counter: Counter) -> dict[str, Any]:
         """Store service checks."""
         body = parse_json(raw)
         runs = body if isinstance(body, list) else [body]
         if not runs or len(runs) > MAX_CHECKS or not all(_is_run(run) for run in runs):
-            raise RefusedError(400, f"invalid body: expected 1 to {MAX_CHECKS} service checks")
+            raise IntakeError(400, f"invalid body: expected 1 to {MAX_CHECKS} service checks")
         now = self._clock()
         await self._save([(_record(run), _tags(run), _moment(run.get("timestamp"), now)) for run in runs])
         return {"status": "ok"}
 
-    async def _save(self, kept: Sequence[tuple[dict[str, Any], Sequence[str], float]]) -> None:
+    async def _save(self, records: Sequence[tuple[dict[str, Any], Sequence[str], float]]) -> None:
         columns = LogColumns()
-        for record, tags, at in kept:
+        for record, tags, at in records:
             for tag in tags:
                 key, colon, value = tag.partition(":")
                 if colon and key not in record:
@@ -136,7 +136,7 @@ def _tags(body: dict[str, Any]) -> list[str]:
     if tags is None:
         return []
     if not isinstance(tags, list) or len(tags) > MAX_TAGS or not all(isinstance(tag, str) for tag in tags):
-        raise RefusedError(400, f"invalid `tags`: expected a list of up to {MAX_TAGS} strings")
+        raise IntakeError(400, f"invalid `tags`: expected a list of up to {MAX_TAGS} strings")
     return [stored for tag in tags if (stored := normalize_tag(tag))]
 
 
@@ -149,5 +149,5 @@ def _moment(value: Any, now: float) -> float:
         or not math.isfinite(value)
         or not 0 < value < 1e11
     ):
-        raise RefusedError(400, "invalid timestamp: expected Unix seconds")
+        raise IntakeError(400, "invalid timestamp: expected Unix seconds")
     return float(value)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 U64 = 0xFFFF_FFFF_FFFF_FFFF
-LATEST_NS = 4_294_967_295_000_000_000  # seconds are stored as unsigned 32-bit integers: until February 2106
+MAX_TIME_NS = 4_294_967_295_000_000_000  # seconds are stored as unsigned 32-bit integers: until February 2106
 _HEX = frozenset("0123456789abcdefABCDEF")
 
 

@@ -92,12 +92,12 @@ class Intake:
 
     def counters(self) -> dict[str, dict[str, int]]:
         """Return the counters by protocol. Datagrams that the kernel discarded count as dropped."""
-        found = self._counters.snapshot()
+        counters = self._counters.snapshot()
         if self._udp is not None:
             lost = self._udp.lost()
-            found["dogstatsd.udp"]["received"] += lost
-            found["dogstatsd.udp"]["dropped"] += lost
-        return found
+            counters["dogstatsd.udp"]["received"] += lost
+            counters["dogstatsd.udp"]["dropped"] += lost
+        return counters
 
     def stop(self) -> None:
         """Close the sockets and files. The store stays open."""

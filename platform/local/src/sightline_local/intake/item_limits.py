@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 
-from sightline_local.intake.bodies import RefusedError
+from sightline_local.intake.bodies import IntakeError
 
 MAX_RECORDS = 200_000
 """Spans, log records, series and points; in OTLP also resources, scopes, metrics, events and links."""
@@ -28,7 +28,7 @@ _LENGTH_BYTES = {0xC4: 1, 0xC5: 2, 0xC6: 4, 0xD9: 1, 0xDA: 2, 0xDB: 4} | _EXTENS
 
 
 def check_counts(*, records: int = 0, objects: int = 0, values: int = 0, shared_text: int = 0) -> None:
-    """Raise a `RefusedError` (413) if a count is above its limit."""
+    """Raise a `IntakeError` (413) if a count is above its limit."""
     for count, limit, name in (
         (records, MAX_RECORDS, "records, such as spans, events, logs or points"),
         (objects, MAX_OBJECTS, "objects, such as spans or attributes"),
@@ -36,11 +36,11 @@ def check_counts(*, records: int = 0, objects: int = 0, values: int = 0, shared_
         (shared_text, MAX_SHARED_TEXT, "bytes of shared text, counted for each record that uses it"),
     ):
         if count > limit:
-            raise RefusedError(413, f"the request has more than {limit:,} {name}; send smaller batches")
+            raise IntakeError(413, f"the request has more than {limit:,} {name}; send smaller batches")
 
 
 def check_json(body: bytes) -> None:
-    """Raise a `RefusedError` if JSON has too many objects or values, without decoding it."""
+    """Raise a `IntakeError` if JSON has too many objects or values, without decoding it."""
     objects, values = _count_punctuation(body)
     if objects <= MAX_OBJECTS and values <= MAX_VALUES:
         return
@@ -60,7 +60,7 @@ def _count_punctuation(text: bytes) -> tuple[int, int]:
 
 
 def check_msgpack(body: bytes) -> None:
-    """Raise a `RefusedError` if msgpack has too many objects or values, without decoding it."""
+    """Raise a `IntakeError` if msgpack has too many objects or values, without decoding it."""
     if len(body) > MAX_VALUES or len(body) - len(body.translate(None, bytes(_CONTAINERS))) > MAX_OBJECTS:
         objects, values = count_msgpack(body)
         check_counts(objects=objects, values=values)

@@ -28,7 +28,7 @@ if TYPE_CHECKING:
     from sightline_local.store import Store
 
 _CHUNK = 1024 * 1024
-_MARK = 256
+_FINGERPRINT_BYTES = 256
 PERIOD_S = 0.2
 
 
@@ -43,7 +43,7 @@ class _File:
         self.skipping = False
 
     def identity(self) -> str:
-        length = min(self.position, _MARK)
+        length = min(self.position, _FINGERPRINT_BYTES)
         return f"{self.inode[0]}:{self.inode[1]}:{length}:{zlib.crc32(_head(self.handle, length))}"
 
     def matches(self, identity: str) -> bool:
@@ -166,10 +166,10 @@ class Tail:
 def _record(line: bytes) -> dict[str, object]:
     """Return a line as a record; a line that is not a JSON object, such as a traceback, is its message."""
     try:
-        found = orjson.loads(line)
+        decoded = orjson.loads(line)
     except orjson.JSONDecodeError:
-        found = None
-    return found if isinstance(found, dict) else {"message": line.decode("utf-8", "replace").rstrip("\r")}
+        decoded = None
+    return decoded if isinstance(decoded, dict) else {"message": line.decode("utf-8", "replace").rstrip("\r")}
 
 
 def _head(handle: BinaryIO, length: int) -> bytes:

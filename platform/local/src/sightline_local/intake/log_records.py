@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 import orjson
 
 from sightline_local.intake import log_text
-from sightline_local.intake.ids import LATEST_NS, parse_decimal_id, parse_span_id, parse_trace_id
+from sightline_local.intake.ids import MAX_TIME_NS, parse_decimal_id, parse_span_id, parse_trace_id
 from sightline_local.store.schema import LOG_COLUMNS
 
 if TYPE_CHECKING:
@@ -41,7 +41,7 @@ def append(columns: LogColumns, record: dict[str, Any], *, service: str, now_ns:
     """
     record = _with_fields_of_text(record)
     rest = dict(record)
-    at = _moment(_pop_first(rest, _TIME), now_ns)
+    at = _parse_time(_pop_first(rest, _TIME), now_ns)
     level = _text(_pop_first(rest, _LEVEL) or "info").lower()
     message = _pop_first(rest, _MESSAGE)
     own = rest.pop("service", None)
@@ -69,13 +69,13 @@ def append(columns: LogColumns, record: dict[str, Any], *, service: str, now_ns:
 
 def _with_fields_of_text(record: dict[str, Any]) -> dict[str, Any]:
     """Add the fields that a tracer wrote into the text of the message; the record's own are kept."""
-    name = next((each for each in _MESSAGE if record.get(each) is not None), "")
+    name = next((field for field in _MESSAGE if record.get(field) is not None), "")
     text = record.get(name)
-    found = log_text.read_fields(text) if isinstance(text, str) else None
-    if not found:
+    fields = log_text.read_fields(text) if isinstance(text, str) else None
+    if not fields:
         return record
     own = {key: value for key, value in record.items() if key != name}
-    return {**found, **own, "message": found.get("message", text)}
+    return {**fields, **own, "message": fields.get("message", text)}
 
 
 def _pop_first(record: dict[str, Any], names: tuple[str, ...]) -> Any:
@@ -92,23 +92,23 @@ def _parse_datadog_trace_id(value: object) -> tuple[int, int | None] | None:
     return (number, None) if number else None
 
 
-def _moment(value: Any, now_ns: int) -> int:
+def _parse_time(value: Any, now_ns: int) -> int:
     """Return a time in Unix nanoseconds, from RFC 3339 or a number of seconds, milli-, micro- or nanoseconds."""
-    found = 0
+    at_ns = 0
     if isinstance(value, str):
         try:
             moment = datetime.fromisoformat(value)
         except ValueError:
-            return _moment(float(value), now_ns) if _DECIMAL.fullmatch(value) else now_ns
+            return _parse_time(float(value), now_ns) if _DECIMAL.fullmatch(value) else now_ns
         if moment.tzinfo is None:
             moment = moment.replace(tzinfo=UTC)
         elapsed = moment - datetime(1970, 1, 1, tzinfo=UTC)
         # Integers, since a double is not precise enough for nanoseconds.
-        found = ((elapsed.days * 86400 + elapsed.seconds) * 1_000_000 + elapsed.microseconds) * 1000
+        at_ns = ((elapsed.days * 86400 + elapsed.seconds) * 1_000_000 + elapsed.microseconds) * 1000
     elif isinstance(value, int | float) and not isinstance(value, bool) and value > 0:
         scale = next((scale for limit, scale in ((1e11, 1e9), (1e14, 1e6), (1e17, 1e3)) if value < limit), 1)
-        found = int(value * scale) if value * scale < LATEST_NS else 0
-    return found if 0 < found < LATEST_NS else now_ns
+        at_ns = int(value * scale) if value * scale < MAX_TIME_NS else 0
+    return at_ns if 0 < at_ns < MAX_TIME_NS else now_ns
 
 
 def _text(value: Any) -> str:

@@ -31,12 +31,12 @@ def read_fields(text: str) -> dict[str, str]:
         return dict(_LOOSE.findall(text))
     fields = {_NAMES.get(key, key): value for key, value in _PAIR.findall(ids[1])}
     head = text[: ids.start()]
-    if found := _TIME.search(head):
+    if match := _TIME.search(head):
         with suppress(ValueError, OverflowError):  # 30 February
-            moment = datetime.fromisoformat(found[0].replace(",", "."))
+            moment = datetime.fromisoformat(match[0].replace(",", "."))
             fields["timestamp"] = (moment if moment.tzinfo else moment.astimezone()).isoformat()
-    if found := _LEVEL.search(head):
-        fields["level"] = found[0].lower()
-    if found := _LOGGER.search(head):
-        fields["logger"] = found[1]
+    if match := _LEVEL.search(head):
+        fields["level"] = match[0].lower()
+    if match := _LOGGER.search(head):
+        fields["logger"] = match[1]
     return {**fields, "message": text[ids.end() :]}

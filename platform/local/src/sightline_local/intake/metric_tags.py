@@ -16,11 +16,11 @@ _INTERNAL = "dd.internal."
 
 def build_tags(tags: Iterable[str], host: str = "") -> tuple[str, ...]:
     """Return normalised tags, sorted and unique, with one for the host if it is not empty."""
-    made = {normalize_tag(tag) for tag in tags}
+    normalized = {normalize_tag(tag) for tag in tags}
     if host:
-        made.add(normalize_tag(_HOST + host))
-    made.discard("")
-    return tuple(sorted(made))
+        normalized.add(normalize_tag(_HOST + host))
+    normalized.discard("")
+    return tuple(sorted(normalized))
 
 
 def build_agent_tags(tags: Iterable[str]) -> tuple[str, ...]:

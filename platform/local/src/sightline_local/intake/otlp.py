@@ -26,8 +26,8 @@ from opentelemetry.proto.collector.trace.v1.trace_service_pb2 import (
 from starlette.routing import Route
 
 from sightline_local.intake.agent_differences import AgentCounts
-from sightline_local.intake.bodies import FullError, RefusedError, read_body, run_decoder, wait_for_room
-from sightline_local.intake.otlp_common import PROTOBUF, answer, parse, respond_error
+from sightline_local.intake.bodies import FullError, IntakeError, read_body, run_decoder, wait_for_room
+from sightline_local.intake.otlp_common import PROTOBUF, parse, respond, respond_error
 from sightline_local.intake.otlp_logs import decode_logs
 from sightline_local.intake.otlp_metrics import MetricIntake
 from sightline_local.intake.otlp_points import count_points
@@ -66,12 +66,12 @@ class Otlp:
         """Store a request and return the response. `signal` is `traces`, `metrics` or `logs`.
 
         Raises:
-            RefusedError: the request is invalid, or the store is full.
+            IntakeError: the request is invalid, or the store is full.
         """
         counter = self._counters[f"otlp.{signal}"]
         try:
             return await self._takes[signal](body, content_type, counter)
-        except RefusedError as error:
+        except IntakeError as error:
             if not isinstance(error, FullError):
                 counter.count(0, taken=True, rejected=1)
             raise
@@ -81,12 +81,12 @@ class Otlp:
             content_type = request.headers.get("content-type", PROTOBUF).partition(";")[0].strip().lower()
             try:
                 body = await read_body(request)
-            except RefusedError as error:
+            except IntakeError as error:
                 self._counters[f"otlp.{signal}"].count(0, taken=True, rejected=1)
                 return respond_error(content_type, error)
             try:
-                return answer(content_type, await self.receive(signal, body, content_type))
-            except RefusedError as error:
+                return respond(content_type, await self.receive(signal, body, content_type))
+            except IntakeError as error:
                 return respond_error(content_type, error)
 
         return handle

@@ -13,7 +13,7 @@ from google.protobuf.message import DecodeError, Message
 from starlette.responses import Response
 
 from sightline_local.hostname import HOSTNAME
-from sightline_local.intake.bodies import FullError, RefusedError
+from sightline_local.intake.bodies import FullError, IntakeError
 from sightline_local.intake.item_limits import check_counts, check_json
 from sightline_local.intake.otlp_item_count import ATTRIBUTE_LISTS, check_protobuf
 
@@ -27,7 +27,7 @@ PROTOBUF = "application/x-protobuf"
 _ID_FIELDS = frozenset({"traceId", "spanId", "parentSpanId", "trace_id", "span_id", "parent_span_id"})
 _NUMBER_LISTS = frozenset({"bucketCounts", "explicitBounds", "bucket_counts", "explicit_bounds"})
 _MAX_ATTRIBUTES = 2000
-_DEPTH = 12
+_MAX_DEPTH = 12
 _TAGS = {
     "cloud.provider": "cloud_provider",
     "cloud.region": "region",
@@ -55,24 +55,24 @@ def parse(message: type[M], body: bytes, content_type: str) -> M:
     """Decode a request in protobuf or JSON.
 
     Raises:
-        RefusedError: the content type is not supported (415), the body is invalid (400) or has too many items (413).
+        IntakeError: the content type is not supported (415), the body is invalid (400) or has too many items (413).
     """
     if content_type == PROTOBUF:
         try:
             check_protobuf(message, body)
             return message.FromString(body)
         except DecodeError as error:
-            raise RefusedError(400, f"invalid {message.__name__}: {error}") from error
+            raise IntakeError(400, f"invalid {message.__name__}: {error}") from error
     if content_type != JSON:
-        raise RefusedError(415, f"unsupported content-type `{content_type[:60]}`; use {PROTOBUF} or {JSON}")
+        raise IntakeError(415, f"unsupported content-type `{content_type[:60]}`; use {PROTOBUF} or {JSON}")
     check_json(body)
     try:
         data = orjson.loads(body)
         if not isinstance(data, dict):
-            raise RefusedError(400, f"invalid {message.__name__}: expected a JSON object")
+            raise IntakeError(400, f"invalid {message.__name__}: expected a JSON object")
         return json_format.ParseDict(_prepare_json(data), message(), ignore_unknown_fields=True)
     except (json_format.ParseError, ValueError, TypeError, RecursionError) as error:
-        raise RefusedError(400, f"invalid {message.__name__}: {str(error)[:300]}") from error
+        raise IntakeError(400, f"invalid {message.__name__}: {str(error)[:300]}") from error
 
 
 def _prepare_json(request: dict[str, Any]) -> dict[str, Any]:
@@ -95,7 +95,7 @@ def _prepare_json(request: dict[str, Any]) -> dict[str, Any]:
 
 
 def check_shared_text(groups: Iterable[tuple[Message, Message, int]]) -> None:
-    """Raise a `RefusedError` if resources and scopes are too large to be copied to their numbers of records."""
+    """Raise a `IntakeError` if resources and scopes are too large to be copied to their numbers of records."""
     size = 0
     for resource, scope, records in groups:
         size += (resource.ByteSize() + scope.ByteSize()) * max(records, 1)
@@ -106,39 +106,39 @@ def _base64(text: str) -> str:
     try:
         return base64.b64encode(binascii.unhexlify(text)).decode()
     except ValueError as error:
-        raise RefusedError(400, f"invalid ID `{text[:40]}`: expected hexadecimal digits") from error
+        raise IntakeError(400, f"invalid ID `{text[:40]}`: expected hexadecimal digits") from error
 
 
 def to_json(value: AnyValue, depth: int = 0) -> Any:
     """Return the value of an attribute as a JSON value; None if JSON has no such value."""
     kind = value.WhichOneof("value")
-    found: Any = None
+    result: Any = None
     if kind in {"string_value", "int_value", "bool_value"}:
-        found = getattr(value, kind)
+        result = getattr(value, kind)
     elif kind == "double_value":
-        found = value.double_value if math.isfinite(value.double_value) else None
+        result = value.double_value if math.isfinite(value.double_value) else None
     elif kind == "bytes_value":
-        found = base64.b64encode(value.bytes_value).decode()
-    elif kind == "array_value" and depth < _DEPTH:
-        found = [to_json(item, depth + 1) for item in value.array_value.values]
-    elif kind == "kvlist_value" and depth < _DEPTH:
-        found = {pair.key: to_json(pair.value, depth + 1) for pair in value.kvlist_value.values}
-    return found
+        result = base64.b64encode(value.bytes_value).decode()
+    elif kind == "array_value" and depth < _MAX_DEPTH:
+        result = [to_json(item, depth + 1) for item in value.array_value.values]
+    elif kind == "kvlist_value" and depth < _MAX_DEPTH:
+        result = {pair.key: to_json(pair.value, depth + 1) for pair in value.kvlist_value.values}
+    return result
 
 
 def read_attributes(pairs: Iterable[KeyValue]) -> dict[str, Any]:
     """Return attributes as a dictionary of JSON values.
 
     Raises:
-        RefusedError: there are more than `_MAX_ATTRIBUTES`.
+        IntakeError: there are more than `_MAX_ATTRIBUTES`.
     """
-    found: dict[str, Any] = {}
+    result: dict[str, Any] = {}
     for pair in pairs:
         value = pair.value
-        found[pair.key] = value.string_value or to_json(value)
-    if len(found) > _MAX_ATTRIBUTES:
-        raise RefusedError(400, f"more than {_MAX_ATTRIBUTES} attributes")
-    return found
+        result[pair.key] = value.string_value or to_json(value)
+    if len(result) > _MAX_ATTRIBUTES:
+        raise IntakeError(400, f"more than {_MAX_ATTRIBUTES} attributes")
+    return result
 
 
 def read_identity(resource: Mapping[str, Any]) -> tuple[str, str | None, str | None]:
@@ -162,14 +162,14 @@ def read_resource_tags(resource: Mapping[str, Any]) -> list[str]:
     return [f"{tag}:{resource[key]}" for key, tag in _TAGS.items() if resource.get(key)]
 
 
-def answer(content_type: str, message: Message) -> Response:
+def respond(content_type: str, message: Message) -> Response:
     """Return a response with a message in the encoding of the request."""
     if content_type == JSON:
         return Response(orjson.dumps(json_format.MessageToDict(message)), media_type=JSON)
     return Response(message.SerializeToString(), media_type=PROTOBUF)
 
 
-def respond_error(content_type: str, error: RefusedError) -> Response:
+def respond_error(content_type: str, error: IntakeError) -> Response:
     """Return an error response with a `google.rpc.Status` in the encoding of the request."""
     code = 14 if isinstance(error, FullError) else 3  # UNAVAILABLE, INVALID_ARGUMENT
     headers = {"retry-after": "1"} if isinstance(error, FullError) else {}

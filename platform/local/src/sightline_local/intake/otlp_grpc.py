@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, NoReturn
 import grpc
 
 from sightline_core.errors import SightlineError
-from sightline_local.intake.bodies import MAX_BODY, FullError, RefusedError
+from sightline_local.intake.bodies import MAX_BODY_BYTES, FullError, IntakeError
 from sightline_local.intake.otlp_common import PROTOBUF
 
 if TYPE_CHECKING:
@@ -29,7 +29,7 @@ _THREADS = 4
 _GRACE_S = 2.0
 _OPTIONS = (
     ("grpc.so_reuseport", 0),  # else two backends could share a port, and each would get half of the data
-    ("grpc.max_receive_message_length", MAX_BODY),
+    ("grpc.max_receive_message_length", MAX_BODY_BYTES),
 )
 
 
@@ -69,13 +69,13 @@ class OtlpGrpc:
             work = asyncio.run_coroutine_threadsafe(self._otlp.receive(signal, body, PROTOBUF), self._loop)
             try:
                 return work.result().SerializeToString()
-            except RefusedError as error:
+            except IntakeError as error:
                 _abort(context, error)
 
         return handle
 
 
-def _abort(context: grpc.ServicerContext, error: RefusedError) -> NoReturn:
+def _abort(context: grpc.ServicerContext, error: IntakeError) -> NoReturn:
     # Clients send the data again after UNAVAILABLE, and throw it away after INVALID_ARGUMENT.
     code = grpc.StatusCode.UNAVAILABLE if isinstance(error, FullError) else grpc.StatusCode.INVALID_ARGUMENT
     context.abort(code, error.reason)

@@ -31,7 +31,7 @@ def check_protobuf(message: type[Message], body: bytes) -> None:
     """Check the number of items in an encoded message.
 
     Raises:
-        RefusedError: there are too many.
+        IntakeError: there are too many.
         DecodeError: the message is invalid.
     """
     if len(body) > 2 * item_limits.MAX_RECORDS:  # a record takes at least two bytes

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 import orjson
 
-from sightline_local.intake.ids import LATEST_NS
+from sightline_local.intake.ids import MAX_TIME_NS
 from sightline_local.intake.otlp_common import check_shared_text, read_attributes, read_identity, to_json
 from sightline_local.store.columns import LogColumns
 
@@ -31,7 +31,7 @@ def decode_logs(request: ExportLogsServiceRequest, now_ns: int) -> tuple[LogColu
         for scope in group.scope_logs:
             for record in scope.log_records:
                 at = record.time_unix_nano or record.observed_time_unix_nano or now_ns
-                if at >= LATEST_NS:
+                if at >= MAX_TIME_NS:
                     refused += 1
                     continue
                 own = read_attributes(record.attributes)

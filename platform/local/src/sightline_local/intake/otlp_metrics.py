@@ -15,8 +15,8 @@ from opentelemetry.proto.metrics.v1 import metrics_pb2
 
 from sightline_datadog.names import normalize_metric
 from sightline_local.intake.agent_differences import AgentCounts
-from sightline_local.intake.bodies import RefusedError
-from sightline_local.intake.ids import LATEST_NS
+from sightline_local.intake.bodies import IntakeError
+from sightline_local.intake.ids import MAX_TIME_NS
 from sightline_local.intake.metric_tags import build_tags
 from sightline_local.intake.otlp_common import (
     check_shared_text,
@@ -69,7 +69,7 @@ class MetricIntake:
         for group in request.resource_metrics:
             try:
                 resource = read_attributes(group.resource.attributes)
-            except RefusedError as error:
+            except IntakeError as error:
                 for scope in group.scope_metrics:
                     self._refuse(error.reason, sum(1 for metric in scope.metrics for _ in read_points(metric)))
                 continue
@@ -85,7 +85,7 @@ class MetricIntake:
                     for position, point in enumerate(read_points(metric)):
                         try:
                             self._point(metric, point, own, added, origin, instance=instance, leading=not position)
-                        except RefusedError as error:
+                        except IntakeError as error:
                             self._refuse(error.reason)
                     if metric.unit and self.stored > stored:
                         self._store.units.record(normalize_metric(metric.name), metric.unit)
@@ -104,7 +104,7 @@ class MetricIntake:
         if point.flags & _NO_VALUE:
             self.stored += 1  # a point without a value
             return
-        if not 0 < point.time_unix_nano < LATEST_NS:
+        if not 0 < point.time_unix_nano < MAX_TIME_NS:
             self._refuse("invalid timestamp")
             return
         details = read_attributes(point.attributes)
@@ -199,12 +199,12 @@ class MetricIntake:
         second: int,
         origin: Origin,
     ) -> None:
-        found = read_exponential(point)
+        histogram = read_exponential(point)
         try:
-            bins = found.bins() if found and math.isfinite(point.sum) else None
+            bins = histogram.bins() if histogram and math.isfinite(point.sum) else None
         except OverflowError:
             bins = None
-        if found is None or bins is None:
+        if histogram is None or bins is None:
             self._refuse("invalid scale or counts of an exponential histogram")
             return
         series = self._series(metric.name, "distribution", tags)
@@ -214,7 +214,7 @@ class MetricIntake:
         if metric.exponential_histogram.aggregation_temporality == _CUMULATIVE:
             key = (build_key(origin, metric.name, "exponential"), point.start_time_unix_nano)
             added = metrics.add_exponential(
-                key, point.time_unix_nano, found, point.sum, limits=limits, to=(series, second)
+                key, point.time_unix_nano, histogram, point.sum, limits=limits, to=(series, second)
             )
         elif bins:
             metrics.add_bins(series, second, bins, summarise(bins, point.sum, limits))
@@ -231,7 +231,7 @@ class MetricIntake:
         """Store a summary as Datadog does: `.count` and `.sum`, and `.quantile` by the tag `quantile`."""
         name = metric.name
         values = [
-            ("quantile", f"quantile:{format_quantile(each.quantile)}", each.value) for each in point.quantile_values
+            ("quantile", f"quantile:{format_quantile(entry.quantile)}", entry.value) for entry in point.quantile_values
         ]
         if not math.isfinite(point.sum) or len(values) > MAX_BUCKETS:
             self._refuse("invalid sum or quantiles of a summary")

@@ -34,26 +34,26 @@ def _name_operation(kind: str, get: Get) -> str:
     messaging = get("messaging.system") and get("messaging.operation.type", "messaging.operation")
     rpc = get("rpc.system.name", "rpc.system")
     if side and get("http.request.method", "http.method"):
-        found = f"http.{side}.request"
+        name = f"http.{side}.request"
     elif client and database:
-        found = f"{database}.query"
+        name = f"{database}.query"
     elif messaging and kind != "internal":
-        found = f"{get('messaging.system')}.{messaging}"
+        name = f"{get('messaging.system')}.{messaging}"
     elif client and rpc == "aws-api":
-        found = f"aws.{get('rpc.service') or 'client'}.request"
+        name = f"aws.{get('rpc.service') or 'client'}.request"
     elif side and rpc:
-        found = f"{rpc}.{side}.request"
+        name = f"{rpc}.{side}.request"
     elif client and get("faas.invoked_provider") and get("faas.invoked_name"):
-        found = f"{get('faas.invoked_provider')}.{get('faas.invoked_name')}.invoke"
+        name = f"{get('faas.invoked_provider')}.{get('faas.invoked_name')}.invoke"
     elif server and get("faas.trigger"):
-        found = f"{get('faas.trigger')}.invoke"
+        name = f"{get('faas.trigger')}.invoke"
     elif get("graphql.operation.type"):
-        found = "graphql.server.request"
+        name = "graphql.server.request"
     elif side:
-        found = ".".join(filter(None, (get("network.protocol.name"), side, "request")))
+        name = ".".join(filter(None, (get("network.protocol.name"), side, "request")))
     else:
-        found = kind
-    return found
+        name = kind
+    return name
 
 
 def _name_resource(kind: str, get: Get) -> str:

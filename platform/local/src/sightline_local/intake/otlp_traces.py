@@ -9,7 +9,7 @@ import orjson
 
 from sightline_datadog.names import normalize_service
 from sightline_local.intake.ddtrace import MEASURED_KINDS
-from sightline_local.intake.ids import LATEST_NS, parse_status_code
+from sightline_local.intake.ids import MAX_TIME_NS, parse_status_code
 from sightline_local.intake.otlp_common import check_shared_text, read_attributes, read_identity
 from sightline_local.intake.otlp_names import name_span
 from sightline_local.store.columns import IDS_AND_TIMES, SpanColumns
@@ -80,7 +80,7 @@ def _append_spans(columns: SpanColumns, group: ResourceSpans) -> int:
         for span in scope.spans:
             trace_id, span_id, parent = span.trace_id, span.span_id, span.parent_span_id
             start, end = span.start_time_unix_nano, span.end_time_unix_nano
-            if len(trace_id) != 16 or len(span_id) != 8 or not 0 < start < LATEST_NS or end >= LATEST_NS:
+            if len(trace_id) != 16 or len(span_id) != 8 or not 0 < start < MAX_TIME_NS or end >= MAX_TIME_NS:
                 continue
             high, low, number = _IDS.unpack(trace_id + span_id)
             if not (high or low) or not number:
@@ -134,10 +134,10 @@ def _describe(span: Span, owner: _Owner, start_ns: int, *, is_root: bool) -> _De
 
 
 def _read_link(link: Span.Link) -> dict[str, Any]:
-    found: dict[str, Any] = {"trace_id": link.trace_id.hex(), "span_id": link.span_id.hex()}
+    fields: dict[str, Any] = {"trace_id": link.trace_id.hex(), "span_id": link.span_id.hex()}
     if link.attributes:
-        found["attributes"] = read_attributes(link.attributes)
-    return found | ({"tracestate": link.trace_state} if link.trace_state else {})
+        fields["attributes"] = read_attributes(link.attributes)
+    return fields | ({"tracestate": link.trace_state} if link.trace_state else {})
 
 
 def _add_events(own: dict[str, Any], span: Span, start_ns: int) -> None:

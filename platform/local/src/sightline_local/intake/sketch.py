@@ -13,7 +13,7 @@ import math
 import struct
 from typing import TYPE_CHECKING
 
-from sightline_local.intake.bodies import RefusedError
+from sightline_local.intake.bodies import IntakeError
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -27,7 +27,7 @@ def decode_sketch(data: bytes) -> dict[Bin, float]:
     """Return the bins of a sketch in nanoseconds, converted to seconds.
 
     Raises:
-        RefusedError: the sketch is invalid, or uses an interpolation, which tracers do not.
+        IntakeError: the sketch is invalid, or uses an interpolation, which tracers do not.
     """
     bins: dict[Bin, float] = {}
     try:
@@ -39,17 +39,17 @@ def decode_sketch(data: bytes) -> dict[Bin, float]:
         if zero > 0:
             bins[(0.0, 0.0)] = zero
         if positive and (gamma <= 1 or mapping.get(3, 0)):
-            raise RefusedError(400, "unsupported sketch: the mapping is not logarithmic")
+            raise IntakeError(400, "unsupported sketch: the mapping is not logarithmic")
         for index, count in positive.items():
             if count > 0:
                 low, high = gamma ** (index - offset) / _NS, gamma ** (index + 1 - offset) / _NS
                 bins[(low, high)] = bins.get((low, high), 0.0) + count
     except (struct.error, IndexError, OverflowError, TypeError, ZeroDivisionError) as error:
-        raise RefusedError(400, f"invalid sketch: {error}") from error
+        raise IntakeError(400, f"invalid sketch: {error}") from error
     if not all(math.isfinite(bound) for bounds in bins for bound in bounds) or not all(
         map(math.isfinite, bins.values())
     ):
-        raise RefusedError(400, "invalid sketch: infinite bins")
+        raise IntakeError(400, "invalid sketch: infinite bins")
     return bins
 
 

@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 _LOG = logging.getLogger(__name__)
 _BUFFER = 8 * 1024 * 1024
-_LARGEST = 65536
+_MAX_DATAGRAM_BYTES = 65536
 
 
 class DatagramReader:
@@ -64,7 +64,7 @@ class DatagramReader:
     def _run(self) -> None:
         while not self._stopping.is_set():
             try:
-                data = self._socket.recv(_LARGEST)
+                data = self._socket.recv(_MAX_DATAGRAM_BYTES)
             except TimeoutError:
                 continue
             except OSError:
@@ -83,18 +83,18 @@ def bind_udp(host: str, port: int) -> socket.socket:
         SightlineError: the port is in use or not permitted.
     """
     family = socket.AF_INET6 if ":" in host else socket.AF_INET
-    made = socket.socket(family, socket.SOCK_DGRAM)
+    listener = socket.socket(family, socket.SOCK_DGRAM)
     try:
-        made.bind((host, port))
+        listener.bind((host, port))
     except OSError as error:
-        made.close()
+        listener.close()
         raise SightlineError(
             "cannot listen on the DogStatsD port",
             where=f"udp {host}:{port}",
             why=str(error),
             help="stop a running Datadog Agent, or use another port with --dogstatsd-port",
         ) from error
-    return made
+    return listener
 
 
 def bind_unix(path: Path) -> socket.socket:
@@ -103,21 +103,21 @@ def bind_unix(path: Path) -> socket.socket:
     Raises:
         SightlineError: another process uses the socket, or the path cannot be used.
     """
-    made = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
+    listener = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
     try:
         path.parent.mkdir(parents=True, exist_ok=True)
         if path.is_socket():
             _unlink_unused(path)
-        made.bind(str(path))
+        listener.bind(str(path))
     except OSError as error:
-        made.close()
+        listener.close()
         raise SightlineError(
             "cannot listen on the DogStatsD socket",
             where=str(path),
             why=str(error),
             help="use another path with --dogstatsd-socket, of at most 100 characters",
         ) from error
-    return made
+    return listener
 
 
 def _unlink_unused(path: Path) -> None:

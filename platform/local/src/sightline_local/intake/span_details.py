@@ -86,14 +86,14 @@ def read_structs(structs: Mapping[str, bytes]) -> dict[str, Any]:
     if sum(map(len, structs.values())) > MAX_OBJECTS:
         # Each value is decoded twice, so it takes as much memory as an object.
         check_counts(objects=sum(count_msgpack(packed)[1] for packed in structs.values()))
-    found = {}
+    tags = {}
     for key, packed in structs.items():
         try:
             value = msgspec.msgpack.decode(packed)
-            found[key] = orjson.loads(orjson.dumps(value, default=str, option=orjson.OPT_NON_STR_KEYS))
+            tags[key] = orjson.loads(orjson.dumps(value, default=str, option=orjson.OPT_NON_STR_KEYS))
         except (msgspec.DecodeError, TypeError, ValueError, RecursionError):
             continue
-    return found
+    return tags
 
 
 def _read_attributes(attributes: Mapping[str, _Value]) -> dict[str, Any]:
@@ -103,5 +103,5 @@ def _read_attributes(attributes: Mapping[str, _Value]) -> dict[str, Any]:
 def _read_value(value: _Value, depth: int = 0) -> Any:
     if value.type == 4:
         inner = value.array_value.values if value.array_value else None
-        return [_read_value(each, depth + 1) for each in inner or ()] if depth < 4 else []
+        return [_read_value(item, depth + 1) for item in inner or ()] if depth < 4 else []
     return (value.string_value, value.bool_value, value.int_value, value.double_value)[value.type & 3]

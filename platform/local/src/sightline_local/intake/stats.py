@@ -9,8 +9,8 @@ from typing import TYPE_CHECKING
 import msgspec
 
 from sightline_datadog.names import normalize_operation
-from sightline_local.intake.bodies import RefusedError
-from sightline_local.intake.ids import LATEST_NS
+from sightline_local.intake.bodies import IntakeError
+from sightline_local.intake.ids import MAX_TIME_NS
 from sightline_local.intake.item_limits import check_counts, check_msgpack
 from sightline_local.intake.sketch import decode_sketch
 from sightline_local.store.metrics import floor_to_slice
@@ -79,29 +79,29 @@ def decode_stats(body: bytes) -> list[StatsGroup]:
     """Decode a payload of statistics.
 
     Raises:
-        RefusedError: the payload is invalid.
+        IntakeError: the payload is invalid.
     """
     check_msgpack(body)
     try:
         payload = _decoder.decode(body)
     except (msgspec.DecodeError, RecursionError, UnicodeDecodeError) as error:
-        raise RefusedError(400, f"invalid v0.6 statistics payload: {error}") from error
+        raise IntakeError(400, f"invalid v0.6 statistics payload: {error}") from error
     groups = [group for bucket in payload.stats or () for group in bucket.stats or ()]
     sketch_bytes = sum(len(group.ok_summary) + len(group.error_summary) for group in groups)
     shared_text = len(groups) * len(payload.env + payload.version)
     check_counts(records=len(groups), objects=sketch_bytes // _BIN_BYTES, shared_text=shared_text)
-    found = []
+    decoded = []
     for bucket in payload.stats or ():
-        if not 0 < bucket.start < LATEST_NS:
-            raise RefusedError(400, "invalid statistics: the start of a bucket must be in Unix nanoseconds")
+        if not 0 < bucket.start < MAX_TIME_NS:
+            raise IntakeError(400, "invalid statistics: the start of a bucket must be in Unix nanoseconds")
         for group in bucket.stats or ():
-            if group.hits < 0 or group.errors < 0 or not 0 <= group.duration < LATEST_NS:
-                raise RefusedError(400, "invalid statistics: hits, errors or duration out of range")
+            if group.hits < 0 or group.errors < 0 or not 0 <= group.duration < MAX_TIME_NS:
+                raise IntakeError(400, "invalid statistics: hits, errors or duration out of range")
             bins: dict[Bin, float] = {}
             for summary in (group.ok_summary, group.error_summary):
                 for bounds, count in decode_sketch(summary).items():
                     bins[bounds] = bins.get(bounds, 0.0) + count
-            found.append(
+            decoded.append(
                 StatsGroup(
                     normalize_operation(group.name),
                     build_operation_tags(
@@ -118,4 +118,4 @@ def decode_stats(body: bytes) -> list[StatsGroup]:
                     bins,
                 )
             )
-    return found
+    return decoded

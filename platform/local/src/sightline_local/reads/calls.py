@@ -136,8 +136,8 @@ def _find_earlier_owners(store: Store, start_ns: int, end_ns: int, env: str | No
         from_ns = start_ns - seconds * 10**9
         # Searching for the start of a host's name is much faster than parsing all tags.
         hosts = "|".join(re.split(r"[^a-z0-9.-]", address[:100])[0] for _, address in wanted)
-        found = store.rows(_ANSWERED_BY, (from_ns, until_ns, env, hosts))
-        owners += [list(row) for row in found if row[:2] in wanted and row[2]]
-        wanted -= {row[:2] for row in found}
+        rows = store.rows(_ANSWERED_BY, (from_ns, until_ns, env, hosts))
+        owners += [list(row) for row in rows if row[:2] in wanted and row[2]]
+        wanted -= {row[:2] for row in rows}
         until_ns = from_ns
     return owners

@@ -25,8 +25,8 @@ _SLOW = frozenset({"self_time", "network", "latency", "cpu", "memory"})
 
 
 def _select_tag(*keys: str) -> str:
-    found = (f"list_filter(tags, lambda tag: starts_with(tag, '{key}:'))[1][{len(key) + 2}:]" for key in keys)
-    return f"coalesce({', '.join(found)}, '')"
+    values = (f"list_filter(tags, lambda tag: starts_with(tag, '{key}:'))[1][{len(key) + 2}:]" for key in keys)
+    return f"coalesce({', '.join(values)}, '')"
 
 
 _VIEWS = f"""

@@ -59,7 +59,7 @@ def find_journeys(store: Store, period: Period, now_ms: int) -> dict[str, Any]:
     where = _select(period)
     timelines = count_runs(store, period, ("journey", "env"), where)
     rows = store.rows(f"SELECT journey, env, {_DURATIONS} FROM runs WHERE {where} GROUP BY ALL", where.parameters)  # noqa: S608 - only constants
-    durations = {(name, env): found for name, env, found in rows}
+    durations = {(name, env): quantiles for name, env, quantiles in rows}
     journeys = [
         {**journey, **summarise(timelines[key]), **_name_durations(durations.get(key))}
         for key, journey in find_states(store, now_ms, since_ms=period.start).items()
@@ -72,9 +72,9 @@ def find_journey(store: Store, name: str, env: str | None, period: Period, now_m
 
     Without `env`, it is the environment of its newest run. Returns None if the journey has no runs there.
     """
-    found = find_states(store, now_ms, since_ms=0, name=name)
-    newest = sorted(found.values(), key=lambda journey: -journey["last"]["at"])
-    journey = next((each for each in newest if env in {None, each["env"]}), None)
+    journeys = find_states(store, now_ms, since_ms=0, name=name)
+    newest = sorted(journeys.values(), key=lambda journey: -journey["last"]["at"])
+    journey = next((candidate for candidate in newest if env in {None, candidate["env"]}), None)
     if journey is None:
         return None
     where = _select(period)
@@ -100,7 +100,7 @@ def find_journey(store: Store, name: str, env: str | None, period: Period, now_m
             **_name_durations(durations.pop(None, None)),
             "locations": locations,
         },
-        "envs": sorted(env for _, env in found),
+        "envs": sorted(env for _, env in journeys),
         "durations": [[bar * period.width // 1000, *values] for bar, values in durations.items()],
     }
 
@@ -169,8 +169,8 @@ def _select(period: Period) -> Where:
     return where
 
 
-def _name_durations(found: Sequence[float] | None) -> dict[str, float | None]:
-    return {"p50_ms": found[0] if found else None, "p95_ms": found[1] if found else None}
+def _name_durations(quantiles: Sequence[float] | None) -> dict[str, float | None]:
+    return {"p50_ms": quantiles[0] if quantiles else None, "p95_ms": quantiles[1] if quantiles else None}
 
 
 def _describe(key: Key, check: Mapping[str, Any], runs: Sequence[dict[str, Any]], now_ms: int) -> dict[str, Any]:
@@ -183,24 +183,24 @@ def _describe(key: Key, check: Mapping[str, Any], runs: Sequence[dict[str, Any]]
     locations: list[dict[str, Any]] = [
         {
             "name": name,
-            "state": _judge_location([run["cause"] for run in own if run["at"] >= recent_ms]),
+            "state": _find_location_state([run["cause"] for run in own if run["at"] >= recent_ms]),
             "last": own[0] if own else None,
         }
         for name, own in sorted(places.items())
     ]
-    state = _judge_journey(location["state"] for location in locations)
+    state = _find_journey_state(location["state"] for location in locations)
     return {**check, "name": key[0], "env": key[1], "state": state, "last": runs[0], "locations": locations}
 
 
-def _judge_location(causes: Sequence[str]) -> str:
+def _find_location_state(causes: Sequence[str]) -> str:
     """A run without an answer does not end a recent failure."""
     if not causes:
         return "stopped"
     return "failing" if "failed" in causes else _STATES.get(causes[0], "no_answer")
 
 
-def _judge_journey(states: Iterable[str]) -> str:
-    found = set(states)
-    if {"failing", "passing"} <= found:
+def _find_journey_state(states: Iterable[str]) -> str:
+    distinct = set(states)
+    if {"failing", "passing"} <= distinct:
         return "degraded"
-    return next(state for state in ("failing", "passing", "no_answer", "stopped") if state in found)
+    return next(state for state in ("failing", "passing", "no_answer", "stopped") if state in distinct)

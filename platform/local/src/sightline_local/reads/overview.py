@@ -9,7 +9,7 @@ if TYPE_CHECKING:
     from sightline_local.store import Store
 
 SPARKS = 30
-_SHORTEST_S = 10
+_MIN_ACTIVE_S = 10
 _PAUSE_S = 60
 _PAUSE_GAPS = 10
 
@@ -39,7 +39,7 @@ def find_overview(store: Store, now_ms: int, window_s: int) -> dict[str, Any]:
     services = []
     for service, sources, requests, errors, (p50, p95, p99), last_ns in rows:
         # A single request says nothing about a shorter time than the window.
-        active_s = min(max(active.get(service) or 0, _SHORTEST_S), window_s) if requests > 1 else window_s
+        active_s = min(max(active.get(service) or 0, _MIN_ACTIVE_S), window_s) if requests > 1 else window_s
         silent_s = (end_ns - last_ns) // 10**9
         services.append(
             {

@@ -37,8 +37,8 @@ def find_run_cause(store: Store, run: Mapping[str, Any]) -> dict[str, Any]:
     own = [request for request in requests if request.parent == step_id]
     others = [request for request in requests if request.parent != step_id]
     for candidates in (own, others):
-        if found := _choose_span(store, candidates, children, run):
-            kind, span = found
+        if chosen := _choose_span(store, candidates, children, run):
+            kind, span = chosen
             if described := describe_spans(store, {span}).get(span):
                 in_step = candidates is own or step_id is None
                 return {"traced": traced, "origin": {"kind": kind, "in_step": in_step, **described}}

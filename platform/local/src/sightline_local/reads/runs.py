@@ -87,7 +87,7 @@ def find_run(store: Store, run_id: str) -> dict[str, Any] | None:
         "AND contains(attributes, ?) LIMIT 1",
         (run["at"] * 1_000_000, (run["at"] + 1) * 1_000_000, run_id),
     )
-    details = read_details(records[0][0]) if records else None
+    details = _read_details(records[0][0]) if records else None
     return {
         "run": {**run, "journey": journey, "env": env},
         "check": read_check(definition),
@@ -118,14 +118,14 @@ def read_check(text: str | None) -> dict[str, Any]:
         check = {}
     return {
         **{name: _text(check.get(name)) or "" for name in ("summary", "owner", "runbook")},
-        **{name: [each for each in _list(check.get(name)) if _text(each)] for name in ("tags", "locations")},
+        **{name: [item for item in _list(check.get(name)) if _text(item)] for name in ("tags", "locations")},
         "kind": _text(check.get("kind")) or "journey",
         "every_s": _number(check.get("every_s")) or 60,
         "budget_s": _number(check.get("budget_s")) or 30,
     }
 
 
-def read_details(attributes: str) -> dict[str, Any]:
+def _read_details(attributes: str) -> dict[str, Any]:
     """Return what the attributes of a record say beyond the table `runs`. `evidence` has the paths at the runner."""
     run = _object(_object(orjson.loads(attributes)).get("run"))
     return {

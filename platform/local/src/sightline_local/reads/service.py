@@ -119,13 +119,13 @@ def find_service(
             for resource, requests, errors, (p50, p95) in resources
         ],
         "time_ms": sum(point[-1] for point in points) / 1e6,
-        **find_versions(store, name, bounds, deployments),
-        **find_neighbours(store, name, bounds),
-        **find_error_groups(store, name, bounds),
+        **_find_versions(store, name, bounds, deployments),
+        **_find_neighbours(store, name, bounds),
+        **_find_error_groups(store, name, bounds),
     }
 
 
-def find_neighbours(store: Store, name: str, bounds: tuple[int, int, str | None]) -> dict[str, Any]:
+def _find_neighbours(store: Store, name: str, bounds: tuple[int, int, str | None]) -> dict[str, Any]:
     """Return `callers` and `dependencies` as edges of the map; the latter have `time_ms`, for which requests waited.
 
     Calls that overlap share that time equally. What a call lasts longer than its request is not counted.
@@ -137,7 +137,7 @@ def find_neighbours(store: Store, name: str, bounds: tuple[int, int, str | None]
     }
 
 
-def find_error_groups(store: Store, name: str, bounds: tuple[int, int, str | None]) -> dict[str, Any]:
+def _find_error_groups(store: Store, name: str, bounds: tuple[int, int, str | None]) -> dict[str, Any]:
     """Return the most frequent `error_groups`, each with its newest span, and whether there are `more_error_groups`.
 
     Words with digits do not set messages apart. Errors without a message are grouped by resource and status. A group
@@ -159,7 +159,7 @@ def find_error_groups(store: Store, name: str, bounds: tuple[int, int, str | Non
     return {"error_groups": groups[:_MAX_GROUPS], "more_error_groups": len(groups) > _MAX_GROUPS}
 
 
-def find_versions(
+def _find_versions(
     store: Store, name: str, bounds: tuple[int, int, str | None], deployments: Iterable[Mapping[str, Any]]
 ) -> dict[str, Any]:
     """Return the `versions` with requests in the range, newest first, and its `deployments`, oldest first.

@@ -50,19 +50,19 @@ def find_status(store: Store, wanted: StatusFilter, now_ms: int) -> dict[str, An
         }
         for (name, env), journey in chosen.items()
     ]
-    state, headline = _judge([journey["state"] for journey in journeys])
+    state, headline = _summarise_states([journey["state"] for journey in journeys])
     overall = {"title": wanted.title, "days": wanted.days, "state": state, "headline": headline}
     return {**overall, **period.describe(), "journeys": journeys}
 
 
-def _judge(states: Sequence[str]) -> tuple[str, str]:
-    found = set(states)
-    if found == {"operational"}:
+def _summarise_states(states: Sequence[str]) -> tuple[str, str]:
+    distinct = set(states)
+    if distinct == {"operational"}:
         return "operational", "All systems are operational"
-    if found == {"down"}:
+    if distinct == {"down"}:
         return "down", "All systems are down"
-    if "down" in found:
+    if "down" in distinct:
         return "down", "Some systems are down"
-    if "degraded" in found:
+    if "degraded" in distinct:
         return "degraded", "Some systems are degraded"
-    return "unknown", f"The status {'of some systems ' if 'operational' in found else ''}is unknown"
+    return "unknown", f"The status {'of some systems ' if 'operational' in distinct else ''}is unknown"

@@ -60,13 +60,13 @@ class TraceFilter:
 def find_traces(store: Store, wanted: TraceFilter) -> dict[str, Any]:
     """Return a page of `traces`, `truncated`, whether there are more, and `next`, the cursor of the next page."""
     limit = max(1, min(wanted.limit, 1000))
-    found = _select(store, wanted, limit + 1)
-    if not found:
+    matches = _select(store, wanted, limit + 1)
+    if not matches:
         # The first trace of a service may still be queued: whoever has sent it looks for it at once.
         with suppress(SightlineError):
             store.flush(_QUEUED_S)
-        found = _select(store, wanted, limit + 1)
-    chosen = found[:limit]
+        matches = _select(store, wanted, limit + 1)
+    chosen = matches[:limit]
     if not chosen:
         return {"traces": [], "truncated": False, "next": None}
     first = min(start for _, _, start, _ in chosen) - _AROUND_NS
@@ -84,8 +84,8 @@ def find_traces(store: Store, wanted: TraceFilter) -> dict[str, Any]:
     by_trace = {row[0]: _row(row) for row in rows}
     return {
         "traces": [by_trace[trace] for trace, *_ in chosen if trace in by_trace],
-        "truncated": len(found) > limit,
-        "next": f"{chosen[-1][3]}_{chosen[-1][0]}" if len(found) > limit else None,
+        "truncated": len(matches) > limit,
+        "next": f"{chosen[-1][3]}_{chosen[-1][0]}" if len(matches) > limit else None,
     }
 
 

@@ -116,8 +116,8 @@ class _Compiler:
             case tree.Not(part=part):
                 return f"({self.compile(part)} IS NOT TRUE)"
             case _:
-                found = self._compile_term(read_term(where))
-                return f"(({found}) IS NOT TRUE)" if where.negated else f"({found})"
+                condition = self._compile_term(read_term(where))
+                return f"(({condition}) IS NOT TRUE)" if where.negated else f"({condition})"
 
     def _compile_term(self, wanted: tuple[Pattern | Bounds, ...]) -> str:
         first, table = wanted[0], self.table
@@ -134,14 +134,14 @@ class _Compiler:
         if key in table.columns:
             return " OR ".join(_test(table.columns[key], alternative) for alternative in wanted)
         tests = " OR ".join(_test("v", alternative) for alternative in wanted)
-        found = f"len(list_filter({table.values(key)}, lambda v: {tests})) > 0"
+        condition = f"len(list_filter({table.values(key)}, lambda v: {tests})) > 0"
         match wanted:
             case [Pattern(literal=str(text), ignores_case=False)] if key[1:] not in table.columns:
                 # Most rows need not be parsed. JSON writes letters and digits as they are.
                 longest = max(re.split(r"\W", text), key=len)
-                return f"if(contains({table.attributes}, {quote(longest)}), {found}, false)"
+                return f"if(contains({table.attributes}, {quote(longest)}), {condition}, false)"
             case _:
-                return found
+                return condition
 
 
 def _test(value: str, wanted: Pattern | Bounds) -> str:

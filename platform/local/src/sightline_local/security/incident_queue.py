@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 
 import msgspec
 
-from sightline_local.api.responses import Refusal
+from sightline_local.api.responses import ApiError
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
@@ -44,8 +44,8 @@ class IncidentQueue:
 
     def list_incidents(self, text: str = "") -> list[Body]:
         """Return the incidents that contain a text anywhere, without their details, the newest first."""
-        found = [body for body in self._objects.all(_INCIDENT) if not text or _contains(body, text)]
-        return sorted(map(_summarise, found), key=lambda row: -row["end"])
+        matches = [body for body in self._objects.all(_INCIDENT) if not text or _contains(body, text)]
+        return sorted(map(_summarise, matches), key=lambda row: -row["end"])
 
     def show(self, incident_id: str) -> Body:
         """Return an incident with its verdicts, and the other incidents and the feedback of its actor."""
@@ -63,7 +63,7 @@ class IncidentQueue:
         with self._lock:
             body = self._load(incident_id)
             if not 1 <= triage.revision <= body["summary"]["revision"]:
-                raise Refusal(400, f"Invalid payload: the incident has no revision {triage.revision}")
+                raise ApiError(400, f"Invalid payload: the incident has no revision {triage.revision}")
             if triage.actions:
                 entry = _scope_feedback(body, triage, self._clock())
                 self._objects.put(_FEEDBACK, entry["id"], entry)
@@ -82,7 +82,7 @@ class IncidentQueue:
         """End feedback before it expires."""
         entry = self._objects.get(_FEEDBACK, feedback_id)
         if entry is None:
-            raise Refusal(404, f"Feedback not found: {feedback_id[:100]}")
+            raise ApiError(404, f"Feedback not found: {feedback_id[:100]}")
         if not entry["revoked"]:
             self._objects.put(_FEEDBACK, feedback_id, entry | {"revoked": True, "revocation": self._sign(signed)})
 
@@ -102,7 +102,7 @@ class IncidentQueue:
     def _load(self, incident_id: str) -> Body:
         body = self._objects.get(_INCIDENT, incident_id)
         if body is None:
-            raise Refusal(404, f"Incident not found: {incident_id[:100]}")
+            raise ApiError(404, f"Incident not found: {incident_id[:100]}")
         return body
 
     def _sign(self, signed: Signed) -> Body:
@@ -129,10 +129,10 @@ def _awaits_analyst(body: Body) -> bool:
 def _scope_feedback(body: Body, triage: Triage, now: float) -> Body:
     """Return feedback that covers the chosen actions only with the places, addresses and marks of their steps."""
     if triage.verdict != "expected":
-        raise Refusal(400, "Invalid payload: only the verdict `expected` takes `actions`")
+        raise ApiError(400, "Invalid payload: only the verdict `expected` takes `actions`")
     steps = [step for step in json.loads(body["details"])["timeline"] if step["action"] in triage.actions]
     if unknown := set(triage.actions) - {step["action"] for step in steps}:
-        raise Refusal(400, f"Invalid payload: the timeline has no action {min(unknown)[:100]}")
+        raise ApiError(400, f"Invalid payload: the timeline has no action {min(unknown)[:100]}")
     return {
         "id": uuid.uuid4().hex[:12],
         "actor": body["summary"]["actor"],

@@ -59,7 +59,7 @@ def summarise(bins: dict[Bin, float], total: float, limits: Limits = ANY) -> tup
 
     The last two are the bounds of the outer bins, or the sender's `limits` if these are narrower.
     """
-    first, last = min(bins), max(bins, key=lambda each: each[1])
+    first, last = min(bins), max(bins, key=lambda bounds: bounds[1])
     low, high = max(first[0], limits[0]), min(last[1], limits[1])
     return (
         math.fsum(bins.values()),

@@ -48,7 +48,7 @@ class StoreEvents:
                 continue
             for group in groups_of(event, by):
                 values[group].append(value)
-        return {group: _aggregate(method, found) for group, found in values.items()}
+        return {group: _aggregate(method, measured) for group, measured in values.items()}
 
 
 def _aggregate(method: str, values: Sequence[Any]) -> float:

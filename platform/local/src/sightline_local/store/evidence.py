@@ -15,8 +15,8 @@ from sightline_core import atomic_files
 FILES = ("screenshot.png", "console.log", "network.har", "trace.zip")
 RUN_ID = re.compile(r"[0-9a-f]{32}")
 NAME = re.compile(rf"try-[1-9]/(?:{'|'.join(map(re.escape, FILES))})")
-SMALLEST_BYTES = 16 * 1024
-"""What a file counts at least, which limits the number of files, too."""
+MIN_FILE_BYTES = 16 * 1024
+"""Smaller files count as this size, which also limits the number of files."""
 
 
 class _Run(NamedTuple):
@@ -32,13 +32,13 @@ class Evidence:
         self._limit_bytes = limit_bytes
         self._clock = clock
         self._lock = threading.Lock()
-        found = {
+        runs = {
             path.name: _Run(max((file.stat().st_mtime for file in path.rglob("*")), default=0), _measure(path))
             for path in folder.glob("*/")
             if RUN_ID.fullmatch(path.name)
         }
-        self._runs = dict(sorted(found.items(), key=lambda item: item[1]))
-        self._size = sum(run.size for run in found.values())
+        self._runs = dict(sorted(runs.items(), key=lambda item: item[1]))
+        self._size = sum(run.size for run in runs.values())
 
     def save(self, run_id: str, name: str, content: bytes) -> None:
         """Write or replace a file. If the limit is exceeded, the evidence of the oldest other runs is deleted.
@@ -82,4 +82,4 @@ class Evidence:
 
 
 def _measure(folder: Path) -> int:
-    return sum(max(path.stat().st_size, SMALLEST_BYTES) for path in folder.glob("*/*"))
+    return sum(max(path.stat().st_size, MIN_FILE_BYTES) for path in folder.glob("*/*"))

@@ -41,13 +41,13 @@ class Exponential:
         Raises:
             OverflowError: a bound is no finite number.
         """
-        found: dict[Bin, float] = {(0.0, 0.0): self.zeros} if self.zeros else {}
+        counts: dict[Bin, float] = {(0.0, 0.0): self.zeros} if self.zeros else {}
         width = 2.0**-self.scale
         for index, count in self.positive.items():
-            found[(2.0 ** (index * width), 2.0 ** ((index + 1) * width))] = count
+            counts[(2.0 ** (index * width), 2.0 ** ((index + 1) * width))] = count
         for index, count in self.negative.items():
-            found[(-(2.0 ** ((index + 1) * width)), -(2.0 ** (index * width)))] = count
-        return found
+            counts[(-(2.0 ** ((index + 1) * width)), -(2.0 ** (index * width)))] = count
+        return counts
 
     def encode(self) -> tuple[float, ...]:
         """Return the histogram as numbers, to store it as the last total of a series."""

@@ -12,7 +12,7 @@ from typing import NamedTuple
 
 from sightline_local.store.bins import find_bin
 
-LIMIT = 10_000  # different values in one slice; beyond it, new ones are rounded to three digits
+MAX_VALUES = 10_000  # different values in one slice; beyond it, new ones are rounded to three digits
 
 
 class HistogramSeries(NamedTuple):
@@ -36,7 +36,7 @@ class Samples:
     def add(self, value: float, sample_rate: float) -> int:
         """Add a value. Return how many times it counts."""
         weight = int(1 / sample_rate)
-        if len(self.weights) >= LIMIT and value not in self.weights:
+        if len(self.weights) >= MAX_VALUES and value not in self.weights:
             low, high = find_bin(value)
             value = low if abs(low) > abs(high) else high
         self.weights[value] = self.weights.get(value, 0) + weight

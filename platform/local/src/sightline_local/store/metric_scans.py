@@ -68,14 +68,14 @@ def scan_sums(
     bounds = [(key, group, _clamp(start), _clamp(end)) for key, (group, start, end) in windows.items()]
     members = [(group, row.id) for group in {group for group, _, _ in windows.values()} for row in groups[group]]
     # Without MATERIALIZED, DuckDB may first join the values with all windows, by time alone.
-    found = rows(
+    values = rows(
         f"WITH wanted AS MATERIALIZED (FROM {build_table_sql(('g', 'series'), members)} "  # noqa: S608 - only integers and constants
         f"JOIN {build_table_sql(('request', 'g', 'since', 'until'), bounds)} USING (g)) "
         f"SELECT request, sum({value}) FROM {table} JOIN wanted USING (series) "
         "WHERE ts >= ? AND ts < ? AND ts >= since AND ts < until GROUP BY request",
         (min(start for _, _, start, _ in bounds), max(end for _, _, _, end in bounds)),
     )
-    return dict(found)
+    return dict(values)
 
 
 def scan_points(rows: Rows, aggregation: Aggregation, groups: Sequence[Sequence[SeriesRow]]) -> list[tuple[Any, ...]]:
@@ -97,7 +97,7 @@ def scan_points(rows: Rows, aggregation: Aggregation, groups: Sequence[Sequence[
         f"SELECT g, {moment}, low, high, sum(n) FROM bins {joined} GROUP BY ALL ORDER BY g, moment, high, low"  # noqa: S608 - only integers and constants
     ):
         bins[(number, second)].append((low, high, count))
-    return [(*key, compute_quantile(found, aggregation.percentile)) for key, found in bins.items()]
+    return [(*key, compute_quantile(values, aggregation.percentile)) for key, values in bins.items()]
 
 
 def _build_scalar_sql(aggregation: Aggregation, moment: str, joined: str) -> str:

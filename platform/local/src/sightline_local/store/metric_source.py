@@ -142,7 +142,7 @@ class StoreSource:
         rows = self._rows(_EXTENTS, (end, ",".join(map(str, wanted))))
         extents = {series: (first, last) for series, first, last in rows}
         seconds = {query: [at for series in ids for at in extents.get(series, ())] for query, ids in members.items()}
-        return {query: (min(found), max(found)) for query, found in seconds.items() if found}
+        return {query: (min(times), max(times)) for query, times in seconds.items() if times}
 
     def _select(self, query: MetricQuery) -> tuple[Kind, list[SeriesRow]]:
         chosen = self._find(query)
@@ -166,7 +166,7 @@ class StoreSource:
     def _sum_points(self, request: SumRequest) -> float | None:
         """Return the sum of the points of a query that does not aggregate by sum, such as an average over series."""
         points = [
-            value for found in self.series(request.query, request.start, request.end, 10) for _, value in found.points
+            value for series in self.series(request.query, request.start, request.end, 10) for _, value in series.points
         ]
         return math.fsum(points) if points else None
 
@@ -180,12 +180,12 @@ def _groups(row: SeriesRow, by: Sequence[str]) -> Iterable[Group]:
     """Return the groups of a series: one per combination of tag values; none if it lacks one of the tags."""
     groups: list[Group] = [()]
     for key in by:
-        held = _spelt(row, key.lower())
+        held = _list_original_values(row, key.lower())
         groups = [(*group, value) for group in groups for value in held]
     return groups
 
 
-def _spelt(row: SeriesRow, key: str) -> list[str]:
+def _list_original_values(row: SeriesRow, key: str) -> list[str]:
     if key not in row.values:
         return []
     return [tag.partition(":")[2] for tag in row.tags if tag.lower().partition(":")[0] == key]

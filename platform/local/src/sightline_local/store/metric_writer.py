@@ -12,8 +12,8 @@ if TYPE_CHECKING:
     from sightline_local.store.metrics import Key, Pending
     from sightline_local.store.series import SeriesRow
 
-_REMEMBERED = 100_000
-_BETWEEN = "\x1e\x1f"  # cannot occur in a tag
+_MAX_CACHED_VALUES = 100_000
+_TAG_SEPARATOR = "\x1e\x1f"  # cannot occur in a tag
 
 
 class SliceWriter:
@@ -28,12 +28,14 @@ class SliceWriter:
         """Save new series."""
         if rows:
             # One batch, since row by row many new series would block the writer for seconds.
-            columns = transpose((row.id, row.name, row.kind, _BETWEEN.join(row.tags), row.interval_s) for row in rows)
+            columns = transpose(
+                (row.id, row.name, row.kind, _TAG_SEPARATOR.join(row.tags), row.interval_s) for row in rows
+            )
             _register(cursor, "new_series", ("id", "name", "kind", "tags", "interval_s"), columns)
             cursor.execute(
                 "INSERT INTO series SELECT id, name, kind, "
                 "CASE WHEN tags = '' THEN [] ELSE string_split(tags, ?) END, interval_s FROM new_series",
-                (_BETWEEN,),
+                (_TAG_SEPARATOR,),
             )
             cursor.unregister("new_series")
 
@@ -63,7 +65,7 @@ class SliceWriter:
 
     def mark_committed(self, pending: Pending) -> None:
         """Update the cache after the transaction."""
-        if len(self._known) > _REMEMBERED:
+        if len(self._known) > _MAX_CACHED_VALUES:
             self._known.clear()
         self._known.update(pending.sets)
         for key in pending.adds:

@@ -17,12 +17,10 @@ from sightline_local.store.exponential_histograms import Exponential
 from sightline_local.store.histograms import HistogramSeries, Samples
 
 SLICE_S = 10
-LIMIT = 300_000  # values that may wait; beyond it, new values are rejected
-LIMIT_TOTALS = (
-    400_000  # stored totals of cumulative series; beyond it, those that were not updated for longest are removed
-)
-LIMIT_UNIQUES = 100_000  # different values of a set in one slice; beyond it, the count stays the same
-LIMIT_COUNTERS = 50_000  # counts that are followed by zeros; the zeros of more would leave no room for new values
+MAX_PENDING = 300_000  # values that may wait; beyond it, new values are rejected
+MAX_TOTALS = 400_000  # totals of cumulative series; beyond it, the least recently updated are removed
+MAX_UNIQUES = 100_000  # different values of a set in one slice; beyond it, the count stays the same
+MAX_COUNTERS = 50_000  # counts that are followed by zeros; the zeros of more would leave no room for new values
 COUNTER_EXPIRY_S = 300
 """How long zeros follow the last value of a DogStatsD count, as with the Agent (`dogstatsd_expiry_seconds`)."""
 _KEPT_S = 60
@@ -74,7 +72,7 @@ class MetricBuffer:
     @property
     def full(self) -> bool:
         """Whether too many values wait to be written, so that new ones must be rejected."""
-        return len(self._pending) >= LIMIT
+        return len(self._pending) >= MAX_PENDING
 
     def take(self) -> Pending:
         """Remove and return all waiting values."""
@@ -92,7 +90,7 @@ class MetricBuffer:
     def count(self, series: int, ts: int, value: float) -> None:
         """Add a value to a count that is followed by zeros for `COUNTER_EXPIRY_S`."""
         with self._lock:
-            if series in self._counters or len(self._counters) < LIMIT_COUNTERS:
+            if series in self._counters or len(self._counters) < MAX_COUNTERS:
                 self._counters[series] = max(ts, self._counters.get(series, 0))
             self._add(series, ts, value)
 
@@ -116,7 +114,7 @@ class MetricBuffer:
                 self._newest = ts
                 self._uniques = {old: seen for old, seen in self._uniques.items() if old[1] >= ts - _KEPT_S}
             tokens = self._uniques.setdefault(key, set())
-            if len(tokens) < LIMIT_UNIQUES:
+            if len(tokens) < MAX_UNIQUES:
                 tokens.add(hash(token))  # takes less memory than the text
             self._pending.gauges[key] = float(len(tokens))
 
@@ -242,7 +240,7 @@ class MetricBuffer:
     def _remember(self, key: CumulativeKey, total: Total) -> None:
         self._totals.pop(key, None)  # move it to the end: the first one is the one that was not updated for longest
         self._totals[key] = self._pending.totals[key] = total
-        if len(self._totals) > LIMIT_TOTALS:
+        if len(self._totals) > MAX_TOTALS:
             del self._totals[next(iter(self._totals))]
 
     def _add(self, series: int, ts: int, value: float) -> None:

@@ -66,5 +66,5 @@ class Readers:
 
 
 def _fetch(cursor: Any, sql: str, parameters: Sequence[Any]) -> list[tuple[Any, ...]]:
-    found: list[tuple[Any, ...]] = cursor.execute(sql, parameters).fetchall()
-    return found
+    rows: list[tuple[Any, ...]] = cursor.execute(sql, parameters).fetchall()
+    return rows

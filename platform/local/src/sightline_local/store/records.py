@@ -83,14 +83,14 @@ def _read_tag(record: Record, key: str) -> list[str]:
 def _read(rows: Rows, window: tuple[int, int], kind: str | None) -> Iterator[Record]:
     # Events and checks are few among the logs, which must not count against their limit.
     marker = f'"dogstatsd":"{kind}"' if kind else ""
-    found = rows(
+    stored = rows(
         "SELECT at_ns, service, level, message, env, attributes FROM logs WHERE at_ns >= ? AND at_ns < ? "
         "AND contains(coalesce(attributes, ''), ?) ORDER BY at_ns LIMIT ?",
         (window[0] * 10**9, window[1] * 10**9, marker, MAX_RECORDS + 1),
     )
-    if len(found) > MAX_RECORDS:
+    if len(stored) > MAX_RECORDS:
         raise NotEvaluatedError(f"more than {MAX_RECORDS} records in the window")
-    for at_ns, service, level, message, env, attributes in found:
+    for at_ns, service, level, message, env, attributes in stored:
         event = read_attributes(attributes)
         if event.get("dogstatsd") != kind:
             continue
@@ -107,9 +107,9 @@ def _read(rows: Rows, window: tuple[int, int], kind: str | None) -> Iterator[Rec
 
 def read_attributes(stored: str | None) -> Record:
     """Return stored attributes by their names with dots."""
-    found: Record = {}
-    _flatten(orjson.loads(stored or "{}"), "", found)
-    return found
+    attributes: Record = {}
+    _flatten(orjson.loads(stored or "{}"), "", attributes)
+    return attributes
 
 
 def _flatten(value: Any, name: str, into: dict[str, Any]) -> None:

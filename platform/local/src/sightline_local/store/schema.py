@@ -89,15 +89,15 @@ def migrate(connection: Any) -> None:
         SightlineError: the database was written by a newer version.
     """
     row = connection.execute("SELECT value FROM facts WHERE key = 'version'").fetchone()
-    found = VERSION if row is None else int(row[0])
-    if found not in {VERSION, *MIGRATIONS}:
+    stored = VERSION if row is None else int(row[0])
+    if stored not in {VERSION, *MIGRATIONS}:
         raise SightlineError(
             "unsupported version of the telemetry database",
-            why=f"version {found}, supported: {VERSION}",
+            why=f"version {stored}, supported: {VERSION}",
             help="delete the directory, or use another with --data",
         )
     connection.execute("BEGIN")
-    for version in range(found, VERSION):
+    for version in range(stored, VERSION):
         for statement in MIGRATIONS[version]:
             connection.execute(statement)
     connection.execute("DELETE FROM facts WHERE key = 'version'")

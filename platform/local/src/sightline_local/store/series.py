@@ -15,8 +15,8 @@ from sightline_local.tag_index import TagIndex
 Kind = Literal["count", "gauge", "distribution"]
 
 # A tag such as a request ID creates a series per request. Beyond the limit, new series are rejected.
-LIMIT = 200_000
-LIMIT_TEXT = 64_000_000  # total characters of names and tags, for the same reason
+MAX_SERIES = 200_000
+MAX_CHARACTERS = 64_000_000  # total characters of names and tags, for the same reason
 
 
 @dataclass(frozen=True, slots=True)
@@ -42,8 +42,8 @@ class SeriesIndex:
     def __init__(
         self,
         rows: Iterable[tuple[int, str, Kind, Sequence[str], int]],
-        limit: int = LIMIT,
-        limit_text: int = LIMIT_TEXT,
+        limit: int = MAX_SERIES,
+        limit_text: int = MAX_CHARACTERS,
         clock: Callable[[], float] = time.time,
     ) -> None:
         self._lock = threading.Lock()
@@ -64,15 +64,15 @@ class SeriesIndex:
         `interval_s` marks a new count as a rate (`SeriesRow`). Do not keep the ID: unused series are removed.
         """
         with self._lock:
-            found = self._ids.get((name, kind, tags))
-            if found is None:
+            series_id = self._ids.get((name, kind, tags))
+            if series_id is None:
                 if len(self._ids) >= self._limit or self._text_left <= 0:
                     return None
                 row = self._add(self._last_id + 1, name, kind, tags, interval_s)
                 self._unsaved.append(row)
-                found = row.id
-            self._used_at[found] = self._clock()
-            return found
+                series_id = row.id
+            self._used_at[series_id] = self._clock()
+            return series_id
 
     def find(self, name: str) -> list[SeriesRow]:
         """Return the series of one metric."""

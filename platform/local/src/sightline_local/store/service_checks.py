@@ -36,7 +36,7 @@ class StoreChecks:
     ) -> Mapping[Group, Sequence[tuple[int, int]]]:
         """Return the last `count` (second, status) of each group within the last day, oldest first."""
         wanted, excluded = _texts(query, "over"), _texts(query, "exclude")
-        found: dict[Group, deque[tuple[int, int]]] = defaultdict(lambda: deque(maxlen=max(count, 1)))
+        by_group: dict[Group, deque[tuple[int, int]]] = defaultdict(lambda: deque(maxlen=max(count, 1)))
         where = tree.All(tuple(tree.Term(text) for text in (f"check:{query.check}", *wanted)))
         for event in self._records.find_candidates((max(now - KEPT_S, 0), now), SERVICE_CHECK, where):
             tags = [f"{key}:{value}" for key, value in event.items() if key not in _OWN]
@@ -46,8 +46,8 @@ class StoreChecks:
             if all(_has(text, values) for text in wanted):
                 chosen = [tag for tag in tags if by == ("*",) or tag.partition(":")[0] in by]
                 if by == ("*",) or len(chosen) == len(by):
-                    found[tuple(sorted(chosen))].append((event["at"], int(event["check_status"])))
-        return {group: list(runs) for group, runs in found.items()}
+                    by_group[tuple(sorted(chosen))].append((event["at"], int(event["check_status"])))
+        return {group: list(runs) for group, runs in by_group.items()}
 
 
 def _texts(query: ServiceCheck, name: str) -> list[str]:

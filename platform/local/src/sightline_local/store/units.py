@@ -9,7 +9,7 @@ if TYPE_CHECKING:
     from sightline_local.store.writer import Writer
 
 _PREFIX = "unit:"
-_LONGEST = 63  # OpenTelemetry's limit
+_MAX_UNIT_LENGTH = 63  # OpenTelemetry's limit
 
 
 class Units:
@@ -26,7 +26,7 @@ class Units:
 
     def record(self, metric: str, unit: str) -> None:
         """Keep the unit of a metric."""
-        if metric in self._seen or len(unit) > _LONGEST:
+        if metric in self._seen or len(unit) > _MAX_UNIT_LENGTH:
             return
         self._seen.add(metric)
         key = _PREFIX + metric

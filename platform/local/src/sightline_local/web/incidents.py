@@ -14,7 +14,7 @@ from sightline_investigation.model import Event, Question
 from sightline_investigation.ranking import rank
 from sightline_investigation.spans.analysis import select_changes, write_report
 from sightline_local.api.dora import DEPLOYMENT
-from sightline_local.api.responses import Refusal
+from sightline_local.api.responses import ApiError
 from sightline_local.reads.investigation import add_links, compare_stored, describe_cause
 
 if TYPE_CHECKING:
@@ -28,7 +28,7 @@ MAX_ENVIRONMENTS = 5
 """The alerts of further ones stay with their own services, until they are investigated one by one."""
 _MAX_EVENTS = 20
 _ONSET_ERROR_MS = 60_000
-_REST = 5
+_REUSE_FACTOR = 5
 """An answer is reused for this many times as long as it took, so that open pages leave time for the intake."""
 
 
@@ -136,7 +136,7 @@ class Investigator:
             return []
         try:
             return list(self._reuse(frozenset(alert.key for alert in alerts), lambda: self._group(alerts)))
-        except Refusal:
+        except ApiError:
             return self._group(alerts, max_environments=0)  # the alerts must be shown all the same
 
     def investigate(self, question: Question) -> Report:
@@ -156,12 +156,12 @@ class Investigator:
             self._answers = {known: kept for known, kept in self._answers.items() if kept[0] > start}
             if key not in self._answers:
                 try:
-                    found = compute()
+                    result = compute()
                 except (duckdb.OutOfMemoryException, duckdb.IOException, OSError) as error:
-                    raise Refusal(
+                    raise ApiError(
                         503, "The analysis needs more memory or disk space; choose a shorter range"
                     ) from error
-                self._answers[key] = (self._clock() + _REST * (self._clock() - start), found)
+                self._answers[key] = (self._clock() + _REUSE_FACTOR * (self._clock() - start), result)
             return self._answers[key][1]
 
     def _complete(self, question: Question) -> Question:
@@ -188,17 +188,17 @@ class Investigator:
         incidents = []
         for number, (env, own) in enumerate(sorted(by_env.items(), key=lambda pair: (-len(pair[1]), pair[0]))):
             traced = [alert for alert in own if alert.symptom.has_requests and number < max_environments]
-            found = {incident.id: incident for incident in self._explain(traced, env)} if traced else {}
-            names = {alert.key: name for name, incident in found.items() for alert in incident.alerts}
+            by_name = {incident.id: incident for incident in self._explain(traced, env)} if traced else {}
+            names = {alert.key: name for name, incident in by_name.items() for alert in incident.alerts}
             groups = defaultdict(list)
             for alert in own:
                 row = alert.row
                 service = alert.symptom.service or row["service"]
                 name = names.get(alert.key, f"service:{service}" if service else f"alert:{row['slo_id'] or row['id']}")
                 groups[name].append(alert)
-                found.setdefault(name, Incident(name, env, service, ()))
+                by_name.setdefault(name, Incident(name, env, service, ()))
             suffix = f"@{env}" if len(by_env) > 1 else ""
-            incidents += [replace(found[name], id=name + suffix, alerts=groups[name]) for name in groups]
+            incidents += [replace(by_name[name], id=name + suffix, alerts=groups[name]) for name in groups]
         return sorted(
             incidents,
             key=lambda incident: (incident.describe()["state"] != "ALERT", not incident.cause, -len(incident.alerts)),

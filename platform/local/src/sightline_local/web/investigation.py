@@ -13,7 +13,7 @@ from sightline_datadog.evaluate.slos import read_slo
 from sightline_datadog.evaluate.tag_filters import by_key
 from sightline_investigation.model import Gap
 from sightline_investigation.slo_lookup import find_slo
-from sightline_local.api.responses import Refusal, invalid_parameter
+from sightline_local.api.responses import ApiError, invalid_parameter
 from sightline_local.web import slo_figures
 from sightline_local.web.incidents import Symptom, ask_about
 from sightline_local.web.parameters import read_ms
@@ -34,7 +34,7 @@ def answer_request(
     """Return the report on an incident, a monitor, an SLO or a service; by default on the first incident.
 
     Raises:
-        Refusal: the subject is unknown, or the range is empty.
+        ApiError: the subject is unknown, or the range is empty.
     """
     start, end = read_ms(request, "from"), read_ms(request, "to")
     if start is not None and start >= min(end or start + 1, backend.now_s() * 1000):
@@ -46,11 +46,17 @@ def answer_request(
         if start is not None or end is not None:
             alerts = [alert for alert in alerts if (start or 0) <= alert.row["since"] <= (end or alert.row["since"])]
         elif subject is None:
-            incidents = [found for found in investigator.find_incidents(firing) if not env or found.env in {env, ""}]
-            chosen = next((found for found in incidents if query.get("incident") in {found.id, "", None}), None)
+            incidents = [
+                incident for incident in investigator.find_incidents(firing) if not env or incident.env in {env, ""}
+            ]
+            chosen = next(
+                (incident for incident in incidents if query.get("incident") in {incident.id, "", None}), None
+            )
             if query.get("incident") and chosen is None:
-                raise Refusal(404, "Incident not found: it has ended or has another cause now; choose a time range")
-            if others := [found.service or found.alerts[0].row["name"] for found in incidents if found is not chosen]:
+                raise ApiError(404, "Incident not found: it has ended or has another cause now; choose a time range")
+            if others := [
+                incident.service or incident.alerts[0].row["name"] for incident in incidents if incident is not chosen
+            ]:
                 gaps.append(Gap("other incidents", ", ".join(others[:5])))
             if chosen and chosen.report:
                 return replace(chosen.report, missing=(*chosen.report.missing, *gaps))
@@ -63,7 +69,7 @@ def answer_request(
             question = replace(question, services=(), route="", symptom="")
         report = investigator.investigate(replace(question, start=start, end=end))
     except SightlineError as error:
-        raise Refusal(404, f"{error.message}; {error.help}") from error
+        raise ApiError(404, f"{error.message}; {error.help}") from error
     return replace(report, missing=(*report.missing, *gaps))
 
 

@@ -9,8 +9,8 @@ from starlette.responses import FileResponse
 from starlette.routing import Route
 
 from sightline_local import reads
-from sightline_local.api.responses import Refusal, answer, integer, invalid_parameter, names
-from sightline_local.intake.bodies import RefusedError, read_body
+from sightline_local.api.responses import ApiError, invalid_parameter, read_int, read_list, respond
+from sightline_local.intake.bodies import IntakeError, read_body
 from sightline_local.store import evidence
 from sightline_local.store.journey_runs import CAUSES
 from sightline_local.web import PREFIX
@@ -55,19 +55,19 @@ class JourneyPages:
 
     def list_journeys(self, request: Request) -> Response:
         """Return every journey and probe with its state now and its runs in the time range."""
-        return answer(reads.find_journeys(self._store, self._read_period(request), self._backend.now_s() * 1000))
+        return respond(reads.find_journeys(self._store, self._read_period(request), self._backend.now_s() * 1000))
 
     def show_journey(self, request: Request) -> Response:
         """Return one journey, by location."""
         name, env = request.path_params["name"], request.query_params.get("env")
-        found = reads.find_journey(self._store, name, env, self._read_period(request), self._backend.now_s() * 1000)
-        if found is None:
-            raise Refusal(404, f"No runs of the journey {name[:64]}" + (f" in {env[:64]}" if env else ""))
-        return answer(found)
+        page = reads.find_journey(self._store, name, env, self._read_period(request), self._backend.now_s() * 1000)
+        if page is None:
+            raise ApiError(404, f"No runs of the journey {name[:64]}" + (f" in {env[:64]}" if env else ""))
+        return respond(page)
 
     def list_runs(self, request: Request) -> Response:
         """Return a page of a journey's runs. `cause` is a list."""
-        causes = tuple(names(request, "cause"))
+        causes = tuple(read_list(request, "cause"))
         if not set(causes) <= set(CAUSES):
             raise invalid_parameter("cause", f"use {', '.join(CAUSES)}")
         wanted = reads.RunFilter(
@@ -78,17 +78,17 @@ class JourneyPages:
             from_ms=read_ms(request, "from"),
             to_ms=read_ms(request, "to"),
             after=_read_cursor(request),
-            limit=integer(request, "limit", 50, highest=1000),
+            limit=read_int(request, "limit", 50, maximum=1000),
         )
-        return answer(reads.find_runs(self._store, wanted))
+        return respond(reads.find_runs(self._store, wanted))
 
     def show_run(self, request: Request) -> Response:
         """Return one run with its steps, its evidence and the service in which it failed."""
         run_id = request.path_params["id"]
-        found = reads.find_run(self._store, run_id) if evidence.RUN_ID.fullmatch(run_id) else None
-        if found is None:
-            raise Refusal(404, f"Run not found: {run_id[:64]}")
-        return answer(found)
+        page = reads.find_run(self._store, run_id) if evidence.RUN_ID.fullmatch(run_id) else None
+        if page is None:
+            raise ApiError(404, f"Run not found: {run_id[:64]}")
+        return respond(page)
 
     async def save_evidence(self, request: Request) -> Response:
         """Store a file, which may arrive before the record of its run."""
@@ -96,18 +96,18 @@ class JourneyPages:
         try:
             content = await read_body(request)
             await run_in_threadpool(self._store.evidence.save, run_id, name, content)
-        except RefusedError as error:
-            raise Refusal(error.status, f"Invalid payload: {error.reason}") from None
+        except IntakeError as error:
+            raise ApiError(error.status, f"Invalid payload: {error.reason}") from None
         except OSError as error:
-            raise Refusal(507, f"Cannot store the evidence: {error.strerror}") from None
-        return answer({"name": name, "size": len(content)})
+            raise ApiError(507, f"Cannot store the evidence: {error.strerror}") from None
+        return respond({"name": name, "size": len(content)})
 
     def send_evidence(self, request: Request) -> Response:
         """Return a screenshot as a picture, a console log as plain text, and other files as downloads."""
         run_id, name = _read_file_name(request)
         path = self._store.evidence.locate(run_id, name)
         if not path.is_file():
-            raise Refusal(404, f"Evidence not found: {name}")
+            raise ApiError(404, f"Evidence not found: {name}")
         return FileResponse(
             path,
             headers=_EVIDENCE_HEADERS,
@@ -123,12 +123,12 @@ class JourneyPages:
 def _read_file_name(request: Request) -> tuple[str, str]:
     run_id, name = request.path_params["id"], request.path_params["name"]
     if not evidence.RUN_ID.fullmatch(run_id):
-        raise Refusal(400, "Invalid run ID: use 32 lower-case hexadecimal digits")
+        raise ApiError(400, "Invalid run ID: use 32 lower-case hexadecimal digits")
     if not evidence.NAME.fullmatch(name):
-        raise Refusal(400, f"Invalid name of evidence: use try-1/ to try-9/ and one of {', '.join(evidence.FILES)}")
+        raise ApiError(400, f"Invalid name of evidence: use try-1/ to try-9/ and one of {', '.join(evidence.FILES)}")
     return run_id, name
 
 
 def _read_cursor(request: Request) -> tuple[int, str] | None:
-    found = match_cursor(request, r"([0-9]{1,15})_([0-9a-f]{32})")
-    return (int(found[1]), found[2]) if found else None
+    match = match_cursor(request, r"([0-9]{1,15})_([0-9a-f]{32})")
+    return (int(match[1]), match[2]) if match else None

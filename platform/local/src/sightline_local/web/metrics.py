@@ -9,7 +9,7 @@ from starlette.routing import Route
 
 from sightline_datadog.query import parse_metric_query, tree
 from sightline_local import reads
-from sightline_local.api.responses import answer
+from sightline_local.api.responses import respond
 from sightline_local.metric_metadata import Metadata, Unit
 from sightline_local.web import PREFIX
 
@@ -27,16 +27,16 @@ def routes(backend: Backend) -> list[Route]:
         """Return every metric that has data, with its metadata."""
         metadata = Metadata(backend)
         names = reads.find_active_metrics(backend.store, 0, tree.Term("*"))
-        return answer({"metrics": [{"name": name, **metadata.describe(name)} for name in names]})
+        return respond({"metrics": [{"name": name, **metadata.describe(name)} for name in names]})
 
     def list_tags(request: Request) -> Response:
         """Return the tags of the metric `name`."""
-        return answer({"tags": reads.find_metric_tags(backend.store, request.query_params.get("name", ""))})
+        return respond({"tags": reads.find_metric_tags(backend.store, request.query_params.get("name", ""))})
 
     def find_unit(request: Request) -> Response:
         """Return the unit of `query`; it is unknown if the query is invalid."""
         expression, _ = parse_metric_query(request.query_params.get("query", ""))
-        return answer(asdict(Unit() if expression is None else Metadata(backend).find_unit(expression)))
+        return respond(asdict(Unit() if expression is None else Metadata(backend).find_unit(expression)))
 
     return [
         Route(f"{PREFIX}/metrics", list_metrics),

@@ -29,7 +29,7 @@ FIRING = frozenset({"ALERT", "WARN"})
 _ThresholdWatch = MetricWatch | SearchWatch | FormulaWatch
 _DEFAULT_WINDOW_S = 3600
 _MILLISECONDS = {"second": 1000, "millisecond": 1, "microsecond": 1e-3, "nanosecond": 1e-6}
-_LONGEST_REQUEST_MS = 86_400_000
+_MAX_REQUEST_MS = 86_400_000
 
 
 @dataclass(frozen=True, slots=True)
@@ -131,18 +131,18 @@ class Explanation:
         if watch.window.aggregator == "sum" or watch.window.shift_s or thresholds.comparator not in {">", ">="}:
             return None
         lowest = round((thresholds.warning or thresholds.critical) * _MILLISECONDS[unit.name], 3)
-        return lowest if 0 < lowest < _LONGEST_REQUEST_MS else None
+        return lowest if 0 < lowest < _MAX_REQUEST_MS else None
 
     def _find_tag(self, key: str) -> str:
         """Return the value of a tag by the group, the query, its data, or the tags of the monitor or its SLO."""
         watch = self.monitor.watch
-        found = [*by_key(self.group).get(key, ())]
+        values = [*by_key(self.group).get(key, ())]
         if isinstance(watch, MetricWatch):
-            found += [self.metadata.find_tag(query, key) for query in tree.queries(watch.expression)]
+            values += [self.metadata.find_tag(query, key) for query in tree.queries(watch.expression)]
         elif isinstance(watch, SearchWatch):
-            found.append(read_fixed_tags(watch.query.where).get(key, ""))
-        found += by_key([*self.body["tags"], *(self.slo["tags"] if self.slo else ())]).get(key, ())
-        return next(filter(None, found), "")
+            values.append(read_fixed_tags(watch.query.where).get(key, ""))
+        values += by_key([*self.body["tags"], *(self.slo["tags"] if self.slo else ())]).get(key, ())
+        return next(filter(None, values), "")
 
 
 def evaluate_history(monitor: Monitor, sources: Sources, seconds: Sequence[int]) -> dict[Group, list[float | None]]:

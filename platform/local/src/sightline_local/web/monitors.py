@@ -11,7 +11,7 @@ from sightline_datadog.evaluate.composite import list_part_ids
 from sightline_datadog.evaluate.monitor import prepare
 from sightline_datadog.evaluate.state_machine import worst_group
 from sightline_datadog.query import canonical, parse_monitor_query, tree
-from sightline_local.api.responses import Refusal, answer
+from sightline_local.api.responses import ApiError, respond
 from sightline_local.metric_metadata import Metadata
 from sightline_local.sources import open_sources
 from sightline_local.store.metrics import SLICE_S
@@ -69,12 +69,12 @@ class MonitorPages:
 
     def list_monitors(self, _request: Request) -> Response:
         """Return every monitor with the state of its worst group."""
-        return answer({"monitors": [groups[0].describe_row() for groups in self._explain_all()]})
+        return respond({"monitors": [groups[0].describe_row() for groups in self._explain_all()]})
 
     def list_incidents(self, _request: Request) -> Response:
         """Return the alerts that fire, grouped by their cause."""
         incidents = self._investigator.find_incidents(self._list_alerts())
-        return answer({"incidents": [incident.describe() for incident in incidents]})
+        return respond({"incidents": [incident.describe() for incident in incidents]})
 
     def investigate(self, request: Request) -> Response:
         """Return the report of `sightline investigate`."""
@@ -82,7 +82,7 @@ class MonitorPages:
         monitor = (
             Symptom.read(self._explain_one(monitor_id)[0].find_trace_filter(backend.now_s())) if monitor_id else None
         )
-        return answer(asdict(answer_request(request, backend, self._investigator, self._list_alerts(), monitor)))
+        return respond(asdict(answer_request(request, backend, self._investigator, self._list_alerts(), monitor)))
 
     def show_monitor(self, request: Request) -> Response:
         """Return one monitor: state, last evaluation, groups, transitions, and the cause if it fires."""
@@ -92,7 +92,7 @@ class MonitorPages:
         row, state = worst.describe_row(), worst.state
         query, _ = parse_monitor_query(row["type"], row["query"])
         incidents = self._investigator.find_incidents(list_alerts([worst], end))
-        return answer(
+        return respond(
             {
                 "monitor": worst.body,
                 **worst.describe_state(),
@@ -126,7 +126,7 @@ class MonitorPages:
             lines = evaluate_history(groups[0].monitor, sources, seconds)
         ordered = [group for group in dict.fromkeys([*(known.group for known in groups), *lines]) if group in lines]
         shown = [{"group": group, "values": lines[group]} for group in ordered[:MAX_LINES]]
-        return answer({"seconds": seconds, "lines": shown, "line_count": len(lines)})
+        return respond({"seconds": seconds, "lines": shown, "line_count": len(lines)})
 
     def _list_alerts(self) -> list[Alert]:
         firing = list(self._explain_all(firing=True))
@@ -153,7 +153,7 @@ class MonitorPages:
         backend = self._backend
         body = backend.objects.get("monitor", monitor_id)
         if body is None:
-            raise Refusal(404, "Monitor not found")
+            raise ApiError(404, "Monitor not found")
         slo_id = slo_figures.find_slo_id(body)
         slo = backend.objects.get("slo", slo_id) if slo_id else None
         return _explain(body, backend.group_states.groups(monitor_id), slo, Metadata(backend))

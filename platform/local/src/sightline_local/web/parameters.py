@@ -1,4 +1,4 @@
-"""Query parameters of the console's API. An invalid one raises `Refusal`; a missing one is None or its default."""
+"""Query parameters of the console's API. An invalid one raises `ApiError`; a missing one is None or its default."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ import math
 import re
 from typing import TYPE_CHECKING
 
-from sightline_local.api.responses import Refusal, integer, invalid_parameter
+from sightline_local.api.responses import ApiError, invalid_parameter, read_int
 
 if TYPE_CHECKING:
     from starlette.requests import Request
@@ -14,9 +14,9 @@ if TYPE_CHECKING:
     from sightline_local.backend import Backend
 
 WINDOW_S = 900
-LONGEST_WINDOW_S = 460 * 86400
+MAX_WINDOW_S = 460 * 86400
 """Fifteen months, for which Datadog keeps metrics."""
-_LATEST_MS = 2**43
+_MAX_TIME_MS = 2**43
 
 
 def read_end_s(request: Request, backend: Backend) -> int:
@@ -29,12 +29,12 @@ def read_window(request: Request) -> int:
     """Return the seconds that a page's time range lasts until `read_end_s`: since `from`, or else `window`."""
     start_ms = read_ms(request, "from")
     if start_ms is None:
-        return max(integer(request, "window", WINDOW_S, highest=LONGEST_WINDOW_S), 1)
+        return max(read_int(request, "window", WINDOW_S, maximum=MAX_WINDOW_S), 1)
     seconds = read_end_s(request, request.app.state.backend) - start_ms // 1000
     if seconds < 0:
-        raise Refusal(400, "The time range is invalid: 'from' must be in the past, and before 'to'")
-    if seconds > LONGEST_WINDOW_S:
-        raise Refusal(400, f"The time range is longer than {LONGEST_WINDOW_S // 86400} days: choose a shorter one")
+        raise ApiError(400, "The time range is invalid: 'from' must be in the past, and before 'to'")
+    if seconds > MAX_WINDOW_S:
+        raise ApiError(400, f"The time range is longer than {MAX_WINDOW_S // 86400} days: choose a shorter one")
     return max(seconds, 1)
 
 
@@ -42,7 +42,7 @@ def read_ms(request: Request, name: str) -> int | None:
     """Return a parameter in Unix milliseconds."""
     if not request.query_params.get(name):
         return None
-    return integer(request, name, 0, highest=_LATEST_MS)
+    return read_int(request, name, 0, maximum=_MAX_TIME_MS)
 
 
 def read_duration(request: Request, name: str) -> float | None:
@@ -77,8 +77,8 @@ def read_sort(request: Request) -> str:
 
 def read_cursor(request: Request) -> tuple[int, int] | None:
     """Return `cursor`: the sort key and the trace after which a page begins."""
-    found = match_cursor(request, r"(-?[0-9]{1,19})_([0-9]{1,20})")
-    return (int(found[1]), int(found[2])) if found else None
+    match = match_cursor(request, r"(-?[0-9]{1,19})_([0-9]{1,20})")
+    return (int(match[1]), int(match[2])) if match else None
 
 
 def match_cursor(request: Request, pattern: str, name: str = "cursor") -> re.Match[str] | None:
@@ -86,7 +86,7 @@ def match_cursor(request: Request, pattern: str, name: str = "cursor") -> re.Mat
     text = request.query_params.get(name)
     if not text:
         return None
-    found = re.fullmatch(pattern, text)
-    if not found:
+    match = re.fullmatch(pattern, text)
+    if not match:
         raise invalid_parameter(name, "use `next` of the previous page")
-    return found
+    return match

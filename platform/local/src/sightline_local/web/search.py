@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Any
 
 from starlette.routing import Route
 
-from sightline_local.api.responses import answer, integer, invalid_parameter
+from sightline_local.api.responses import invalid_parameter, read_int, respond
 from sightline_local.intake.ids import parse_trace_id
 from sightline_local.reads.logs import LogFilter, find_log_facets, find_logs
 from sightline_local.reads.traces import TraceFilter, find_trace_facets, find_traces
@@ -29,14 +29,14 @@ def routes(backend: Backend) -> list[Route]:
     def route(path: str, read: Callable[[Request], Any], find: Callable[..., dict[str, Any]], rows: str) -> Route:
         def search(request: Request) -> Response:
             wanted = read(request)
-            found = find(backend.store, wanted)
+            result = find(backend.store, wanted)
             try:
                 read_search(wanted.q or "")
             except SearchError as error:
-                found["invalid"] = {"message": str(error), "start": error.start, "end": error.end}
-                if not found[rows]:
-                    return answer({"errors": [str(error)], "invalid": found["invalid"]}, 400)
-            return answer(found)
+                result["invalid"] = {"message": str(error), "start": error.start, "end": error.end}
+                if not result[rows]:
+                    return respond({"errors": [str(error)], "invalid": result["invalid"]}, 400)
+            return respond(result)
 
         return Route(PREFIX + path, search)
 
@@ -63,7 +63,7 @@ def _read_trace_filter(request: Request) -> TraceFilter:
         traffic=query.get("traffic") or None,
         sort=read_sort(request),
         after=read_cursor(request),
-        limit=integer(request, "limit", 50, highest=1000),
+        limit=read_int(request, "limit", 50, maximum=1000),
     )
 
 
@@ -83,5 +83,5 @@ def _read_log_filter(request: Request) -> LogFilter:
         to_ms=read_ms(request, "to"),
         before_ns=min(int(before[1]), 2**63 - 1) if before else None,
         before_row=int(before[2] or 0) if before else 0,
-        limit=integer(request, "limit", 100, highest=1000),
+        limit=read_int(request, "limit", 100, maximum=1000),
     )

@@ -8,7 +8,7 @@ import msgspec
 from starlette.concurrency import run_in_threadpool
 from starlette.routing import Route
 
-from sightline_local.api.responses import Refusal, answer, json_body
+from sightline_local.api.responses import ApiError, read_json, respond
 from sightline_local.security.bodies import Delivery, Signed, Triage
 from sightline_local.security.incident_queue import IncidentQueue
 from sightline_local.web import PREFIX
@@ -28,20 +28,20 @@ def routes(backend: Backend) -> list[Route]:
 
     async def receive(request: Request) -> Response:
         delivery = await _read(request, Delivery)
-        return answer({"stored": await run_in_threadpool(queue.receive, delivery.incidents)})
+        return respond({"stored": await run_in_threadpool(queue.receive, delivery.incidents)})
 
     def list_incidents(request: Request) -> Response:
-        return answer({"incidents": queue.list_incidents(request.query_params.get("q", ""))})
+        return respond({"incidents": queue.list_incidents(request.query_params.get("q", ""))})
 
     def show(request: Request) -> Response:
-        return answer(queue.show(request.path_params["id"]))
+        return respond(queue.show(request.path_params["id"]))
 
     async def triage(request: Request) -> Response:
         await run_in_threadpool(queue.triage, request.path_params["id"], await _read(request, Triage))
         return await run_in_threadpool(show, request)
 
     def list_feedback(_request: Request) -> Response:
-        return answer({"feedback": queue.list_feedback()})
+        return respond({"feedback": queue.list_feedback()})
 
     async def revoke(request: Request) -> Response:
         await run_in_threadpool(queue.revoke, request.path_params["id"], await _read(request, Signed))
@@ -59,6 +59,6 @@ def routes(backend: Backend) -> list[Route]:
 
 async def _read(request: Request, shape: type[T]) -> T:
     try:
-        return msgspec.convert(await json_body(request), shape)
+        return msgspec.convert(await read_json(request), shape)
     except msgspec.ValidationError as error:
-        raise Refusal(400, f"Invalid payload: {str(error)[:300]}") from None
+        raise ApiError(400, f"Invalid payload: {str(error)[:300]}") from None

@@ -20,7 +20,7 @@ from sightline_local.store.metrics import SLICE_S
 GUARD_PARTS = frozenset({"part:burn", "part:events", "part:failures"})
 """The tags of the conditions of a guarded alert, which notify nobody."""
 
-_NEARLY_ALL = 0.9
+_MIN_COVERAGE = 0.9
 TRACE_FILTERS = {"service": "service", "http.route": "route", "traffic": "traffic", "env": "env"}
 
 
@@ -43,7 +43,7 @@ def list_slos(
         ):
             alerting.setdefault(key, []).append(monitor["name"])
     measured = compute_statuses(slos, now, sources, primary_only=True)
-    partial = find_partial_data(slos, measured, now, sources.metrics)
+    partial = _find_partial_data(slos, measured, now, sources.metrics)
     return [
         _row(slo, measured[slo["id"]], alerting.get(slo["id"], []) + alerting.get(find_slo_tags(slo), []))
         | {"partial_data_s": partial.get(slo["id"])}
@@ -53,15 +53,15 @@ def list_slos(
 
 def _row(slo: Mapping[str, Any], measured: list[Status] | str, alerting: Sequence[str]) -> dict[str, Any]:
     """Return a row; `measured` is the reason as text if the SLO cannot be evaluated."""
-    found = measured[0] if measured and not isinstance(measured, str) else None
+    status = measured[0] if measured and not isinstance(measured, str) else None
     return {
         "id": slo["id"],
         "name": slo["name"],
         "target": slo["target_threshold"],
         "timeframe": slo["timeframe"],
-        "sli": found.sli if found else None,
-        "budget_remaining": found.budget_remaining if found else None,
-        "state": found.state if found else "no_data",
+        "sli": status.sli if status else None,
+        "budget_remaining": status.budget_remaining if status else None,
+        "state": status.state if status else "no_data",
         "not_evaluated": measured if isinstance(measured, str) else None,
         "tags": slo["tags"],
         "alerting": list(alerting),
@@ -84,15 +84,15 @@ def list_timeframes(slo: Slo, now: int, sources: Sources) -> list[dict[str, Any]
     """Return the status of an SLO in each of its timeframes; `good` and `total` are events or seconds."""
     return [
         {
-            "timeframe": each.target.timeframe,
-            "target": each.target.target,
-            "good": each.count.good,
-            "total": each.count.total,
-            "sli": each.sli,
-            "budget_remaining": each.budget_remaining,
-            "state": each.state,
+            "timeframe": status.target.timeframe,
+            "target": status.target.target,
+            "good": status.count.good,
+            "total": status.count.total,
+            "sli": status.sli,
+            "budget_remaining": status.budget_remaining,
+            "state": status.state,
         }
-        for each in statuses(slo, sources, now)
+        for status in statuses(slo, sources, now)
     ]
 
 
@@ -129,15 +129,15 @@ def read_history(slo: Slo, start: int, end: int, interval: int, sources: Sources
 
 
 def _count_events(slo: MetricSlo, start: int, end: int, interval: int, source: MetricSource) -> list[tuple[int, Count]]:
-    found: dict[tree.MetricQuery, dict[int, float]] = {}
+    result: dict[tree.MetricQuery, dict[int, float]] = {}
     for query in slo.queries:
         points: dict[int, float] = {}
         for series in source.series(query, start, end, interval):
             for second, value in series.points:
                 points[second] = points.get(second, 0.0) + value
-        found[query] = points
+        result[query] = points
     return [
-        (second, Count(second, second + interval, bad, total)) for second, bad, total in count_intervals(slo, found)
+        (second, Count(second, second + interval, bad, total)) for second, bad, total in count_intervals(slo, result)
     ]
 
 
@@ -163,24 +163,24 @@ def find_trace_filter(slo: Slo, start: int, end: int) -> dict[str, Any]:
     elif isinstance(slo.sli, TimeSliceSli):
         part = slo.sli.expression
     queries = tree.queries(part) if part is not None else ()
-    found: dict[str, Any] = {"from": start * 1000, "to": end * 1000}
+    result: dict[str, Any] = {"from": start * 1000, "to": end * 1000}
     if queries:
         for term in queries[0].where.parts:
             if isinstance(term, tree.Term) and not term.negated and term.key in TRACE_FILTERS and term.value:
-                found[TRACE_FILTERS[term.key]] = term.value
+                result[TRACE_FILTERS[term.key]] = term.value
         condition = queries[0].condition
         if condition is not None and condition.comparator in {"<", "<="}:
-            return found | {"min_ms": round(condition.threshold * 1000)}
-    return found | {"error": True}
+            return result | {"min_ms": round(condition.threshold * 1000)}
+    return result | {"error": True}
 
 
-def find_partial_data(
+def _find_partial_data(
     slos: Sequence[Mapping[str, Any]], measured: Mapping[str, list[Status] | str], now: int, source: MetricSource
 ) -> dict[str, int]:
     """Return by ID the seconds from first to last data, of the SLOs whose status rests on a part of their timeframe."""
     if not isinstance(source, StoreSource):
         return {}
-    counts = {key: found[0].count for key, found in measured.items() if found and not isinstance(found, str)}
+    counts = {key: result[0].count for key, result in measured.items() if result and not isinstance(result, str)}
     queries = {slo["id"]: _list_queries(slo) for slo in slos if slo["id"] in counts}
     extents = source.find_extents((query for of_slo in queries.values() for query in of_slo), now)
     partial = {}
@@ -191,7 +191,7 @@ def find_partial_data(
             seconds = max(max(moments) + SLICE_S - max(min(moments), count.start), 0)
         else:
             seconds = 0
-        if count.total and seconds < _NEARLY_ALL * (count.end - count.start):
+        if count.total and seconds < _MIN_COVERAGE * (count.end - count.start):
             partial[key] = seconds
     return partial
 

@@ -10,7 +10,7 @@ from starlette.routing import Route
 from sightline_datadog.evaluate.formula import NotEvaluatedError
 from sightline_datadog.evaluate.slo import TIMEFRAMES
 from sightline_datadog.evaluate.slos import read_slo
-from sightline_local.api.responses import Handlers, Refusal, answer, integer
+from sightline_local.api.responses import ApiError, Handlers, read_int, respond
 from sightline_local.config.objects import Index
 from sightline_local.sources import open_sources
 from sightline_local.web import PREFIX, slo_figures
@@ -36,7 +36,7 @@ MONITORS_BY_SLO = Index(
 
 def routes(backend: Backend) -> list[Route]:
     """Return the routes."""
-    pages = Pages(backend)
+    pages = SloPages(backend)
     return [
         Route(f"{PREFIX}/slos", pages.slos),
         Route(f"{PREFIX}/slos/{{id}}", pages.slo),
@@ -44,24 +44,26 @@ def routes(backend: Backend) -> list[Route]:
     ]
 
 
-class Pages(Handlers):
+class SloPages(Handlers):
     """The request handlers."""
 
     async def slos(self, request: Request) -> Response:
         """Return the status of every SLO, or only of the one with the ID `id`."""
         if "id" in request.query_params:
             body = await run_in_threadpool(self._backend.objects.get, "slo", request.query_params["id"])
-            return answer({"slos": [await run_in_threadpool(self._row, body, self._backend.now_s())] if body else []})
-        return answer({"slos": await run_in_threadpool(self.rows)})
+            return respond({"slos": [await run_in_threadpool(self._row, body, self._backend.now_s())] if body else []})
+        return respond({"slos": await run_in_threadpool(self.rows)})
 
     async def slo(self, request: Request) -> Response:
         """Return one SLO: status, burn rates and history, now or at `to`."""
-        return answer(await run_in_threadpool(self._slo, request.path_params["id"], read_end_s(request, self._backend)))
+        return respond(
+            await run_in_threadpool(self._slo, request.path_params["id"], read_end_s(request, self._backend))
+        )
 
     async def events(self, request: Request) -> Response:
         """Return the last events."""
-        limit = integer(request, "limit", 100, highest=1000)
-        return answer({"events": await run_in_threadpool(self._backend.group_states.events, limit)})
+        limit = read_int(request, "limit", 100, maximum=1000)
+        return respond({"events": await run_in_threadpool(self._backend.group_states.events, limit)})
 
     def rows(self) -> list[dict[str, Any]]:
         """Return the status of every SLO."""
@@ -81,7 +83,7 @@ class Pages(Handlers):
     def _slo(self, slo_id: str, now: int) -> dict[str, Any]:
         body = self._backend.objects.get("slo", slo_id)
         if body is None:
-            raise Refusal(404, f"SLO not found: {slo_id} not found")
+            raise ApiError(404, f"SLO not found: {slo_id} not found")
         row = self._row(body, now)
         page: dict[str, Any] = {"slo": body, "row": row, "statuses": [], "burn": [], "budget_series": []}
         page |= {"series": {"interval_s": RECENT_INTERVAL_S, "points": []}, "evidence": None}

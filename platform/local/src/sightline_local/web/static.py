@@ -40,8 +40,8 @@ def routes(folder: Path = STATIC) -> list[Route]:
     async def asset(request: Request) -> Response:
         name = request.path_params["name"]
         # The name is looked up in the folder's listing, which prevents path traversal.
-        found = (await run_in_threadpool(_files, folder)).get(name)
-        return FileResponse(found, headers=HEADERS) if found else PlainTextResponse("Not found\n", 404)
+        path = (await run_in_threadpool(_files, folder)).get(name)
+        return FileResponse(path, headers=HEADERS) if path else PlainTextResponse("Not found\n", 404)
 
     async def dashboard(request: Request) -> Response:
         """Lead from the `url` of a dashboard to its page."""

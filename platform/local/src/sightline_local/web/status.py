@@ -10,7 +10,7 @@ from starlette.responses import HTMLResponse
 from starlette.routing import Route
 
 from sightline_core.outputs.times import format_date, format_time
-from sightline_local.api.responses import Refusal, answer, integer, invalid_parameter, names
+from sightline_local.api.responses import ApiError, invalid_parameter, read_int, read_list, respond
 from sightline_local.reads.status import MAX_DAYS, StatusFilter, find_status
 from sightline_local.web import PREFIX
 
@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 
     from sightline_local.backend import Backend
 
-POLICY = "default-src 'none'; style-src 'unsafe-inline'; img-src data:; base-uri 'none'; form-action 'none'"
+_POLICY = "default-src 'none'; style-src 'unsafe-inline'; img-src data:; base-uri 'none'; form-action 'none'"
 _SIGNS = {"operational": "✓", "degraded": "!", "down": "▲", "unknown": "?"}
 _LEGEND = {"good": "Available", "mixed": "Partly unavailable", "bad": "Unavailable", "none": "No data"}
 # The colours and shapes of the console's timelines.
@@ -56,7 +56,7 @@ small, .axis, .legend { color: var(--muted); font-size: 12px }
 .legend i { width: 8px }
 """
 MAX_TITLE = 200
-_HEADERS = {"content-security-policy": POLICY, "x-content-type-options": "nosniff", "cache-control": "no-cache"}
+_HEADERS = {"content-security-policy": _POLICY, "x-content-type-options": "nosniff", "cache-control": "no-cache"}
 
 
 def routes(backend: Backend) -> list[Route]:
@@ -66,28 +66,28 @@ def routes(backend: Backend) -> list[Route]:
         return find_status(backend.store, _read_filter(request), int(backend.clock() * 1000))
 
     def send_data(request: Request) -> Response:
-        return answer(find(request))
+        return respond(find(request))
 
     def send_page(request: Request) -> Response:
-        return HTMLResponse(render_status(find(request)), headers=_HEADERS)
+        return HTMLResponse(_render_status(find(request)), headers=_HEADERS)
 
     return [Route(f"{PREFIX}/status", send_data), Route(f"{PREFIX}/status.html", send_page)]
 
 
 def _read_filter(request: Request) -> StatusFilter:
     query = request.query_params
-    title, days = query.get("title", "").strip(), integer(request, "days", 30, highest=MAX_DAYS + 1)
+    title, days = query.get("title", "").strip(), read_int(request, "days", 30, maximum=MAX_DAYS + 1)
     if len(title) > MAX_TITLE:
         raise invalid_parameter("title", f"use at most {MAX_TITLE} characters")
     if not 1 <= days <= MAX_DAYS:
         raise invalid_parameter("days", f"use 1 to {MAX_DAYS}")
     if len(query.getlist("tag")) > 1:
         # Only the last one would count, and the page would publish more journeys than were asked for.
-        raise Refusal(400, "The parameter 'tag' is given twice: separate several tags by commas")
-    return StatusFilter(title or "Service status", days, tuple(names(request, "tag")), query.get("env") or None)
+        raise ApiError(400, "The parameter 'tag' is given twice: separate several tags by commas")
+    return StatusFilter(title or "Service status", days, tuple(read_list(request, "tag")), query.get("env") or None)
 
 
-def render_status(status: Mapping[str, Any]) -> str:
+def _render_status(status: Mapping[str, Any]) -> str:
     """Return the page for the result of `find_status`."""
     title = escape(status["title"])
     rows = "".join(_render_journey(journey, status) for journey in status["journeys"])
@@ -98,7 +98,7 @@ def render_status(status: Mapping[str, Any]) -> str:
 <head>
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width, initial-scale=1">
-<meta http-equiv="Content-Security-Policy" content="{POLICY}">
+<meta http-equiv="Content-Security-Policy" content="{_POLICY}">
 <meta name="generator" content="Sightline">
 <link rel="icon" href="data:,">
 <title>{title}</title>

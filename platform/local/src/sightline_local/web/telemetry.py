@@ -8,11 +8,11 @@ from starlette.routing import Route
 
 from sightline_local import reads
 from sightline_local.api.dora import DEPLOYMENT
-from sightline_local.api.responses import Refusal, answer
+from sightline_local.api.responses import ApiError, respond
 from sightline_local.web import PREFIX
 from sightline_local.web.monitors import count_states
 from sightline_local.web.parameters import read_end_s, read_window
-from sightline_local.web.slos import Pages
+from sightline_local.web.slos import SloPages
 
 if TYPE_CHECKING:
     from starlette.requests import Request
@@ -23,37 +23,37 @@ if TYPE_CHECKING:
 
 def routes(backend: Backend) -> list[Route]:
     """Return the routes."""
-    views = Views(backend)
+    pages = TelemetryPages(backend)
     return [
-        Route(f"{PREFIX}/overview", views.overview),
-        Route(f"{PREFIX}/contents", views.contents),
-        Route(f"{PREFIX}/counters", views.counters),
-        Route(f"{PREFIX}/traces/{{id}}", views.trace),
-        Route(f"{PREFIX}/service", views.service),
-        Route(f"{PREFIX}/service-map", views.service_map),
+        Route(f"{PREFIX}/overview", pages.overview),
+        Route(f"{PREFIX}/contents", pages.contents),
+        Route(f"{PREFIX}/counters", pages.counters),
+        Route(f"{PREFIX}/traces/{{id}}", pages.trace),
+        Route(f"{PREFIX}/service", pages.service),
+        Route(f"{PREFIX}/service-map", pages.service_map),
     ]
 
 
-class Views:
+class TelemetryPages:
     """The request handlers. Starlette runs those that are not `async` in threads."""
 
     def __init__(self, backend: Backend) -> None:
         self._backend = backend
-        self._pages = Pages(backend)
+        self._pages = SloPages(backend)
 
     def overview(self, request: Request) -> Response:
         """Return rate, errors and duration of each service; the SLOs; the number of monitors by state."""
         window = read_window(request)
         store, end_ms = self._backend.store, read_end_s(request, self._backend) * 1000
-        found = reads.find_overview(store, end_ms, window)
+        page = reads.find_overview(store, end_ms, window)
         slos = self._pages.rows()
         states = count_states(self._backend)
-        return answer({**found, "slos": slos, "monitors": states})
+        return respond({**page, "slos": slos, "monitors": states})
 
     def contents(self, _request: Request) -> Response:
         """Return the time of the newest data, all services, and whether data has arrived since the start."""
-        found = reads.find_contents(self._backend.store, self._backend.now_s() * 1000)
-        return answer({**found, "received": any(row["received"] for row in self._backend.intake.counters().values())})
+        page = reads.find_contents(self._backend.store, self._backend.now_s() * 1000)
+        return respond({**page, "received": any(row["received"] for row in self._backend.intake.counters().values())})
 
     async def counters(self, _request: Request) -> Response:
         """Return what was received, stored and dropped by protocol, and statistics of the store and the evaluator."""
@@ -63,17 +63,17 @@ class Views:
         runs = self._backend.runs.as_data()
         intake = self._backend.intake
         differences = intake.agent_counts.differences()
-        return answer(
+        return respond(
             {"protocols": intake.counters(), "store": kept, "evaluator": runs, "agent_differences": differences}
         )
 
     def trace(self, request: Request) -> Response:
         """Return one trace with its logs, by full ID or by its low 64 bits in hexadecimal or decimal."""
         text = request.path_params["id"]
-        found = reads.find_trace(self._backend.store, text)
-        if found is None:
-            raise Refusal(404, f"Trace not found: {text[:64]}")
-        return answer(found)
+        page = reads.find_trace(self._backend.store, text)
+        if page is None:
+            raise ApiError(404, f"Trace not found: {text[:64]}")
+        return respond(page)
 
     def service(self, request: Request) -> Response:
         """Return one service over time. Its name is a query parameter, since it may contain a slash."""
@@ -81,9 +81,9 @@ class Views:
         end_ms = read_end_s(request, self._backend) * 1000
         store, window, env = self._backend.store, read_window(request), request.query_params.get("env") or None
         deployments = self._backend.objects.all(DEPLOYMENT)
-        return answer(reads.find_service(store, name, end_ms, window, env=env, deployments=deployments))
+        return respond(reads.find_service(store, name, end_ms, window, env=env, deployments=deployments))
 
     def service_map(self, request: Request) -> Response:
         """Return the calls between services."""
         end_ms, env = read_end_s(request, self._backend) * 1000, request.query_params.get("env") or None
-        return answer(reads.find_service_map(self._backend.store, end_ms, read_window(request), env))
+        return respond(reads.find_service_map(self._backend.store, end_ms, read_window(request), env))

@@ -12,7 +12,7 @@ from sightline_datadog.evaluate.search_matcher import attribute_of, matches_even
 from sightline_datadog.query.problems import QuerySyntaxError
 from sightline_datadog.query.scanner import Scanner
 from sightline_datadog.query.search import parse_search
-from sightline_local.api.responses import Refusal, answer, json_body
+from sightline_local.api.responses import ApiError, read_json, respond
 from sightline_local.store.records import Record, Records
 from sightline_local.web import PREFIX
 from sightline_local.web.parameters import read_ms
@@ -37,17 +37,17 @@ def routes(backend: Backend) -> list[Route]:
         # Imported here because most runs of the backend show no note.
         from sightline_local.web.markdown import render_markdown
 
-        content = (await json_body(request)).get("content")
+        content = (await read_json(request)).get("content")
         if not isinstance(content, str) or len(content) > MAX_NOTE_LENGTH:
-            raise Refusal(400, f"The content of a note must be text of at most {MAX_NOTE_LENGTH:,} characters")
-        return answer({"html": await run_in_threadpool(render_markdown, content)})
+            raise ApiError(400, f"The content of a note must be text of at most {MAX_NOTE_LENGTH:,} characters")
+        return respond({"html": await run_in_threadpool(render_markdown, content)})
 
     def list_stream(request: Request) -> Response:
         """Return the first `rows` of `source` that match `query`, with a value for each `column`, and their `total`."""
         given = request.query_params
         source = given.get("source", "")
         if source not in _KINDS:
-            raise Refusal(400, f"Unsupported source: {source[:50]}. The local backend lists {' and '.join(_KINDS)}.")
+            raise ApiError(400, f"Unsupported source: {source[:50]}. The local backend lists {' and '.join(_KINDS)}.")
         end_ms = read_ms(request, "to") or backend.now_s() * 1000
         window = ((read_ms(request, "from") or 0) // 1000, end_ms // 1000 + 1)
         try:
@@ -55,10 +55,10 @@ def routes(backend: Backend) -> list[Route]:
             candidates = Records(backend.store.rows).find_candidates(window, _KINDS[source], where)
             records = [record for record in candidates if matches_event(where, record)]
         except (QuerySyntaxError, NotEvaluatedError) as error:
-            raise Refusal(400, f"Invalid or unsupported query: {error}") from None
+            raise ApiError(400, f"Invalid or unsupported query: {error}") from None
         first = _sort(records, given.get("sort", "timestamp"), descending=given.get("order") != "asc")[:MAX_ROWS]
         rows = [[_read_column(record, column) for column in given.getlist("column")] for record in first]
-        return answer({"rows": rows, "total": len(records)})
+        return respond({"rows": rows, "total": len(records)})
 
     return [Route(f"{PREFIX}/note", render_note, methods=["POST"]), Route(f"{PREFIX}/stream", list_stream)]
 

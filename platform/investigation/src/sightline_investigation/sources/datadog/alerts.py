@@ -103,9 +103,9 @@ class _Objects:
         return self.monitors[number]
 
     def list_firing(self) -> list[Body]:
-        found = self._list(_MONITORS, lambda page: {**_STATES, "page": page, "page_size": _PAGE})
-        self.monitors.update(found)
-        return [body for body in found.values() if any(_list_firing_groups(body))]
+        bodies = self._list(_MONITORS, lambda page: {**_STATES, "page": page, "page_size": _PAGE})
+        self.monitors.update(bodies)
+        return [body for body in bodies.values() if any(_list_firing_groups(body))]
 
     def describe_slo(self, wanted: str) -> list[_Subject]:
         slos = self._list_slos()
@@ -129,12 +129,12 @@ class _Objects:
         return [_describe(self._expand(slo)), *(subject for body in firing for subject in self.describe_monitor(body))]
 
     def describe_monitor(self, body: Body) -> list[_Subject]:
-        parts, found = self._expand(body), []
+        parts, subjects = self._expand(body), []
         for group, status, second in _list_firing_groups(body):
             subject = _describe(parts, group.split(","))
             text = f"{status}: {body.get('name')}" + (f" ({group})" if ":" in group else "")
-            found.append(replace(subject, alert=Event(second * 1000, "alert", text, "".join(subject.services[:1]))))
-        return found or [_describe(parts)]
+            subjects.append(replace(subject, alert=Event(second * 1000, "alert", text, "".join(subject.services[:1]))))
+        return subjects or [_describe(parts)]
 
     def _expand(self, body: Body, depth: int = 0) -> list[Body]:
         """Return a monitor or SLO, and those that it is made of."""
@@ -158,13 +158,13 @@ class _Objects:
         def parse(body: Any) -> dict[str, Body]:
             return {str(entry["id"]): entry for entry in (body if isinstance(body, list) else body["data"])}
 
-        found: dict[str, Body] = {}
+        bodies: dict[str, Body] = {}
         for number in range(_MAX_PAGES):
-            found |= (page := self.api.read(endpoint, parse, paging(number)) or {})
+            bodies |= (page := self.api.read(endpoint, parse, paging(number)) or {})
             if len(page) < _PAGE:
-                return found
-        self.api.report(endpoint.signal, f"only the first {len(found):,} were read", needed=True)
-        return found
+                return bodies
+        self.api.report(endpoint.signal, f"only the first {len(bodies):,} were read", needed=True)
+        return bodies
 
 
 def _list_firing_groups(monitor: Body) -> Iterator[tuple[str, str, int]]:
@@ -178,18 +178,18 @@ def _list_firing_groups(monitor: Body) -> Iterator[tuple[str, str, int]]:
 
 
 def _describe(parts: Sequence[Body], group: Sequence[str] = ()) -> _Subject:
-    queries = [query for part in parts for query in list_queries(part)]
+    queries = [query for part in parts for query in _list_queries(part)]
     tags = [tag for part in parts for tag in part.get("tags") or ()]
     slow, failing = (any(map(pattern.search, queries)) for pattern in (_LATENCY, _ERRORS))
     services, envs = (find_values(key, group, queries, tags) for key in ("service", "env"))
     return _Subject(services, envs, "" if slow == failing else "latency" if slow else "errors")
 
 
-def list_queries(body: object, key: str = "") -> Iterator[str]:
+def _list_queries(body: object, key: str = "") -> Iterator[str]:
     """Yield the queries of a monitor or SLO, wherever its type has them."""
     if isinstance(body, dict | list):
         for name, value in body.items() if isinstance(body, dict) else enumerate(body):
-            yield from list_queries(value, str(name))
+            yield from _list_queries(value, str(name))
     elif isinstance(body, str) and key in {"query", "numerator", "denominator"}:
         yield body
 

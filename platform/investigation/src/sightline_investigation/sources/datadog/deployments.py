@@ -13,38 +13,38 @@ from sightline_investigation.sources.datadog.examples import build_search, parse
 
 _DORA = Endpoint("/api/v2/dora/deployments", "deployments", "dora_metrics_read")
 _EVENTS = Endpoint("/api/v2/events/search", "change events", "events_read")
-_LIMIT = 100
+_MAX_EVENTS = 100
 
 
 def read_deployments(api: Api, env: str, services: Sequence[str], window: Window) -> Iterator[Event]:
     """Yield the deployments and changes of services."""
     scope = select_services(env, services)
     start, end = (datetime.fromtimestamp(time // 1000, UTC).isoformat() for time in (window.start, window.end))
-    attributes = {"from": start, "to": end, "query": scope, "limit": _LIMIT}
+    attributes = {"from": start, "to": end, "query": scope, "limit": _MAX_EVENTS}
     for endpoint, parse, body in (
         (_DORA, _parse_deployments, {"data": {"type": "dora_deployments_list_request", "attributes": attributes}}),
-        (_EVENTS, _parse_events, build_search(f"{scope} @evt.category:change", window, _LIMIT)),
+        (_EVENTS, _parse_events, build_search(f"{scope} @evt.category:change", window, _MAX_EVENTS)),
     ):
-        found = api.read(endpoint, parse, body=body) or []
-        if len(found) >= _LIMIT:
-            api.report(endpoint.signal, f"only {_LIMIT} were read")
-        yield from (event for where, event in found if where in {env, ""} and event.service in {*services, ""})
+        events = api.read(endpoint, parse, body=body) or []
+        if len(events) >= _MAX_EVENTS:
+            api.report(endpoint.signal, f"only {_MAX_EVENTS} were read")
+        yield from (event for where, event in events if where in {env, ""} and event.service in {*services, ""})
 
 
 def _parse_deployments(body: Any) -> list[tuple[str, Event]]:
-    found = []
+    events = []
     for fields in (item["attributes"] for item in body["data"]):
         text = f"Deployment of {fields['service']} {fields.get('version') or ''}".rstrip()
         event = Event(parse_time(fields["started_at"]), "deployment", text, normalize_service(fields["service"]))
-        found.append((normalize_tag_value(fields.get("env") or ""), event))
-    return found
+        events.append((normalize_tag_value(fields.get("env") or ""), event))
+    return events
 
 
 def _parse_events(body: Any) -> list[tuple[str, Event]]:
-    found = []
+    events = []
     for fields in (item["attributes"] for item in body["data"]):
         tags = dict(tag.split(":", 1) for tag in fields.get("tags") or () if ":" in tag)
         text = str((fields.get("attributes") or {}).get("title") or "Change")
         event = Event(parse_time(fields["timestamp"]), "deployment", text, tags.get("service", ""))
-        found.append((tags.get("env", ""), event))
-    return found
+        events.append((tags.get("env", ""), event))
+    return events

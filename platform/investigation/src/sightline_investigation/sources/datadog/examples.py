@@ -76,7 +76,7 @@ def _parse_span(item: Any, app: str) -> ExampleSpan:
     span = item["attributes"]
     custom, start = span.get("custom") or {}, parse_time(span["start_timestamp"])
     error = custom.get("error") or span.get("error")
-    said = [str(error[key]) for key in ("type", "message") if error.get(key)] if isinstance(error, dict) else []
+    parts = [str(error[key]) for key in ("type", "message") if error.get(key)] if isinstance(error, dict) else []
     # IDs are decimal, except those of 128 bits.
     trace_id, span_id = str(span["trace_id"]), int(span["span_id"])
     return ExampleSpan(
@@ -86,7 +86,7 @@ def _parse_span(item: Any, app: str) -> ExampleSpan:
         str(span.get("resource_name") or ""),
         start,
         custom["duration"] / 1e6 if "duration" in custom else parse_time(span["end_timestamp"]) - start,
-        ": ".join(said)[:_MAX_TEXT],
+        ": ".join(parts)[:_MAX_TEXT],
         app and f"{app}/apm/trace/{quote(trace_id)}?spanID={span_id}",
     )
 

@@ -41,7 +41,7 @@ MAX_LISTED = 25
 _Line = tuple[int, dict[str, str], list[tuple[int, float]]]
 """The index of a query, the tags of a group, and its points."""
 
-COMMON = (
+_COMMON_OPERATIONS = (
     "aspnet_core.request", "django.request", "express.request", "fastapi.request", "flask.request", "grpc.server",
     "http.request", "http.server.request", "kafka.consume", "rack.request", "servlet.request", "web.request",
 )  # fmt: skip
@@ -57,7 +57,7 @@ _PATTERNS: dict[Role, re.Pattern[str]] = {
 def list_metrics(api: Api, since_ms: int) -> list[str]:
     """Return the names of the active metrics."""
     names = api.read(_NAMES, lambda body: sorted(map(str, body["metrics"] or ())), {"from": since_ms // 1000})
-    return [f"trace.{name}.hits" for name in COMMON] if names is None else names
+    return [f"trace.{name}.hits" for name in _COMMON_OPERATIONS] if names is None else names
 
 
 def count_hits(api: Api, grid: Metrics, names: Iterable[str]) -> dict[str, dict[str, dict[str, float]]]:
@@ -69,11 +69,11 @@ def count_hits(api: Api, grid: Metrics, names: Iterable[str]) -> dict[str, dict[
         api.report(_NAMES.signal, f"only {_MAX_OPERATIONS} of {len(operations):,} were read", needed=True)
     rollup = f"rollup(sum, {grid.step // 100})"
     queries = [[f"sum:trace.{name}.hits{{*}} by {{env,service}}.as_count().{rollup}"] for name in operations]
-    found: dict[str, dict[str, dict[str, float]]] = {}
+    counts: dict[str, dict[str, dict[str, float]]] = {}
     for index, tags, points in _query(api, grid, queries[:_MAX_OPERATIONS]):
         if tags.keys() >= {"env", "service"} and (hits := sum(value for _, value in points)):
-            found.setdefault(tags["env"], {}).setdefault(tags["service"], {})[operations[index]] = hits
-    return found
+            counts.setdefault(tags["env"], {}).setdefault(tags["service"], {})[operations[index]] = hits
+    return counts
 
 
 @dataclass(frozen=True, slots=True)

@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 
 Row = tuple[Any, ...]
 
-_LATEST_NS = 2**62
+_MAX_TIME_NS = 2**62
 _REMOTE_PARENT = 0x300  # flags: HAS_IS_REMOTE and IS_REMOTE
 _NO_RECORDED_VALUE = 1
 _KINDS = {
@@ -87,7 +87,7 @@ def _convert_span(span: Span, owner: _Owner) -> Row | None:
     start, end, parent_text = span.start_time_unix_nano, span.end_time_unix_nano, span.parent_span_id or ""
     parent = _parse_id(parent_text, _SPAN_ID)
     valid_ids = trace and number and (parent or not parent_text.strip("0"))
-    if not (valid_ids and 0 < start < _LATEST_NS and 0 < end < _LATEST_NS):
+    if not (valid_ids and 0 < start < _MAX_TIME_NS and 0 < end < _MAX_TIME_NS):
         return None
     tags = owner.tags | span.read_attributes()
     for event in span.events:
@@ -120,7 +120,7 @@ def _convert_span(span: Span, owner: _Owner) -> Row | None:
 
 def _convert_log(record: LogRecord, logger: str, owner: _Owner) -> Row | None:
     at = record.time_unix_nano or record.observed_time_unix_nano
-    if not 0 <= at < _LATEST_NS:
+    if not 0 <= at < _MAX_TIME_NS:
         return None
     level = _SEVERITY_NUMBERS.get(record.severity_number) or record.severity_text.lower()[:20]
     body = record.body.string_value or record.body.read() or ""
@@ -150,4 +150,4 @@ def _convert_usage(metric: Metric, owner: _Owner) -> list[Row]:
         value = point.as_int if point.as_double is None else point.as_double
         if value is not None and math.isfinite(value) and not point.flags & _NO_RECORDED_VALUE:
             totals[point.time_unix_nano] += value
-    return [(at, owner.service, instance, metric.name, totals[at], owner.env) for at in totals if 0 < at < _LATEST_NS]
+    return [(at, owner.service, instance, metric.name, totals[at], owner.env) for at in totals if 0 < at < _MAX_TIME_NS]

@@ -1,4 +1,4 @@
-"""The calls of the vendor's client: which speaks to which route, as the client itself says, and one way to make any."""
+"""Calls Datadog's client by method name, and maps its methods to routes."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The rest of the vendor's REST API, asked by the official client: what is created comes back typed, then is gone."""
+"""Corrections, downtimes, powerpacks, notification rules, synthetic tests and gates, through Datadog's client."""
 
 from __future__ import annotations
 
@@ -66,8 +66,8 @@ def test_corrections(backend: Running, vendor: Any) -> None:
 
 
 @pytest.mark.filterwarnings("ignore:.* is deprecated:DeprecationWarning")
-def test_downtimes_in_both_forms(backend: Running, vendor: Any) -> None:
-    """One scheduled in the older form is read in the newer; a monitor says what mutes it; cancelled ones are gone."""
+def test_downtimes_in_v1_and_v2(backend: Running, vendor: Any) -> None:
+    """A v1 downtime is readable in v2 and listed by its monitor, until it is cancelled."""
     monitor = backend.api("POST", "/api/v1/monitor", examples.monitor(name="Muted"))["id"]
     old, new = (api(vendor, version, "downtimes_api", "DowntimesApi") for version in ("v1", "v2"))
     body = {"scope": ["*"], "monitor_id": monitor, "end": 4_000_000_000}

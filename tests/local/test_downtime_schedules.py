@@ -1,4 +1,4 @@
-"""Downtimes that come again: when they mute, and what the API says of the current time."""
+"""The periods of recurring downtimes."""
 
 from __future__ import annotations
 
@@ -9,10 +9,10 @@ from typing import TYPE_CHECKING, Any
 import orjson
 import pytest
 
-from sightline_local.api.downtime_schedules import active, stretch
-from sightline_local.api.downtimes import status
+from sightline_local.api.downtime_schedules import find_period, is_active
+from sightline_local.api.downtimes import find_status
 from tests.local import examples
-from tests.local.vendor_calls import Client
+from tests.local.datadog_client import Client
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -42,10 +42,10 @@ NIGHTLY = newer(("2030-01-01T22:00:00", "FREQ=DAILY;COUNT=3", "2h"))
         (FIRST + 90 * DAY, FIRST + 2 * DAY, "ended"),
     ],
 )
-def test_the_current_time_is_this_one_else_the_next_else_the_last(at: int, begin: int, state: str) -> None:
+def test_the_period_is_the_active_one_else_the_next_else_the_last(at: int, begin: int, state: str) -> None:
     """Of three nights of two hours: it mutes in them and not between them."""
-    assert stretch(NIGHTLY, at) == (begin, begin + 2 * HOUR)
-    assert (status(NIGHTLY, at), active(NIGHTLY, at)) == (state, state == "active")
+    assert find_period(NIGHTLY, at) == (begin, begin + 2 * HOUR)
+    assert (find_status(NIGHTLY, at), is_active(NIGHTLY, at)) == (state, state == "active")
 
 
 def test_of_several_recurrences_the_nearest_counts() -> None:
@@ -54,7 +54,7 @@ def test_of_several_recurrences_the_nearest_counts() -> None:
         ("2030-01-01T22:00:00", "FREQ=DAILY", "1h"), ("2030-01-02T12:00:00", "FREQ=WEEKLY", "1w"), zone="Europe/Paris"
     )
     noon = FIRST + 13 * HOUR
-    assert stretch(both, FIRST + HOUR) == (noon, noon + 7 * DAY)
+    assert find_period(both, FIRST + HOUR) == (noon, noon + 7 * DAY)
 
 
 @pytest.mark.parametrize(
@@ -67,10 +67,10 @@ def test_of_several_recurrences_the_nearest_counts() -> None:
         ({"type": "days", "period": 1, "until_date": FIRST + 2 * DAY}, FIRST + 2 * DAY),
     ],
 )
-def test_the_older_form_comes_again_too(recurrence: dict[str, Any], begin: int) -> None:
-    """Its end says how long each time lasts; asked on the fifth day, before ten in the evening."""
+def test_v1_downtimes_recur(recurrence: dict[str, Any], begin: int) -> None:
+    """Its end gives the duration of each occurrence. The time is before 22:00 on the fifth day."""
     body = {"start": FIRST, "end": FIRST + HOUR, "canceled": None, "timezone": "UTC", "recurrence": recurrence}
-    assert stretch(body, FIRST + 4 * DAY - 1) == (begin, begin + HOUR)
+    assert find_period(body, FIRST + 4 * DAY - 1) == (begin, begin + HOUR)
 
 
 @pytest.fixture(scope="module")
@@ -86,8 +86,8 @@ def schedule(*recurrences: Any) -> dict[str, Any]:
     return body
 
 
-def test_the_start_of_one_in_progress_stays(vendor: Client) -> None:
-    """The vendor refuses another; the end may change."""
+def test_the_start_of_an_active_downtime_cannot_change(vendor: Client) -> None:
+    """Datadog refuses another; the end may change."""
     body = examples.downtime_v2()
     body["data"]["attributes"]["schedule"] = {"start": None, "end": "2042-07-13T01:00:00Z"}
     made = vendor("v2", "create_downtime", body).data
@@ -103,11 +103,11 @@ def test_the_start_of_one_in_progress_stays(vendor: Client) -> None:
     vendor("v2", "cancel_downtime", downtime_id=made.id)
 
 
-def test_the_api_tells_the_current_time(vendor: Client) -> None:
-    """As recorded: beside the recurrences, which begin now where they do not say when; a cancelled one keeps it."""
+def test_the_api_returns_the_current_period(vendor: Client) -> None:
+    """As recorded: recurrences start now by default, and a cancelled downtime keeps its period."""
     later = {"duration": "1d", "rrule": "FREQ=DAILY;INTERVAL=1", "start": "2042-07-13T01:02:03"}
     made = vendor("v2", "create_downtime", schedule(later)).data
-    # The vendor's tables of zones end in 2037: in its summer of 2042 New York has winter time.
+    # Datadog's tables of zones end in 2037: in its summer of 2042 New York has winter time.
     assert made.attributes.schedule.current_downtime.start == dt.datetime(2042, 7, 13, 6, 2, 3, tzinfo=dt.UTC)
     assert str(made.attributes.status) == "scheduled"
     soon = schedule({"duration": "90m", "rrule": "FREQ=DAILY"})
@@ -127,8 +127,8 @@ def test_the_api_tells_the_current_time(vendor: Client) -> None:
         {"start": "soon"}, {"start": "9999-12-31T23:59:59"}, {"start": "1000-01-01T00:00:00"},
     ],
 )  # fmt: skip
-def test_a_recurrence_that_cannot_be_followed_is_refused(backend: Running, wrong: dict[str, Any]) -> None:
-    """400 with a reason; also no recurrence at all, and more than the vendor has."""
+def test_invalid_recurrences_are_rejected(backend: Running, wrong: dict[str, Any]) -> None:
+    """So are too many recurrences, or none."""
     good = {"duration": "1d", "rrule": "FREQ=DAILY", "start": "2042-07-13T01:02:03"}
     for recurrences in ([{**good, **wrong}], [], [good] * 6, ["x"]):
         answer = backend.send("api", "POST", "/api/v2/downtime", orjson.dumps(schedule(*recurrences)))

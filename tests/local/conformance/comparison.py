@@ -1,4 +1,4 @@
-"""What differs between the vendor's answer and ours, ids and clocks aside."""
+"""Compares Datadog's responses with the backend's, ignoring IDs and timestamps."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ _OF_SOME_YEARS = frozenset(
         "warning_threshold",
     }
 )  # fmt: skip
-"""Keys that the vendor answered with in some years only: no backend can have the keys of every year.
+"""Keys that Datadog answered with in some years only: no backend can have the keys of every year.
 
 Where a recording has one it must be here too; where it has not, ours may.
 """

@@ -1,4 +1,4 @@
-"""Who may ask: other sites in the same browser may not, other machines need the key, tracers only where it was said."""
+"""Access control: other web sites, the API key, and the intake's addresses."""
 
 from __future__ import annotations
 
@@ -35,7 +35,9 @@ if TYPE_CHECKING:
     ],
 )
 @pytest.mark.parametrize("app", ["api", "agent", "otlp"])
-def test_pages_of_other_sites_may_not_ask(backend: Running, app: str, headers: dict[str, Any], status: int) -> None:
+def test_requests_from_other_sites_are_rejected(
+    backend: Running, app: str, headers: dict[str, Any], status: int
+) -> None:
     """A foreign Host (DNS rebinding) or Origin (a form of another site) is refused on every port, with a reason."""
     answer = backend.send(app, "GET", "/healthz", **headers)
     assert answer.status == status
@@ -49,8 +51,8 @@ def keyed(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Running]:
 
 
 @pytest.mark.parametrize("path", ["/", "/api/v1/slo", "/api/local/v1/overview", "/api/v1/validate"])
-def test_beyond_this_machine_a_key_is_needed(keyed: Running, path: str) -> None:
-    """Console and API ask for it; a wrong one is none."""
+def test_a_public_address_requires_the_key(keyed: Running, path: str) -> None:
+    """For both the console and the API."""
     assert keyed.send("api", "GET", path).status == 403
     assert keyed.send("api", "GET", path, DD_API_KEY="wrong").status == 403
     assert keyed.send("api", "GET", path, DD_API_KEY="s3cret").status == 200
@@ -75,7 +77,7 @@ def test_a_browser_brings_the_key_once_and_keeps_it_in_a_cookie(keyed: Running) 
 
 
 def test_health_needs_no_key(keyed: Running) -> None:
-    """Compose asks for it."""
+    """Docker Compose's health check has none."""
     assert keyed.send("api", "GET", "/healthz").status == 200
 
 

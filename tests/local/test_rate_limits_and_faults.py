@@ -1,4 +1,4 @@
-"""Rate-limit headers and the faults that a test can ask for."""
+"""Rate-limit headers and fault injection."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ def named(backend: Running, name: str) -> list[Any]:
     return [each for each in backend.api("GET", MONITORS) if each["name"] == name]
 
 
-def test_answers_say_what_is_left_of_the_limit(api: Running) -> None:
+def test_responses_have_rate_limit_headers(api: Running) -> None:
     """Limit, period, remaining, reset and name; the next request has one less."""
     first, second = (api.send("api", "GET", MONITORS).headers for _ in range(2))
     assert int(first["X-RateLimit-Limit"]) > int(second["X-RateLimit-Remaining"])
@@ -45,8 +45,7 @@ def test_answers_say_what_is_left_of_the_limit(api: Running) -> None:
     assert "X-RateLimit-Limit" not in api.send("api", "GET", "/api/local/v1/overview").headers
 
 
-def test_too_many_requests_come_in_both_forms(api: Running) -> None:
-    """The reset is a number of seconds, with a fraction, or the time itself; then it goes on as before."""
+def test_429_has_a_relative_or_absolute_reset(api: Running) -> None:
     ask(
         api,
         {"kind": "429", "path": MONITORS, "seconds": 0.5},
@@ -61,7 +60,7 @@ def test_too_many_requests_come_in_both_forms(api: Running) -> None:
     assert 0 < float(api.send("api", "GET", MONITORS).headers["X-RateLimit-Reset"]) - time.time() <= 20.501
 
 
-def test_a_502_may_come_after_what_was_asked_was_done(api: Running) -> None:
+def test_502_before_or_after_processing(api: Running) -> None:
     """`502-after` keeps the monitor, `502-before` does not; the request that is skipped is answered."""
     ask(api, {"kind": "502-after", "method": "POST", "path": MONITORS})
     assert api.send("api", "POST", MONITORS, json.dumps(examples.monitor(name="kept"))).status == 502
@@ -88,7 +87,7 @@ def test_overload_slowness_and_a_cut_connection(api: Running) -> None:
         api.send("api", "GET", MONITORS)
 
 
-def test_a_connection_is_cut_before_or_after_what_was_asked_was_done(api: Running) -> None:
+def test_connection_cut_before_or_after_processing(api: Running) -> None:
     """`cut-after` keeps the monitor, `cut` does not."""
     for kind, kept in (("cut", 0), ("cut-after", 1)):
         ask(api, {"kind": kind, "method": "POST", "path": MONITORS})
@@ -97,8 +96,8 @@ def test_a_connection_is_cut_before_or_after_what_was_asked_was_done(api: Runnin
         assert len(named(api, kind)) == kept
 
 
-def test_dice_fall_the_same_way_again(api: Running) -> None:
-    """Half of the requests without end: not all, not none, and the same ones for the same seed."""
+def test_random_faults_are_reproducible(api: Running) -> None:
+    """With a probability of 0.5, the same seed hits the same requests."""
     seen = []
     for seed in (7, 7, 8):
         ask(api, {"kind": "512", "path": MONITORS, "times": None, "probability": 0.5, "seed": seed})
@@ -116,8 +115,7 @@ def test_a_pattern_takes_the_whole_path(api: Running) -> None:
     assert api.api("GET", "/api/local/v1/faults")["faults"][1]["times"] == 0
 
 
-def test_answers_are_as_late_as_recorded(api: Running) -> None:
-    """The profile waits the vendor's recorded median; without it an answer comes at once."""
+def test_responses_are_delayed_by_the_recorded_latency(api: Running) -> None:
     put = {"faults": [], "latency": "recorded"}
     assert api.api("PUT", "/api/local/v1/faults", put) == put
     start = time.monotonic()

@@ -1,4 +1,4 @@
-"""The ways a reader goes: from the page that fired to the line that says why, and back by filters."""
+"""Navigation from an alert to the log line with its cause, and by filters."""
 
 from __future__ import annotations
 
@@ -135,7 +135,7 @@ def test_the_theme_is_kept(desk: Desk) -> None:
     assert desk.page.evaluate("document.documentElement.dataset.theme") == "dark"
 
 
-def test_a_boards_variables_change_what_its_widgets_ask(desk: Desk, world: World) -> None:
+def test_dashboard_variables_change_the_queries(desk: Desk, world: World) -> None:
     """Orders are counted for customers; for load tests, of which there are none, they are not known."""
     boards = world.backend.ask("/api/v1/dashboard")["dashboards"]
     desk.visit(f"dashboards/{next(row['id'] for row in boards if row['title'].startswith('Shop'))}")

@@ -1,4 +1,4 @@
-"""Holds a recorded conversation with the local backend, with the ids that it gives in the place of the vendor's."""
+"""Replays a recording, with the backend's IDs in place of Datadog's."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ import re
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
-from sightline_local.access_control import Rules
+from sightline_local.access_control import AccessRules
 from sightline_local.apps import create_api_app
 from sightline_local.backend import Backend
 from sightline_local.config.database import Database
@@ -16,7 +16,7 @@ from sightline_local.config.group_states import GroupStates
 from sightline_local.config.objects import Objects
 from sightline_local.evaluator.loop import Runs
 from sightline_local.intake import Intake
-from tests.local.conformance.comparing import differences
+from tests.local.conformance.comparison import differences
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
@@ -28,7 +28,7 @@ if TYPE_CHECKING:
 
 
 @dataclass(frozen=True, slots=True)
-class Outcome:
+class ReplayResult:
     """How one request of a recording went; nothing differs where it replays."""
 
     recording: str
@@ -36,25 +36,25 @@ class Outcome:
     differs: tuple[str, ...]
 
 
-def replay(conversations: Iterable[Recording], store: Store) -> Iterator[Outcome]:
+def replay(conversations: Iterable[Recording], store: Store) -> Iterator[ReplayResult]:
     """Hold each conversation with an empty backend whose clock stands at the recorded time."""
     intake = Intake(store)
     for one in conversations:
         yield from _converse(one, store, intake)
 
 
-def _converse(one: Recording, store: Store, intake: Intake) -> Iterator[Outcome]:
+def _converse(one: Recording, store: Store, intake: Intake) -> Iterator[ReplayResult]:
     database = Database(None)
     objects = Objects(database, lambda: int(one.at_s * 1000))
     backend = Backend(store, intake, objects, GroupStates(database), Runs(3600.0), lambda: one.at_s)
-    app = create_api_app(backend, Rules())
+    app = create_api_app(backend, AccessRules())
     ids: dict[str, str] = {}
     try:
         for exchange in one.exchanges:
             status, body = ask(app, exchange.method, _text(exchange.target, ids), _ours(exchange.sent, ids))
             learn(exchange.came, body, ids)
             if exchange.family:
-                yield Outcome(one.name, exchange, tuple(_compare(exchange, status, body, ids)))
+                yield ReplayResult(one.name, exchange, tuple(_compare(exchange, status, body, ids)))
     finally:
         database.close()
 
@@ -71,7 +71,7 @@ def _compare(exchange: Exchange, status: int, body: Any, ids: dict[str, str]) ->
 
 
 _LIVE = re.compile(r"\.overall_state: '[^']+' recorded, 'No Data' here$")
-"""A monitor that is read stands as the data of the vendor's organisation said; here there is none."""
+"""A monitor that is read stands as the data of Datadog's organisation said; here there is none."""
 
 
 def _ids_in(value: Any) -> set[str]:
@@ -82,7 +82,7 @@ def _ids_in(value: Any) -> set[str]:
 
 
 def _only(value: Any, mine: set[str], depth: int = 0) -> Any:
-    """Leave out of a list's answer what others made in the vendor's organisation, and how much of it there is."""
+    """Leave out of a list's answer what others made in Datadog's organisation, and how much of it there is."""
     if isinstance(value, list) and depth < _LIST_DEPTH:
         if any(isinstance(each, dict) and each.keys() == {"count", "name"} for each in value):
             return []
@@ -115,7 +115,7 @@ _IDS = re.compile(r"(.*_)?(id|uuid)s?")
 
 
 def learn(recorded: Any, ours: Any, ids: dict[str, str], key: str = "") -> None:
-    """Remember which id of ours stands for which of the vendor's."""
+    """Remember which id of ours stands for which of Datadog's."""
     if isinstance(recorded, dict) and isinstance(ours, dict):
         for name in recorded.keys() & ours.keys():
             learn(recorded[name], ours[name], ids, name)
@@ -127,11 +127,11 @@ def learn(recorded: Any, ours: Any, ids: dict[str, str], key: str = "") -> None:
 
 
 def _remember(recorded: str, ours: str, ids: dict[str, str]) -> None:
-    if len(recorded) >= _SHORTEST_ID and recorded != ours:
+    if len(recorded) >= _MIN_ID_LENGTH and recorded != ours:
         ids.setdefault(recorded, ours)
 
 
-_SHORTEST_ID = 5
+_MIN_ID_LENGTH = 5
 """What is shorter stands in texts by accident."""
 
 

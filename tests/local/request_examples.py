@@ -1,4 +1,4 @@
-"""Good bodies of what is sent and asked besides objects: queries, events, checks, deployments, gate evaluations."""
+"""Valid bodies of queries, events, checks, deployments and gate evaluations."""
 
 from __future__ import annotations
 
