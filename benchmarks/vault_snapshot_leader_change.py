@@ -19,7 +19,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 from tests.support.servers import program
 from tests.support.servers.moto import CREDENTIALS, moto
 from tests.support.servers.vault_cluster import VaultCluster, vault_cluster
-from tests.vault.snapshots.changing import Changing
+from tests.vault.snapshots.leader_change import Changing
 
 from sightline_datadog.clock import utc_now
 from sightline_vault.client import Connection, Secret, VaultClient

@@ -65,9 +65,9 @@ class _Handler(RawHandler):
         headers = {name.lower(): value for name, value in self.headers.items()}
         self.script.asked.append((self.command, self.path, headers, body))
         answers = self.script.answers
-        status, told, content = answers.pop(0) if len(answers) > 1 else answers[0]
+        status, response_headers, content = answers.pop(0) if len(answers) > 1 else answers[0]
         self.send_response(status)
-        for name, value in told.items():
+        for name, value in response_headers.items():
             self.send_header(name, value)
         if isinstance(content, bytes):
             self.send_header("Content-Length", str(len(content)))

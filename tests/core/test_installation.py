@@ -69,7 +69,7 @@ def test_an_extra_is_found_by_a_module_s_full_name() -> None:
         ({"url": "file:///tmp/a.whl", "archive_info": {}}, "sightline-toolkit[local] @ file:///tmp/a.whl"),
     ],
 )
-def test_an_extra_comes_from_where_the_rest_came_from(
+def test_an_extra_is_installed_from_the_same_source(
     recorded: dict[str, object] | None, requirement: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """An index may hold another release, or another project's, under this name."""
@@ -84,10 +84,10 @@ def test_an_extra_comes_from_where_the_rest_came_from(
     ("receipt", "begin"),
     [("uv-receipt.toml", "uv tool install "), ("pipx_metadata.json", "pipx install --force ")],
 )
-def test_a_tool_is_installed_by_what_installed_it(
+def test_the_install_command_uses_the_same_installer(
     receipt: str, begin: str, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
-    """Whoever has `sightline` as a tool has no environment of their own to add to; what they had stays."""
+    """Uv and pipx recreate the environment, so the installed extras are named, too."""
     (tmp_path / receipt).touch()
     monkeypatch.setattr(sys, "prefix", str(tmp_path))
     monkeypatch.setattr(installation, "EXTRAS", {"here": ("json",), "local": ("no_such_module",)})
@@ -95,7 +95,7 @@ def test_a_tool_is_installed_by_what_installed_it(
     assert installation.install_command("local") == f"{begin}'sightline-toolkit[here,local]'"
 
 
-def test_uvx_is_told_what_to_run_with(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
+def test_uvx_gets_a_run_command(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
     """Its environment is a cache, which cannot be changed."""
     monkeypatch.setattr(sys, "prefix", str(tmp_path / "archive-v0" / "x1"))
     assert installation.install_command("local").startswith("uvx --from ")
@@ -109,6 +109,6 @@ def test_a_missing_module_is_an_error() -> None:
     assert "no_such_module" in caught.value.why
 
 
-def test_the_version_is_one() -> None:
+def test_the_version_is_valid() -> None:
     """It comes from the tag or from pyproject.toml."""
     assert re.match(r"\d+\.\d+", installation.version())

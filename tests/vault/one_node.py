@@ -39,7 +39,7 @@ def root_client(cluster: VaultCluster) -> VaultClient:
 
 
 def model_for(node: VaultNode) -> VaultClusterSpec:
-    """Return the hub's model for a server that runs in no pod: audit where it may write, no CA of a pod."""
+    """Return the hub's spec for a server that runs in no pod: audit where it may write, no CA of a pod."""
     spec = hub()
     ca = next(cluster.ca for cluster in spec.clusters if cluster.ca)
     clusters = tuple(replace(cluster, local=False, ca=ca) for cluster in spec.clusters)

@@ -31,7 +31,7 @@ from sightline_vault.snapshots.restore import Plan, refusals
 from sightline_vault.snapshots.verification import check, read_pieces
 from tests.support.check_pages import EXAMPLES, assert_finding, examples, good, hold_answer, run_example
 from tests.vault.configuration.canned import Canned, hub
-from tests.vault.lint.world import TODAY
+from tests.vault.lint.rendered_cluster import TODAY
 from tests.vault.snapshots.files import FakeKms
 from tests.vault.snapshots.makes import manifest_of
 
@@ -58,7 +58,7 @@ def apply_diff(text: str, diff: str) -> str:
 
 @pytest.mark.parametrize("code", [rule.code for rule in RULES])
 def test_the_examples_of_lint_rules(code: str) -> None:
-    """One fault gives one finding, at the place that the page shows; with the page's change it is gone."""
+    """One mistake gives one finding, at the place that the page shows; with the page's change it is gone."""
     (path,) = EXAMPLES.glob(f"{code}.*")
     name, text = path.name, path.read_text()
     findings = lint({name: text}, TODAY).findings
@@ -72,7 +72,7 @@ NOW = dt.datetime.fromtimestamp(1_800_000_000, dt.UTC)
 
 
 def check_plan(folder: Path, vault: dict[str, Any]) -> list[Diagnostic]:
-    """Plan the model of a folder against what Vault answers, as the command does."""
+    """Plan the spec of a folder against what Vault answers, as the command does."""
     file = folder / "cluster.yaml"
     spec, findings = read_spec_file(file)
     assert spec is not None, findings
@@ -154,7 +154,7 @@ def test_the_bad_snapshot_gives_the_finding_on_the_page(code: str) -> None:
 
 @pytest.mark.parametrize("code", ["VLT304", "VLT305", "VLT306"])
 def test_the_examples_of_restores_and_drills(code: str) -> None:
-    """One fault gives one finding, and what the page recommends gives none."""
+    """One mistake gives one finding, and what the page recommends gives none."""
     findings = check_restore(code, json.loads((EXAMPLES / f"{code}.json").read_text()))
     assert {finding.code for finding in findings} == {code}
     hold_answer(code, render(findings, {}))

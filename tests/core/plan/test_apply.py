@@ -29,20 +29,20 @@ PLAN = Plan(
 def applied(attempt: Callable[[Change], Outcome[Change]]) -> tuple[Result[Change], str]:
     """Apply one change after another; return the result and the printed text."""
     reported: list[Result[Change]] = []
-    told = io.StringIO()
+    output = io.StringIO()
     levels = ([change] for change in PLAN.pending)
     try:
         apply_and_report(
             PLAN,
             lambda observe: apply_levels(levels, attempt, observe),
             reported.append,
-            Console(io.StringIO(), told),
+            Console(io.StringIO(), output),
             tell=lambda _line: None,
         )
     except KeyboardInterrupt:
         assert reported[0].interrupted
     (result,) = reported
-    return result, told.getvalue()
+    return result, output.getvalue()
 
 
 def keys(changes: tuple[Change, ...]) -> str:
@@ -60,10 +60,10 @@ def at_b(error: BaseException) -> Callable[[Change], Outcome[Change]]:
 
 def test_a_failed_change_does_not_stop_the_others() -> None:
     """The other changes are made, and the exit code is 1."""
-    result, told = applied(lambda change: Outcome(change, "no" if change.key == "b" else "", "7"))
+    result, output = applied(lambda change: Outcome(change, "no" if change.key == "b" else "", "7"))
     assert (keys(result.done), keys(result.failed), keys(result.not_attempted)) == ("ac", "b", "")
     assert (result.exit_code, result.interrupted) == (ExitCode.FAILED, False)
-    assert told.splitlines() == [
+    assert output.splitlines() == [
         "created group a (7)",
         "error: update group b: no",
         "deleted group c (7)",

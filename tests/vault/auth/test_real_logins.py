@@ -67,7 +67,7 @@ def clusters(kube: KubeApiServer) -> tuple[Cluster, ...]:
 
 @pytest.fixture(scope="module")
 def kube(tmp_path_factory: pytest.TempPathFactory) -> Iterator[KubeApiServer]:
-    """An API server of its own: the namespaces are the model's, which other suites make in the session's server."""
+    """An API server of its own: the namespaces are the spec's, which other suites make in the session's server."""
     require("etcd", "kube-apiserver")
     with kube_apiserver(tmp_path_factory.mktemp("kube")) as made:
         yield made
@@ -117,9 +117,9 @@ def world(tmp_path_factory: pytest.TempPathFactory, moto: Moto, kube: KubeApiSer
 
 def test_the_right_account_gets_a_short_token_with_the_policies_of_its_role(world: World) -> None:
     """It reads what its policy allows; a plan finds everything as wanted; `why` says that it is let in."""
-    told = login(world.client, "kubernetes/prod", "payments", Secret(world.tokens["payments"]))
-    assert (told.lives_s, sorted(told.policies)) == (900, ["default", "payments"])
-    assert world.client.with_token(told.token).read("secret/data/payments/key")
+    session = login(world.client, "kubernetes/prod", "payments", Secret(world.tokens["payments"]))
+    assert (session.lives_s, sorted(session.policies)) == (900, ["default", "payments"])
+    assert world.client.with_token(session.token).read("secret/data/payments/key")
     made = plan(DesiredState(world.model), CachedReader(world.client))
     assert made.of(Action.CREATE, Action.UPDATE) == ()
     line, code, codes = why(world, "prod", "payments", "reviewer", path="secret/data/payments/key")
@@ -164,8 +164,8 @@ REFUSED = {
 
 
 @pytest.mark.parametrize("case", REFUSED)
-def test_vault_refuses_and_why_says_why(world: World, case: str) -> None:
-    """Vault says no to the login, and the one reason that is found is the one that was planted."""
+def test_why_explains_each_denied_login(world: World, case: str) -> None:
+    """The only reason that is reported is the injected one."""
     cluster, token, by, expected = REFUSED[case]
     body = {"role": "payments", "jwt": world.tokens.get(token, token)}
     assert world.client.ask("POST", f"auth/kubernetes/{cluster}/login", body).status in {400, 403}
@@ -174,8 +174,8 @@ def test_vault_refuses_and_why_says_why(world: World, case: str) -> None:
 
 
 @pytest.mark.parametrize("case", ["for somebody else", "another account", "ended", "account deleted", "forged issuer"])
-def test_who_may_not_look_into_vault_learns_the_same(world: World, case: str) -> None:
-    """Without a token of Vault, the model stands for it."""
+def test_why_works_without_a_vault_token(world: World, case: str) -> None:
+    """The spec replaces Vault's configuration."""
     cluster, token, by, expected = REFUSED[case]
     assert why(world, cluster, token, by, asks=False)[2] == [expected]
 
@@ -189,7 +189,7 @@ def test_a_role_and_a_mount_that_are_not_there(world: World) -> None:
 
 
 def test_a_path_that_the_policies_lack(world: World) -> None:
-    """Let in, and refused there; the policy that would allow it is named. A token that has ended is told from it."""
+    """The policy that would allow the path is named. An expired token has another reason."""
     token = login(world.client, "kubernetes/prod", "payments", Secret(world.tokens["payments"])).token
     assert world.client.with_token(token).ask("GET", "secret/data/orders/key").status == 403
     line, code, codes = why(world, "prod", "payments", "reviewer", path="secret/data/orders/key")
@@ -199,8 +199,8 @@ def test_a_path_that_the_policies_lack(world: World) -> None:
     assert [each.code for each in findings(ended)] == ["VLT265"]
 
 
-def test_the_command_says_it_and_shows_no_token(world: World, tmp_path: Path) -> None:
-    """Files in, one JSON document out, exit 1; its evidence, given back, says the same without anybody being asked."""
+def test_the_command_prints_the_reason_and_no_token(world: World, tmp_path: Path) -> None:
+    """Exit 1 with one JSON document, whose evidence gives the same result offline."""
     model, jwt = tmp_path / "hub.yaml", tmp_path / "jwt"
     text = HUB.read_text().replace("https://oidc.eks.eu-central-1.amazonaws.com/id/PROD", ISSUER)
     model.write_text(text)
@@ -208,14 +208,14 @@ def test_the_command_says_it_and_shows_no_token(world: World, tmp_path: Path) ->
     address, ca = world.client.connection.addresses[0], str(world.client.connection.ca_file)
     asked = [str(model), "--cluster", "prod", "--role", "payments", "--jwt", str(jwt)]
     run = command("why", *asked, "--address", address, "--ca-file", ca, "--json")
-    told = json.loads(run.stdout)
-    assert (run.returncode, [diagnostic["code"] for diagnostic in told["diagnostics"]]) == (1, ["VLT257"])
-    assert told["diagnostics"][0]["span"]["file"] == str(model)
+    output = json.loads(run.stdout)
+    assert (run.returncode, [diagnostic["code"] for diagnostic in output["diagnostics"]]) == (1, ["VLT257"])
+    assert output["diagnostics"][0]["span"]["file"] == str(model)
     assert world.tokens["other"] not in run.stdout + run.stderr
     saved = tmp_path / "evidence.json"
-    saved.write_text(json.dumps(told["data"]["evidence"]))
+    saved.write_text(json.dumps(output["data"]["evidence"]))
     again = command("why", "--evidence", str(saved))
-    assert (again.returncode, again.stdout.splitlines()[-1]) == (1, told["data"]["verdict"])
+    assert (again.returncode, again.stdout.splitlines()[-1]) == (1, output["data"]["verdict"])
 
 
 def command(*arguments: str) -> subprocess.CompletedProcess[str]:

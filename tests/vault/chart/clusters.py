@@ -16,7 +16,7 @@ CHART = ROOT / "platform" / "vault" / "chart"
 
 
 def hub(**changes: Any) -> VaultClusterSpec:
-    """Return the hub's model with some fields replaced."""
+    """Return the hub's spec with some fields replaced."""
     # The default roles depend on these, so they are replaced before the spec is read.
     early = {key: changes.pop(key) for key in ("name", "namespace") if key in changes}
     spec, findings = read_spec(yaml.safe_dump(yaml.safe_load(HUB.read_text()) | early, sort_keys=False), str(HUB))

@@ -53,11 +53,11 @@ PATHS = {
 def test_helm_renders_and_lints_it_and_no_rule_finds_anything(
     name: str, chart: Callable[[str], Rendered], helm: Command
 ) -> None:
-    """Vault, OpenBao, and another name, namespace and size: no rule of ours has anything to say."""
+    """For Vault, OpenBao, and another name, namespace and size."""
     made = chart(name)
-    judged = judge({"rendered.yaml": made.text}, dt.datetime.now(dt.UTC).date(), profile=Profile.RESTRICTED)
-    assert [finding.message for finding in judged.findings] == []
-    assert {manifest.kind for manifest in judged.bundle.manifests} == PATHS.keys() - {"Pod"}
+    result = judge({"rendered.yaml": made.text}, dt.datetime.now(dt.UTC).date(), profile=Profile.RESTRICTED)
+    assert [finding.message for finding in result.findings] == []
+    assert {manifest.kind for manifest in result.bundle.manifests} == PATHS.keys() - {"Pod"}
     checked = lint({"rendered.yaml": made.text}, dt.datetime.now(dt.UTC).date())
     assert [finding.message for finding in checked.findings] == []
     linted = helm.run("lint", str(CHART), "--strict", "--namespace", made.spec.namespace, "-f", str(made.values))
@@ -71,7 +71,7 @@ def test_helm_renders_and_lints_it_and_no_rule_finds_anything(
     assert {each: json.loads(text) for each, text in servers.items()} == expected
 
 
-def test_what_the_cluster_relies_on_stands_in_it(chart: Callable[[str], Rendered]) -> None:
+def test_the_chart_has_the_required_settings(chart: Callable[[str], Rendered]) -> None:
     """What no schema of Kubernetes asks for: the budget's size, kept volumes, order of updates, who is published."""
     made = chart("three")
     budget = made.find("PodDisruptionBudget", "keep")["spec"]
@@ -142,7 +142,7 @@ def test_the_api_server_takes_every_object_and_makes_every_pod(
 def test_the_servers_may_label_their_own_pods_and_review_tokens_and_no_more(
     chart: Callable[[str], Rendered], cluster: KubeApiServer
 ) -> None:
-    """The API server's own word on each right, asked with a token of the servers' account."""
+    """The API server is asked for each permission, with a token of the servers' account."""
     made = chart("rights")
     space, account = made.spec.namespace, Naming(made.spec).service_account
     cluster.namespace(space, enforce="restricted")

@@ -19,7 +19,7 @@ LINES = {**arguments(hub()), **{str(each["name"]): each["arguments"] for each in
 
 
 @pytest.mark.parametrize("name", LINES)
-def test_every_container_of_ours_runs_a_command_that_is_there(name: str, tmp_path: Path) -> None:
+def test_every_sightline_container_runs_an_existing_command(name: str, tmp_path: Path) -> None:
     """Each argument is read by the command itself, its files put where the test may have them."""
     words = [str(each) for each in LINES[name]]  # type: ignore[attr-defined]
     assert words[0] == "vault"

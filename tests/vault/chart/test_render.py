@@ -1,4 +1,4 @@
-"""What the model becomes: the same texts each time, in a folder that holds nothing else of ours."""
+"""Rendering is deterministic, and leaves no outdated files."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ if TYPE_CHECKING:
 RENDERED = ROOT / "tests" / "vault" / "rendered" / "hub"
 
 
-def test_the_rendered_hub_is_what_its_model_renders() -> None:
+def test_the_rendered_hub_is_what_its_spec_renders() -> None:
     """Run `make update`, and read the difference, where it is not. `values.yaml` holds the servers' files."""
     files = parts.render_all(hub())
     servers = [json.loads(files.pop(f"servers/{name}.json")) for name in Naming(hub()).pods]
@@ -44,20 +44,20 @@ def test_the_rendered_hub_is_what_its_model_renders() -> None:
 
 
 def test_two_parts_may_not_write_one_path(monkeypatch: pytest.MonkeyPatch) -> None:
-    """One of them would be lost, and which one is a matter of names."""
+    """One of the files would be lost."""
     monkeypatch.setattr(parts, "render_aws", parts.render_network)
     with pytest.raises(ValueError, match="two parts write "):
         parts.render_all(hub())
 
 
 @pytest.mark.parametrize("spec", [hub(), openbao(), hub(name="keep", namespace="safe", nodes=3)])
-def test_the_model_in_the_pod_is_the_model(spec: object) -> None:
-    """Our own containers read what the values hold as the file that it came from."""
+def test_the_spec_in_the_pod_equals_the_original(spec: object) -> None:
+    """The containers read the copy in the values."""
     read, findings = read_spec(spec_text(spec), "cluster.yaml")  # type: ignore[arg-type]
     assert (read, findings) == (spec, [])
 
 
-def test_values_say_each_name_as_the_model_does() -> None:
+def test_values_use_the_names_of_the_spec() -> None:
     """Another name, namespace and size: nothing of the former is left, and each server has its own configuration."""
     spec = hub(name="keep", namespace="safe", nodes=3)
     found = values(spec)
@@ -69,8 +69,8 @@ def test_values_say_each_name_as_the_model_does() -> None:
     assert f"{found['folders']['token']}/token" == TOKEN_FILE
 
 
-def test_the_right_to_review_tokens_is_asked_for_only_where_they_are_reviewed() -> None:
-    """Without a role for pods of its own cluster, no server needs the API server's word on a token."""
+def test_token_review_permission_is_only_granted_if_needed() -> None:
+    """Without a role for the local cluster, no server reviews tokens there."""
     assert values(hub())["reviewsTokens"]
     assert not values(hub(roles=tuple(role for role in hub().roles if role.cluster != "hub")))["reviewsTokens"]
 
@@ -106,8 +106,8 @@ def test_a_run_that_was_killed_is_finished_by_the_next(tmp_path: Path, monkeypat
     assert sorted(each.name for each in tmp_path.iterdir()) == [MANIFEST, "other"]
 
 
-def test_what_a_killed_run_had_begun_is_swept_away(tmp_path: Path) -> None:
-    """Half a file has a name of its own beside the whole one; what others left is theirs."""
+def test_temporary_files_of_a_killed_run_are_deleted(tmp_path: Path) -> None:
+    """Files of other programs are kept."""
     write(tmp_path, {"a/b": "1\n"}, MANIFEST)
     for name in ("a/.b.k3x_9abc.tmp", ".c.k3x_9abc.tmp", f".{MANIFEST}.k3x_9abc.tmp", "a/.other.tmp", "a/b.tmp"):
         (tmp_path / name).write_text("ha")
@@ -116,7 +116,7 @@ def test_what_a_killed_run_had_begun_is_swept_away(tmp_path: Path) -> None:
     assert left == [MANIFEST, "a/.other.tmp", "a/b.tmp", "c"]
 
 
-def test_two_runs_follow_each_other(tmp_path: Path) -> None:
+def test_concurrent_runs_wait_for_each_other(tmp_path: Path) -> None:
     """The second looks at the folder only once the first is done with it: what is there is one run's work."""
     begun, finish, order = threading.Event(), threading.Event(), []
 
@@ -174,8 +174,8 @@ def test_the_command_writes_and_checks(tmp_path: Path) -> None:
     assert run(main, [*arguments, "--check"], standalone_mode=False).return_value == 0
     assert yaml.safe_load((out / "values.yaml").read_text()) == values(hub())
     (out / "values.yaml").write_text("{}")
-    told = run(main, [*arguments, "--check"], standalone_mode=False)
-    assert (told.return_value, "values.yaml: differs" in told.stderr) == (1, True)
+    result = run(main, [*arguments, "--check"], standalone_mode=False)
+    assert (result.return_value, "values.yaml: differs" in result.stderr) == (1, True)
     wrong = tmp_path / "wrong.yaml"
     wrong.write_text(HUB.read_text().replace("nodes: 5", "nodes: 4"))
     assert run(main, ["render", str(wrong), "--out", str(out)], standalone_mode=False).return_value == 1

@@ -111,7 +111,7 @@ def test_real_servers_start_and_roll_by_the_configuration_that_the_chart_mounts(
 
 
 def _rolled(running: VaultCluster) -> int:
-    """Replace every server under a writer; return how many were, having held what was acknowledged to be there."""
+    """Replace every server during writes, check the acknowledged ones, and return the number of restarts."""
     running.ask("POST", "sys/mounts/rolled", {"type": "kv"}).expect()
     stop, written = threading.Event(), []
 

@@ -93,9 +93,7 @@ def test_values_outside_of_the_schema_are_refused(case: str, helm: Command, tmp_
 
 
 @pytest.mark.real_servers
-def test_neither_another_namespace_nor_no_values_at_all_are_taken(
-    helm: Command, chart: Callable[[str], Rendered]
-) -> None:
+def test_another_namespace_and_missing_values_are_refused(helm: Command, chart: Callable[[str], Rendered]) -> None:
     """The certificate's names are of one namespace; the chart has no defaults, which could only be wrong."""
     made = chart("vault")
     elsewhere = helm.run("template", "vault", str(CHART), "--namespace", "default", "-f", str(made.values))
@@ -104,7 +102,7 @@ def test_neither_another_namespace_nor_no_values_at_all_are_taken(
 
 
 @pytest.mark.real_servers
-def test_openbao_may_not_be_given_what_only_vault_knows(helm: Command, tmp_path: Path) -> None:
+def test_vault_only_settings_are_refused_for_openbao(helm: Command, tmp_path: Path) -> None:
     """It has no mlock, and without declared audit devices it would have none."""
     for change in (
         _with("servers", 0, "configuration", "disable_mlock", value=True),

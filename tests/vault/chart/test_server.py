@@ -1,4 +1,4 @@
-"""The server's configuration follows from the model, and real servers run by it."""
+"""The server's configuration follows from the spec, and real servers run by it."""
 
 from __future__ import annotations
 
@@ -26,8 +26,8 @@ def test_every_server_joins_every_other_by_a_name_of_the_certificate() -> None:
         assert found["service_registration"]["kubernetes"]["pod_name"] == names.pod(ordinal)
 
 
-def test_nothing_is_left_to_a_default_that_is_not_safe() -> None:
-    """TLS from the model's version on, no metrics without a token, no static key, mlock said."""
+def test_unsafe_defaults_are_overridden() -> None:
+    """TLS from the spec's version on, no metrics without a token, no static key, mlock said."""
     found = configuration(hub(), 0)
     assert list(found["listener"]) == ["tcp"]
     assert "tls_disable" not in found["listener"]["tcp"]
@@ -38,7 +38,7 @@ def test_nothing_is_left_to_a_default_that_is_not_safe() -> None:
     assert (found["disable_mlock"], found["ui"], found["log_format"]) == (True, False, "json")
 
 
-def test_openbao_is_told_what_it_knows() -> None:
+def test_openbao_gets_only_supported_settings() -> None:
     """It has no mlock, and takes its audit devices from the file alone."""
     found = configuration(openbao(), 0)
     assert "disable_mlock" not in found

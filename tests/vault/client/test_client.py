@@ -1,4 +1,4 @@
-"""The client over several nodes: who is asked, how often, and what is told where nobody answers."""
+"""The client for several servers: failover, retries and errors."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from sightline_vault.client.health import health
 from sightline_vault.client.kubernetes_login import login
 from sightline_vault.client.options import open_client
 from sightline_vault.client.transport import Answer
-from tests.vault.client.wires import FakeWire, says, silent
+from tests.vault.client.fake_transport import FakeWire, says, silent
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -41,7 +41,7 @@ def client(**nodes: Callable[..., Any]) -> tuple[VaultClient, FakeWire, list[flo
     ids=["silent", "no leader", "sealed", "redirects away"],
 )
 def test_the_next_node_is_asked_where_one_cannot_answer(bad: Callable[..., Any]) -> None:
-    """Silence, no leader, sealed, a redirect: each leads on at once, and the good node is asked first from then on."""
+    """After no response, no leader, a sealed server or a redirect. The working server is then tried first."""
     made, wire, pauses = client(a=bad, b=says(200, {"data": {"n": 1}}))
     assert made.read("kv/x") == {"data": {"n": 1}}
     assert made.ask("GET", "kv/x").attempts == 1
@@ -49,7 +49,7 @@ def test_the_next_node_is_asked_where_one_cannot_answer(bad: Callable[..., Any])
     assert pauses == []
 
 
-def test_a_redirect_to_a_node_of_ours_is_followed_by_asking_that_node() -> None:
+def test_a_redirect_to_a_known_server_is_followed() -> None:
     """The token goes to addresses that were given, and nowhere else."""
     made, wire, _ = client(a=says(307, location=f"{C}/v1/kv/x"), b=says(503), c=says(204))
     assert made.ask("GET", "kv/x").address == ""
@@ -66,8 +66,8 @@ def test_the_rounds_are_bounded_and_the_pauses_double() -> None:
     assert caught.value.why == f"{A}: refused; {B}: reset"
 
 
-def test_a_refusal_is_told_by_its_words_and_holds_no_token() -> None:
-    """A 4xx is asked once; the error says method, path, words and help."""
+def test_an_error_has_the_message_of_vault_and_no_token() -> None:
+    """A 4xx is not retried; the error has the method, path, message and help."""
     made, wire, _ = client(a=says(403, {"errors": ["1 error occurred:\n\t* permission denied\n\n"]}), b=says(200))
     with pytest.raises(VaultError) as caught:
         made.read("sys/policies/acl/x")
@@ -80,22 +80,22 @@ def test_a_refusal_is_told_by_its_words_and_holds_no_token() -> None:
     assert "hvs" not in repr(made.token) + str(made.token) + f"{made.token!r}"
 
 
-def test_the_last_5xx_is_told_where_no_node_does_better() -> None:
-    """A cluster without a leader answers with its own words rather than with silence."""
+def test_the_last_5xx_is_reported_if_all_servers_fail() -> None:
+    """For a cluster without a leader, the error has Vault's message."""
     made, _, _ = client(a=GONE, b=silent())
     with pytest.raises(VaultError, match="Vault answered 500") as caught:
         made.delete("kv/x")
     assert caught.value.errors == ("local node not active but active cluster node not found",)
 
 
-def test_a_quota_is_waited_for_as_long_as_it_says() -> None:
+def test_retry_after_is_respected() -> None:
     """A 429 holds for the whole cluster: no other node is asked meanwhile."""
     made, wire, pauses = client(a=says(429, {"errors": []}, **{"retry-after": "3"}), b=says(200))
     assert made.ask("GET", "kv/x").status == 429
     assert ({address for address, _, _ in wire.asked}, pauses) == ({A}, [3.0, 3.0])
 
 
-def test_nothing_there_is_none_and_an_empty_list() -> None:
+def test_a_404_gives_none_or_an_empty_list() -> None:
     """A 404 is an answer."""
     made, _, _ = client(a=says(404, {"errors": []}))
     assert made.read("kv/x") is None
@@ -113,8 +113,8 @@ def test_a_login_sends_no_token_and_gives_one() -> None:
     """The service account's token goes in the body; what comes back is hidden."""
     auth = {"client_token": "hvs.new", "lease_duration": 900, "token_policies": ["default", "p"]}
     made, wire, _ = client(a=says(200, {"auth": auth}))
-    told = login(made, "kubernetes/hub", "app", Secret("e.y.J"))
-    assert (told.lives_s, told.policies, "hvs" in repr(told)) == (900, ("default", "p"), False)
+    session = login(made, "kubernetes/hub", "app", Secret("e.y.J"))
+    assert (session.lives_s, session.policies, "hvs" in repr(session)) == (900, ("default", "p"), False)
     assert [(request.path, token) for _, request, token in wire.asked] == [("auth/kubernetes/hub/login", "")]
 
 
@@ -127,8 +127,8 @@ def test_a_login_sends_no_token_and_gives_one() -> None:
         ({"initialized": False, "sealed": True, "standby": True}, "uninitialised"),
     ],
 )
-def test_a_node_says_how_it_is(told: dict[str, Any], expected: str) -> None:
-    """Each state of `sys/health` has a word; a silent node has one, too."""
+def test_the_health_of_a_server_is_read(told: dict[str, Any], expected: str) -> None:
+    """Each status of `sys/health` has a state, and so has a server that does not respond."""
     made, _, _ = client(a=says(200, told), b=silent("refused"))
     assert health(made, A).state == expected
     assert (health(made, B).state, health(made, B).why) == ("silent", f"{B}: refused")
@@ -138,8 +138,8 @@ def test_autopilot_is_read_with_times_in_seconds() -> None:
     """What Go prints as `1.5s` is a number."""
     server = {"id": "vault-0", "healthy": True, "status": "leader", "last_contact": "1.5s", "last_index": 7}
     made, _, _ = client(a=says(200, {"data": {"healthy": True, "voters": ["vault-0"], "servers": {"vault-0": server}}}))
-    told = state(made)
-    assert (told.healthy, told.voters, told.servers[0].last_contact_s) == (True, ("vault-0",), 1.5)
+    autopilot = state(made)
+    assert (autopilot.healthy, autopilot.voters, autopilot.servers[0].last_contact_s) == (True, ("vault-0",), 1.5)
 
 
 @pytest.mark.parametrize(
@@ -161,7 +161,7 @@ def test_an_unsafe_connection_is_refused(environ: dict[str, str], addresses: tup
 
 
 def test_variables_and_options_say_where_vault_is(tmp_path: Path) -> None:
-    """Options win over variables, variables over the model's own addresses."""
+    """Options win over variables, variables over the spec's own addresses."""
     ca = tmp_path / "ca.crt"
     ca.touch()
     found = connection({"VAULT_ADDR": f"{A}/, {B}", "VAULT_CACERT": str(ca), "VAULT_TLS_SERVER_NAME": "n"}, default=[C])
@@ -171,7 +171,7 @@ def test_variables_and_options_say_where_vault_is(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("body", [{"errors": 5}, {"errors": None}, {}, None, ""])
-def test_who_answers_in_the_place_of_vault_has_no_words_of_its(body: object) -> None:
+def test_a_response_of_a_proxy_has_no_vault_errors(body: object) -> None:
     """A proxy's JSON may say anything."""
     assert Answer(403, body, {}, A).errors == ()
 

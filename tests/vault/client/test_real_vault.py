@@ -28,7 +28,7 @@ def connection(cluster: VaultCluster) -> Connection:
 
 
 def test_a_killed_leader_costs_a_pause_and_no_request(vault_cluster: VaultCluster) -> None:
-    """Writes go on over the election, none is refused, and the node is told as silent until it is back."""
+    """No write fails during the election, and the server is reported as silent until it is back."""
     where = connection(vault_cluster)
     client = VaultClient(where, Secret(vault_cluster.root))
     client.write("sys/mounts/failover", {"type": "kv"})
@@ -47,14 +47,19 @@ def test_a_killed_leader_costs_a_pause_and_no_request(vault_cluster: VaultCluste
     assert sorted(health(client, address).state for address in where.addresses) == ["active", "standby", "standby"]
 
 
-def test_autopilot_is_told_by_any_node(vault_cluster: VaultCluster) -> None:
+def test_autopilot_is_read_from_any_server(vault_cluster: VaultCluster) -> None:
     """Also from a standby."""
     where = connection(vault_cluster)
     for address in where.addresses:
         client = VaultClient(replace(where, addresses=(address,)), Secret(vault_cluster.root))
-        told = state(client)
-        assert (told.healthy, told.failure_tolerance, len(told.voters), len(told.servers)) == (True, 1, 3, 3)
-        assert told.leader == vault_cluster.leader().site.name
+        autopilot = state(client)
+        assert (autopilot.healthy, autopilot.failure_tolerance, len(autopilot.voters), len(autopilot.servers)) == (
+            True,
+            1,
+            3,
+            3,
+        )
+        assert autopilot.leader == vault_cluster.leader().site.name
 
 
 def test_a_certificate_is_checked_against_the_authority_and_the_name(

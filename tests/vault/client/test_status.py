@@ -13,7 +13,7 @@ from sightline_core.http_client import ONCE
 from sightline_vault.client import Connection, Secret, VaultClient, VaultError
 from sightline_vault.client.health import health
 from sightline_vault.commands import rollout
-from tests.vault.client.wires import FakeWire, says, silent
+from tests.vault.client.fake_transport import FakeWire, says, silent
 from tests.vault.configuration.canned import HUB, hub
 
 if TYPE_CHECKING:
@@ -77,9 +77,9 @@ def test_one_standby_is_enough_for_the_status(
     words = ["vault", "status", str(HUB), f"--address={site.api}", f"--ca-file={site.ca}"]
     monkeypatch.delenv("VAULT_TOKEN", raising=False)
     assert run(words) == 0
-    told = capsys.readouterr()
-    assert f"leader: {leader.site.api}" in told.out
-    assert "only 1 of" in told.err
+    output = capsys.readouterr()
+    assert f"leader: {leader.site.api}" in output.out
+    assert "only 1 of" in output.err
     monkeypatch.setenv("VAULT_TOKEN", vault_cluster.root)
     assert run(words) == 0
     assert capsys.readouterr().out.count("voter, healthy") == 2

@@ -26,8 +26,8 @@ def open_hub() -> VaultClusterSpec:
 def new_root(node: VaultNode, shares: list[str]) -> str:
     """Make a root token of recovery shares, as `vault operator generate-root` does."""
     begun = node.ask("PUT", "sys/generate-root/attempt", {}).expect()
-    told = begun
+    response = begun
     for share in shares:
-        told = node.ask("PUT", "sys/generate-root/update", {"key": share, "nonce": begun["nonce"]}).expect()
-    encoded = base64.b64decode(told["encoded_token"] + "==")
+        response = node.ask("PUT", "sys/generate-root/update", {"key": share, "nonce": begun["nonce"]}).expect()
+    encoded = base64.b64decode(response["encoded_token"] + "==")
     return bytes(a ^ b for a, b in zip(encoded, begun["otp"].encode(), strict=True)).decode()

@@ -17,7 +17,7 @@ from tests.support.servers import vault_cluster as servers
 from tests.support.servers.fixtures import require
 from tests.vault.chart.clusters import HUB
 from tests.vault.cluster.recovery import new_root, open_hub
-from tests.vault.seal.people import Person, person
+from tests.vault.seal.operators import Person, person
 
 if TYPE_CHECKING:
     from pathlib import Path

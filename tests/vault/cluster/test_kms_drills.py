@@ -82,7 +82,7 @@ class World:
 
 @pytest.fixture(scope="module")
 def world(tmp_path_factory: pytest.TempPathFactory, moto: Moto) -> Iterator[World]:
-    """By what the hub's model renders."""
+    """By what the hub's spec renders."""
     require("vault")
     pytest.importorskip("starlette", reason="the extra `local` is not in this environment")
     folder, key = tmp_path_factory.mktemp("drills"), moto.create_key()
@@ -109,7 +109,7 @@ def restarted(world: World, name: str, times: int) -> None:
 
 
 @pytest.mark.parametrize("fault", FAULTS)
-def test_kms_fails_and_somebody_is_called_within_a_minute(
+def test_a_kms_failure_pages_within_a_minute(
     world: World, fault: Fault, tmp_path: Path, record_property: Callable[[str, object], None]
 ) -> None:
     """By the probe, and by the restart that fails: sealed with the key out of use, else ended, until it is repaired."""

@@ -1,4 +1,4 @@
-"""A model, and what Vault answers to reads, as plain values: recorded from Vault 1.21.0, changed by tests."""
+"""A spec, and what Vault answers to reads, as plain values: recorded from Vault 1.21.0, changed by tests."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ HUB = Path(__file__).resolve().parents[3] / "platform" / "vault" / "clusters" / 
 
 @lru_cache
 def hub() -> VaultClusterSpec:
-    """Return the model that the repository ships."""
+    """Return the spec that the repository ships."""
     spec, findings = read_spec_file(HUB)
     assert spec is not None, findings
     return spec

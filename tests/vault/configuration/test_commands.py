@@ -1,4 +1,4 @@
-"""Bad input: told before anybody is asked, with the exit code of its kind."""
+"""Invalid input is reported before any request, with the right exit code."""
 
 from __future__ import annotations
 
@@ -25,15 +25,17 @@ def no_vault(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.mark.parametrize("name", ["plan", "apply", "drift"])
-def test_a_bad_model_is_told_with_its_places(name: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_an_invalid_spec_is_reported_with_positions(
+    name: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
     """Exit 1, a finding at its line, and one document under --json."""
     file = tmp_path / "bad.yaml"
     file.write_text(HUB.read_text().replace("nodes: 5", "nodes: 4"))
     assert run(["vault", name, str(file), "--address", DEAD]) == 1
     assert "unsupported number of servers 4" in capsys.readouterr().err
     assert run(["vault", name, str(file), "--address", DEAD, "--json"]) == 1
-    told = json.loads(capsys.readouterr().out)
-    assert [diagnostic["span"]["line"] for diagnostic in told["diagnostics"]] == [
+    output = json.loads(capsys.readouterr().out)
+    assert [diagnostic["span"]["line"] for diagnostic in output["diagnostics"]] == [
         HUB.read_text().splitlines().index("nodes: 5") + 1
     ]
 
@@ -51,17 +53,15 @@ def test_a_bad_model_is_told_with_its_places(name: str, tmp_path: Path, capsys: 
         (["status"], "missing Vault address"),
     ],
 )
-def test_what_cannot_be_answered_exits_2_and_says_why(
-    arguments: list[str], words: str, capsys: pytest.CaptureFixture[str]
-) -> None:
+def test_an_error_exits_2_with_its_reason(arguments: list[str], words: str, capsys: pytest.CaptureFixture[str]) -> None:
     """Nothing goes to stdout; the frame says what to do."""
     assert run(["vault", *arguments]) == 2
-    told = capsys.readouterr()
-    assert told.out == ""
-    assert words in told.err
+    output = capsys.readouterr()
+    assert output.out == ""
+    assert words in output.err
 
 
-def test_a_reviewer_of_no_cluster_is_a_slip(
+def test_a_reviewer_for_an_unknown_cluster_is_a_usage_error(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     """It would else be passed over, and the logins refused."""
@@ -72,7 +72,7 @@ def test_a_reviewer_of_no_cluster_is_a_slip(
 
 
 @pytest.mark.parametrize("name", ["drift", "apply"])
-def test_the_rights_are_a_policy_as_vault_takes_it(name: str, capsys: pytest.CaptureFixture[str]) -> None:
+def test_required_permissions_are_printed_as_a_policy(name: str, capsys: pytest.CaptureFixture[str]) -> None:
     """Printed without a server; read back, it is what the other form says."""
     assert run(["vault", name, str(HUB), "--rights"]) == 0
     text = capsys.readouterr().out

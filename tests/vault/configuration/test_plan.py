@@ -1,4 +1,4 @@
-"""The plan: what the model wants against what Vault says, in Vault's own words."""
+"""Plans: the spec compared with Vault's responses."""
 
 from __future__ import annotations
 
@@ -43,7 +43,7 @@ def of(made: Plan, kind: str, key: str) -> Change:
     return found
 
 
-def test_a_fresh_cluster_is_made_in_the_order_of_what_needs_what() -> None:
+def test_objects_are_created_in_dependency_order() -> None:
     """Everything is a creation, whatever is needed comes first, and what is done is audited from the beginning."""
     made = planned(Canned())
     kinds = [change.kind for change in made.changes]
@@ -60,7 +60,7 @@ def test_a_fresh_cluster_is_made_in_the_order_of_what_needs_what() -> None:
     assert kinds == sorted(kinds, key=list(PROVIDERS).index)
 
 
-def test_the_same_in_vault_s_own_words_is_nothing_to_do() -> None:
+def test_equivalent_values_are_no_change() -> None:
     """Times as `24h0m0s` or numbers, slashes, null options, other white space: none of it is a change."""
     made = planned(as_wanted())
     kept = {change.kind for change in made.changes if change.action is Action.KEEP}
@@ -112,16 +112,16 @@ def test_the_same_in_vault_s_own_words_is_nothing_to_do() -> None:
         ),
     ],
 )
-def test_what_somebody_changed_is_an_update_that_names_the_field(path: str, change: dict[str, Any], said: str) -> None:
-    """Also what the model need not say: a wildcard, a period, values in clear in the audit log."""
+def test_a_manual_change_is_an_update_that_names_the_field(path: str, change: dict[str, Any], said: str) -> None:
+    """Also what the spec need not say: a wildcard, a period, values in clear in the audit log."""
     canned = as_wanted()
     canned.get[path] |= change
     (update,) = planned(canned).of(Action.UPDATE)
     assert said in [str(field) for field in update.fields]
 
 
-def test_strangers_are_told_and_left_alone_until_they_are_to_go() -> None:
-    """Pruned in reverse order; what nothing brings back only by its name, and a wrong name is a problem."""
+def test_unmanaged_objects_are_listed_and_only_deleted_by_prune() -> None:
+    """They are pruned in reverse order. Objects with data must be named, and an unknown name is a problem."""
     canned = as_wanted()
     canned.get["sys/mounts"]["old/"] = mounted("kv", "")
     canned.get["sys/policies/acl/old"] = {"policy": 'path "old/*" { capabilities = ["read"] }'}
@@ -135,8 +135,8 @@ def test_strangers_are_told_and_left_alone_until_they_are_to_go() -> None:
     assert planned(canned, destroy=["odl"]).problems[-1].help == "did you mean `old`?"
 
 
-def test_what_vault_cannot_change_is_a_problem_and_not_a_failure_half_way() -> None:
-    """A mount of another type, a store that would lose its versions, a key that may have been taken out."""
+def test_an_unsupported_change_is_reported_before_apply() -> None:
+    """Another type of mount, a downgrade of KV, and a key that was exportable."""
     canned = as_wanted()
     canned.get["sys/mounts"]["pki/"] = mounted("ssh", "certificates of the services")
     canned.get["sys/mounts"]["transit/"] = mounted("transit", "keys that never leave")
@@ -154,7 +154,7 @@ def test_what_vault_cannot_change_is_a_problem_and_not_a_failure_half_way() -> N
     ]
 
 
-def test_a_reviewer_is_written_where_it_is_given_and_never_forgotten_unsaid() -> None:
+def test_a_reviewer_is_written_if_given_and_never_lost_silently() -> None:
     """Vault tells only that one is set, and drops it at a write without it; no form of the plan shows it."""
     canned, spec = as_wanted(), hub()
     prod = next(cluster for cluster in spec.clusters if cluster.name == "prod")
@@ -170,19 +170,19 @@ def test_a_reviewer_is_written_where_it_is_given_and_never_forgotten_unsaid() ->
     assert "eyJ" not in PlanPrinter(PLANNED).text(made) + json.dumps(as_data(made)) + repr(made)
 
 
-def test_a_password_of_the_model_is_compared_and_not_shown() -> None:
+def test_a_password_of_the_spec_is_compared_and_not_shown() -> None:
     """Neither what is wanted nor what is there, in no form of the plan."""
     canned, spec = as_wanted(), hub()
     pki = replace(spec.mounts[2], config={"acme": {"eab": {"password": "wanted-1"}, "api_token": "wanted-2"}})
     canned.get["pki/config/acme"] = {"eab": {"password": "there-1"}, "api_token": "there-2"}
     made = plan(DesiredState(replace(spec, mounts=(*spec.mounts[:2], pki))), canned.reading())
-    told = [str(field) for field in of(made, "mount-config", "pki/config/acme").fields]
-    assert told == ["eab.password: (hidden) → (hidden)", "api_token: (hidden) → (hidden)"]
+    reported = [str(field) for field in of(made, "mount-config", "pki/config/acme").fields]
+    assert reported == ["eab.password: (hidden) → (hidden)", "api_token: (hidden) → (hidden)"]
     printed = PlanPrinter(PLANNED).text(made) + json.dumps(as_data(made))
     assert not any(text in printed for text in ("wanted-1", "there-1", "wanted-2", "there-2"))
 
 
-def test_the_rights_of_a_look_change_nothing() -> None:
+def test_permissions_for_drift_are_read_only() -> None:
     """Each kind's reads are in it; what writes has more, on the same paths and on those of the requests."""
     look, work = rights(DesiredState(hub()), write=False), rights(DesiredState(hub()), write=True)
     assert {each for path in look.values() for each in path} == {"list", "read", "sudo"}
@@ -194,7 +194,7 @@ def test_the_rights_of_a_look_change_nothing() -> None:
 
 
 def test_each_change_is_the_fewest_requests() -> None:
-    """An audit device is replaced, a key is made deletable first, a time goes back to the server's own by its word."""
+    """An audit device is replaced, a key is made deletable first, and a TTL is reset by `system`."""
     assert sent(Change(Action.UPDATE, "audit", "file", {"type": "file", "options": {}}, {"type": "socket"})) == [
         ("DELETE", "sys/audit/file", {}),
         ("PUT", "sys/audit/file", {"type": "file", "options": {}}),
@@ -234,15 +234,15 @@ class Answers:
 @pytest.mark.parametrize(("attempts", "done"), [(2, True), (1, False)])
 def test_a_creation_whose_answer_was_lost_was_done(attempts: int, *, done: bool) -> None:
     """`path is already in use` is good news only to who asked before."""
-    told = Answer(400, {"errors": ["path is already in use at secret/"]}, {}, "", attempts)
+    response = Answer(400, {"errors": ["path is already in use at secret/"]}, {}, "", attempts)
     outcomes: list[Outcome] = []
     change = Change(Action.CREATE, "mount", "secret", {"type": "kv"})
-    apply(Plan((change,)), Answers(told), outcomes.append)
+    apply(Plan((change,)), Answers(response), outcomes.append)
     assert [outcome.error == "" for outcome in outcomes] == [done]
 
 
-def test_a_refusal_is_told_and_the_rest_is_done_but_silence_ends_it() -> None:
-    """Each change has its outcome; where nobody answers, what was done until then is what was told."""
+def test_apply_continues_after_a_refusal_and_stops_without_a_response() -> None:
+    """Each change has a result, and those before a lost connection are reported."""
     made = planned(Canned())
     outcomes: list[Outcome] = []
     refusing = Answers(Answer(403, {"errors": ["permission denied"]}, {}, ""))
@@ -255,7 +255,7 @@ def test_a_refusal_is_told_and_the_rest_is_done_but_silence_ends_it() -> None:
     assert [outcome.error for outcome in outcomes] == ["", "", ""]
 
 
-def test_a_root_is_asked_for_once_and_not_where_there_is_an_issuer() -> None:
+def test_a_root_certificate_is_requested_once_and_only_without_an_issuer() -> None:
     """A second root would be trusted by nobody."""
     spec = hub()
     pki = replace(spec.mounts[2], config={"root": {"common_name": "services", "ttl": "8760h"}})
@@ -267,8 +267,8 @@ def test_a_root_is_asked_for_once_and_not_where_there_is_an_issuer() -> None:
     assert of(plan(state, canned.reading()), "pki-root", "pki").action is Action.KEEP
 
 
-def test_a_saved_plan_holds_only_while_everything_is_as_it_was() -> None:
-    """The model, the cluster, the options, what Vault holds: each is told by name."""
+def test_a_saved_plan_is_stale_after_any_change() -> None:
+    """The finding names what changed: the spec, the cluster, the options or Vault's configuration."""
     canned = as_wanted()
     first = planned(canned)
     made = PlanInputs("text", "id", prune=False, destroy=())
@@ -322,8 +322,6 @@ def test_a_policy_is_read_as_it_was_written(paths: dict[str, set[str]]) -> None:
         ("", {}),
     ],
 )
-def test_a_policy_of_others_is_read_where_it_says_no_more_than_the_model_can(
-    text: str, paths: dict[str, list[str]] | None
-) -> None:
+def test_a_foreign_policy_is_parsed_if_it_has_only_capabilities(text: str, paths: dict[str, list[str]] | None) -> None:
     """HCL with comments and JSON; else it is no such policy."""
     assert from_text(text) == paths

@@ -14,8 +14,8 @@ from sightline_signing.key_files import generate
 from sightline_vault.configuration.providers import PROVIDERS
 from tests.support.servers.moto import CREDENTIALS, REGION
 from tests.vault.configuration.canned import hub
-from tests.vault.configuration.cutting import sink
 from tests.vault.configuration.existing import AUTOPILOT, Filler, canonical, read_state
+from tests.vault.configuration.interruptions import sink
 from tests.vault.model.test_defaults import minimal
 from tests.vault.one_node import one_node, root_client
 

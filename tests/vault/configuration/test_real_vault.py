@@ -24,7 +24,7 @@ from sightline_vault.configuration.providers import PROVIDERS
 from sightline_vault.configuration.required_permissions import rights
 from tests.support.paths import SIGHTLINE
 from tests.vault.configuration.canned import HUB, hub
-from tests.vault.configuration.cutting import CutWire, Killed, killing_proxy, sink
+from tests.vault.configuration.interruptions import CutWire, Killed, killing_proxy, sink
 from tests.vault.one_node import model_for, one_node, root_client
 
 if TYPE_CHECKING:
@@ -63,7 +63,7 @@ def planned(client: VaultClient, spec: VaultClusterSpec, **options: Any) -> Plan
 
 
 def things(spec: VaultClusterSpec) -> int:
-    """Count what a model asks for."""
+    """Count what a spec asks for."""
     return sum(len(list(provider.wanted(DesiredState(spec)))) for provider in PROVIDERS.values())
 
 
@@ -84,7 +84,7 @@ def wipe(client: VaultClient, spec: VaultClusterSpec) -> None:
 
 
 def test_the_hub_is_applied_once_and_then_there_is_nothing_to_do(node: VaultCluster, model: VaultClusterSpec) -> None:
-    """All of the model, its root included; the second plan is empty, and drift finds nothing."""
+    """All of the spec, its root included; the second plan is empty, and drift finds nothing."""
     client = root_client(node)
     first = planned(client, model)
     assert len(first.of(*DO)) == things(model)
@@ -114,7 +114,7 @@ DRIFT: dict[str, tuple[str, dict[str, Any]]] = {
 }
 
 
-def test_what_somebody_changed_by_hand_is_found_and_put_back(node: VaultCluster, model: VaultClusterSpec) -> None:
+def test_manual_changes_are_found_and_reverted(node: VaultCluster, model: VaultClusterSpec) -> None:
     """One change of each kind, each found as that change alone, and mended by one apply."""
     client = root_client(node)
     done(planned(client, model), client)
@@ -132,7 +132,7 @@ def test_what_somebody_changed_by_hand_is_found_and_put_back(node: VaultCluster,
     assert planned(client, model).empty
 
 
-def test_what_is_not_in_the_model_stays_until_it_is_named(node: VaultCluster, model: VaultClusterSpec) -> None:
+def test_unmanaged_objects_stay_until_their_deletion_is_allowed(node: VaultCluster, model: VaultClusterSpec) -> None:
     """A policy goes by --prune; a mount and a key only by their names, and the key although it was protected."""
     client = root_client(node)
     done(planned(client, model), client)
@@ -174,7 +174,7 @@ def test_an_apply_that_ends_at_any_request_is_finished_by_the_next(
 
 @pytest.fixture
 def file(node: VaultCluster, model: VaultClusterSpec, tmp_path: Path) -> Iterator[str]:
-    """A model that the command reads: the hub's file, for a server that is in no pod."""
+    """A spec that the command reads: the hub's file, for a server that is in no pod."""
     document = yaml.safe_load(HUB.read_text())
     document["clusters"][0]["ca"] = model.clusters[0].ca
     with sink() as address:
@@ -187,14 +187,14 @@ def file(node: VaultCluster, model: VaultClusterSpec, tmp_path: Path) -> Iterato
 
 
 def test_no_root_token_is_needed(node: VaultCluster, model: VaultClusterSpec) -> None:
-    """By the policies that the model's own shape gives: one token sees all and changes nothing, one applies all."""
+    """By the policies that the spec's own shape gives: one token sees all and changes nothing, one applies all."""
     root = root_client(node)
 
     def holder(write: bool) -> VaultClient:  # noqa: FBT001 - which of the two
         policy = "configuring" if write else "looking"
         root.write(f"sys/policies/acl/{policy}", {"policy": to_text(rights(DesiredState(model), write=write))})
-        told = root.write("auth/token/create", {"policies": [policy], "no_default_policy": True})
-        return root.with_token(Secret(told["auth"]["client_token"]))
+        response = root.write("auth/token/create", {"policies": [policy], "no_default_policy": True})
+        return root.with_token(Secret(response["auth"]["client_token"]))
 
     reader, writer = holder(write=False), holder(write=True)
     before = planned(reader, model)
@@ -238,7 +238,7 @@ def test_a_command_killed_at_a_write_is_finished_by_the_next(node: VaultCluster,
     assert finished(command("plan", file, *where, token=node.root))[0] == 0
 
 
-def test_the_commands_answer_by_their_exit_codes(node: VaultCluster, file: str, tmp_path: Path) -> None:
+def test_exit_codes_of_the_commands(node: VaultCluster, file: str, tmp_path: Path) -> None:
     """1 for changes, 0 for none, 1 for a stale plan and for drift, 2 for a wrong token; no output holds the token."""
     saved = str(tmp_path / "plan.json")
     where = ["--address", node.nodes[0].site.api, "--ca-file", str(node.nodes[0].site.ca)]
@@ -248,9 +248,9 @@ def test_the_commands_answer_by_their_exit_codes(node: VaultCluster, file: str, 
     assert (code, out.splitlines()[-1]) == (1, last)
     assert node.root not in out + err + Path(saved).read_text()
     code, out, _ = finished(command("apply", file, *where, "--plan", saved, "--json", token=node.root))
-    told = json.loads(out)
-    assert (code, len(told["data"]["outcomes"])) == (0, wanted)
-    assert [diagnostic["code"] for diagnostic in told["diagnostics"]] == ["VLT204"] * 2
+    output = json.loads(out)
+    assert (code, len(output["data"]["outcomes"])) == (0, wanted)
+    assert [diagnostic["code"] for diagnostic in output["diagnostics"]] == ["VLT204"] * 2
     code, out, _ = finished(command("apply", file, *where, "--plan", saved, "--json", token=node.root))
     assert (code, [each["code"] for each in json.loads(out)["diagnostics"]]) == (1, ["VLT204", "VLT204", "VLT203"])
     assert finished(command("drift", file, *where, token=node.root))[0] == 0
@@ -261,5 +261,5 @@ def test_the_commands_answer_by_their_exit_codes(node: VaultCluster, file: str, 
     assert (code, out) == (2, "")
     assert "permission denied" in err
     code, out, _ = finished(command("status", *where, "--json", token=node.root))
-    told = json.loads(out)["data"]
-    assert (code, [each["state"] for each in told["nodes"]], told["autopilot"]["healthy"]) == (0, ["active"], True)
+    output = json.loads(out)["data"]
+    assert (code, [each["state"] for each in output["nodes"]], output["autopilot"]["healthy"]) == (0, ["active"], True)

@@ -27,7 +27,7 @@ NOW = 1_800_000_000
         ({"aud": ["vault"]}, [("warning", "has the audience `vault`, which the API server refuses")]),
     ],
 )
-def test_a_token_is_judged_by_its_claims(claims, expected):
+def test_the_claims_of_a_token_are_checked(claims, expected):
     payload = base64.urlsafe_b64encode(json.dumps({"sub": "system:serviceaccount:vault:r", **claims}).encode())
     state = DesiredState(hub(), {"prod": Secret(f"e30.{payload.decode().rstrip('=')}.x")})
     found = find_unfit_reviewers(state, dt.datetime.fromtimestamp(NOW, dt.UTC))

@@ -14,7 +14,7 @@ from tests.support.servers.kubernetes import facts
 from tests.support.servers.kubernetes.cluster import Cluster
 from tests.support.servers.kubernetes.programs import explain_missing, find_prefix
 from tests.support.servers.kubernetes.user import User, wait_until
-from tests.vault.seal.people import person
+from tests.vault.seal.operators import person
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

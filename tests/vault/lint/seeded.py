@@ -1,4 +1,4 @@
-"""Misconfigurations that people make: what each spoils of a rendered cluster, and the check that has to find it."""
+"""Common misconfigurations of a rendered cluster, each with the rule that must find it."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from tests.vault.lint.world import World
+    from tests.vault.lint.rendered_cluster import World
 
 Seed = tuple[str, str, "Callable[[World], object]"]
 """A title, the code of the check, and the change."""
@@ -176,7 +176,7 @@ CONFIGURATION: list[Seed] = [
     ),
     ("a configuration that cannot be read", "VLT100", broken),
 ]
-"""What the servers run by."""
+"""Mistakes in the servers' configuration."""
 
 PODS: list[Seed] = [
     ("four servers", "VLT127", lambda w: w.stateful.update(replicas=4)),
@@ -255,7 +255,7 @@ PODS: list[Seed] = [
     ),
     ("a token in a variable", "VLT125", lambda w: w.env("VAULT_TOKEN", "hvs.x")),
 ]
-"""What the servers are."""
+"""Mistakes in the servers' workload."""
 
 OBJECTS: list[Seed] = [
     ("a root token in a Secret", "VLT125", secret("root_token")),
@@ -323,7 +323,7 @@ OBJECTS: list[Seed] = [
     ("no snapshots", "VLT149", lambda w: w.find("CronJob", "vault-snapshot")["spec"].update(suspend=True)),
     ("snapshots at once", "VLT149", lambda w: w.find("CronJob", "vault-snapshot")["spec"].pop("concurrencyPolicy")),
 ]
-"""What stands beside them."""
+"""Mistakes in other manifests."""
 
 AWS: list[Seed] = [
     ("no rotation", "VLT119", lambda w: w.needs["keys"][0].update(rotation=False)),
@@ -338,7 +338,7 @@ AWS: list[Seed] = [
     ("everybody uses the key", "VLT118", usable_by("*")),
     ("the administrator uses the key", "VLT118", usable_by("${administrators}")),
 ]
-"""What is asked of AWS."""
+"""Mistakes in the AWS resources."""
 
 MODEL: list[Seed] = [
     ("dead servers stay", "VLT142", lambda w: w.modelled("cleanup_dead_servers: true", "cleanup_dead_servers: false")),
@@ -359,7 +359,7 @@ MODEL: list[Seed] = [
     ("one operator is enough", "VLT002", lambda w: w.modelled("recovery_threshold: 2", "recovery_threshold: 1")),
     ("a misspelt field", "VLT001", lambda w: w.modelled("recovery_threshold:", "recovery_treshold:")),
 ]
-"""What the model says."""
+"""Mistakes in the spec."""
 
 
 def probed(probe: str, before: str, after: str) -> Callable[[World], object]:

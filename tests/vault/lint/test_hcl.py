@@ -1,4 +1,4 @@
-"""HCL as server configurations are written in is read as the JSON that means the same."""
+"""HCL is parsed to the same value as the equivalent JSON."""
 
 from __future__ import annotations
 
@@ -63,7 +63,7 @@ def test_blocks_values_comments_and_texts() -> None:
     }
 
 
-def test_each_key_knows_its_line() -> None:
+def test_each_key_has_its_line() -> None:
     """Lines count from 1, through comments and texts over several."""
     lines = parse(TEXT).lines
     rows = TEXT.split("\n")
@@ -87,7 +87,7 @@ def test_each_key_knows_its_line() -> None:
         ("= 1", 1),
     ],
 )
-def test_what_is_no_hcl_is_told_with_its_line(text: str, line: int) -> None:
+def test_a_syntax_error_has_its_line(text: str, line: int) -> None:
     """A brace, quote or list that is open, a name too few."""
     with pytest.raises(HclSyntaxError) as error:
         parse(text)
@@ -96,7 +96,7 @@ def test_what_is_no_hcl_is_told_with_its_line(text: str, line: int) -> None:
 
 @given(st.text(alphabet='ab{}[]=",:#/*<\n 1-.\\', max_size=60))
 def test_any_text_is_read_or_refused(text: str) -> None:
-    """No other error, and an end in any case."""
+    """The parser always ends, and raises no other error."""
     try:
         parse(text)
     except HclSyntaxError as error:

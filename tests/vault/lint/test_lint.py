@@ -1,4 +1,4 @@
-"""A model, or any chart's manifests, gets its findings and its score."""
+"""A spec, or any chart's manifests, gets its findings and its score."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from sightline_vault.lint import LintResult, lint
 from sightline_vault.lint.checklist import POINTS, State
 from sightline_vault.lint.runner import RULES
 from tests.support.check_pages import EXAMPLES
-from tests.vault.lint.world import TODAY
+from tests.vault.lint.rendered_cluster import TODAY
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -27,13 +27,13 @@ HUB = Path(__file__).resolve().parents[3] / "platform/vault/clusters/hub.yaml"
 UPSTREAM = Path(__file__).parent / "upstream.yaml"
 
 
-def judged(text: str, name: str = "given.yaml") -> LintResult:
+def run_lint(text: str, name: str = "given.yaml") -> LintResult:
     return lint({name: text}, TODAY)
 
 
-def test_a_model_is_judged_by_what_follows_from_it() -> None:
+def test_a_spec_is_checked_through_its_rendered_files() -> None:
     """Configuration, network and what is asked of AWS are right; what only manifests show is not claimed."""
-    found = judged(HUB.read_text())
+    found = run_lint(HUB.read_text())
     assert found.findings == []
     passed = [result.point.number for result in found.score.results if result.state is State.PASSED]
     assert passed == [1, 2, 4, 6, 12, 13, 17, 18]
@@ -43,14 +43,14 @@ def test_a_model_is_judged_by_what_follows_from_it() -> None:
 def test_the_smallest_spec_of_the_guide_has_no_findings() -> None:
     """It has all required fields."""
     guide = (HUB.parents[3] / "docs/vault/README.md").read_text()
-    found = judged(guide.split("```yaml\n")[1].split("```")[0].replace("sha256:…", f"sha256:{'0' * 64}"))
+    found = run_lint(guide.split("```yaml\n")[1].split("```")[0].replace("sha256:…", f"sha256:{'0' * 64}"))
     assert found.findings == []
     assert found.estate.models
 
 
-def test_a_chart_of_known_defaults_fails_what_was_measured() -> None:
-    """The defaults of the vendor's chart fail 15 points of 20, and pass what it does right."""
-    found = judged(UPSTREAM.read_text())
+def test_the_upstream_defaults_fail_the_expected_points() -> None:
+    """The defaults of HashiCorp's chart fail 15 of 20 points."""
+    found = run_lint(UPSTREAM.read_text())
     failed = [result.point.number for result in found.score.results if result.state is State.FAILED]
     assert failed == [1, 2, 3, 5, 6, 9, 10, 11, 12, 13, 14, 15, 17, 19, 20]
     passed = [result.point.number for result in found.score.results if result.state is State.PASSED]
@@ -59,7 +59,7 @@ def test_a_chart_of_known_defaults_fails_what_was_measured() -> None:
 
 def test_a_finding_in_a_configuration_stands_at_its_own_line() -> None:
     """The place is that of the HCL inside of the block scalar, with its columns."""
-    (found,) = [finding for finding in judged(UPSTREAM.read_text()).findings if finding.code == "VLT101"]
+    (found,) = [finding for finding in run_lint(UPSTREAM.read_text()).findings if finding.code == "VLT101"]
     assert found.span is not None
     assert UPSTREAM.read_text().splitlines()[found.span.line - 1][found.span.column - 1 :] == "tls_disable = 1"
 
@@ -68,7 +68,7 @@ def test_a_configuration_as_json_in_one_line_is_read_too() -> None:
     """JSON is what HCL may be written as; its place is then the whole value."""
     config = {"listener": {"tcp": {"tls_disable": "true"}}, "storage": {"raft": {"path": "/vault/data"}}}
     data = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "c", "namespace": "v"}}
-    found = judged(json.dumps(data | {"data": {"c.json": json.dumps(config)}}))
+    found = run_lint(json.dumps(data | {"data": {"c.json": json.dumps(config)}}))
     assert "VLT101" in {finding.code for finding in found.findings}
 
 
@@ -77,14 +77,16 @@ def test_a_configuration_in_a_variable_is_read_too() -> None:
     objects = list(yaml.safe_load_all((EXAMPLES / "VLT111.yaml").read_text()))
     local = {"name": "VAULT_LOCAL_CONFIG", "value": 'storage "raft" { path = "/vault/data" }'}
     objects[0]["spec"]["template"]["spec"]["containers"][0]["env"].append(local)
-    assert {"VLT107", "VLT112", "VLT115"} <= {finding.code for finding in judged(yaml.safe_dump_all(objects)).findings}
+    assert {"VLT107", "VLT112", "VLT115"} <= {
+        finding.code for finding in run_lint(yaml.safe_dump_all(objects)).findings
+    }
 
 
 def test_parts_of_a_configuration_count_together() -> None:
     """Two files of which one has the seal are one server's, and the seal is not missed."""
     manifest = yaml.safe_load((EXAMPLES / "VLT115.yaml").read_text())
     manifest["data"]["seal.hcl"] = 'seal "awskms" { kms_key_id = "alias/x" }\nlistener "unix" {}\n'
-    assert judged(yaml.safe_dump(manifest)).findings == []
+    assert run_lint(yaml.safe_dump(manifest)).findings == []
 
 
 def test_an_agent_s_configuration_and_other_images_are_left_alone() -> None:
@@ -102,7 +104,7 @@ def test_an_agent_s_configuration_and_other_images_are_left_alone() -> None:
             [("hashicorp/vault-k8s:1.7", ["vault-k8s"]), ("hashicorp/vault:2.0", ["vault", "status"])]
         )
     ]
-    found = judged(
+    found = run_lint(
         json.dumps({"apiVersion": "v1", "kind": "List", "items": [config | {"data": {"a.hcl": agent}}, *pods]})
     )
     assert found.estate.servers == ()
@@ -110,24 +112,26 @@ def test_an_agent_s_configuration_and_other_images_are_left_alone() -> None:
     assert not [finding for finding in found.findings if finding.code.startswith("VLT")]
 
 
-def test_openbao_is_held_to_what_it_is() -> None:
+def test_openbao_has_its_own_requirements() -> None:
     """It has no mlock, and takes its audit devices from the configuration, so that none is one too few."""
     text = (EXAMPLES / "VLT104.yaml").read_text().replace("docker.io/hashicorp/vault@", "quay.io/openbao/openbao@")
-    found = judged(text.replace("    disable_mlock = true\n", "").replace("[vault, server", "[bao, server"))
+    found = run_lint(text.replace("    disable_mlock = true\n", "").replace("[vault, server", "[bao, server"))
     assert {finding.code for finding in found.findings} == {"VLT104", "VLT114"}
 
 
 def test_a_finding_about_an_object_is_suppressed_on_it() -> None:
-    """As in `sightline kube check`: with a reason, and told when it does nothing."""
+    """As in `sightline kube check`: a suppression has a reason, and an unused one is reported."""
     text = (EXAMPLES / "VLT127.yaml").read_text()
     one = "metadata: {name: vault, namespace: vault"
-    assert judged(text.replace(one, one + ', annotations: {sightline/suppress-VLT127: "a test bed"}', 1)).findings == []
+    assert (
+        run_lint(text.replace(one, one + ', annotations: {sightline/suppress-VLT127: "a test bed"}', 1)).findings == []
+    )
     unused = text.replace(one, one + ', annotations: {sightline/suppress-VLT139: "a test bed"}', 1)
-    assert [finding.code for finding in judged(unused).findings] == ["KUBE005", "VLT127"]
+    assert [finding.code for finding in run_lint(unused).findings] == ["KUBE005", "VLT127"]
 
 
-def test_each_rule_has_its_point_and_each_point_something_that_holds_it() -> None:
-    """The checklist has twenty points, and none is passed because nobody looks."""
+def test_each_rule_has_a_point_and_each_point_a_rule() -> None:
+    """None of the twenty points can pass without a check."""
     assert [each.number for each in POINTS] == list(range(1, 21))
     assert all(point.rules or point.others for point in POINTS)
     assert sorted(code for point in POINTS for code in point.rules) == [each.code for each in RULES]
@@ -143,8 +147,8 @@ def test_each_rule_has_its_point_and_each_point_something_that_holds_it() -> Non
     ],
     ids=["nothing of Vault", "errors", "a warning", "the hub"],
 )
-def test_the_command_answers_by_its_exit_code(text: str, expected: int) -> None:
-    """Yes, no and nothing matched; the score is its product, a line a point."""
+def test_exit_codes_of_the_command(text: str, expected: int) -> None:
+    """For success, findings and no cluster. The score is on stdout, one line for each point."""
     done = CliRunner().invoke(command, ["--format", "text", "-"], input=text, standalone_mode=False)
     assert done.return_value == expected
     assert len(done.stdout.splitlines()) == (0 if expected == ExitCode.NOTHING else 20)
@@ -170,7 +174,7 @@ def test_files_without_kubernetes_objects_are_skipped(tmp_path: Path) -> None:
     assert done.return_value == ExitCode.FAILED
 
 
-def test_strict_takes_warnings_for_a_no_and_json_holds_the_score() -> None:
+def test_strict_fails_on_warnings_and_json_has_the_score() -> None:
     """The envelope's data are the points with their states and codes."""
     text = (EXAMPLES / "VLT111.yaml").read_text()
     done = CliRunner().invoke(command, ["--strict", "--json", "-"], input=text, standalone_mode=False)
@@ -182,8 +186,8 @@ def test_strict_takes_warnings_for_a_no_and_json_holds_the_score() -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("code", ["VLT104", "VLT109", "VLT118", "VLT121", "VLT136"])
-def test_no_value_of_another_type_ends_the_judgement(code: str) -> None:
-    """Whatever stands in place of a field, the rest is judged: a wrong type is the API server's to refuse."""
+def test_a_value_of_the_wrong_type_does_not_stop_the_lint(code: str) -> None:
+    """The rest is still checked: the API server refuses wrong types."""
     chosen = random.Random(code)
     (path,) = EXAMPLES.glob(f"{code}.*")
     documents = list(yaml.safe_load_all(path.read_text()))
@@ -194,7 +198,7 @@ def test_no_value_of_another_type_ends_the_judgement(code: str) -> None:
         for step in where[:-1]:
             parent = parent[step]
         parent[where[-1]] = chosen.choice([None, "x", 1, True, [], {}, [1], [None], [{}], {"a": 1}])
-        assert judged(yaml.safe_dump_all(spoilt)).score.results, where
+        assert run_lint(yaml.safe_dump_all(spoilt)).score.results, where
 
 
 def paths(value: Any, path: tuple[Any, ...] = ()) -> Iterator[tuple[Any, ...]]:
@@ -207,18 +211,18 @@ def paths(value: Any, path: tuple[Any, ...] = ()) -> Iterator[tuple[Any, ...]]:
 
 
 def test_a_volume_without_a_proper_name_mounts_nothing() -> None:
-    """Its name is a list: the server is judged by what its other volumes hold."""
+    """Its name is a list; the other volumes are still checked."""
     documents = list(yaml.safe_load_all(UPSTREAM.read_text()))
     (pod,) = [document["spec"]["template"]["spec"] for document in documents if document["kind"] == "StatefulSet"]
-    before = {each.code for each in judged(yaml.safe_dump_all(documents)).findings if each.code.startswith("VLT")}
+    before = {each.code for each in run_lint(yaml.safe_dump_all(documents)).findings if each.code.startswith("VLT")}
     pod.setdefault("volumes", []).append({"name": ["config"], "configMap": {"name": "other"}})
-    assert {finding.code for finding in judged(yaml.safe_dump_all(documents)).findings} >= before
+    assert {finding.code for finding in run_lint(yaml.safe_dump_all(documents)).findings} >= before
 
 
 @pytest.mark.parametrize("text", ["\n" * 1_000_000, 'storage "raft" {}' + "\n" * 1_000_000], ids=["nothing", "HCL"])
-def test_blank_lines_are_passed_over_once(text: str) -> None:
-    """A million of them would take hours if each were followed to the end; so it is an answer that is asked for."""
-    assert judged(text).score.results
+def test_blank_lines_take_linear_time(text: str) -> None:
+    """With quadratic backtracking, a million of them would take hours."""
+    assert run_lint(text).score.results
 
 
 @pytest.mark.parametrize("name", ["vault.hcl", "vault.json"])
@@ -228,7 +232,7 @@ def test_a_configuration_may_be_a_file_by_itself(name: str) -> None:
         "vault.hcl": 'storage "raft" {\n  path = "/vault/data"\n}\n\ndisable_mlock = false\n',
         "vault.json": '{\n  "storage": {"raft": {"path": "/vault/data"}},\n\n\n  "disable_mlock": false\n}\n',
     }
-    found = judged(texts[name], name)
+    found = run_lint(texts[name], name)
     assert {finding.code for finding in found.findings} == {"VLT107", "VLT112", "VLT115", "VLT140"}
     (mlock,) = [finding for finding in found.findings if finding.code == "VLT112"]
     assert str(mlock.span) == f"{name}:5:{1 if name == 'vault.hcl' else 3}"
@@ -249,4 +253,4 @@ def test_a_question_mark_in_a_schedule_is_a_star(schedule: str, codes: list[str]
     """As it is for Kubernetes."""
     spec = yaml.safe_load(HUB.read_text())
     spec["snapshots"]["schedule"] = schedule
-    assert [finding.code for finding in judged(yaml.safe_dump(spec)).findings] == codes
+    assert [finding.code for finding in run_lint(yaml.safe_dump(spec)).findings] == codes

@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 
 from sightline_vault.lint import lint
-from tests.vault.lint.world import TODAY
+from tests.vault.lint.rendered_cluster import TODAY
 
 ALIVE = "/v1/sys/health?standbyok=true&sealedcode=204&uninitcode=204"
 

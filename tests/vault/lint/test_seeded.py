@@ -1,4 +1,4 @@
-"""Must show 2: nothing is found in a cluster as we render it, and each misconfiguration is found by its own check."""
+"""A rendered cluster has no findings, and each misconfiguration is found by its own rule."""
 
 from __future__ import annotations
 
@@ -19,8 +19,8 @@ from sightline_vault.model import read_spec, read_spec_file
 from sightline_vault.network import declaration
 from sightline_vault.render.documents import yaml_text
 from sightline_vault.render.values import values
+from tests.vault.lint.rendered_cluster import SPECS, TODAY, World
 from tests.vault.lint.seeded import SEEDS
-from tests.vault.lint.world import SPECS, TODAY, World
 
 if TYPE_CHECKING:
     from sightline_vault.model import VaultClusterSpec
@@ -61,21 +61,21 @@ def world(rendered: str) -> World:
     return World.of(hub(), [each for each in yaml.safe_load_all(rendered) if each])
 
 
-def test_nothing_is_found_in_ours(rendered: str, world: World) -> None:
+def test_the_rendered_chart_has_no_findings(rendered: str, world: World) -> None:
     """No finding of any kind, every point seen and passed: as Helm prints it, and with what AWS is asked for."""
-    for judged in (lint({"rendered.yaml": rendered}, TODAY), world.judged()):
-        assert [(finding.code, finding.message) for finding in judged.findings] == []
-        assert judged.score.count(State.PASSED) == 20
+    for reported in (lint({"rendered.yaml": rendered}, TODAY), world.run_lint()):
+        assert [(finding.code, finding.message) for finding in reported.findings] == []
+        assert reported.score.count(State.PASSED) == 20
 
 
 def test_nothing_is_found_in_openbao_but_one_audit_device(helm: Command, tmp_path: Path) -> None:
     """It takes its devices from the configuration alone, where one is too few; mlock it does not have."""
     text = template(helm, openbao(), tmp_path)
-    judged = lint({"rendered.yaml": text}, TODAY)
-    assert ([finding.message for finding in judged.findings], judged.score.count(State.PASSED)) == ([], 20)
+    result = lint({"rendered.yaml": text}, TODAY)
+    assert ([finding.message for finding in result.findings], result.score.count(State.PASSED)) == ([], 20)
     spoilt = World.of(openbao(), [each for each in yaml.safe_load_all(text) if each])
     spoilt.configured(lambda config: config.update(audit=config["audit"][:1]))
-    assert {finding.code for finding in spoilt.judged().findings} == {"VLT114"}
+    assert {finding.code for finding in spoilt.run_lint().findings} == {"VLT114"}
 
 
 @pytest.mark.parametrize("name", SPECS)
@@ -83,15 +83,15 @@ def test_nothing_is_found_in_the_chart_for_any_spec(name: str, helm: Command, tm
     """Each has servers, whatever its image is called."""
     spec, _ = read_spec(SPECS[name], name)
     assert spec is not None
-    judged = lint({"rendered.yaml": template(helm, spec, tmp_path)}, TODAY)
-    assert ([finding.message for finding in judged.findings], judged.score.count(State.PASSED)) == ([], 20)
+    result = lint({"rendered.yaml": template(helm, spec, tmp_path)}, TODAY)
+    assert ([finding.message for finding in result.findings], result.score.count(State.PASSED)) == ([], 20)
 
 
-def test_without_the_spec_its_wishes_are_findings(world: World) -> None:
+def test_without_the_spec_its_exceptions_are_findings(world: World) -> None:
     """The load balancer, the administrators' role and the suspended jobs."""
     other = world.copy()
     other.objects.remove(other.find("ConfigMap", "vault-model"))
-    assert {"VLT162", "VLT163", "VLT149"} <= {finding.code for finding in other.judged().findings}
+    assert {"VLT162", "VLT163", "VLT149"} <= {finding.code for finding in other.run_lint().findings}
 
 
 def test_the_rendered_pods_have_the_declared_flows(rendered: str) -> None:
@@ -109,16 +109,16 @@ def test_a_misconfiguration_is_found_by_its_check(seed: tuple[str, str, object],
     spoilt = world.copy()
     assert callable(change)
     change(spoilt)
-    assert code in {finding.code for finding in spoilt.judged().findings}
+    assert code in {finding.code for finding in spoilt.run_lint().findings}
 
 
-def test_there_are_sixty_and_each_of_our_checks_is_among_them() -> None:
+def test_sixty_misconfigurations_cover_every_rule() -> None:
     """A check that none is seeded for might never find anything; `audit` is seeded in OpenBao, which alone has it."""
     assert len(SEEDS) >= 60
     assert {each.code for each in RULES} - {code for _, code, _ in SEEDS} == {"VLT114"}
 
 
-def test_the_vendor_s_chart_fails_twelve_points(helm: Command, capsys: pytest.CaptureFixture[str]) -> None:
+def test_the_hashicorp_chart_fails_twelve_points(helm: Command, capsys: pytest.CaptureFixture[str]) -> None:
     """Rendered with high availability, Raft, TLS and its network policy switched on, from SIGHTLINE_CHARTS."""
     folder = os.environ.get("SIGHTLINE_CHARTS", "")
     found = (

@@ -96,8 +96,8 @@ def test_the_hub_is_read_whole() -> None:
         (("mounts", 1, "path"), "secret", "duplicate secret under mounts"),
     ],
 )
-def test_what_would_not_be_safe_is_refused(path: tuple[str | int, ...], value: Any, message: str) -> None:
-    """Each is one change of a good file, and is told."""
+def test_unsafe_values_are_refused(path: tuple[str | int, ...], value: Any, message: str) -> None:
+    """Each case is one change of a valid file."""
     assert any(each.startswith(message) for each in told(changed(path, value)))
 
 
@@ -116,13 +116,13 @@ def test_what_would_not_be_safe_is_refused(path: tuple[str | int, ...], value: A
         (("clients", 0, "labels"), {"app": 5}, "`app` must be a string"),
     ],
 )
-def test_another_form_is_refused(path: tuple[str | int, ...], value: Any, message: str) -> None:
+def test_unknown_fields_and_wrong_types_are_refused(path: tuple[str | int, ...], value: Any, message: str) -> None:
     """A field that is unknown, or of another type, is named."""
     assert any(each.startswith(message) for each in told(changed(path, value)))
 
 
 def test_every_finding_comes_at_once_with_its_place() -> None:
-    """Three faults are three findings; each points at its own line."""
+    """Three mistakes give three findings, each at its own line."""
     text = HUB.read_text().replace("nodes: 5", "nodse: 5").replace("lock_days: 30", "lock_days: x")
     text = text.replace("region: eu-central-1\n", "")
     spec, findings = read_spec(text, "hub.yaml")
@@ -136,7 +136,7 @@ def test_every_finding_comes_at_once_with_its_place() -> None:
 
 
 @pytest.mark.parametrize("text", ["", "[]", "5", "a: [", "---\na: 1\n---\nb: 2\n", "\x00"])
-def test_what_is_no_cluster_at_all_is_told(text: str) -> None:
+def test_a_file_that_is_not_a_spec_is_reported(text: str) -> None:
     """An empty file, another kind of value, two documents: findings, never a traceback."""
     spec, findings = read_spec(text, "cluster.yaml")
     assert spec is None
@@ -161,7 +161,7 @@ def test_no_document_makes_it_fail(document: Any) -> None:
     assert told(document)
 
 
-def test_names_follow_from_the_model() -> None:
+def test_names_follow_from_the_spec() -> None:
     """Another name, namespace or size changes every name that is made of it."""
     spec, _ = read_spec(
         yaml.safe_dump(hub() | {"name": "keep", "namespace": "safe", "nodes": 3, "zones": ["a", "b", "c"]}), "x"
@@ -177,7 +177,7 @@ def test_names_follow_from_the_model() -> None:
 
 
 @pytest.mark.parametrize(("nodes", "spare"), [(3, 1), (5, 2), (7, 3)])
-def test_as_many_may_be_away_as_a_quorum_spares(nodes: int, spare: int) -> None:
+def test_max_unavailable_keeps_the_quorum(nodes: int, spare: int) -> None:
     """The rest is still a majority, and with one more away it would not be."""
     spec, _ = read_spec(yaml.safe_dump(hub() | {"nodes": nodes}), "x")
     assert spec is not None

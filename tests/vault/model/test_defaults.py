@@ -1,4 +1,4 @@
-"""Values as AWS and registries print them, what a minimal spec gets, and what a spec is told that it lacks."""
+"""Values as AWS and registries print them, the defaults of a minimal spec, and warnings about what it lacks."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A file that is no text, or far too large to be a cluster's, is told by every command that takes one."""
+"""Every command reports a spec that is binary or too large."""
 
 from __future__ import annotations
 
@@ -49,7 +49,7 @@ def words(names: tuple[str, ...], spec: Path, folder: Path) -> list[str]:
 
 
 @pytest.mark.parametrize("names", COMMANDS, ids=" ".join)
-def test_a_binary_file_is_no_model(names: tuple[str, ...], no_text: Path, tmp_path: Path) -> None:
+def test_a_binary_file_is_no_spec(names: tuple[str, ...], no_text: Path, tmp_path: Path) -> None:
     """An error of the environment that names the file, wherever the command would have gone on to."""
     with pytest.raises(SightlineError) as error:
         CliRunner().invoke(main, words(names, no_text, tmp_path), standalone_mode=False, catch_exceptions=False)
@@ -57,7 +57,7 @@ def test_a_binary_file_is_no_model(names: tuple[str, ...], no_text: Path, tmp_pa
 
 
 @pytest.mark.parametrize("names", [command for command in COMMANDS if command != ("lint",)], ids=" ".join)
-def test_a_model_with_a_fault_is_shown_with_its_place(
+def test_a_mistake_in_the_spec_is_shown_with_its_position(
     names: tuple[str, ...], tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     """Exit code 1, the code and the line: the same whatever the command would have done."""
@@ -72,7 +72,7 @@ def test_a_model_with_a_fault_is_shown_with_its_place(
     [each for each, command in COMMANDS.items() if any(p.name == "as_json" for p in command.params)],
     ids=" ".join,
 )
-def test_the_findings_of_a_model_are_one_json_document_where_it_is_asked_for(
+def test_the_findings_of_a_spec_are_one_json_document_where_it_is_asked_for(
     names: tuple[str, ...], tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     """The envelope holds them, and nothing else is printed."""

@@ -1,4 +1,4 @@
-"""The policies of the model allow the flows that the model declares, each of them and no other (must show 4)."""
+"""The NetworkPolicies allow exactly the declared flows."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ def small(spec: VaultClusterSpec) -> VaultClusterSpec:
 
 
 def proof(spec: VaultClusterSpec, policies: Sequence[dict[str, Any]] | None = None, *, mutate: bool = False) -> Proof:
-    """Hold policies, the spec's own unless others are given, to what the spec declares."""
+    """Compare policies, by default the spec's own, with the declared flows."""
     items = list(network_policies(spec) if policies is None else policies)
     texts = {"policies.json": dumps({"apiVersion": "v1", "kind": "List", "items": items})}
     return prove(texts, dumps(declaration(spec)), "flows.json", mutate=mutate)
@@ -55,7 +55,7 @@ def test_the_allowed_flows_of_the_hub_are_the_declared_ones() -> None:
     assert len(found.flows) == 37
 
 
-def test_8201_is_spoken_between_the_servers_alone() -> None:
+def test_port_8201_is_only_open_between_servers() -> None:
     """Raft's port is in one flow, from the servers to the servers."""
     assert [(flow["from"], flow["to"]) for flow in proven().flows if "8201" in flow["ports"]] == [
         ("servers", "servers")
@@ -76,7 +76,7 @@ def test_the_drill_reaches_kms_and_the_snapshots_but_no_server() -> None:
 
 
 def test_each_call_to_aws_goes_to_a_named_endpoint() -> None:
-    """No rule of egress names a network that the model does not: there is no way to the internet."""
+    """No rule of egress names a network that the spec does not: there is no way to the internet."""
     spec = hub()
     known = {*spec.network.kms_cidrs, *spec.network.s3_cidrs, spec.network.pod_identity}
     known |= {cidr for cluster in spec.clusters for cidr in cluster.api_cidrs}
@@ -121,8 +121,8 @@ def test_each_call_to_aws_goes_to_a_named_endpoint() -> None:
         ),
     ],
 )
-def test_other_models_hold_too(change: Any) -> None:
-    """Whatever the model says, both sides say it: networks that overlap are one place of two purposes."""
+def test_policies_match_the_flows_of_other_specs(change: Any) -> None:
+    """Overlapping networks are one peer with two purposes."""
     assert proof(change(hub())).findings == []
 
 
@@ -182,7 +182,7 @@ def test_the_api_server_reaches_the_injector_of_the_official_chart(product: Lite
 
 
 @pytest.mark.parametrize("name", ["deny", "servers"])
-def test_a_proof_of_a_policy_that_is_gone_fails(name: str) -> None:
+def test_a_missing_policy_fails_the_comparison(name: str) -> None:
     """The comparison sees what the policies say, and not the declaration twice."""
     wanted = {"deny": "vault-deny", "servers": Naming(hub()).service_account}[name]
     left = [each for each in network_policies(hub()) if each["metadata"]["name"] != wanted]

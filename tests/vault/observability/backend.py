@@ -71,7 +71,7 @@ def within(seconds: float, check: Callable[[], bool], what: Callable[[], object]
 
 
 def pushed(address: str, tmp_path: Path, spec: VaultClusterSpec) -> None:
-    """Plan and apply what the model renders, SLOs and dashboard among it."""
+    """Plan and apply what the spec renders, SLOs and dashboard among it."""
     for name, text in render_observability(spec).items():
         path = tmp_path / "build" / name
         path.parent.mkdir(parents=True, exist_ok=True)

@@ -24,7 +24,7 @@ if TYPE_CHECKING:
     from pathlib import Path
 
 
-def test_what_is_there_is_shipped_once_and_only_once(tmp_path: Path) -> None:
+def test_existing_events_are_shipped_exactly_once(tmp_path: Path) -> None:
     """A second run has nothing left; standard output is for the records alone."""
     log, out = tmp_path / "audit.log", tmp_path / "out.jsonl"
     log.write_bytes(b"".join(each.line + b"\n" for each in events(20, seed=1)))
@@ -64,8 +64,8 @@ def test_a_shipper_that_is_killed_again_and_again_loses_nothing(tmp_path: Path) 
     assert CANARY not in out.read_text()
 
 
-def test_a_cluster_that_is_wrong_is_a_no(tmp_path: Path) -> None:
-    """Nothing is shipped by a vocabulary that is not known."""
+def test_an_invalid_spec_exits_1(tmp_path: Path) -> None:
+    """Without a spec, the allowed words are not known."""
     (tmp_path / "bad.yaml").write_text("version: sightline/vault-cluster/v1\n")
     for command, more in ((audit_ship, [str(tmp_path / "audit.log"), "--once"]), (metrics, ["--once"])):
         answer = CliRunner().invoke(command, [str(tmp_path / "bad.yaml"), *more], standalone_mode=False)
@@ -83,12 +83,12 @@ def test_a_cluster_that_is_wrong_is_a_no(tmp_path: Path) -> None:
     ],
 )
 def test_nothing_is_sent_beyond_this_machine_without_tls_and_a_key(url: str, environ: dict[str, str], why: str) -> None:
-    """An intake elsewhere wants both."""
+    """A remote intake requires both."""
     with pytest.raises(SightlineError, match=why):
         Poster(url, environ)
 
 
-def test_an_intake_that_does_not_answer_is_told() -> None:
+def test_an_unreachable_intake_is_reported() -> None:
     """With its URL."""
     with refusing() as closed, pytest.raises(SightlineError, match="no response from the intake"):
         Poster(closed, {})("/api/v2/logs", b"[]")

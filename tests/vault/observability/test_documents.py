@@ -1,4 +1,4 @@
-"""What the model renders for Datadog is taken by the project's own checks, fires, recovers, and leads to a runbook."""
+"""What the spec renders for Datadog is taken by the project's own checks, fires, recovers, and leads to a runbook."""
 
 from __future__ import annotations
 
@@ -54,9 +54,7 @@ def rendered(spec: VaultClusterSpec, folder: Path) -> Path:
 
 
 @pytest.mark.parametrize("spec", [hub(), openbao()], ids=["vault", "openbao"])
-def test_the_documents_have_no_finding_and_the_board_none_of_the_dashboards(
-    spec: VaultClusterSpec, tmp_path: Path
-) -> None:
+def test_the_documents_and_the_dashboard_have_no_findings(spec: VaultClusterSpec, tmp_path: Path) -> None:
     """`sightline datadog check`, the references between them, and what `sightline dashboards` asks of boards."""
     documents, findings, _ = read([rendered(spec, tmp_path)])
     assert [*findings, *check(documents), *check_references(documents)] == []
@@ -111,8 +109,8 @@ def test_openbao_has_no_monitor_on_what_it_does_not_measure() -> None:
 
 def test_the_agent_asks_over_tls_with_a_token_and_takes_no_event_unscrubbed() -> None:
     """The annotations name CA, token file and rules; what the check does not know by itself is given to it."""
-    told = pod_annotations(hub())
-    checks: dict[str, Any] = json.loads(told["ad.datadoghq.com/server.checks"])
+    pod = pod_annotations(hub())
+    checks: dict[str, Any] = json.loads(pod["ad.datadoghq.com/server.checks"])
     (instance,) = checks["vault"]["instances"]
     assert instance["api_url"].startswith("https://")
     assert instance["tls_verify"] is True
@@ -120,12 +118,12 @@ def test_the_agent_asks_over_tls_with_a_token_and_takes_no_event_unscrubbed() ->
     assert "metrics" not in arguments(hub())
     assert instance["client_token_path"] == token_agent(hub())["auto_auth"]["sinks"][0]["sink"]["config"]["path"]
     assert {"vault_autopilot_healthy": "vault.autopilot.healthy"} in instance["extra_metrics"]
-    assert json.loads(told["ad.datadoghq.com/server.logs"])[0]["log_processing_rules"] == list(RULES)
-    assert json.loads(told["ad.datadoghq.com/audit-file.logs"])[0]["source"] == "vault-audit"
+    assert json.loads(pod["ad.datadoghq.com/server.logs"])[0]["log_processing_rules"] == list(RULES)
+    assert json.loads(pod["ad.datadoghq.com/audit-file.logs"])[0]["source"] == "vault-audit"
 
 
 def test_the_agents_role_reads_metrics_and_nothing_else() -> None:
-    """The role that the token agent logs in by is the model's, bound to the Agent's account."""
+    """The role that the token agent logs in by is the spec's, bound to the Agent's account."""
     spec = hub()
     name = token_agent(spec)["auto_auth"]["method"]["config"]["role"]
     (role,) = [each for each in spec.roles if each.name == name]

@@ -57,14 +57,14 @@ def test_the_agents_token_reads_metrics_and_nothing_else(
         reviewer = kube.token_of("reviewing", "reviewer")
         asked = {"kubernetes_host": kube.url, "kubernetes_ca_cert": kube.ca.read_text(), "token_reviewer_jwt": reviewer}
         put(f"auth/{mount}/config", asked)
-        told = {
+        payload = {
             "bound_service_account_names": [account],
             "bound_service_account_namespaces": [namespace],
             "audience": "vault",
             "token_policies": [policy.name],
             "token_ttl": "5m",
         }
-        put(f"auth/{mount}/role/{AGENT_ROLE}", told)
+        put(f"auth/{mount}/role/{AGENT_ROLE}", payload)
         token = tmp_path / "token"
         made = token_agent(spec)
         made["vault"] = {"address": node.site.api, "ca_cert": str(node.site.ca)}

@@ -90,8 +90,8 @@ def test_a_sealed_and_a_killed_server_and_a_surge_of_denials_page(
     token.write_text(made["auth"]["client_token"])
     assert node.ask("GET", "sys/metrics?format=prometheus").status == 403
     log, shipped = tmp_path / "audit.log", tmp_path / "shipped.jsonl"
-    told = {"type": "file", "options": {"file_path": str(log)}}
-    node.ask("PUT", "sys/audit/file", told, token=cluster.root).expect()
+    payload = {"type": "file", "options": {"file_path": str(log)}}
+    node.ask("PUT", "sys/audit/file", payload, token=cluster.root).expect()
     pushed(address, tmp_path, hub())
     assert [each["title"] for each in call(address, "/api/v1/dashboard")["dashboards"]] == ["Vault: vault (prod)"]
 

@@ -39,8 +39,8 @@ def cluster(tmp_path_factory: pytest.TempPathFactory, moto: Moto) -> Iterator[Va
     seal = KmsSeal(moto.url, moto.create_key())
     with vault_cluster.vault_cluster(folder, seal, count=1, render=by_model(hub())) as made:
         for name, options in (("file", {}), ("raw", {"log_raw": "true"})):
-            told = {"type": "file", "options": {"file_path": str(folder / f"{name}.log"), **options}}
-            made.nodes[0].ask("PUT", f"sys/audit/{name}", told, token=made.root).expect()
+            payload = {"type": "file", "options": {"file_path": str(folder / f"{name}.log"), **options}}
+            made.nodes[0].ask("PUT", f"sys/audit/{name}", payload, token=made.root).expect()
         yield made
 
 
@@ -152,8 +152,8 @@ class Clients:
 
     def _write(self, number: int) -> None:
         while not self._stop.is_set():
-            told = {"data": {"run": str(uuid.uuid4())}}
-            self.answered[number] += self._node.ask("PUT", f"cubbyhole/{number}", told, token=self._token).ok
+            payload = {"data": {"run": str(uuid.uuid4())}}
+            self.answered[number] += self._node.ask("PUT", f"cubbyhole/{number}", payload, token=self._token).ok
 
 
 def drained(follower: Follower) -> list[str]:

@@ -23,7 +23,7 @@ def test_runbooks_have_no_finding(monkeypatch: pytest.MonkeyPatch) -> None:
     assert check(texts, Folder()) == []
 
 
-def test_the_guides_commands_and_links_hold_by_the_same_rules(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_commands_and_links_of_the_guide_are_valid(monkeypatch: pytest.MonkeyPatch) -> None:
     """It names other members' commands, so that it is held to them where they are installed."""
     pytest.importorskip("starlette", reason="the extra `local` is not in this environment")
     monkeypatch.chdir(ROOT)

@@ -43,20 +43,20 @@ def test_standbys_come_first_and_the_leader_last() -> None:
         ({"revision": "new", "ready": False}, "vault-1 is not ready"),
     ],
 )
-def test_nobody_is_replaced_while_another_is_away(change: dict[str, Any], why: str) -> None:
+def test_no_server_is_replaced_while_another_is_down(change: dict[str, Any], why: str) -> None:
     """Ending, missing, or new and not yet unsealed: all of it is waited for."""
     found = pods("old", "old", "old")
     assert next_step(ClusterStatus("new", 3, (found[0], replace(found[1], **change), found[2]))) == Wait(why)
 
 
 def test_a_missing_pod_and_two_leaders_are_waited_for() -> None:
-    """Who leads must be known before a standby can be told from it."""
+    """Without a known leader, the standbys are not known either."""
     assert next_step(ClusterStatus("new", 3, pods("old", "old"))) == Wait("1 of 3 servers are restarting")
     none = tuple(replace(each, active=False) for each in pods("old", "old", "old"))
     assert next_step(ClusterStatus("new", 3, none)) == Wait("no leader, or more than one")
 
 
-def test_what_gives_no_quorum_is_replaced_first() -> None:
+def test_servers_that_are_not_ready_are_replaced_first() -> None:
     """A stale pod that is not ready may be what the rollout is to mend."""
     found = pods("old", "old", "old")
     step = next_step(ClusterStatus("new", 3, (found[0], replace(found[1], ready=False), found[2])))
@@ -66,7 +66,7 @@ def test_what_gives_no_quorum_is_replaced_first() -> None:
 
 @dataclass
 class Simulated:
-    """A StatefulSet whose pods take some looks to come back; another leads once the leader is gone."""
+    """A StatefulSet whose pods are ready again after some polls; a deleted leader is succeeded by another."""
 
     found: list[Pod]
     delays: list[int]
@@ -76,7 +76,7 @@ class Simulated:
     back: dict[str, int] = field(default_factory=dict)
 
     def read_status(self) -> ClusterStatus | None:
-        """Let time go on by one look."""
+        """Advance the time by one poll."""
         for index, each in enumerate(self.found):
             if each.name in self.back:
                 self.back[each.name] -= 1
@@ -126,9 +126,9 @@ def test_every_rollout_ends_with_one_change_of_leader_at_most(case: tuple[list[s
     assert cluster.led == [False] * (len(stale) - 1) + [revisions[leader] == "old"] if stale else not cluster.led
 
 
-def test_it_stands_still_where_a_server_does_not_come_back_or_autopilot_objects() -> None:
+def test_a_rollout_stops_if_a_server_stays_down_or_autopilot_is_unhealthy() -> None:
     """After the time for one server, with what was waited for; nothing more is replaced."""
-    told: list[str] = []
+    reported: list[str] = []
     for delay, objection in ((10_000, ""), (1, "autopilot reports that no server may be down")):
         cluster = Simulated(list(pods("old", "old", "old")), [delay])
         ticks = iter(range(10_000))
@@ -138,12 +138,12 @@ def test_it_stands_still_where_a_server_does_not_come_back_or_autopilot_objects(
                 find_problem=lambda objection=objection: objection,  # type: ignore[misc]
                 clock=lambda ticks=ticks: float(next(ticks)),  # type: ignore[misc]
                 pause=lambda _: None,
-                report=told.append,
+                report=reported.append,
                 within=20,
             )
         assert len(cluster.deleted) == (0 if objection else 1)
         assert (objection or "1 of 3 servers are restarting") in stopped.value.why
-    assert told.count("waiting: 1 of 3 servers are restarting") == 1
+    assert reported.count("waiting: 1 of 3 servers are restarting") == 1
 
 
 def test_a_broken_server_is_restarted_although_it_makes_autopilot_object() -> None:

@@ -1,4 +1,4 @@
-"""What KMS answers, through boto3 as it is, becomes the class that the drills are named by."""
+"""Errors of KMS through the real boto3 get the right class of failure."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ def _no_account(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("AWS_CONFIG_FILE", "/nowhere")
 
 
-def test_each_drill_has_its_class_and_is_asked_once(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_each_kms_fault_is_classified_without_retries(monkeypatch: pytest.MonkeyPatch) -> None:
     """A retry of boto3 would hide a throttled key from the seal's point of view, and delay the page."""
     for name, value in CREDENTIALS.items():
         monkeypatch.setenv(name, value)
@@ -39,7 +39,7 @@ def test_each_drill_has_its_class_and_is_asked_once(monkeypatch: pytest.MonkeyPa
 
 
 def test_credentials_that_come_later_are_found(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Pod Identity may be late; once a look has failed, the next one begins anew."""
+    """Pod Identity may be late, so the check after a failure creates a new client."""
     for name in CREDENTIALS:
         monkeypatch.delenv(name, raising=False)
     made = KmsClient(REGION)

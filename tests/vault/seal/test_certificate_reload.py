@@ -48,7 +48,7 @@ BAD = CertificateStatus("3" * 64, NOW, "the key does not match the certificate")
         (None, ONE, Action.NOTHING),
     ],
 )
-def test_the_difference_decides(
+def test_the_action_depends_on_the_mounted_and_the_served_certificate(
     mounted: CertificateStatus | None, serving: CertificateStatus | None, action: Action
 ) -> None:
     """Nothing is signalled for a bad pair, a server that is not up, or a swap under way."""
@@ -62,7 +62,7 @@ class Pod:
         self.mounted: CertificateStatus | None = ONE
         self.served: CertificateStatus | None = ONE
         self.obeys = True
-        self.told: list[int] = []
+        self.signalled: list[int] = []
         self.lines: list[dict[str, object]] = []
         self.reloader = Reloader(
             lambda: self.mounted,
@@ -75,39 +75,39 @@ class Pod:
         )
 
     def send_sighup(self, pid: int) -> bool:
-        self.told.append(pid)
+        self.signalled.append(pid)
         if self.obeys:
             self.served = self.mounted
         return True
 
 
-def test_a_server_that_does_not_take_it_is_told_again_and_said_once() -> None:
-    """It may have read half of a swap; the log tells of changes, not of looks."""
+def test_a_failed_reload_is_retried_and_logged_once() -> None:
+    """The server may have read the files during an update. Only changes of the state are logged."""
     pod = Pod()
     pod.obeys = False
     pod.mounted = TWO
     assert [pod.reloader.run_once() for _ in range(3)] == [Action.SIGNAL] * 3
     pod.obeys = True
     assert [pod.reloader.run_once() for _ in range(3)] == [Action.SIGNAL, Action.NOTHING, Action.NOTHING]
-    assert pod.told == [7, 7, 7, 7]
+    assert pod.signalled == [7, 7, 7, 7]
     assert [str(line["message"]).partition(": ")[2] for line in pod.lines] == [
         "reloaded [7]",
         "the certificate on disk is served",
     ]
 
 
-def test_a_bad_pair_is_told_and_never_signalled() -> None:
+def test_an_invalid_pair_is_logged_and_not_reloaded() -> None:
     """Then the next good one is."""
     pod = Pod()
     pod.mounted = BAD
     assert pod.reloader.run_once() is Action.REFUSE
-    assert (pod.told, pod.lines[0]["status"]) == ([], "error")
+    assert (pod.signalled, pod.lines[0]["status"]) == ([], "error")
     pod.mounted = TWO
     assert pod.reloader.run_once() is Action.SIGNAL
-    assert pod.told == [7]
+    assert pod.signalled == [7]
 
 
-def test_a_pair_is_judged(tmp_path: Path) -> None:
+def test_a_certificate_is_checked_against_its_key(tmp_path: Path) -> None:
     """Good; of another key; expired; not yet valid; no certificate; no key."""
     authority, now = Authority(tmp_path), dt.datetime.now(dt.UTC)
     crt, key = (each.read_bytes() for each in authority.issue("a", ["localhost"]))
@@ -147,7 +147,7 @@ def test_both_files_are_read_from_one_generation(tmp_path: Path) -> None:
     assert all(crt == key for crt, key in pairs)
 
 
-def test_what_is_served_is_asked_of_the_listener(tmp_path: Path) -> None:
+def test_the_served_certificate_is_read_from_the_listener(tmp_path: Path) -> None:
     """Its leaf, whoever signed it; None where nobody listens."""
     crt, key = Authority(tmp_path).issue("a", ["localhost"])
     with MockServer(tls=create_tls((crt, key))) as server:
@@ -173,8 +173,8 @@ def test_the_server_is_found_by_its_command_line(tmp_path: Path) -> None:
     assert find_servers(tmp_path) == [7, 10]
 
 
-def test_a_signal_is_sent_to_what_is_there() -> None:
-    """SIGHUP, and the truth about who is gone."""
+def test_sighup_reaches_only_existing_processes() -> None:
+    """The result is False for a process that has ended."""
     # Whoever runs the tests by `nohup` has SIGHUP ignored, and children inherit that.
     waits = "import signal; signal.signal(signal.SIGHUP, signal.SIG_DFL); print(flush=True); input()"
     sleeping = subprocess.Popen([sys.executable, "-c", waits], stdin=subprocess.PIPE, stdout=subprocess.PIPE)

@@ -20,10 +20,10 @@ if TYPE_CHECKING:
     import pytest
 
 
-def test_a_probe_of_a_key_that_is_denied_says_no(
+def test_a_probe_of_a_denied_key_exits_1(
     monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str], tmp_path: Path
 ) -> None:
-    """Exit 1, one line of JSON with the class, by the key's alias in the model; the probe itself lives."""
+    """Exit 1, one line of JSON with the class, by the key's alias in the spec; the probe itself lives."""
     for name, value in CREDENTIALS.items():
         monkeypatch.setenv(name, value)
     alive = tmp_path / "alive"
@@ -31,15 +31,13 @@ def test_a_probe_of_a_key_that_is_denied_says_no(
         kms.fault = Fault.DENIED
         monkeypatch.setenv("AWS_ENDPOINT_URL_KMS", kms.url)
         code = run(["vault", "kms-probe", str(HUB), "--once", "--statsd", "", "--alive", str(alive)])
-    told = json.loads(capsys.readouterr().out)
+    output = json.loads(capsys.readouterr().out)
     assert (code, alive.exists()) == (ExitCode.FAILED, True)
-    assert (told["kms"]["key"], told["kms"]["failure"]) == ("alias/sightline-vault-hub-seal", "denied")
+    assert (output["kms"]["key"], output["kms"]["failure"]) == ("alias/sightline-vault-hub-seal", "denied")
 
 
-def test_a_look_at_a_certificate_answers_yes_no_or_not_at_all(
-    tmp_path: Path, capsys: pytest.CaptureFixture[str]
-) -> None:
-    """Served; another one, with nobody there to be told; a pair that does not fit; no file; no server."""
+def test_exit_codes_of_reload_once(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    """Up to date; outdated without a process to signal; a mismatched pair; no file; no server."""
     authority = Authority(tmp_path)
     crt, key = authority.issue("a", ["localhost"])
     other, other_key = authority.issue("b", ["localhost"])
@@ -61,8 +59,8 @@ def test_a_look_at_a_certificate_answers_yes_no_or_not_at_all(
     assert [line["certificate"]["action"] for line in lines] == ["signal", "refuse"]
 
 
-def test_the_example_s_operators_get_no_shares(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
-    """Before any node is asked, and with nothing written; an operator that is not in the model holds no root token."""
+def test_example_keys_are_refused(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    """Before any node is asked, and with nothing written; an operator that is not in the spec holds no root token."""
     to = tmp_path / "shares.json"
     assert run(["vault", "init", str(HUB), "--to", str(to), "--address", "https://127.0.0.1:1"]) == ExitCode.FAILED
     assert capsys.readouterr().err.count("error[VLT352]") == 3

@@ -15,8 +15,8 @@ from sightline_vault.client.transport import Answer, Request
 from sightline_vault.seal import init_record
 from sightline_vault.seal.initialisation import Initialisation
 from sightline_vault.seal.operator_keys import Key, read_key
-from tests.vault.client.wires import FakeWire, silent
-from tests.vault.seal.people import person
+from tests.vault.client.fake_transport import FakeWire, silent
+from tests.vault.seal.operators import person
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -126,7 +126,7 @@ def test_it_asks_for_one_share_for_each_operator(vault: Vault) -> None:
     assert not vault.revoked
 
 
-def test_what_fails_after_the_shares_leaves_no_root_token(vault: Vault) -> None:
+def test_the_root_token_is_revoked_after_a_failure(vault: Vault) -> None:
     """A configuration that Vault refuses: the token is revoked, the shares are there, and the record is not done."""
 
     def configure(_client: VaultClient) -> None:
@@ -146,7 +146,7 @@ def test_what_fails_after_the_shares_leaves_no_root_token(vault: Vault) -> None:
     [("", "recovery keys"), ("asked", "delete its volumes"), ("initialised", "revoke the accessor"), ("done", "noth")],
 )
 def test_an_initialised_cluster_is_left_alone(vault: Vault, state: str, help_text: str) -> None:
-    """Whatever an earlier run left: nothing is written or asked, and the way on is told."""
+    """Whatever an earlier run left, nothing is changed, and the error says how to continue."""
     vault.initialised = True
     if state:
         init_record.write(vault.to, init_record.Record("vault", FIRST, "then", 2, state))
@@ -158,7 +158,7 @@ def test_an_initialised_cluster_is_left_alone(vault: Vault, state: str, help_tex
     assert {request.method for _, request, _ in vault.wire.asked} == {"GET"}
 
 
-def test_a_node_that_is_silent_stops_it(vault: Vault) -> None:
+def test_an_unreachable_server_stops_the_initialisation(vault: Vault) -> None:
     """It may hold another cluster's data."""
     vault.wire._nodes = {FIRST: vault.first, SECOND: silent()}
     with pytest.raises(NoAnswerError):
@@ -178,8 +178,8 @@ def test_shares_of_another_cluster_are_not_written_over(vault: Vault) -> None:
     assert not vault.initialised
 
 
-def test_a_lost_answer_is_not_asked_for_again(vault: Vault) -> None:
-    """It may have been done: it is told how to find out."""
+def test_init_is_not_retried_after_a_lost_response(vault: Vault) -> None:
+    """The request may have been processed; the help says how to find out."""
     vault.answers["sys/init"] = silent("reset", maybe_done=True)(Request("PUT", "sys/init"))
     with pytest.raises(NoAnswerError) as caught:
         vault.run(vault.initialisation())

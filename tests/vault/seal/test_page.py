@@ -77,7 +77,7 @@ def test_it_pages_within_a_minute(tmp_path: Path, phase: float, takes_s: float) 
 
     spec = hub()
     body = next(each.body for each in documents(spec) if each.key == "vault-kms")
-    told: list[tuple[int, Notification]] = []
+    reported: list[tuple[int, Notification]] = []
     clock = [float(BEGIN)]
     points = probed(phase, takes_s)
     store, database = Store.open(tmp_path / "store", clock=lambda: clock[0]), Database(None)
@@ -90,7 +90,7 @@ def test_it_pages_within_a_minute(tmp_path: Path, phase: float, takes_s: float) 
             objects,
             group_states,
             store.source,
-            lambda each: told.append((int(clock[0]), each)),
+            lambda each: reported.append((int(clock[0]), each)),
             lambda: clock[0],
             runs,
         )
@@ -105,7 +105,7 @@ def test_it_pages_within_a_minute(tmp_path: Path, phase: float, takes_s: float) 
     finally:
         database.close()
         store.close()
-    pages = [at for at, each in told if str(each.after) == "ALERT"]
+    pages = [at for at, each in reported if str(each.after) == "ALERT"]
     assert pages
     assert 0 < pages[0] - BREAKS <= 60
-    assert spec.alerts.page[0] in str(next(each for _, each in told if str(each.after) == "ALERT").text)
+    assert spec.alerts.page[0] in str(next(each for _, each in reported if str(each.after) == "ALERT").text)

@@ -1,4 +1,4 @@
-"""The probe tells what it sees, whatever that is, and goes on."""
+"""The probe reports every result, and keeps running."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ class Turned:
 
 @dataclass
 class Time:
-    """A clock that only pauses and looks move."""
+    """A clock that only pauses and checks advance."""
 
     now: float = 1000.0
     pauses: list[float] = field(default_factory=list)
@@ -56,7 +56,7 @@ def failing(error: BaseException) -> Callable[[], Turned]:
     return make
 
 
-def test_a_key_that_works_is_told_so() -> None:
+def test_a_working_key_is_reported_as_ok() -> None:
     """What comes back is what went in."""
     outcome = probe(Turned, "alias/seal", Time())
     assert (outcome.ok, outcome.failure, outcome.key, outcome.at) == (True, None, "alias/seal", 1000.0)
@@ -77,31 +77,31 @@ def test_no_failure_ends_the_probe(make: Callable[[], Turned], failure: Failure)
     assert (outcome.failure, bool(outcome.why)) == (failure, True)
 
 
-def test_it_looks_from_start_to_start_and_touches_its_file(tmp_path: Path) -> None:
-    """A slow look shortens the pause; one slower than the interval has none. A lost folder ends nothing."""
+def test_the_probe_keeps_its_interval_and_touches_its_file(tmp_path: Path) -> None:
+    """A slow check shortens the pause, down to zero. A missing folder does not stop the probe."""
     time, took = Time(), iter((4.0, 45.0, 0.0))
-    told: list[ProbeResult] = []
+    reported: list[ProbeResult] = []
 
     def look() -> ProbeResult:
         time.now += next(took)
         return ProbeResult("alias/seal", time.now, 1.0, Failure.DENIED)
 
     alive = tmp_path / "alive"
-    prober = Prober(look, told.append, 30, time, time.sleep, alive)
-    prober.run(lambda: len(told) < 2)
+    prober = Prober(look, reported.append, 30, time, time.sleep, alive)
+    prober.run(lambda: len(reported) < 2)
     assert time.pauses == [26.0, 0.0]
     assert alive.exists()
-    Prober(look, told.append, 30, time, time.sleep, tmp_path / "lost" / "alive").run_once()
-    assert len(told) == 3
+    Prober(look, reported.append, 30, time, time.sleep, tmp_path / "lost" / "alive").run_once()
+    assert len(reported) == 3
 
 
 def test_the_line_is_json_without_secrets() -> None:
     """Level, message and class are where Datadog looks for them."""
-    told = json.loads(
+    output = json.loads(
         format_log(ProbeResult("alias/seal", 1.5, 0.25, Failure.THROTTLED, "ThrottlingException: slow"), "vault")
     )
-    assert (told["timestamp"], told["status"], told["service"]) == (1500, "error", "vault")
-    assert told["kms"] == {
+    assert (output["timestamp"], output["status"], output["service"]) == (1500, "error", "vault")
+    assert output["kms"] == {
         "key": "alias/seal",
         "ok": False,
         "failure": "throttled",
@@ -110,7 +110,7 @@ def test_the_line_is_json_without_secrets() -> None:
     }
 
 
-def test_metrics_go_to_the_agent_in_its_words() -> None:
+def test_metrics_are_sent_as_dogstatsd() -> None:
     """Gauge, distribution and count, with the cluster's tags; an agent that is away is counted and harms nothing."""
     with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as agent:
         agent.bind(("127.0.0.1", 0))
@@ -133,7 +133,7 @@ def test_metrics_go_to_the_agent_in_its_words() -> None:
 
 
 @pytest.mark.parametrize("address", ["http://agent", "agent:port", "unix://"])
-def test_an_address_that_is_none_is_refused(address: str) -> None:
-    """Before the first look, not at it."""
+def test_an_invalid_address_is_refused(address: str) -> None:
+    """Before the first check."""
     with pytest.raises(SightlineError, match="invalid DogStatsD address"):
         Dogstatsd(address)

@@ -1,4 +1,4 @@
-"""A real cluster by the hub's model, with a bucket and keys at moto, ready for the snapshot commands."""
+"""A real cluster by the hub's spec, with a bucket and keys at moto, ready for the snapshot commands."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 
 @dataclass
 class Estate:
-    """The cluster, its model (also as a file), the key that signs, and what the commands are told each time."""
+    """The cluster, its spec (also as a file), the signing key, and the common options of the commands."""
 
     cluster: VaultCluster
     spec: VaultClusterSpec
@@ -57,7 +57,7 @@ class Estate:
 
 @contextmanager
 def estate(folder: Path, moto: Moto, *, count: int = 1, version: str = "") -> Iterator[Estate]:
-    """Serve a cluster that holds what the model asks for, audited into a folder of the test."""
+    """Serve a cluster that holds what the spec asks for, audited into a folder of the test."""
     from sightline_vault.testing import KmsSeal, by_model
     from tests.support.servers.moto import CREDENTIALS, REGION
     from tests.support.servers.vault_cluster import vault_cluster
@@ -104,9 +104,9 @@ def split_recovery_key(cluster: VaultCluster) -> None:
     """Split the recovery key as a ceremony does: two of three shares are needed from now on."""
     begun = cluster.ask("PUT", "sys/rekey-recovery-key/init", {"secret_shares": 3, "secret_threshold": 2}).expect()
     body = {"key": cluster.recovery_key(), "nonce": begun["nonce"]}
-    told = cluster.ask("PUT", "sys/rekey-recovery-key/update", body).expect()
-    assert told["complete"], told
-    cluster.recovery_keys = told["keys_base64"]
+    response = cluster.ask("PUT", "sys/rekey-recovery-key/update", body).expect()
+    assert response["complete"], response
+    cluster.recovery_keys = response["keys_base64"]
 
 
 def s3_client(moto: Moto, region: str = "eu-west-1") -> Any:

@@ -67,8 +67,8 @@ def state(seed: int, entries: int = 20) -> bytes:
 def members(content: bytes, kms: FakeKms, index: int = 89) -> dict[str, bytes]:
     """Return the four files of a snapshot; the sealed sums come in another order, as Go's maps do."""
     servers = [{"Suffrage": 0, "ID": "vault-0", "Address": "127.0.0.1:8201"}]
-    told = {"Version": 1, "ID": "bolt-snapshot", "Index": index, "Term": 3, "Configuration": {"Servers": servers}}
-    meta = json.dumps({**told, "Size": len(content)}).encode() + b"\n"
+    fields = {"Version": 1, "ID": "bolt-snapshot", "Index": index, "Term": 3, "Configuration": {"Servers": servers}}
+    meta = json.dumps({**fields, "Size": len(content)}).encode() + b"\n"
     lines = sums({META: meta, STATE: content})
     return {META: meta, STATE: content, SUMS: b"".join(lines), SEALED: seal(b"".join(reversed(lines)), kms)}
 

@@ -66,19 +66,19 @@ def test_a_denied_command_names_its_job(
     assert "create job snapshot-now --from=cronjob/vault-snapshot" in refused("take", "--statsd=")
     assert TOOLBOX in refused("list")
     assert "--from=cronjob/vault-drill" in refused("drill", trusted, f"--key={keys}", "--statsd=")
-    told = refused("restore", "a b", trusted)
-    assert "exec -i job/toolbox-now -- sightline vault snapshot restore /etc/sightline/cluster.yaml 'a b'" in told
+    output = refused("restore", "a b", trusted)
+    assert "exec -i job/toolbox-now -- sightline vault snapshot restore /etc/sightline/cluster.yaml 'a b'" in output
     file = keys.with_name("one.snap")
     file.write_bytes(snapshot())
     keys.with_name("one.snap.manifest.json").touch()
-    told = refused("verify", str(file), trusted)
-    assert "kms:Decrypt" in told
-    assert TOOLBOX in told
+    output = refused("verify", str(file), trusted)
+    assert "kms:Decrypt" in output
+    assert TOOLBOX in output
     monkeypatch.delenv("AWS_ACCESS_KEY_ID")
     monkeypatch.delenv("AWS_SECRET_ACCESS_KEY")
-    told = refused("list", trusted)
-    assert "Unable to locate credentials" in told
-    assert TOOLBOX in told
+    output = refused("list", trusted)
+    assert "Unable to locate credentials" in output
+    assert TOOLBOX in output
 
 
 def test_a_user_without_a_name_is_the_author_by_number(monkeypatch: pytest.MonkeyPatch) -> None:

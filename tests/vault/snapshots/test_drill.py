@@ -1,4 +1,4 @@
-"""A drill judges what came out of a snapshot, and tells it."""
+"""A drill checks the restored data, and reports the result."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ GOOD = RestoredData(
 
 
 class Heard(Dogstatsd):
-    """Keeps what it is told."""
+    """Records what is sent."""
 
     def __init__(self) -> None:
         super().__init__("")
@@ -69,7 +69,7 @@ def outcome(*, ok: bool) -> DrillResult:
         (GOOD, replace(MANIFEST, cluster_name="x"), OTHER_CLUSTER, "the snapshot is from `x`, not `vault`"),
     ],
 )
-def test_what_was_restored_is_held_to_the_manifest_and_the_model(
+def test_restored_data_is_compared_with_the_manifest_and_the_spec(
     restored: RestoredData, manifest: Manifest, code: str, words: str
 ) -> None:
     """Canary, policies, mounts and the cluster itself: each that is not as promised is a finding."""
@@ -78,7 +78,7 @@ def test_what_was_restored_is_held_to_the_manifest_and_the_model(
     assert not words or words in found[0].message
 
 
-def test_the_objectives_are_the_models() -> None:
+def test_the_objectives_come_from_the_spec() -> None:
     """15 minutes and 120 seconds, to the second."""
     assert check_objectives(SPEC, "here", 900, 120) == []
     assert [each.code for each in check_objectives(SPEC, "here", 901, 121)] == [OBJECTIVE_MISSED, OBJECTIVE_MISSED]
@@ -86,7 +86,7 @@ def test_the_objectives_are_the_models() -> None:
 
 
 @pytest.mark.parametrize("ok", [True, False])
-def test_the_report_is_signed_and_told(ok: bool) -> None:  # noqa: FBT001 - a parameter of the test
+def test_the_report_is_signed_and_sent(ok: bool) -> None:  # noqa: FBT001 - a parameter of the test
     """The statement is about the snapshot's file; counts, times and an event go to Datadog."""
     key, heard, went = signer(), Heard(), outcome(ok=ok)
     signed = reports.sign(went, [key])

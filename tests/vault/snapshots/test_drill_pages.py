@@ -1,4 +1,4 @@
-"""A drill that fails pages: its own datagrams into the local backend, where the monitor of the model looks."""
+"""A drill that fails pages: its own datagrams into the local backend, where the monitor of the spec looks."""
 
 from __future__ import annotations
 
@@ -41,10 +41,10 @@ def test_a_poisoned_snapshot_pages_and_a_good_one_does_not(tmp_path: Path) -> No
     process = subprocess.Popen(words, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True)
     try:
         assert process.stdout is not None
-        told = json.loads(process.stdout.readline())
+        output = json.loads(process.stdout.readline())
         (monitor,) = [each.body for each in documents(SPEC) if each.key == "vault-drill-failed"]
-        made = call(told["api"], "/api/v1/monitor", dict(monitor))
-        sender = Dogstatsd(told["dogstatsd"], Naming(SPEC).tags)
+        made = call(output["api"], "/api/v1/monitor", dict(monitor))
+        sender = Dogstatsd(output["dogstatsd"], Naming(SPEC).tags)
 
         def state_after(*, ok: bool, wanted: str) -> str:
             went = outcome(ok=ok)
@@ -52,7 +52,7 @@ def test_a_poisoned_snapshot_pages_and_a_good_one_does_not(tmp_path: Path) -> No
             found = ""
             for _ in range(12 if ok else 80):
                 time.sleep(0.25)
-                found = call(told["api"], f"/api/v1/monitor/{made['id']}")["overall_state"]
+                found = call(output["api"], f"/api/v1/monitor/{made['id']}")["overall_state"]
                 if found == wanted:
                     break
             return str(found)

@@ -34,9 +34,9 @@ from sightline_vault.snapshots.take import Job, take
 from sightline_vault.snapshots.verification import check
 from tests.support.paths import SIGHTLINE
 from tests.support.servers.fixtures import require
-from tests.vault.snapshots.changing import Changing
 from tests.vault.snapshots.estates import Estate, estate, s3_client
 from tests.vault.snapshots.files import corruptions
+from tests.vault.snapshots.leader_change import Changing
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
@@ -50,7 +50,7 @@ pytestmark = pytest.mark.real_servers
 
 @pytest.fixture(scope="module")
 def made(tmp_path_factory: pytest.TempPathFactory, moto: Moto) -> Iterator[Estate]:
-    """One node by the hub's model."""
+    """One node by the hub's spec."""
     require("vault")
     with estate(tmp_path_factory.mktemp("snapshots") / "one", moto) as found:
         yield found
@@ -95,33 +95,33 @@ def test_from_the_server_into_the_bucket_and_back(
     """Taken, stored, copied to another region, listed, verified, rehearsed, and restored over what came after."""
     s3_client(moto, "us-east-1").create_bucket(Bucket=f"{made.spec.name}-replica", ObjectLockEnabledForBucket=True)
     replica = f"--replica={made.spec.name}-replica"
-    code, told = answer(capsys, "take", made.model, *made.asking, *made.signing, replica, "--prune")
-    assert code == 0, told
+    code, output = answer(capsys, "take", made.model, *made.asking, *made.signing, replica, "--prune")
+    assert code == 0, output
     key = key_of(made.spec.snapshots.prefix, manifest := entry(made).manifest or pytest.fail("no manifest"))
-    assert told["data"]["stored"] == [f"s3://{bucket}/{key}" for bucket in (made.spec.snapshots.bucket, replica[10:])]
+    assert output["data"]["stored"] == [f"s3://{bucket}/{key}" for bucket in (made.spec.snapshots.bucket, replica[10:])]
     assert manifest.kms_key.endswith(made.seal_key)
     stat = store(made).stat(key)
     assert stat is not None
     assert (stat.locked_until or utc_now()).date() > utc_now().date()
 
-    code, told = answer(capsys, "list", made.model, *made.trusting)
-    assert (code, told["data"][0]["key"], told["data"][0]["whole"]) == (0, key, True)
-    code, told = answer(capsys, "verify", made.model, key, *made.trusting)
-    assert (code, told["data"][0]["ok"]) == (0, True)
+    code, output = answer(capsys, "list", made.model, *made.trusting)
+    assert (code, output["data"][0]["key"], output["data"][0]["whole"]) == (0, key, True)
+    code, output = answer(capsys, "verify", made.model, key, *made.trusting)
+    assert (code, output["data"][0]["ok"]) == (0, True)
 
     report = tmp_path / "report.json"
     drilled = ["drill", made.model, *made.signing, *made.trusting, program(), f"--report={report}"]
-    code, told = answer(capsys, *drilled)
-    assert code == 0, told
-    assert told["data"]["rto_s"] < made.spec.snapshots.recovery_time_s
-    assert json.loads(report.read_text()) == told["data"]["report"]
+    code, output = answer(capsys, *drilled)
+    assert code == 0, output
+    assert output["data"]["rto_s"] < made.spec.snapshots.recovery_time_s
+    assert json.loads(report.read_text()) == output["data"]["report"]
 
     made.cluster.ask("POST", "secret/data/after", {"data": {"written": "after"}}).expect()
     asked = ["restore", made.model, key, *made.asking, *made.trusting, f"--folder={made.folder}"]
     assert run(["vault", "snapshot", *asked]) == 1
     assert made.cluster.ask("GET", "secret/data/after").ok
-    code, told = answer(capsys, *asked, "--confirm=vault")
-    assert (code, told["data"]["restored"]) == (0, True), told
+    code, output = answer(capsys, *asked, "--confirm=vault")
+    assert (code, output["data"]["restored"]) == (0, True), output
     assert made.cluster.ask("GET", "secret/data/after").status == 404
     assert not [each for each in made.folder.iterdir() if each.name.startswith(("drill-", "."))]
 
@@ -174,10 +174,10 @@ def test_a_poisoned_snapshot_fails_the_drill(made: Estate, capsys: pytest.Captur
         agent.bind(("127.0.0.1", 0))
         agent.settimeout(5)
         where = f"--statsd=127.0.0.1:{agent.getsockname()[1]}"
-        code, told = drill_of(made, content, wrong, capsys, where)
+        code, output = drill_of(made, content, wrong, capsys, where)
         heard = [agent.recv(65536).decode() for _ in range(4)]
-    assert (code, [diagnostic["code"] for diagnostic in told["diagnostics"]]) == (1, ["VLT305"])
-    assert told["data"]["report"]["payloadType"] == "application/vnd.in-toto+json"
+    assert (code, [diagnostic["code"] for diagnostic in output["diagnostics"]]) == (1, ["VLT305"])
+    assert output["data"]["report"]["payloadType"] == "application/vnd.in-toto+json"
     assert heard[0] == "vault.drill.failed:1|c|#env:prod,service:vault,team:platform"
     assert heard[3].startswith("_e{20,")
     assert "VLT305" in heard[3]
@@ -189,8 +189,8 @@ def test_an_old_snapshot_of_another_cluster_fails_the_drill(made: Estate, capsys
     """Another cluster comes out of it than its manifest says, and of a year ago, however well it restores."""
     content, manifest = taken(made)
     old = manifest.taken_at.replace(year=manifest.taken_at.year - 1)
-    code, told = drill_of(made, content, replace(manifest, cluster_id="other", taken_at=old), capsys)
-    assert (code, [diagnostic["code"] for diagnostic in told["diagnostics"]]) == (1, ["VLT304", "VLT306"])
+    code, output = drill_of(made, content, replace(manifest, cluster_id="other", taken_at=old), capsys)
+    assert (code, [diagnostic["code"] for diagnostic in output["diagnostics"]]) == (1, ["VLT304", "VLT306"])
 
 
 @pytest.mark.extended
@@ -200,10 +200,10 @@ def test_a_snapshot_that_was_chosen_for_its_age_pages_nobody(made: Estate, capsy
     old = replace(manifest, taken_at=manifest.taken_at - dt.timedelta(days=2))
     with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as agent:
         agent.bind(("127.0.0.1", 0))
-        code, told = drill_of(made, content, old, capsys, f"--statsd=127.0.0.1:{agent.getsockname()[1]}")
+        code, output = drill_of(made, content, old, capsys, f"--statsd=127.0.0.1:{agent.getsockname()[1]}")
         with pytest.raises(BlockingIOError):
             agent.recv(65536, socket.MSG_DONTWAIT)
-    assert (code, [diagnostic["code"] for diagnostic in told["diagnostics"]]) == (1, ["VLT306"])
+    assert (code, [diagnostic["code"] for diagnostic in output["diagnostics"]]) == (1, ["VLT306"])
 
 
 def test_a_drill_that_is_killed_leaves_no_server_and_its_state_is_swept(made: Estate) -> None:
@@ -303,9 +303,9 @@ def test_a_cluster_that_was_lost_comes_back_on_new_servers(
     from tests.support.servers import vault_cluster as starting
 
     made.cluster.ask("POST", "secret/data/precious", {"data": {"kept": "yes"}}).expect()
-    code, told = answer(capsys, "take", made.model, *made.asking, *made.signing)
-    assert code == 0, told
-    old = told["data"]["manifest"]["cluster_id"]
+    code, output = answer(capsys, "take", made.model, *made.asking, *made.signing)
+    assert code == 0, output
+    old = output["data"]["manifest"]["cluster_id"]
     seal = KmsSeal(made.environ["AWS_ENDPOINT_URL"], made.seal_key)
     with starting.servers(tmp_path / "new", seal, render=by_model(made.spec)) as fresh:
         first, *others = fresh.nodes
@@ -316,10 +316,10 @@ def test_a_cluster_that_was_lost_comes_back_on_new_servers(
         monkeypatch.setenv("VAULT_TOKEN", fresh.root)
         asked = ["restore", made.model, "newest", f"--address={first.site.api}", f"--ca-file={first.site.ca}"]
         asked += [*made.trusting, f"--folder={tmp_path}", "--confirm=vault"]
-        code, told = answer(capsys, *asked)
-        assert (code, [diagnostic["code"] for diagnostic in told["diagnostics"]]) == (1, ["VLT304"])
-        code, told = answer(capsys, *asked, f"--from-cluster={old}")
-        assert (code, told["data"]["restored"]) == (0, True), told
+        code, output = answer(capsys, *asked)
+        assert (code, [diagnostic["code"] for diagnostic in output["diagnostics"]]) == (1, ["VLT304"])
+        code, output = answer(capsys, *asked, f"--from-cluster={old}")
+        assert (code, output["data"]["restored"]) == (0, True), output
         fresh.root = made.cluster.root
         first.stop()
         first.start()
@@ -330,9 +330,9 @@ def test_a_cluster_that_was_lost_comes_back_on_new_servers(
         assert {node.health()["cluster_id"] for node in fresh.nodes} == {old}
         assert fresh.ask("GET", "secret/data/precious").expect()["data"]["data"] == {"kept": "yes"}
         monkeypatch.setenv("VAULT_TOKEN", fresh.root)
-        code, told = answer(capsys, *asked)
-        assert (code, [diagnostic["code"] for diagnostic in told["diagnostics"]]) == (1, ["VLT304"])
-        assert "the servers vault-1, vault-2 are not in the snapshot" in told["diagnostics"][0]["message"]
+        code, output = answer(capsys, *asked)
+        assert (code, [diagnostic["code"] for diagnostic in output["diagnostics"]]) == (1, ["VLT304"])
+        assert "the servers vault-1, vault-2 are not in the snapshot" in output["diagnostics"][0]["message"]
         fresh.leader().ask("PUT", "sys/step-down", token=fresh.root)
         fresh.healthy(90)
         assert fresh.ask("GET", "secret/data/precious").ok

@@ -94,25 +94,25 @@ def test_vault_2_is_saved_drilled_and_restored(
 ) -> None:
     """As in the runbooks: the snapshot is named as `take` prints it, and the token comes from standard input."""
     use(newer, monkeypatch)
-    code, told = answer(capsys, "take", newer.model, *newer.asking, *newer.signing, "--prune")
-    assert code == 0, told
-    (url,) = told["data"]["stored"]
+    code, output = answer(capsys, "take", newer.model, *newer.asking, *newer.signing, "--prune")
+    assert code == 0, output
+    (url,) = output["data"]["stored"]
     newer.cluster.ask("POST", "secret/data/after", {"data": {"written": "after"}}).expect()
     assert answer(capsys, "take", newer.model, *newer.asking, *newer.signing)[0] == 0
-    code, told = answer(capsys, "verify", newer.model, url, "newest", *newer.trusting)
-    assert (code, len({each["sha256"] for each in told["data"]})) == (0, 2)
+    code, output = answer(capsys, "verify", newer.model, url, "newest", *newer.trusting)
+    assert (code, len({each["sha256"] for each in output["data"]})) == (0, 2)
 
     monkeypatch.setenv("SIGHTLINE_SNAPSHOT", url)
     program = f"--program={need('vault-next')}"
-    code, told = answer(capsys, "drill", newer.model, *newer.signing, *newer.trusting, program)
-    assert code == 0, told
-    assert url.endswith(told["data"]["snapshot"]["key"])
+    code, output = answer(capsys, "drill", newer.model, *newer.signing, *newer.trusting, program)
+    assert code == 0, output
+    assert url.endswith(output["data"]["snapshot"]["key"])
 
     monkeypatch.delenv("VAULT_TOKEN")
     monkeypatch.setattr("sys.stdin", io.TextIOWrapper(io.BytesIO(f"{newer.cluster.root}\n".encode())))
     asked = [*newer.asking, *newer.trusting, f"--folder={newer.folder}", "--token-file", "-", "--confirm=vault"]
-    code, told = answer(capsys, "restore", newer.model, url, *asked)
-    assert (code, told["data"]["restored"]) == (0, True), told
+    code, output = answer(capsys, "restore", newer.model, url, *asked)
+    assert (code, output["data"]["restored"]) == (0, True), output
     assert newer.cluster.ask("GET", "secret/data/after").status == 404
 
 
@@ -127,8 +127,8 @@ def test_a_snapshot_of_the_older_version_is_drilled_by_the_newer(
         assert run(["vault", "snapshot", *drill]) == 3
         assert "create job first --from=cronjob/vault-snapshot" in capsys.readouterr().err
         assert answer(capsys, "take", made.model, *made.asking, *made.signing)[0] == 0
-    code, told = answer(capsys, *drill)
-    assert code == 0, told
+    code, output = answer(capsys, *drill)
+    assert code == 0, output
 
 
 def test_a_job_before_the_initialisation_says_so(

@@ -1,4 +1,4 @@
-"""A restore goes into the cluster that was typed, of that cluster's own snapshot, unless it is said otherwise."""
+"""A restore only goes into the confirmed cluster, and by default only from its own snapshots."""
 
 from __future__ import annotations
 
@@ -60,7 +60,7 @@ class Target:
         (OTHER, "vault", "c1", []),
     ],
 )
-def test_only_the_cluster_that_is_meant(
+def test_a_restore_needs_the_confirmed_cluster(
     leader: ServerStatus, confirmed: str, from_cluster: str, messages: list[str]
 ) -> None:
     """The name has to be the target's; another cluster's snapshot wants its id, which force does not give."""
@@ -70,13 +70,13 @@ def test_only_the_cluster_that_is_meant(
         assert {each.code for each in found} <= {OTHER_CLUSTER}
 
 
-def test_what_it_destroys_is_said() -> None:
+def test_the_plan_names_the_data_that_is_lost() -> None:
     """The target by name, id and holdings; that force may lose the cluster; that a foreign one replaces it."""
-    told = "\n".join(describe(plan(Target(OTHER), MANIFEST, ("vault-0",), force=True)))  # type: ignore[arg-type]
-    assert "vault (c2)" in told
-    assert "now 1 mounts and 2 policies" in told
-    assert "stays sealed forever" in told
-    assert "all data of the target is lost, and it becomes c1" in told
+    output = "\n".join(describe(plan(Target(OTHER), MANIFEST, ("vault-0",), force=True)))  # type: ignore[arg-type]
+    assert "vault (c2)" in output
+    assert "now 1 mounts and 2 policies" in output
+    assert "stays sealed forever" in output
+    assert "all data of the target is lost, and it becomes c1" in output
 
 
 def test_servers_that_the_snapshot_does_not_know_are_not_lost() -> None:
@@ -88,7 +88,7 @@ def test_servers_that_the_snapshot_does_not_know_are_not_lost() -> None:
 
 
 def test_it_waits_until_every_node_serves_what_was_restored() -> None:
-    """Silence on the way is waited for; one that never serves is named."""
+    """Lost connections are retried; a server that never becomes ready is named."""
     target = Target(OTHER)
     waiting = WaitPolicy(within_s=60, sleep=lambda _seconds: None)
     restore(target, Plan(MANIFEST, OTHER, force=False), io.BytesIO(b"state"), waiting)  # type: ignore[arg-type]

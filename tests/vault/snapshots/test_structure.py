@@ -1,4 +1,4 @@
-"""A snapshot is read to its last byte, and what is none is called so."""
+"""A snapshot is read to its last byte, and invalid ones are reported."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ KMS = FakeKms()
 
 
 @pytest.mark.parametrize("size", [1, 7, 511, 65536])
-def test_a_whole_snapshot_is_whole_however_it_arrives(size: int) -> None:
+def test_a_valid_snapshot_is_read_in_chunks_of_any_size(size: int) -> None:
     """Pieces of any size give the same: digest, index, term, servers, and the key that sealed."""
     whole = snapshot(kms=KMS)
     checked = check((whole[at : at + size] for at in range(0, len(whole), size)), "here", kms=KMS)
@@ -89,8 +89,8 @@ def broken() -> Iterator[tuple[str, bytes, str, str]]:
 
 
 @pytest.mark.parametrize(("content", "code", "words"), [pytest.param(*each[1:], id=each[0]) for each in broken()])
-def test_what_is_broken_is_named(content: bytes, code: str, words: str) -> None:
-    """One fault, one finding, in words that tell what happened."""
+def test_each_corruption_is_named(content: bytes, code: str, words: str) -> None:
+    """Each corruption gives one finding that describes it."""
     checked = check(iter([content]), "here", kms=KMS)
     assert [finding.code for finding in checked.findings] == [code]
     assert words in checked.findings[0].message
@@ -120,7 +120,7 @@ def test_every_corruption_is_detected() -> None:
 
 
 @pytest.mark.slow
-def test_a_large_state_is_never_held() -> None:
+def test_a_large_state_is_read_in_constant_memory() -> None:
     """Reading 48 MB takes less than 2 MB at its peak."""
     block = bytes(2**20)
     files = members(b"", KMS)

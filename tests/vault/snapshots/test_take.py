@@ -78,7 +78,7 @@ def job(cluster: Cluster, attempts: int = 5) -> Job:
     )
 
 
-def test_what_is_taken_is_whole_and_its_manifest_says_what_it_is(tmp_path: Path) -> None:
+def test_a_snapshot_is_valid_and_matches_its_manifest(tmp_path: Path) -> None:
     """The manifest is that of the file; the file has no name and leaves nothing."""
     cluster = Cluster(WHOLE)
     taken = take(job(cluster), tmp_path)
@@ -104,7 +104,7 @@ def test_what_is_taken_is_whole_and_its_manifest_says_what_it_is(tmp_path: Path)
     ],
     ids=["cut off", "an error behind it", "no sealed sum", "reset"],
 )
-def test_a_spoiled_one_is_taken_again_from_the_new_leader(tmp_path: Path, spoiled: bytes | Exception) -> None:
+def test_a_corrupt_snapshot_is_taken_again_from_the_new_leader(tmp_path: Path, spoiled: bytes | Exception) -> None:
     """Whatever a lost lead does to a stream, the next leader is asked, and nothing of the first try is left."""
     cluster = Cluster(spoiled, WHOLE)
     cluster.during = [cluster.lead(B)]
@@ -116,7 +116,7 @@ def test_a_spoiled_one_is_taken_again_from_the_new_leader(tmp_path: Path, spoile
 
 
 @pytest.mark.parametrize("then", [A, B])
-def test_a_whole_one_of_a_node_that_lost_its_lead_meanwhile_is_not_believed(tmp_path: Path, then: str) -> None:
+def test_a_snapshot_is_discarded_if_the_leader_changed(tmp_path: Path, then: str) -> None:
     """It may lack what the new leader acknowledged; that it leads again by now changes nothing."""
     cluster = Cluster(WHOLE, WHOLE)
     cluster.during = [cluster.lead(then)]

@@ -40,18 +40,18 @@ def write_bytes(path: Path, content: bytes, *, mode: int | None = None) -> bool:
     """
     if write_through(path, content):
         return True
-    there = _status(path)
+    existing = _status(path)
     # Replace the target of a link, not the link.
     path = Path(os.path.realpath(path))
-    if there is not None and mode in (None, there.st_mode & 0o7777) and _has_content(path, there, content):
+    if existing is not None and mode in (None, existing.st_mode & 0o7777) and _has_content(path, existing, content):
         return False
     path.parent.mkdir(parents=True, exist_ok=True)
     try:
-        _replace(path, content, there, mode)
+        _replace(path, content, existing, mode)
     except OSError as error:
         # Private content must not be written to a file of another user.
-        private = there is not None and mode is not None and there.st_uid != os.getuid()
-        if there is None or private or error.errno not in _NOT_REPLACEABLE or not os.access(path, os.W_OK):
+        private = existing is not None and mode is not None and existing.st_uid != os.getuid()
+        if existing is None or private or error.errno not in _NOT_REPLACEABLE or not os.access(path, os.W_OK):
             raise
         _write_in_place(path, content, mode)
     return True
@@ -110,10 +110,10 @@ def open_through(path: Path) -> int | None:
             with suppress(AttributeError, ValueError):
                 stream.flush()
         return os.dup(given)
-    there = _status(path)
-    if there is None or stat.S_ISREG(there.st_mode):
+    existing = _status(path)
+    if existing is None or stat.S_ISREG(existing.st_mode):
         return None
-    return _connect(path) if stat.S_ISSOCK(there.st_mode) else os.open(path, os.O_WRONLY)
+    return _connect(path) if stat.S_ISSOCK(existing.st_mode) else os.open(path, os.O_WRONLY)
 
 
 def move(source: Path, target: Path) -> None:
@@ -125,11 +125,11 @@ def move(source: Path, target: Path) -> None:
         OSError: the target cannot be written; an existing file is unchanged.
     """
     with suppress(FileNotFoundError):
-        there = target.lstat()
-        if not stat.S_ISREG(there.st_mode):
+        existing = target.lstat()
+        if not stat.S_ISREG(existing.st_mode):
             write_bytes(target, source.read_bytes())
             return
-        _copy_owner_and_mode(source, there)
+        _copy_owner_and_mode(source, existing)
     try:
         source.replace(target)
     except OSError as error:
@@ -145,11 +145,11 @@ def _status(path: Path) -> os.stat_result | None:
         return None
 
 
-def _has_content(path: Path, there: os.stat_result, content: bytes) -> bool:
-    return there.st_size == len(content) and path.read_bytes() == content
+def _has_content(path: Path, existing: os.stat_result, content: bytes) -> bool:
+    return existing.st_size == len(content) and path.read_bytes() == content
 
 
-def _replace(path: Path, content: bytes, there: os.stat_result | None, mode: int | None) -> None:
+def _replace(path: Path, content: bytes, existing: os.stat_result | None, mode: int | None) -> None:
     descriptor, name = tempfile.mkstemp(dir=path.parent, prefix=f".{path.name}.", suffix=".tmp")
     temporary = Path(name)
     try:
@@ -159,8 +159,8 @@ def _replace(path: Path, content: bytes, there: os.stat_result | None, mode: int
             os.fsync(handle.fileno())
         if mode is not None:
             temporary.chmod(mode)
-        elif there is not None:
-            _copy_owner_and_mode(temporary, there)
+        elif existing is not None:
+            _copy_owner_and_mode(temporary, existing)
         else:
             temporary.chmod(0o666 & ~_umask())
         temporary.replace(path)
@@ -191,14 +191,14 @@ def _write_in_place(path: Path, content: bytes, mode: int | None) -> None:
 def _connect(path: Path) -> int:
     """Connect to a Unix socket, as a stream or, if that fails, for datagrams."""
     for kind in (socket.SOCK_STREAM, socket.SOCK_DGRAM):
-        with socket.socket(socket.AF_UNIX, kind) as made:
+        with socket.socket(socket.AF_UNIX, kind) as connection:
             try:
-                made.connect(str(path))
+                connection.connect(str(path))
             except OSError as error:
                 if error.errno == errno.EPROTOTYPE and kind == socket.SOCK_STREAM:
                     continue
                 raise
-            return made.detach()
+            return connection.detach()
     raise AssertionError("the last kind is connected or refused")
 
 
@@ -209,9 +209,9 @@ def _open_descriptor(path: Path) -> int | None:
     """
     name = os.path.abspath(path)  # noqa: PTH100 - links are followed one by one
     for _ in range(_MAX_LINKS):
-        found = _DESCRIPTOR.fullmatch(name)
-        if found:
-            return int(found[1])
+        match = _DESCRIPTOR.fullmatch(name)
+        if match:
+            return int(match[1])
         try:
             name = os.path.normpath(os.path.join(os.path.dirname(name), os.readlink(name)))  # noqa: PTH115, PTH118, PTH120 - as above
         except OSError:

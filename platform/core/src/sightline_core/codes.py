@@ -28,9 +28,9 @@ class Code(str):
 
     def __new__(cls, code: str, summary: str, explanation: str, *, fix: str) -> Self:
         """Create the string and add the explanation."""
-        made = super().__new__(cls, code)
-        made.summary, made.explanation, made.fix = summary, explanation, fix
-        return made
+        declared = super().__new__(cls, code)
+        declared.summary, declared.explanation, declared.fix = summary, explanation, fix
+        return declared
 
     def __getnewargs_ex__(self) -> tuple[tuple[str, str, str], dict[str, str]]:
         """Return the arguments for copying and pickling."""
@@ -57,8 +57,8 @@ def find(code: str = "") -> dict[str, Code]:
     They are read from the source, because importing all rules takes seconds and needs all extras.
     """
     wanted = re.compile(rf'\b(?:{"|".join(_DECLARING)})\(\s*"{re.escape(code)}')
-    found = {made: made for file in _files() for made in _declared(file, wanted) if code in {"", made}}
-    return dict(sorted(found.items()))
+    codes = {declared: declared for file in _files() for declared in _declared(file, wanted) if code in {"", declared}}
+    return dict(sorted(codes.items()))
 
 
 def _files() -> Iterator[Path]:

@@ -63,8 +63,8 @@ class FileCommands(click.Group):
     @classmethod
     def files(cls) -> dict[str, Path]:
         """Return the files by command name."""
-        found = find_spec(cls.package)
-        folders = list(found.submodule_search_locations or ()) if found else []
+        spec = find_spec(cls.package)
+        folders = list(spec.submodule_search_locations or ()) if spec else []
         return {
             cls.renamed.get(file.stem, file.stem.replace("_", "-")): file
             for folder in folders

@@ -95,10 +95,10 @@ class LazyGroup(click.Group):
     def get_command(self, ctx: click.Context, cmd_name: str) -> click.Command | None:
         """Import and return a command; None if it does not exist."""
         del ctx
-        found = COMMANDS.get(cmd_name) or self.find().get(cmd_name)
-        if found is None:
+        entry = COMMANDS.get(cmd_name) or self.find().get(cmd_name)
+        if entry is None:
             return None
-        command = found.load()
+        command = entry.load()
         if not isinstance(command, click.Command):
             raise TypeError(f"`{cmd_name}`: {command!r} is not a click command")
         return command

@@ -45,7 +45,7 @@ def summary(diagnostics: Sequence[Diagnostic]) -> str:
     """Return the numbers of findings, such as `2 errors, 1 warning` or `no findings`."""
     counts = Counter(item.severity for item in diagnostics)
     words = {Severity.ERROR: "error", Severity.WARNING: "warning", Severity.INFO: "info"}
-    parts = [count_of(counts[each], word) for each, word in words.items() if counts[each]]
+    parts = [count_of(counts[severity], word) for severity, word in words.items() if counts[severity]]
     return ", ".join(parts) or "no findings"
 
 
@@ -54,7 +54,7 @@ def _draw(item: Diagnostic, sources: Mapping[str, str], *, color: bool, width: i
     head = paint(f"{item.severity}[{item.code}]", _COLOURS[item.severity])
     lines = [f"{head}: {visible(item.message)}"]
     places = [(item.span, visible(item.label), "^")] if item.span else []
-    places += [(each.span, visible(each.label), "-") for each in item.related]
+    places += [(related.span, visible(related.label), "-") for related in item.related]
     gutter = max((len(str(_last_shown(span, sources))) for span, _, _ in places), default=1)
     pad = " " * gutter
     for index, (span, label, mark) in enumerate(places):

@@ -70,14 +70,14 @@ def parse_duration(text: str, form: Form = SPEC) -> float | None:
 
 def parse_seconds(text: str, form: Form = SPEC) -> int | None:
     """Return the seconds as an int, for a form without fractions; None if the text is not a duration."""
-    found = parse_duration(text, form)
-    return None if found is None else int(found)
+    seconds = parse_duration(text, form)
+    return None if seconds is None else int(seconds)
 
 
 def seconds_or_text(text: str, form: Form) -> float | str:
     """Return the seconds, also for a number without a unit; return the text itself if it is not a duration."""
-    found = int(text) if text.isascii() and text.isdigit() else parse_duration(text, form)
-    return text if found is None else found
+    seconds = int(text) if text.isascii() and text.isdigit() else parse_duration(text, form)
+    return text if seconds is None else seconds
 
 
 @lru_cache(maxsize=4096)

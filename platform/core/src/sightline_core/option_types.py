@@ -27,14 +27,14 @@ class DurationOption(click.ParamType[float]):
         if isinstance(value, int | float):
             return float(value)
         text = str(value)
-        found = parse_duration(text.strip().lower(), _FORM)
-        if found is None:
+        seconds = parse_duration(text.strip().lower(), _FORM)
+        if seconds is None:
             self.fail(f"invalid duration {text[:40]!r}: use one such as 90s, 10m or 1h30m", param, ctx)
-        if found < self._least_s:
+        if seconds < self._least_s:
             self.fail(f"{text!r} is shorter than {self._least_s:g} s", param, ctx)
-        if found > _MAX_SECONDS[self._longest]:
+        if seconds > _MAX_SECONDS[self._longest]:
             self.fail(f"{text[:40]!r} is longer than a {self._longest}", param, ctx)
-        return float(found)
+        return float(seconds)
 
 
 class FiniteRange(click.FloatRange):

@@ -144,7 +144,7 @@ def _read_manifest(path: Path) -> list[str]:
         return []
     except (OSError, ValueError, TypeError, KeyError, RecursionError) as error:
         raise _manifest_error(path, str(error)) from error
-    if not isinstance(names, list) or not all(isinstance(each, str) for each in names):
+    if not isinstance(names, list) or not all(isinstance(name, str) for name in names):
         raise _manifest_error(path, "`files` must be a list of strings")
     # A manifest must not cause the deletion of files outside of the folder.
     return [name for name in names if name and not PurePosixPath(name).is_absolute() and ".." not in name.split("/")]

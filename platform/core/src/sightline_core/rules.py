@@ -76,5 +76,5 @@ def rules_in(name: str) -> tuple[Rule[..., Any], ...]:
     whole = import_module(name)
     paths = getattr(whole, "__path__", ())
     modules = [whole, *(import_module(f"{name}.{module.name}") for module in pkgutil.iter_modules(paths))]
-    found = {each for module in modules for each in vars(module).values() if isinstance(each, Rule)}
-    return tuple(sorted(found, key=lambda each: each.code))
+    rules = {member for module in modules for member in vars(module).values() if isinstance(member, Rule)}
+    return tuple(sorted(rules, key=lambda declared: declared.code))

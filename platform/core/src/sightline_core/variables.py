@@ -14,7 +14,7 @@ def substitute(value: Any, variables: Mapping[str, str]) -> Any:
     if not variables:
         return value
     if isinstance(value, str):
-        return VARIABLE.sub(lambda found: variables.get(found[1], found[0]), value)
+        return VARIABLE.sub(lambda match: variables.get(match[1], match[0]), value)
     if isinstance(value, dict):
         return {name: substitute(item, variables) for name, item in value.items()}
     return [substitute(item, variables) for item in value] if isinstance(value, list) else value

@@ -90,8 +90,8 @@ def explain_syntax_error(text: str, number: int, error: yaml.MarkedYAMLError) ->
             name = unicodedata.name(character, "a character").lower()
             return f"replace the invisible character U+{ord(character):04X} ({name}) in column {column} by a space"
     for pattern, help_ in _CAUSES:
-        if found := pattern.search(line):
-            return help_.format(**found.groupdict()) if "{first}" in help_ else help_
+        if match := pattern.search(line):
+            return help_.format(**match.groupdict()) if "{first}" in help_ else help_
     # Such a key is read as text, and the parser only fails at the next one.
     for before, line in enumerate(lines[:number], 1):
         if re.match(r"\s*[\w-]+:\N{NO-BREAK SPACE}", line):

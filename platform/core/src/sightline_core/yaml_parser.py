@@ -72,10 +72,10 @@ class _Lines:
         if not _OTHER_BREAKS.search(text):
             return
         line, begin, self._starts = 1, 0, [(1, 0)]
-        for found in _BREAKS.finditer(text):
-            if found[0].endswith("\n"):
-                line, begin = line + 1, found.end()
-            self._starts.append((line, found.end() - begin))
+        for match in _BREAKS.finditer(text):
+            if match[0].endswith("\n"):
+                line, begin = line + 1, match.end()
+            self._starts.append((line, match.end() - begin))
 
     def at(self, mark: yaml.Mark) -> tuple[int, int]:
         """Return the line and column, which start at 1."""
@@ -111,11 +111,11 @@ def _check_depth(text: str, file: str, lines: _Lines) -> None:
 def _may_be_deep(text: str) -> bool:
     if text.count("[") + text.count("{") > _MAX_LIBYAML_DEPTH:
         depth = 0
-        for found in _BRACKETS.finditer(text):
-            depth += 1 if found[0] in "[{" else -1
+        for match in _BRACKETS.finditer(text):
+            depth += 1 if match[0] in "[{" else -1
             if depth > _MAX_LIBYAML_DEPTH:
                 return True
-    dashes = sum(text.count(each) for each in ("- ", "? ", "-\t", "?\t"))
+    dashes = sum(text.count(marker) for marker in ("- ", "? ", "-\t", "?\t"))
     return dashes > _MAX_LIBYAML_DEPTH and max(map(len, text.splitlines()), default=0) > _MAX_LIBYAML_DEPTH
 
 

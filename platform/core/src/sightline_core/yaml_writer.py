@@ -51,8 +51,8 @@ def format_string(text: str) -> str:
     return log.escape_markers(_SPECIAL.sub(_escape, encode_basestring(text)))
 
 
-def _escape(found: re.Match[str]) -> str:
-    code = ord(found[0])
+def _escape(match: re.Match[str]) -> str:
+    code = ord(match[0])
     return f"\\x{code:02x}" if code <= 0xFF else f"\\u{code:04x}"
 
 

@@ -62,8 +62,8 @@ class Dogstatsd:
         self._send(f"{name}:{value:.9g}|{kind}{self._suffix(tags)}")
 
     def _suffix(self, tags: Sequence[str]) -> str:
-        found = [_SEPARATORS.sub("_", tag) for tag in (*self._tags, *tags)]
-        return f"|#{','.join(found)}" if found else ""
+        cleaned = [_SEPARATORS.sub("_", tag) for tag in (*self._tags, *tags)]
+        return f"|#{','.join(cleaned)}" if cleaned else ""
 
     def _send(self, line: str) -> None:
         if self._where is None:
@@ -94,10 +94,10 @@ class Dogstatsd:
 
     def _look_up(self, host: str, port: int) -> None:
         try:
-            found = socket.getaddrinfo(host, port, type=socket.SOCK_DGRAM)
+            candidates = socket.getaddrinfo(host, port, type=socket.SOCK_DGRAM)
         except (OSError, UnicodeError):
             return
-        family, *_, address = min(found, key=lambda each: each[0] != socket.AF_INET)
+        family, *_, address = min(candidates, key=lambda candidate: candidate[0] != socket.AF_INET)
         self._peer = family, address
 
 

@@ -33,7 +33,7 @@ class Format(Protocol):
 @cache
 def formats() -> dict[str, Format]:
     """Return all formats by name."""
-    modules = [import_module(f"{__name__}.{each.name}") for each in pkgutil.iter_modules(__path__)]
+    modules = [import_module(f"{__name__}.{module.name}") for module in pkgutil.iter_modules(__path__)]
     return {module.NAME: cast("Format", module) for module in modules if hasattr(module, "NAME")}
 
 

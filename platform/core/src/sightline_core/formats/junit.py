@@ -25,7 +25,10 @@ FORM = "form"
 
 def render(report: Report) -> str:
     """Return the XML document."""
-    files = [*report.sources, *sorted({each.span.file for each in report.findings if each.span} - {*report.sources})]
+    files = [
+        *report.sources,
+        *sorted({finding.span.file for finding in report.findings if finding.span} - {*report.sources}),
+    ]
     cases = group_by(report.cases, lambda case: case.span.file)
     findings = group_by(report.findings, lambda finding: finding.span.file if finding.span else None)
     suites = [_build_suite(file, cases.get(file, []), findings.get(file, []), report) for file in files]

@@ -35,7 +35,9 @@ def render(report: Report) -> str:
             }
         },
         "columnKind": "unicodeCodePoints",
-        "results": [_result(each, rules[each.code], fingerprints.get(each), report) for each in report.findings],
+        "results": [
+            _result(finding, rules[finding.code], fingerprints.get(finding), report) for finding in report.findings
+        ],
     }
     return dumps({"$schema": SCHEMA, "version": "2.1.0", "runs": [run]})
 
@@ -62,8 +64,8 @@ def _result(finding: Diagnostic, rule: int, fingerprint: str | None, report: Rep
         result["partialFingerprints"] = {"sightlineLine/v1": fingerprint}
     if finding.related:
         result["relatedLocations"] = [
-            {"id": number, "physicalLocation": _location(each.span, report), "message": _message(each.label)}
-            for number, each in enumerate(finding.related, 1)
+            {"id": number, "physicalLocation": _location(related.span, report), "message": _message(related.label)}
+            for number, related in enumerate(finding.related, 1)
         ]
     return result
 

@@ -59,12 +59,12 @@ class RetryPolicy:
         if attempt >= self.attempts:
             return None
         if status == _TOO_MANY_REQUESTS:
-            asked = asked_wait(headers, now)
+            requested = asked_wait(headers, now)
         elif status in self.statuses and method in self.methods:
-            asked = asked_wait(headers, now, ("retry-after",))
+            requested = asked_wait(headers, now, ("retry-after",))
         else:
             return None
-        return min(asked, self.longest_s) if asked is not None else self.backoff(attempt)
+        return min(requested, self.longest_s) if requested is not None else self.backoff(attempt)
 
 
 ONCE = RetryPolicy(attempts=1)

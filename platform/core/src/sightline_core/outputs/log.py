@@ -52,7 +52,7 @@ def escape_markers(quoted: str) -> str:
 
 def json_text(text: str) -> str:
     """Return JSON in which characters that `line` would replace are escaped. It has the same value."""
-    return escape_markers(_ODD.sub(lambda found: _escaped(found[0]), text))
+    return escape_markers(_ODD.sub(lambda match: _escaped(match[0]), text))
 
 
 def line(text: str) -> str:

@@ -63,7 +63,7 @@ class Result(Generic[ChangeT_co]):
     def not_attempted(self) -> tuple[ChangeT_co, ...]:
         """The changes that were not started or not finished, because the run ended early."""
         known = {(change.action, change.kind, change.key) for change in (*self.done, *self.failed)}
-        return tuple(each for each in self.plan.pending if (each.action, each.kind, each.key) not in known)
+        return tuple(change for change in self.plan.pending if (change.action, change.kind, change.key) not in known)
 
     @property
     def interrupted(self) -> bool:
@@ -121,7 +121,7 @@ def apply_levels(
                     observe(outcome)
         except BaseException:
             observed = set(map(id, outcomes))
-            for outcome in [each for each in finished if id(each) not in observed]:
+            for outcome in [late for late in finished if id(late) not in observed]:
                 observe(outcome)
             raise
         if failures:

@@ -59,7 +59,7 @@ class FieldChange:
             text = f"- {show(self.before)}"
         else:
             pair = shorten_pair(show(self.before, _UNLIMITED), show(self.after, _UNLIMITED), _WIDTH)
-            text = " → ".join(_cut(each, MAX_TEXT_WIDTH) for each in pair)
+            text = " → ".join(_cut(side, MAX_TEXT_WIDTH) for side in pair)
         return visible(f"{self.path}: {text}")
 
 
@@ -83,10 +83,10 @@ def hide_sensitive(value: Any) -> Any:
     """Return a value in which sensitive fields are hidden. They are recognised by name."""
     if isinstance(value, dict):
         return {
-            key: HIDDEN if _SENSITIVE.fullmatch(str(key)) and each else hide_sensitive(each)
-            for key, each in value.items()
+            key: HIDDEN if _SENSITIVE.fullmatch(str(key)) and item else hide_sensitive(item)
+            for key, item in value.items()
         }
-    return [hide_sensitive(each) for each in value] if isinstance(value, list) else value
+    return [hide_sensitive(item) for item in value] if isinstance(value, list) else value
 
 
 def field_change(path: str, before: Any, after: Any) -> FieldChange:

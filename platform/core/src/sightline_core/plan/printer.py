@@ -44,7 +44,7 @@ class PlanPrinter:
 
     def text(self, plan: Plan[Change]) -> str:
         """Return all changes except unchanged objects, deletions first, then the counts."""
-        shown = sorted(plan.changes, key=lambda each: each.action is not Action.DELETE)
+        shown = sorted(plan.changes, key=lambda change: change.action is not Action.DELETE)
         lines = [line for change in shown if change.action is not Action.KEEP for line in self._lines(change)]
         return "\n".join([*lines, self.counts(plan)])
 

@@ -85,11 +85,11 @@ def find_part(
     """
     resolved = [Path(os.path.realpath(path)) for path in paths]
     project = find_project(resolved[0]) if resolved else None
-    found = [
+    matches = [
         (part, environment)
         for environment in (project.environments if project else ())
         if (owner in environment.owners if owner else env in {"", environment.variables.get("env", env)})
         for part in environment.parts
         if any(path.is_relative_to(os.path.realpath(part.path)) for path in resolved)
     ]
-    return found[0] if found and (any_env or found[0][1] is found[-1][1]) else (None, Environment("", {}, ()))
+    return matches[0] if matches and (any_env or matches[0][1] is matches[-1][1]) else (None, Environment("", {}, ()))

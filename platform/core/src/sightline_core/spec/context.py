@@ -24,10 +24,10 @@ class ReadContext:
     nulls: bool = False
     paths: dict[int, Path] = field(default_factory=dict)
 
-    def keep(self, made: Any, path: Path) -> Any:
+    def keep(self, value: Any, path: Path) -> Any:
         """Record the path of an object."""
-        self.paths[id(made)] = path
-        return made
+        self.paths[id(value)] = path
+        return value
 
     def report(self, code: str, message: str, span: Span, *, label: str = "", help: str = "") -> Any:  # noqa: A002 - as in `Diagnostic`
         """Add an error."""
@@ -36,14 +36,14 @@ class ReadContext:
 
     def version(self, supported: str) -> None:
         """Report a missing or unsupported version."""
-        found = self.document.value.get("version")
-        if found is None:
+        given = self.document.value.get("version")
+        if given is None:
             self.missing((), "version", supported)
             return
         span = self.document.span_of(("version",))
         self.report(
             self.codes.version or self.codes.value,
-            f"unsupported version `{found}`",
+            f"unsupported version `{given}`",
             span,
             help=f"use `version: {supported}`",
         )
@@ -74,12 +74,12 @@ class ReadContext:
         self.report(code, f"unknown field `{name}`", self.document.key_span((*path, name)), help=fix)
         return False
 
-    def alternatives(self, path: Path, names: Sequence[str], there: Sequence[str] | None) -> bool:
-        """Report that exactly one of some fields is required, or at least one if `there` is None."""
+    def alternatives(self, path: Path, names: Sequence[str], given: Sequence[str] | None) -> bool:
+        """Report that exactly one of some fields is required, or at least one if `given` is None."""
         listed = ", ".join(f"`{name}`" for name in names)
-        message = f"{'at least' if there is None else 'exactly'} one of {listed} is required"
-        if there:
-            message += f", not {' and '.join(f'`{name}`' for name in there)}"
+        message = f"{'at least' if given is None else 'exactly'} one of {listed} is required"
+        if given:
+            message += f", not {' and '.join(f'`{name}`' for name in given)}"
         self.report(self.codes.choice or self.codes.value, message, self.document.span_of(path))
         return False
 

@@ -154,15 +154,15 @@ def _generic(kind: Any, *, camel: bool) -> Shape:
 
 def _fields_of(kind: Any, *, camel: bool) -> Fields:
     hints = get_type_hints(kind, include_extras=True)
-    found = {}
-    for each in fields(kind):
-        markers = getattr(hints[each.name], "__metadata__", ())
-        spelled = re.sub("_([a-z])", lambda found: found[1].upper(), each.name) if camel else each.name
+    by_name = {}
+    for declared in fields(kind):
+        markers = getattr(hints[declared.name], "__metadata__", ())
+        spelled = re.sub("_([a-z])", lambda match: match[1].upper(), declared.name) if camel else declared.name
         name = next((marker.name for marker in markers if isinstance(marker, Named)), spelled)
         doc = next((marker.text for marker in markers if isinstance(marker, Doc)), "")
-        required = each.default is MISSING and each.default_factory is MISSING
-        found[name] = Field(name, each.name, shape_of(hints[each.name], camel=camel), required, doc)
-    return Fields(kind, found, getattr(kind, "ONE_OF", ()), getattr(kind, "ANY_OF", ()), getattr(kind, "KEY", ""))
+        required = declared.default is MISSING and declared.default_factory is MISSING
+        by_name[name] = Field(name, declared.name, shape_of(hints[declared.name], camel=camel), required, doc)
+    return Fields(kind, by_name, getattr(kind, "ONE_OF", ()), getattr(kind, "ANY_OF", ()), getattr(kind, "KEY", ""))
 
 
 def _apply_markers(shape: Shape, markers: Sequence[object]) -> Shape:

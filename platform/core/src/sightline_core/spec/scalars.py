@@ -107,12 +107,12 @@ class Number:
 
     def schema(self) -> dict[str, Any]:
         """Return the JSON Schema."""
-        made: dict[str, Any] = {"type": "integer" if self.whole else "number"}
+        schema: dict[str, Any] = {"type": "integer" if self.whole else "number"}
         if self.bounds.above is not None:
-            made["exclusiveMinimum"] = self.bounds.above
+            schema["exclusiveMinimum"] = self.bounds.above
         if self.bounds.least is not None:
-            made["minimum"] = self.bounds.least
-        return made
+            schema["minimum"] = self.bounds.least
+        return schema
 
 
 _NUMBER_AS_TEXT = re.compile(r"\s*([+-]?\d+)(?:[.,](\d+))?\s*%?\s*")
@@ -120,9 +120,9 @@ _NUMBER_AS_TEXT = re.compile(r"\s*([+-]?\d+)(?:[.,](\d+))?\s*%?\s*")
 
 def _help_for_text(value: object) -> str:
     """Return the help for a number that was written as text: in quotes, with a decimal comma or a percent sign."""
-    if not isinstance(value, str) or not (found := _NUMBER_AS_TEXT.fullmatch(value)):
+    if not isinstance(value, str) or not (match := _NUMBER_AS_TEXT.fullmatch(value)):
         return ""
-    number = found[1] + (f".{found[2]}" if found[2] else "")
+    number = match[1] + (f".{match[2]}" if match[2] else "")
     return f"write {number}" + (", without quotes" if number == value else "")
 
 

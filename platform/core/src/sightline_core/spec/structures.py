@@ -36,10 +36,10 @@ class Items:
         """Return a tuple."""
         if not isinstance(value, list) or not self.bounds.holds(len(value)):
             return context.wrong_type(path, value, self.wanted)
-        found = [self.item.read(entry, (*path, index), context) for index, entry in enumerate(value)]
+        entries = [self.item.read(entry, (*path, index), context) for index, entry in enumerate(value)]
         if self.each:
-            return tuple(entry for entry in found if entry is not WRONG)
-        return WRONG if any(entry is WRONG for entry in found) else tuple(found)
+            return tuple(entry for entry in entries if entry is not WRONG)
+        return WRONG if any(entry is WRONG for entry in entries) else tuple(entries)
 
     def schema(self) -> dict[str, Any]:
         """Return the JSON Schema."""
@@ -62,8 +62,8 @@ class Names:
         """Return a mapping."""
         if not isinstance(value, dict):
             return context.wrong_type(path, value, self.wanted)
-        found = {name: self.item.read(entry, (*path, name), context) for name, entry in value.items()}
-        return WRONG if any(entry is WRONG for entry in found.values()) else found
+        entries = {name: self.item.read(entry, (*path, name), context) for name, entry in value.items()}
+        return WRONG if any(entry is WRONG for entry in entries.values()) else entries
 
     def schema(self) -> dict[str, Any]:
         """Return the JSON Schema."""
@@ -138,8 +138,8 @@ class Fields:
         valid = True
         for name, known in self.fields.items():
             if name in given:
-                made[known.attribute] = found = known.shape.read(given[name], (*path, name), context)
-                valid = valid and found is not WRONG
+                made[known.attribute] = parsed = known.shape.read(given[name], (*path, name), context)
+                valid = valid and parsed is not WRONG
             elif known.required:
                 valid = context.missing(path, name)
         for name in value:

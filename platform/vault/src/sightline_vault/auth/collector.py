@@ -49,11 +49,11 @@ def gather(question: Question, spec: VaultClusterSpec, client: VaultClient, now:
     Raises:
         NoAnswerError: No Vault server responds.
     """
-    issuers = {each.name: each.issuer for each in spec.clusters}
+    issuers = {cluster.name: cluster.issuer for cluster in spec.clusters}
     evidence = Evidence(now=now, cluster=question.cluster, issuers=issuers)
     asker: VaultClient | None = client
     if question.role:
-        cluster = next(each for each in spec.clusters if each.name == question.cluster)
+        cluster = next(entry for entry in spec.clusters if entry.name == question.cluster)
         evidence, asker = _about_login(question, spec, cluster, client, evidence)
     if question.path and asker is not None:
         evidence = replace(evidence, access=_access(question, spec, asker))
@@ -176,12 +176,12 @@ def review(host: str, ca: str, jwt: Secret, audience: str, by: Secret) -> Review
         client.close()
     if not answer.ok:
         return Review(asked=True, where=host, status=answer.status, error=str(document.get("message", "")))
-    found = document.get("status") or {}
+    status = document.get("status") or {}
     return Review(
         asked=True,
         where=host,
         status=answer.status,
-        authenticated=bool(found.get("authenticated")),
-        error=str(found.get("error", "")),
-        uid=str((found.get("user") or {}).get("uid", "")),
+        authenticated=bool(status.get("authenticated")),
+        error=str(status.get("error", "")),
+        uid=str((status.get("user") or {}).get("uid", "")),
     )

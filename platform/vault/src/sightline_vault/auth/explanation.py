@@ -38,22 +38,22 @@ def findings(
         Diagnostic(
             code,
             Severity.WARNING if number else Severity.ERROR,
-            found.message,
-            _span(evidence, found, spec, document),
-            help=found.help,
-            note=found.note,
+            reason.message,
+            _span(evidence, reason, spec, document),
+            help=reason.help,
+            note=reason.note,
             url=page(code),
         )
-        for number, (code, found) in enumerate(diagnose(evidence))
+        for number, (code, reason) in enumerate(diagnose(evidence))
     ]
 
 
-def _span(evidence: Evidence, found: Reason, spec: VaultClusterSpec | None, document: Located | None) -> Span | None:
-    if spec is None or document is None or not found.field:
+def _span(evidence: Evidence, reason: Reason, spec: VaultClusterSpec | None, document: Located | None) -> Span | None:
+    if spec is None or document is None or not reason.field:
         return None
     for index, role in enumerate(spec.roles):
         if (role.cluster, role.name) == (evidence.cluster, evidence.role.name):
-            return document.span_of(("roles", index, found.field))
+            return document.span_of(("roles", index, reason.field))
     return None
 
 

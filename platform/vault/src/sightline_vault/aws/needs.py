@@ -25,7 +25,7 @@ FETCH = ("kms:Decrypt",)
 
 def needs(spec: VaultClusterSpec) -> AwsNeeds:
     """Return the AWS resources of a cluster. The old key is included during a migration."""
-    seal, saved, store_key = spec.seal, spec.snapshots, Naming(spec).store_key
+    seal, snapshots, store_key = spec.seal, spec.snapshots, Naming(spec).store_key
     days = seal.deletion_window_days
     # Only a replica of the seal's key unseals a snapshot in another region. A key cannot become multi-Region later, so
     # it is one even without `replica_region`.
@@ -36,22 +36,22 @@ def needs(spec: VaultClusterSpec) -> AwsNeeds:
     if seal.retired_key:
         keys.append(replace(keys[0], name=seal.retired_key, why="old key of the seal, required for old snapshots"))
     bucket = Bucket(
-        saved.bucket,
+        snapshots.bucket,
         "Raft snapshots",
         store_key,
-        lock_days=saved.lock_days,
-        expire_days=saved.keep_days,
-        replica_region=saved.replica_region,
+        lock_days=snapshots.lock_days,
+        expire_days=snapshots.keep_days,
+        replica_region=snapshots.replica_region,
     )
     endpoints = (Endpoint("kms", "seal, KMS probe and restore drill"), Endpoint("s3", "snapshots"))
     return AwsNeeds(spec.name, tuple(keys), (bucket,), _roles(spec), endpoints)
 
 
 def _roles(spec: VaultClusterSpec) -> tuple[Role, ...]:
-    naming, saved = Naming(spec), spec.snapshots
+    naming, snapshots = Naming(spec), spec.snapshots
     storing = f"key/{naming.store_key}"
-    listing = Grant(f"bucket/{saved.bucket}", ("s3:ListBucket",))
-    objects = f"bucket/{saved.bucket}/{saved.prefix}*"
+    listing = Grant(f"bucket/{snapshots.bucket}", ("s3:ListBucket",))
+    objects = f"bucket/{snapshots.bucket}/{snapshots.prefix}*"
     locks = ("s3:PutObjectRetention", "s3:GetObjectRetention")
     # Without `s3:DeleteObjectVersion`: a delete only adds a marker, and the bucket's lifecycle deletes the versions.
     writes = ("s3:PutObject", "s3:GetObject", *locks, "s3:DeleteObject", "s3:AbortMultipartUpload")

@@ -44,17 +44,17 @@ def connection(
             where="VAULT_SKIP_VERIFY",
             help="unset it, and set the CA certificate by --ca-file or VAULT_CACERT",
         )
-    found = [*addresses] or [each.strip() for each in environ.get("VAULT_ADDR", "").split(",") if each.strip()]
-    found = found or [*default]
-    if not found:
+    urls = [*addresses] or [url.strip() for url in environ.get("VAULT_ADDR", "").split(",") if url.strip()]
+    urls = urls or [*default]
+    if not urls:
         raise SightlineError("missing Vault address", help="use --address, or set VAULT_ADDR")
-    for address in found:
+    for address in urls:
         _check_address(address)
     ca = ca_file or (Path(environ["VAULT_CACERT"]) if environ.get("VAULT_CACERT") else None)
     if ca is not None and not ca.is_file():
         raise SightlineError("CA certificate not found", where=str(ca), help="use --ca-file with a PEM file")
     name = server_name or environ.get("VAULT_TLS_SERVER_NAME", "")
-    return Connection(tuple(each.rstrip("/") for each in found), ca, name)
+    return Connection(tuple(url.rstrip("/") for url in urls), ca, name)
 
 
 def _check_address(address: str) -> None:

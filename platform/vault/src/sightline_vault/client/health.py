@@ -74,4 +74,4 @@ def _infer_status(body: dict[str, Any]) -> int:
         473: body.get("performance_standby"),
         429: body.get("standby"),
     }
-    return next((status for status, found in applies.items() if found), 200)
+    return next((status for status, holds in applies.items() if holds), 200)

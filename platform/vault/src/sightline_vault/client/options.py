@@ -63,13 +63,13 @@ def open_client(flags: Mapping[str, Any], *, default: Sequence[str] = (), token:
             raise SightlineError("missing auth method for --login", help="add --login-mount, such as kubernetes/hub")
         jwt = secret_file(flags["login_token"] or Path(TOKEN_FILE))
         return client.with_token(login(client, flags["login_mount"], flags["login"], jwt).token)
-    found = secret_file(flags["token_file"]) if flags["token_file"] is not None else secret_variable(os.environ)
-    if found is None and token:
+    secret = secret_file(flags["token_file"]) if flags["token_file"] is not None else secret_variable(os.environ)
+    if secret is None and token:
         raise SightlineError(
             "missing Vault token",
             help="set VAULT_TOKEN, or use --token-file, or --login ROLE in a pod",
         )
-    return client.with_token(found)
+    return client.with_token(secret)
 
 
 def connect(flags: Mapping[str, Any], default: Sequence[str]) -> VaultClient:

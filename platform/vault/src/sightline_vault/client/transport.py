@@ -72,8 +72,8 @@ class Answer:
     @property
     def data(self) -> dict[str, Any]:
         """The field `data` of the body, empty if it is missing."""
-        found = self.body.get("data") if isinstance(self.body, dict) else None
-        return found if isinstance(found, dict) else {}
+        data = self.body.get("data") if isinstance(self.body, dict) else None
+        return data if isinstance(data, dict) else {}
 
     @property
     def errors(self) -> tuple[str, ...]:

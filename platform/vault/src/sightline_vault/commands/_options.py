@@ -30,13 +30,13 @@ rights_option = click.option(
 
 
 def _reviewers(_context: click.Context, _option: click.Parameter, value: tuple[str, ...]) -> dict[str, Path]:
-    found = {}
+    files = {}
     for text in value:
         cluster, equals, file = text.partition("=")
         if not (cluster and equals and file):
             raise click.BadParameter(f"`{text}` is not CLUSTER=FILE")
-        found[cluster] = Path(file)
-    return found
+        files[cluster] = Path(file)
+    return files
 
 
 def configuration_options(command: Callable[..., Any]) -> Callable[..., Any]:

@@ -53,8 +53,8 @@ def command(spec: Path, *, to: Path, holder: str | None, example: bool, **flags:
     console, now = Console.detect(), dt.datetime.now(dt.UTC)
     model, text, findings = load_spec_with_findings(spec, console)
     documents, _ = load_all(text, str(spec))
-    keys, found = read_keys(model.operators, documents[0], now, example=example)
-    findings = [*findings, *found, *find_mount_conflicts(DesiredState(model, source=documents[0]))]
+    keys, key_findings = read_keys(model.operators, documents[0], now, example=example)
+    findings = [*findings, *key_findings, *find_mount_conflicts(DesiredState(model, source=documents[0]))]
     console.findings(findings, {str(spec): text})
     if has_errors(findings):
         return ExitCode.FAILED

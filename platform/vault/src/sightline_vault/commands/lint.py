@@ -30,21 +30,21 @@ def command(paths: tuple[str, ...], form: str, *, strict: bool, as_json: bool) -
 
     console, name = Console.detect(), "json" if as_json else resolve_format(form)
     with answering(name, console, silent=as_json):
-        answer = lint(read_texts(paths, {*YAML_AND_JSON, ".tpl"}), dt.datetime.now(dt.UTC).date())
-    cases = [Case(str(manifest), manifest.at()) for manifest in answer.estate.bundle.manifests]
-    score, *points = answer.score.lines()
-    missing = "not checked: the spec has errors" if answer.invalid_specs else "no Vault cluster found"
-    summary = missing if answer.is_empty else score
-    report = Report(answer.findings, answer.sources, cases, answer.score.data(), summary, "sightline vault lint")
-    broken = has_errors(answer.findings) or (
-        strict and any(finding.severity is Severity.WARNING for finding in answer.findings)
+        result = lint(read_texts(paths, {*YAML_AND_JSON, ".tpl"}), dt.datetime.now(dt.UTC).date())
+    cases = [Case(str(manifest), manifest.at()) for manifest in result.estate.bundle.manifests]
+    score, *points = result.score.lines()
+    missing = "not checked: the spec has errors" if result.invalid_specs else "no Vault cluster found"
+    summary = missing if result.is_empty else score
+    report = Report(result.findings, result.sources, cases, result.score.data(), summary, "sightline vault lint")
+    broken = has_errors(result.findings) or (
+        strict and any(finding.severity is Severity.WARNING for finding in result.findings)
     )
-    nothing = answer.is_empty and not broken
+    nothing = result.is_empty and not broken
     code = emit(report, name, console, ExitCode.NOTHING if nothing else ExitCode.FAILED if broken else ExitCode.OK)
-    if name == "text" and not answer.is_empty:
+    if name == "text" and not result.is_empty:
         console.out_lines("\n".join(points))
-        if not answer.estate.servers:
+        if not result.estate.servers:
             console.note("to check the servers' manifests, pipe `helm template` into `sightline vault lint -`")
-    if name == "text" and answer.skipped:
-        console.note(f"files without Kubernetes objects: {answer.skipped} skipped")
+    if name == "text" and result.skipped:
+        console.note(f"files without Kubernetes objects: {result.skipped} skipped")
     return code

@@ -93,11 +93,11 @@ def command(
         for node, address in servers.items():
             # A new client reads the CA certificate again, which may have been renewed.
             with VaultClient(where) as client:
-                found, now = read_status(client, node, address, get_token), int(time.time())
-            if session and found.refused:
+                status, now = read_status(client, node, address, get_token), int(time.time())
+            if session and status.refused:
                 session.forget()
-            report(node, found.problem)
-            send(collector.series(found, now), collector.checks(found, now))
+            report(node, status.problem)
+            send(collector.series(status, now), collector.checks(status, now))
 
     with catch_stop() as stop:
         if once:

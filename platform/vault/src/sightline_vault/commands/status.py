@@ -65,7 +65,7 @@ def _find_leader(client: VaultClient, nodes: list[Health]) -> str:
     if active := [node.address for node in nodes if node.state == "active"]:
         return active[0]
     named = (str(read_leader(client, node.address).get("leader_address") or "") for node in nodes if node.serves)
-    return next((each for each in named if each and each not in client.connection.addresses), "")
+    return next((address for address in named if address and address not in client.connection.addresses), "")
 
 
 def _autopilot(client: VaultClient, console: Console) -> State | None:
@@ -88,9 +88,9 @@ def _text(nodes: list[Health], leader: str, autopilot: State | None) -> str:
         voters = f"{len(autopilot.voters)} voters, failure tolerance {autopilot.failure_tolerance}"
         lines.append(f"raft: {health}, led by {autopilot.leader or 'nobody'}, {voters}")
         lines += [
-            f"  {each.id}: {each.status}, {'healthy' if each.healthy else 'not healthy'}  {each.version}".rstrip()
-            for each in autopilot.servers
-            if not each.healthy or len(nodes) < len(autopilot.servers)
+            f"  {peer.id}: {peer.status}, {'healthy' if peer.healthy else 'not healthy'}  {peer.version}".rstrip()
+            for peer in autopilot.servers
+            if not peer.healthy or len(nodes) < len(autopilot.servers)
         ]
     elif all(node.state != "active" for node in nodes):
         lines.append(f"leader: {leader or 'none known'}")

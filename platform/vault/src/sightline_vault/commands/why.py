@@ -104,12 +104,12 @@ def _read_question(flags: dict[str, Any], model: VaultClusterSpec) -> Question:
         raise click.UsageError("a login requires --cluster and --role")
     if not flags["role"] and not flags["path"]:
         raise click.UsageError("use --cluster and --role for a login, or --path for a request")
-    asked = Question(path=flags["path"], want=flags["want"], try_login=not flags["no_login"])
+    question = Question(path=flags["path"], want=flags["want"], try_login=not flags["no_login"])
     if not flags["role"]:
-        return asked
-    cluster = next((each for each in model.clusters if each.name == flags["cluster"]), None)
+        return question
+    cluster = next((entry for entry in model.clusters if entry.name == flags["cluster"]), None)
     if cluster is None:
-        names = ", ".join(each.name for each in model.clusters)
+        names = ", ".join(entry.name for entry in model.clusters)
         raise SightlineError(f"unknown cluster {flags['cluster']}", help=f"use one of {names}")
     kube_token = secret_file(flags["kube_token"]) if flags["kube_token"] else None
     jwt = None
@@ -119,14 +119,14 @@ def _read_question(flags: dict[str, Any], model: VaultClusterSpec) -> Question:
         text = content.decode(json.detect_encoding(content), "replace").strip()
         jwt, token = Secret(text), read_claims(text)
     elif flags["service_account"]:
-        roles = (each for each in model.roles if (each.cluster, each.name) == (cluster.name, flags["role"]))
+        roles = (role for role in model.roles if (role.cluster, role.name) == (cluster.name, flags["role"]))
         audiences = tuple(flags["audiences"]) or (next((role.audience for role in roles), "") or cluster.audience,)
         account, namespace = flags["service_account"], flags["namespace"] or ""
         token = Token(issuer=cluster.issuer, audiences=audiences, namespace=namespace, service_account=account)
     else:
         token = Token(given=False)
     return replace(
-        asked,
+        question,
         cluster=cluster.name,
         role=flags["role"],
         token=token,

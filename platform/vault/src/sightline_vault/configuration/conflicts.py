@@ -99,12 +99,12 @@ def _refuse(text: str, span: Span | None, help_text: str) -> Diagnostic:
 def find_foreign(state: DesiredState, planned: Iterable[Change], reader: CachedReader) -> Iterator[Diagnostic]:
     """Yield an error for each derived object that would replace somebody else's."""
     changes = {(change.kind, change.key): change for change in planned}
-    found = [*_check_auth_methods(state, changes), *_check_autopilot(state, changes, reader)]
+    foreign = [*_check_auth_methods(state, changes), *_check_autopilot(state, changes, reader)]
     if any(cluster.local for cluster in state.spec.clusters):
-        found += _check_canary(state, changes, reader)
-        found += _check_policies(state, changes)
-        found += _check_roles(state, changes, reader)
-    for name, path, help_text in found:
+        foreign += _check_canary(state, changes, reader)
+        foreign += _check_policies(state, changes)
+        foreign += _check_roles(state, changes, reader)
+    for name, path, help_text in foreign:
         text = f"{name} exists, but the spec does not name it, and it is not as Sightline writes it"
         span = state.span_of(path) if path else None
         yield Diagnostic(FOREIGN, Severity.ERROR, text, span, help=help_text, url=page(FOREIGN))

@@ -201,7 +201,7 @@ def differences(wanted: Mapping[str, Any], actual: Mapping[str, Any]) -> tuple[V
 
     A secret always counts as changed, as Vault does not return it. Values of secret fields are hidden.
     """
-    return tuple(VaultField(each.path, each.before, each.after) for each in _differences(wanted, actual))
+    return tuple(VaultField(change.path, change.before, change.after) for change in _differences(wanted, actual))
 
 
 def _differences(wanted: Mapping[str, Any], actual: Mapping[str, Any]) -> Iterator[FieldChange]:

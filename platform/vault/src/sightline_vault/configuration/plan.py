@@ -74,30 +74,30 @@ def plan(
         VaultError: The token has no permission to read a path.
         NoAnswerError: No server responds.
     """
-    made: list[Change] = []
+    changes: list[Change] = []
     unmanaged: list[Change] = []
     problems: list[Diagnostic] = []
     for provider in PROVIDERS.values():
         wanted = list(provider.wanted(state))
         actual = provider.actual(reader, state)
         for desired in wanted:
-            made.append(_compare(provider, desired, actual.get(desired.key)))
-            problems += _find_problems(provider, desired, made[-1], state)
+            changes.append(_compare(provider, desired, actual.get(desired.key)))
+            problems += _find_problems(provider, desired, changes[-1], state)
         others = sorted({*actual} - {desired.key for desired in wanted})
         unmanaged += [_plan_unmanaged(provider, key, actual[key], prune=prune, destroy=destroy) for key in others]
     # Objects are deleted before those that they depend on.
     unmanaged.reverse()
-    problems += find_foreign(state, made, reader)
+    problems += find_foreign(state, changes, reader)
     problems += find_mount_conflicts(state, reader)
     problems += _find_unknown(unmanaged, destroy)
-    for quota, rival in list(find_quota_rivals(made, unmanaged)):
+    for quota, rival in list(find_quota_rivals(changes, unmanaged)):
         if rival.action is Action.DELETE:
             # A renamed quota: its path must be free first.
             unmanaged.remove(rival)
-            made.insert(made.index(quota), rival)
+            changes.insert(changes.index(quota), rival)
         else:
             problems.append(refuse_quota(state, quota, rival))
-    return Plan((*made, *unmanaged), problems=tuple(problems))
+    return Plan((*changes, *unmanaged), problems=tuple(problems))
 
 
 def _compare(provider: Provider, wanted: DesiredObject, actual: Mapping[str, Any] | None) -> Change:
@@ -112,9 +112,9 @@ def _compare(provider: Provider, wanted: DesiredObject, actual: Mapping[str, Any
 
 
 def _plan_unmanaged(
-    provider: Provider, key: str, there: Mapping[str, Any], *, prune: bool, destroy: Collection[str]
+    provider: Provider, key: str, actual: Mapping[str, Any], *, prune: bool, destroy: Collection[str]
 ) -> Change:
-    change = Change(Action.UNMANAGED, provider.KIND, key, before=there)
+    change = Change(Action.UNMANAGED, provider.KIND, key, before=actual)
     if not prune:
         return change
     if provider.DESTROYS and key not in destroy:

@@ -27,15 +27,15 @@ def from_text(text: str) -> dict[str, list[str]] | None:
     """Parse a policy in HCL or JSON. Return None if it has more than capabilities, such as parameters."""
     with suppress(ValueError):
         return _from_json(json.loads(text))
-    rest = _COMMENT.sub(lambda found: found[1] or " ", text)
+    rest = _COMMENT.sub(lambda comment: comment[1] or " ", text)
     paths: dict[str, list[str]] = {}
     position, end = 0, len(rest.rstrip())
     while position < end:
-        found = _RULE.match(rest, position)
-        if not found or found[1] in paths:
+        match = _RULE.match(rest, position)
+        if not match or match[1] in paths:
             return None
-        paths[_plain(found[1])] = sorted({_plain(each) for each in re.findall(_STRING, found[2])})
-        position = found.end()
+        paths[_plain(match[1])] = sorted({_plain(capability) for capability in re.findall(_STRING, match[2])})
+        position = match.end()
     return paths
 
 

@@ -25,8 +25,8 @@ class _Recorder:
 
     def __init__(self, state: DesiredState) -> None:
         self._mounts = {
-            "sys/mounts": {f"{each.key}/": each.body for each in PROVIDERS["mount"].wanted(state)},
-            "sys/auth": {f"{each.key}/": each.body for each in PROVIDERS["auth"].wanted(state)},
+            "sys/mounts": {f"{mount.key}/": mount.body for mount in PROVIDERS["mount"].wanted(state)},
+            "sys/auth": {f"{method.key}/": method.body for method in PROVIDERS["auth"].wanted(state)},
         }
         self.asked: dict[str, set[str]] = {}
 
@@ -46,23 +46,23 @@ def rights(state: DesiredState, *, write: bool) -> dict[str, list[str]]:
     A token that may write policies and roles can get any permission, so protect it like a root token.
     """
     recorder = _Recorder(state)
-    reader, found = CachedReader(recorder), recorder.asked
+    reader, required = CachedReader(recorder), recorder.asked
     find_grants(state.spec, reader)
     for provider in PROVIDERS.values():
         provider.actual(reader, state)
         if not write:
             continue
-        for each in provider.wanted(state):
-            steps = [*provider.write(each.key, each.body, None), *provider.write(each.key, each.body, {})]
+        for desired in provider.wanted(state):
+            steps = [*provider.write(desired.key, desired.body, None), *provider.write(desired.key, desired.body, {})]
             for step in steps:
-                found.setdefault(step.path, set()).update(_WRITES[step.method])
-    for path, capabilities in found.items():
+                required.setdefault(step.path, set()).update(_WRITES[step.method])
+    for path, capabilities in required.items():
         if path.startswith(_GUARDED):
             capabilities.add("sudo")
     # If several paths match a request, Vault only uses the most specific one, so that one must have all capabilities.
-    paths = TermIndex(found, lambda path: enumerate(path.split("/")))
-    whole: dict[str, set[str]] = {path: set() for path in found}
-    for pattern, capabilities in found.items():
+    paths = TermIndex(required, lambda path: enumerate(path.split("/")))
+    whole: dict[str, set[str]] = {path: set() for path in required}
+    for pattern, capabilities in required.items():
         literal = [[(at, segment)] for at, segment in enumerate(pattern.split("/")) if not segment.endswith((ANY, "*"))]
         for path in paths.find_candidates(literal):
             if matches(pattern, path):

@@ -54,12 +54,12 @@ class Block:
 
     def several(self, name: str) -> Iterator[tuple[Mapping[str, Any], Span]]:
         """Yield the sub-sections with this name, and their positions."""
-        found = self.body.get(name)
-        if isinstance(found, dict):
-            yield found, self.at(name)
-        for index, each in enumerate(items(found)):
-            if isinstance(each, dict):
-                yield each, self.at(name, index)
+        sections = self.body.get(name)
+        if isinstance(sections, dict):
+            yield sections, self.at(name)
+        for index, section in enumerate(items(sections)):
+            if isinstance(section, dict):
+                yield section, self.at(name, index)
 
 
 @dataclass(frozen=True, slots=True)
@@ -87,20 +87,20 @@ class Configuration:
         """Yield all labelled sections with these names, in any form that Vault supports."""
         for part in self.parts:
             for name in names:
-                found = part.value.get(name)
-                listed: list[tuple[Path, Any]] = [((name,), found)]
-                if isinstance(found, list):
-                    listed = [((name, index), each) for index, each in enumerate(found)]
-                for path, each in listed:
-                    yield from _find_blocks(part, path, each)
+                section = part.value.get(name)
+                listed: list[tuple[Path, Any]] = [((name,), section)]
+                if isinstance(section, list):
+                    listed = [((name, index), entry) for index, entry in enumerate(section)]
+                for path, entry in listed:
+                    yield from _find_blocks(part, path, entry)
 
     def sections(self, name: str) -> Iterator[tuple[Mapping[str, Any], Span]]:
         """Yield all sections with this name that have no label, such as `telemetry`."""
         for part in self.parts:
-            found = part.value.get(name)
-            for index, each in enumerate(items(found) or [found]):
-                if isinstance(each, dict):
-                    yield each, part.at(name, index)
+            value = part.value.get(name)
+            for index, section in enumerate(items(value) or [value]):
+                if isinstance(section, dict):
+                    yield section, part.at(name, index)
 
     def value(self, name: str) -> tuple[Any, Span | None]:
         """Return a top-level value and its position; both are None if it does not exist."""
@@ -112,7 +112,7 @@ class Configuration:
     @property
     def raft(self) -> Block | None:
         """The section of the Raft storage."""
-        return next((each for each in self.blocks("storage", "backend", "ha_storage") if each.label == "raft"), None)
+        return next((block for block in self.blocks("storage", "backend", "ha_storage") if block.label == "raft"), None)
 
     @property
     def joins(self) -> list[tuple[Mapping[str, Any], Span]]:
@@ -139,7 +139,7 @@ def read_part(manifest: Manifest, text: str, place: Callable[[int], Span]) -> Pa
     try:
         document = parse(text)
     except HclSyntaxError as error:
-        if not any(f"{each} " in text for each in ("listener", "storage")):
+        if not any(f"{section} " in text for section in ("listener", "storage")):
             return None
         line = error.line
         return Part(manifest, {}, lambda _: place(line), str(error))
@@ -150,20 +150,20 @@ def read_part(manifest: Manifest, text: str, place: Callable[[int], Span]) -> Pa
 
 def combine(parts: list[Part]) -> list[Configuration]:
     """Combine files to configurations: one for each file with a storage, and the other files are part of all."""
-    whole = [each for each in parts if {"storage", "backend"} & each.value.keys()]
+    whole = [part for part in parts if {"storage", "backend"} & part.value.keys()]
     rest = tuple(part for part in parts if not {"storage", "backend"} & part.value.keys())
     if not whole:
         return [Configuration(rest)] if rest else []
-    return [Configuration((each, *rest)) for each in whole]
+    return [Configuration((part, *rest)) for part in whole]
 
 
-def _find_blocks(part: Part, path: Path, found: Any) -> Iterator[Block]:
-    for label, body in mapping(found).items():
+def _find_blocks(part: Part, path: Path, section: Any) -> Iterator[Block]:
+    for label, body in mapping(section).items():
         if isinstance(body, dict):
             yield Block(part, label, body, (*path, label))
-        for index, each in enumerate(items(body)):
-            if isinstance(each, dict):
-                yield Block(part, label, each, (*path, label, index))
+        for index, entry in enumerate(items(body)):
+            if isinstance(entry, dict):
+                yield Block(part, label, entry, (*path, label, index))
 
 
 def _nearest(lines: Mapping[Path, int], path: Path) -> int:

@@ -64,22 +64,24 @@ def parse(text: str) -> Document:
 def _tokens(text: str) -> Iterator[_Token]:
     position, line = 0, 1
     while position < len(text):
-        found = _TOKEN.match(text, position)
-        if found is None:
+        match = _TOKEN.match(text, position)
+        if match is None:
             raise HclSyntaxError(line, f"unexpected {text[position]!r}")
-        if found["here"] is not None:
-            yield _Token("text", found["here"], line)
-        elif found["text"] is not None:
-            yield _Token("text", re.sub(r"\\(.)", lambda each: _ESCAPES.get(each[1], each[1]), found["text"]), line)
-        elif found["number"] is not None:
-            number = float(found["number"])
+        if match["here"] is not None:
+            yield _Token("text", match["here"], line)
+        elif match["text"] is not None:
+            yield _Token(
+                "text", re.sub(r"\\(.)", lambda escape: _ESCAPES.get(escape[1], escape[1]), match["text"]), line
+            )
+        elif match["number"] is not None:
+            number = float(match["number"])
             yield _Token("number", int(number) if number.is_integer() else number, line)
-        elif found["word"] is not None:
-            yield _Token("word", found["word"], line)
-        elif found["mark_of"] is not None:
-            yield _Token(found["mark_of"], found["mark_of"], line)
-        line += found[0].count("\n")
-        position = found.end()
+        elif match["word"] is not None:
+            yield _Token("word", match["word"], line)
+        elif match["mark_of"] is not None:
+            yield _Token(match["mark_of"], match["mark_of"], line)
+        line += match[0].count("\n")
+        position = match.end()
     yield _Token("end", "the end", line)
 
 
@@ -92,17 +94,17 @@ class _Parser:
     def body(self, path: Path, *, closed: bool) -> dict[str, Any]:
         """Parse pairs and blocks, until the closing brace or the end of the text."""
         self._check_depth(path)
-        found: dict[str, Any] = {}
+        entries: dict[str, Any] = {}
         end = "}" if closed else "end"
         while (token := self._take()).kind != end:
             if token.kind == ",":
                 continue
             if token.kind not in {"word", "text"}:
                 raise HclSyntaxError(token.line, f"expected a name, found {token.value!r}")
-            self._entry(found, path, token)
-        return found
+            self._entry(entries, path, token)
+        return entries
 
-    def _entry(self, found: dict[str, Any], path: Path, key: _Token) -> None:
+    def _entry(self, entries: dict[str, Any], path: Path, key: _Token) -> None:
         labels = []
         while self._peek().kind in {"word", "text"}:
             labels.append(str(self._take().value))
@@ -110,9 +112,9 @@ class _Parser:
         name = str(key.value)
         if token.kind in {"=", ":"} and not labels:
             self.lines[*path, name] = key.line
-            found[name] = self._value((*path, name))
+            entries[name] = self._value((*path, name))
         elif token.kind == "{":
-            blocks = found.setdefault(name, [])
+            blocks = entries.setdefault(name, [])
             if not isinstance(blocks, list):
                 raise HclSyntaxError(key.line, f"{name} is defined as a value and as a block")
             inner: Path = (*path, name, len(blocks))
@@ -139,14 +141,14 @@ class _Parser:
         raise HclSyntaxError(token.line, f"expected a value, found {token.value!r}")
 
     def _list(self, path: Path) -> list[Any]:
-        found: list[Any] = []
+        values: list[Any] = []
         while self._peek().kind != "]":
-            self.lines[*path, len(found)] = self._peek().line
-            found.append(self._value((*path, len(found))))
+            self.lines[*path, len(values)] = self._peek().line
+            values.append(self._value((*path, len(values))))
             if self._peek().kind == ",":
                 self._take()
         self._take()
-        return found
+        return values
 
     def _check_depth(self, path: Path) -> None:
         if len(path) > _MAX_DEPTH:

@@ -61,7 +61,7 @@ class InputFiles:
             self.invalid_specs += 1
             return None
         model = Model(spec, load_all(text, file)[0][0])
-        if all(each.spec != spec for each in self.models):
+        if all(known.spec != spec for known in self.models):
             self.models.append(model)
         return model
 
@@ -85,11 +85,11 @@ class InputFiles:
     def needs(self, text: str, file: str) -> None:
         """Read a list of required AWS resources."""
         self.sources[file] = text
-        found, findings = read_needs(text, file)
+        parsed, findings = read_needs(text, file)
         self.findings += findings
-        if found is not None:
+        if parsed is not None:
             documents, _ = load_all(text, file)
-            self.asked.append(AwsRequirement(found, documents[0]))
+            self.asked.append(AwsRequirement(parsed, documents[0]))
 
     def policy(self, text: str, file: str) -> None:
         """Read an AWS policy document."""
@@ -158,7 +158,7 @@ def add_rendered(inputs: InputFiles, *, servers: bool) -> bool:
                 inputs.needs(text, _rendered_name(model, name))
             elif name.startswith("aws/keys/"):
                 inputs.policy(text, _rendered_name(model, name))
-        if not servers and not any(model.describes(each.name, each.namespace) for each in inputs.complete):
+        if not servers and not any(model.describes(spec.name, spec.namespace) for spec in inputs.complete):
             for name, text in _render_manifests(model.spec).items():
                 file = _rendered_name(model, name)
                 inputs.manifests[file] = inputs.sources[file] = text
@@ -184,9 +184,9 @@ def _rendered_name(model: Model, name: str) -> str:
 def _find_type(text: str) -> str:
     if _MODEL in text and _VALUES.search(text):
         return "values"
-    for found in _HEAD.finditer(text):
-        if found["key"] == "version":
-            return "model" if _MODEL in found["rest"] else "needs" if _NEEDS in found["rest"] else ""
-        if found["key"] in {"Version", "Statement", "Id"}:
+    for match in _HEAD.finditer(text):
+        if match["key"] == "version":
+            return "model" if _MODEL in match["rest"] else "needs" if _NEEDS in match["rest"] else ""
+        if match["key"] in {"Version", "Statement", "Id"}:
             return "policy" if "Statement" in text else ""
     return ""

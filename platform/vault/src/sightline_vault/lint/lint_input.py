@@ -76,14 +76,14 @@ class LintInput:
     def configurations(self) -> tuple[tuple[Configuration, Server | None], ...]:
         """All configurations without syntax errors, with their server if it is known."""
         own = [(configuration, server) for server in self.servers for configuration in server.configurations]
-        every: list[tuple[Configuration, Server | None]] = [*own, *((each, None) for each in self.unused)]
-        return tuple(each for each in every if not each[0].broken)
+        every: list[tuple[Configuration, Server | None]] = [*own, *((config, None) for config in self.unused)]
+        return tuple(pair for pair in every if not pair[0].broken)
 
     @property
     def broken(self) -> tuple[Part, ...]:
         """The files with syntax errors."""
         every = [*(configuration for server in self.servers for configuration in server.configurations), *self.unused]
-        return tuple(dict.fromkeys(part for each in every for part in each.parts if part.broken))
+        return tuple(dict.fromkeys(part for config in every for part in config.parts if part.broken))
 
     def blocks(self, name: str) -> Iterator[Block]:
         """Yield the labelled sections with this name of all configurations."""

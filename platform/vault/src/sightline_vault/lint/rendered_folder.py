@@ -51,7 +51,7 @@ def _read_configuration(values: Located, root: Path, name: str) -> Part:
 
 def read_network_policies(values: Located, namespace: str) -> list[Manifest]:
     """Return the NetworkPolicies that the chart makes of its values."""
-    entries = [mapping(each) for each in items(dig(values.value, ("networkPolicies",)))]
+    entries = [mapping(entry) for entry in items(dig(values.value, ("networkPolicies",)))]
     objects = [{"metadata": {"namespace": namespace}, "spec": entry.get("spec")} for entry in entries]
     document = values.changed({"networkPolicies": objects}, ())
     return [
@@ -86,9 +86,9 @@ def _compare(file: str, text: str, expected: str) -> tuple[str, Span] | None:
     if text == expected:
         return None
     name = PurePath(file).name
-    (found, errors), (wanted, template_errors) = load_all(text, file), load_all(expected, file)
-    if not errors and not template_errors and len(found) == len(wanted) and "{{-" not in expected:
-        for document, original in zip(found, wanted, strict=True):
+    (actual, errors), (wanted, template_errors) = load_all(text, file), load_all(expected, file)
+    if not errors and not template_errors and len(actual) == len(wanted) and "{{-" not in expected:
+        for document, original in zip(actual, wanted, strict=True):
             if (path := _find_difference(document.value, original.value, ())) is not None:
                 what = f"`{'.'.join(map(str, path))}` in {name}" if path else name
                 return f"{what} is not as rendered from the spec", document.key_span(path)
@@ -101,17 +101,17 @@ def _compare(file: str, text: str, expected: str) -> tuple[str, Span] | None:
     return f"{name} is not as rendered from the spec", Span(file, line, 1, line, 1)
 
 
-def _find_difference(found: Any, wanted: Any, path: Path) -> Path | None:
-    if found == wanted or _is_older_form(found, wanted, path):
+def _find_difference(actual: Any, wanted: Any, path: Path) -> Path | None:
+    if actual == wanted or _is_older_form(actual, wanted, path):
         return None
-    if isinstance(found, list) and isinstance(wanted, list):
-        found, wanted = dict(enumerate(found)), dict(enumerate(wanted))
-    if not isinstance(found, dict) or not isinstance(wanted, dict):
+    if isinstance(actual, list) and isinstance(wanted, list):
+        actual, wanted = dict(enumerate(actual)), dict(enumerate(wanted))
+    if not isinstance(actual, dict) or not isinstance(wanted, dict):
         return path
-    for key in found | wanted:
-        if key not in found or key not in wanted:
+    for key in actual | wanted:
+        if key not in actual or key not in wanted:
             return (*path, key)
-        if difference := _find_difference(found[key], wanted[key], (*path, key)):
+        if difference := _find_difference(actual[key], wanted[key], (*path, key)):
             return difference
     return None
 

@@ -37,8 +37,8 @@ class LintResult:
     @property
     def is_empty(self) -> bool:
         """Whether the input has nothing to check."""
-        found = self.estate
-        return not (found.servers or found.configurations or found.broken or found.asked or found.policies)
+        inputs = self.estate
+        return not (inputs.servers or inputs.configurations or inputs.broken or inputs.asked or inputs.policies)
 
 
 def lint(texts: Mapping[str, str], today: dt.date) -> LintResult:
@@ -63,11 +63,13 @@ def lint(texts: Mapping[str, str], today: dt.date) -> LintResult:
         tuple(inputs.models),
     )
     results = [(rule, finding) for rule in RULES for finding in rule.check(lint_input)]
-    found = [(finding.subject, rule.report(finding)) for rule, finding in results if not isinstance(finding, Accepted)]
+    reported = [
+        (finding.subject, rule.report(finding)) for rule, finding in results if not isinstance(finding, Accepted)
+    ]
     findings = [
         *inputs.findings,
         *unreadable,
-        *check_bundle(bundle, today, found=found),
+        *check_bundle(bundle, today, found=reported),
         *(finding for file, text in inputs.remote.items() for finding in judge({file: text}, today).findings),
     ]
     wanted = {rule.code for rule, finding in results if isinstance(finding, Accepted)}

@@ -64,10 +64,10 @@ class Release:
 def parse_release(image: str, version: str = "", product: str = "") -> Release:
     """Return the release of an image. `version` and `product` count if its tag and its name do not tell."""
     named, tag = _IMAGE.fullmatch(image), image.partition("@")[0].rpartition("/")[2].partition(":")[2]
-    found = _VERSION.match(tag) or _VERSION.match(version)
+    match = _VERSION.match(tag) or _VERSION.match(version)
     return Release(
         named[2] if named else product,
-        tuple(map(int, found[1].split("."))) if found else (),
+        tuple(map(int, match[1].split("."))) if match else (),
         _COMMUNITY.fullmatch(image) is not None and "ent" not in f"{tag} {version}",
     )
 
@@ -108,14 +108,14 @@ class Server:
     @property
     def replicas(self) -> int:
         """The number of servers."""
-        found = self.manifest.get("spec", "replicas")
-        return found if isinstance(found, int) else 1
+        count = self.manifest.get("spec", "replicas")
+        return count if isinstance(count, int) else 1
 
     @property
     def raft_path(self) -> str:
         """The folder of the Raft data. The default is that of the common charts."""
-        found = [configuration.raft.get("path") for configuration in self.configurations if configuration.raft]
-        return next((each for each in found if isinstance(each, str)), "/vault/data")
+        paths = [configuration.raft.get("path") for configuration in self.configurations if configuration.raft]
+        return next((path for path in paths if isinstance(path, str)), "/vault/data")
 
     def env(self, *names: str) -> tuple[Any, Span] | None:
         """Return the value and the position of the first environment variable with one of these names."""
@@ -123,17 +123,17 @@ class Server:
 
     def mounts(self) -> Iterator[tuple[str, Mapping[str, Any], Span]]:
         """Yield the path, volume and position of each mount. The volume is empty if it is from a claim template."""
-        volumes = {str(dig(each, ("name",))): mapping(each) for each in items(self.pod.get("spec", "volumes"))}
-        for index, each in enumerate(items(self.container.get("volumeMounts"))):
-            path, name = str(dig(each, ("mountPath",)) or ""), str(dig(each, ("name",)))
+        volumes = {str(dig(volume, ("name",))): mapping(volume) for volume in items(self.pod.get("spec", "volumes"))}
+        for index, mount in enumerate(items(self.container.get("volumeMounts"))):
+            path, name = str(dig(mount, ("mountPath",)) or ""), str(dig(mount, ("name",)))
             yield path.rstrip("/"), volumes.get(name, {}), self.container.at("volumeMounts", index)
 
     def has_claim(self, path: str) -> bool:
         """Return whether the innermost mount of a path is from a volume claim template."""
-        names = {str(dig(each, ("metadata", "name"))) for each in self.manifest.items("spec", "volumeClaimTemplates")}
+        names = {str(dig(claim, ("metadata", "name"))) for claim in self.manifest.items("spec", "volumeClaimTemplates")}
         volumes = {
-            str(dig(each, ("mountPath",)) or "").rstrip("/"): str(dig(each, ("name",)))
-            for each in items(self.container.get("volumeMounts"))
+            str(dig(mount, ("mountPath",)) or "").rstrip("/"): str(dig(mount, ("name",)))
+            for mount in items(self.container.get("volumeMounts"))
         }
         above = [mount for mount in volumes if f"{path}/".startswith(f"{mount}/")]
         return bool(above) and volumes[max(above, key=len)] in names
@@ -141,8 +141,8 @@ class Server:
 
 def variables(container: Container) -> Iterator[tuple[str, Any, Span]]:
     """Yield the name, value and position of each environment variable. The value is None with `valueFrom`."""
-    for index, each in enumerate(items(container.get("env"))):
-        yield str(dig(each, ("name",))), dig(each, ("value",)), container.at("env", index)
+    for index, variable in enumerate(items(container.get("env"))):
+        yield str(dig(variable, ("name",))), dig(variable, ("value",)), container.at("env", index)
 
 
 def find_servers(bundle: Bundle, sources: Mapping[str, str]) -> tuple[Server, ...]:
@@ -157,15 +157,15 @@ def find_servers(bundle: Bundle, sources: Mapping[str, str]) -> tuple[Server, ..
 
 def find_unused(bundle: Bundle, sources: Mapping[str, str], used: tuple[Server, ...]) -> tuple[Configuration, ...]:
     """Return the configurations in ConfigMaps that no server in the bundle uses."""
-    known = {id(part.manifest) for each in used for config in each.configurations for part in config.parts}
-    found: list[Configuration] = []
+    known = {id(part.manifest) for server in used for config in server.configurations for part in config.parts}
+    unused: list[Configuration] = []
     for manifest in bundle.of("ConfigMap"):
         if id(manifest) not in known:
             parts = [
-                each for each in _parts(manifest, sources) if each.broken or {"listener", "storage"} & each.value.keys()
+                part for part in _parts(manifest, sources) if part.broken or {"listener", "storage"} & part.value.keys()
             ]
-            found += combine([each for each in parts if "auto_auth" not in each.value])
-    return tuple(found)
+            unused += combine([part for part in parts if "auto_auth" not in part.value])
+    return tuple(unused)
 
 
 def _is_server(container: Container) -> bool:
@@ -178,23 +178,23 @@ def _is_server(container: Container) -> bool:
 
 
 def _join_command(container: Container) -> str:
-    return "\n".join(str(each) for key in ("command", "args") for each in items(container.get(key)))
+    return "\n".join(str(word) for key in ("command", "args") for word in items(container.get(key)))
 
 
 def _configurations(
     bundle: Bundle, sources: Mapping[str, str], pod: PodTemplate, container: Container
 ) -> Iterator[Configuration]:
     parts: list[Part] = []
-    mounted = {str(dig(each, ("name",))) for each in items(container.get("volumeMounts"))}
+    mounted = {str(dig(mount, ("name",))) for mount in items(container.get("volumeMounts"))}
     for volume in items(pod.get("spec", "volumes")):
         if str(dig(volume, ("name",))) not in mounted:
             continue
         for name in _config_maps(volume):
             manifest = bundle.find("ConfigMap", pod.namespace, name)
             parts += _parts(manifest, sources) if manifest else []
-    for index, each in enumerate(items(container.get("env"))):
-        value = dig(each, ("value",))
-        if dig(each, ("name",)) in _LOCAL and isinstance(value, str):
+    for index, variable in enumerate(items(container.get("env"))):
+        value = dig(variable, ("value",))
+        if dig(variable, ("name",)) in _LOCAL and isinstance(value, str):
             span = container.at("env", index, "value")
             part = read_part(pod.owner, value, locate_lines(value, span, sources.get(span.file, "")))
             parts += [part] if part else []
@@ -209,13 +209,13 @@ def _config_maps(volume: Any) -> Iterator[str]:
 
 
 def _parts(manifest: Manifest, sources: Mapping[str, str]) -> list[Part]:
-    found = []
+    parts = []
     for key, text in manifest.mapping("data").items():
         if isinstance(text, str):
             span = manifest.at("data", key)
             part = read_part(manifest, text, locate_lines(text, span, sources.get(span.file, "")))
-            found += [part] if part else []
-    return found
+            parts += [part] if part else []
+    return parts
 
 
 def containers(bundle: Bundle) -> Iterator[Container]:
@@ -227,9 +227,9 @@ def containers(bundle: Bundle) -> Iterator[Container]:
 def commands(container: Container) -> Iterator[tuple[str, Span]]:
     """Yield the parts of all commands of a container, including those of its probes and hooks."""
     for path in _COMMAND_PATHS:
-        for index, each in enumerate(items(container.get(*path))):
-            if isinstance(each, str):
-                yield each, container.at(*path, index)
+        for index, word in enumerate(items(container.get(*path))):
+            if isinstance(word, str):
+                yield word, container.at(*path, index)
 
 
 def find_services(bundle: Bundle, servers: Iterable[Server]) -> Iterator[tuple[Server, Manifest]]:

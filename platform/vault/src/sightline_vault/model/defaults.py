@@ -82,8 +82,8 @@ def snapshot_paths(canary: str) -> dict[str, tuple[str, ...]]:
 
 def _find_role(spec: VaultClusterSpec, name: str) -> int | None:
     """Return the index of a role of the local cluster."""
-    found = (at for at, role in enumerate(spec.roles) if (role.name.lower(), role.cluster) == (name, spec.local.name))
-    return next(found, None)
+    indexes = (at for at, role in enumerate(spec.roles) if (role.name.lower(), role.cluster) == (name, spec.local.name))
+    return next(indexes, None)
 
 
 def find_gaps(spec: VaultClusterSpec) -> Iterator[Problem]:

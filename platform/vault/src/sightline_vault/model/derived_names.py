@@ -205,8 +205,8 @@ class Naming:
     def dns_names(self) -> tuple[str, ...]:
         """The names in the certificate: those of the pods, the Services and the spec, and `localhost`."""
         space = self.spec.namespace
-        services = [f"{each}.{space}.svc" for each in (self.spec.name, self.active, self.internal)]
-        pods = [self.server_name(each) for each in range(self.spec.nodes)]
+        services = [f"{name}.{space}.svc" for name in (self.spec.name, self.active, self.internal)]
+        pods = [self.server_name(ordinal) for ordinal in range(self.spec.nodes)]
         further = (*(self.spec.load_balancer.names if self.spec.load_balancer else ()), *self.spec.certificates.names)
         names = (*services, *(f"{service}.{DOMAIN}" for service in services), *pods, "localhost", *further)
         return tuple(dict.fromkeys(names))

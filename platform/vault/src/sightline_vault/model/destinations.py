@@ -41,17 +41,19 @@ def parse_socket(address: str, network: Network) -> Socket | None:
     if re.fullmatch(agent, host):
         return Socket(int(port))
     try:
-        found = ipaddress.ip_address("127.0.0.1" if host == "localhost" else host.strip("[]"))
+        ip = ipaddress.ip_address("127.0.0.1" if host == "localhost" else host.strip("[]"))
     except ValueError:
         return None
-    return Socket(int(port), f"{found}/{found.max_prefixlen}")
+    return Socket(int(port), f"{ip}/{ip.max_prefixlen}")
 
 
 def find_sockets(spec: VaultClusterSpec) -> dict[str, Socket]:
     """Return the receivers outside of the servers' pods, by the name of the audit device."""
-    found = {each.name: parse_socket(each.address, spec.network) for each in spec.audit if each.kind == "socket"}
+    sockets = {
+        device.name: parse_socket(device.address, spec.network) for device in spec.audit if device.kind == "socket"
+    }
     return {
         name: socket
-        for name, socket in found.items()
+        for name, socket in sockets.items()
         if socket and not (socket.cidr and ipaddress.ip_network(socket.cidr).is_loopback)
     }

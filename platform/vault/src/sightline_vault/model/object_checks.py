@@ -23,7 +23,7 @@ def find_object_problems(spec: VaultClusterSpec) -> Iterator[Problem]:
 
 def _find_duplicates(spec: VaultClusterSpec) -> Iterator[Problem]:
     for kind in ("clusters", "audit", "operators", "clients", "policies", "quotas"):
-        yield from _duplicates(kind, [each.name for each in getattr(spec, kind)])
+        yield from _duplicates(kind, [entry.name for entry in getattr(spec, kind)])
     yield from _duplicates("mounts", [mount.path for mount in spec.mounts])
     yield from _duplicates("roles", [f"{role.name} of {role.cluster}" for role in spec.roles])
     yield from _duplicates("transit", [f"{key.name} of {key.mount}" for key in spec.transit])
@@ -51,7 +51,7 @@ def _find_shared_auth_paths(spec: VaultClusterSpec) -> Iterator[Problem]:
 def _references(spec: VaultClusterSpec) -> Iterator[Problem]:
     clusters = {cluster.name for cluster in spec.clusters}
     policies = {policy.name for policy in spec.policies}
-    mounts = {each.path: each.type for each in spec.mounts}
+    mounts = {mount.path: mount.type for mount in spec.mounts}
     for index, role in enumerate(spec.roles):
         if role.cluster not in clusters:
             yield Problem(("roles", index, "cluster"), f"unknown cluster {role.cluster}", "declare it under `clusters`")
@@ -60,8 +60,8 @@ def _references(spec: VaultClusterSpec) -> Iterator[Problem]:
                 where = ("roles", index, "policies", place)
                 yield Problem(where, f"unknown policy {policy}", "declare it under `policies`")
     engines = {
-        "transit": ("transit", [each.mount for each in spec.transit]),
-        "pki_roles": ("pki", [each.mount for each in spec.pki_roles]),
+        "transit": ("transit", [key.mount for key in spec.transit]),
+        "pki_roles": ("pki", [role.mount for role in spec.pki_roles]),
     }
     for field, (kind, used) in engines.items():
         for index, mount in enumerate(used):
@@ -72,7 +72,7 @@ def _references(spec: VaultClusterSpec) -> Iterator[Problem]:
 def _permissions(spec: VaultClusterSpec) -> Iterator[Problem]:
     for index, role in enumerate(spec.roles):
         for name in ("service_accounts", "namespaces"):
-            if not getattr(role, name) or any("*" in each for each in getattr(role, name)):
+            if not getattr(role, name) or any("*" in value for value in getattr(role, name)):
                 text = f"the role {role.name} allows any of `{name}`"
                 yield Problem(("roles", index, name), text, "list the ones that are required")
     for index, policy in enumerate(spec.policies):

@@ -20,7 +20,7 @@ def matches(pattern: str, path: str) -> bool:
     if len(got) < len(wanted) or (whole and len(got) != len(wanted)):
         return False
     *firsts, last = wanted
-    if not all(each in {"+", segment} for each, segment in zip(firsts, got, strict=False)):
+    if not all(expected in {"+", segment} for expected, segment in zip(firsts, got, strict=False)):
         return False
     segment = got[len(firsts)]
     return last in {"+", segment} if whole else segment.startswith(last) or last == "+"
@@ -45,5 +45,5 @@ def granting(policies: Iterable[Policy], path: str, want: str) -> tuple[str, ...
     return tuple(
         policy.name
         for policy in policies
-        if any(matches(each, path) and want in allowed for each, allowed in policy.paths.items())
+        if any(matches(pattern, path) and want in allowed for pattern, allowed in policy.paths.items())
     )

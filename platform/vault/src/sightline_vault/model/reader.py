@@ -40,7 +40,7 @@ def read_spec(text: str, file: str) -> tuple[VaultClusterSpec | None, list[Diagn
     spec, findings = read_spec_text(VaultClusterSpec, text, file, CODES, version=VERSION)
     if spec is None:
         return None, findings
-    value, found = complete_spec(spec.value)
+    value, spec_problems = complete_spec(spec.value)
     findings += [
         Diagnostic(
             BAD_SPEC,
@@ -50,7 +50,7 @@ def read_spec(text: str, file: str) -> tuple[VaultClusterSpec | None, list[Diagn
             help=problem.help,
             url=page(BAD_SPEC),
         )
-        for problem in found
+        for problem in spec_problems
     ]
     return (None if has_errors(findings) else value), findings
 
@@ -60,10 +60,13 @@ def complete_spec(spec: VaultClusterSpec) -> tuple[VaultClusterSpec, list[Proble
     normalised, refused = _normalise(spec)
     value = with_defaults(normalised)
     # A refused value is not reported a second time, and what is derived only once the rest is valid.
-    found = [*refused, *(each for each in problems(normalised) if all(each.path != one.path for one in refused))]
-    if all(problem.severity is not Severity.ERROR for problem in found):
-        found += find_gaps(value)
-    return with_supported_tags(value), found
+    reported = [
+        *refused,
+        *(problem for problem in problems(normalised) if all(problem.path != one.path for one in refused)),
+    ]
+    if all(problem.severity is not Severity.ERROR for problem in reported):
+        reported += find_gaps(value)
+    return with_supported_tags(value), reported
 
 
 def read_spec_file(path: Path) -> tuple[VaultClusterSpec | None, list[Diagnostic]]:

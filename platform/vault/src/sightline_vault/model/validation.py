@@ -63,7 +63,7 @@ def _shape(spec: VaultClusterSpec) -> Iterator[Problem]:
     if not 3 <= len(set(spec.zones)) <= spec.nodes:
         text = f"{len(set(spec.zones))} zones for {spec.nodes} servers: losing one zone can lose the quorum"
         yield Problem(("zones",), text, "use at least three zones, and at most one per server")
-    locals_ = [each.name for each in spec.clusters if each.local]
+    locals_ = [cluster.name for cluster in spec.clusters if cluster.local]
     if len(locals_) != 1:
         yield Problem(
             ("clusters",), "exactly one cluster must have `local: true`", "set it for the cluster that Vault runs on"
@@ -141,7 +141,7 @@ def _audit(spec: VaultClusterSpec) -> Iterator[Problem]:
             "only one audit device: Vault stops serving if it cannot write to it",
             "declare two audit devices",
         )
-    if len(spec.audit) > 1 and len({each.kind for each in spec.audit}) == 1 and spec.audit[0].kind == "file":
+    if len(spec.audit) > 1 and len({device.kind for device in spec.audit}) == 1 and spec.audit[0].kind == "file":
         yield Problem(("audit",), "all audit devices write to the same volume", "use `stdout` for one of them")
     for index, device in enumerate(spec.audit):
         if device.kind == "file" and not device.path.startswith(f"{AUDIT_FOLDER}/"):
@@ -193,10 +193,10 @@ _AUTOPILOT_TIMES = ("dead_server_last_contact_threshold", "last_contact_threshol
 
 def _ranges(spec: VaultClusterSpec) -> Iterator[Problem]:
     """Check the numbers that the chart's schema limits, so that Helm does not refuse what was rendered."""
-    for (section, name), (least, most) in _RANGES.items():
+    for (section, name), (minimum, maximum) in _RANGES.items():
         value = getattr(getattr(spec, section), name)
-        if not least <= value <= most:
-            yield Problem((section, name), f"unsupported value {value} for `{name}`", f"use {least} to {most}")
+        if not minimum <= value <= maximum:
+            yield Problem((section, name), f"unsupported value {value} for `{name}`", f"use {minimum} to {maximum}")
 
 
 _RANGES = {
@@ -232,16 +232,18 @@ def _safety(spec: VaultClusterSpec) -> Iterator[Problem]:
 
 
 def _snapshots(spec: VaultClusterSpec) -> Iterator[Problem]:
-    saved = spec.snapshots
-    mounts = [f"{each.path}/data/" for each in spec.mounts if each.type == "kv" and each.options.get("version") == "2"]
-    if saved.canary and not any(saved.canary.startswith(mount) for mount in mounts):
-        text = f"the canary `{saved.canary}` is not in a KV version 2 mount"
+    snapshots = spec.snapshots
+    mounts = [
+        f"{mount.path}/data/" for mount in spec.mounts if mount.type == "kv" and mount.options.get("version") == "2"
+    ]
+    if snapshots.canary and not any(snapshots.canary.startswith(mount) for mount in mounts):
+        text = f"the canary `{snapshots.canary}` is not in a KV version 2 mount"
         yield Problem(("snapshots", "canary"), text, "use MOUNT/data/NAME")
-    if saved.replica_region == spec.region:
+    if snapshots.replica_region == spec.region:
         yield Problem(("snapshots", "replica_region"), "the replica is in the cluster's region", "use another region")
-    if not 0 < saved.lock_days < saved.keep_days:
-        text = f"snapshots are locked for {saved.lock_days} days, but kept for {saved.keep_days}"
+    if not 0 < snapshots.lock_days < snapshots.keep_days:
+        text = f"snapshots are locked for {snapshots.lock_days} days, but kept for {snapshots.keep_days}"
         yield Problem(("snapshots", "keep_days"), text, "use a retention longer than the lock")
     for name in ("schedule", "drill_schedule"):
-        if len(getattr(saved, name).split()) != 5:
-            yield Problem(("snapshots", name), f"invalid cron schedule `{getattr(saved, name)}`", "use five fields")
+        if len(getattr(snapshots, name).split()) != 5:
+            yield Problem(("snapshots", name), f"invalid cron schedule `{getattr(snapshots, name)}`", "use five fields")

@@ -114,7 +114,9 @@ def _configure_checks(names: Naming) -> dict[str, Any]:
         # The check reports all that a new leader has counted since its start, also the probes while it was sealed.
         "exclude_metrics_by_labels": {"code": ["501", "503"]},
         "extra_metrics": [
-            {each.prometheus: each.datadog.removeprefix("vault.")} for each in metrics().values() if not each.mapped
+            {metric.prometheus: metric.datadog.removeprefix("vault.")}
+            for metric in metrics().values()
+            if not metric.mapped
         ],
         **tls,
     }

@@ -111,12 +111,12 @@ def read_status(
 
     The token is sent to this address alone, and only if the server is the leader.
     """
-    found = health(client, address, TIMEOUT_S)
-    days_left = None if found.state == "silent" else _read_days_left(client.connection, address)
-    if get_token is None or not found.serves:
-        return ServerStatus(node, found, None, days_left)
-    if found.state != "active":
-        return ServerStatus(node, found, "", days_left)
+    server_health = health(client, address, TIMEOUT_S)
+    days_left = None if server_health.state == "silent" else _read_days_left(client.connection, address)
+    if get_token is None or not server_health.serves:
+        return ServerStatus(node, server_health, None, days_left)
+    if server_health.state != "active":
+        return ServerStatus(node, server_health, "", days_left)
     server = client.at(address)
     try:
         asked = server.with_token(get_token(server))
@@ -124,8 +124,8 @@ def read_status(
         # It has stepped down since the health check.
         text = "" if answer.status == _REDIRECT else str(expected(answer, "GET", "sys/metrics").body or "")
     except SightlineError as error:
-        return ServerStatus(node, found, None, days_left, f"{error.message}: {error.why or error.where}")
-    return ServerStatus(node, found, text, days_left)
+        return ServerStatus(node, server_health, None, days_left, f"{error.message}: {error.why or error.where}")
+    return ServerStatus(node, server_health, text, days_left)
 
 
 def _read_days_left(connection: Connection, address: str) -> float | None:
@@ -217,14 +217,14 @@ def parse_samples(text: str) -> Iterator[tuple[str, tuple[str, ...], float]]:
 
     https://prometheus.io/docs/instrumenting/exposition_formats/
     """
-    for found in filter(None, map(_SAMPLE.fullmatch, text.splitlines())):
+    for match in filter(None, map(_SAMPLE.fullmatch, text.splitlines())):
         try:
-            value = float(found["value"])
+            value = float(match["value"])
         except ValueError:
             continue
         if math.isfinite(value):
-            labels = sorted(f"{name}:{each}" for name, each in _LABEL.findall(found["labels"] or "") if each)
-            yield found["name"], tuple(re.sub(r'\\([\\"])', r"\1", label) for label in labels), value
+            labels = sorted(f"{name}:{text}" for name, text in _LABEL.findall(match["labels"] or "") if text)
+            yield match["name"], tuple(re.sub(r'\\([\\"])', r"\1", label) for label in labels), value
 
 
 def _find_name(sample: str) -> tuple[str, int | None]:
@@ -254,8 +254,8 @@ def send_to_intake(
 
 def send_to_agent(agent: Dogstatsd, series: Sequence[dict[str, Any]], checks: Sequence[dict[str, Any]]) -> None:
     """Send series and service checks by DogStatsD."""
-    for each in series:
-        send = agent.gauge if each["type"] == _GAUGE else agent.count
-        send(each["metric"], each["points"][0]["value"], each["tags"])
+    for metric in series:
+        send = agent.gauge if metric["type"] == _GAUGE else agent.count
+        send(metric["metric"], metric["points"][0]["value"], metric["tags"])
     for check in checks:
         agent.check(check["check"], check["status"], check["message"], check["tags"])

@@ -35,8 +35,8 @@ def document(spec: VaultClusterSpec) -> Document:
     """Return the dashboard."""
     placed, top = [], 0
     for title, widgets in _groups(spec):
-        made, top = _group(title, widgets, top=top)
-        placed.append(made)
+        group, top = _group(title, widgets, top=top)
+        placed.append(group)
     body: dict[str, Any] = {
         "title": f"Vault: {spec.name} ({spec.env})",
         "description": f"State of the Vault cluster. Runbooks: {spec.alerts.runbooks}",
@@ -53,7 +53,7 @@ def document(spec: VaultClusterSpec) -> Document:
 
 
 def _groups(spec: VaultClusterSpec) -> Iterator[tuple[str, Sequence[Widget]]]:
-    known, alerts = {name: each.datadog for name, each in metrics().items()}, spec.alerts
+    known, alerts = {name: metric.datadog for name, metric in metrics().items()}, spec.alerts
     availability, latency = slos.keys(spec)
     leads = f"{_SCOPE},is_leader:true"
     handled, logged = known["vault_core_handle_request"], known["vault_audit_log_request"]
@@ -151,8 +151,8 @@ def _timeseries(title: str, queries: Mapping[str, str], *, limit: float | None =
 
 def _number(title: str, query: str, *, minimum: bool = False) -> Widget:
     """Return a widget with the last value, or with the minimum in the selected time."""
-    asked = {"data_source": "metrics", "name": "q", "query": query, "aggregator": "min" if minimum else "last"}
-    request = {"response_format": "scalar", "queries": [asked], "formulas": [{"formula": "q"}]}
+    metric = {"data_source": "metrics", "name": "q", "query": query, "aggregator": "min" if minimum else "last"}
+    request = {"response_format": "scalar", "queries": [metric], "formulas": [{"formula": "q"}]}
     shown = {"type": "query_value", "title": title, "precision": 1, "autoscale": True, "requests": [request]}
     return Widget(shown, 2)
 

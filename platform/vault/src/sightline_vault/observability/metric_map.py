@@ -53,8 +53,10 @@ class Metric:
 @lru_cache(maxsize=1)
 def metrics() -> Mapping[str, Metric]:
     """Return the metrics by their Prometheus name."""
-    found: dict[str, Any] = json.loads((resources.files(__package__) / "metric_map.json").read_text(encoding="utf-8"))
-    return {metric["prometheus"]: Metric(**metric) for metric in found["metrics"]}
+    document: dict[str, Any] = json.loads(
+        (resources.files(__package__) / "metric_map.json").read_text(encoding="utf-8")
+    )
+    return {metric["prometheus"]: Metric(**metric) for metric in document["metrics"]}
 
 
 def datadog_name(prometheus: str) -> str:

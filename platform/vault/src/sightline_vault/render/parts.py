@@ -35,13 +35,13 @@ def render_all(spec: VaultClusterSpec) -> dict[str, str]:
     Raises:
         ValueError: Two parts write the same path.
     """
-    made: dict[str, str] = {}
+    rendered: dict[str, str] = {}
     for part in (render_kubernetes, render_aws, render_network, render_observability):
-        found = part(spec)
-        if duplicates := made.keys() & found.keys():
+        files = part(spec)
+        if duplicates := rendered.keys() & files.keys():
             raise ValueError(f"two parts write {', '.join(sorted(duplicates))}")
-        made |= found
-    return dict(sorted(made.items()))
+        rendered |= files
+    return dict(sorted(rendered.items()))
 
 
 def render_kubernetes(spec: VaultClusterSpec) -> dict[str, str]:
@@ -63,16 +63,19 @@ def render_kubernetes(spec: VaultClusterSpec) -> dict[str, str]:
 
 def render_aws(spec: VaultClusterSpec) -> dict[str, str]:
     """Return the files below `aws/`: a CloudFormation template, and for other tools, policies with placeholders."""
-    asked = needs(spec)
-    arns = Arns.unknown(asked, spec.region)
-    files = {"aws/needs.json": as_json(asked), "aws/cloudformation.json": cloudformation.render(asked, spec.region)}
-    for key in asked.keys:
+    required = needs(spec)
+    arns = Arns.unknown(required, spec.region)
+    files = {
+        "aws/needs.json": as_json(required),
+        "aws/cloudformation.json": cloudformation.render(required, spec.region),
+    }
+    for key in required.keys:
         # An alias may have slashes, and be too long for a file.
         name = identifier(key.name) if "/" in key.name or len(key.name) > 200 else key.name
-        files[f"aws/keys/{name}.json"] = dumps(key_policy(asked, key, arns))
-    for bucket in asked.buckets:
-        files[f"aws/buckets/{bucket.name}.json"] = dumps(bucket_policy(asked, bucket, arns))
-    for role in asked.roles:
+        files[f"aws/keys/{name}.json"] = dumps(key_policy(required, key, arns))
+    for bucket in required.buckets:
+        files[f"aws/buckets/{bucket.name}.json"] = dumps(bucket_policy(required, bucket, arns))
+    for role in required.roles:
         files[f"aws/roles/{role.name}.json"] = dumps(role_policy(role, arns.resources))
         files[f"aws/roles/{role.name}.trust.json"] = dumps(trust_policy(role, "${account}", "${cluster}"))
     return files

@@ -81,7 +81,7 @@ def configuration(spec: VaultClusterSpec, ordinal: int, places: Places | None = 
     """Return the configuration of one server."""
     places = places or in_pods(spec)
     own = places.servers[ordinal]
-    found: dict[str, Any] = {
+    config: dict[str, Any] = {
         "api_addr": own.api,
         "cluster_addr": own.cluster,
         "cluster_name": spec.name,
@@ -94,20 +94,20 @@ def configuration(spec: VaultClusterSpec, ordinal: int, places: Places | None = 
         "ui": spec.ui,
     }
     if places.registered:
-        found["service_registration"] = {"kubernetes": {"namespace": spec.namespace, "pod_name": own.node}}
+        config["service_registration"] = {"kubernetes": {"namespace": spec.namespace, "pod_name": own.node}}
     if spec.software.product == "vault":
         # With mlock, Raft's memory-mapped file would count as used memory, and the server would run out of memory.
         # Vault 1.20 and later require this setting; OpenBao has none. https://github.com/hashicorp/vault/pull/29974
-        found["disable_mlock"] = True
+        config["disable_mlock"] = True
         if _opens_generate_root(spec):
-            found["enable_unauthenticated_access"] = ["generate-root"]
+            config["enable_unauthenticated_access"] = ["generate-root"]
     else:
         # OpenBao does not support audit devices by API. https://openbao.org/docs/configuration/audit
         if spec.audit:
-            found["audit"] = [_audit(each, places.audit) for each in spec.audit]
+            config["audit"] = [_audit(device, places.audit) for device in spec.audit]
         if _opens_generate_root(spec):
-            found["listener"]["tcp"]["disable_unauthed_generate_root_endpoints"] = False
-    return found
+            config["listener"]["tcp"]["disable_unauthed_generate_root_endpoints"] = False
+    return config
 
 
 def text(spec: VaultClusterSpec, ordinal: int, places: Places | None = None) -> str:
@@ -143,16 +143,16 @@ def _seal(spec: VaultClusterSpec, places: Places) -> dict[str, Any]:
     A migration does not require the old key here: encrypted data names its key, and after a restart the server
     encrypts its keys with the new one (Vault's `UpgradeKeys`).
     """
-    found = {
+    settings = {
         "region": places.seal_region or spec.region,
         "kms_key_id": places.seal_key or Naming(spec).seal_key,
     }
-    return found | ({"endpoint": places.seal_endpoint} if places.seal_endpoint else {})
+    return settings | ({"endpoint": places.seal_endpoint} if places.seal_endpoint else {})
 
 
 def _raft(own: Place, others: list[Place]) -> dict[str, Any]:
     # With the default of 5, which is for small machines, it takes 10 s or more to detect a lost leader.
-    found: dict[str, Any] = {"path": own.data, "node_id": own.node, "performance_multiplier": "1"}
+    settings: dict[str, Any] = {"path": own.data, "node_id": own.node, "performance_multiplier": "1"}
     join = [
         {
             "leader_api_addr": other.api,
@@ -162,7 +162,7 @@ def _raft(own: Place, others: list[Place]) -> dict[str, Any]:
         for other in others
     ]
     # The server does not start with an empty list ("invalid retry_join config").
-    return found | ({"retry_join": join} if join else {})
+    return settings | ({"retry_join": join} if join else {})
 
 
 def _audit(device: AuditDevice, folder: str) -> dict[str, Any]:

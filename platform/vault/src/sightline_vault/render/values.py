@@ -105,7 +105,7 @@ def values(spec: VaultClusterSpec) -> dict[str, Any]:
         "servers": [
             {"name": names.pod(ordinal), "configuration": configuration(spec, ordinal)} for ordinal in range(spec.nodes)
         ],
-        "networkPolicies": [_policy(each, names) for each in network_policies(spec)],
+        "networkPolicies": [_policy(policy, names) for policy in network_policies(spec)],
         **_administrators(spec),
         **_load_balancer(spec),
         "specification": spec_text(spec),
@@ -193,7 +193,7 @@ def _load_balancer(spec: VaultClusterSpec) -> dict[str, Any]:
 
 def _policy(manifest: dict[str, Any], names: Naming) -> dict[str, Any]:
     name = manifest["metadata"]["name"]
-    found: dict[str, Any] = {"name": name, "spec": plain(manifest["spec"])}
+    entry: dict[str, Any] = {"name": name, "spec": plain(manifest["spec"])}
     if name == names.injector:
-        found["annotations"] = {"sightline/suppress-KUBE015": "the injector's pods are in another chart"}
-    return found
+        entry["annotations"] = {"sightline/suppress-KUBE015": "the injector's pods are in another chart"}
+    return entry

@@ -66,8 +66,8 @@ class Kubectl:
         self._run("delete", "pod", pod, "--wait=false")
 
     def _json(self, *arguments: str) -> dict[str, Any]:
-        found: dict[str, Any] = json.loads(self._run(*arguments, "--output=json"))
-        return found
+        document: dict[str, Any] = json.loads(self._run(*arguments, "--output=json"))
+        return document
 
     def _run(self, *arguments: str) -> str:
         command = [*self.program, f"--namespace={self.spec.namespace}", *arguments]
@@ -82,10 +82,12 @@ def _belongs_to(pod: dict[str, Any], owner: dict[str, Any]) -> bool:
     return named is not None and controllers <= {owner["metadata"]["uid"]}
 
 
-def _parse_pod(found: dict[str, Any], active: str) -> Pod:
-    metadata = found["metadata"]
+def _parse_pod(manifest: dict[str, Any], active: str) -> Pod:
+    metadata = manifest["metadata"]
     labels = metadata.get("labels", {})
-    conditions = {condition["type"]: condition["status"] for condition in found.get("status", {}).get("conditions", [])}
+    conditions = {
+        condition["type"]: condition["status"] for condition in manifest.get("status", {}).get("conditions", [])
+    }
     return Pod(
         metadata["name"],
         labels.get("controller-revision-hash", ""),

@@ -11,7 +11,7 @@ PROGRAMS = ("vault", "bao")
 
 def find_servers(proc: Path = Path("/proc")) -> list[int]:
     """Return the process IDs of `vault server` and `bao server`."""
-    found = []
+    pids = []
     for folder in proc.iterdir():
         if not folder.name.isdigit():
             continue
@@ -20,8 +20,8 @@ def find_servers(proc: Path = Path("/proc")) -> list[int]:
         except OSError:
             continue
         if len(words) > 1 and Path(os.fsdecode(words[0])).name in PROGRAMS and words[1] == b"server":
-            found.append(int(folder.name))
-    return sorted(found)
+            pids.append(int(folder.name))
+    return sorted(pids)
 
 
 def send_sighup(pid: int) -> bool:

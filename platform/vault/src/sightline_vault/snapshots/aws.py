@@ -156,7 +156,7 @@ class S3Store:
         """See `Store`."""
         try:
             for page in self._client.get_paginator("list_objects_v2").paginate(Bucket=self._bucket, Prefix=prefix):
-                yield from (ListedObject(each["Key"], each["Size"]) for each in page.get("Contents", ()))
+                yield from (ListedObject(item["Key"], item["Size"]) for item in page.get("Contents", ()))
         except ERRORS as error:
             raise self._failed(error, "cannot list the bucket", prefix) from error
 
@@ -177,10 +177,10 @@ class S3Store:
         return {"Bucket": self._bucket, "Key": key}
 
     def _rules(self, locked_until: dt.datetime | None) -> dict[str, Any]:
-        found: dict[str, Any] = {"ServerSideEncryption": "aws:kms", "SSEKMSKeyId": self._key}
+        settings: dict[str, Any] = {"ServerSideEncryption": "aws:kms", "SSEKMSKeyId": self._key}
         if locked_until is not None:
-            found |= {"ObjectLockMode": "COMPLIANCE", "ObjectLockRetainUntilDate": locked_until}
-        return found
+            settings |= {"ObjectLockMode": "COMPLIANCE", "ObjectLockRetainUntilDate": locked_until}
+        return settings
 
     def _put_parts(
         self, key: str, first: bytes, second: bytes, content: BinaryIO, locked_until: dt.datetime | None
@@ -210,8 +210,8 @@ class S3Store:
 
     def _lock(self, key: str, locked_until: dt.datetime | None) -> None:
         """Lock an object that was uploaded in parts: some stores (moto) ignore the lock that the upload requested."""
-        found = self.stat(key) if locked_until is not None else None
-        if found is not None and found.locked_until is None:
+        stat = self.stat(key) if locked_until is not None else None
+        if stat is not None and stat.locked_until is None:
             retention = {"Mode": "COMPLIANCE", "RetainUntilDate": locked_until}
             self._client.put_object_retention(**self._at(key), Retention=retention, ChecksumAlgorithm="SHA256")
 

@@ -85,8 +85,8 @@ def entries(
     Raises:
         SightlineError: The store cannot be read.
     """
-    sizes = {each.key: each.size for each in store.list(prefix)}
-    found = []
+    sizes = {item.key: item.size for item in store.list(prefix)}
+    snapshots = []
     for key in sizes:
         match = _NAME.fullmatch(key.rpartition("/")[2])
         if match is None:
@@ -95,14 +95,14 @@ def entries(
         with suppress(ValueError):
             at = dt.datetime.fromisoformat(match[1])
             if (since is None or at >= since) and (until is None or at <= until):
-                found.append((at, key))
-    for at, key in sorted(found, reverse=True):
+                snapshots.append((at, key))
+    for at, key in sorted(snapshots, reverse=True):
         yield Entry(key, sizes[key], at, partial(_fetch_manifest, store, key, sizes, verifiers))
 
 
 def newest(store: Store, prefix: str, verifiers: Sequence[Verifier]) -> Entry | None:
     """Return the newest snapshot that can be restored."""
-    return next((each for each in entries(store, prefix, verifiers) if each.whole), None)
+    return next((entry for entry in entries(store, prefix, verifiers) if entry.whole), None)
 
 
 def find_entry(store: Store, prefix: str, name: str, verifiers: Sequence[Verifier]) -> Entry | None:
@@ -110,7 +110,7 @@ def find_entry(store: Store, prefix: str, name: str, verifiers: Sequence[Verifie
     if name == NEWEST:
         return newest(store, prefix, verifiers)
     key = name.removeprefix(f"{store.name}/")
-    return next((each for each in entries(store, key, verifiers) if each.key == key), None)
+    return next((entry for entry in entries(store, key, verifiers) if entry.key == key), None)
 
 
 def _fetch_manifest(
@@ -172,12 +172,14 @@ def _check_protection(store: Store, key: str, until: dt.datetime | None) -> None
         raise SnapshotError(MANIFEST_MISMATCH, "the stored snapshot is not locked", f"{store.name}/{key}")
 
 
-def find_expired(found: Iterable[Entry], now: dt.datetime, keep_days: int, keep: int = MIN_SNAPSHOTS) -> list[Entry]:
-    """Return the old snapshots, except for the newest valid ones. `found` is sorted, newest first.
+def find_expired(
+    snapshots: Iterable[Entry], now: dt.datetime, keep_days: int, keep: int = MIN_SNAPSHOTS
+) -> list[Entry]:
+    """Return the old snapshots, except for the newest valid ones. `snapshots` are sorted, newest first.
 
     Their age is in their names. Manifests are read only if one is old, and only until `keep` valid ones are found.
     """
-    listed = list(found)
+    listed = list(snapshots)
     old = [entry for entry in listed if entry.taken_at < now - dt.timedelta(days=keep_days)]
     kept = list(islice((entry for entry in listed if entry.whole), keep)) if old else []
     return [entry for entry in old if entry not in kept]

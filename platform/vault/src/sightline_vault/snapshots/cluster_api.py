@@ -60,12 +60,12 @@ class VaultSource:
 
     def server_status(self, address: str) -> ServerStatus | None:
         """Return the state of a server; None unless it is the leader, or a standby that reaches it."""
-        found = health(self._client, address, _HEALTH_S)
-        if not found.serves:
+        state = health(self._client, address, _HEALTH_S)
+        if not state.serves:
             return None
-        lead = read_leader(self._client, address, _HEALTH_S) if found.state == "active" else {}
+        lead = read_leader(self._client, address, _HEALTH_S) if state.state == "active" else {}
         since = str(lead.get("active_time", "")) if lead.get("is_self") else ""
-        return ServerStatus(address, since, found.cluster_id, found.cluster_name, found.version)
+        return ServerStatus(address, since, state.cluster_id, state.cluster_name, state.version)
 
     def stream(self, address: str) -> Iterator[bytes]:
         """Yield a snapshot of this server.

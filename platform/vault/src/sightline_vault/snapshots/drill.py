@@ -105,46 +105,46 @@ def drill(store: Store, entry: Entry, manifest: Manifest, spec: VaultClusterSpec
 
 def check_restored(restored: RestoredData, manifest: Manifest, spec: VaultClusterSpec, where: str) -> list[Diagnostic]:
     """Return findings where the restored data differs from the manifest or the spec."""
-    found = []
+    findings = []
     if manifest.cluster_name != spec.name or restored.cluster_name != spec.name:
         name = restored.cluster_name if restored.cluster_name != spec.name else manifest.cluster_name
         text = f"the snapshot is from `{name}`, not `{spec.name}`"
         note = f"the manifest says `{manifest.cluster_name}`"
-        found.append(finding(OTHER_CLUSTER, text, where, note))
+        findings.append(finding(OTHER_CLUSTER, text, where, note))
     if restored.cluster_id != manifest.cluster_id:
         text = f"the restored cluster ID is {restored.cluster_id}, but {manifest.cluster_id} in the manifest"
-        found.append(finding(OTHER_CLUSTER, text, where))
+        findings.append(finding(OTHER_CLUSTER, text, where))
     if manifest.canary is None:
-        found.append(finding(NOT_RESTORED, "no canary in the manifest: the age of the data is unknown", where))
+        findings.append(finding(NOT_RESTORED, "no canary in the manifest: the age of the data is unknown", where))
     elif restored.canary != manifest.canary.sha256:
         problem = "is another" if restored.canary else "is missing"
-        found.append(finding(NOT_RESTORED, f"the canary at `{manifest.canary.path}` {problem}", where))
+        findings.append(finding(NOT_RESTORED, f"the canary at `{manifest.canary.path}` {problem}", where))
     missing = sorted({policy.name for policy in spec.policies} - restored.policies)
     if missing:
-        found.append(finding(NOT_RESTORED, f"missing policy {', '.join(missing)}", where))
+        findings.append(finding(NOT_RESTORED, f"missing policy {', '.join(missing)}", where))
     for mount in spec.mounts:
         kind = restored.mounts.get(f"{mount.path.strip('/')}/")
         if kind != mount.type:
             problem = f"it is of type {kind}" if kind else "it is missing"
             text = f"the mount `{mount.path}` is not of type {mount.type}: {problem}"
-            found.append(finding(NOT_RESTORED, text, where))
-    return found
+            findings.append(finding(NOT_RESTORED, text, where))
+    return findings
 
 
 def check_objectives(spec: VaultClusterSpec, where: str, rpo_s: float, rto_s: float | None) -> list[Diagnostic]:
     """Return findings where a recovery objective of the spec was missed."""
     objective = spec.snapshots
-    found = []
+    findings = []
     if rpo_s > objective.recovery_point_minutes * 60:
         text = (
             f"the newest snapshot is {rpo_s / 60:.0f} minutes old, but the recovery "
             f"point objective is {objective.recovery_point_minutes}"
         )
-        found.append(finding(OBJECTIVE_MISSED, text, where))
+        findings.append(finding(OBJECTIVE_MISSED, text, where))
     if rto_s is not None and rto_s > objective.recovery_time_s:
         text = f"the restore took {rto_s:.0f} s, but the recovery time objective is {objective.recovery_time_s}"
-        found.append(finding(OBJECTIVE_MISSED, text, where))
-    return found
+        findings.append(finding(OBJECTIVE_MISSED, text, where))
+    return findings
 
 
 def _restore(

@@ -59,7 +59,7 @@ def plain(result: DrillResult) -> dict[str, Any]:
             "policies": len(restored.policies),
             "mounts": len(restored.mounts),
         },
-        "findings": [{"code": each.code, "message": each.message, "note": each.note} for each in result.findings],
+        "findings": [{"code": item.code, "message": item.message, "note": item.note} for item in result.findings],
     }
 
 

@@ -68,7 +68,7 @@ def plan(target: VaultTarget, manifest: Manifest, servers: tuple[str, ...], *, f
         where = ", ".join(target.addresses)
         raise SightlineError("the target has no leader", where=where, help="see `sightline vault status`")
     mounts, policies = target.list_mounts_and_policies() or (None, None)
-    strangers = tuple(each for each in target.servers() or () if each not in servers)
+    strangers = tuple(node for node in target.servers() or () if node not in servers)
     return Plan(manifest, leader, force, mounts, policies, strangers)
 
 
@@ -81,20 +81,20 @@ def refusals(planned: Plan, confirmed: str, from_cluster: str = "") -> list[Diag
         from_cluster: the ID of another cluster whose snapshot is allowed; empty for none.
     """
     leader, manifest = planned.leader, planned.manifest
-    found = []
+    findings = []
     if confirmed != leader.cluster_name:
         text = f"the target cluster is `{leader.cluster_name}`, not `{confirmed}`"
-        found.append(finding(OTHER_CLUSTER, text, leader.address, "all its data would be replaced"))
+        findings.append(finding(OTHER_CLUSTER, text, leader.address, "all its data would be replaced"))
     if planned.foreign and from_cluster != manifest.cluster_id:
         text = f"the snapshot is from cluster {manifest.cluster_id}, but the target is {leader.cluster_id}"
         note = f"to restore it into another cluster, use --from-cluster {manifest.cluster_id}"
-        found.append(finding(OTHER_CLUSTER, text, manifest.name, note))
+        findings.append(finding(OTHER_CLUSTER, text, manifest.name, note))
     if planned.strangers:
         # With Vault 1.21, these servers log "removed from the HA cluster", and the leader loses its quorum.
         text = f"the servers {', '.join(planned.strangers)} are not in the snapshot: Vault would remove and seal them"
         note = "restore into one server with a name from the snapshot, then start the others; they join automatically"
-        found.append(finding(OTHER_CLUSTER, text, manifest.name, note))
-    return found
+        findings.append(finding(OTHER_CLUSTER, text, manifest.name, note))
+    return findings
 
 
 def describe(planned: Plan) -> list[str]:

@@ -139,16 +139,16 @@ def parse_checksums(content: bytes, name: str) -> dict[str, str]:
     Raises:
         SnapshotError: A line is invalid, a name is duplicate, or the last line is truncated.
     """
-    found: dict[str, str] = {}
+    digests: dict[str, str] = {}
     lines = content.decode("ascii", "backslashreplace").split("\n")
     if lines.pop():
         raise corrupt_error(f"`{name}` is truncated")
     for line in lines:
         match = _SUM_LINE.fullmatch(line)
-        if match is None or match[2] in found:
+        if match is None or match[2] in digests:
             raise corrupt_error(f"invalid line in `{name}`", line[:100])
-        found[match[2]] = match[1]
-    return found
+        digests[match[2]] = match[1]
+    return digests
 
 
 def _check(files: _Files) -> tuple[Meta, dict[str, str]]:

@@ -78,8 +78,8 @@ class TemporaryServer:
         target.restore(address, file, force=False)
 
         def find_restored() -> ServerStatus | None:
-            found = target.server_status(address)
-            return found if found is not None and found.leads and found.cluster_id != self.own_id else None
+            status = target.server_status(address)
+            return status if status is not None and status.leads and status.cluster_id != self.own_id else None
 
         return _wait_until(find_restored, within_s, self, "serve the restored data")
 
@@ -191,8 +191,8 @@ def _initialise(server: TemporaryServer) -> None:
     server.client = server.client.with_token(Secret(_wait_until(initialised, START_S, server, "be initialised")))
 
     def find_leader() -> ServerStatus | None:
-        found = target.server_status(address)
-        return found if found is not None and found.leads else None
+        status = target.server_status(address)
+        return status if status is not None and status.leads else None
 
     server.own_id = _wait_until(find_leader, START_S, server, "become the leader").cluster_id
 
@@ -201,9 +201,9 @@ def _wait_until(check: Callable[[], T | None], within_s: float, server: Temporar
     end = time.monotonic() + within_s
     while server.process.poll() is None and time.monotonic() < end:
         with suppress(SightlineError):
-            found = check()
-            if found:
-                return found
+            result = check()
+            if result:
+                return result
         time.sleep(PAUSE_S)
     code = server.process.poll()
     state = "ended" if code is not None else f"did not {what} within {within_s:g} s"

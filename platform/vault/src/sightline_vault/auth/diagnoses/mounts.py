@@ -77,7 +77,11 @@ def check_role_unknown(evidence: Evidence) -> Iterator[Reason]:
 def check_service_account(evidence: Evidence) -> Iterator[Reason]:
     """Compare the name of the account with the role."""
     role, name = evidence.role, evidence.token.service_account
-    if evidence.readable and role.there == "yes" and not any(fnmatchcase(name, each) for each in role.service_accounts):
+    if (
+        evidence.readable
+        and role.there == "yes"
+        and not any(fnmatchcase(name, pattern) for pattern in role.service_accounts)
+    ):
         yield Reason(
             f"the role {role.name} is bound to {', '.join(role.service_accounts)}, not to the service account {name}",
             "run the pod as one of these, or add the account to the role",
@@ -95,7 +99,7 @@ def check_service_account(evidence: Evidence) -> Iterator[Reason]:
 def check_namespace(evidence: Evidence) -> Iterator[Reason]:
     """Compare the namespace of the account with the role."""
     role, name = evidence.role, evidence.token.namespace
-    if evidence.readable and role.there == "yes" and not any(fnmatchcase(name, each) for each in role.namespaces):
+    if evidence.readable and role.there == "yes" and not any(fnmatchcase(name, pattern) for pattern in role.namespaces):
         yield Reason(
             f"the role {role.name} is bound to the namespace "
             f"{', '.join(role.namespaces)}, but the account is in {name}",

@@ -52,14 +52,14 @@ def command(
     access = options.build_access(model, spec, "list")
     verifiers = access.load_verifiers(public_keys)
     store = access.open_store(bucket, region)
-    found = entries(store, model.snapshots.prefix, verifiers, since=_utc(since), until=_utc(until))
-    shown = list(islice(found, limit))
+    listed = entries(store, model.snapshots.prefix, verifiers, since=_utc(since), until=_utc(until))
+    shown = list(islice(listed, limit))
     if as_json:
-        console.out(dumps(envelope([_plain(each) for each in shown])), end="")
+        console.out(dumps(envelope([_plain(entry) for entry in shown])), end="")
     else:
         for entry in shown:
             console.out(f"{entry.taken_at:%Y-%m-%d %H:%M:%S}Z  {entry.size:>12}  {entry.key}  {entry.why}".rstrip())
-    console.note(f"{len(shown)} in {store.name}, {sum(each.whole for each in shown)} complete")
+    console.note(f"{len(shown)} in {store.name}, {sum(entry.whole for entry in shown)} complete")
     if not (shown or since or until):
         console.note(options.describe_missing(store, model, NEWEST))
     return ExitCode.OK if shown else ExitCode.NOTHING

@@ -104,8 +104,8 @@ def command(
     options.log_signed("manifest", signed, console)
     if prune and out is None:
         store = access.open_store(bucket, region)
-        found = catalogue.entries(store, wanted.prefix, [signer.verifier()])
-        deleted, locked = catalogue.prune(store, catalogue.find_expired(found, utc_now(), wanted.keep_days))
+        entries = catalogue.entries(store, wanted.prefix, [signer.verifier()])
+        deleted, locked = catalogue.prune(store, catalogue.find_expired(entries, utc_now(), wanted.keep_days))
         console.note(f"deleted {len(deleted)} old snapshots; {len(locked)} are still locked")
     if as_json:
         data = {"stored": stored, "manifest": taken.manifest.plain(), "tries": list(taken.tries)}

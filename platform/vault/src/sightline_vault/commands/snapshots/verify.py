@@ -66,19 +66,21 @@ def command(
                 name = entry.key
             key = name.removeprefix(f"{store.name}/")
             content, envelope_bytes = store.get(key), b"".join(store.get(f"{key}{manifests.SUFFIX}"))
-        found: list[Diagnostic] = []
+        problems: list[Diagnostic] = []
         manifest = None
         try:
             manifest = manifests.read(envelope_bytes, verifiers, name)
         except SnapshotError as error:
-            found.append(error.finding(name))
+            problems.append(error.finding(name))
         checked = check(content, name, manifest, kms)
-        found += checked.findings
-        findings += found
-        data.append({"snapshot": name, "ok": not found, "sha256": checked.reading.sha256, "size": checked.reading.size})
+        problems += checked.findings
+        findings += problems
+        data.append(
+            {"snapshot": name, "ok": not problems, "sha256": checked.reading.sha256, "size": checked.reading.size}
+        )
         if not as_json:
-            console.out(f"{'broken' if found else 'whole '}  {name}")
-        console.findings(found, {})
+            console.out(f"{'broken' if problems else 'whole '}  {name}")
+        console.findings(problems, {})
     if as_json:
         console.out(dumps(envelope(data, findings)), end="")
     return ExitCode.FAILED if findings else ExitCode.OK

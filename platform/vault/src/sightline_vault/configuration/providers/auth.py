@@ -86,15 +86,15 @@ class AuthConfigs(Provider):
 
     def actual(self, reader: CachedReader, state: DesiredState) -> dict[str, dict[str, Any]]:
         """Return the configuration of the existing auth methods that are in the spec."""
-        found = {}
+        configs = {}
         for mount in _find_enabled(reader, state):
             config = reader.data(self.path_of(mount))
             if config:
                 body = dict.fromkeys(_CONFIG_FIELDS) | config
                 body["kubernetes_ca_cert"] = str(config.get("kubernetes_ca_cert") or "").strip()
                 body["pem_keys"] = list(config.get("pem_keys") or [])
-                found[mount] = {**body, REVIEWED: bool(config.get(REVIEWED))}
-        return found
+                configs[mount] = {**body, REVIEWED: bool(config.get(REVIEWED))}
+        return configs
 
     def encode(self, body: Mapping[str, Any]) -> Mapping[str, Any]:
         """Return the writable fields, with the reviewer's token revealed."""
@@ -129,13 +129,13 @@ class Roles(Provider):
 
     def actual(self, reader: CachedReader, state: DesiredState) -> dict[str, dict[str, Any]]:
         """Return the roles of the auth methods in the spec."""
-        found = {}
+        roles = {}
         for mount in _find_enabled(reader, state):
             for name in reader.keys(f"auth/{mount}/role"):
                 role = reader.data(f"auth/{mount}/role/{name}") or {}
-                lists = {each: sorted(role.get(each) or []) for each in _ROLE_LISTS}
-                found[f"{mount}/{name}"] = {"audience": "", **role, **lists}
-        return found
+                lists = {key: sorted(role.get(key) or []) for key in _ROLE_LISTS}
+                roles[f"{mount}/{name}"] = {"audience": "", **role, **lists}
+        return roles
 
     def side_effects(self, body: Mapping[str, Any], before: Mapping[str, Any]) -> Mapping[str, Any]:
         """Return the deprecated names of the fields, such as `ttl`, which Vault drops if `token_ttl` is written."""
@@ -144,8 +144,8 @@ class Roles(Provider):
 
 def _find_enabled(reader: CachedReader, state: DesiredState) -> Iterator[str]:
     """Yield the paths of the existing Kubernetes auth methods that are in the spec."""
-    there = reader.data("sys/auth") or {}
+    existing = reader.data("sys/auth") or {}
     for cluster in state.spec.clusters:
         path = cluster.auth_mount
-        if (there.get(f"{path}/") or {}).get("type") == "kubernetes":
+        if (existing.get(f"{path}/") or {}).get("type") == "kubernetes":
             yield path

@@ -47,8 +47,8 @@ class PkiRoots(Provider):
 
     def actual(self, reader: CachedReader, state: DesiredState) -> dict[str, dict[str, Any]]:
         """Return the mounts with an issuer. Any existing issuer counts as unchanged."""
-        there = {mount for mount in mounted(reader, state, "pki") if reader.keys(f"{mount}/issuers")}
-        return {each.key: dict(each.body) for each in self.wanted(state) if each.key in there}
+        existing = {mount for mount in mounted(reader, state, "pki") if reader.keys(f"{mount}/issuers")}
+        return {root.key: dict(root.body) for root in self.wanted(state) if root.key in existing}
 
     def write(self, key: str, body: Mapping[str, Any], before: Mapping[str, Any] | None) -> Iterator[Step]:
         """Create the root certificate. The request must not be repeated, as that would create a second one."""
@@ -80,13 +80,13 @@ class PkiRoles(Provider):
 
     def actual(self, reader: CachedReader, state: DesiredState) -> dict[str, dict[str, Any]]:
         """Return the roles of the PKI mounts in the spec."""
-        found = {}
+        roles = {}
         for mount in mounted(reader, state, "pki"):
             for name in reader.keys(f"{mount}/roles"):
                 role = dict(reader.data(f"{mount}/roles/{name}") or {})
                 lists = ("allowed_domains", "allowed_uri_sans", "allowed_other_sans")
-                found[f"{mount}/{name}"] = role | {each: sorted(role.get(each) or []) for each in lists}
-        return found
+                roles[f"{mount}/{name}"] = role | {key: sorted(role.get(key) or []) for key in lists}
+        return roles
 
     def side_effects(self, body: Mapping[str, Any], before: Mapping[str, Any]) -> Mapping[str, Any]:
         """Return the fields that Vault would refuse or change because they do not fit the new ones."""

@@ -39,9 +39,9 @@ class MountProvider(Provider):
     def write(self, key: str, body: Mapping[str, Any], before: Mapping[str, Any] | None) -> Iterator[Step]:
         """Create or tune the mount."""
         if before is None:
-            made = {name: body[name] for name in ("type", "description", "options") if name in body}
-            made["config"] = {name: f"{body[name]}s" for name in _TIMES if body.get(name)}
-            yield Step("POST", self.path_of(key), made, done="path is already in use")
+            created = {name: body[name] for name in ("type", "description", "options") if name in body}
+            created["config"] = {name: f"{body[name]}s" for name in _TIMES if body.get(name)}
+            yield Step("POST", self.path_of(key), created, done="path is already in use")
             return
         tuned = changed(body, before, "description", "options", *CLEAR)
         # An empty TTL would not change it; `system` sets the default.
@@ -74,11 +74,11 @@ class Mounts(MountProvider):
     def actual(self, reader: CachedReader, state: DesiredState) -> dict[str, dict[str, Any]]:
         """Return all mounts, without Vault's built-in ones."""
         del state
-        found = parse_mounts(reader.data("sys/mounts"), _BUILTIN)
-        for each in found.values():
-            if each["type"] == "kv":
-                each["options"].setdefault("version", "1")
-        return found
+        mounts = parse_mounts(reader.data("sys/mounts"), _BUILTIN)
+        for mount in mounts.values():
+            if mount["type"] == "kv":
+                mount["options"].setdefault("version", "1")
+        return mounts
 
     def compared(self, body: Mapping[str, Any], before: Mapping[str, Any]) -> Mapping[str, Any]:
         """Add the options that the spec does not have, as Vault keeps them."""
@@ -102,13 +102,13 @@ class MountConfigs(Provider):
 
     def actual(self, reader: CachedReader, state: DesiredState) -> dict[str, dict[str, Any]]:
         """Return the current values of the fields in the spec, and of those that a write may reset."""
-        there = set(mounted(reader, state, ""))
-        found = {}
+        existing = set(mounted(reader, state, ""))
+        configs = {}
         for mount, endpoint in _find_endpoints(state):
-            if mount.path.strip("/") in there and (data := reader.data(endpoint.key)):
+            if mount.path.strip("/") in existing and (data := reader.data(endpoint.key)):
                 named = {name: _normalise(value) for name, value in data.items() if name in endpoint.body}
-                found[endpoint.key] = named if mount.type in _MERGING else data | named
-        return found
+                configs[endpoint.key] = named if mount.type in _MERGING else data | named
+        return configs
 
     def compared(self, body: Mapping[str, Any], before: Mapping[str, Any]) -> Mapping[str, Any]:
         """Return the fields that Vault returns."""
@@ -121,31 +121,31 @@ class MountConfigs(Provider):
 
 def mounted(reader: CachedReader, state: DesiredState, kind: str) -> Iterator[str]:
     """Yield the paths of the existing mounts of a type (empty for all) that are in the spec."""
-    there = reader.data("sys/mounts") or {}
+    existing = reader.data("sys/mounts") or {}
     for mount in state.spec.mounts:
         path = mount.path.strip("/")
-        if kind in {mount.type, ""} and (there.get(f"{path}/") or {}).get("type") == mount.type:
+        if kind in {mount.type, ""} and (existing.get(f"{path}/") or {}).get("type") == mount.type:
             yield path
 
 
 def parse_mounts(data: Mapping[str, Any] | None, builtin: set[str]) -> dict[str, dict[str, Any]]:
     """Return the mounts in `sys/mounts` or `sys/auth` by path, without built-in types. A TTL of 0 is the default."""
-    found = {}
-    for path, each in (data or {}).items():
-        if each["type"] in builtin:
+    mounts = {}
+    for path, mount in (data or {}).items():
+        if mount["type"] in builtin:
             continue
-        config = each.get("config") or {}
+        config = mount.get("config") or {}
         visible = config.get("listing_visibility") or ""
-        found[path.rstrip("/")] = {
-            "type": each["type"],
-            "description": each.get("description") or "",
-            "options": dict(each.get("options") or {}),
+        mounts[path.rstrip("/")] = {
+            "type": mount["type"],
+            "description": mount.get("description") or "",
+            "options": dict(mount.get("options") or {}),
             **{name: int(config.get(name) or 0) for name in _TIMES},
             "audit_non_hmac_request_keys": sorted(config.get("audit_non_hmac_request_keys") or []),
             "audit_non_hmac_response_keys": sorted(config.get("audit_non_hmac_response_keys") or []),
             "listing_visibility": "" if visible == "hidden" else visible,
         }
-    return found
+    return mounts
 
 
 def _find_endpoints(state: DesiredState) -> Iterator[tuple[Mount, DesiredObject]]:
@@ -163,6 +163,6 @@ def _normalise(value: Any) -> Any:
     """Return durations in seconds, and lists sorted, so that equal values compare equal."""
     if isinstance(value, str):
         return seconds_or_text(value, GO)
-    if isinstance(value, list) and all(isinstance(each, str) for each in value):
+    if isinstance(value, list) and all(isinstance(item, str) for item in value):
         return sorted(value)
     return value

@@ -73,7 +73,9 @@ class Autopilot(Provider):
         return {name: f"{value}s" if name in self._TIMES else value for name, value in body.items()}
 
     def _in_seconds(self, settings: Mapping[str, Any]) -> dict[str, Any]:
-        return {key: seconds_or_text(str(each), GO) if key in self._TIMES else each for key, each in settings.items()}
+        return {
+            key: seconds_or_text(str(value), GO) if key in self._TIMES else value for key, value in settings.items()
+        }
 
 
 class Policies(Provider):
@@ -135,15 +137,15 @@ class Quotas(Provider):
     def actual(self, reader: CachedReader, state: DesiredState) -> dict[str, dict[str, Any]]:
         """Return all quotas."""
         del state
-        found = {}
+        quotas = {}
         for name in reader.keys("sys/quotas/rate-limit"):
             quota = dict(reader.data(self.path_of(name)) or {})
             quota["rate"] = float(quota.get("rate") or 0)
             quota["path"] = str(quota.get("path") or "").strip("/")
             quota["role"] = quota.get("role") or ""
-            quota |= {each: seconds_or_text(str(quota.get(each) or 0), GO) for each in ("interval", "block_interval")}
-            found[name] = quota
-        return found
+            quota |= {key: seconds_or_text(str(quota.get(key) or 0), GO) for key in ("interval", "block_interval")}
+            quotas[name] = quota
+        return quotas
 
     def side_effects(self, body: Mapping[str, Any], before: Mapping[str, Any]) -> Mapping[str, Any]:
         """Return `inheritable` for a new path: Vault requires it for a global quota, and refuses it for a mount."""

@@ -27,12 +27,12 @@ _INIT = re.compile(r"\b(vault|bao)\s+operator\s+init\b|/v1/sys/init\b")
 )
 def check_init_in_pod(inputs: LintInput) -> Iterator[Finding]:
     """Search all commands, probes and hooks for the initialisation."""
-    for each in containers(inputs.bundle):
-        for command, span in commands(each):
+    for container in containers(inputs.bundle):
+        for command, span in commands(container):
             if _INIT.search(command):
-                text = f"container {each.name} of {each.pod.owner} initialises Vault"
+                text = f"container {container.name} of {container.pod.owner} initialises Vault"
                 help_text = "use `sightline vault init`, which encrypts the recovery keys"
-                yield Finding(text, span, help=help_text, subject=each.pod.owner)
+                yield Finding(text, span, help=help_text, subject=container.pod.owner)
 
 
 _TOKEN_VARIABLES = {"VAULT_TOKEN", "BAO_TOKEN", "VAULT_ROOT_TOKEN"}
@@ -48,12 +48,12 @@ _KEY = re.compile(r"(root[-_]?token|recovery[-_]?keys?|unseal[-_]?keys?([-_].*)?
 )
 def check_root_token(inputs: LintInput) -> Iterator[Finding]:
     """Search environment variables for tokens, and Secrets for root tokens and recovery keys."""
-    for each in containers(inputs.bundle):
-        for name, _, span in variables(each):
+    for container in containers(inputs.bundle):
+        for name, _, span in variables(container):
             if name in _TOKEN_VARIABLES:
-                text = f"container {each.name} of {each.pod.owner} has a static Vault token"
+                text = f"container {container.name} of {container.pod.owner} has a static Vault token"
                 help_text = "use a login by its service account, and revoke the token"
-                yield Finding(text, span, help=help_text, subject=each.pod.owner)
+                yield Finding(text, span, help=help_text, subject=container.pod.owner)
     for secret in inputs.bundle.of("Secret"):
         for where in ("data", "stringData"):
             for key in secret.mapping(where):
@@ -80,7 +80,12 @@ def check_rights(inputs: LintInput) -> Iterator[Finding]:
         for index, entry in enumerate(items(role.get("rules")) if role else ()):
             resources, verbs = ([str(one) for one in items(dig(entry, (key,)))] for key in ("resources", "verbs"))
             more = [resource for resource in resources if resource not in _NEEDED]
-            more += [verb for each in resources for verb in verbs if each in _NEEDED and verb not in _NEEDED[each]]
+            more += [
+                verb
+                for resource in resources
+                for verb in verbs
+                if resource in _NEEDED and verb not in _NEEDED[resource]
+            ]
             if role and more:
                 text = f"the account of {server.manifest} may {', '.join(verbs)} {', '.join(resources)}"
                 help_text = "only allow it to get, update and patch its own pods"
@@ -105,13 +110,13 @@ def check_delegator(inputs: LintInput) -> Iterator[Finding]:
         for spec in specs
         if any(role.cluster == spec.local.name for role in spec.roles)
     }
-    for server, each in _find_bindings(inputs.bundle, inputs.servers):
-        name = str(each.get("roleRef", "name"))
+    for server, binding in _find_bindings(inputs.bundle, inputs.servers):
+        name = str(binding.get("roleRef", "name"))
         local = (server.pod.namespace, server.pod.service_account) in reviewers
         if name in _BROAD_ROLES and not (local and name == "system:auth-delegator"):
-            text = f"{each} binds the servers of {server.manifest} to {name}"
+            text = f"{binding} binds the servers of {server.manifest} to {name}"
             help_text = "only bind it if pods of this cluster log in, and then to `system:auth-delegator`"
-            yield Finding(text, each.at("roleRef"), help=help_text, subject=each)
+            yield Finding(text, binding.at("roleRef"), help=help_text, subject=binding)
 
 
 _WRITE_CAPABILITIES = {"create", "update", "patch", "delete", "sudo"}

@@ -49,23 +49,23 @@ def check_budget(inputs: LintInput) -> Iterator[Finding]:
         if server.manifest.kind != "StatefulSet" or not spare:
             continue
         help_text = f"set `maxUnavailable` to {spare} at most"
-        found = [
-            each
-            for each in inputs.bundle.in_namespace("PodDisruptionBudget", server.pod.namespace)
-            if matches(each.get("spec", "selector"), server.pod.labels)
+        budgets = [
+            budget
+            for budget in inputs.bundle.in_namespace("PodDisruptionBudget", server.pod.namespace)
+            if matches(budget.get("spec", "selector"), server.pod.labels)
         ]
-        if not found:
+        if not budgets:
             text = f"no PodDisruptionBudget for {server.manifest}"
             yield Finding(text, server.manifest.head, help=help_text, subject=server.manifest)
-        for each in found:
-            down = count_pods(each.get("spec", "maxUnavailable"), server.replicas)
-            least = each.get("spec", "minAvailable")
+        for budget in budgets:
+            down = count_pods(budget.get("spec", "maxUnavailable"), server.replicas)
+            least = budget.get("spec", "minAvailable")
             if least is not None:
                 down = server.replicas - count_pods(least, server.replicas)
             if down > spare:
                 name = "maxUnavailable" if least is None else "minAvailable"
-                text = f"{each} allows {down} of {server.replicas} servers to be down, the quorum only {spare}"
-                yield Finding(text, each.at("spec", name), help=help_text, subject=each)
+                text = f"{budget} allows {down} of {server.replicas} servers to be down, the quorum only {spare}"
+                yield Finding(text, budget.at("spec", name), help=help_text, subject=budget)
 
 
 @rule(
@@ -86,9 +86,9 @@ def check_hosts(inputs: LintInput) -> Iterator[Finding]:
 def _spread_over_nodes(server: Server) -> bool:
     where = ("spec", "affinity", "podAntiAffinity", "requiredDuringSchedulingIgnoredDuringExecution")
     kept = [
-        each
-        for each in items(server.pod.get("spec", "topologySpreadConstraints"))
-        if dig(each, ("whenUnsatisfiable",)) == "DoNotSchedule"
+        constraint
+        for constraint in items(server.pod.get("spec", "topologySpreadConstraints"))
+        if dig(constraint, ("whenUnsatisfiable",)) == "DoNotSchedule"
     ]
     return _has_topology([*items(server.pod.get(*where)), *kept], "kubernetes.io/hostname", server)
 

@@ -63,8 +63,8 @@ def check_dev_mode(inputs: LintInput) -> Iterator[Finding]:
         for command, span in commands(server.container):
             if _DEV.search(command):
                 yield Finding(text, span, help=help_text, subject=server.manifest)
-        if found := server.env("VAULT_DEV_ROOT_TOKEN_ID", "VAULT_DEV_LISTEN_ADDRESS", "BAO_DEV_ROOT_TOKEN_ID"):
-            yield Finding(text, found[1], help=help_text, subject=server.manifest)
+        if variable := server.env("VAULT_DEV_ROOT_TOKEN_ID", "VAULT_DEV_LISTEN_ADDRESS", "BAO_DEV_ROOT_TOKEN_ID"):
+            yield Finding(text, variable[1], help=help_text, subject=server.manifest)
         if not items(server.container.get("command")) and not items(server.container.get("args")):
             yield Finding(text, server.container.at("image"), help=help_text, subject=server.manifest)
 
@@ -96,8 +96,8 @@ def check_settings(inputs: LintInput) -> Iterator[Finding]:
                     f"`{name}` of {config.manifest} {why}", span, help=f"remove `{name}`", subject=config.manifest
                 )
         value, span = config.value("log_level")
-        if server is not None and (found := server.env("VAULT_LOG_LEVEL", "BAO_LOG_LEVEL")):
-            value, span = found
+        if server is not None and (variable := server.env("VAULT_LOG_LEVEL", "BAO_LOG_LEVEL")):
+            value, span = variable
         if span and str(value).lower() in {"debug", "trace"}:
             text = f"the log level of {config.manifest} is {value}"
             yield Finding(text, span, help="use info", subject=config.manifest)
@@ -137,7 +137,7 @@ def check_recovery_endpoints(inputs: LintInput) -> Iterator[Finding]:
 def _find_open_endpoints(config: Configuration) -> Iterator[tuple[str, Span]]:
     value, span = config.value("enable_unauthenticated_access")
     if span is not None:
-        yield from ((str(each), span) for each in ([value] if isinstance(value, str) else items(value)))
+        yield from ((str(endpoint), span) for endpoint in ([value] if isinstance(value, str) else items(value)))
     for block in config.blocks("listener"):
         for name, endpoint in _OPENBAO_SWITCHES.items():
             if block.get(name) is not None and not is_true(block.get(name)):
@@ -157,7 +157,7 @@ def check_telemetry(inputs: LintInput) -> Iterator[Finding]:
     """Check that metrics are enabled."""
     for config, _ in inputs.configurations:
         if not any(
-            each.get(name) not in (None, "0s", 0) for each, _ in config.sections("telemetry") for name in _SINKS
+            section.get(name) not in (None, "0s", 0) for section, _ in config.sections("telemetry") for name in _SINKS
         ):
             help_text = 'add `telemetry { prometheus_retention_time = "24h" }`'
             yield Finding(f"{config.manifest} has no `telemetry`", config.head, help=help_text, subject=config.manifest)
@@ -181,8 +181,8 @@ def check_open_metrics(inputs: LintInput) -> Iterator[Finding]:
     for config, _ in inputs.configurations:
         for block in config.blocks("listener"):
             for section, name in _OPEN.items():
-                for found, span in block.several(section):
-                    if is_true(found.get(name)):
+                for settings, span in block.several(section):
+                    if is_true(settings.get(name)):
                         text = f"a listener of {config.manifest} has {name}"
                         help_text = "use a token for the Agent, with a policy that reads sys/metrics"
                         yield Finding(text, span, help=help_text, subject=config.manifest)

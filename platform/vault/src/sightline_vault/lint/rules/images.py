@@ -33,7 +33,10 @@ def check_capabilities(inputs: LintInput) -> Iterator[Finding]:
     servers = {(id(server.manifest), server.container.path) for server in inputs.servers}
     for container in containers(inputs.bundle):
         owner, is_server = container.pod.owner, (id(container.pod.owner), container.path) in servers
-        release, values = find_release(container, is_server=is_server), {each[0]: each for each in variables(container)}
+        release, values = (
+            find_release(container, is_server=is_server),
+            {variable[0]: variable for variable in variables(container)},
+        )
         subject = f"container {container.name} of {owner}"
         if release.needs_ipc_lock and _runs_own_program(container) and not _has_ipc_lock(container):
             text = f"{subject} cannot start: Vault {release} needs IPC_LOCK"
@@ -49,7 +52,7 @@ def check_capabilities(inputs: LintInput) -> Iterator[Finding]:
 
 def _runs_own_program(container: Container) -> bool:
     """Return whether a container runs the program of its image, and not a copy or only other programs."""
-    command, arguments = ([str(each) for each in items(container.get(key))] for key in ("command", "args"))
+    command, arguments = ([str(word) for word in items(container.get(key))] for key in ("command", "args"))
     if not command and arguments[:1] not in (["sh"], ["/bin/sh"], ["cp"], ["sleep"]):
         return True
     if command[:1] and command[0].endswith("docker-entrypoint.sh"):
@@ -57,11 +60,11 @@ def _runs_own_program(container: Container) -> bool:
     path = next((str(value) for name, value, _ in variables(container) if name == "PATH"), "/bin")
     copy_is_first = not path.startswith(("/bin", "/sbin", "/usr/", "$"))
     script = " ".join(text for text, _ in commands(container))
-    return any(found["folder"] or not copy_is_first for found in _PROGRAM.finditer(script))
+    return any(match["folder"] or not copy_is_first for match in _PROGRAM.finditer(script))
 
 
 def _has_ipc_lock(container: Container) -> bool:
-    added = {str(each).removeprefix("CAP_") for each in items(container.get("securityContext", "capabilities", "add"))}
+    added = {str(name).removeprefix("CAP_") for name in items(container.get("securityContext", "capabilities", "add"))}
     return container.get("securityContext", "privileged") is True or bool(added & {"IPC_LOCK", "ALL"})
 
 

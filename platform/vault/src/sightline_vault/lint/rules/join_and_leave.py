@@ -31,8 +31,8 @@ def check_addresses(inputs: LintInput) -> Iterator[Finding]:
     for config, server in inputs.configurations:
         for name, variables in _ADDRESS_VARIABLES.items():
             value, span = config.value(name)
-            if server is not None and (found := server.env(*variables)):
-                value, span = found
+            if server is not None and (variable := server.env(*variables)):
+                value, span = variable
             manifest = (
                 server.manifest if server and span and span.file == server.manifest.at().file else config.manifest
             )
@@ -57,7 +57,7 @@ def check_retry_join(inputs: LintInput) -> Iterator[Finding]:
         raft = config.raft
         if raft is None:
             continue
-        joins = [each for each, _ in config.joins]
+        joins = [join for join, _ in config.joins]
         leaders = {str(join.get("leader_api_addr")) for join in joins if join.get("leader_api_addr")}
         manifest, help_text = config.manifest, "add a `retry_join` for each of the others"
         if not joins:
@@ -82,12 +82,12 @@ def check_retry_join(inputs: LintInput) -> Iterator[Finding]:
 def check_join_tls(inputs: LintInput) -> Iterator[Finding]:
     """Check that each `retry_join` has https, a CA certificate and a server name."""
     for config, _ in inputs.configurations:
-        for each, span in config.joins:
-            plain = str(each.get("leader_api_addr", "https://")).startswith("http://")
-            missing = ["https"] if plain or each.get("auto_join_scheme") == "http" else []
-            if not each.get("leader_ca_cert_file") and not each.get("leader_ca_cert"):
+        for join, span in config.joins:
+            plain = str(join.get("leader_api_addr", "https://")).startswith("http://")
+            missing = ["https"] if plain or join.get("auto_join_scheme") == "http" else []
+            if not join.get("leader_ca_cert_file") and not join.get("leader_ca_cert"):
                 missing.append("a CA certificate")
-            if not each.get("leader_tls_servername"):
+            if not join.get("leader_tls_servername"):
                 missing.append("a server name")
             if missing:
                 text = f"`retry_join` without {' and '.join(missing)}"
@@ -138,11 +138,11 @@ _MIN_DEAD_THRESHOLD_S = 600
 def check_dead_servers(inputs: LintInput) -> Iterator[Finding]:
     """Check that autopilot removes dead servers, but not restarting ones."""
     for model in inputs.models:
-        found = model.spec.autopilot
-        if not found.cleanup_dead_servers:
+        autopilot = model.spec.autopilot
+        if not autopilot.cleanup_dead_servers:
             span = model.document.span_of(("autopilot", "cleanup_dead_servers"))
             yield Finding("dead servers are not removed from the quorum", span, help="set `cleanup_dead_servers: true`")
-        if (parse_seconds(found.dead_server_last_contact_threshold, VAULT) or 0) < _MIN_DEAD_THRESHOLD_S:
+        if (parse_seconds(autopilot.dead_server_last_contact_threshold, VAULT) or 0) < _MIN_DEAD_THRESHOLD_S:
             span = model.document.span_of(("autopilot", "dead_server_last_contact_threshold"))
             text = "restarting servers count as dead"
             yield Finding(text, span, help="set `dead_server_last_contact_threshold: 24h`")

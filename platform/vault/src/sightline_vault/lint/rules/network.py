@@ -33,10 +33,10 @@ _PEERS = {"ingress": "from", "egress": "to"}
 def check_cluster_port(inputs: LintInput) -> Iterator[Finding]:
     """Check that all rules for the port only allow pods with the servers' labels."""
     pods = PodIndex(templates(inputs.bundle))
-    for each in inputs.selected():
-        for policy in _find_policies(inputs, each, "ingress"):
+    for servers in inputs.selected():
+        for policy in _find_policies(inputs, servers, "ingress"):
             for index, entry in enumerate(policy.items("spec", "ingress")):
-                if _allows_port(entry, CLUSTER_PORT) and not _allows_only_servers(entry, each, pods):
+                if _allows_port(entry, CLUSTER_PORT) and not _allows_only_servers(entry, servers, pods):
                     text = f"{policy} allows {CLUSTER_PORT} from others than the servers"
                     help_text = "allow the port only from the servers' labels, in a separate rule"
                     yield Finding(text, policy.at("spec", "ingress", index), help=help_text, subject=policy)
@@ -65,10 +65,12 @@ _MIN_PREFIX_LENGTH = 8
 def check_api_port(inputs: LintInput) -> Iterator[Finding]:
     """Check that ingress is restricted, and that each client is selected by labels or a network."""
     help_text = "allow each client by its labels and namespace"
-    for each in inputs.selected():
-        policies = _find_policies(inputs, each, "ingress")
+    for servers in inputs.selected():
+        policies = _find_policies(inputs, servers, "ingress")
         if not policies:
-            yield Finding("all pods of all namespaces can connect", each.place, help=help_text, subject=each.owner)
+            yield Finding(
+                "all pods of all namespaces can connect", servers.place, help=help_text, subject=servers.owner
+            )
         for policy, entry, span in _find_broad_rules(policies, "ingress"):
             if _allows_port(entry, API_PORT):
                 text = f"{policy} allows whole namespaces on port {API_PORT}"
@@ -101,10 +103,10 @@ def _is_broad(peer: object) -> bool:
 def check_egress(inputs: LintInput) -> Iterator[Finding]:
     """Check that egress is restricted, and that each destination is selected by labels or a network."""
     help_text = "allow only DNS, the servers, the API servers and AWS's interface endpoints"
-    for each in inputs.selected():
-        policies = _find_policies(inputs, each, "egress")
+    for servers in inputs.selected():
+        policies = _find_policies(inputs, servers, "egress")
         if not policies:
-            yield Finding("all destinations are allowed", each.place, help=help_text, subject=each.owner)
+            yield Finding("all destinations are allowed", servers.place, help=help_text, subject=servers.owner)
         for policy, _, span in _find_broad_rules(policies, "egress"):
             yield Finding(f"{policy} allows all egress", span, help=help_text, subject=policy)
 
@@ -117,9 +119,9 @@ def check_egress(inputs: LintInput) -> Iterator[Finding]:
 )
 def check_policy_types(inputs: LintInput) -> Iterator[Finding]:
     """Check that each policy for the servers has `policyTypes`."""
-    for each in inputs.selected():
-        for policy in inputs.bundle.in_namespace("NetworkPolicy", each.namespace):
-            applies = matches(policy.get("spec", "podSelector"), each.labels)
+    for servers in inputs.selected():
+        for policy in inputs.bundle.in_namespace("NetworkPolicy", servers.namespace):
+            applies = matches(policy.get("spec", "podSelector"), servers.labels)
             if applies and not policy.items("spec", "policyTypes"):
                 text, span = f"{policy} has no `policyTypes`", policy.key_at("spec")
                 yield Finding(text, span, help="set `policyTypes: [Ingress, Egress]`", subject=policy)
@@ -133,13 +135,13 @@ def check_policy_types(inputs: LintInput) -> Iterator[Finding]:
 )
 def check_servers_connect(inputs: LintInput) -> Iterator[Finding]:
     """Find a port that no rule allows between the servers. A network or a named port may be theirs."""
-    for each in inputs.selected():
-        if each.server and (each.server.replicas < 2 or each.server.pod.get("spec", "hostNetwork") is True):
+    for servers in inputs.selected():
+        if servers.server and (servers.server.replicas < 2 or servers.server.pod.get("spec", "hostNetwork") is True):
             continue
         for direction, side in _PEERS.items():
-            policies = _find_policies(inputs, each, direction)
+            policies = _find_policies(inputs, servers, direction)
             rules = [entry for policy in policies for entry in policy.items("spec", direction)]
-            own = [entry for entry in rules if _may_include(items(dig(entry, (side,))), each)]
+            own = [entry for entry in rules if _may_include(items(dig(entry, (side,))), servers)]
             named = any(
                 isinstance(dig(port, ("port",)), str) for entry in own for port in items(dig(entry, ("ports",)))
             )
@@ -164,9 +166,9 @@ def _may_include(peers: Sequence[Any], servers: ServerPods) -> bool:
 def _find_policies(inputs: LintInput, servers: ServerPods, direction: str) -> list[Manifest]:
     """Return the network policies that apply to a direction of the servers."""
     return [
-        each
-        for each in inputs.bundle.in_namespace("NetworkPolicy", servers.namespace)
-        if matches(each.get("spec", "podSelector"), servers.labels) and direction.title() in directions(each)
+        policy
+        for policy in inputs.bundle.in_namespace("NetworkPolicy", servers.namespace)
+        if matches(policy.get("spec", "podSelector"), servers.labels) and direction.title() in directions(policy)
     ]
 
 
@@ -175,8 +177,8 @@ def _allows_port(entry: Any, port: int) -> bool:
     listed = items(dig(entry, ("ports",)))
     if not listed:
         return True
-    for each in listed:
-        first, last = dig(each, ("port",)), dig(each, ("endPort",))
+    for allowed in listed:
+        first, last = dig(allowed, ("port",)), dig(allowed, ("endPort",))
         if first is None or (isinstance(first, int) and first <= port <= (last if isinstance(last, int) else first)):
             return True
     return False

@@ -76,7 +76,7 @@ def _fails(container: Container, probe: str, state: State) -> bool | None:
 )
 def check_not_ready(inputs: LintInput) -> Iterator[Finding]:
     """Find Services with `publishNotReadyAddresses`. Only the headless Service needs it, so that servers can join."""
-    routed = [each for each in find_services(inputs.bundle, inputs.servers) if not is_headless(each[1])]
+    routed = [pair for pair in find_services(inputs.bundle, inputs.servers) if not is_headless(pair[1])]
     for service in {id(service): service for _, service in routed}.values():
         if service.get("spec", "publishNotReadyAddresses") is True:
             text = f"{service} routes to servers that are not ready"
@@ -105,7 +105,7 @@ def check_liveness(inputs: LintInput) -> Iterator[Finding]:
         if server.replicas > 1:
             states.append(STANDBY)
         for kind in _RESTARTING:
-            if state := next((each for each in states if _fails(server.container, f"{kind}Probe", each)), None):
+            if state := next((one for one in states if _fails(server.container, f"{kind}Probe", one)), None):
                 yield Finding(
                     f"the {kind} probe of {server.manifest} restarts {state.name}",
                     server.container.at(f"{kind}Probe"),
@@ -131,10 +131,10 @@ def check_health_codes(inputs: LintInput) -> Iterator[Finding]:
         for kind in () if server.is_openbao else _RESTARTING:
             if failing := [state for state in states if _fails(server.container, f"{kind}Probe", state)]:
                 yield Finding(
-                    f"the {kind} probe of {server.manifest} restarts {' and '.join(each.name for each in failing)}",
+                    f"the {kind} probe of {server.manifest} restarts {' and '.join(state.name for state in failing)}",
                     server.container.at(f"{kind}Probe"),
-                    f"they answer {' and '.join(str(each.status) for each in failing)}",
-                    f"add `{'&'.join(each.fix for each in failing)}` to the query",
+                    f"they answer {' and '.join(str(state.status) for state in failing)}",
+                    f"add `{'&'.join(state.fix for state in failing)}` to the query",
                     subject=server.manifest,
                 )
 

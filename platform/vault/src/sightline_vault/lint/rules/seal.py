@@ -27,7 +27,7 @@ def check_seal(inputs: LintInput) -> Iterator[Finding]:
     for config, _ in inputs.configurations:
         if not [*config.blocks("storage", "backend")]:
             continue
-        if not any(each.label != "shamir" for each in config.blocks("seal")):
+        if not any(block.label != "shamir" for block in config.blocks("seal")):
             text = f"{config.manifest} has no auto-unseal"
             yield Finding(text, config.head, help='add `seal "awskms"` with its own key', subject=config.manifest)
 
@@ -51,9 +51,9 @@ def check_static_keys(inputs: LintInput) -> Iterator[Finding]:
             yield Finding(text, block.at(name), help=help_text, subject=block.part.manifest)
     for server in inputs.servers:
         for name in _VARIABLES:
-            if found := server.env(name):
+            if variable := server.env(name):
                 yield Finding(
-                    f"{server.manifest} has the static key {name}", found[1], help=help_text, subject=server.manifest
+                    f"{server.manifest} has the static key {name}", variable[1], help=help_text, subject=server.manifest
                 )
 
 
@@ -78,8 +78,8 @@ def check_shared_key(inputs: LintInput) -> Iterator[Finding]:
                 # Configuration files belong to the same cluster if they have the same `cluster_name`.
                 names = str(config.value("cluster_name")[0]) if owner.kind == "File" else "/".join(owner.key)
                 users.setdefault(key, {}).setdefault(names, (finding, Related(place, f"used by {owner}")))
-    for found in users.values():
-        (_, first), *others = found.values()
+    for clusters in users.values():
+        (_, first), *others = clusters.values()
         for finding, _ in others:
             yield replace(finding, related=(first,))
 
@@ -101,14 +101,14 @@ def check_key_use(inputs: LintInput) -> Iterator[Finding]:
     """Evaluate the key policies for each of their principals."""
     for document in inputs.policies:
         known: set[str] = set()
-        for index, each in enumerate(statements(document.value)):
-            actions = texts(each.get("Action"))
-            if each.get("Effect") != "Allow" or not any(
+        for index, statement in enumerate(statements(document.value)):
+            actions = texts(statement.get("Action"))
+            if statement.get("Effect") != "Allow" or not any(
                 action == "*" or action.startswith("kms:") for action in actions
             ):
                 continue
             span = document.span_of(("Statement", index))
-            for who in dict.fromkeys(_principals(each)):
+            for who in dict.fromkeys(_principals(statement)):
                 if who in known:
                     continue
                 known.add(who)
@@ -118,12 +118,12 @@ def check_key_use(inputs: LintInput) -> Iterator[Finding]:
 
 
 def _principals(statement: object) -> list[str]:
-    found = mapping(statement).get("Principal")
-    return texts(found) + texts(mapping(found).get("AWS"))
+    principal = mapping(statement).get("Principal")
+    return texts(principal) + texts(mapping(principal).get("AWS"))
 
 
 def _find_problem(policy: object, who: str) -> str:
-    may = {each for each in (*_ADMINISTRATION, *_USE) if verdict(policy, Request(who, each)) is Verdict.ALLOWED}
+    may = {action for action in (*_ADMINISTRATION, *_USE) if verdict(policy, Request(who, action)) is Verdict.ALLOWED}
     used = may & set(_USE)
     if used and (who == "*" or who.endswith(":root")):
         return "allows everybody with an IAM policy to use the key"
@@ -140,10 +140,10 @@ def _find_problem(policy: object, who: str) -> str:
 )
 def check_key_rotation(inputs: LintInput) -> Iterator[Finding]:
     """Check that automatic rotation of each key is on."""
-    for each in inputs.asked:
-        for index, key in enumerate(each.needs.keys):
+    for required in inputs.asked:
+        for index, key in enumerate(required.needs.keys):
             if not key.rotation:
-                span = each.document.span_of(("keys", index, "rotation"))
+                span = required.document.span_of(("keys", index, "rotation"))
                 yield Finding(f"automatic rotation of the key {key.name} is off", span, help="set `rotation: true`")
 
 
@@ -159,10 +159,10 @@ _MIN_DELETION_DAYS = 30
 )
 def check_deletion_window(inputs: LintInput) -> Iterator[Finding]:
     """Check that each key has the longest deletion window of AWS."""
-    for each in inputs.asked:
-        for index, key in enumerate(each.needs.keys):
+    for required in inputs.asked:
+        for index, key in enumerate(required.needs.keys):
             if key.deletion_window_days < _MIN_DELETION_DAYS:
-                span = each.document.span_of(("keys", index, "deletion_window_days"))
+                span = required.document.span_of(("keys", index, "deletion_window_days"))
                 text = f"the deletion window of the key {key.name} is only {key.deletion_window_days} days"
                 yield Finding(text, span, help=f"set `deletion_window_days: {_MIN_DELETION_DAYS}`")
 
@@ -182,13 +182,13 @@ _STORE = {"kms:GenerateDataKey", *_SEAL}
 )
 def check_seal_grants(inputs: LintInput) -> Iterator[Finding]:
     """Compare the grants on keys with the required actions. The key of a bucket also needs `kms:GenerateDataKey`."""
-    for each in inputs.asked:
-        stored = {bucket.key for bucket in each.needs.buckets}
-        for index, role in enumerate(each.needs.roles):
+    for required in inputs.asked:
+        stored = {bucket.key for bucket in required.needs.buckets}
+        for index, role in enumerate(required.needs.roles):
             for place, grant in enumerate(role.grants):
                 kind, _, name = grant.on.partition("/")
                 more = sorted(set(grant.actions) - (_STORE if name in stored else _SEAL)) if kind == "key" else []
                 if more:
-                    span = each.document.span_of(("roles", index, "grants", place, "actions"))
+                    span = required.document.span_of(("roles", index, "grants", place, "actions"))
                     text = f"{role.name} is granted {', '.join(more)} on {grant.on}"
                     yield Finding(text, span, help=f"grant only {', '.join(sorted(_SEAL))}")

@@ -61,11 +61,11 @@ def _find_pod_domains(server: Server) -> list[str]:
         addresses += [config.value("cluster_addr")[0], *(join.get("leader_api_addr") for join, _ in config.joins)]
     pod = rf"{re.escape(server.manifest.name)}-\d+|\$[({{]?\w+[)}}]?|HOSTNAME"
     form = re.compile(rf"https?://(?:{pod})\.([a-z0-9-]+)(?:\.[^.:/]+(?:\.svc[^:/]*)?)?(?::\d+)?/?")
-    found = [match for address in addresses if (match := form.fullmatch(str(address)))]
+    matches = [match for address in addresses if (match := form.fullmatch(str(address)))]
     own, space = server.manifest.get("spec", "serviceName"), server.pod.namespace
     # `vault-0.example.com` is not a name of Kubernetes.
     inside = re.compile(rf"\.svc\b|\.{re.escape(space)}(:|/|$)|//[^.]+\.[^.]+$")
-    return sorted({match[1] for match in found if match[1] == own or inside.search(match[0])})
+    return sorted({match[1] for match in matches if match[1] == own or inside.search(match[0])})
 
 
 @rule(
@@ -80,7 +80,8 @@ def check_registration(inputs: LintInput) -> Iterator[Finding]:
     for server, service in find_services(inputs.bundle, inputs.servers):
         labels = sorted((service.mapping("spec", "selector").keys() - server.pod.labels.keys()) & STATE_LABELS)
         unregistered = any(
-            not config.broken and not any(each.label == "kubernetes" for each in config.blocks("service_registration"))
+            not config.broken
+            and not any(block.label == "kubernetes" for block in config.blocks("service_registration"))
             for config in server.configurations
         )
         if labels and unregistered:
@@ -143,9 +144,11 @@ def _find_entrances(inputs: LintInput) -> Iterator[tuple[Manifest, Span]]:
         if service.get("spec", "type") in ("LoadBalancer", "NodePort"):
             yield service, service.at("spec", "type")
     for ingress in inputs.bundle.of("Ingress"):
-        paths = [path for each in ingress.items("spec", "rules") for path in items(dig(each, ("http", "paths")))]
+        paths = [path for entry in ingress.items("spec", "rules") for path in items(dig(entry, ("http", "paths")))]
         backends = [ingress.get("spec", "defaultBackend"), *(dig(path, ("backend",)) for path in paths)]
-        if any((ingress.effective_namespace, str(dig(each, ("service", "name")))) in services for each in backends):
+        if any(
+            (ingress.effective_namespace, str(dig(backend, ("service", "name")))) in services for backend in backends
+        ):
             yield ingress, ingress.head
 
 

@@ -18,16 +18,16 @@ from sightline_vault.model.derived_names import Naming
 )
 def check_snapshots_locked(inputs: LintInput) -> Iterator[Finding]:
     """Check that each bucket has an object lock, and that no role may delete versions or bypass the lock."""
-    for each in inputs.asked:
-        for index, bucket in enumerate(each.needs.buckets):
+    for required in inputs.asked:
+        for index, bucket in enumerate(required.needs.buckets):
             if not bucket.lock_days:
-                span = each.document.span_of(("buckets", index))
+                span = required.document.span_of(("buckets", index))
                 yield Finding(f"{bucket.name} has no object lock", span, help="set `lock_days: 30`")
-        for index, role in enumerate(each.needs.roles):
+        for index, role in enumerate(required.needs.roles):
             for place, grant in enumerate(role.grants):
                 actions = [action for action in grant.actions if _is_destructive(action)]
                 if actions:
-                    span = each.document.span_of(("roles", index, "grants", place, "actions"))
+                    span = required.document.span_of(("roles", index, "grants", place, "actions"))
                     text = f"{role.name} has {', '.join(actions)} on {grant.on}"
                     yield Finding(text, span, help="use a lifecycle rule of the bucket to delete old snapshots")
 
@@ -48,10 +48,10 @@ def _is_destructive(action: str) -> bool:
 def check_snapshots_copied(inputs: LintInput) -> Iterator[Finding]:
     """Check that each bucket has a replica in another region."""
     single = {model.spec.snapshots.bucket for model in inputs.models if not model.spec.snapshots.replica_region}
-    for each in inputs.asked:
-        for index, bucket in enumerate(each.needs.buckets):
+    for required in inputs.asked:
+        for index, bucket in enumerate(required.needs.buckets):
             if not bucket.replica_region:
-                span = each.document.span_of(("buckets", index))
+                span = required.document.span_of(("buckets", index))
                 kind = Accepted if bucket.name in single else Finding
                 yield kind(f"{bucket.name} is not replicated", span, help="set `replica_region`")
 
@@ -64,9 +64,9 @@ def check_snapshots_copied(inputs: LintInput) -> Iterator[Finding]:
 )
 def check_schedules(inputs: LintInput) -> Iterator[Finding]:
     """Find CronJobs in the servers' namespace that are suspended, or whose runs can overlap."""
-    spaces = {each.namespace for each in inputs.selected()}
+    spaces = {servers.namespace for servers in inputs.selected()}
     names = [Naming(model.spec) for model in inputs.models]
-    on_demand = {(each.spec.namespace, name) for each in names for name in (each.kms_check, each.toolbox)}
+    on_demand = {(naming.spec.namespace, name) for naming in names for name in (naming.kms_check, naming.toolbox)}
     for job in inputs.bundle.of("CronJob"):
         if job.effective_namespace not in spaces:
             continue
@@ -91,13 +91,13 @@ _MINUTES_PER_DAY = 24 * 60
 def check_recovery_point(inputs: LintInput) -> Iterator[Finding]:
     """Compare the longest time between two snapshots with the recovery point objective."""
     for model in inputs.models:
-        saved = model.spec.snapshots
-        gap = _longest_gap(saved.schedule)
-        if gap > saved.recovery_point_minutes:
+        snapshots = model.spec.snapshots
+        gap = _longest_gap(snapshots.schedule)
+        if gap > snapshots.recovery_point_minutes:
             span = model.document.span_of(("snapshots", "schedule"))
             text = (
                 f"up to {gap} minutes between snapshots, but the recovery point "
-                f"objective is {saved.recovery_point_minutes}"
+                f"objective is {snapshots.recovery_point_minutes}"
             )
             yield Finding(text, span, help="use a shorter schedule, such as */15 * * * *")
 
@@ -118,13 +118,13 @@ def _longest_gap(schedule: str) -> int:
 
 
 def _expand_cron_field(field: str, count: int) -> list[int]:
-    found: set[int] = set()
+    times: set[int] = set()
     for part in field.split(","):
         span, _, step = part.partition("/")
         first, _, last = span.partition("-")
-        if not all(each.isdigit() for each in (first, last or "0", step or "1") if each != "*"):
+        if not all(number.isdigit() for number in (first, last or "0", step or "1") if number != "*"):
             return []
         low = 0 if first == "*" else int(first)
         high = int(last) if last else count - 1 if first == "*" or step else low
-        found |= set(range(low, min(high, count - 1) + 1, max(int(step or 1), 1)))
-    return sorted(found)
+        times |= set(range(low, min(high, count - 1) + 1, max(int(step or 1), 1)))
+    return sorted(times)

@@ -41,8 +41,8 @@ def check_memory(inputs: LintInput) -> Iterator[Finding]:
 
 
 def _bytes(value: object) -> float | None:
-    found = _QUANTITY.fullmatch(str(value))
-    return float(found[1]) * _UNITS[found[2]] if found else None
+    match = _QUANTITY.fullmatch(str(value))
+    return float(match[1]) * _UNITS[match[2]] if match else None
 
 
 @rule(
@@ -80,14 +80,14 @@ def check_encrypted_class(inputs: LintInput) -> Iterator[Finding]:
                 yield Finding(
                     text, span, help="set `storageClassName` to a class with encryption", subject=server.manifest
                 )
-            found = inputs.bundle.find("StorageClass", "", str(name))
-            if found is not None and not is_true(found.get("parameters", "encrypted")):
+            storage_class = inputs.bundle.find("StorageClass", "", str(name))
+            if storage_class is not None and not is_true(storage_class.get("parameters", "encrypted")):
                 help_text = 'add `encrypted: "true"` to `parameters`'
                 yield Finding(
-                    f"the storage class {found} is not encrypted",
-                    found.key_at("parameters"),
+                    f"the storage class {storage_class} is not encrypted",
+                    storage_class.key_at("parameters"),
                     help=help_text,
-                    subject=found,
+                    subject=storage_class,
                 )
     for model in inputs.models:
         if not model.spec.storage.encrypted:
@@ -111,7 +111,7 @@ def check_data_volume(inputs: LintInput) -> Iterator[Finding]:
         if not server.has_claim(server.raft_path):
             shared = [dig(volume, ("persistentVolumeClaim", "claimName")) for _, volume, _ in server.mounts()]
             text = f"the Raft data of {server.manifest} is not on a separate volume"
-            text += "".join(f", but on {each}" for each in shared if each)
+            text += "".join(f", but on {claim}" for claim in shared if claim)
             help_text = f"mount a claim of `volumeClaimTemplates` at {server.raft_path}"
             yield Finding(text, server.container.at("volumeMounts"), help=help_text, subject=server.manifest)
 

@@ -71,9 +71,9 @@ def check_forwarded_for(inputs: LintInput) -> Iterator[Finding]:
     """Find listeners that accept the client address from any proxy."""
     for block in inputs.blocks("listener"):
         trusted = [
-            (name, each.strip()) for name in _LISTS for part in texts(block.get(name)) for each in part.split(",")
+            (name, cidr.strip()) for name in _LISTS for part in texts(block.get(name)) for cidr in part.split(",")
         ]
-        wide = [name for name, each in trusted if (found := network(each)) and found.prefixlen == 0]
+        wide = [name for name, cidr in trusted if (proxies := network(cidr)) and proxies.prefixlen == 0]
         wide += ["proxy_protocol_behavior"] if block.get("proxy_protocol_behavior") == "use_always" else []
         for name in wide:
             text = f"a listener of {block.part.manifest} trusts X-Forwarded-For from everywhere"
@@ -103,7 +103,7 @@ def check_certificate_reloaded(inputs: LintInput) -> Iterator[Finding]:
         }
         for mount, (path, volume, span) in zip(mounts, server.mounts(), strict=True):
             secret = dig(volume, ("secret",)) or any(
-                dig(each, ("secret",)) for each in items(dig(volume, ("projected", "sources")))
+                dig(source, ("secret",)) for source in items(dig(volume, ("projected", "sources")))
             )
             if not secret or not any(f"{file}/".startswith(f"{path}/") for file in files):
                 continue
@@ -130,15 +130,21 @@ def check_certificate_issuer(inputs: LintInput) -> Iterator[Finding]:
         for server in inputs.servers
         for _, volume, _ in server.mounts()
     }
-    for each in inputs.bundle.of("Certificate"):
-        kind, name = str(each.get("spec", "issuerRef", "kind") or "Issuer"), str(each.get("spec", "issuerRef", "name"))
-        space = "" if kind == "ClusterIssuer" else each.effective_namespace
+    for certificate in inputs.bundle.of("Certificate"):
+        kind, name = (
+            str(certificate.get("spec", "issuerRef", "kind") or "Issuer"),
+            str(certificate.get("spec", "issuerRef", "name")),
+        )
+        space = "" if kind == "ClusterIssuer" else certificate.effective_namespace
         issuer = inputs.bundle.find(kind, space, name)
-        wanted = (each.effective_namespace, str(each.get("spec", "secretName"))) in secrets or not inputs.servers
+        wanted = (
+            certificate.effective_namespace,
+            str(certificate.get("spec", "secretName")),
+        ) in secrets or not inputs.servers
         if wanted and issuer is not None and issuer.get("spec", "vault") is not None:
-            text = f"{each} of the servers is issued by Vault itself"
+            text = f"{certificate} of the servers is issued by Vault itself"
             help_text = "use a CA that does not depend on this Vault"
-            yield Finding(text, each.at("spec", "issuerRef"), help=help_text, subject=each)
+            yield Finding(text, certificate.at("spec", "issuerRef"), help=help_text, subject=certificate)
 
 
 @rule(
@@ -152,29 +158,29 @@ def check_certificate_names(inputs: LintInput) -> Iterator[Finding]:
     for server in inputs.servers:
         secrets = {str(dig(volume, ("secret", "secretName"))) for _, volume, _ in server.mounts()}
         held = [
-            each
-            for each in inputs.bundle.in_namespace("Certificate", server.pod.namespace)
-            if str(each.get("spec", "secretName")) in secrets
+            certificate
+            for certificate in inputs.bundle.in_namespace("Certificate", server.pod.namespace)
+            if str(certificate.get("spec", "secretName")) in secrets
         ]
-        names = {str(name) for each in held for name in each.items("spec", "dnsNames")}
+        names = {str(name) for certificate in held for name in certificate.items("spec", "dnsNames")}
         wanted = {
             name
             for config in server.configurations
             for join, _ in config.joins
             if (name := str(join.get("leader_tls_servername") or _find_host(join.get("leader_api_addr"))))
         }
-        missing = sorted(each for each in wanted if not {each, f"*.{each.partition('.')[2]}"} & names)
-        for each in held[:1] if missing else ():
+        missing = sorted(name for name in wanted if not {name, f"*.{name.partition('.')[2]}"} & names)
+        for certificate in held[:1] if missing else ():
             more = f" and {len(missing) - 1} more" if len(missing) > 1 else ""
             help_text = "add the name of each pod to `dnsNames`"
-            text = f"{each} has no {missing[0]}{more}, which servers use to join"
-            yield Finding(text, each.at("spec", "dnsNames"), help=help_text, subject=each)
+            text = f"{certificate} has no {missing[0]}{more}, which servers use to join"
+            yield Finding(text, certificate.at("spec", "dnsNames"), help=help_text, subject=certificate)
 
 
 def _find_host(address: object) -> str:
     """Return the DNS name in an https URL, which is verified if there is no other server name; or else nothing."""
-    found = re.match(r"https://([a-z][a-z0-9.-]*)(:|/|$)", str(address))
-    return found[1] if found else ""
+    match = re.match(r"https://([a-z][a-z0-9.-]*)(:|/|$)", str(address))
+    return match[1] if match else ""
 
 
 _NAMES = {"VAULT_SKIP_VERIFY", "BAO_SKIP_VERIFY"}
@@ -193,13 +199,13 @@ _FLAG = "-tls-skip-verify"
 def check_skip_verify(inputs: LintInput) -> Iterator[Finding]:
     """Search the variables and commands of all containers, and all configurations."""
     help_text = "mount the CA certificate, and set `VAULT_CACERT`"
-    for each in containers(inputs.bundle):
-        owner = each.pod.owner
-        text = f"container {each.name} of {owner} skips TLS verification"
-        for name, value, span in variables(each):
+    for container in containers(inputs.bundle):
+        owner = container.pod.owner
+        text = f"container {container.name} of {owner} skips TLS verification"
+        for name, value, span in variables(container):
             if name in _NAMES and is_true(value):
                 yield Finding(text, span, help=help_text, subject=owner)
-        for command, span in commands(each):
+        for command, span in commands(container):
             if _FLAG in command:
                 yield Finding(text, span, help=help_text, subject=owner)
     for config, _ in inputs.configurations:
@@ -211,12 +217,12 @@ def check_skip_verify(inputs: LintInput) -> Iterator[Finding]:
 
 def _find_skips(value: object, path: Path) -> Iterator[Path]:
     """Yield the path of each `tls_skip_verify` that is true."""
-    for key, each in mapping(value).items():
-        if key == "tls_skip_verify" and is_true(each):
+    for key, child in mapping(value).items():
+        if key == "tls_skip_verify" and is_true(child):
             yield (*path, key)
-        yield from _find_skips(each, (*path, key))
-    for index, each in enumerate(items(value)):
-        yield from _find_skips(each, (*path, index))
+        yield from _find_skips(child, (*path, key))
+    for index, child in enumerate(items(value)):
+        yield from _find_skips(child, (*path, index))
 
 
 _CAS = ("VAULT_CACERT", "VAULT_CAPATH", "VAULT_CACERT_BYTES", "BAO_CACERT", "BAO_CAPATH")
@@ -232,7 +238,7 @@ _CAS = ("VAULT_CACERT", "VAULT_CAPATH", "VAULT_CACERT_BYTES", "BAO_CACERT", "BAO
 def check_client_ca(inputs: LintInput) -> Iterator[Finding]:
     """Check that the server's container has a CA certificate for an https address."""
     for server in inputs.servers:
-        found = server.env("VAULT_ADDR", "BAO_ADDR")
-        if found and str(found[0]).startswith("https://") and server.env(*_CAS) is None:
+        address = server.env("VAULT_ADDR", "BAO_ADDR")
+        if address and str(address[0]).startswith("https://") and server.env(*_CAS) is None:
             text = f"container {server.container.name} of {server.manifest} has no CA certificate for its own address"
-            yield Finding(text, found[1], help="set `VAULT_CACERT` to the mounted ca.crt", subject=server.manifest)
+            yield Finding(text, address[1], help="set `VAULT_CACERT` to the mounted ca.crt", subject=server.manifest)

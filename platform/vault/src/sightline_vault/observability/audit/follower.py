@@ -77,12 +77,12 @@ class Follower:
 
     def behind(self) -> int:
         """Return the number of unread bytes in all files."""
-        sizes = sum(each.stat().st_size for each in self._unread())
+        sizes = sum(path.stat().st_size for path in self._unread())
         return max(0, sizes - (self._offset if self._file else 0))
 
     def list_finished(self) -> list[Path]:
         """Return the rotated logs that are completely read, oldest first."""
-        return [each for each in self._all() if each != self._path and _identity(each.stat()) in self._done]
+        return [path for path in self._all() if path != self._path and _identity(path.stat()) in self._done]
 
     def close(self) -> None:
         """Close the file."""
@@ -143,20 +143,20 @@ class Follower:
             return None
         self._before = self._offset
         self._offset += end
-        lines = tuple(each for each in data[:end].split(b"\n") if each.strip())
+        lines = tuple(line for line in data[:end].split(b"\n") if line.strip())
         length = min(self._offset, _FINGERPRINT_BYTES)
         inode = os.fstat(file.fileno()).st_ino
         return Batch(lines, Position(inode, self._offset, length, _crc(file, length)))
 
     def _all(self) -> list[Path]:
         """Return the log and its rotated files, oldest first."""
-        found = [each for each in self._path.parent.glob(f"{self._path.name}*") if each.is_file()]
-        renamed = [each for each in found if each not in {self._path, self._state}]
-        renamed.sort(key=lambda each: (each.stat().st_mtime_ns, each.name))
-        return [*renamed, *([self._path] if self._path in found else [])]
+        files = [path for path in self._path.parent.glob(f"{self._path.name}*") if path.is_file()]
+        renamed = [path for path in files if path not in {self._path, self._state}]
+        renamed.sort(key=lambda path: (path.stat().st_mtime_ns, path.name))
+        return [*renamed, *([self._path] if self._path in files else [])]
 
     def _unread(self) -> list[Path]:
-        return [each for each in self._all() if _identity(each.stat()) not in self._done]
+        return [path for path in self._all() if _identity(path.stat()) not in self._done]
 
 
 def _identity(status: os.stat_result) -> tuple[int, int, int]:

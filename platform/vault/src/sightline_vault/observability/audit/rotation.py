@@ -47,8 +47,8 @@ def reopen(pids: Iterable[int]) -> None:
 
 def prune(delivered: Iterable[Path], keep: int) -> list[Path]:
     """Delete all but the newest `keep` of the delivered logs, and return the deleted ones."""
-    found = [*delivered]
-    old = found[: max(0, len(found) - keep)]
+    logs = [*delivered]
+    old = logs[: max(0, len(logs) - keep)]
     for path in old:
         path.unlink(missing_ok=True)
     return old

@@ -149,8 +149,8 @@ _WRAP: _Forms = {
 
 
 def _select(event: Mapping[str, Any], allowed: _Forms) -> dict[str, Any]:
-    found = {name: form(event.get(name)) for name, form in allowed.items()}
-    return {name: value for name, value in found.items() if value is not None}
+    values = {name: form(event.get(name)) for name, form in allowed.items()}
+    return {name: value for name, value in values.items() if value is not None}
 
 
 def _mapping(value: object) -> Mapping[str, Any]:
@@ -161,7 +161,7 @@ def _split_errors(text: object) -> Iterator[str]:
     """Yield the errors in a message, which may be a list in the format of Go's multierror."""
     if isinstance(text, str) and text:
         head, *rest = text.split("\n\t* ")
-        yield from (each.strip() for each in rest or [head])
+        yield from (error.strip() for error in rest or [head])
 
 
 def _classify(text: str) -> str:
@@ -190,5 +190,5 @@ def _has_plain_token(event: Mapping[str, Any]) -> bool:
 def _trace(request: Mapping[str, Any]) -> dict[str, str]:
     """Return the trace ID and span ID of the request, if its `traceparent` header is in the event and not hashed."""
     given = _mapping(request.get("headers")).get("traceparent")
-    found = value_formats.traced(given[0]) if isinstance(given, list) and given else None
-    return {"trace_id": found[0], "span_id": found[1]} if found else {}
+    ids = value_formats.traced(given[0]) if isinstance(given, list) and given else None
+    return {"trace_id": ids[0], "span_id": ids[1]} if ids else {}

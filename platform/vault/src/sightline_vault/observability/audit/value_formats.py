@@ -57,5 +57,5 @@ def one_of(*choices: str) -> Callable[[object], object]:
 
 def traced(value: object) -> tuple[str, str] | None:
     """Return the trace ID and span ID of a `traceparent` header: https://www.w3.org/TR/trace-context/."""
-    found = _TRACE.fullmatch(value) if isinstance(value, str) else None
-    return (found["trace"], found["span"]) if found else None
+    match = _TRACE.fullmatch(value) if isinstance(value, str) else None
+    return (match["trace"], match["span"]) if match else None

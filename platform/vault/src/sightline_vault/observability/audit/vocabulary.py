@@ -26,8 +26,8 @@ _PARTS = re.compile(r"[/+*]")
 @lru_cache(maxsize=1)
 def words() -> dict[str, Any]:
     """Return the words of Vault's API: `segments` of paths, `types` of mounts, `operations`, classes of `errors`."""
-    found: dict[str, Any] = json.loads((resources.files(__package__) / "words.json").read_text(encoding="utf-8"))
-    return found
+    known: dict[str, Any] = json.loads((resources.files(__package__) / "words.json").read_text(encoding="utf-8"))
+    return known
 
 
 @dataclass(frozen=True, slots=True)
@@ -43,7 +43,7 @@ class Vocabulary:
         """Return a path, with unknown segments hidden."""
         if not isinstance(text, str):
             return HIDDEN
-        return "/".join(each if not each or each in self.segments else HIDDEN for each in text.split("/"))
+        return "/".join(part if not part or part in self.segments else HIDDEN for part in text.split("/"))
 
     def name(self, text: object) -> str:
         """Return a name, or the placeholder if it is unknown."""
@@ -62,7 +62,7 @@ def _segments(spec: VaultClusterSpec) -> Iterator[str]:
     for path in paths:
         yield from filter(None, _PARTS.split(path))
     for named in (spec.policies, spec.roles, spec.transit, spec.pki_roles, spec.quotas, spec.audit):
-        yield from (each.name for each in named)
+        yield from (entry.name for entry in named)
 
 
 def _names(spec: VaultClusterSpec) -> Iterator[str]:

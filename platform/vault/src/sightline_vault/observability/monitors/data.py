@@ -27,7 +27,7 @@ _MAX_UNSHIPPED_BYTES = 64 << 20
 def watch_audit(spec: VaultClusterSpec, at: str) -> Iterator[RunbookMonitor]:
     """Yield the monitors for audit devices: Vault refuses all requests if it cannot write to any of them."""
     used = spec.alerts.audit_used_percent
-    request, response = (datadog_name(f"vault_audit_log_{each}_failure") for each in ("request", "response"))
+    request, response = (datadog_name(f"vault_audit_log_{kind}_failure") for kind in ("request", "response"))
     yield RunbookMonitor(
         "audit-blocked",
         "no audit device can write",
@@ -162,7 +162,7 @@ def watch_snapshots(spec: VaultClusterSpec, at: str) -> Iterator[RunbookMonitor]
         "drill-failed",
         page=True,
     )
-    _, _, day, _, weekday = (each in {"*", "?"} for each in spec.snapshots.drill_schedule.split())
+    _, _, day, _, weekday = (field in {"*", "?"} for field in spec.snapshots.drill_schedule.split())
     period, period_text = ("2d", "2 days") if day and weekday else ("8d", "8 days") if day else ("1mo", "a month")
     yield RunbookMonitor(
         "drill-missing",

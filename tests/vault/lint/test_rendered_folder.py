@@ -16,7 +16,7 @@ from sightline_vault.lint import lint
 from sightline_vault.model import read_spec
 from sightline_vault.render.parts import MANIFEST, render_all
 from tests.support.check_pages import EXAMPLES, hold_answer
-from tests.vault.lint.world import MINIMAL, SPECS, TODAY
+from tests.vault.lint.rendered_cluster import MINIMAL, SPECS, TODAY
 
 HUB = (Path(__file__).resolve().parents[3] / "platform/vault/clusters/hub.yaml").read_text()
 
@@ -54,12 +54,12 @@ def test_the_folder_has_no_finding(text: str, tmp_path: Path) -> None:
 
 def test_the_score_names_what_the_spec_asks_for() -> None:
     """The UI, the missing replica, the policy `admin` and generate-root; also with the folder beside the spec."""
-    judged = lint({"cluster.yaml": SPECS["wishes"], "values.yaml": rendered(SPECS["wishes"])["values.yaml"]}, TODAY)
-    assert judged.findings == []
-    assert {code for each in judged.score.results for code in each.wanted} == {"VLT123", "VLT147", "VLT151", "VLT164"}
+    result = lint({"cluster.yaml": SPECS["wishes"], "values.yaml": rendered(SPECS["wishes"])["values.yaml"]}, TODAY)
+    assert result.findings == []
+    assert {code for each in result.score.results for code in each.wanted} == {"VLT123", "VLT147", "VLT151", "VLT164"}
 
 
-def test_the_wish_of_one_cluster_does_not_cover_another() -> None:
+def test_an_exception_of_one_cluster_does_not_cover_another() -> None:
     """A configuration belongs to a spec by its `cluster_name`."""
     other = rendered(SPECS["wishes"])["servers/vault-0.json"].replace('"cluster_name": "vault"', '"cluster_name": "b"')
     found = lint({"cluster.yaml": SPECS["wishes"], "b.json": other.replace("vault-hub-seal", "b")}, TODAY).findings

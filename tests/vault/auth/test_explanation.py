@@ -1,4 +1,4 @@
-"""The parts of `why` that ask nobody: claims, paths, the order of reasons, the verdict, the command's refusals."""
+"""The offline parts of `why`: claims, paths, the order of reasons, the verdict and usage errors."""
 
 from __future__ import annotations
 
@@ -28,20 +28,20 @@ if TYPE_CHECKING:
 
 
 def token(body: Any) -> str:
-    """Return a token with a body and no signature worth the name."""
+    """Return a token with a payload and a fake signature."""
     return f"e30.{base64.urlsafe_b64encode(json.dumps(body).encode()).decode().rstrip('=')}.sig"
 
 
 def test_both_forms_of_tokens_are_read() -> None:
     """Bound tokens, and those of old Secrets, which know no audience and no end."""
     bound = {"namespace": "shop", "serviceaccount": {"name": "payments", "uid": "1"}}
-    told = read_claims(token({"iss": "i", "aud": "vault", "exp": 7, "nbf": 5, "kubernetes.io": bound}))
-    assert told == Token(
+    claims = read_claims(token({"iss": "i", "aud": "vault", "exp": 7, "nbf": 5, "kubernetes.io": bound}))
+    assert claims == Token(
         issuer="i", audiences=("vault",), namespace="shop", service_account="payments", uid="1", expires=7, not_before=5
     )
     old = "kubernetes.io/serviceaccount/"
-    told = read_claims(token({f"{old}namespace": "shop", f"{old}service-account.name": "payments"}))
-    assert (told.namespace, told.service_account, told.audiences, told.expires) == ("shop", "payments", (), 0)
+    claims = read_claims(token({f"{old}namespace": "shop", f"{old}service-account.name": "payments"}))
+    assert (claims.namespace, claims.service_account, claims.audiences, claims.expires) == ("shop", "payments", (), 0)
 
 
 DEEP = f"a.{base64.urlsafe_b64encode(b'[' * 9000).decode()}.c"
@@ -50,11 +50,11 @@ DEEP = f"a.{base64.urlsafe_b64encode(b'[' * 9000).decode()}.c"
 @pytest.mark.parametrize(
     "text", ["x", "a.b.c", "a.!!.c", DEEP, token([]), token({"sub": "somebody"}), "Bearer " + token({})]
 )
-def test_what_is_no_such_token_has_a_problem_and_is_not_repeated(text: str) -> None:
-    """The problem is words of ours: a token that was cut in two is still a secret."""
-    told = read_claims(text)
-    assert told.problem
-    assert text not in repr(told) or len(text) < 3
+def test_an_invalid_token_is_reported_without_its_content(text: str) -> None:
+    """A truncated token is still a secret."""
+    claims = read_claims(text)
+    assert claims.problem
+    assert text not in repr(claims) or len(text) < 3
 
 
 JSON = st.recursive(
@@ -67,7 +67,7 @@ JSON = st.recursive(
     st.dictionaries(st.sampled_from(["iss", "aud", "exp", "nbf", "kubernetes.io"]), JSON)
     | st.builds(lambda each: {"kubernetes.io": {"serviceaccount": each, "namespace": each}}, JSON)
 )
-def test_claims_of_any_sort_are_no_surprise(body: dict[str, Any]) -> None:
+def test_claims_of_any_type_are_accepted(body: dict[str, Any]) -> None:
     """Nobody has checked them: each may be of any type."""
     assert isinstance(read_claims(token(body)), Token)
 
@@ -87,7 +87,7 @@ def test_claims_of_any_sort_are_no_surprise(body: dict[str, Any]) -> None:
         ("*", "anything/at/all", True),
     ],
 )
-def test_paths_of_policies_cover_what_vault_says(pattern: str, path: str, *, covered: bool) -> None:
+def test_policy_paths_match_as_in_vault(pattern: str, path: str, *, covered: bool) -> None:
     """A star at the end is any rest, a plus is one segment."""
     assert matches(pattern, path) is covered
 
@@ -98,17 +98,17 @@ def test_the_policies_that_would_allow_it_are_named() -> None:
     assert granting(policies, "secret/data/x", "read") == ("a",)
 
 
-def test_the_first_reason_is_the_one_that_vault_met_and_the_others_would_be_next() -> None:
+def test_the_first_reason_is_an_error_and_the_others_are_warnings() -> None:
     """An error, then warnings, in the order of the codes."""
     role = Role("r", "yes", ("a",), ("n",), "vault", source="Vault")
     wrong = Token(audiences=("x",), namespace="m", service_account="b")
     evidence = Evidence(mount=Mount("kubernetes/x", "yes"), role=role, token=wrong)
-    told = [(each.code, each.severity.value) for each in findings(evidence)]
-    assert told == [("VLT256", "error"), ("VLT257", "warning"), ("VLT258", "warning")]
+    reported = [(each.code, each.severity.value) for each in findings(evidence)]
+    assert reported == [("VLT256", "error"), ("VLT257", "warning"), ("VLT258", "warning")]
 
 
-def test_the_verdict_never_calls_a_refusal_fine() -> None:
-    """A refusal that nothing explains exits 3, and says Vault's words."""
+def test_a_denial_never_exits_0() -> None:
+    """An unexplained denial exits 3, and prints Vault's message."""
     fine = Evidence(role=Role("r", "yes", ("a",), ("n",)), token=Token(namespace="n", service_account="a"))
     refused = replace(fine, login=Login(tried=True, status=400, errors=("something new",)))
     assert verdict(fine, []) == ("no problem found", 0)
@@ -116,13 +116,13 @@ def test_the_verdict_never_calls_a_refusal_fine() -> None:
     assert (line, code) == ("denied (Vault answered 400: something new), for an unknown reason", 3)
 
 
-def test_an_api_server_that_is_not_there_is_an_answer() -> None:
-    """Status 0, with the network's words."""
+def test_an_unreachable_api_server_is_evidence() -> None:
+    """Status 0, with the network error."""
     with refusing() as closed:
-        told = review(closed, "", Secret("e.y.J"), "vault", Secret("r"))
+        result = review(closed, "", Secret("e.y.J"), "vault", Secret("r"))
         unread = review(closed.replace("http:", "https:"), "no PEM", Secret("j"), "", Secret("r"))
-    assert (told.asked, told.status) == (True, 0)
-    assert "refused" in told.error
+    assert (result.asked, result.status) == (True, 0)
+    assert "refused" in result.error
     assert "no start line" in unread.error
 
 
@@ -140,15 +140,15 @@ def test_evidence_is_read_strictly() -> None:
         ([str(HUB), "--role", "payments"], "a login requires --cluster and --role"),
     ],
 )
-def test_the_command_wants_a_question(arguments: list[str], words: str) -> None:
-    """A usage error says what is missing, before anybody is asked."""
+def test_the_command_requires_a_login_or_a_path(arguments: list[str], words: str) -> None:
+    """A usage error says what is missing, before any request."""
     done = CliRunner().invoke(main, ["why", *arguments])
     assert done.exit_code == 2
     assert words in done.output
 
 
 def test_the_command_explains_evidence_without_a_network(tmp_path: Path) -> None:
-    """The words, the page, the verdict, exit 1."""
+    """It prints the message, the page and the verdict, and exits 1."""
     file = tmp_path / "evidence.yaml"
     file.write_text("access: {path: secret/data/x, want: read, capabilities: [deny], policies: [default]}\n")
     done = CliRunner().invoke(main, ["why", "--evidence", str(file)], standalone_mode=False)
@@ -159,8 +159,8 @@ def test_the_command_explains_evidence_without_a_network(tmp_path: Path) -> None
 @pytest.mark.parametrize("times", [{"nbf": 1_798_000_000_000}, {"exp": -(2**50)}])
 def test_a_time_outside_of_the_calendar_is_a_reason_too(times: dict[str, int]) -> None:
     """Such as milliseconds instead of seconds."""
-    told = read_claims(token({"sub": "system:serviceaccount:n:a", **times}))
-    evidence = Evidence(now=1_798_000_000, role=Role("r", "yes", ("a",), ("n",)), token=told)
+    claims = read_claims(token({"sub": "system:serviceaccount:n:a", **times}))
+    evidence = Evidence(now=1_798_000_000, role=Role("r", "yes", ("a",), ("n",)), token=claims)
     assert [each.code for each in findings(evidence)] == ["VLT254"]
 
 

@@ -31,7 +31,7 @@ def put(store: MemoryStore, content: bytes = WHOLE, *, at: dt.datetime = NOW, lo
     return upload_snapshot(store, "raft/", io.BytesIO(content), manifest=manifest, signed=signed, lock_days=lock_days)
 
 
-def test_a_manifest_comes_back_as_it_was_signed_and_from_nobody_else() -> None:
+def test_a_manifest_needs_a_trusted_signature() -> None:
     """A key that is not trusted, a changed byte, or the manifest of another file are refused."""
     signed = manifests.sign(MANIFEST, [KEY])
     assert manifests.read(signed, VERIFIERS, "here") == MANIFEST
@@ -64,7 +64,7 @@ def test_what_is_stored_is_listed_with_its_manifest() -> None:
 
 
 @pytest.mark.parametrize("lie", ["content", "manifest", "encryption", "lock"])
-def test_a_store_that_lies_is_found_out(lie: str) -> None:
+def test_corruption_by_the_store_is_detected(lie: str) -> None:
     """Even moto takes a wrong checksum: what counts is what comes back, and how it is kept."""
     store = MemoryStore()
     key = put(MemoryStore())
@@ -80,7 +80,7 @@ def test_a_store_that_lies_is_found_out(lie: str) -> None:
     assert caught.value.code == MANIFEST_MISMATCH
 
 
-def test_a_kill_at_any_operation_leaves_nothing_that_counts_or_all_of_it() -> None:
+def test_an_interrupted_upload_is_complete_or_ignored() -> None:
     """After each kill the list shows a whole one or none, and the same again gives a whole one."""
     calm = MemoryStore()
     put(calm)
@@ -135,7 +135,7 @@ def test_only_the_manifests_that_decide_are_read() -> None:
 
 
 def test_what_is_locked_stays_and_a_killed_prune_is_finished_by_the_next() -> None:
-    """No lock is fought; after a kill at any operation the next run deletes the rest."""
+    """Locked snapshots are skipped; after a kill at any operation, the next run deletes the rest."""
     for kill_at in range(1, 9):
         store = MemoryStore(NOW + dt.timedelta(days=40))
         for age in range(5):

@@ -64,7 +64,7 @@ def test_every_reader_gets_the_string_that_was_written(text):
 
 
 @pytest.mark.parametrize("text", ["production", "1.21.0", "10.0.0.0/8", "2160h", "a b", "/vault/audit.log", "0.9.x"])
-def test_what_is_clear_has_no_quotes(text):
+def test_unambiguous_strings_have_no_quotes(text):
     """Files stay readable, and those that were written before stay the same."""
     assert dump({"a": text}) == f"a: {text}\n"
 

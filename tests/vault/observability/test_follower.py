@@ -57,8 +57,8 @@ def follower(log: Path) -> Iterator[Callable[[], Follower]]:
         each.close()
 
 
-def test_a_line_waits_for_its_end(log: Path, follower: Callable[[], Follower]) -> None:
-    """Half a line is none yet."""
+def test_an_incomplete_line_is_not_read_yet(log: Path, follower: Callable[[], Follower]) -> None:
+    """It is read once its line break is written."""
     log.write_text("1\n2")
     reading = follower()
     assert read_all(reading) == [b"1"]
@@ -67,7 +67,7 @@ def test_a_line_waits_for_its_end(log: Path, follower: Callable[[], Follower]) -
     assert read_all(reading) == [b"22", b"3"]
 
 
-def test_a_restart_goes_on_where_it_was_delivered(log: Path, follower: Callable[[], Follower]) -> None:
+def test_a_restart_resumes_after_the_last_delivery(log: Path, follower: Callable[[], Follower]) -> None:
     """What was read and not delivered is read again, and nothing else."""
     log.write_text(numbered(0, 5))
     assert read_all(follower()) == expected(0, 5)
@@ -167,23 +167,23 @@ class Flaky:
         self.taken += records
 
 
-def test_what_is_not_delivered_is_tried_again_and_told_once(log: Path, follower: Callable[[], Follower]) -> None:
-    """An intake that is away costs nothing but time."""
+def test_a_failed_delivery_is_retried_and_logged_once(log: Path, follower: Callable[[], Follower]) -> None:
+    """An unavailable intake only delays the events."""
     log.write_text("{}\n" * 3)
-    sink, told, pauses = Flaky(3), list[str](), list[float]()
+    sink, reported, pauses = Flaky(3), list[str](), list[float]()
 
     def wait(seconds: float) -> bool:
         pauses.append(seconds)
         return len(pauses) == 4
 
     shipper = Shipper(log, follower(), scrubber(), sink, Dogstatsd(""))
-    run(shipper, clock=lambda: 0.0, wait=wait, warn=told.append, rotate=lambda: None)
+    run(shipper, clock=lambda: 0.0, wait=wait, warn=reported.append, rotate=lambda: None)
     assert len(sink.taken) == 3
-    assert told == ["the intake does not answer: refused; trying again"]
+    assert reported == ["the intake does not answer: refused; trying again"]
     assert pauses == [2, 4, 8, 1]
 
 
-def test_records_go_as_lines_and_as_bodies_that_the_intake_takes(tmp_path: Path) -> None:
+def test_records_are_sent_as_lines_or_as_batches(tmp_path: Path) -> None:
     """A file gets a line each; a body has a thousand records at most."""
     out = tmp_path / "out.jsonl"
     Lines(out, print).send([{"a": 1}, {"b": "é"}])

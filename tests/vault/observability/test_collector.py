@@ -88,7 +88,7 @@ def test_each_state_fails_its_own_service_check(state: str, critical: set[str]) 
     assert all(run["tags"] == ["env:prod", "pod_name:vault-1"] for run in runs)
 
 
-def test_metrics_that_are_refused_are_told_where_they_were_asked_for() -> None:
+def test_refused_metrics_are_reported_if_they_were_requested() -> None:
     """When no audit device can write, a server answers its health and nothing else."""
     for server, status in (
         (ServerStatus("vault-0", HEALTH, TEXT % (1, 1, 1)), 0),
@@ -99,14 +99,14 @@ def test_metrics_that_are_refused_are_told_where_they_were_asked_for() -> None:
         assert (runs.get("vault.openmetrics.health") or {}).get("status") == status
 
 
-def test_labels_may_hold_what_separates_them() -> None:
+def test_labels_may_contain_separators() -> None:
     """A comma, an equals sign and quotes inside of a value are its own."""
     found = {name: labels for name, labels, _ in parse_samples(TEXT % (1, 1, 1))}
     assert found["vault_not_in_the_map"] == ('a:b,c="d"',)
 
 
 def test_every_metric_of_the_map_has_one_name_in_datadog() -> None:
-    """No two are called alike, and all as the vendor's check would call them."""
+    """The names are unique, and are those of Datadog's Vault check."""
     names = [each.datadog for each in metrics().values()]
     assert len(names) == len(set(names))
     assert all(name.startswith("vault.vault.") for name in names)

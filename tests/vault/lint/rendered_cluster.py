@@ -47,7 +47,7 @@ class World:
     def copy(self) -> World:
         return copy.deepcopy(self)
 
-    def judged(self) -> LintResult:
+    def run_lint(self) -> LintResult:
         texts = {"manifests.json": json.dumps({"apiVersion": "v1", "kind": "List", "items": self.objects}, indent=1)}
         texts |= {"aws/needs.json": json.dumps(self.needs, indent=1), **self.extra}
         return lint(texts | {name: json.dumps(each, indent=1) for name, each in self.policies.items()}, TODAY)
@@ -97,7 +97,7 @@ class World:
         return found
 
     def modelled(self, before: str, after: str) -> None:
-        """Change the text of the model that the chart ships."""
+        """Change the text of the spec that the chart ships."""
         data = self.find("ConfigMap", "vault-model")["data"]
         assert before in data["cluster.yaml"], before
         data["cluster.yaml"] = data["cluster.yaml"].replace(before, after, 1)

@@ -64,8 +64,8 @@ def read(text: str) -> tuple[Service | None, list[str]]:
     """Return the service and the findings as `code line:column message (help)`."""
     documents, findings = load_all(text, "a.yaml")
     found = read_spec(Service, documents[0], findings, CODES)
-    told = [f"{finding.code} {str(finding.span)[7:]} {finding.message} ({finding.help})" for finding in findings]
-    return (found.value if found else None), told
+    reported = [f"{finding.code} {str(finding.span)[7:]} {finding.message} ({finding.help})" for finding in findings]
+    return (found.value if found else None), reported
 
 
 def test_a_document_becomes_its_dataclass() -> None:
@@ -133,10 +133,10 @@ def test_a_mistake_is_reported_at_its_position(text: str, told: str) -> None:
 
 def test_wrong_entries_marked_each_are_left_out() -> None:
     """The other entries are read and checked."""
-    value, told = read("{name: a, image: i, ports: [{number: 0}, {number: 80}, {number: 81, protocol: tpc}]}")
+    value, reported = read("{name: a, image: i, ports: [{number: 0}, {number: 80}, {number: 81, protocol: tpc}]}")
     assert value is not None
     assert value.ports == (Port(80),)
-    assert told == [
+    assert reported == [
         "T002 1:38 `number` must be an integer above 0, not the number 0 ()",
         "T001 1:79 invalid value `tpc` for `protocol` (did you mean `tcp`?)",
     ]

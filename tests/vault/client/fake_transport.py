@@ -1,4 +1,4 @@
-"""Nodes without a network: each a function of a request, or silence."""
+"""Fake servers without a network: each is a function of a request."""
 
 from __future__ import annotations
 
@@ -22,10 +22,10 @@ class FakeWire:
 
     def send(self, address: str, request: Request, token: Secret | None) -> Answer:
         self.asked.append((address, request, token.reveal() if token else ""))
-        told = self._nodes[address](request)
-        if isinstance(told, Exception):
-            raise told
-        return told
+        response = self._nodes[address](request)
+        if isinstance(response, Exception):
+            raise response
+        return response
 
     def stream(self, address: str, request: Request, token: Secret | None) -> tuple[Answer, Iterator[bytes]]:
         return self.send(address, request, token), iter((b"pie", b"ces"))

@@ -1,4 +1,4 @@
-"""Ends of an apply at a request of a number: by an exception that nobody catches, and by kill -9 of the command."""
+"""Interrupts an apply at the n-th request: by an uncaught exception, or by SIGKILL."""
 
 from __future__ import annotations
 
@@ -76,7 +76,7 @@ def killing_proxy(node: VaultNode, at: int) -> Iterator[tuple[str, list[int]]]:
         def _any(self) -> None:
             body = self.read_body() or None
             token = self.headers.get("X-Vault-Token", "")
-            told = ask(
+            response = ask(
                 self.command,
                 node.site.api + self.path,
                 body,
@@ -90,7 +90,7 @@ def killing_proxy(node: VaultNode, at: int) -> Iterator[tuple[str, list[int]]]:
                     os.kill(victim[0], signal.SIGKILL)
                     self.close_connection = True
                     return
-            self.respond(told.status, told.body)
+            self.respond(response.status, response.body)
 
         do_GET = do_POST = do_PUT = do_DELETE = _any
 

@@ -1,4 +1,4 @@
-"""No share is encrypted to a key that nobody, or more than one, or everybody can open."""
+"""Recovery keys are not encrypted for unusable, shared or example keys."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from sightline_core.diagnostics import Severity
 from sightline_core.yaml_document import load_all
 from sightline_vault.model.cluster import Operator
 from sightline_vault.seal.operator_keys import EXAMPLE, SHARED, UNUSABLE, Key, read_keys
-from tests.vault.seal.people import person
+from tests.vault.seal.operators import person
 
 NOW = dt.datetime.now(dt.UTC)
 
@@ -34,7 +34,7 @@ def refused(text: str, now: dt.datetime = NOW) -> str:
 
 
 def test_good_keys_are_sent_whole() -> None:
-    """Each is told by its fingerprint, and goes to Vault in binary."""
+    """Each is identified by its fingerprint, and sent in binary form."""
     ada, grace = person("ada"), person("grace")
     keys, codes, _ = read(ada.operator, grace.operator)
     assert codes == []
@@ -43,7 +43,7 @@ def test_good_keys_are_sent_whole() -> None:
     assert "\n" not in keys[0].encoded
 
 
-def test_a_key_that_is_of_no_use_is_told_why() -> None:
+def test_an_unusable_key_is_reported_with_the_reason() -> None:
     """Broken, two in one, secret, expired, revoked, unable to encrypt, of a version that Vault does not read."""
     ada = person("ada", validity_s=3600)
     public = ada.key.extract_certificate()
@@ -79,7 +79,7 @@ def test_two_operators_have_two_keys() -> None:
 
 
 @pytest.mark.parametrize("domain", ["sightline.example", "example.com", "mail.example.org", "here.test"])
-def test_keys_of_nobody_pass_as_an_example_alone(domain: str) -> None:
+def test_example_keys_need_the_example_option(domain: str) -> None:
     """The domains that are reserved for examples."""
     ada = person("ada", domain).operator
     assert read(ada)[1] == [EXAMPLE]

@@ -1,4 +1,4 @@
-"""Errors of boto3 become the word that a person is called with."""
+"""Errors of boto3 are classified for alerts."""
 
 from __future__ import annotations
 
@@ -18,8 +18,8 @@ KEY = "arn:aws:kms:eu-central-1:123456789012:key/1"
 
 
 def answered(code: str, message: str = "no", status: int = 400) -> ClientError:
-    told = {"Error": {"Code": code, "Message": message}, "ResponseMetadata": {"HTTPStatusCode": status}}
-    return ClientError(told, "Decrypt")
+    response = {"Error": {"Code": code, "Message": message}, "ResponseMetadata": {"HTTPStatusCode": status}}
+    return ClientError(response, "Decrypt")
 
 
 @pytest.mark.parametrize(

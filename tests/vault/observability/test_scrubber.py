@@ -45,7 +45,7 @@ def test_events_of_every_kind_let_no_secret_out_and_each_denial_is_counted(count
     assert counts[RAW, ()] > least
 
 
-def test_what_the_model_names_and_the_server_makes_is_told() -> None:
+def test_names_from_the_spec_and_generated_values_are_kept() -> None:
     """A record says who did what where, with the trace that it was part of."""
     record = scrubber().event(EVENT)
     assert record["message"] == "ok read secret/data/payments/*"
@@ -71,7 +71,7 @@ def test_what_the_model_names_and_the_server_makes_is_told() -> None:
     ],
 )
 def test_an_outcome_follows_from_the_errors_as_the_server_writes_them(error: str, outcome: str) -> None:
-    """A refusal is told from a failure, and a text that is not known is only called other."""
+    """A denial differs from a failure, and an unknown message has the class `other`."""
     record = scrubber().event(EVENT | {"error": error})
     assert record["outcome"] == outcome
     assert CANARY not in json.dumps(record)
@@ -86,8 +86,8 @@ def test_a_field_of_another_form_is_left_out(name: str, odd: object) -> None:
 
 
 @pytest.mark.parametrize("line", [b"", b"null", b"[]", b'"x"', b"{", b"[" * 5000, b'{"type":"response"}', b"\xff\xfe"])
-def test_what_is_no_event_becomes_a_record_that_says_so(line: bytes) -> None:
-    """Nothing of it is told."""
+def test_an_invalid_line_becomes_an_error_record(line: bytes) -> None:
+    """The record has none of its content."""
     record = scrubber().line(line)
     assert (record["outcome"], record["message"]) == ("unknown", "not an audit event")
 

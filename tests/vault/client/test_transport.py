@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 TOKEN = Secret("hvs.secret")
 
 
-def test_a_request_is_what_vault_takes(tmp_path: Path) -> None:
+def test_requests_have_the_format_of_vault(tmp_path: Path) -> None:
     """JSON or a file for a body, the token in its header, a list as a GET."""
     file = tmp_path / "snapshot"
     file.write_bytes(b"state")
@@ -39,7 +39,7 @@ def test_a_request_is_what_vault_takes(tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     ("status", "data", "body"), [(503, b"<html>", "<html>"), (204, b"", None), (200, b"[" * 9000, "[" * 9000)]
 )
-def test_what_is_no_json_is_text(status: int, data: bytes, body: object) -> None:
+def test_a_body_that_is_not_json_is_text(status: int, data: bytes, body: object) -> None:
     """A proxy may stand in the way."""
     with ScriptedServer((status, {}, data)) as server:
         answer = HttpTransport(Connection((server.url,))).send(server.url, Request("GET", "x"), None)
@@ -56,7 +56,7 @@ def test_a_stream_is_read_in_pieces_and_a_refusal_as_a_whole() -> None:
         assert (answer.errors, list(pieces)) == (("no",), [])
 
 
-def test_no_token_is_in_the_text_of_a_silence() -> None:
+def test_a_connection_error_has_no_token() -> None:
     """And a token follows no redirect."""
     with ScriptedServer((307, {"Location": "/elsewhere"}, b"")) as server:
         wire = HttpTransport(Connection((server.url,)))

@@ -43,7 +43,7 @@ def mounted(site: Site) -> Site:
 
 
 def as_mounted(site: Site, peers: Sequence[Site], seal: KmsSeal) -> str:
-    """Render by the hub's model, with the certificates where the kubelet would put them."""
+    """Render by the hub's spec, with the certificates where the kubelet would put them."""
     swap(site.folder / "tls", {"tls.crt": site.crt.read_bytes(), "tls.key": site.key.read_bytes()})
     return by_model(hub())(mounted(site), peers, seal)
 
@@ -79,7 +79,7 @@ def test_it_is_up_and_healthy_within_a_minute(
     assert (state["healthy"], state["failure_tolerance"], len(state["voters"])) == (True, 1, 3)
 
 
-def test_three_killed_leaders_take_no_acknowledged_write_along(
+def test_three_killed_leaders_lose_no_acknowledged_write(
     cluster: VaultCluster, record_property: Callable[[str, object], None]
 ) -> None:
     """Each time another leads within seconds; the killed one comes back as a voter."""
@@ -119,8 +119,8 @@ def test_a_node_that_lost_its_disk_is_replaced(cluster: VaultCluster) -> None:
 
 
 def peers(cluster: VaultCluster) -> list[str]:
-    told = cluster.ask("GET", "sys/storage/raft/configuration").expect()["data"]["config"]["servers"]
-    return sorted(each["node_id"] for each in told)
+    response = cluster.ask("GET", "sys/storage/raft/configuration").expect()["data"]["config"]["servers"]
+    return sorted(each["node_id"] for each in response)
 
 
 def test_a_cold_restart_is_unsealed_by_kms(cluster: VaultCluster) -> None:
@@ -166,21 +166,21 @@ class Asker:
 @contextmanager
 def asking(cluster: VaultCluster, node: VaultNode) -> Iterator[Asker]:
     """Ask one node, and no other in its place, until the end."""
-    told, done = Asker(), threading.Event()
+    asker, done = Asker(), threading.Event()
 
     def ask() -> None:
         while not done.is_set():
-            told.asked += 1
+            asker.asked += 1
             try:
-                answer = node.ask("POST", f"kv/{node.site.name}", {"n": told.asked}, token=cluster.root)
-                told.failed += [] if answer.ok else [answer]
+                answer = node.ask("POST", f"kv/{node.site.name}", {"n": asker.asked}, token=cluster.root)
+                asker.failed += [] if answer.ok else [answer]
             except OSError as error:
-                told.failed.append(error)
+                asker.failed.append(error)
 
     thread = threading.Thread(target=ask)
     thread.start()
     try:
-        yield told
+        yield asker
     finally:
         done.set()
         thread.join()
