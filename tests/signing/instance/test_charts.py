@@ -6,7 +6,7 @@ from datetime import date
 import pytest
 import yaml
 
-from sightline_kube.checker import judge
+from sightline_kube.checker import check_manifests
 from sightline_kube.flows.checker import prove
 from sightline_signing.instance.servers import AUTHORITIES, PUBLISHED, REKOR
 from tests.signing.instance.examples import need_charts, render
@@ -64,7 +64,7 @@ def test_a_chart_has_the_names_labels_and_ports_that_the_rest_relies_on(files, s
 
 def test_all_objects_pass_the_checks_of_manifests(files):
     """With the restricted Pod Security Standard. The chart tsa has no value for a probe."""
-    found = [finding.message for finding in judge(select_manifests(files), date(2026, 1, 1)).findings]
+    found = [finding.message for finding in check_manifests(select_manifests(files), date(2026, 1, 1)).findings]
     assert found == [f"no container of Deployment/tsa-{each} has a readinessProbe" for each in (1, 2)]
 
 

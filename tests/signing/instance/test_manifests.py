@@ -5,7 +5,7 @@ from datetime import date
 import pytest
 import yaml
 
-from sightline_kube.checker import judge
+from sightline_kube.checker import check_manifests
 from sightline_kube.flows.checker import prove
 from tests.signing.instance.examples import render
 
@@ -30,7 +30,7 @@ def test_the_policies_allow_exactly_the_declared_flows(tmp_path, issuers):
 
 def test_they_pass_the_checks_of_manifests(tmp_path):
     """Except that the pods of the charts are missing here."""
-    findings = judge(select_manifests(render(tmp_path)), date(2026, 1, 1)).findings
+    findings = check_manifests(select_manifests(render(tmp_path)), date(2026, 1, 1)).findings
     assert [(finding.code, finding.message) for finding in findings if "selects no pod" not in finding.message] == []
 
 

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 import yaml
 
-from sightline_kube.checker import judge
+from sightline_kube.checker import check_manifests
 from sightline_kube.podsecurity.profiles import Profile
 from sightline_vault.lint import lint
 from sightline_vault.model import Naming
@@ -55,7 +55,7 @@ def test_helm_renders_and_lints_it_and_no_rule_finds_anything(
 ) -> None:
     """For Vault, OpenBao, and another name, namespace and size."""
     made = chart(name)
-    result = judge({"rendered.yaml": made.text}, dt.datetime.now(dt.UTC).date(), profile=Profile.RESTRICTED)
+    result = check_manifests({"rendered.yaml": made.text}, dt.datetime.now(dt.UTC).date(), profile=Profile.RESTRICTED)
     assert [finding.message for finding in result.findings] == []
     assert {manifest.kind for manifest in result.bundle.manifests} == PATHS.keys() - {"Pod"}
     checked = lint({"rendered.yaml": made.text}, dt.datetime.now(dt.UTC).date())

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 
 from sightline_core.diagnostics import Diagnostic, ordered
 from sightline_core.rules import rules_in
-from sightline_kube.checker import check_bundle, judge
+from sightline_kube.checker import check_bundle, check_manifests
 from sightline_kube.manifests import Bundle
 from sightline_kube.reader import read_bundle
 from sightline_vault.lint.checklist import Score, score
@@ -70,7 +70,7 @@ def lint(texts: Mapping[str, str], today: dt.date) -> LintResult:
         *inputs.findings,
         *unreadable,
         *check_bundle(bundle, today, found=reported),
-        *(finding for file, text in inputs.remote.items() for finding in judge({file: text}, today).findings),
+        *(finding for file, text in inputs.remote.items() for finding in check_manifests({file: text}, today).findings),
     ]
     wanted = {rule.code for rule, finding in results if isinstance(finding, Accepted)}
     return LintResult(

@@ -102,12 +102,12 @@ def _collect_plain(project: Project) -> list[CheckedCluster]:
 
 @lru_cache(maxsize=4)
 def _check_plain(name: str, texts: Texts, flows: tuple[str, str] | None, profile: str, today: date) -> CheckedCluster:
-    from sightline_kube.checker import judge
+    from sightline_kube.checker import check_manifests
     from sightline_kube.flows.checker import prove_bundle
     from sightline_kube.pods import templates
     from sightline_kube.podsecurity.profiles import Profile
 
-    checked = judge(dict(texts), today, profile=Profile(profile))
+    checked = check_manifests(dict(texts), today, profile=Profile(profile))
     require_readable(checked.findings, f"the cluster {name}")
     if not any(templates(checked.bundle)):
         raise SightlineError(f"the manifests of the cluster {name} have no workload", help="name all of its manifests")
