@@ -24,10 +24,10 @@ def test_alert_cause_and_recovery(tmp_path: Path) -> None:
     """The whole step and its output: windows, burn rate, page, chain, recovery."""
     backend = Backend(Clock())
     with stage(backend, tmp_path) as (context, output):
-        outcome = s5_fault.run(context)
-    assert outcome.held, outcome.why_not
-    assert 40 <= outcome.facts["paged_after_s"] <= 50
-    assert 290 <= outcome.facts["recovered_after_s"] <= 310
+        result = s5_fault.run(context)
+    assert result.held, result.why_not
+    assert 40 <= result.facts["paged_after_s"] <= 50
+    assert 290 <= result.facts["recovered_after_s"] <= 310
     assert backend.fixed_at is not None
     assert backend.failing_since is not None
     assert backend.fixed_at - backend.failing_since >= s5_fault.OUTAGE_S
@@ -38,10 +38,10 @@ def test_alert_cause_and_recovery(tmp_path: Path) -> None:
     assert "ALERT after" in text
     assert f"trace  {TRACE}  (storefront, orders, payments)  fault: failing_payment" in text
     assert "payments   error   payments failed" in text
-    assert outcome.facts["links"]["trace"].endswith(f"/#/traces/{TRACE}")
+    assert result.facts["links"]["trace"].endswith(f"/#/traces/{TRACE}")
     answer = "$ sightline investigate --monitor 7\nLikely cause: Errors in payments\n"
-    assert f"{answer}Details" in summary.as_text([outcome], {})
-    assert f"{answer}\n{summary.REOPEN}" in summary.as_text([outcome], {"reopen": ""}, staying=False)
+    assert f"{answer}Details" in summary.as_text([result], {})
+    assert f"{answer}\n{summary.REOPEN}" in summary.as_text([result], {"reopen": ""}, staying=False)
 
 
 @pytest.mark.parametrize(
@@ -67,11 +67,11 @@ def test_quick_ends_with_the_next_order_and_claims_no_recovery(orders_return, tm
     monkeypatch.setattr(traffic, "totals", count_orders)
     with stage(backend, tmp_path) as (context, _):
         context.options = replace(context.options, quick=True)
-        outcome = s5_fault.run(context)
-    assert outcome.why_not == ("" if orders_return else "requests succeed again: no order after 250 s")
+        result = s5_fault.run(context)
+    assert result.why_not == ("" if orders_return else "requests succeed again: no order after 250 s")
     assert backend.state == "ALERT"
     assert backend.fixed_at - backend.failing_since < s5_fault.OUTAGE_S
-    text = summary.as_text([outcome], {})
+    text = summary.as_text([result], {})
     assert "recover" not in text
     expected = time.strftime("will resolve by about %H:%M", time.localtime(backend.fixed_at + 360))
     assert (expected in text) == orders_return
@@ -79,9 +79,9 @@ def test_quick_ends_with_the_next_order_and_claims_no_recovery(orders_return, tm
 
 def test_memory_above_the_target_is_reported_and_passes(tmp_path):
     with stage(Backend(Clock()), tmp_path) as (context, _):
-        outcome = s6_summary.run(context, [], [memory_usage.Row("backend", 1, 5000.0)])
-    assert outcome.held
-    assert "5000.0" in summary.as_text([outcome], {})
+        result = s6_summary.run(context, [], [memory_usage.Row("backend", 1, 5000.0)])
+    assert result.held
+    assert "5000.0" in summary.as_text([result], {})
 
 
 @pytest.mark.slow
@@ -89,8 +89,8 @@ def test_a_slower_alert_is_not_the_page(tmp_path: Path) -> None:
     """A hard outage may fire the 24 h monitor first: it is named, and the demo keeps waiting for the page."""
     backend = Backend(Clock())
     with stage(backend, tmp_path) as (context, output):
-        outcome = s5_fault.run(context)
-    assert outcome.facts["chain"]["monitor"]["id"] == "7"
+        result = s5_fault.run(context)
+    assert result.facts["chain"]["monitor"]["id"] == "7"
     text = output.getvalue()
     assert text.index("slower alert: Checkout burns slowly") < text.index("ALERT after")
     assert text.count("Checkout burns slowly") == 1
@@ -110,9 +110,9 @@ def test_a_missing_page_fails_the_step_and_ends_the_fault(tmp_path: Path) -> Non
     """The failed check names the highest burn rate; the fault is ended."""
     backend = Backend(Clock(), pages_after_s=None)
     with stage(backend, tmp_path) as (context, _):
-        outcome = s5_fault.run(context)
-    assert not outcome.held
-    assert "the alert fires within 3 min: highest: Checkout works" in outcome.why_not
+        result = s5_fault.run(context)
+    assert not result.held
+    assert "the alert fires within 3 min: highest: Checkout works" in result.why_not
     assert backend.fixed_at is not None
 
 
@@ -120,24 +120,24 @@ def test_a_missing_page_fails_the_step_and_ends_the_fault(tmp_path: Path) -> Non
 def test_a_late_page_is_reported_as_late(tmp_path: Path) -> None:
     """A page after more than three minutes fails the check."""
     with stage(Backend(Clock(), pages_after_s=200), tmp_path) as (context, _):
-        outcome = s5_fault.run(context)
-    assert "the alert fires within 3 min: after 20" in outcome.why_not
+        result = s5_fault.run(context)
+    assert "the alert fires within 3 min: after 20" in result.why_not
 
 
 @pytest.mark.slow
 def test_a_service_without_log_lines_fails_the_check(tmp_path: Path) -> None:
     """The service of the trace that has no log lines is named."""
     with stage(Backend(Clock(), silent=("payments",)), tmp_path) as (context, _):
-        outcome = s5_fault.run(context)
-    assert "every service of the trace has logs in it: none of payments" in outcome.why_not
+        result = s5_fault.run(context)
+    assert "every service of the trace has logs in it: none of payments" in result.why_not
 
 
 @pytest.mark.slow
 def test_a_monitor_that_does_not_recover_is_named(tmp_path: Path) -> None:
     """It still alerts after the timeout."""
     with stage(Backend(Clock(), recovers_after_s=None), tmp_path) as (context, _):
-        outcome = s5_fault.run(context)
-    assert outcome.why_not == "the alert recovers: still alerting: Checkout burns"
+        result = s5_fault.run(context)
+    assert result.why_not == "the alert recovers: still alerting: Checkout burns"
 
 
 def test_the_fault_ends_when_the_backend_fails(tmp_path: Path) -> None:

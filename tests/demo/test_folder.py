@@ -11,8 +11,8 @@ import pytest
 from sightline_core import cli
 from sightline_core.errors import SightlineError
 from sightline_demo import runner, stack
-from sightline_demo.folder import create_run_folder
 from sightline_demo.interrupt import Interrupt
+from sightline_demo.launcher import create_run_folder
 
 if TYPE_CHECKING:
     from sightline_demo.context import RunContext

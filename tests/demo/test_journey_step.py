@@ -25,8 +25,8 @@ def test_a_journey_that_cannot_run_fails(tmp_path: Path, monkeypatch: pytest.Mon
 
     monkeypatch.setattr(Supervisor, "run", run)
     with stage(Backend(Clock()), tmp_path) as (context, _):
-        outcome = s4_journey.run(context)
-    assert outcome.why_not == "the journey runs: error: browser not found"
+        result = s4_journey.run(context)
+    assert result.why_not == "the journey runs: error: browser not found"
 
 
 def test_without_a_browser_the_step_is_skipped(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -35,6 +35,6 @@ def test_without_a_browser_the_step_is_skipped(tmp_path: Path, monkeypatch: pyte
     answer = dumps(envelope(None, [error.diagnostic()]))
     monkeypatch.setattr(Supervisor, "run", lambda *_arguments, **_named: Completed(2, answer, error.frame()))
     with stage(Backend(Clock()), tmp_path) as (context, _):
-        outcome = s4_journey.run(context)
-    assert outcome.held
-    assert "install Chromium" in summary.as_text([outcome], {})
+        result = s4_journey.run(context)
+    assert result.held
+    assert "install Chromium" in summary.as_text([result], {})

@@ -39,12 +39,12 @@ def _traffic(monkeypatch):
 
 def test_a_latency_alert_with_slow_traces_is_reported(tmp_path):
     with stage(Alerting(Clock()), tmp_path) as (context, output):
-        outcome = s3_shop.run(context)
-    assert outcome.why_not == ""
-    assert outcome.facts["latency_alerts"] == ["Second"]
+        result = s3_shop.run(context)
+    assert result.why_not == ""
+    assert result.facts["latency_alerts"] == ["Second"]
     assert "Second" in output.getvalue()
     assert "--rate" in output.getvalue()
-    assert "no monitor alerts before the fault" not in [check.claim for check in outcome.checks]
+    assert "no monitor alerts before the fault" not in [check.claim for check in result.checks]
 
 
 @pytest.mark.parametrize("monitor", [{"has_slow_traces": False}, {"evidence": {"error": True}}, {"evidence": None}])
@@ -56,7 +56,7 @@ def test_any_other_alert_fails_the_step(monitor, tmp_path):
 @pytest.mark.slow
 def test_a_latency_alert_is_not_the_alert_of_the_fault(tmp_path):
     with stage(Alerting(Clock()), tmp_path) as (context, _):
-        outcome = s5_fault.run(context)
-    assert outcome.why_not == ""
-    assert outcome.facts["chain"]["monitor"]["name"] == "Checkout burns"
-    assert outcome.facts["paged_after_s"] >= 40
+        result = s5_fault.run(context)
+    assert result.why_not == ""
+    assert result.facts["chain"]["monitor"]["name"] == "Checkout burns"
+    assert result.facts["paged_after_s"] >= 40

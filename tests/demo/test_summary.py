@@ -10,10 +10,12 @@ import pytest
 
 from sightline_demo import memory_usage, summary
 from sightline_demo.options import Options
-from sightline_demo.step_result import Check, Outcome
+from sightline_demo.step_result import Check, StepResult
 
-HELD = Outcome(1, "start everything", (Check("all healthy", held=True, found="after 2 s"),), 3.2)
-NOT = Outcome(2, "push", (Check("a second push changes nothing", held=False, found="2 changes"), Check("x", held=True)))
+HELD = StepResult(1, "start everything", (Check("all healthy", held=True, found="after 2 s"),), 3.2)
+NOT = StepResult(
+    2, "push", (Check("a second push changes nothing", held=False, found="2 changes"), Check("x", held=True))
+)
 FACTS = {
     "bought": {
         "visits": 90, "orders": 40, "revenue": {"EUR": 123456}, "declined": {"expired_card": 2}, "system_failures": {},
@@ -39,7 +41,7 @@ def test_the_text_names_the_failed_step() -> None:
 
 def test_the_text_has_times_memory_and_links() -> None:
     """Durations, memory and links are printed."""
-    outcome = replace(
+    result = replace(
         HELD,
         facts={
             "healthy_after_s": 4.2,
@@ -52,7 +54,7 @@ def test_the_text_has_times_memory_and_links() -> None:
             },
         },
     )  # fmt: skip
-    text = summary.as_text([outcome], {})
+    text = summary.as_text([result], {})
     assert "healthy after 4.2 s, alert after 61.0 s" in text
     assert "console  http://127.0.0.1:4280/" in text
     assert "512.5\n" in text

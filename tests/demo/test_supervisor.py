@@ -119,11 +119,11 @@ def test_a_process_that_never_turns_healthy_is_named(supervisor: Supervisor, tmp
 
 def test_each_healthy_process_is_reported_once(supervisor: Supervisor, tmp_path: Path) -> None:
     """The callback gets each process with its start-up time."""
-    told: list[str] = []
+    healthy_names: list[str] = []
     for name in ("one", "two"):
         supervisor.start(spec(supervisor, tmp_path, SLEEPER, healthy=lambda: True, name=name))
-    supervisor.wait_healthy(5, on_healthy=lambda item: told.append(item.name))
-    assert told == ["one", "two"]
+    supervisor.wait_healthy(5, on_healthy=lambda item: healthy_names.append(item.name))
+    assert healthy_names == ["one", "two"]
     assert all(item.healthy_after_s is not None for item in supervisor.running)
 
 

@@ -43,7 +43,7 @@ def test_what_ends_the_retries(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize(("first_decline", "failure"), [(200, ""), (10**6, "some cards are declined: 0 declined")])
-def test_few_visits_are_judged_by_their_number(
+def test_the_wait_for_traffic_depends_on_the_number_of_visits(
     first_decline: int, failure: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """A first decline after a quarter of an hour passes; a shop that never declines a card fails."""

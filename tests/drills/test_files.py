@@ -4,6 +4,7 @@ import json
 import os
 import re
 import shlex
+import shutil
 from pathlib import Path
 
 import pytest
@@ -120,4 +121,10 @@ def test_a_project_never_defaults_to_the_shop(cli, monkeypatch):
     Path("../drills.yaml").write_text(json.dumps({"version": VERSION, "drills": [DRILL]}))
     assert [drill["name"] for drill in cli("drill list --json").data["drills"]] == ["a"]
     monkeypatch.chdir(ROOT)
+    assert "dead-storefront" in cli("drill list").out
+
+
+def test_a_checkout_other_than_the_installed_one_defaults_to_the_shop(cli):
+    cli("init --service shop")
+    shutil.copytree(ROOT / "platform/drills/src", "platform/drills/src")
     assert "dead-storefront" in cli("drill list").out

@@ -7,7 +7,7 @@ from hypothesis import strategies as st
 from sightline_core.errors import SightlineError
 from sightline_drills.monitors import list_states, select_monitors
 from sightline_drills.spec import Drill, Expectation, Selector
-from sightline_drills.verdicts import Result
+from sightline_drills.verdicts import DrillResult
 
 FIRES, QUIET = Expectation(name="errors", within=60), Selector(name="disk")
 DRILL = Drill("a", fires=(FIRES,), quiet=(QUIET,))
@@ -19,7 +19,7 @@ def monitor(status="OK", group="*", triggered=None, **fields):
 
 
 def watch(*polls, drill=DRILL, allow_muted=False):
-    result = Result(drill, allow_muted)
+    result = DrillResult(drill, allow_muted)
     for after_s, expected, other in [(0, monitor(), monitor()), *polls]:
         result = result.observe({FIRES: [*list_states(expected, ())], QUIET: [*list_states(other, ())]}, after_s)
     return result

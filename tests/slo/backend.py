@@ -71,7 +71,7 @@ class Backend:
 class Proxy:
     """Passes requests on to `target`, one at a time.
 
-    `before(n, method, path)` is asked at the n-th write and may answer in the backend's place; `after(n)` is told once
+    `before(n, method, path)` is called at the n-th write and may answer for the backend; `after(n)` is called once
     the backend has done it, before the client learns of it.
     """
 

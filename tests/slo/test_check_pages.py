@@ -64,7 +64,7 @@ SEEN = [SloStatus("payments-success", "payments", "success", 86400, 99.0, State.
 TODAY = dt.date(2026, 11, 25)
 
 
-def judged(text: str, name: str) -> list[Diagnostic]:
+def check_example(text: str, name: str) -> list[Diagnostic]:
     """Return the printed output for a policy."""
     made, findings = policy.read(text, name)
     return [*findings, *(evaluation.find_unused_exceptions(made, SEEN, TODAY) if made else [])]
@@ -73,7 +73,7 @@ def judged(text: str, name: str) -> list[Diagnostic]:
 @pytest.mark.parametrize("name", examples("GATE"))
 def test_the_bad_policy_has_only_this_finding(name: str) -> None:
     code, text = name.partition(".")[0], (EXAMPLES / name).read_text()
-    findings = judged(text, name)
+    findings = check_example(text, name)
     assert_finding(code, findings, {name: text})
 
 
@@ -82,4 +82,4 @@ def test_the_good_policy_has_no_findings(name: str) -> None:
     """It is read without warnings."""
     ((language, _, text),) = good(name.partition(".")[0])
     assert language == "yaml"
-    assert judged(text, "good.yaml") == []
+    assert check_example(text, "good.yaml") == []

@@ -73,7 +73,7 @@ def job(
 
 
 def test_from_a_pull_request_to_drift(job: Job) -> None:
-    """A pull request is told, main applies just that, the next plan is empty, drift has one issue until it is gone."""
+    """A pull request gets a comment, main applies it, the next plan is empty, drift has one issue until fixed."""
     job.build(spec("a"))
     assert job.datadog("plan", "build", "--format", "markdown", into="plan.md") == 1
     assert "**0 to delete" not in job.read("plan.md")
@@ -86,8 +86,8 @@ def test_from_a_pull_request_to_drift(job: Job) -> None:
     for more in ([], ["--snapshot", "snapshot.json"]):
         assert job.datadog("plan", "build", "--format", "markdown", *more, into="plan.md") == 0
     assert job.datadog("comment", "plan.md", "--pull-request", "1") == 0
-    (told,) = job.github.comments.values()
-    assert "No change against the snapshot of" in told["body"]
+    (posted,) = job.github.comments.values()
+    assert "No change against the snapshot of" in posted["body"]
     assert job.datadog("drift", "build", "--format", "markdown", into="drift.md") == 0
     assert job.datadog("issue", "drift.md", "--close") == 0
     assert job.github.issues == {}
@@ -115,7 +115,7 @@ def drifted(job: Job) -> None:
     assert ET.fromstring(job.read("drift.xml")).attrib["failures"] == "1"  # noqa: S314 - our own document
 
 
-def test_a_deploy_is_gated_and_told(job: Job) -> None:
+def test_a_deploy_is_gated_and_recorded(job: Job) -> None:
     """The gate out of the SLO is asked for and passes; the deployment is read back by the official client, typed."""
     job.build(spec("b").replace("service: pay", "service: billing"))
     assert job.datadog("push", "build", "--project", "in-ci-gates") == 0
@@ -149,8 +149,8 @@ def test_a_deploy_is_gated_and_told(job: Job) -> None:
 
 
 def deployments(address: str) -> list[Any]:
-    """Return the deployments of a day, as the vendor's own models."""
-    configuration = Configuration(host=address, api_key={"apiKeyAuth": "a", "appKeyAuth": "b"})  # type: ignore[no-untyped-call]  # the vendor ships no types for it
+    """Return the deployments of a day, as Datadog's own models."""
+    configuration = Configuration(host=address, api_key={"apiKeyAuth": "a", "appKeyAuth": "b"})  # type: ignore[no-untyped-call]  # Datadog ships no types for it
     request = DORAListDeploymentsRequest(
         data=DORAListDeploymentsRequestData(
             attributes=DORAListDeploymentsRequestAttributes(limit=100),

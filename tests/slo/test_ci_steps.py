@@ -80,7 +80,7 @@ def runner(backend: Backend, github: GitHubServer, tmp_path: Path) -> Runner:
 
 @pytest.mark.extended
 def test_apply_keep_plan_comment(runner: Runner, github: GitHubServer) -> None:
-    """Main applies and keeps a snapshot on a branch of its own; a pull request is planned against it, and told once."""
+    """Main applies and keeps a snapshot on a branch of its own; a pull request gets one plan against it."""
     runner.documents(spec("ci"))
     assert "6 to create" in runner.step("apply", "datadog apply")
     for _ in range(2):
@@ -106,7 +106,7 @@ def test_apply_keep_plan_comment(runner: Runner, github: GitHubServer) -> None:
 
 @pytest.mark.extended
 def test_drift_fails_and_has_one_issue(runner: Runner, github: GitHubServer) -> None:
-    """The job ends with the command's exit code and hands it on; no answer is told to nobody."""
+    """The job ends with the command's exit code and hands it on; an error is not posted."""
     runner.documents(spec("ci-drift"))
     runner.step("apply", "datadog apply")
     runner.documents(spec("ci-drift", objective=99.9))

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 
 from sightline_core.cli import run
-from tests.slo.sloth.calling import SPEC
+from tests.slo.sloth.command import SPEC
 from tests.slo.specs import FULL, SHOP, spec
 
 if TYPE_CHECKING:
@@ -37,7 +37,7 @@ def test_exit_codes(command: str, name: str, code: int, folder: Path) -> None:
 @pytest.mark.parametrize(
     "arguments", [["validate"], ["validate", "x.yaml", "--var", "novalue"], ["compile", "--nope"], ["plan", "x"]]
 )
-def test_wrong_usage_is_no_answer(arguments: list[str]) -> None:
+def test_wrong_usage_is_an_error(arguments: list[str]) -> None:
     """What click refuses exits 2."""
     assert run(["slo", *arguments]) == 2
 
@@ -64,7 +64,7 @@ def test_json_holds_the_findings(command: str, folder: Path, capsys: pytest.Capt
 
 
 @pytest.mark.parametrize("command", ["validate", "compile", "plan", "push"])
-def test_json_of_nothing(command: str, folder: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_json_without_slos(command: str, folder: Path, capsys: pytest.CaptureFixture[str]) -> None:
     """An empty file is an envelope too, exit 3: a plan of nothing must not look like a plan without changes."""
     project = ["--project", "shop"] if command in {"plan", "push"} else []
     code, envelope = answered(capsys, command, str(folder / "empty.yaml"), *project)
@@ -73,14 +73,14 @@ def test_json_of_nothing(command: str, folder: Path, capsys: pytest.CaptureFixtu
 
 
 @pytest.mark.parametrize("command", ["validate", "compile", "plan", "push"])
-def test_json_of_no_answer(command: str, folder: Path, capsys: pytest.CaptureFixture[str]) -> None:
-    """A file that cannot be read is told in the envelope too, exit 2."""
+def test_json_of_an_error(command: str, folder: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    """A file that cannot be read is reported in the envelope too, exit 2."""
     project = ["--project", "shop"] if command in {"plan", "push"} else []
     code, envelope = answered(capsys, command, str(folder / "gone.yaml"), *project)
     assert (code, envelope["data"], [each["code"] for each in envelope["diagnostics"]]) == (2, None, ["CORE005"])
 
 
-def test_json_of_what_is_right(folder: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_json_of_a_valid_spec(folder: Path, capsys: pytest.CaptureFixture[str]) -> None:
     """`validate` lists the SLOs, `compile` the documents, with --out the files; warnings stand beside them."""
     _, envelope = answered(capsys, "validate", str(folder / "right.yaml"))
     assert envelope["data"] == [{"key": "pay-success", "objective": 99.5, "period": "30d"}]
@@ -137,7 +137,7 @@ def test_compile_says_how_queries_that_it_cannot_read_are_compiled(old, new, fix
     assert fix in captured.err
 
 
-def test_standard_output_is_the_product_alone(folder: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_standard_output_has_only_the_result(folder: Path, capsys: pytest.CaptureFixture[str]) -> None:
     """Frames and counts go to standard error, so that a pipe gets JSON or nothing."""
     run(["slo", "compile", str(folder / "wrong.yaml")])
     captured = capsys.readouterr()

@@ -20,7 +20,7 @@ from sightline_datadog.query import parse_monitor_query, tree
 from sightline_slo.compiler import compile_builtin_specs, compile_specs
 from sightline_slo.files.specs import read
 from sightline_slo.windows import DATADOG, Table, catalogues
-from tests.slo.sloth.calling import CRD
+from tests.slo.sloth.command import CRD
 from tests.slo.specs import BAD, FULL, SHOP, spec
 from tests.support.golden import hold
 from tests.support.paths import SIGHTLINE

@@ -11,7 +11,7 @@ import yaml
 from sightline_slo.backends.output import output
 from sightline_slo.compiler import compile_specs
 from tests.slo.native.texts import WEEK
-from tests.slo.sloth.calling import CRD
+from tests.slo.sloth.command import CRD
 
 OPENSLO = """\
 apiVersion: openslo/v1

@@ -36,7 +36,7 @@ spec:
         ("9990", "write 99.9, or 0.999 as the `target` of OpenSLO"),
     ],
 )
-def test_a_ratio_is_asked_back(written, fix):
+def test_a_ratio_gets_its_percentage_suggested(written, fix):
     """Nothing else is reported."""
     (finding,) = compiled(slo(objective=written)).findings
     assert finding.is_error

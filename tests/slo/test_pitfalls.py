@@ -5,7 +5,7 @@ import pytest
 from sightline_core.cli import run
 from sightline_slo.model import Backend
 from tests.slo.native.texts import WEEK, codes, compiled, slo
-from tests.slo.sloth.calling import CRD, OPENSLO
+from tests.slo.sloth.command import CRD, OPENSLO
 
 
 def events(part="*", total="*", backend="datadog", field="error_query"):

@@ -2,10 +2,10 @@
 
 import pytest
 
-from sightline_slo.promql.labels import Carried, find_label
+from sightline_slo.promql.labels import LabelValues, find_label
 from sightline_slo.promql.tree import parse_query
 
-NEVER, SAME, UNKNOWN, DIFFERENT = Carried
+NEVER, SAME, UNKNOWN, DIFFERENT = LabelValues
 
 
 @pytest.mark.parametrize(

@@ -41,7 +41,7 @@ def test_plan_push_plan(backend: Backend, caller: Caller, capsys: pytest.Capture
     assert caller.marks() == before
 
 
-def test_what_is_pushed_says_whose_it_is(backend: Backend, caller: Caller, file: Path) -> None:
+def test_pushed_objects_have_an_ownership_mark(backend: Backend, caller: Caller, file: Path) -> None:
     """Each object carries the mark in its text and in two tags, and its monitors name the SLO by its id."""
     file.write_text(spec())
     assert caller("push", file) == 0
@@ -70,7 +70,7 @@ def test_changes_are_made_in_the_order_in_which_they_depend(backend: Backend, ca
     assert caller.marks() == {name: each for name, each in before.items() if "pay-a" in name}
 
 
-def test_a_stranger_of_the_same_name_is_left_alone_until_adopted(
+def test_a_foreign_object_of_the_same_name_is_left_alone_until_adopted(
     backend: Backend, caller: Caller, file: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     """Without --adopt the push is refused and nothing at all is written; with it that very object becomes ours."""
@@ -90,7 +90,7 @@ def test_a_stranger_of_the_same_name_is_left_alone_until_adopted(
     assert caller("plan", file) == 0
 
 
-def test_what_went_between_plan_and_push_is_refused_and_healed_by_the_next(
+def test_an_object_deleted_between_plan_and_push_is_refused_and_healed_by_the_next(
     backend: Backend, caller: Caller, file: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     """Somebody deletes our monitor while we push: that update is refused, and the next push makes it anew."""

@@ -1,4 +1,4 @@
-"""What stands in the way of a push is told as what it is: no answer, exit 2, and what to do about it."""
+"""A push that cannot run reports the cause and a fix, and exits with 2."""
 
 from __future__ import annotations
 
@@ -43,7 +43,7 @@ REFUSED: dict[str, Any] = {"errors": ["Forbidden"]}
         (Said(501, {"errors": ["out of order"]}, {}), ["status 501: out of order", "push again"]),
     ],
 )
-def test_an_api_that_does_not_work_is_no_answer(
+def test_a_failing_api_is_an_error(
     caller: Caller, file: Path, said: Said, words: list[str], capsys: pytest.CaptureFixture[str]
 ) -> None:
     """Whether it shows when reading or at the first write: exit 2, what was attempted, where, and what to do."""
@@ -69,7 +69,7 @@ def test_an_address_where_something_else_answers(
     assert "unexpected answer, not Datadog's" in capsys.readouterr().err
 
 
-def test_nobody_there(caller: Caller, file: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_an_unreachable_server(caller: Caller, file: Path, capsys: pytest.CaptureFixture[str]) -> None:
     """No backend on this machine: exit 2, and how to start one."""
     file.write_text(spec())
     caller.address = "http://127.0.0.1:9"

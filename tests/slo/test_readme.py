@@ -69,7 +69,7 @@ def test_each_command_of_a_section_takes_its_options(title: str, capsys: pytest.
         assert [word for word in words[len(command) :] if word.startswith("-") and word not in said] == [], line
 
 
-def test_the_policy_of_the_page_is_one() -> None:
+def test_the_policy_of_the_page_is_valid() -> None:
     """It is read without a finding, and freezes a spent budget but for the one that is excepted."""
     (text,) = re.findall(r"```yaml\n(.*?)```", section("docs/slo/README.md", "Deploy freezes"), re.DOTALL)
     made, findings = policy.read(text, "docs/slo/README.md")
@@ -78,5 +78,5 @@ def test_the_policy_of_the_page_is_one() -> None:
     spent = [
         SloStatus(key, "payments", "", 1, 99, State.OK, 99, 5) for key in ("payments-payment-success", "payments-x")
     ]
-    words = [each.word for each in evaluation.judge(made, spent, made.exemptions[0].until)]
+    words = [each.word for each in evaluation.evaluate_policy(made, spent, made.exemptions[0].until)]
     assert words == ["excepted", "frozen"]

@@ -65,7 +65,7 @@ class Compiled:
     specs: tuple[Spec, ...]
     findings: tuple[Diagnostic, ...]
     sources: Mapping[str, str]
-    mappings: tuple[support.Mapping, ...] = ()
+    mappings: tuple[support.Support, ...] = ()
 
     @property
     def slos(self) -> tuple[Slo, ...]:
@@ -116,12 +116,15 @@ def compile_specs(sources: Mapping[str, str], options: Options | None = None) ->
     if options.by_queries:
         name = default_output(slos)
         options = replace(options, output=name, backends=(Backend(name),))
-    found = [*checks.run(slos), *unsupported_features.of_backends(slos, options.backends, rewrites=options.rewrites)]
+    slo_findings = [
+        *checks.run(slos),
+        *unsupported_features.check_backends(slos, options.backends, rewrites=options.rewrites),
+    ]
     if options.output is not None:
-        found += unsupported_features.of_output(slos, options.output, rewrites=options.rewrites)
+        slo_findings += unsupported_features.check_output(slos, options.output, rewrites=options.rewrites)
     elif not options.backends:
-        found += unsupported_features.of_windows(slos)
-    findings += suppressions.apply(slos, found, options.today, unsupported_features.possible_codes)
+        slo_findings += unsupported_features.check_windows(slos)
+    findings += suppressions.apply(slos, slo_findings, options.today, unsupported_features.possible_codes)
     findings = _drop_irrelevant(findings, options.backends)
     mappings = tuple(support.verdict(slo, backend) for slo in slos for backend in options.backends)
     return Compiled(specs, tuple(ordered(findings)), sources, mappings)

@@ -13,7 +13,10 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping
 
     from sightline_core.diagnostics import Span
-    from sightline_slo.testing.model import TestCase
+    from sightline_slo.testing.notation import Series
+
+SERIES_HELP = "use steps of VALUExDURATION, such as 0x6h 20%x30m 0x2h"
+"""The help for an invalid series of a test. It is here, because `testing.notation` loads numpy."""
 
 
 class Backend(StrEnum):
@@ -150,6 +153,11 @@ class Guard:
     min_events: int | None = None
     min_failures: int | None = None
 
+    @property
+    def is_set(self) -> bool:
+        """Whether there is a minimum."""
+        return self.min_events is not None or self.min_failures is not None
+
 
 @dataclass(frozen=True, slots=True)
 class Maintenance:
@@ -198,6 +206,51 @@ class TrafficAlert:
     def within(self) -> str:
         """The time without events as a duration, such as `5m`."""
         return format_duration(self.within_s, "dhm")
+
+
+@dataclass(frozen=True, slots=True)
+class TimeRange:
+    """An allowed range of a duration in seconds; both ends are included."""
+
+    earliest_s: int
+    latest_s: int
+
+    def __contains__(self, value: int) -> bool:
+        return self.earliest_s <= value <= self.latest_s
+
+    def __str__(self) -> str:
+        earliest = format_duration(self.earliest_s, "hm") if self.earliest_s else "0m"
+        return f"{earliest}..{format_duration(self.latest_s, 'hm')}"
+
+
+@dataclass(frozen=True, slots=True)
+class Expectation:
+    """The expected alerts of one severity.
+
+    Args:
+        fires: the time from the start of the errors to the first alert; None if there must be no alert.
+        resets: the time from the end of the errors until all alerts have recovered; None for any time.
+    """
+
+    fires: TimeRange | None = None
+    resets: TimeRange | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class TestCase:
+    """A test in a spec. Severities that are not in `expect` must not alert.
+
+    `on` limits the test to one backend; None means all that measure the SLO.
+    """
+
+    __test__ = False  # otherwise pytest would collect it because of its name
+
+    name: str
+    traffic: Series
+    errors: Series
+    expect: Mapping[Severity, Expectation] = field(hash=False)
+    span: Span = field(compare=False)
+    on: Backend | None = None
 
 
 @dataclass(frozen=True, slots=True)

@@ -122,7 +122,7 @@ def test_the_dashboard_is_pushed_and_both_queues_have_an_age() -> None:
     assert eventually(lambda: len(query("max:shop.orders.queue.age{*} by {queue}")) == 2, ARRIVES_WITHIN_S)
 
 
-def test_the_console_asks_strangers_for_the_key() -> None:
+def test_the_console_requires_the_key() -> None:
     """Published beyond the container, the API does not answer without it."""
     assert ask("GET", f"{CONSOLE}/api/local/v1/counters")[0] in {401, 403}
     assert ask("GET", f"{CONSOLE}/api/local/v1/counters", headers=KEY)[0] == 200

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 import pytest
 
 from sightline_core.cli import run
-from tests.slo.alarming import NOON
+from tests.slo.builders import NOON
 from tests.slo.specs import spec
 
 if TYPE_CHECKING:
@@ -27,7 +27,7 @@ def past(tmp_path: Path) -> Path:
     return file
 
 
-def test_the_table_has_a_line_an_slo(past: Path, file: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_the_table_has_one_line_per_slo(past: Path, file: Path, capsys: pytest.CaptureFixture[str]) -> None:
     """Pages, tickets, detection, reset, budget, precision and recall; the episodes where they are asked for."""
     file.write_text(spec())
     incidents = str(past.with_name("incidents.csv"))
@@ -86,7 +86,7 @@ def test_two_versions_are_compared_on_one_history(
     assert "cannot read the specs at the other revision" in capsys.readouterr().err
 
 
-def test_no_history_is_exit_3_and_says_of_whom(tmp_path: Path, file: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_no_history_is_exit_3_and_names_the_slo(tmp_path: Path, file: Path, capsys: pytest.CaptureFixture[str]) -> None:
     """The warning names the source and the period."""
     file.write_text(spec())
     history = tmp_path / "history.csv"
@@ -98,7 +98,7 @@ def test_no_history_is_exit_3_and_says_of_whom(tmp_path: Path, file: Path, capsy
     assert f"no history for pay-success (datadog): {history} has no data from {period}" in capsys.readouterr().err
 
 
-def test_a_moment_that_is_none_is_a_usage_error(past: Path, file: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_an_invalid_time_is_a_usage_error(past: Path, file: Path, capsys: pytest.CaptureFixture[str]) -> None:
     """Exit 2, with the spelling."""
     file.write_text(spec())
     assert run(["slo", "backtest", str(file), "--history", str(past), "--until", "yesterday"]) == 2

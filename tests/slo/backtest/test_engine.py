@@ -10,7 +10,7 @@ from sightline_slo.evaluate.engine import Engine, intervals
 from sightline_slo.evaluate.history import from_columns, from_rows
 from sightline_slo.model import Backend
 from sightline_slo.testing.datadog_monitors import burn_rate_queries, evaluate
-from tests.slo.alarming import WINDOWS, history, slo, varied
+from tests.slo.builders import WINDOWS, history, slo, varied
 
 
 @pytest.mark.slow
@@ -27,7 +27,7 @@ def test_the_engine_fires_when_the_local_backends_evaluator_does(seed: int, more
 
 
 @pytest.mark.parametrize("seed", [0, 9, 18])
-def test_the_engine_looks_as_seldom_as_the_vendor_does(seed: int) -> None:
+def test_the_engine_evaluates_as_often_as_datadog(seed: int) -> None:
     """A day's window is expected at every ten minutes, two days' every thirty; between looks the state stays."""
     made = slo(objective=99.5)
     past = history(*varied(4000, seed))
@@ -41,7 +41,7 @@ def test_the_engine_looks_as_seldom_as_the_vendor_does(seed: int) -> None:
         assert all(int(past.clock[each]) % alert.cadence_s == 0 for each in inside)
 
 
-def test_a_guard_silences_what_too_few_events_say() -> None:
+def test_a_guard_suppresses_alerts_with_too_few_events() -> None:
     """One failure of one event is everything and pages; with three failures asked for it does not, three do."""
     total = np.zeros(300)
     total[[100, 200, 210, 220]] = 1

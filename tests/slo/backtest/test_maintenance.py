@@ -7,10 +7,9 @@ import zoneinfo
 
 import numpy as np
 
-from sightline_slo.backtest.replay import replay
-from sightline_slo.evaluate.history import exclude_maintenance
+from sightline_slo.backtest.replay import exclude_maintenance, replay
 from sightline_slo.model import Backend
-from tests.slo.alarming import NOON, history, slo
+from tests.slo.builders import NOON, history, slo
 
 WEEKLY = """\
     maintenance:
@@ -33,17 +32,17 @@ def test_an_outage_during_maintenance_pages_nobody() -> None:
     """The same outage an hour later does, and so do both without the calendar: a page and a ticket."""
     made = slo(more='    maintenance: [{start: "2026-01-02T12:00", duration: 1h, timezone: UTC}]\n')
     total = np.full(3000, 100.0)
-    for first, told in ((1440, 0), (1500, 2)):
+    for first, episode_count in ((1440, 0), (1500, 2)):
         bad = np.zeros(3000)
         bad[first : first + 30] = 100
         past = history(bad, total)
         done = replay(made, past, Backend.DATADOG)
-        assert len(done.episodes) == told, done.episodes
+        assert len(done.episodes) == episode_count, done.episodes
         assert done.total == (3000 - 60) * 100
         assert len(replay(slo(), past, Backend.DATADOG).episodes) == 2
 
 
-def test_steps_that_are_partly_in_it_are_out() -> None:
+def test_partly_overlapping_steps_are_excluded() -> None:
     """A history that begins within a time, and one that begins after it."""
     (each,) = slo(more='    maintenance: [{start: "2026-01-01T11:59:30", duration: 2m, timezone: UTC}]\n').maintenance
     ones = np.ones(5)

@@ -11,8 +11,8 @@ from sightline_slo.evaluate.alert import burn_rate_alerts
 from sightline_slo.evaluate.engine import Engine, intervals
 from sightline_slo.model import Backend
 from sightline_slo.testing import promtool
-from sightline_slo.testing.labels import derive_series
-from tests.slo.alarming import APART, SPLIT, WINDOWS, history, slo, varied
+from sightline_slo.testing.promtool_series import derive_series
+from tests.slo.builders import APART, SPLIT, WINDOWS, history, slo, varied
 from tests.slo.status.prometheus import program
 
 if TYPE_CHECKING:

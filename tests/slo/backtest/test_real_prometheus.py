@@ -11,7 +11,7 @@ import pytest
 
 from sightline_core.cli import run
 from sightline_slo.backtest.sources.prometheus import Prometheus
-from tests.slo.alarming import APART, slo
+from tests.slo.builders import APART, slo
 from tests.slo.status.prometheus import serving
 
 if TYPE_CHECKING:

@@ -1,4 +1,4 @@
-"""A replay counts pages and tickets, and judges them by incidents."""
+"""A replay counts pages and tickets, and compares them with incidents."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from sightline_core.errors import SightlineError
 from sightline_slo.backtest.incidents import Incident, read
 from sightline_slo.backtest.replay import replay
 from sightline_slo.model import Backend, Severity
-from tests.slo.alarming import NOON, history, slo
+from tests.slo.builders import NOON, history, slo
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -58,7 +58,7 @@ def test_precision_and_recall_are_of_pages_and_incidents() -> None:
     assert made.recall == 0.5, "three minutes are no page, and what was before the history counts for nothing"
 
 
-def test_without_incidents_nothing_is_judged() -> None:
+def test_precision_and_recall_need_incidents() -> None:
     """Unknown is not perfect."""
     made = replay(slo(), month((5000, 10, 1.0)), Backend.DATADOG)
     assert (made.precision, made.recall, made.detections) == (None, None, ())
@@ -93,7 +93,7 @@ def test_the_budget_of_a_short_history_is_that_of_its_mean_traffic() -> None:
     assert replay(slo(), history(bad, total), Backend.DATADOG).budget_spent == pytest.approx(60 / 216)
 
 
-def test_incidents_are_read_with_their_line_where_one_is_none(tmp_path: Path) -> None:
+def test_an_invalid_incident_is_reported_with_its_line(tmp_path: Path) -> None:
     """ISO and Unix seconds; a missing column, a wrong moment, an end before its beginning."""
     file = tmp_path / "incidents.csv"
     file.write_text("start,end,name\n2026-01-01T12:00:00Z,2026-01-01T12:05:00Z,x\n1767268800,1767268860,\n")

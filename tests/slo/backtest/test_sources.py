@@ -19,7 +19,7 @@ from sightline_slo.backtest.sources.datadog import SPAN_S, Datadog
 from sightline_slo.backtest.sources.parquet_file import ParquetFile
 from sightline_slo.backtest.sources.prometheus import Prometheus
 from tests.core.http_server import refusing
-from tests.slo.alarming import APART, NOON, slo
+from tests.slo.builders import APART, NOON, slo
 from tests.support.mock_server import MockServer, json_response
 
 if TYPE_CHECKING:
@@ -121,7 +121,7 @@ def test_a_file_of_other_slos_knows_nothing_of_this_one(tmp_path: Path) -> None:
         ("x.txt", "", "unknown type of data source"),
     ],
 )
-def test_what_is_no_history_says_why(name: str, text: str, said: str, tmp_path: Path) -> None:
+def test_an_invalid_history_is_explained(name: str, text: str, said: str, tmp_path: Path) -> None:
     """With the file and, where there is one, the line."""
     file = tmp_path / name
     file.write_text(text)
@@ -131,7 +131,7 @@ def test_what_is_no_history_says_why(name: str, text: str, said: str, tmp_path: 
     assert str(file) in caught.value.where
 
 
-def test_a_file_that_is_not_there_is_said() -> None:
+def test_a_missing_file_is_reported() -> None:
     """No traceback."""
     with pytest.raises(SightlineError, match="cannot read"):
         open_source("nowhere.csv", 0, 0)
@@ -206,7 +206,7 @@ def prometheus():
         yield server
 
 
-def test_prometheus_is_asked_for_every_minute_in_answers_that_it_gives(prometheus: MockServer) -> None:
+def test_prometheus_is_queried_within_its_limit_of_points(prometheus: MockServer) -> None:
     """Ten days are 14,400 points: two questions a query, for the rates of the SLI's own queries."""
     source = Prometheus(prometheus.url, NOON, NOON + 10 * 86400)
     made = read(source, prometheus=APART)
@@ -221,7 +221,7 @@ def test_prometheus_is_asked_for_every_minute_in_answers_that_it_gives(prometheu
     assert prometheus.requests[0].form["start"] == str(NOON + 60), "a minute's events are known at its end"
 
 
-def test_a_prometheus_that_does_not_answer_is_said() -> None:
+def test_a_prometheus_that_does_not_answer_is_reported() -> None:
     """With its address."""
     with refusing() as closed, pytest.raises(SightlineError, match="no response from") as caught:
         read(Prometheus(closed, NOON, NOON + 600))
@@ -249,7 +249,7 @@ class Scripted:
         return Answer(200, {"series": [{"pointlist": points}]}, headers, "datadog")
 
 
-def test_datadogs_history_is_kept_and_its_rate_limit_too(tmp_path: Path) -> None:
+def test_datadogs_history_is_cached_and_rate_limited(tmp_path: Path) -> None:
     """The second run asks for nothing; where two questions are left, it waits for the reset that the headers say."""
     start = NOON - 400 * 86400
     waits: list[float] = []
@@ -268,7 +268,7 @@ def test_datadogs_history_is_kept_and_its_rate_limit_too(tmp_path: Path) -> None
     assert (same.bad == found.bad).all()
 
 
-def test_what_is_not_over_yet_is_asked_again(tmp_path: Path) -> None:
+def test_recent_data_is_not_cached(tmp_path: Path) -> None:
     """Late points may still come: nothing of the last hour is kept."""
     end = int(time.time()) // 60 * 60
     source = Datadog(Scripted([]), "datadog", end - 600, end, tmp_path)
@@ -278,7 +278,7 @@ def test_what_is_not_over_yet_is_asked_again(tmp_path: Path) -> None:
     assert list(tmp_path.iterdir()) == []
 
 
-def test_a_cache_that_was_cut_short_is_asked_anew(tmp_path: Path) -> None:
+def test_a_truncated_cache_file_is_requested_again(tmp_path: Path) -> None:
     """And repaired."""
     start = NOON - 400 * 86400
     Datadog(Scripted([]), "datadog", start, start + 600, tmp_path).history(slo())
@@ -320,7 +320,7 @@ def test_a_csv_file_is_read_in_batches_through_a_temporary_file(
     """It may be larger than other files. Rows may be in any order, and fractions and large counts stay exact."""
     monkeypatch.setattr("sightline_core.files.MAX_FILE_BYTES", 60)
     monkeypatch.setattr("sightline_slo.backtest.sources.csv_file.BATCH_ROWS", 3)
-    monkeypatch.setattr("sightline_slo.backtest.sources.spool._MEMORY_BYTES", 8)
+    monkeypatch.setattr("sightline_slo.backtest.sources.spool._MAX_MEMORY_BYTES", 8)
     rows = [(120, 1, 300), (0, 2, 10), (60, 0.1, 2**40), (0, 3, 70_000)]
     lines = [f"pay-success,{NOON + second},{bad},{total}\nother,{NOON},1,1\n" for second, bad, total in rows]
     (tmp_path / "h.csv").write_text("slo,time,bad,total\n" + "".join(lines))

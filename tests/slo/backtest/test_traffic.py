@@ -14,8 +14,8 @@ from sightline_slo.evaluate.detection import detection_s, first_to_trigger, one_
 from sightline_slo.evaluate.engine import Engine, intervals
 from sightline_slo.model import Backend, Severity
 from sightline_slo.testing import promtool
-from sightline_slo.testing.labels import derive_series
-from tests.slo.alarming import APART, history, slo
+from sightline_slo.testing.promtool_series import derive_series
+from tests.slo.builders import APART, history, slo
 from tests.slo.status.prometheus import program
 
 if TYPE_CHECKING:
@@ -127,7 +127,7 @@ def test_promtool_has_the_event_weighted_budget_within_a_thousandth_of_the_truth
         assert said is None, said
 
 
-def test_the_stretches_of_a_flag_are_found() -> None:
+def test_the_intervals_of_a_flag_are_found() -> None:
     """At the very ends too."""
     assert intervals(np.array([True, False, True, True])) == [(0, 1), (2, 4)]
     assert intervals(np.zeros(3, dtype=bool)) == []

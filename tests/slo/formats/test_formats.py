@@ -63,7 +63,7 @@ def test_the_option_offers_every_form() -> None:
     assert sorted(formats()) == list(NAMES)
 
 
-def test_annotations_unescape_to_what_was_said() -> None:
+def test_annotations_unescape_to_the_original_text() -> None:
     """Each finding is one line that GitHub's own rules of escaping turn back into the words and the place."""
     lines = formats()["github"].render(REPORT).splitlines()
     assert len(lines) == len(FINDINGS)
@@ -152,7 +152,7 @@ def test_files_are_named_from_the_root(file: str, root: str, name: str, uri: str
         ("text", {"GITHUB_ACTIONS": "true"}, "text"),
     ],
 )
-def test_github_is_meant_only_where_github_runs(given: str, environ: dict[str, str], meant: str) -> None:
+def test_github_format_is_the_default_only_in_github_actions(given: str, environ: dict[str, str], meant: str) -> None:
     """Automatically under GITHUB_ACTIONS, unless somebody asks for another form."""
     assert resolve_format(given, environ) == meant
 
@@ -176,7 +176,7 @@ def test_exit_codes_of_forms(form: str, codes: tuple[int, ...], tmp_path: Path) 
     assert run(["slo", "validate", str(tmp_path / "gone.yaml"), "--format", form]) == 2
 
 
-def test_under_github_the_log_has_frames_and_the_product_annotations(
+def test_under_github_the_log_has_frames_and_stdout_has_annotations(
     tmp_path: Path, capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """Annotations name the file from the checkout, wherever the command was started."""
@@ -192,7 +192,7 @@ def test_under_github_the_log_has_frames_and_the_product_annotations(
 
 
 @pytest.mark.parametrize("form", NAMES)
-def test_that_there_is_no_answer_is_said_in_the_form(
+def test_errors_are_reported_in_the_chosen_format(
     form: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     """A reader of the product learns of a file that cannot be read, and it is said once."""

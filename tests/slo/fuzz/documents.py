@@ -71,7 +71,7 @@ def document(shape: Shape, random: Random, wrong: float) -> Any:  # noqa: C901, 
             rule = shape.pattern
             fitting = [text for text in TEXTS if rule is None or rule.compiled.fullmatch(text)]
             return random.choice(fitting if random.random() > wrong else TEXTS)
-    raise AssertionError(f"nobody told how to make a {shape}")
+    raise AssertionError(f"no generator for {shape}")
 
 
 def _fits(shape: Number, value: float) -> bool:

@@ -95,7 +95,7 @@ def held(value: Any) -> tuple[str, bool]:
     return text, accepted
 
 
-def test_the_schema_is_one() -> None:
+def test_the_schema_is_valid() -> None:
     """It keeps the rules of JSON Schema's own schema, and each key says what it is for or is plain."""
     jsonschema.Draft202012Validator.check_schema(SCHEMA.schema)
 

@@ -11,7 +11,7 @@ from urllib.request import urlopen
 import pytest
 
 from sightline_slo.backends.prometheus.maintenance import active_expression, explain_listing, explain_unsupported
-from tests.slo.alarming import slo
+from tests.slo.builders import slo
 from tests.slo.status.prometheus import serving
 
 if TYPE_CHECKING:

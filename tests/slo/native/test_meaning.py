@@ -241,9 +241,9 @@ def test_the_shop_is_supported_by_both_backends() -> None:
     assert answer.findings == ()
     converted = [(mapping.key, mapping.backend) for mapping in answer.mappings if mapping.kind is not Fidelity.EXACT]
     assert converted == [("fulfilment-fulfilment-time", "datadog")]  # its guard
-    told = {(each.service, each.kind) for each in answer.slos}
+    kinds = {(each.service, each.kind) for each in answer.slos}
     services = {"catalog", "cart", "orders", "payments", "fulfilment", "storefront"}
-    assert told == {
+    assert kinds == {
         *((each, "http") for each in services),
         ("payments", "kpi"),
         ("fulfilment", "kpi"),

@@ -25,7 +25,7 @@ if TYPE_CHECKING:
 PROMETHEUS = FULL.partition("  - name: monitor")[0].replace(
     "\n        timezone: Europe/Rome", "\n        timezone: Asia/Tokyo"
 )
-"""All that Prometheus can be told, in one file."""
+"""Everything that Prometheus supports, in one file."""
 
 
 def rules(text: str) -> list[dict[str, Any]]:

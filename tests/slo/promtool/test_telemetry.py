@@ -15,7 +15,9 @@ KINDS = {
     ),
     "journey: {name: buy}": ("sightline_journey_runs_total", {"journey": "buy", "outcome": "failed"}),
 }
-OURS = dict.fromkeys(("service", "slo", "owner", "severity", "window", "sloth_id", "alertname", "team"), "theirs")
+RULE_LABELS = dict.fromkeys(
+    ("service", "slo", "owner", "severity", "window", "sloth_id", "alertname", "team"), "theirs"
+)
 WINDOWS = "    windows: [{name: fast, severity: page, long: 10m, short: 5m, burn_rate: 14.4}]\n"
 
 
@@ -31,7 +33,7 @@ def test_each_kind_alerts(sli, by, tmp_path):
     )
     series = {}
     for environment in ("one", "two"):
-        labels = {**OURS, "job": "pay", "traffic": "customer", "deployment_environment_name": environment, **own}
+        labels = {**RULE_LABELS, "job": "pay", "traffic": "customer", "deployment_environment_name": environment, **own}
         matchers = ",".join(f'{name}="{value}"' for name, value in labels.items())
         series[f"{metric}{{{matchers}}}"] = 60
     alerts = {'ALERTS{service="pay",slo="pay-success",severity="page"}': 2 if by == "env" else 1}

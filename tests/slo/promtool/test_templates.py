@@ -99,7 +99,7 @@ def refused(templates, folder):
 
 @pytest.mark.real_servers
 @pytest.mark.parametrize("templates", [GOOD, BAD])
-def test_our_parser_says_what_that_of_prometheus_says(templates, tmp_path):
+def test_our_parser_agrees_with_prometheus(templates, tmp_path):
     """Of each template."""
     assert {template for template in templates if find_template_error(template)} == refused(templates, tmp_path)
 

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 import pytest
 
 from sightline_slo.sloth.command.flags import UsageError, parse
-from tests.slo.sloth.calling import SPEC, sloth
+from tests.slo.sloth.command import SPEC, sloth
 
 if TYPE_CHECKING:
     from pathlib import Path

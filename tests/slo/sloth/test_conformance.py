@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 import pytest
 
 from sightline_core.yaml_document import load_all
-from tests.slo.sloth.calling import sloth
+from tests.slo.sloth.command import sloth
 from tests.support.conformance import conformance
 
 if TYPE_CHECKING:

@@ -11,8 +11,8 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from tests.slo.sloth.calling import sloth
-from tests.slo.sloth.specimens import Specimens
+from tests.slo.sloth.command import sloth
+from tests.slo.sloth.random_specs import RandomSpecs
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -29,7 +29,7 @@ def test_random_specs_have_the_same_result_as_in_sloth(wild: int, tmp_path: Path
     answered = 0
     for seed in range(SEEDS):
         spec = tmp_path / f"{seed}.yml"
-        spec.write_bytes(Specimens(seed, wild).spec().encode())
+        spec.write_bytes(RandomSpecs(seed, wild).spec().encode())
         theirs = subprocess.run([BINARY, "generate", "--no-log", "-i", str(spec)], capture_output=True, check=False)
         ours = sloth("generate", "--no-log", "-i", str(spec))
         assert (ours.code, ours.out.encode()) == (theirs.returncode, theirs.stdout), (seed, ours.err, theirs.stderr)

@@ -11,7 +11,7 @@ import yaml
 from sightline_slo.backends.support import Fidelity, verdict
 from sightline_slo.compiler import compile_specs
 from sightline_slo.model import Backend, Severity
-from tests.slo.sloth.calling import CRD, OPENSLO, SPEC, sloth
+from tests.slo.sloth.command import CRD, OPENSLO, SPEC, sloth
 
 if TYPE_CHECKING:
     from pathlib import Path

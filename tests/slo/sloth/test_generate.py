@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from tests.slo.sloth.calling import CRD, OPENSLO, SPEC, sloth
+from tests.slo.sloth.command import CRD, OPENSLO, SPEC, sloth
 from tests.support.golden import hold
 from tests.support.paths import SIGHTLINE
 

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 import pytest
 import yaml
 
-from tests.slo.sloth.calling import CRD, SPEC, sloth
+from tests.slo.sloth.command import CRD, SPEC, sloth
 
 if TYPE_CHECKING:
     from pathlib import Path

@@ -6,7 +6,7 @@ import pytest
 
 from sightline_slo.sloth.go.scalars import resolve
 from sightline_slo.sloth.model import SlothError
-from sightline_slo.sloth.specs.decoder import Kube, Sigs
+from sightline_slo.sloth.specs.decoder import KubeDocument, SigsDocument
 from sightline_slo.sloth.specs.loader import split
 from sightline_slo.sloth.specs.yaml_parser import Notes
 
@@ -46,18 +46,18 @@ def test_scalars_are_resolved_as_in_go_yaml(text: str, value: object) -> None:
 def test_only_one_decoder_converts_numbers_to_strings() -> None:
     """sigs.k8s.io/yaml converts them with 32 bits; Kubernetes rejects them."""
     labels = {"labels": {"a": 1, "b": 0.1, "c": True, "d": None, "e": 16777217.0}}
-    assert Sigs(labels).texts("labels") == {"a": "1", "b": "0.1", "c": "true", "d": "", "e": "1.6777216e+07"}
+    assert SigsDocument(labels).texts("labels") == {"a": "1", "b": "0.1", "c": "true", "d": "", "e": "1.6777216e+07"}
     with pytest.raises(SlothError, match="cannot unmarshal number"):
-        Kube(labels).texts("labels")
+        KubeDocument(labels).texts("labels")
 
 
 def test_only_one_decoder_ignores_the_case_of_keys() -> None:
     """Both note that the strict reader must check the spec."""
     known = frozenset({"name", "labels"})
     notes = Notes()
-    assert Sigs({"NAME": "x", "Labels": {"a": "b"}, "labels": {"c": "d"}}, notes, known).text("name") == "x"
+    assert SigsDocument({"NAME": "x", "Labels": {"a": "b"}, "labels": {"c": "d"}}, notes, known).text("name") == "x"
     assert notes.needs_check
-    assert Kube({"NAME": "x"}, Notes(), known).text("name") == ""
+    assert KubeDocument({"NAME": "x"}, Notes(), known).text("name") == ""
 
 
 def test_documents_are_split_at_lines() -> None:

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from tests.slo.sloth.calling import CRD, OPENSLO, SPEC, sloth
+from tests.slo.sloth.command import CRD, OPENSLO, SPEC, sloth
 
 if TYPE_CHECKING:
     from pathlib import Path

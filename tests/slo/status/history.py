@@ -14,7 +14,7 @@ if TYPE_CHECKING:
 
 HOUR = 3600
 COUNT = 1
-"""The vendor's number for the type of a series of counts."""
+"""Datadog's number for the type of a series of counts."""
 
 
 def month(backend: Backend, metric: str, value: Callable[[int], float], *, days: int = 30) -> int:

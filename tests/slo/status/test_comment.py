@@ -17,7 +17,7 @@ from sightline_datadog.documents import Kind
 from sightline_datadog.reports.truncation import GITHUB
 from sightline_datadog.sync.plan import Change, Plan
 from sightline_slo.commands._comment import MARK, comment
-from tests.slo.sloth.calling import CRD, OPENSLO, SPEC
+from tests.slo.sloth.command import CRD, OPENSLO, SPEC
 from tests.slo.specs import spec
 
 if TYPE_CHECKING:
@@ -158,7 +158,7 @@ def test_excluded_files_are_not_deleted(capsys):
     assert "No change against `main`; 4 unchanged." in commented(capsys, "--exclude", "a.yaml")
 
 
-def test_nothing_changed_and_nothing_can_be_told(repository: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_no_changes_and_invalid_specs(repository: Path, capsys: pytest.CaptureFixture[str]) -> None:
     """The same specs are no change; broken ones have findings in place of a plan, and the command still exits 0."""
     assert "No change against `main`; 12 unchanged." in commented(capsys)
     (repository / "specs" / "b.yaml").write_text(spec("moved", objective=100))
@@ -198,7 +198,7 @@ def test_a_backtest_is_added(repository: Path, capsys: pytest.CaptureFixture[str
 
 
 def test_the_largest_pull_request_fits() -> None:
-    """Two thousand changes still get their deletes told first, within both limits, and it says what is left out."""
+    """Two thousand changes still get their deletes listed first, within both limits, and omissions are named."""
     many = [Change(Action.CREATE, Kind.SLO, f"pay-{number}", "é" * 200) for number in range(2_000)]
     plan = Plan((*many, Change(Action.DELETE, Kind.SLO, "pay-gone", "Gone")), "p")
     text = comment(plan, [Diagnostic("SLO016", Severity.WARNING, "w", Span("a", 1, 1, 1, 2))], "main", limit=60_000)

@@ -11,7 +11,7 @@ import pytest
 from sightline_core.cli import run
 from sightline_slo.compiler import compile_specs
 from sightline_slo.gate import evaluation, policy
-from sightline_slo.status.model import SloStatus, State, TriggeredAlert, remaining, state_of
+from sightline_slo.status.model import SloStatus, State, TriggeredAlert, state_of
 from tests.slo.status.history import named
 
 if TYPE_CHECKING:
@@ -48,7 +48,9 @@ def status(key: str, left: float | None = 50.0, *, pace: float | None = None, fi
 def verdicts(text: str, *statuses: SloStatus, today: dt.date = TODAY) -> list[str]:
     made, findings = policy.read(text, "p.yaml")
     assert made is not None, findings
-    return [f"{each.word} {each.status.key} {each.rule.name}" for each in evaluation.judge(made, statuses, today)]
+    return [
+        f"{each.word} {each.status.key} {each.rule.name}" for each in evaluation.evaluate_policy(made, statuses, today)
+    ]
 
 
 def test_each_condition_freezes_what_it_says_and_no_more() -> None:
@@ -119,7 +121,7 @@ def test_a_policy_beside_specs_is_checked_with_them() -> None:
 
 
 @pytest.mark.parametrize("text", ["", POLICY + "---\n" + POLICY, "[]", "rules: [", "version: 3"])
-def test_what_is_no_policy_is_none(text: str) -> None:
+def test_an_invalid_policy_is_rejected(text: str) -> None:
     """Nothing, two documents, a list, no YAML: a finding, never a crash, never an open gate."""
     made, findings = policy.read(text, "p.yaml")
     assert made is None
@@ -151,9 +153,10 @@ def test_exit_codes(caller: Caller, tmp_path: Path, capsys: pytest.CaptureFixtur
     assert run(call) == 2
 
 
-def test_what_is_left_of_a_budget() -> None:
-    """All of it without a bad event, none at exactly the objective, and no number without events."""
-    assert remaining(99.0, 0, 100) == 100
-    assert remaining(99.9, 1, 1000) == pytest.approx(0)
-    assert remaining(99.0, 1, 0) is None
-    assert state_of(remaining(99.9, 1, 1000)) is State.OK
+def test_rounding_does_not_breach_a_budget() -> None:
+    assert [state_of(left) for left in (100, -1e-14, -0.01, None)] == [
+        State.OK,
+        State.OK,
+        State.BREACHED,
+        State.NO_DATA,
+    ]

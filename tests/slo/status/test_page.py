@@ -50,7 +50,7 @@ def test_a_chart_stays_on_its_canvas() -> None:
 
 @pytest.mark.browser
 @pytest.mark.parametrize(("scheme", "width"), [("light", 360), ("dark", 1200)])
-def test_a_browser_shows_it_to_everybody(scheme: str, width: int, chromium: Browser, tmp_path: Path) -> None:
+def test_the_page_is_accessible(scheme: str, width: int, chromium: Browser, tmp_path: Path) -> None:
     """No rule of axe is broken, nothing is fetched or run, the page fits, each chart names itself in words."""
     axe = pytest.importorskip("axe_playwright_python.sync_playwright").Axe()
     (tmp_path / "page.html").write_text(page(STATUSES, "here", NOW))

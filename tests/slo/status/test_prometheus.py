@@ -129,7 +129,7 @@ def test_what_nobody_recorded_is_no_data(stub: MockServer) -> None:
         ((200, b'{"status":"error","error":"x","data":{"result":[]}}'), "x"),
     ],
 )
-def test_a_refusal_is_told_with_its_reason(stub: MockServer, answer: tuple[int, bytes], words: str) -> None:
+def test_a_refusal_is_reported_with_its_reason(stub: MockServer, answer: tuple[int, bytes], words: str) -> None:
     """Whatever comes back, it is an error of the environment that says what and where."""
     status, body = answer
     stub.enqueue(Response(body, status, {"Location": stub.url_for("/elsewhere")}))

@@ -50,7 +50,7 @@ def asked(caller: Caller, capsys: pytest.CaptureFixture[str], *options: str) -> 
 
 
 @pytest.mark.usefixtures("pushed")
-def test_standings_are_what_was_counted(caller: Caller, capsys: pytest.CaptureFixture[str]) -> None:
+def test_statuses_match_the_counted_events(caller: Caller, capsys: pytest.CaptureFixture[str]) -> None:
     """SLI, budget, state and pace follow from the counts; the worst comes first; few requests serve all."""
     capsys.readouterr()
     with Proxy(caller.address) as proxy:
@@ -87,7 +87,7 @@ def test_standings_are_what_was_counted(caller: Caller, capsys: pytest.CaptureFi
     assert first["gone_in_s"] == pytest.approx(0.6 * 30 * 86400 / 0.4)
 
 
-def test_specs_limit_it_and_what_was_never_pushed_is_told(
+def test_specs_limit_it_and_what_was_never_pushed_is_reported(
     pushed: Path, caller: Caller, capsys: pytest.CaptureFixture[str]
 ) -> None:
     """Of two specs, one that is not there stands as having no data, with what to do."""
@@ -101,7 +101,7 @@ def test_specs_limit_it_and_what_was_never_pushed_is_told(
     ]
 
 
-def test_the_table_has_a_line_an_slo_and_is_complete_without_colour(
+def test_the_table_has_one_line_per_slo_and_is_complete_without_colour(
     pushed: Path, caller: Caller, capsys: pytest.CaptureFixture[str]
 ) -> None:
     """Numbers line up below their heads; the count goes to standard error."""
@@ -124,7 +124,7 @@ def test_the_table_has_a_line_an_slo_and_is_complete_without_colour(
     assert "1 breached" in captured.err
 
 
-def test_nothing_and_no_answer(caller: Caller, tmp_path: Path) -> None:
+def test_no_slos_and_an_unreachable_server(caller: Caller, tmp_path: Path) -> None:
     """No SLOs is 3; a target that does not answer, a broken spec and a place that cannot be written are 2."""
     caller.monkeypatch.setenv("DD_HOST", caller.address)
     assert run(["slo", "status", "--project", "nobody"]) == 3

@@ -9,7 +9,7 @@ import pytest
 from sightline_slo.evaluate.alert import burn_rate_alerts
 from sightline_slo.model import Backend
 from sightline_slo.testing.boundaries import boundary_tests, check
-from tests.slo.alarming import slo
+from tests.slo.builders import slo
 
 
 @pytest.mark.parametrize("backend", Backend)

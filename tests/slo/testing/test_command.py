@@ -23,7 +23,7 @@ SCENARIO = """\
 
 
 @pytest.mark.parametrize(("page", "code"), [("22m..23m", 0), ("1m..21m", 1)])
-def test_a_failing_test_is_exit_1_and_says_where_it_stands(
+def test_a_failing_test_is_exit_1_and_shows_its_location(
     page: str, code: int, file: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     """File and line, what was expected and what came."""
@@ -71,7 +71,7 @@ def test_a_spec_that_is_wrong_is_not_tested(file: Path, capsys: pytest.CaptureFi
     assert "error[" in capsys.readouterr().err
 
 
-def test_a_key_that_is_not_there_is_told_from_its_neighbours(capsys: pytest.CaptureFixture[str]) -> None:
+def test_an_unknown_key_gets_a_suggestion(capsys: pytest.CaptureFixture[str]) -> None:
     """With the nearest one."""
     assert run(["slo", "test", str(SHOP), "--slo", "journeys-buyin"]) == 2
     assert "did you mean `journeys-buying`?" in capsys.readouterr().err

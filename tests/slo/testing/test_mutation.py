@@ -7,12 +7,12 @@ import pytest
 from sightline_slo.compiler import compile_specs
 from sightline_slo.files.specs import read
 from sightline_slo.testing.mutation import score
-from tests.slo.alarming import slo
+from tests.slo.builders import slo
 from tests.slo.specs import SHOP
 
 
 @pytest.mark.slow
-def test_the_shops_hand_written_scenarios_catch_95_of_100_mutants_of_each_slo() -> None:
+def test_the_shops_scenarios_catch_95_of_100_mutants_of_each_slo() -> None:
     """Burn rate ± 10 %, windows ± 20 %, budget ± 10 %, comparators, joins, severities, whole alerts."""
     compiled = compile_specs(read([str(SHOP)]))
     assert not compiled.broken

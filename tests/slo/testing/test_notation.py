@@ -42,7 +42,7 @@ def test_ramps_and_waves() -> None:
     assert abs(sum(total) / 1440 - 550) < 1
 
 
-def test_more_failures_than_events_are_all_of_them() -> None:
+def test_failures_are_capped_at_the_number_of_events() -> None:
     """Five failures of three events are three."""
     bad, total, _ = made("3x2m", "5x2m")
     assert bad == total == [3, 3]
@@ -64,7 +64,7 @@ def test_more_failures_than_events_are_all_of_them() -> None:
         ("10", "0x1m\n", "invalid series"),
     ],
 )
-def test_what_is_no_series_is_refused_with_the_reason(traffic: str, errors: str, said: str) -> None:
+def test_an_invalid_series_is_refused_with_the_reason(traffic: str, errors: str, said: str) -> None:
     """In words, never by a guess."""
     with pytest.raises(NotationError, match=re.escape(said)):
         length_s(parse(traffic, shares=False), parse(errors, shares=True))

@@ -12,7 +12,7 @@ from sightline_core.cli import run
 from sightline_slo.commands.backtest import command as backtest
 from sightline_slo.model import Backend
 from sightline_slo.testing.runner import run as run_tests
-from tests.slo.alarming import slo
+from tests.slo.builders import slo
 
 ROOT = Path(__file__).resolve().parents[3]
 
@@ -23,7 +23,7 @@ def section() -> str:
     return text.split("\n## Test the alerts\n")[1].split("\n## ")[0]
 
 
-def test_the_commands_are_answered_yes(
+def test_the_commands_succeed(
     section: str, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     """`explain` and `test` on the shop's own specs; of `backtest`, which asks a backend, the options are known."""

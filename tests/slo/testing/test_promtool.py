@@ -12,8 +12,8 @@ from sightline_slo.compiler import compile_specs
 from sightline_slo.files.specs import read
 from sightline_slo.model import Events, Query, Ratio
 from sightline_slo.testing import promtool
-from sightline_slo.testing.labels import NoSeriesError, derive_series
-from tests.slo.alarming import slo
+from sightline_slo.testing.promtool_series import NoSeriesError, derive_series
+from tests.slo.builders import slo
 from tests.slo.specs import SHOP
 from tests.slo.status.prometheus import program
 
@@ -65,7 +65,7 @@ def test_series_are_made_that_the_queries_select(bad: str, total: str, some: str
         (Events(rate('hits{a=~"x{2}y"}'), None, rate("hits")), "cannot derive a value"),
     ],
 )
-def test_what_no_series_can_be_made_for_says_why(sli: Events | Ratio, why: str) -> None:
+def test_an_sli_without_test_series_is_explained(sli: Events | Ratio, why: str) -> None:
     """It is skipped with the reason, never exported as something else."""
     with pytest.raises(NoSeriesError, match=why):
         derive_series(sli)
@@ -78,7 +78,7 @@ def test_a_counter_is_written_in_runs() -> None:
 
 @pytest.mark.real_servers
 @pytest.mark.parametrize("test", [PASSES, FAILS])
-def test_promtool_says_what_our_own_run_says(
+def test_promtool_agrees_with_our_runner(
     test: str, tmp_path: Path, capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """The exported test passes where ours does, and fails where ours does."""
@@ -109,7 +109,7 @@ def test_without_promtool_the_command_says_that_it_was_not_run(
 
 @pytest.mark.long
 @pytest.mark.timeout(900)
-def test_promtool_says_of_the_shops_scenarios_what_our_own_run_says(tmp_path: Path) -> None:
+def test_promtool_agrees_on_the_shops_scenarios(tmp_path: Path) -> None:
     """Of each kind of SLO there the one with the fewest tests; `make test-promtool` takes them all."""
     tool = program("promtool")
     slos = sorted(compile_specs(read([str(SHOP)])).slos, key=lambda each: -len(each.tests))

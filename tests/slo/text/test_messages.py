@@ -22,9 +22,9 @@ ALERTING = "    alerting: {{notify: ['@slack-pay'], annotations: {{summary: {!r}
         ("{{ $value }}", None),
     ],
 )
-def test_whom_an_annotation_notifies_is_said(text, found):
+def test_whom_an_annotation_notifies_is_reported(text, found):
     """Only `notify:` says it otherwise."""
     made = compiled(slo(more=ALERTING.format(text)), Backend.DATADOG)
     assert [found in finding.message for finding in made.findings] == ([True] if found else [])
-    told = {handle.text for document in made.documents for handle in handles(document.body.get("message", ""))}
-    assert ("notifies" in (found or "")) == (told != {"@slack-pay"})
+    notified = {handle.text for document in made.documents for handle in handles(document.body.get("message", ""))}
+    assert ("notifies" in (found or "")) == (notified != {"@slack-pay"})

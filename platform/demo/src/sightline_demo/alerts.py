@@ -50,18 +50,18 @@ class BurnRateMonitor:
 
 def list_alerting_monitors(context: RunContext) -> list[dict[str, Any]]:
     """Return the notifying monitors in the state ALERT."""
-    found: list[dict[str, Any]] = context.query_backend("/monitors")["monitors"]
-    return [item for item in found if item["state"] == "ALERT" and not _is_part(item)]
+    monitors: list[dict[str, Any]] = context.query_backend("/monitors")["monitors"]
+    return [item for item in monitors if item["state"] == "ALERT" and not _is_part(item)]
 
 
 def list_burn_rate_monitors(context: RunContext) -> list[BurnRateMonitor]:
     """Return the notifying burn-rate monitors of all SLOs, those nearest to their threshold first."""
     parts = {str(item["id"]) for item in context.query_backend("/monitors")["monitors"] if _is_part(item)}
-    found = []
+    monitors = []
     for row in context.query_backend("/slos")["slos"]:
         detail = context.query_backend(f"/slos/{row['id']}")
-        found += [_parse(row, item) for item in detail.get("burn", []) if str(item["monitor_id"]) not in parts]
-    return sorted(found, key=lambda item: -item.threshold_ratio)
+        monitors += [_parse(row, item) for item in detail.get("burn", []) if str(item["monitor_id"]) not in parts]
+    return sorted(monitors, key=lambda item: -item.threshold_ratio)
 
 
 def _is_part(monitor: dict[str, Any]) -> bool:

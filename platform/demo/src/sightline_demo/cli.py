@@ -16,10 +16,10 @@ from sightline_core.exit_codes import ExitCode
 from sightline_core.json_output import dumps, envelope
 from sightline_core.option_types import DurationOption, FiniteRange
 from sightline_demo import launcher, runner, summary
-from sightline_demo.folder import create_run_folder
 from sightline_demo.interrupt import DemoInterruptedError, Interrupt
+from sightline_demo.launcher import create_run_folder
 from sightline_demo.options import QUICK_WARM_UP_S, WARM_UP_S, Mode, Options
-from sightline_demo.step_result import Outcome
+from sightline_demo.step_result import StepResult
 
 
 @click.command()
@@ -82,7 +82,7 @@ def main(
     )
     interrupt = Interrupt()
     interrupt.install()
-    outcomes: list[Outcome] = []
+    results: list[StepResult] = []
     try:
         with contextlib.ExitStack() as ending:
             after_stop = ending.enter_context(contextlib.ExitStack())
@@ -90,13 +90,13 @@ def main(
             console.note(f"data and logs are in {where}")
             context.facts["reopen"] = summary.format_reopen_command(context)
             after_stop.callback(summary.print_reopen_hint, context)
-            outcomes = runner.run_steps(context)
+            results = runner.run_steps(context)
             if not (options.stay or as_json):
                 after_stop.pop_all()  # the summary has the hint
             if as_json:
-                console.out(dumps(envelope(summary.as_json(outcomes, context.facts))), end="")
+                console.out(dumps(envelope(summary.as_json(results, context.facts))), end="")
             else:
-                console.out_lines(summary.as_text(outcomes, context.facts, staying=options.stay))
+                console.out_lines(summary.as_text(results, context.facts, staying=options.stay))
             if options.stay:
                 runner.keep_running(context)
     except BrokenPipeError:
@@ -111,6 +111,6 @@ def main(
     except DemoInterruptedError:
         console.note("interrupted; all processes have ended")
         # After the steps, Ctrl-C is the normal way to end the demo.
-        if not outcomes:
+        if not results:
             return ExitCode.INTERRUPTED
-    return ExitCode.OK if all(item.held for item in outcomes) else ExitCode.FAILED
+    return ExitCode.OK if all(item.held for item in results) else ExitCode.FAILED

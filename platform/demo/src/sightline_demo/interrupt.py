@@ -11,7 +11,6 @@ import threading
 import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
-from types import FrameType
 
 SIGNALS = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP, signal.SIGQUIT)
 
@@ -31,7 +30,7 @@ class Interrupt:
         """Install the signal handlers; must be called in the main thread."""
         for number in SIGNALS:
             if number != signal.SIGHUP or signal.getsignal(number) != signal.SIG_IGN:  # as by nohup
-                signal.signal(number, self._on_signal)
+                signal.signal(number, lambda *_: self.set())
 
     @contextmanager
     def installed(self) -> Iterator[None]:
@@ -48,9 +47,6 @@ class Interrupt:
     def is_set(self) -> bool:
         """Whether the flag is set."""
         return self._event.is_set()
-
-    def _on_signal(self, _number: int, _frame: FrameType | None) -> None:
-        self._event.set()
 
     def set(self) -> None:
         """Set the flag."""

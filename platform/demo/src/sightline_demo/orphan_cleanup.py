@@ -3,8 +3,8 @@
 It reads process groups from its standard input (`+1234` started, `-1234` ended). `bye` means that the demo has cleaned
 up itself; the end of the input without it means that the demo was killed.
 
-Runs as a script (`python -I -S guardian.py RUN_ID`) with the standard library only, to start fast and need little
-memory.
+Runs as a script (`python -I -S orphan_cleanup.py RUN_ID`) with the standard library only, to start fast and need
+little memory.
 """
 
 from __future__ import annotations
@@ -22,14 +22,14 @@ MARK = b"SIGHTLINE_DEMO_RUN="
 def find_run_processes(run_id: str, proc: Path = Path("/proc")) -> list[int]:
     """Return the running processes that have the run's ID in their environment (Linux only)."""
     wanted = MARK + run_id.encode()
-    found = []
+    pids = []
     for entry in proc.glob("[0-9]*"):
         try:
             if wanted in (entry / "environ").read_bytes().split(b"\0") and int(entry.name) != os.getpid():
-                found.append(int(entry.name))
+                pids.append(int(entry.name))
         except OSError:
             continue  # it has ended, or belongs to another user
-    return found
+    return pids
 
 
 def signal_groups(groups: set[int], number: int) -> set[int]:

@@ -1,7 +1,4 @@
-"""Finds the cause of an alert: from the monitor to its SLO, a failing trace and the logs of that trace.
-
-@@Asks `sightline investigate` for the cause of the alert.
-"""
+"""Finds the cause of an alert: by following it to its SLO, trace and logs, and by `sightline investigate`."""
 
 from __future__ import annotations
 
@@ -14,7 +11,7 @@ from sightline_demo.step_result import Check
 if TYPE_CHECKING:
     from sightline_demo.context import RunContext
 
-CANDIDATES = 20
+MAX_TRACES = 20
 
 TIMEOUT_S = 60.0
 
@@ -80,11 +77,11 @@ def follow(context: RunContext, monitor_id: str) -> Chain | None:
     slo = context.query_backend(f"/slos/{slo_id}")["row"]["name"] if slo_id else ""
     query = _build_trace_query(detail)
     query.setdefault("error", "true")
-    query["limit"] = CANDIDATES
-    found = context.query_backend("/traces", **query)["traces"]
+    query["limit"] = MAX_TRACES
+    candidates = context.query_backend("/traces", **query)["traces"]
     # Prefer the trace with the most services.
-    for each in sorted(found, key=lambda item: -len(item["services"])):
-        trace = context.query_backend(f"/traces/{each['trace_id']}")
+    for candidate in sorted(candidates, key=lambda item: -len(item["services"])):
+        trace = context.query_backend(f"/traces/{candidate['trace_id']}")
         if trace["logs"]:
             return Chain(
                 monitor_id=monitor_id,
@@ -92,7 +89,7 @@ def follow(context: RunContext, monitor_id: str) -> Chain | None:
                 slo_id=slo_id,
                 slo=slo,
                 trace_id=str(trace["trace_id"]),
-                fault=str(each.get("fault") or ""),
+                fault=str(candidate.get("fault") or ""),
                 services=tuple(trace["services"]),
                 lines=tuple(Line(log["service"], str(log["level"]), str(log["message"])) for log in trace["logs"]),
             )

@@ -8,20 +8,20 @@ from dataclasses import replace
 
 from sightline_demo import traffic
 from sightline_demo.context import RunContext
-from sightline_demo.step_result import Outcome
+from sightline_demo.step_result import StepResult
 from sightline_demo.steps import s1_start, s2_push, s3_shop, s4_journey, s5_fault, s6_summary
 
 HEARTBEAT_S = 30.0
 
 
-def run_steps(context: RunContext) -> list[Outcome]:
+def run_steps(context: RunContext) -> list[StepResult]:
     """Run the steps in order, stop after a failed one, and always run the summary.
 
     Raises:
         SightlineError: a process has died or does not respond.
         DemoInterruptedError: the demo was interrupted.
     """
-    steps: list[tuple[int, str, Callable[[RunContext], Outcome]]] = [
+    steps: list[tuple[int, str, Callable[[RunContext], StepResult]]] = [
         (1, s1_start.TITLE, s1_start.run),
         (2, s2_push.TITLE, s2_push.run),
         (3, s3_shop.TITLE, s3_shop.run),
@@ -29,12 +29,12 @@ def run_steps(context: RunContext) -> list[Outcome]:
     ]
     if context.options.fault:
         steps.append((5, s5_fault.get_title(context), s5_fault.run))
-    outcomes: list[Outcome] = []
+    results: list[StepResult] = []
     for number, title, run in steps:
         context.console.step(f"{number}. {title}")
-        outcomes.append(_timed(context, run))
-        _report(context, outcomes[-1])
-        if not outcomes[-1].held:
+        results.append(_timed(context, run))
+        _report(context, results[-1])
+        if not results[-1].held:
             break
     else:
         _continue_traffic(context)
@@ -42,8 +42,8 @@ def run_steps(context: RunContext) -> list[Outcome]:
     rows = s6_summary.measure_memory(context, os.getpid())
     if context.load is not None:
         context.facts["bought"] = traffic.totals(context)
-    outcomes.append(_timed(context, lambda given: s6_summary.run(given, tuple(outcomes), rows)))
-    return outcomes
+    results.append(_timed(context, lambda given: s6_summary.run(given, tuple(results), rows)))
+    return results
 
 
 def keep_running(context: RunContext) -> None:
@@ -59,16 +59,16 @@ def keep_running(context: RunContext) -> None:
         context.supervisor.require_alive()
 
 
-def _timed(context: RunContext, run: Callable[[RunContext], Outcome]) -> Outcome:
+def _timed(context: RunContext, run: Callable[[RunContext], StepResult]) -> StepResult:
     started = context.clock()
-    outcome = run(context)
-    return replace(outcome, seconds=context.clock() - started)
+    result = run(context)
+    return replace(result, seconds=context.clock() - started)
 
 
-def _report(context: RunContext, outcome: Outcome) -> None:
-    if outcome.skipped:
-        context.note(f"skipped: {outcome.skipped}")
-    for check in outcome.checks:
+def _report(context: RunContext, result: StepResult) -> None:
+    if result.skipped:
+        context.note(f"skipped: {result.skipped}")
+    for check in result.checks:
         sign = context.console.paint("passed", "green") if check.held else context.console.paint("FAILED", "red")
         context.note(f"{sign}: {check.claim}" + (f" ({check.found})" if check.found else ""))
 

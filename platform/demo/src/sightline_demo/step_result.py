@@ -16,7 +16,7 @@ class Check:
 
 
 @dataclass(frozen=True, slots=True)
-class Outcome:
+class StepResult:
     """The result of a step, which passes if all its checks do.
 
     `facts` are values for the summary and `--json`; `skipped` is the reason if the step was skipped.
@@ -40,7 +40,7 @@ class Outcome:
         return "; ".join(f"{check.claim}: {check.found or 'no'}" for check in self.checks if not check.held)
 
     def as_json(self) -> dict[str, Any]:
-        """Return the outcome as a JSON object."""
+        """Return the result as a JSON object."""
         return {
             "step": self.number,
             "title": self.title,

@@ -1,7 +1,4 @@
-"""The summary of a run as text and as JSON.
-
-@@The command that opens the console of a run after it has ended.
-"""
+"""The summary of a run as text and as JSON, with the command that opens its console again."""
 
 from __future__ import annotations
 
@@ -18,40 +15,40 @@ if TYPE_CHECKING:
     from collections.abc import Sequence
 
     from sightline_demo.context import RunContext
-    from sightline_demo.step_result import Outcome
+    from sightline_demo.step_result import StepResult
 
 REOPEN = "to open this run in the console again:"
 
 
-def as_json(outcomes: Sequence[Outcome], facts: dict[str, Any]) -> dict[str, Any]:
-    """Return the outcomes as a JSON object."""
+def as_json(results: Sequence[StepResult], facts: dict[str, Any]) -> dict[str, Any]:
+    """Return the results as a JSON object."""
     return {
-        "held": all(item.held for item in outcomes),
-        "not_held": [item.title for item in outcomes if not item.held],
-        "steps": [item.as_json() for item in outcomes],
+        "held": all(item.held for item in results),
+        "not_held": [item.title for item in results if not item.held],
+        "steps": [item.as_json() for item in results],
         "bought": facts.get("bought"),
         "reopen": facts.get("reopen"),
     }
 
 
-def as_text(outcomes: Sequence[Outcome], facts: dict[str, Any], *, staying: bool = True) -> str:
-    """Return the outcomes as text: with links if the servers are `staying` up, else with the command to reopen it."""
+def as_text(results: Sequence[StepResult], facts: dict[str, Any], *, staying: bool = True) -> str:
+    """Return the results as text: with links if the servers are `staying` up, else with the command to reopen it."""
     lines = [
         f"{_word(item):<8}  {item.number}. {item.title} ({item.seconds:.0f} s)"
         + (f"\n            {why}" if (why := item.skipped or item.why_not) else "")
-        for item in outcomes
+        for item in results
     ]
-    every = {name: value for item in outcomes for name, value in item.facts.items()}
+    every = {name: value for item in results for name, value in item.facts.items()}
     lines += ["", *_times(every), *_bought(facts.get("bought")), *_memory(every.get("memory"))]
     lines += _investigation(every, staying=staying)
     lines += _links(every) if staying else [REOPEN, f"    {facts['reopen']}"]
     return "\n".join(lines)
 
 
-def _word(outcome: Outcome) -> str:
-    if outcome.skipped:
+def _word(result: StepResult) -> str:
+    if result.skipped:
         return "skipped"
-    return "passed" if outcome.held else "FAILED"
+    return "passed" if result.held else "FAILED"
 
 
 def _times(every: dict[str, Any]) -> list[str]:
@@ -60,8 +57,8 @@ def _times(every: dict[str, Any]) -> list[str]:
         ("alert after", "paged_after_s"),
         ("recovered after", "recovered_after_s"),
     ]
-    found = [f"{word} {every[key]:.1f} s" for word, key in words if isinstance(every.get(key), int | float)]
-    lines = [line for line in (", ".join(found), every.get("recovery_forecast")) if line]
+    times = [f"{word} {every[key]:.1f} s" for word, key in words if isinstance(every.get(key), int | float)]
+    lines = [line for line in (", ".join(times), every.get("recovery_forecast")) if line]
     return [*lines, ""] if lines else []
 
 
@@ -115,7 +112,7 @@ def _find_program() -> list[str]:
     script = Path(sysconfig.get_path("scripts")) / "sightline"
     if not script.is_file():
         return command()
-    found = shutil.which("sightline")
+    on_path = shutil.which("sightline")
     # `uv run` and `uvx` put the script's own directory on the PATH, but only while the demo runs.
-    linked = found is not None and Path(found) != script and script.samefile(found)
+    linked = on_path is not None and Path(on_path) != script and script.samefile(on_path)
     return ["sightline" if linked else str(script)]

@@ -20,7 +20,6 @@ from sightline_demo import orphan_cleanup
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
     from pathlib import Path
-    from types import TracebackType
 
     from sightline_demo.interrupt import Interrupt
 
@@ -53,9 +52,9 @@ class RunningProcess:
         """The name of the process."""
         return self.spec.name
 
-    def tail(self, lines: int = TAIL_LINES) -> str:
+    def tail(self) -> str:
         """Return the last lines of its output."""
-        return tail(self.spec.log, lines)
+        return tail(self.spec.log)
 
 
 @dataclass(frozen=True, slots=True)
@@ -82,7 +81,7 @@ class Supervisor:
     _guardian: subprocess.Popen[str] | None = None
 
     def __enter__(self) -> Self:
-        """Start the guardian, which ends all processes if the demo is killed."""
+        """Start the guardian (`orphan_cleanup`), which ends all processes if the demo is killed."""
         self._guardian = subprocess.Popen(  # noqa: S603 - fixed arguments
             [sys.executable, "-I", "-S", orphan_cleanup.__file__, self.run_id],
             stdin=subprocess.PIPE,
@@ -91,9 +90,7 @@ class Supervisor:
         )
         return self
 
-    def __exit__(
-        self, _kind: type[BaseException] | None, _value: BaseException | None, _trace: TracebackType | None
-    ) -> None:
+    def __exit__(self, *_exception: object) -> None:
         """End all processes."""
         self.stop_all()
         if self._guardian is not None and self._guardian.stdin is not None:
@@ -160,7 +157,7 @@ class Supervisor:
             DemoInterruptedError: the demo was interrupted.
         """
 
-        def look() -> bool:
+        def poll() -> bool:
             self.require_alive()
             waiting = False
             for item in self._running:
@@ -173,7 +170,7 @@ class Supervisor:
                     waiting = True
             return not waiting
 
-        if self.interrupt.wait_until(look, timeout=timeout):
+        if self.interrupt.wait_until(poll, timeout=timeout):
             return
         late = [item for item in self._running if item.spec.healthy is not None and item.healthy_after_s is None]
         raise SightlineError(

@@ -19,7 +19,7 @@ from sightline_drills.monitors import select_monitors
 from sightline_drills.report import describe_duration
 from sightline_drills.runner import Runner
 from sightline_drills.shop import faults
-from sightline_drills.verdicts import Result
+from sightline_drills.verdicts import DrillResult
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
@@ -59,7 +59,7 @@ class Batch:
             except SightlineError as error:
                 self.spec.report(INVALID, error.message, self.spec.span(action), help=error.help)
 
-    def run(self, recovery_s: float) -> list[Result]:
+    def run(self, recovery_s: float) -> list[DrillResult]:
         """Run the drills against the monitors of DD_SITE or DD_HOST. None starts unless all find their monitors.
 
         Raises:
@@ -78,7 +78,7 @@ class Batch:
                 errors[drill.name] = error
         if errors:
             skipped = SightlineError(f"not run, because of `{next(iter(errors))}`")
-            return [Result(drill).with_error(errors.get(drill.name, skipped)) for drill in self.drills]
+            return [DrillResult(drill).with_error(errors.get(drill.name, skipped)) for drill in self.drills]
         self._confirm(selections, "The faults are real, and the alerts notify their recipients.")
         runner = Runner(source, self.actions, self.console.note, self.allow_muted)
         first = self.drills[0]
@@ -86,7 +86,7 @@ class Batch:
             lambda drill: runner.run(drill, selections[drill.name], 0 if drill is first else recovery_s)
         )
 
-    def run_on_shop(self, options: ShopOptions) -> list[Result]:
+    def run_on_shop(self, options: ShopOptions) -> list[DrillResult]:
         """Run each drill on a new sample shop.
 
         Raises:
@@ -127,7 +127,7 @@ class Batch:
             )
         click.confirm(f"Start {count_of(len(self.drills), 'drill')}? {warning}", abort=True, err=True)
 
-    def _run_all(self, run: Callable[[Drill], Result]) -> list[Result]:
+    def _run_all(self, run: Callable[[Drill], DrillResult]) -> list[DrillResult]:
         results = []
         with self.interrupt.installed():
             for drill in self.drills:
@@ -135,10 +135,10 @@ class Batch:
                 try:
                     results.append(run(drill))
                 except SightlineError as error:
-                    results.append(Result(drill).with_error(error))
+                    results.append(DrillResult(drill).with_error(error))
                 except DemoInterruptedError:
-                    results.append(Result(drill).with_error(SightlineError("interrupted")))
+                    results.append(DrillResult(drill).with_error(SightlineError("interrupted")))
                 if results[-1].errors:
                     break
         skipped = SightlineError(f"not run, because of `{results[-1].drill.name}`")
-        return results + [Result(drill).with_error(skipped) for drill in self.drills[len(results) :]]
+        return results + [DrillResult(drill).with_error(skipped) for drill in self.drills[len(results) :]]

@@ -21,7 +21,6 @@ from sightline_core.formats.report import Report
 from sightline_core.option_types import DurationOption
 from sightline_core.outputs.tables import format_table
 from sightline_core.project.discovery import find_project
-from sightline_core.shop import shop_path
 from sightline_core.suggestions import suggestion
 from sightline_demo.interrupt import Interrupt
 from sightline_drills.actions import ActionRunner
@@ -31,6 +30,8 @@ from sightline_drills.shop.options import SHOP_DRILLS, ShopOptions
 from sightline_drills.spec import Drill, read_drills
 
 DEFAULT_FILES = ("drills.yaml", "drills.yml")
+_SHOP_DRILLS_IN_CHECKOUT = "platform/drills/src/sightline_drills/shop/drills.yaml"
+"""Identifies the shop's own project, wherever Sightline is installed."""
 
 _file = click.option("-f", "--file", type=click.Path(path_type=Path, dir_okay=False),
                      help="File of drills. Default: drills.yaml; without it or a project, the shop's.")  # fmt: skip
@@ -149,10 +150,10 @@ def _find_file(given: Path | None, *, shop: bool) -> Path:
         return given or SHOP_DRILLS
     project = find_project()
     folders = [Path(), project.file.parent] if project else [Path()]
-    if found := next(filter(os.path.lexists, (folder / name for folder in folders for name in DEFAULT_FILES)), None):
-        return found
+    if file := next(filter(os.path.lexists, (folder / name for folder in folders for name in DEFAULT_FILES)), None):
+        return file
     # In a team's pipeline, the shop's drills would pass in place of the missing ones.
-    if project and not project.file.parent.samefile(shop_path("")):
+    if project and not (project.file.parent / _SHOP_DRILLS_IN_CHECKOUT).is_file():
         raise SightlineError(
             "the project has no drills.yaml",
             where=str(project.file),

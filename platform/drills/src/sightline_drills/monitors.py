@@ -57,20 +57,20 @@ def select_monitors(drill: Drill, monitors: Sequence[Monitor], tags: Sequence[st
     selection: dict[Selector, list[Monitor]] = {}
     expected = set()
     for selector in (*drill.fires, *drill.quiet):
-        found = [monitor for monitor in (known if selector.id else notifying) if _matches(selector, monitor)]
-        if not found:
+        matching = [monitor for monitor in (known if selector.id else notifying) if _matches(selector, monitor)]
+        if not matching:
             raise SightlineError(
                 f"no monitor matches `{selector}`",
                 why=f"searched {len(known)} monitors" + (f" with {', '.join(tags)}" if tags else ""),
                 help=_suggest_fix(selector, monitors, notifying, tags),
             )
         if selector in drill.fires:
-            expected |= {monitor["id"] for monitor in found}
+            expected |= {monitor["id"] for monitor in matching}
         elif not selector.group:
-            found = [monitor for monitor in found if monitor["id"] not in expected]
-            if not found:
+            matching = [monitor for monitor in matching if monitor["id"] not in expected]
+            if not matching:
                 raise SightlineError(f"`{selector}` must both fire and stay quiet", help="narrow the entry of `fires`")
-        selection[selector] = found
+        selection[selector] = matching
     if len(list_ids(selection)) > MAX_MONITORS:
         raise SightlineError(f"more than {MAX_MONITORS} monitors match", help="narrow them by `monitor_tags`")
     return selection

@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from sightline_core.codes import Code
     from sightline_core.spec import Spec
     from sightline_drills.spec import DrillFile, Expectation, Selector
-    from sightline_drills.verdicts import Result
+    from sightline_drills.verdicts import DrillResult
 
 
 def describe_duration(seconds: int, *, simulated: bool = False) -> str:
@@ -27,14 +27,14 @@ def describe_duration(seconds: int, *, simulated: bool = False) -> str:
     return format_duration(seconds, "hms", several=True) + (" (simulated)" if simulated else "")
 
 
-def format_results(results: Sequence[Result]) -> str:
+def format_results(results: Sequence[DrillResult]) -> str:
     """Return a table with a row for each drill."""
     rows = [(result.drill.name, result.status, *_describe_detection(result)) for result in results]
     return "\n".join(format_table([("DRILL", "RESULT", "TIME TO DETECT", "FIRST ALERT"), *rows]))
 
 
 def build_report(
-    spec: Spec[DrillFile], sources: Mapping[str, str], results: Sequence[Result], *, check_recipients: bool
+    spec: Spec[DrillFile], sources: Mapping[str, str], results: Sequence[DrillResult], *, check_recipients: bool
 ) -> Report:
     """Return the report of a run, with a case for each drill."""
     findings: list[Diagnostic] = []
@@ -48,7 +48,7 @@ def build_report(
     return Report(findings, sources, cases, {"drills": list(map(to_json, results))}, summary, "sightline drill run")
 
 
-def to_json(result: Result) -> dict[str, Any]:
+def to_json(result: DrillResult) -> dict[str, Any]:
     """Return a result as JSON values."""
     drill, first = result.drill, result.first_alert
     return {
@@ -68,7 +68,7 @@ def to_json(result: Result) -> dict[str, Any]:
     }
 
 
-def _selector_to_json(result: Result, selector: Selector) -> dict[str, Any]:
+def _selector_to_json(result: DrillResult, selector: Selector) -> dict[str, Any]:
     alert = result.alerts.get(selector)
     return {
         "selector": str(selector),
@@ -88,7 +88,7 @@ def _to_iso(seconds: float | None) -> str | None:
     return None if seconds is None else dt.datetime.fromtimestamp(seconds, dt.UTC).isoformat(timespec="seconds")
 
 
-def _describe_detection(result: Result) -> tuple[str, str]:
+def _describe_detection(result: DrillResult) -> tuple[str, str]:
     if first := result.first_alert:
         return describe_duration(first.after_s, simulated=first.simulated), first.state.title
     if result.watched_s and not result.alerts:
@@ -96,7 +96,7 @@ def _describe_detection(result: Result) -> tuple[str, str]:
     return "-", "-"
 
 
-def _list_findings(spec: Spec[DrillFile], result: Result, *, check_recipients: bool) -> Iterator[Diagnostic]:
+def _list_findings(spec: Spec[DrillFile], result: DrillResult, *, check_recipients: bool) -> Iterator[Diagnostic]:
     drill = result.drill
     # At the name: by a YAML alias, a selector can stand in another drill.
     report = partial(_report, spec.span(drill, "name"))
@@ -125,7 +125,7 @@ def _report(span: Span, code: Code, message: str, help_text: str = "", note: str
     return Diagnostic(code, severity, message, span, help=help_text or code.help, note=note, url=page(code))
 
 
-def _explain_miss(result: Result, expected: Expectation) -> tuple[str, str, str]:
+def _explain_miss(result: DrillResult, expected: Expectation) -> tuple[str, str, str]:
     """Return the message, the help and the note."""
     alert, limit = result.alerts.get(expected), describe_duration(expected.within)
     if alert is None:
@@ -136,6 +136,6 @@ def _explain_miss(result: Result, expected: Expectation) -> tuple[str, str, str]
     return f"{fired}, but is muted or a draft", "if it was muted for this drill, use --allow-muted", ""
 
 
-def _describe_states(result: Result, selector: Selector) -> str:
+def _describe_states(result: DrillResult, selector: Selector) -> str:
     states = sorted(result.states.get(selector, ()), key=lambda state: state.status == "OK")
     return "; ".join(f"{state.title}: {state.status}" for state in states[:3]) or "no group has the tags of `group`"

@@ -10,7 +10,7 @@ from sightline_core.errors import SightlineError
 from sightline_demo.interrupt import DemoInterruptedError, Interrupt
 from sightline_drills.monitors import list_ids, list_states
 from sightline_drills.report import describe_duration
-from sightline_drills.verdicts import Result
+from sightline_drills.verdicts import DrillResult
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -36,9 +36,9 @@ class Runner:
     clock: Callable[[], float] = time.time
     sleep: Callable[[float], None] = time.sleep
 
-    def run(self, drill: Drill, selection: Selection, recovery_s: float = 0.0) -> Result:
+    def run(self, drill: Drill, selection: Selection, recovery_s: float = 0.0) -> DrillResult:
         """Run a drill once its monitors are quiet, for which it waits `recovery_s`. Errors are in the result."""
-        result = Result(drill, self.allow_muted)
+        result = DrillResult(drill, self.allow_muted)
         try:
             states = self._wait_until_quiet(selection, recovery_s)
             self.source.interrupt.check()
@@ -88,7 +88,7 @@ class Runner:
                 announced = firing
             self.source.wait(timeout_s)
 
-    def _poll(self, before: Result, selection: Selection) -> Result:
+    def _poll(self, before: DrillResult, selection: Selection) -> DrillResult:
         states = self._read_states(selection)
         result = before.observe(states, int(self.source.elapsed_s()), simulated=self.source.simulated)
         for selector, alert in result.alerts.items():
@@ -102,7 +102,7 @@ class Runner:
                         self.note(f"  also matches, and is not alerting: {monitor['name']}")
         return result
 
-    def _stop(self, result: Result) -> Result:
+    def _stop(self, result: DrillResult) -> DrillResult:
         # Nothing is printed before all have run: the terminal may be gone.
         errors = [error for action in result.drill.stop_actions if (error := self._retry(action))]
         for error in errors:

@@ -1,7 +1,4 @@
-"""The fields of `version: sightline/drills/v1`.
-
-@@Reads the text of a file of drills.
-"""
+"""The fields and the reader of `version: sightline/drills/v1`."""
 
 from __future__ import annotations
 
@@ -39,7 +36,7 @@ def _split_command(text: str) -> tuple[str, ...]:
     if not words:
         raise ParseError("empty command", help="name a program and its arguments")
     # Taken literally, `rm -f *.flag` would succeed and leave the fault on.
-    unquoted = _QUOTED.sub(lambda found: "$" if "$" in (found[1] or "") else "_", VARIABLE.sub("_", text.strip()))
+    unquoted = _QUOTED.sub(lambda match: "$" if "$" in (match[1] or "") else "_", VARIABLE.sub("_", text.strip()))
     if _SHELL_SYNTAX.search(unquoted):
         raise ParseError(
             "a command is not run by a shell", help="use ${NAME}, single quotes, a list of actions, or sh -c '…'"

@@ -25,7 +25,7 @@ class Alert:
 
 
 @dataclass(frozen=True, slots=True)
-class Result:
+class DrillResult:
     """What is known of a drill so far.
 
     Args:
@@ -50,7 +50,7 @@ class Result:
     stopped_at: float | None = None
     errors: tuple[SightlineError, ...] = ()
 
-    def observe(self, states: States, after_s: int, *, simulated: bool = False) -> Result:
+    def observe(self, states: States, after_s: int, *, simulated: bool = False) -> DrillResult:
         """Return the result with newer states."""
         alerts = dict(self.alerts)
         for selector, groups in states.items():
@@ -66,7 +66,7 @@ class Result:
                     alerts[selector] = Alert(state, after_s, simulated)
         return replace(self, states=states, alerts=alerts, watched_s=after_s, simulated=simulated)
 
-    def with_error(self, error: SightlineError) -> Result:
+    def with_error(self, error: SightlineError) -> DrillResult:
         """Return the result with one more error."""
         return replace(self, errors=(*self.errors, error))
 
@@ -84,9 +84,9 @@ class Result:
     @property
     def first_alert(self) -> Alert | None:
         """The first expected alert that notified, which gives the time to detect."""
-        found = [self.alerts[expected] for expected in self.drill.fires if expected in self.alerts]
+        alerts = [self.alerts[expected] for expected in self.drill.fires if expected in self.alerts]
         return min(
-            (alert for alert in found if not self._is_ignored(alert)), key=lambda alert: alert.after_s, default=None
+            (alert for alert in alerts if not self._is_ignored(alert)), key=lambda alert: alert.after_s, default=None
         )
 
     @property

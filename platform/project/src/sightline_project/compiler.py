@@ -16,7 +16,7 @@ from sightline_datadog.documents import Document, Kind
 from sightline_datadog.references import UNKNOWN_REFERENCE, check_references
 from sightline_project.parts import CompiledPart, compile_part
 from sightline_slo import model
-from sightline_slo.backends.datadog.gates import Gating, gates
+from sightline_slo.backends.datadog.gates import GateOptions, gates
 from sightline_slo.commands.gates import MAX_DURATION_S
 from sightline_slo.specs.variables import check_implied_env
 
@@ -63,7 +63,7 @@ def _add_gates(part: CompiledPart, env: Environment) -> CompiledPart:
     documents = list(part.documents)
     for gate, _ in env.gates:
         severities = frozenset(map(model.Severity, gate.severities))
-        options = Gating(
+        options = GateOptions(
             gate.env, severities, gate.identifier, gate.watch, gate.warmup, not gate.allow_no_data, gate.dry_run
         )
         documents += gates(part.slos, options)

@@ -10,27 +10,25 @@ from sightline_slo.backends.output import Loss, Output, plain
 from sightline_slo.model import (
     Backend,
     Events,
-    Guard,
     Monitors,
     Query,
     Ratio,
-    Severity,
     Sli,
     Slo,
     Spec,
     TimeSlice,
     Window,
 )
-from sightline_slo.windows.notation import prometheus as spell
+from sightline_slo.windows.notation import format_window
 
 _OPERATORS = {">": "gt", ">=": "gte", "<": "lt", "<=": "lte"}
-_LONGEST_DESCRIPTION = 1050
+_MAX_DESCRIPTION_LENGTH = 1050
 
 
 def _files(specs: Sequence[Spec]) -> Iterator[tuple[str, str]]:
     """Yield one file per SLO. SLOs of monitors are left out, which `losses` reports."""
     for spec in specs:
-        yield from ((f"{slo.key}.yaml", _text(slo)) for slo in spec.slos if not _uses_monitors(slo))
+        yield from ((f"{slo.key}.yaml", dump(document(slo))) for slo in spec.slos if not _uses_monitors(slo))
 
 
 def _join_documents(specs: Sequence[Spec]) -> str:
@@ -49,7 +47,7 @@ def losses(slo: Slo) -> Iterator[Loss]:
     for is_used, what in (
         (others, f"a second data source: it contains the queries for {first}"),
         (alerted, "a second alert window: `alertAfter` contains the short one"),
-        (slo.guard != Guard(), "minimum counts of events or failures"),
+        (slo.guard.is_set, "minimum counts of events or failures"),
         (slo.maintenance, "maintenance"),
         (slo.by, "grouping by labels"),
         (slo.budget_alert, "alerts on the used error budget"),
@@ -58,7 +56,10 @@ def losses(slo: Slo) -> Iterator[Loss]:
         (slo.owner, "owners"),
         (alerted and any(alert.notify for alert in alerts), "the handles in `notify`"),
         (alerted and any(alert.labels or alert.annotations for alert in alerts), "labels and annotations of alerts"),
-        (len(slo.description) > _LONGEST_DESCRIPTION, f"descriptions longer than {_LONGEST_DESCRIPTION} characters"),
+        (
+            len(slo.description) > _MAX_DESCRIPTION_LENGTH,
+            f"descriptions longer than {_MAX_DESCRIPTION_LENGTH} characters",
+        ),
         (slo.tests, "tests"),
     ):
         if is_used:
@@ -73,17 +74,13 @@ def _find_sli(slo: Slo) -> tuple[Backend, Sli]:
     return next((backend, slo.sli[backend]) for backend in Backend if backend in slo.sli)
 
 
-def _text(slo: Slo) -> str:
-    return dump(document(slo))
-
-
 def document(slo: Slo) -> dict[str, Any]:
     """Return the OpenSLO v1 document of an SLO, with inline indicator and alerts."""
     backend, sli = _find_sli(slo)
     target: dict[str, Any] = {"displayName": slo.name, "target": round(slo.objective / 100, 12)}
     sliced = isinstance(sli, TimeSlice)
     if isinstance(sli, TimeSlice):
-        target |= {"timeSliceTarget": 1, "timeSliceWindow": spell(sli.slice_s)}
+        target |= {"timeSliceTarget": 1, "timeSliceWindow": format_window(sli.slice_s)}
         target |= {"op": _OPERATORS[sli.comparator], "value": plain(sli.threshold)}
     return {
         "apiVersion": "openslo/v1",
@@ -95,7 +92,7 @@ def document(slo: Slo) -> dict[str, Any]:
             "annotations": {"sightline/runbook": slo.runbook} if slo.runbook else {},
         },
         "spec": {
-            "description": slo.description[:_LONGEST_DESCRIPTION],
+            "description": slo.description[:_MAX_DESCRIPTION_LENGTH],
             "service": slo.service,
             "indicator": {"metadata": {"name": f"{slo.key}-sli"}, "spec": _indicator(backend, sli)},
             "timeWindow": [{"duration": slo.period, "isRolling": True}],
@@ -145,14 +142,13 @@ def _condition(name: str, window: Window) -> dict[str, Any]:
         "kind": "burnrate",
         "op": "gt",
         "threshold": plain(window.burn_rate),
-        "lookbackWindow": spell(window.long_s),
-        "alertAfter": spell(window.short_s),
+        "lookbackWindow": format_window(window.long_s),
+        "alertAfter": format_window(window.short_s),
     }
-    severity = "page" if window.severity is Severity.PAGE else "ticket"
     return {
         "kind": "AlertCondition",
         "metadata": {"name": f"{name}-condition"},
-        "spec": {"severity": severity, "condition": condition},
+        "spec": {"severity": str(window.severity), "condition": condition},
     }
 
 

@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from importlib import import_module
 from typing import TYPE_CHECKING
 
+from sightline_core.indexes import group_by
 from sightline_core.outputs import log
 
 if TYPE_CHECKING:
@@ -53,17 +54,13 @@ FORMATS = {
 def output(name: str) -> Output:
     """Return an output format."""
     module, _, variable = FORMATS[name].partition(":")
-    found: Output = getattr(import_module(f"sightline_slo.backends.{module}"), variable)
-    return found
+    output_format: Output = getattr(import_module(f"sightline_slo.backends.{module}"), variable)
+    return output_format
 
 
 def by_service(specs: Sequence[Spec]) -> dict[str, list[Slo]]:
     """Return the SLOs of each service, in order."""
-    found: dict[str, list[Slo]] = {}
-    for spec in specs:
-        for slo in spec.slos:
-            found.setdefault(slo.service, []).append(slo)
-    return found
+    return group_by((slo for spec in specs for slo in spec.slos), lambda slo: slo.service)
 
 
 def to_json(value: object) -> str:

@@ -13,7 +13,7 @@ from sightline_slo.backends.prometheus.rules import labels
 from sightline_slo.checks.alerts import TEMPLATE_HELP, find_bad_templates
 from sightline_slo.model import Backend, Events, Maintenance, Monitors, Ratio, Slo, TimeSlice, Window
 from sightline_slo.windows import DATADOG, catalogues
-from sightline_slo.windows.notation import prometheus as spelled
+from sightline_slo.windows.notation import format_window
 
 
 class Fidelity(StrEnum):
@@ -44,7 +44,7 @@ class Reason:
 
 
 @dataclass(frozen=True, slots=True)
-class Mapping:
+class Support:
     """How well a backend supports an SLO, and why."""
 
     key: str
@@ -59,8 +59,8 @@ class Mapping:
         return Fidelity.REWRITTEN if self.reasons else Fidelity.EXACT
 
 
-_SLOW_BURNS = "add `budget_alert: {used: 50}` to `alerting:`, which slow burns reach, too"
-_UNREAD = {
+_SLOW_BURN_HELP = "add `budget_alert: {used: 50}` to `alerting:`, which slow burns reach, too"
+_NO_QUERY_HELP = {
     "apm": "only Datadog has trace metrics: compile with --backend datadog, or use `events:` with PromQL",
     "plugin": "set the directory of its plugin with --plugins",
     "metricsql": "compile with --compat sloth: its queries are MetricsQL",
@@ -70,21 +70,23 @@ MIN_DATADOG_S, MAX_DATADOG_S = 3600, 48 * 3600
 """The limits of the long window of Datadog's burn-rate alerts."""
 
 
-def verdict(slo: Slo, backend: Backend) -> Mapping:
+def verdict(slo: Slo, backend: Backend) -> Support:
     """Return how well a backend supports an SLO."""
     if backend not in slo.sli:
         others = "".join(f", or compile with --backend {other}" for other in slo.sli)
-        fix = _UNREAD.get(slo.kind if backend is Backend.PROMETHEUS else "", f"add a query for {backend}{others}")
+        fix = _NO_QUERY_HELP.get(
+            slo.kind if backend is Backend.PROMETHEUS else "", f"add a query for {backend}{others}"
+        )
         reason = Reason(f"no query for {backend}", "", fix)
-        return Mapping(slo.key, backend, (reason,))
-    found = _datadog(slo) if backend is Backend.DATADOG else _prometheus(slo)
-    return Mapping(slo.key, backend, tuple(found))
+        return Support(slo.key, backend, (reason,))
+    reasons = _datadog(slo) if backend is Backend.DATADOG else _prometheus(slo)
+    return Support(slo.key, backend, tuple(reasons))
 
 
 def datadog_windows(slo: Slo) -> tuple[Window, ...]:
     """Return the alert windows within Datadog's limits, without duplicates and those that cannot fire."""
-    made = dict.fromkeys(_shorten(slo, window) for window in slo.alerting_windows)
-    return tuple(window for window in made if slo.is_reachable(window))
+    shortened = dict.fromkeys(_shorten(slo, window) for window in slo.alerting_windows)
+    return tuple(window for window in shortened if slo.is_reachable(window))
 
 
 def _shorten(slo: Slo, window: Window) -> Window:
@@ -124,7 +126,7 @@ def _datadog(slo: Slo) -> Iterator[Reason]:
     elif slo.by and slo.budget_alert is not None:
         what, equal = "Sightline does not write budget monitors per group", "the monitor alerts on all groups together"
         yield Reason(what, equal, "use one SLO per group", alerts_change=True)
-    if slo.guard.min_events is not None or slo.guard.min_failures is not None:
+    if slo.guard.is_set:
         yield from _guard(slo)
     yield from _corrections(slo.maintenance)
     if slo.maintenance and slo.traffic_alert is not None:
@@ -163,17 +165,17 @@ def find_unsupported_windows(slo: Slo) -> Iterator[Reason]:
 
 def _windows(slo: Slo) -> Iterator[Reason]:
     for window in slo.alerting_windows:
-        made = _shorten(slo, window)
-        if made is not window:
-            lost = min(made.burn_rate, slo.highest_burn_rate)
+        shortened = _shorten(slo, window)
+        if shortened is not window:
+            lost = min(shortened.burn_rate, slo.highest_burn_rate)
             what = f"a steady burn rate from {window.burn_rate:g} to {lost:.4g} never alerts"
-            equal = f"{_pair(window)} → {_pair(made)}: both use {window.budget_percent:g} % of the budget"
-            if not slo.is_reachable(made):
-                equal = f"{_pair(window)} is left out, because {_pair(made)} cannot be reached"
-            yield Reason(what, equal, _SLOW_BURNS, alerts_change=True)
+            equal = f"{_pair(window)} → {_pair(shortened)}: both use {window.budget_percent:g} % of the budget"
+            if not slo.is_reachable(shortened):
+                equal = f"{_pair(window)} is left out, because {_pair(shortened)} cannot be reached"
+            yield Reason(what, equal, _SLOW_BURN_HELP, alerts_change=True)
 
 
-CORRECTIONS = {None: 100, "DAILY": 2, "WEEKLY": 3, "MONTHLY": 5}
+MAX_CORRECTIONS = {None: 100, "DAILY": 2, "WEEKLY": 3, "MONTHLY": 5}
 """The maximum number of corrections of an SLO at Datadog, by frequency."""
 
 _RULE_PARTS = {"FREQ", "INTERVAL", "COUNT", "UNTIL", "BYDAY"}
@@ -183,7 +185,7 @@ def _corrections(calendar: tuple[Maintenance, ...]) -> Iterator[Reason]:
     rules = [maintenance.rule_parts(window.rrule or "") for window in calendar]
     frequencies = [parts.get("FREQ") for parts in rules]
     for frequency in dict.fromkeys(frequencies):
-        limit = CORRECTIONS.get(frequency, 0)
+        limit = MAX_CORRECTIONS.get(frequency, 0)
         if frequencies.count(frequency) > limit:
             what = f"{frequency.lower()} corrections" if frequency else "corrections"
             yield Reason(f"Datadog supports at most {limit} {what} per SLO", "", "merge some of them")
@@ -215,8 +217,7 @@ def _prometheus(slo: Slo) -> Iterator[Reason]:
     if set(slo.sli) != {Backend.PROMETHEUS}:  # else SLO038 reports them
         for name, problem in find_bad_templates(slo):
             yield Reason(f"invalid template in the {name}: {problem}", "", TEMPLATE_HELP)
-    guarded = slo.guard.min_events is not None or slo.guard.min_failures is not None
-    if guarded and not isinstance(sli, Events):
+    if slo.guard.is_set and not isinstance(sli, Events):
         yield Reason("a guard requires events", "", "use `events:`, or remove the guard")
     for name in find_overwritten(slo, labels(slo)):
         equal = f"the series' own `{name}` is recorded as `{PREFIX}{name}`, beside that of the SLO"
@@ -230,4 +231,4 @@ def _prometheus(slo: Slo) -> Iterator[Reason]:
 
 
 def _pair(window: Window) -> str:
-    return f"{spelled(window.long_s)}/{spelled(window.short_s)} at {window.burn_rate:g}"
+    return f"{format_window(window.long_s)}/{format_window(window.short_s)} at {window.burn_rate:g}"

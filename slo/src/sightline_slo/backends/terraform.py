@@ -27,14 +27,14 @@ def _files(specs: Sequence[Spec]) -> Iterator[tuple[str, str]]:
 def _text(specs: Sequence[Spec]) -> str:
     """Return all resources; an empty text if there are none."""
     slos = [slo for spec in specs for slo in spec.slos if Backend.DATADOG in slo.sli]
-    found: dict[str, dict[str, Any]] = {}
+    resources: dict[str, dict[str, Any]] = {}
     for document in documents(slos):
         kind, body = _resource(document)
-        found.setdefault(kind, {})[_name(document.key)] = _replace_references(body)
-    if not found:
+        resources.setdefault(kind, {})[_name(document.key)] = _replace_references(body)
+    if not resources:
         return ""
     provider = {"datadog": {"source": "DataDog/datadog"}}
-    return to_json({"terraform": {"required_providers": provider}, "resource": found})
+    return to_json({"terraform": {"required_providers": provider}, "resource": resources})
 
 
 def _resource(document: Document) -> tuple[str, dict[str, Any]]:
@@ -51,23 +51,23 @@ def _resource(document: Document) -> tuple[str, dict[str, Any]]:
 
 
 def _objective(body: Mapping[str, Any]) -> dict[str, Any]:
-    made = {key: body[key] for key in ("type", "name", "description", "tags", "thresholds", "timeframe")}
-    made |= {"target_threshold": body["target_threshold"]}
+    resource = {key: body[key] for key in ("type", "name", "description", "tags", "thresholds", "timeframe")}
+    resource |= {"target_threshold": body["target_threshold"]}
     if "monitor_ids" in body:
-        return {**made, "monitor_ids": body["monitor_ids"]}
+        return {**resource, "monitor_ids": body["monitor_ids"]}
     specification = body["sli_specification"]
     if "count" in specification:
         count = specification["count"]
         inner: dict[str, Any] = {
             key: count[key]["formula"] for key in ("good_events_formula", "total_events_formula")
         } | {"queries": [{"metric_query": _metric_query(query)} for query in count["queries"]]}
-        return {**made, "sli_specification": {"count": inner}}
+        return {**resource, "sli_specification": {"count": inner}}
     sliced = specification["time_slice"]
     query = {
         "formula": {"formula_expression": sliced["query"]["formulas"][0]["formula"]},
         "query": [{"metric_query": _metric_query(query)} for query in sliced["query"]["queries"]],
     }
-    return {**made, "sli_specification": {"time_slice": {**sliced, "query": query}}}
+    return {**resource, "sli_specification": {"time_slice": {**sliced, "query": query}}}
 
 
 def _metric_query(query: Mapping[str, str]) -> dict[str, str]:
@@ -76,24 +76,24 @@ def _metric_query(query: Mapping[str, str]) -> dict[str, str]:
 
 def _monitor(body: Mapping[str, Any]) -> dict[str, Any]:
     options = body["options"]
-    made = {key: body[key] for key in ("type", "name", "query", "message", "tags", "priority") if key in body}
-    made |= {key: options[key] for key in options if key != "thresholds"}
+    resource = {key: body[key] for key in ("type", "name", "query", "message", "tags", "priority") if key in body}
+    resource |= {key: options[key] for key in options if key != "thresholds"}
     if "thresholds" in options:
-        made["monitor_thresholds"] = options["thresholds"]
+        resource["monitor_thresholds"] = options["thresholds"]
     # The provider would validate the query with the API, which fails while the SLO does not exist.
-    return {**made, "validate": False}
+    return {**resource, "validate": False}
 
 
 def _replace_references(value: Any) -> Any:
     """Replace our references by Terraform's, and escape other texts that Terraform would interpolate."""
     if isinstance(value, str):
         parts, end = [], 0
-        for found in _REFERENCE.finditer(value):
+        for match in _REFERENCE.finditer(value):
             parts += [
-                escape_interpolation(value[end : found.start()]),
-                _reference(_SLO if found[1] == "slo" else _MONITOR, found[2]),
+                escape_interpolation(value[end : match.start()]),
+                _reference(_SLO if match[1] == "slo" else _MONITOR, match[2]),
             ]
-            end = found.end()
+            end = match.end()
         return "".join([*parts, escape_interpolation(value[end:])])
     if isinstance(value, dict):
         return {key: _replace_references(inner) for key, inner in value.items()}
@@ -112,8 +112,8 @@ def _reference(kind: str, key: str) -> str:
 
 
 def _name(key: str) -> str:
-    made = re.sub(r"[^A-Za-z0-9_-]", "_", key)
-    return made if made[0].isalpha() else f"_{made}"
+    name = re.sub(r"[^A-Za-z0-9_-]", "_", key)
+    return name if name[0].isalpha() else f"_{name}"
 
 
 OUTPUT = Output(Backend.DATADOG, _files, _text)

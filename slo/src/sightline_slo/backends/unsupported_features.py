@@ -31,7 +31,7 @@ INCOMPLETE = Code(
 )
 
 
-def of_backends(slos: Sequence[Slo], backends: Sequence[Backend], *, rewrites: bool) -> Iterator[Diagnostic]:
+def check_backends(slos: Sequence[Slo], backends: Sequence[Backend], *, rewrites: bool) -> Iterator[Diagnostic]:
     """Yield an error for what a backend does not support, and an info for what is converted.
 
     It is a warning if alerts fire at other times, and an error without `rewrites`.
@@ -51,7 +51,7 @@ def of_backends(slos: Sequence[Slo], backends: Sequence[Backend], *, rewrites: b
                 yield Diagnostic(REWRITTEN, severity, message, span, "", reason.fix, note, url=page(REWRITTEN))
 
 
-def of_windows(slos: Sequence[Slo]) -> Iterator[Diagnostic]:
+def check_windows(slos: Sequence[Slo]) -> Iterator[Diagnostic]:
     """Yield the windows that Datadog does not support, for a run without a target backend.
 
     They are errors if the SLO cannot even be tested on any of its backends, else warnings.
@@ -63,7 +63,7 @@ def of_windows(slos: Sequence[Slo]) -> Iterator[Diagnostic]:
             yield Diagnostic(UNSUPPORTED, severity, reason.what, span, help=reason.fix, url=page(UNSUPPORTED))
 
 
-def of_output(slos: Sequence[Slo], name: str, *, rewrites: bool) -> Iterator[Diagnostic]:
+def check_output(slos: Sequence[Slo], name: str, *, rewrites: bool) -> Iterator[Diagnostic]:
     """Yield an error for each SLO that an output format does not support, and an info (or an error) for each part."""
     output_format = output(name)
     for slo in slos:
@@ -81,5 +81,5 @@ def of_output(slos: Sequence[Slo], name: str, *, rewrites: bool) -> Iterator[Dia
 def possible_codes(slo: Slo) -> set[str]:
     """Return the codes of the findings that any backend and any output format would give."""
     backends = [backend for backend in Backend if backend in slo.sli]
-    found = {finding.code for finding in of_backends([slo], backends, rewrites=True)}
-    return found | {finding.code for name in FORMATS for finding in of_output([slo], name, rewrites=True)}
+    codes = {finding.code for finding in check_backends([slo], backends, rewrites=True)}
+    return codes | {finding.code for name in FORMATS for finding in check_output([slo], name, rewrites=True)}

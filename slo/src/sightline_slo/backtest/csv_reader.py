@@ -15,7 +15,7 @@ from sightline_core.errors import SightlineError
 from sightline_core.files import check_size, stream_lines
 
 _SEPARATORS = ",;\t|"
-_HEADER_WITHIN = 20
+_MAX_HEADER_LINE = 20
 """Titles and notes may stand in the lines above the header."""
 
 
@@ -44,11 +44,13 @@ def read_table(path: Path, required: Collection[str], *, stream: bool = False) -
         SightlineError: the file cannot be read; also while its rows are read.
     """
     lines = _lines(path, stream=stream)
-    top = list(itertools.islice(lines, _HEADER_WITHIN))
-    choices = [(number, each, _split(line, each)) for number, line in enumerate(top, 1) for each in _SEPARATORS]
+    top = list(itertools.islice(lines, _MAX_HEADER_LINE))
+    choices = [
+        (number, delimiter, _split(line, delimiter)) for number, line in enumerate(top, 1) for delimiter in _SEPARATORS
+    ]
     with_text = [choice for choice in choices if any(choice[2])]
-    found = next((choice for choice in with_text if set(required) <= set(choice[2])), None)
-    number, separator, names = found or next(iter(with_text), (len(top), ",", []))
+    header = next((choice for choice in with_text if set(required) <= set(choice[2])), None)
+    number, separator, names = header or next(iter(with_text), (len(top), ",", []))
     return Table(names, _rows(path, number, itertools.chain(top[number:], lines), separator), separator)
 
 
@@ -79,7 +81,7 @@ def parse_number(text: str, separator: str = ",") -> float:
 _UNIX = re.compile(r"\d+(\.\d+)?([eE]\+?\d+)?")
 _ROUNDED = re.compile(r"\d([.,]\d{1,5})?[eE]\+?12")
 """Milliseconds as spreadsheets show and save them."""
-_LATEST_S = 10_000_000_000
+_MAX_UNIX_SECONDS = 10_000_000_000
 """The year 2286; larger numbers are milliseconds."""
 
 
@@ -94,7 +96,7 @@ def parse_time(text: str) -> float:
         raise ValueError(f"rounded time `{text}`: format the column as a number without decimals, and save it again")
     if _UNIX.fullmatch(text):
         number = float(text)
-        return number / 1000 if number > _LATEST_S else number
+        return number / 1000 if number > _MAX_UNIX_SECONDS else number
     for layout in (None, "%d.%m.%Y %H:%M", "%d.%m.%Y %H:%M:%S"):
         try:
             parsed = dt.datetime.strptime(text, layout) if layout else dt.datetime.fromisoformat(text)  # noqa: DTZ007 - see below

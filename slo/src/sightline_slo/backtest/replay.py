@@ -12,8 +12,7 @@ import numpy as np
 from sightline_core.indexes import RangeIndex
 from sightline_slo.evaluate.alert import burn_rate_alerts
 from sightline_slo.evaluate.engine import Engine, intervals
-from sightline_slo.evaluate.history import exclude_maintenance
-from sightline_slo.model import Backend, Severity, TimeSlice
+from sightline_slo.model import Backend, Maintenance, Severity, TimeSlice
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -132,7 +131,7 @@ def replay(
             names = tuple(name for name, flags in windows if flags[first:after].any())
             end = None if after == len(any_of) else clock + after * history.step_s
             episodes.append(Episode(severity, clock + first * history.step_s, end, names, float(spent[first])))
-    episodes.sort(key=lambda each: each.start)
+    episodes.sort(key=lambda episode: episode.start)
     result = Replay(
         slo,
         backend,
@@ -172,3 +171,16 @@ def _detection(incident: Incident, episodes: Sequence[Episode]) -> Detection:
         None if not ends or None in ends else max(0, *(end - incident.end for end in ends if end is not None)),
         max(tickets[0].start - incident.start, 0) if tickets else None,
     )
+
+
+def exclude_maintenance(history: History, calendar: Sequence[Maintenance]) -> History:
+    """Return the history without events during maintenance; a step that partly overlaps is excluded completely."""
+    if not calendar:
+        return history
+    included = np.ones(len(history.total), dtype=np.bool_)
+    for maintenance in calendar:
+        for start in maintenance.occurrences(history.start, history.end):
+            first = (start - history.start) // history.step_s
+            end = -(-(start + maintenance.duration_s - history.start) // history.step_s)
+            included[max(first, 0) : max(end, 0)] = False
+    return replace(history, bad=np.where(included, history.bad, 0.0), total=np.where(included, history.total, 0.0))

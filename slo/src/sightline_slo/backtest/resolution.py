@@ -24,6 +24,7 @@ if TYPE_CHECKING:
     from sightline_slo.model import Slo
 
 _JITTER_S = 15
+"""Intervals that differ by less count as equal."""
 _MIN_RUN = 12
 """So many equal intervals in a row are no coincidence, also if the other rows are finer."""
 _PARTS = 2**16

@@ -11,7 +11,7 @@ from sightline_slo.checks.objectives import is_percentage
 from sightline_slo.model import Backend, Slo
 from sightline_slo.promql.templates import find_template_error
 from sightline_slo.windows import fastest
-from sightline_slo.windows.notation import prometheus
+from sightline_slo.windows.notation import format_window
 
 
 @rule(
@@ -65,7 +65,7 @@ def check_alerts_all_disabled(slo: Slo, _firsts: Mapping[str, Slo]) -> Iterator[
         )
 
 
-NEAR = 0.8
+MAX_ERROR_RATIO = 0.8
 """The highest error ratio that an alert may require."""
 
 
@@ -83,7 +83,7 @@ def check_burn_rate_near(slo: Slo, _firsts: Mapping[str, Slo]) -> Iterator[Findi
     for severity in [severity for severity, alert in slo.alerts.items() if alert.enabled]:
         threshold = fastest(slo.alerting_windows, severity)
         share = threshold * slo.budget
-        if NEAR < share < 1:
+        if MAX_ERROR_RATIO < share < 1:
             yield Finding(
                 f"a {severity} requires {100 * share:.3g}% errors",
                 slo.places.objective,
@@ -108,7 +108,7 @@ def check_short_window(slo: Slo, _firsts: Mapping[str, Slo]) -> Iterator[Finding
     short = [window for window in slo.alerting_windows if window.short_s < 4 * SCRAPE_S]
     if Backend.PROMETHEUS in slo.sli and short:
         yield Finding(
-            f"a window of {prometheus(min(window.short_s for window in short))} has fewer than four scrapes",
+            f"a window of {format_window(min(window.short_s for window in short))} has fewer than four scrapes",
             slo.places.windows or slo.places.name,
             f"{'windows' if short[1:] else 'window'} {', '.join(f'`{window.name}`' for window in short)}, "
             f"assuming a scrape every {SCRAPE_S} s",

@@ -45,10 +45,10 @@ def check_label_form(slo: Slo, _firsts: Mapping[str, Slo]) -> Iterator[Finding]:
         )
 
 
-OURS = ("service", "slo")
-SLOTHS = ("sloth_id", "sloth_service", "sloth_slo", "sloth_window")
+RULE_LABELS = ("service", "slo")
+SLOTH_LABELS = ("sloth_id", "sloth_service", "sloth_slo", "sloth_window")
 """Used by the rules of `--compat sloth`. Labels in a spec override them, as with Sloth."""
-_OURS = frozenset({*OURS, *SLOTHS})
+_ALL_RULE_LABELS = frozenset({*RULE_LABELS, *SLOTH_LABELS})
 _GENERATED = frozenset({"http", "kpi", "journey"})
 
 
@@ -65,8 +65,8 @@ def check_label_reserved(slo: Slo, _firsts: Mapping[str, Slo]) -> Iterator[Findi
     reported = RESERVED if Backend.DATADOG in slo.sli else ()
     # Generated queries group by the labels of Sightline's telemetry, such as `job` for `service`.
     written = PROCESS_TAGS if slo.kind not in _GENERATED else {}
-    groups = {each if each in written else label(each) for each in slo.by} - _OURS
-    reserved = _OURS | groups
+    groups = {group if group in written else label(group) for group in slo.by} - _ALL_RULE_LABELS
+    reserved = _ALL_RULE_LABELS | groups
     for key in slo.labels:
         name = label(key)
         if key in reported or name not in reserved:

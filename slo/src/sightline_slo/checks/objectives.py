@@ -10,7 +10,7 @@ from sightline_core.rules import Finding, rule
 from sightline_slo.model import Backend, Slo
 from sightline_slo.windows import DATADOG, catalogues
 
-DECIMALS = 3
+MAX_DECIMALS = 3
 
 
 def is_percentage(objective: float) -> bool:
@@ -48,12 +48,12 @@ def check_objective_range(slo: Slo, _firsts: Mapping[str, Slo]) -> Iterator[Find
         if 100 < slo.objective < 100 * 100:
             fix = f"write {slo.objective / 100:.10g}, or {slo.objective / 10_000:.10g} as the `target` of OpenSLO"
         yield Finding(what, slo.places.objective, "percent of good events", fix)
-    elif Backend.DATADOG in slo.sli and round(slo.objective, DECIMALS) != slo.objective:
+    elif Backend.DATADOG in slo.sli and round(slo.objective, MAX_DECIMALS) != slo.objective:
         yield Finding(
-            f"the objective {slo.objective!r}% has more than {DECIMALS} decimals",
+            f"the objective {slo.objective!r}% has more than {MAX_DECIMALS} decimals",
             slo.places.objective,
             "not supported by Datadog",
-            f"write {min(round(slo.objective, DECIMALS), 99.999)!r}",
+            f"write {min(round(slo.objective, MAX_DECIMALS), 99.999)!r}",
         )
 
 
@@ -65,7 +65,7 @@ def check_objective_range(slo: Slo, _firsts: Mapping[str, Slo]) -> Iterator[Find
 )
 def check_period_supported(slo: Slo, _firsts: Mapping[str, Slo]) -> Iterator[Finding]:
     """Report unsupported periods of SLOs that only have Datadog queries."""
-    known = [format_duration(each) for each in sorted(catalogues()[DATADOG])]
+    known = [format_duration(period_s) for period_s in sorted(catalogues()[DATADOG])]
     if set(slo.sli) == {Backend.DATADOG} and slo.period not in known:
         help_text = "use 30d, the nearest to a month" if slo.period == "28d" else ""
         yield Finding(

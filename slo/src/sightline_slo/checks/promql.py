@@ -119,7 +119,7 @@ def _compare(part: Any, whole: Any, counted: Query, total: Query) -> Iterator[Fi
         what = "only one of the two queries is aggregated"
         yield Finding(what, query.span, help="aggregate both by the same labels: sum by (…) (…)")
     elif first is not None and second is not None and first != second:
-        kept = " and ".join(f"{{{', '.join(sorted(each))}}}" for each in (first, second))
+        kept = " and ".join(f"{{{', '.join(sorted(labels))}}}" for labels in (first, second))
         yield Finding(f"the queries have different labels: {kept}", total.span, help="use the same labels in both")
     else:
         for name in sorted(find_selected(part) - find_selected(whole)):
@@ -207,7 +207,7 @@ def check_promql_unaggregated(slo: Slo, _firsts: Mapping[str, Slo]) -> Iterator[
         return
     for query in sli.queries if sli else ():
         unaggregated = find_ratios(query.text, aggregated=False)
-        if any(is_series(each.lhs) and is_series(each.rhs) for each in unaggregated):
+        if any(is_series(ratio.lhs) and is_series(ratio.rhs) for ratio in unaggregated):
             yield _finding(query)
 
 

@@ -1,7 +1,4 @@
-"""Options and steps shared by the subcommands: choose specs, read and compile them, report errors.
-
-@@The options --slo and --backend: select SLOs by key and backend.
-"""
+"""Options and steps shared by the subcommands: read and compile specs, select SLOs, report errors."""
 
 from __future__ import annotations
 
@@ -42,7 +39,7 @@ _EXCLUDE = click.option(
 
 backend_option = click.option(
     "--backend",
-    type=click.Choice([str(each) for each in Backend]),
+    type=click.Choice([str(choice) for choice in Backend]),
     help="Limit to the alerts of this backend.",
 )
 
@@ -93,7 +90,7 @@ def read_and_compile(
     exclude: tuple[str, ...] = (),
     **options: Any,
 ) -> Compiled:
-    """Read and compile specs; `options` are further fields of `compile.Options`."""
+    """Read and compile specs; `options` are further fields of `compiler.Options`."""
     from sightline_slo.compiler import Options, compile_specs
     from sightline_slo.files.specs import read
 
@@ -147,7 +144,7 @@ def compile_revision(
 
 
 def reading_options() -> tuple[dict[str, Any], list[Diagnostic], Mapping[str, str]]:
-    """Return the fields of `compile.Options` that --plugins, --windows and --default-period set.
+    """Return the fields of `compiler.Options` that --plugins, --windows and --default-period set.
 
     The second and third value are the findings in the files of --windows, and their texts.
 
@@ -204,7 +201,7 @@ def select_slos(slos: Sequence[Slo], key: str, backend: str | None) -> list[tupl
         known = ", ".join(keys[:8]) + (", …" if len(keys) > 8 else "")
         raise SightlineError(f"unknown SLO `{key}`", why=f"available: {known}", help=suggestion(key, keys, ""))
     chosen = [Backend(backend)] if backend else list(Backend)
-    selected = [(slo, backends) for slo in matching if (backends := [each for each in chosen if each in slo.sli])]
+    selected = [(slo, backends) for slo in matching if (backends := [choice for choice in chosen if choice in slo.sli])]
     if not selected:
         raise SightlineError(f"`{key}` is not measured by {' or '.join(chosen)}", help="remove --backend")
     return selected

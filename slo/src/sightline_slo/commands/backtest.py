@@ -55,10 +55,6 @@ if TYPE_CHECKING:
 @click.option("--json", "as_json", is_flag=True, help="Print JSON.")
 def command(
     *,
-    specs: tuple[str, ...],
-    variables: tuple[str, ...],
-    include: tuple[str, ...],
-    exclude: tuple[str, ...],
     history: str,
     key: str,
     backend: str | None,
@@ -68,10 +64,11 @@ def command(
     against: str | None,
     with_episodes: bool,
     as_json: bool,
+    **chosen: tuple[str, ...],
 ) -> int:
     """Replay the history of each SLO; exit code 3 if there is none."""
     console = Console.detect()
-    result = read_and_compile(specs, variables, include, exclude)
+    result = read_and_compile(**chosen)
     if report_errors(result, console, as_json=as_json):
         return exit_code(result)
 
@@ -91,7 +88,7 @@ def command(
     replays = _replay_all(select_slos(result.slos, key, backend), source, known_incidents, console, missing)
     changes = None
     if against is not None:
-        old_slos = _select_if_present(compile_revision(specs, variables, include, exclude, against), key, backend)
+        old_slos = _select_if_present(compile_revision(**chosen, revision=against), key, backend)
         changes = report.difference(_replay_all(old_slos, source, known_incidents, console, missing), replays)
     if as_json:
         data = {"slos": [report.as_data(replay) for replay in replays], "against": against, "changes": changes}

@@ -30,23 +30,19 @@ from sightline_slo.commands._options import compile_revision, read_and_compile, 
     help="Maximum number of characters. 0: no limit.",
 )
 def command(
-    specs: tuple[str, ...],
-    variables: tuple[str, ...],
-    include: tuple[str, ...],
-    exclude: tuple[str, ...],
     *,
     against: str,
     backtest: str | None,
     limit: int,
+    **chosen: tuple[str, ...],
 ) -> int:
     """Compile both revisions, compare them and print Markdown."""
-    from sightline_slo.commands._changes import find_changes
-    from sightline_slo.commands._comment import comment, list_effects
+    from sightline_slo.commands._comment import comment, find_changes, list_effects
 
-    result = read_and_compile(specs, variables, include, exclude)
+    result = read_and_compile(**chosen)
     plan, effects = None, []
     if not result.broken:
-        before = compile_revision(specs, variables, include, exclude, against)
+        before = compile_revision(**chosen, revision=against)
         plan, effects = find_changes(result, before), list_effects(result.slos, before.slos)
     lines = _read_backtest(Path(backtest), against) if backtest else []
     text = comment(plan, result.findings, against, lines, limit, effects=effects)

@@ -60,7 +60,7 @@ def command(
         result = read_and_compile(**chosen, by_queries=True, rewrites=not no_rewrites)
         backend = _report_default(result, console)
     else:
-        backends = tuple(each for each in (output(backend).backend,) if each is not None)
+        backends = tuple(target for target in (output(backend).backend,) if target is not None)
         result = read_and_compile(**chosen, backends=backends, output=backend, rewrites=not no_rewrites)
     output_format = output(backend)
     if not as_json:

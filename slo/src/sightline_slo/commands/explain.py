@@ -34,24 +34,21 @@ from sightline_slo.commands._options import (
 def command(
     *,
     key: str,
-    specs: tuple[str, ...],
-    variables: tuple[str, ...],
-    include: tuple[str, ...],
-    exclude: tuple[str, ...],
     backend: str | None,
     per_hour: float | None,
     svg: str | None,
     as_json: bool,
+    **chosen: tuple[str, ...],
 ) -> int:
     """Explain the SLOs whose keys match KEY, which may be a pattern such as `shop-*`."""
     from sightline_core.atomic_files import write_text
     from sightline_core.json_output import dumps, envelope
-    from sightline_slo.explanation import svg as drawing
     from sightline_slo.explanation import text
     from sightline_slo.explanation.model import as_data, explain
+    from sightline_slo.explanation.svg import render_svg
 
     console = Console.detect()
-    result = read_and_compile(specs, variables, include, exclude)
+    result = read_and_compile(**chosen)
     if report_errors(result, console, as_json=as_json):
         return exit_code(result)
     selected = select_slos(result.slos, key, backend)
@@ -64,7 +61,7 @@ def command(
                 why=f"{len(explanations)} SLOs match",
                 help="use the full key of one SLO",
             )
-        write_text(Path(svg), drawing.render(explanations[0]))
+        write_text(Path(svg), render_svg(explanations[0]))
         console.note(f"wrote {svg}")
     if as_json:
         console.out(dumps(envelope([as_data(explanation) for explanation in explanations])), end="")

@@ -51,7 +51,7 @@ def command(
     # Datadog's burn rates are computed from the history; Prometheus has a series of them.
     history = not prometheus and any(rule.burn_rate_above is not None for rule in policy.rules)
     statuses, source, now = read_statuses(specs, variables, project, prometheus, console, history=history)
-    verdicts = evaluation.judge(policy, statuses, today)
+    verdicts = evaluation.evaluate_policy(policy, statuses, today)
     findings = [*findings, *evaluation.find_unused_exceptions(policy, statuses, today)]
     frozen = any(verdict.freezes for verdict in verdicts)
     if as_json:

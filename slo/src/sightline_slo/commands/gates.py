@@ -23,7 +23,7 @@ from sightline_slo.model import Severity
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from sightline_slo.backends.datadog.gates import Gating
+    from sightline_slo.backends.datadog.gates import GateOptions
     from sightline_slo.model import Slo
 
 MAX_DURATION_S = 7200
@@ -66,7 +66,7 @@ def _check_name(_context: click.Context, _option: click.Parameter, value: str) -
     multiple=True,
     default=("page",),
     show_default=True,
-    type=click.Choice([each.value for each in Severity]),
+    type=click.Choice([severity.value for severity in Severity]),
     help="Severity of alerts that block a deployment. Repeatable.",
 )
 @click.option(
@@ -101,7 +101,7 @@ def command(
     **chosen: tuple[str, ...],
 ) -> int:
     """Compile the specs, make their gates, and print or write them."""
-    from sightline_slo.backends.datadog.gates import Gating
+    from sightline_slo.backends.datadog.gates import GateOptions
     from sightline_slo.files.output import write
     from sightline_slo.model import Backend
 
@@ -113,7 +113,7 @@ def command(
     result = read_and_compile(**chosen, backends=(Backend.DATADOG,))
     if report_errors(result, console, as_json=as_json):
         return ExitCode.FAILED
-    gating = Gating(
+    gating = GateOptions(
         env, frozenset(map(Severity, severities)), identifier, watch, warmup, no_data=not allow_no_data, dry_run=dry_run
     )
     if not as_json:
@@ -133,16 +133,16 @@ def command(
     return ExitCode.OK if data else ExitCode.NOTHING
 
 
-def _documents(slos: Sequence[Slo], gating: Gating, _console: Console) -> tuple[list[Any], list[tuple[str, str]]]:
+def _documents(slos: Sequence[Slo], gating: GateOptions, _console: Console) -> tuple[list[Any], list[tuple[str, str]]]:
     from sightline_datadog.document_files import file_name, to_json
     from sightline_slo.backends.datadog.gates import gates
 
     documents = list(gates(slos, gating))
-    data = [{"kind": each.kind, "key": each.key, "body": each.body} for each in documents]
+    data = [{"kind": document.kind, "key": document.key, "body": document.body} for document in documents]
     return data, [(file_name(document), to_json(document)) for document in documents]
 
 
-def _inline(slos: Sequence[Slo], gating: Gating, console: Console) -> tuple[list[Any], list[tuple[str, str]]]:
+def _inline(slos: Sequence[Slo], gating: GateOptions, console: Console) -> tuple[list[Any], list[tuple[str, str]]]:
     from sightline_slo.backends.datadog.gates import inline_gates
     from sightline_slo.backends.output import to_json
 
@@ -153,5 +153,5 @@ def _inline(slos: Sequence[Slo], gating: Gating, console: Console) -> tuple[list
         {"service": service, "env": gating.env, "configuration": configuration}
         for service, configuration in configurations.items()
     ]
-    files = [(f"{service}-{gating.env}.gate.json", to_json(each)) for service, each in configurations.items()]
+    files = [(f"{service}-{gating.env}.gate.json", to_json(gate)) for service, gate in configurations.items()]
     return data, files

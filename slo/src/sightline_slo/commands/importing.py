@@ -57,16 +57,16 @@ def pyrra(files: tuple[str, ...], service: str, out: str | None) -> int:
         documents, problems = load_all(text, name)
         findings += problems
         owner = None if service == "imported" else service
-        objects = [each for document in documents for each in objects_of(document)]
-        own = [each for each in objects if source.is_own(each)]
+        objects = [item for document in documents for item in objects_of(document)]
+        own = [item for item in objects if source.is_own(item)]
         skipped += len(objects) - len(own)
-        imported += [source.read(each, owner, findings) for each in own]
+        imported += [source.read(item, owner, findings) for item in own]
     if skipped:
         console.note(f"{count_of(skipped, 'other Kubernetes object')} skipped")
     if findings:
         console.findings(findings, sources)
         return ExitCode.FAILED
-    return _write([each for each in imported if each is not None], out, console)
+    return _write([item for item in imported if item is not None], out, console)
 
 
 @command.command("datadog")
@@ -89,9 +89,9 @@ def datadog(project: str | None, service: str, out: str | None) -> int:
     remote = read_remote(ClientTransport(target), [], (Kind.SLO, Kind.SLO_CORRECTION, Kind.MONITOR), console.redraw)
     console.redraw("")
     imported = source.read(remote, project, service)
-    origins = [found for found in remote if project is None or found.mark is None or found.mark.project == project]
+    origins = [item for item in remote if project is None or item.mark is None or item.mark.project == project]
     code = _write(imported, out, console, origins)
-    if any(each.slo.get("datadog_ids") for each in imported):
+    if any(entry.slo.get("datadog_ids") for entry in imported):
         console.note("take the existing objects over with `sightline slo push --adopt`")
     return code
 
@@ -101,13 +101,13 @@ def _write(
 ) -> int:
     from sightline_core.atomic_files import write_text
     from sightline_slo.compiler import compile_specs
-    from sightline_slo.importer.datadog_losses import find_losses
+    from sightline_slo.importer.datadog import find_losses
     from sightline_slo.importer.spec_writer import documents
 
     texts = {f"{service}.yaml": text for service, text in documents(imported).items()}
     for note in dict.fromkeys(note for slo in imported for note in slo.notes):
         console.warn(note)
-    imported = [each for each in imported if each.slo]
+    imported = [entry for entry in imported if entry.slo]
     result = compile_specs(texts)
     if origins and result.broken:
         console.warn("the specs have errors, so more may be left out; fix them, then see `sightline slo plan --adopt`")

@@ -62,7 +62,7 @@ def findings(texts: Mapping[str, str], period_s: int) -> tuple[Diagnostic, ...]:
     for file, text in texts.items():
         documents, problems = load_all(text, file)
         diagnostics += problems
-        specs = [read(each, context, diagnostics) for document in documents for each in objects_of(document)]
+        specs = [read(part, context, diagnostics) for document in documents for part in objects_of(document)]
         if documents and any(specs) and not any(map(is_recognized, split(text))):
             diagnostics.append(_unrecognized(text, documents[0]))
         slos += [slo for spec in specs if spec is not None for slo in spec.slos]

@@ -32,7 +32,7 @@ if TYPE_CHECKING:
 
     from sightline_slo.model import Backend, Slo
     from sightline_slo.testing.mutation import Score
-    from sightline_slo.testing.runner import Outcome
+    from sightline_slo.testing.runner import ScenarioResult
 
 
 @click.command("test", help=__doc__)
@@ -59,10 +59,6 @@ if TYPE_CHECKING:
 @click.option("--json", "as_json", is_flag=True, help="Print JSON.")
 def command(
     *,
-    specs: tuple[str, ...],
-    variables: tuple[str, ...],
-    include: tuple[str, ...],
-    exclude: tuple[str, ...],
     key: str,
     backend: str | None,
     mutate: bool,
@@ -70,10 +66,11 @@ def command(
     export: str | None,
     with_promtool: bool,
     as_json: bool,
+    **chosen: tuple[str, ...],
 ) -> int:
     """Run the tests and print their results."""
     console = Console.detect()
-    result = read_and_compile(specs, variables, include, exclude)
+    result = read_and_compile(**chosen)
     if report_errors(result, console, as_json=as_json):
         return exit_code(result)
 
@@ -83,30 +80,29 @@ def command(
 
     selected = select_slos(result.slos, key, backend)
     measured = [(slo, on) for slo, backends in selected for on in backends]
-    outcomes = [outcome for slo, on in measured for outcome in run(slo, slo.tests, on)]
+    test_results = [test_result for slo, on in measured for test_result in run(slo, slo.tests, on)]
     boundary_tests = {f"{slo.key} ({on})": _run_boundary_tests(slo, on) for slo, on in measured}
     scores = [score(slo) for slo, _ in selected if slo.tests] if mutate else []
     promtool = _run_promtool([slo for slo, _ in selected], export, console) if export or with_promtool else {}
-    too_low = [each for each in scores if each.percent < min_score]
-    failed = any(outcome.problems for outcome in outcomes) or any(map(any, boundary_tests.values()))
+    too_low = [slo_score for slo_score in scores if slo_score.percent < min_score]
+    failed = any(test_result.problems for test_result in test_results) or any(map(any, boundary_tests.values()))
     failed |= bool(too_low) or any(promtool.values())
     if as_json:
-        console.out(dumps(envelope(_as_data(outcomes, boundary_tests, scores, promtool))), end="")
+        console.out(dumps(envelope(_as_data(test_results, boundary_tests, scores, promtool))), end="")
     else:
-        _print(console, outcomes, boundary_tests, scores)
+        _print(console, test_results, boundary_tests, scores)
         for name, output in promtool.items():
             console.out(f"{'FAIL' if output else 'ok  '} {name}: promtool")
             if output:
                 console.out_lines(output)
-    if not as_json or not outcomes:
-        _summarize(console, outcomes, [problems for tests in boundary_tests.values() for problems in tests])
-    for each in too_low:
-        console.error(
-            f"{each.slo.key}: mutation score {each.percent:.1f}% is below the minimum of {min_score:g}% (--min-score)"
-        )
-    if not outcomes:
-        return ExitCode.FAILED if failed else ExitCode.NOTHING
-    return ExitCode.FAILED if failed else ExitCode.OK
+    if not as_json or not test_results:
+        _summarize(console, test_results, [problems for tests in boundary_tests.values() for problems in tests])
+    for slo_score in too_low:
+        message = f"mutation score {slo_score.percent:.1f}% is below the minimum of {min_score:g}% (--min-score)"
+        console.error(f"{slo_score.slo.key}: {message}")
+    if failed:
+        return ExitCode.FAILED
+    return ExitCode.OK if test_results else ExitCode.NOTHING
 
 
 def _run_boundary_tests(slo: Slo, backend: Backend) -> list[list[str]]:
@@ -135,17 +131,17 @@ def _run_promtool(slos: Sequence[Slo], export: str | None, console: Console) -> 
 
 def _print(
     console: Console,
-    outcomes: Sequence[Outcome],
+    test_results: Sequence[ScenarioResult],
     boundary_tests: dict[str, list[list[str]]],
     scores: Sequence[Score],
 ) -> None:
-    for outcome in outcomes:
-        verdict = console.paint("FAIL", "red", product=True) if outcome.problems else "ok  "
-        console.out(f"{verdict} {outcome.slo.key} ({outcome.backend}): {outcome.test.name}")
-        for problem in outcome.problems:
+    for test_result in test_results:
+        verdict = console.paint("FAIL", "red", product=True) if test_result.problems else "ok  "
+        console.out(f"{verdict} {test_result.slo.key} ({test_result.backend}): {test_result.test.name}")
+        for problem in test_result.problems:
             console.out(f"       {problem}")
-        if outcome.problems and outcome.test.span is not None:
-            console.out(f"       at {outcome.test.span}")
+        if test_result.problems and test_result.test.span is not None:
+            console.out(f"       at {test_result.test.span}")
     for name, tests in boundary_tests.items():
         count = count_of(len(tests), "boundary test")
         console.out(f"{'FAIL' if any(tests) else 'ok  '} {name}: {count} of the alert windows")
@@ -156,21 +152,21 @@ def _print(
 
         sizes = ", ".join(f"{what} ± {100 * size:g} %" for what, size in SIZES.items())
         console.out(f"changes to the alerts: {sizes}; other comparators, windows and severities; removed alerts")
-    for each in scores:
-        mutants = each.killed + len(each.survived)
-        ignored = f", ignoring {len(each.equivalent)} without effect" if each.equivalent else ""
+    for score in scores:
+        mutants = score.killed + len(score.survived)
+        ignored = f", ignoring {len(score.equivalent)} without effect" if score.equivalent else ""
         console.out(
-            f"mutation score {each.percent:5.1f}%: {each.slo.key} ({each.killed} of {mutants} changes{ignored})"
+            f"mutation score {score.percent:5.1f}%: {score.slo.key} ({score.killed} of {mutants} changes{ignored})"
         )
-        for mutation in each.survived:
+        for mutation in score.survived:
             console.out(f"       not detected: {mutation}")
 
 
-def _summarize(console: Console, outcomes: Sequence[Outcome], boundary_tests: Sequence[list[str]]) -> None:
+def _summarize(console: Console, test_results: Sequence[ScenarioResult], boundary_tests: Sequence[list[str]]) -> None:
     failed = sum(map(bool, boundary_tests))
-    if outcomes:
-        failed += sum(bool(outcome.problems) for outcome in outcomes)
-        counts = f"{count_of(len(outcomes), 'scenario')} and {count_of(len(boundary_tests), 'boundary test')}"
+    if test_results:
+        failed += sum(bool(test_result.problems) for test_result in test_results)
+        counts = f"{count_of(len(test_results), 'scenario')} and {count_of(len(boundary_tests), 'boundary test')}"
         console.note(f"{counts}, {failed} failed")
     else:
         result = f"{count_of(failed, 'boundary test')} failed" if failed else "boundary tests passed"
@@ -178,15 +174,20 @@ def _summarize(console: Console, outcomes: Sequence[Outcome], boundary_tests: Se
 
 
 def _as_data(
-    outcomes: Sequence[Outcome],
+    test_results: Sequence[ScenarioResult],
     boundary_tests: dict[str, list[list[str]]],
     scores: Sequence[Score],
     promtool: dict[str, str | None],
 ) -> dict[str, Any]:
     return {
         "tests": [
-            {"key": each.slo.key, "backend": str(each.backend), "name": each.test.name, "problems": list(each.problems)}
-            for each in outcomes
+            {
+                "key": result.slo.key,
+                "backend": str(result.backend),
+                "name": result.test.name,
+                "problems": list(result.problems),
+            }
+            for result in test_results
         ],
         "boundaries": [
             {"key": name, "tests": len(tests), "problems": list(itertools.chain(*tests))}
@@ -194,13 +195,13 @@ def _as_data(
         ],
         "mutation": [
             {
-                "key": each.slo.key,
-                "percent": each.percent,
-                "killed": each.killed,
-                "survived": list(each.survived),
-                "equivalent": list(each.equivalent),
+                "key": result.slo.key,
+                "percent": result.percent,
+                "killed": result.killed,
+                "survived": list(result.survived),
+                "equivalent": list(result.equivalent),
             }
-            for each in scores
+            for result in scores
         ],
         "promtool": [{"key": name, "passed": output is None, "output": output} for name, output in promtool.items()],
     }

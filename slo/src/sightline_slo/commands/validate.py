@@ -16,7 +16,7 @@ from sightline_slo.commands._options import exit_code, read_and_compile, specs_o
 from sightline_slo.model import Backend
 
 if TYPE_CHECKING:
-    from sightline_slo.backends.support import Mapping
+    from sightline_slo.backends.support import Support
 
 
 @click.command("validate", help=__doc__)
@@ -26,7 +26,7 @@ if TYPE_CHECKING:
     "--backend",
     "backends",
     multiple=True,
-    type=click.Choice([each.value for each in Backend]),
+    type=click.Choice([backend.value for backend in Backend]),
     help="Check support by this backend. Repeatable.",
 )
 @click.option("--no-rewrites", is_flag=True, help="Fail if an SLO must be converted for a backend (SLO022).")
@@ -52,7 +52,7 @@ def command(
     return emit(report, name, console, exit_code(result))
 
 
-def _support(mappings: list[Mapping]) -> dict[str, object]:
+def _support(mappings: list[Support]) -> dict[str, object]:
     """Return how well each chosen backend supports an SLO."""
     support = {str(mapping.backend): str(mapping.kind) for mapping in mappings}
     return {"backends": support} if support else {}

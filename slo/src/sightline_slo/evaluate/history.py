@@ -2,17 +2,15 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 import numpy as np
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
+    from collections.abc import Iterable
 
     from numpy.typing import NDArray
-
-    from sightline_slo.model import Maintenance
 
 
 STEP_S = 60
@@ -114,16 +112,3 @@ def from_columns(
         np.bincount(steps, weights=total, minlength=size).astype(np.float64),
         step_s,
     )
-
-
-def exclude_maintenance(history: History, calendar: Sequence[Maintenance]) -> History:
-    """Return the history without events during maintenance; a step that partly overlaps is excluded completely."""
-    if not calendar:
-        return history
-    included = np.ones(len(history.total), dtype=np.bool_)
-    for maintenance in calendar:
-        for start in maintenance.occurrences(history.start, history.end):
-            first = (start - history.start) // history.step_s
-            end = -(-(start + maintenance.duration_s - history.start) // history.step_s)
-            included[max(first, 0) : max(end, 0)] = False
-    return replace(history, bad=np.where(included, history.bad, 0.0), total=np.where(included, history.total, 0.0))

@@ -1,4 +1,4 @@
-"""The explanation of an SLO, computed from its spec alone."""
+"""The explanation of an SLO and the data of its charts, computed from its spec alone."""
 
 from __future__ import annotations
 
@@ -10,6 +10,9 @@ from sightline_core.outputs.times import abbreviate_elapsed
 from sightline_slo.evaluate import detection
 from sightline_slo.evaluate.alert import BurnRateAlert, burn_rate_alerts
 from sightline_slo.model import Backend, Events, Monitors, Severity, Slo
+
+TIMES_S = (10, 60, 600, 3600, 6 * 3600, 24 * 3600, 72 * 3600)
+"""The grid lines of the time axis."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -68,7 +71,9 @@ def explain(slo: Slo, backend: Backend, per_hour: float | None = None) -> Explan
 def _first_alert(
     alerts: Sequence[BurnRateAlert], severity: Severity, ratio: float, per_hour: float | None
 ) -> tuple[BurnRateAlert, float, float] | None:
-    first = detection.first_to_trigger([each for each in alerts if each.severity is severity], ratio, per_hour)
+    first = detection.first_to_trigger(
+        [candidate for candidate in alerts if candidate.severity is severity], ratio, per_hour
+    )
     if first is None:
         return None
     alert, detection_s = first
@@ -154,3 +159,25 @@ def as_data(explanation: Explanation) -> dict[str, object]:
             for row in explanation.rows
         ],
     }
+
+
+def bounds(explanation: Explanation) -> tuple[float, float, float, float]:
+    """Return the logarithms of the lowest and highest error ratio, and of the shortest and longest time."""
+    lowest = min((alert.ratio for alert in explanation.alerts), default=0.001)
+    longest = max((alert.long_s for alert in explanation.alerts), default=3600)
+    first = detection.first_to_trigger(explanation.alerts, 1.0)
+    shortest = first[1] if first is not None else 60.0
+    return math.log10(min(lowest, 0.99)), 0.0, math.log10(shortest), math.log10(longest)
+
+
+def points(explanation: Explanation, severity: Severity, count: int) -> list[tuple[float, float]]:
+    """Return up to `count` points (error ratio, seconds); ratios that never trigger an alert are left out."""
+    low, high, _, _ = bounds(explanation)
+    alerts = [alert for alert in explanation.alerts if alert.severity is severity]
+    drawn = []
+    for index in range(count):
+        ratio = 10 ** (low + (high - low) * (index + 0.5) / count)
+        first = detection.first_to_trigger(alerts, ratio, explanation.per_hour)
+        if first is not None:
+            drawn.append((ratio, first[1]))
+    return drawn

@@ -6,8 +6,7 @@ import math
 from html import escape
 
 from sightline_core.outputs.times import abbreviate_elapsed
-from sightline_slo.explanation.curve import TIMES_S, bounds, points
-from sightline_slo.explanation.model import Explanation, format_percent
+from sightline_slo.explanation.model import TIMES_S, Explanation, bounds, format_percent, points
 from sightline_slo.model import Severity
 
 WIDTH, HEIGHT = 720, 380
@@ -20,7 +19,7 @@ _STYLE = (
 )
 
 
-def render(explanation: Explanation) -> str:
+def render_svg(explanation: Explanation) -> str:
     """Return the chart as SVG."""
     low, high, shortest, longest = bounds(explanation)
     title = f"{explanation.slo.key}: detection time by error ratio"

@@ -9,8 +9,15 @@ from collections.abc import Iterator
 from sightline_core.outputs.log import visible
 from sightline_core.outputs.tables import format_table
 from sightline_core.outputs.times import abbreviate_elapsed
-from sightline_slo.explanation.curve import TIMES_S, bounds, points
-from sightline_slo.explanation.model import Explanation, describe, describe_traffic, format_percent
+from sightline_slo.explanation.model import (
+    TIMES_S,
+    Explanation,
+    bounds,
+    describe,
+    describe_traffic,
+    format_percent,
+    points,
+)
 from sightline_slo.model import Severity
 
 SIGNS = {Severity.PAGE: "●", Severity.TICKET: "○"}
@@ -73,9 +80,9 @@ def _chart(explanation: Explanation, width: int) -> Iterator[str]:
             column = min(int((math.log10(ratio) - low) / (high - low) * columns), columns - 1)
             rows[_row(seconds, shortest, longest)][column] = SIGNS[severity]
     ticks = {
-        _row(each, shortest, longest): abbreviate_elapsed(each)
-        for each in TIMES_S
-        if shortest <= math.log10(each) <= longest
+        _row(tick_s, shortest, longest): abbreviate_elapsed(tick_s)
+        for tick_s in TIMES_S
+        if shortest <= math.log10(tick_s) <= longest
     }
     yield f"Detection time by error ratio ({SIGNS[Severity.PAGE]} page, {SIGNS[Severity.TICKET]} ticket)"
     for index, row in enumerate(rows):

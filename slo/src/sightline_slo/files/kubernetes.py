@@ -48,7 +48,7 @@ def is_list(document: Located) -> bool:
 
 def objects_of(document: Located) -> list[Located]:
     """Return the objects of a list, or the document itself, without what the API server and kubectl add to them."""
-    return [_as_written(each) for each in (document.items("items") if is_list(document) else [document])]
+    return [_as_written(item) for item in (document.items("items") if is_list(document) else [document])]
 
 
 def _as_written(document: Located) -> Located:

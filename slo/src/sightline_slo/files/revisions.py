@@ -40,7 +40,7 @@ def at_revision(
             if not path.is_dir() or (_is_spec(inside) and is_selected(str(path / inside))):
                 check_size(int(size) if size.isdigit() else 0, f"{revision}:{name}")
                 content = _run(Path(root), "cat-file", "blob", object_id)
-                # What was no text at that revision must not stop a change that mends it.
+                # Invalid encoding at that revision must not block the change that fixes it.
                 texts[f"{revision}:{name}"] = content.decode(json.detect_encoding(content), "replace")
     return texts
 

@@ -12,7 +12,6 @@ import shutil
 import threading
 from pathlib import Path
 from queue import Queue
-from types import TracebackType
 from typing import Self
 
 from sightline_core import atomic_files
@@ -44,9 +43,7 @@ class Staging:
         self._inside.mkdir()
         return self
 
-    def __exit__(
-        self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None
-    ) -> None:
+    def __exit__(self, *_exception: object) -> None:
         """Delete the files that were not moved."""
         if self._flusher is not None:
             with contextlib.suppress(OSError):
@@ -71,11 +68,11 @@ class Staging:
         """
         if self._flusher is not None:
             self._flusher.wait()
-        made: set[Path] = set()
+        created: set[Path] = set()
         for file, target in self._moves:
-            if target.parent not in made:
+            if target.parent not in created:
                 target.parent.mkdir(parents=True, exist_ok=True)
-                made.add(target.parent)
+                created.add(target.parent)
             atomic_files.move(file, target)
         self._moves.clear()
 

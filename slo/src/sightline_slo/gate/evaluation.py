@@ -57,7 +57,7 @@ class Verdict:
         }
 
 
-def judge(policy: Policy, statuses: Sequence[SloStatus], today: dt.date) -> list[Verdict]:
+def evaluate_policy(policy: Policy, statuses: Sequence[SloStatus], today: dt.date) -> list[Verdict]:
     """Return a verdict for each rule and each SLO that it applies to, in the order of the policy."""
     index = _StatusIndex(statuses)
     exemptions: dict[str, list[Exemption]] = {}

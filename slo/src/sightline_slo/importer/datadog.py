@@ -11,9 +11,14 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.indexes import TermIndex, UniqueNames, group_by
+from sightline_core.plan.diff import ABSENT
 from sightline_datadog.documents import Kind
-from sightline_datadog.ownership import without_mark
+from sightline_datadog.importer.omissions import find_omitted
+from sightline_datadog.normalise import normalise
+from sightline_datadog.normalise.comparison import compared, diff
+from sightline_datadog.ownership import marked, without_mark
 from sightline_datadog.query import parse_metric_query, tree
+from sightline_datadog.references import resolve
 from sightline_slo.backends.output import plain
 from sightline_slo.checks.labels import RESERVED
 from sightline_slo.importer.datadog_alerts import alerts
@@ -23,6 +28,7 @@ from sightline_slo.importer.spec_writer import Imported, non_empty, slug
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
 
+    from sightline_datadog.documents import Document
     from sightline_datadog.sync.remote import RemoteObject
 
 _GENERATED_TAGS = ("service:", "slo:", "sightline_key:", "sightline_project:")
@@ -50,7 +56,7 @@ def read(remote: Sequence[RemoteObject], project: str | None, service: str) -> l
         project: only SLOs of this project; None for all.
         service: the service of SLOs without a tag `service`.
     """
-    by_kind = group_by(remote, lambda found: found.kind)
+    by_kind = group_by(remote, lambda item: item.kind)
     queries = {monitor.id: str(monitor.body.get("query") or "") for monitor in by_kind.get(Kind.MONITOR, [])}
     monitors = TermIndex(by_kind.get(Kind.MONITOR, []), lambda monitor: _list_slos(monitor, queries))
     corrections = group_by(by_kind.get(Kind.SLO_CORRECTION, []), lambda correction: correction.body.get("slo_id"))
@@ -59,7 +65,7 @@ def read(remote: Sequence[RemoteObject], project: str | None, service: str) -> l
         slos = [slo for slo in slos if slo.mark is not None and slo.mark.project == project]
     used_keys = UniqueNames()
     imported = []
-    for slo in sorted(slos, key=lambda each: (each.title, each.id)):
+    for slo in sorted(slos, key=lambda slo: (slo.title, slo.id)):
         named = _choose_name(slo, service, used_keys)
         own = monitors.find_any(
             [("id", slo.id), *([("tag", f"{slo.mark.project} slo:{slo.mark.key}")] if slo.mark else [])]
@@ -217,3 +223,32 @@ def _insert_queries(formula: str, queries: Sequence[Mapping[str, Any]]) -> str:
     if formula in texts:
         return texts[formula]
     return _NAME.sub(lambda name: f"({texts[name[0]]})" if name[0] in texts else name[0], formula)
+
+
+def find_losses(documents: Sequence[Document], remote: Sequence[RemoteObject]) -> Iterator[str]:
+    """Yield a note for each object in Datadog with fields that its compiled spec lacks or replaces."""
+    by_id = {(item.kind, item.id): item for item in remote}
+    by_key = {(item.kind, item.mark.key): item for item in remote if item.mark}
+    pairs = [
+        (document, origin)
+        for document in documents
+        if (origin := by_id.get((document.kind, document.id)) or by_key.get(document.address))
+    ]
+    ids = {document.address: origin.id for document, origin in pairs}
+    for document, origin in pairs:
+        body = marked(document, origin.mark.project) if origin.mark else document.body
+        if fields := dict.fromkeys(_list_fields(origin, resolve(body, ids))):
+            name = without_mark(origin.title) or origin.id
+            yield f"{origin.kind} `{name}`: not imported as in Datadog: {', '.join(fields)}"
+    for item in remote:
+        if item.kind is Kind.SLO_CORRECTION and not item.body.get("slo_id"):
+            yield f"correction {item.id} not imported: it selects its SLOs by a query"
+
+
+def _list_fields(origin: RemoteObject, body: Mapping[str, Any]) -> Iterator[str]:
+    pair = compared(origin.kind, origin.body, body, exact=True)
+    yield from (field.path for field in diff(pair.before, pair.after) if field.before is not ABSENT)
+    if origin.kind is Kind.MONITOR:
+        # A comparison ignores what a push keeps, such as mutes and roles.
+        yield from find_omitted(normalise(origin.kind, origin.body), dict(body))
+        yield from (name for name in ("restriction_policy", "run_as") if origin.body.get(name))

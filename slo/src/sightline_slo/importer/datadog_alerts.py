@@ -1,7 +1,4 @@
-"""Converts the monitors of a Datadog SLO to `windows:`, `guard:`, `expect_traffic:` and `alerting:`.
-
-@@Reads the message of a monitor: whom it notifies, and the annotations that Sightline writes.
-"""
+"""Converts the monitors of a Datadog SLO to `windows:`, `guard:`, `expect_traffic:` and `alerting:`."""
 
 from __future__ import annotations
 
@@ -31,7 +28,7 @@ _DAY_S = 86_400
 
 _BLOCK = re.compile(r"\{\{[#^/][^{}]*\}\}")
 _VARIABLE = re.compile(r"\{\{\s*([^{}\s]+)\s*\}\}")
-_STAND_IN = re.compile(r"XVARIABLE(\d+)X")
+_PLACEHOLDER = re.compile(r"XVARIABLE(\d+)X")
 
 
 @dataclass(frozen=True, slots=True)
@@ -58,7 +55,9 @@ def alerts(monitors: Sequence[RemoteObject], key: str, period: str, slo: RemoteO
     traffic: dict[str, Any] = {}
     ids: dict[str, str] = {}
     notes: list[str] = []
-    for monitor in sorted(monitors, key=lambda each: (each.mark.key if each.mark else each.title, each.id)):
+    for monitor in sorted(
+        monitors, key=lambda monitor: (monitor.mark.key if monitor.mark else monitor.title, monitor.id)
+    ):
         monitor_key = monitor.mark.key if monitor.mark else ""
         part = _PART.search(monitor_key)
         query, _ = parse_monitor_query(str(monitor.body.get("type")), str(monitor.body.get("query")))
@@ -99,7 +98,7 @@ def _expect_traffic(monitor: RemoteObject, key: str, within_s: int, severity: st
         within=format_duration(within_s),
         severity=severity,
         name=monitor.title.partition(f": {key} ")[0],
-        runbook=read_annotations(str(monitor.body.get("message") or "")).get("runbook", ""),
+        runbook=_read_annotations(str(monitor.body.get("message") or "")).get("runbook", ""),
         evaluation_delay=format_duration(delay_s) if delay_s else "",
     )
 
@@ -111,8 +110,8 @@ def _note_escalation(monitor: RemoteObject) -> list[str]:
 
 def _left_out(monitor: RemoteObject) -> str:
     handles = read_handles(str(monitor.body.get("message") or ""))
-    told = f", and still notifies {', '.join(handles)}" if handles else ""
-    return f"monitor `{monitor.title}` not imported; it stays in Datadog{told}"
+    recipients = f", and still notifies {', '.join(handles)}" if handles else ""
+    return f"monitor `{monitor.title}` not imported; it stays in Datadog{recipients}"
 
 
 def _severity(monitor: RemoteObject, query: object) -> str:
@@ -137,12 +136,10 @@ def _default_name(query: tree.BurnRate, severity: str, period: str) -> str:
     """Return the name of the default window that a monitor has; otherwise an empty text."""
     table = default().get(parse_seconds(period) or 0)
     wanted = (severity, query.long_window_s, query.short_window_s, query.threshold)
-    names = (
-        {(str(each.severity), each.long_s, each.short_s, each.burn_rate): each.name for each in table.windows}
-        if table
-        else {}
-    )
-    return names.get(wanted, "")
+    for window in table.windows if table else ():
+        if (str(window.severity), window.long_s, window.short_s, window.burn_rate) == wanted:
+            return window.name
+    return ""
 
 
 def _window(query: tree.BurnRate, severity: str, name: str) -> dict[str, Any]:
@@ -190,7 +187,7 @@ def _alerting(
             own = [tag for tag in tags if tag not in slo_tags and not tag.startswith(_GENERATED_TAGS) and ":" in tag]
             alert |= non_empty(
                 labels=dict(tag.split(":", 1) for tag in own),
-                annotations=read_annotations(str(first.get("message") or "")),
+                annotations=_read_annotations(str(first.get("message") or "")),
                 notify=_notified(monitors, severity, notes),
             )
         alerting |= {f"{severity}_alert": alert} if alert else {}
@@ -199,9 +196,9 @@ def _alerting(
 
 def _notified(monitors: Sequence[RemoteObject], severity: Severity, notes: list[str]) -> list[str]:
     """Return the handles of all monitors of a severity, and note if not all of them had the same."""
-    found = [read_handles(str(monitor.body.get("message") or "")) for monitor in monitors]
-    together = list(dict.fromkeys(handle for handles in found for handle in handles))
-    if any(set(handles) != set(together) for handles in found):
+    by_monitor = [read_handles(str(monitor.body.get("message") or "")) for monitor in monitors]
+    together = list(dict.fromkeys(handle for handles in by_monitor for handle in handles))
+    if any(set(handles) != set(together) for handles in by_monitor):
         notes.append(f"each {severity} notifies {', '.join(together)}; before, each monitor had its own handles")
     return together
 
@@ -210,23 +207,23 @@ def read_handles(text: str) -> list[str]:
     """Return all handles of a message, also those in conditional blocks, and with variables: `@slack-{{team.name}}`."""
     variables: list[str] = []
 
-    def hide(found: re.Match[str]) -> str:
-        variables.append(found[1])
+    def hide(match: re.Match[str]) -> str:
+        variables.append(match[1])
         return f"XVARIABLE{len(variables) - 1}X"
 
     plain = _VARIABLE.sub(hide, _BLOCK.sub(" ", without_mark(text)))
-    found = [each.text + _arguments(plain, each.text) for each in handles(plain)]
-    return [_STAND_IN.sub(lambda name: f"{{{{{variables[int(name[1])]}}}}}", each) for each in found]
+    masked = [handle.text + _arguments(plain, handle.text) for handle in handles(plain)]
+    return [_PLACEHOLDER.sub(lambda name: f"{{{{{variables[int(name[1])]}}}}}", handle) for handle in masked]
 
 
 def _arguments(text: str, handle: str) -> str:
     """Return the arguments of `@workflow-name(key=value)`, without the spaces after commas."""
-    found = re.search(rf"{re.escape(handle)}(\([^()\n]*\))", text)
-    arguments = re.sub(r",\s+", ",", found[1]) if found else ""
+    match = re.search(rf"{re.escape(handle)}(\([^()\n]*\))", text)
+    arguments = re.sub(r",\s+", ",", match[1]) if match else ""
     return "" if re.search(r"\s", arguments) else arguments
 
 
-def read_annotations(text: str) -> dict[str, str]:
+def _read_annotations(text: str) -> dict[str, str]:
     """Return the annotations in a message of Sightline; other messages have none."""
     lines = without_mark(text).split("\n")
     ends = [index for index, line in enumerate(lines) if line.endswith(("{{/is_recovery}}", "{{/is_alert}}"))]

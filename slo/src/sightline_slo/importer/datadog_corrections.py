@@ -44,7 +44,7 @@ def maintenance(corrections: Sequence[RemoteObject], slo: RemoteObject) -> Calen
     own = sorted((correction for correction in corrections if correction.body.get("slo_id") == slo.id), key=_sort_key)
     entries, ids, notes = [], {}, []
     for correction in own:
-        name = f"correction from {_format_start(correction)}"
+        name = f"correction from {format_time(int(correction.body.get('start') or 0))}"
         entry = _convert(correction)
         if entry is None:
             notes.append(f"{name} not imported: no end, or an unknown time zone")
@@ -53,10 +53,6 @@ def maintenance(corrections: Sequence[RemoteObject], slo: RemoteObject) -> Calen
         if correction.mark is None:
             ids[f"correction-{len(entries)}"] = correction.id
     return Calendar(entries, ids, notes)
-
-
-def _format_start(correction: RemoteObject) -> str:
-    return format_time(int(correction.body.get("start") or 0))
 
 
 def _sort_key(correction: RemoteObject) -> tuple[bool, int, int, str]:

@@ -13,7 +13,8 @@ from sightline_core.diagnostics import Diagnostic
 from sightline_core.durations import format_duration, parse_duration, parse_seconds
 from sightline_core.spec import read_spec
 from sightline_core.yaml_document import Located
-from sightline_slo.checks.labels import OURS
+from sightline_slo.backends.output import plain
+from sightline_slo.checks.labels import RULE_LABELS
 from sightline_slo.files.kubernetes import MetadataSpec
 from sightline_slo.importer.pyrra_spec import (
     PROMETHEUS,
@@ -87,7 +88,7 @@ def read(document: Located, service: str | None, findings: list[Diagnostic]) -> 
     slo = non_empty(
         name=slug(meta.name).removeprefix(f"{slug(owner)}-"),
         description=spec.description.strip(),
-        objective=_number(spec.target),
+        objective=plain(float(spec.target)),
         period=spec.window if parse_seconds(spec.window) else format_duration(period_s),
         # Pyrra does not set the labels of groups either: the series have their own values.
         labels={key: value for key, value in (labels | _matched(spec.indicator)).items() if key not in by},
@@ -125,12 +126,7 @@ def _matched(indicator: IndicatorSpec) -> dict[str, str]:
     matchers = selector.matchers.matchers if hasattr(selector, "matchers") else ()
     equal = {matcher.name: matcher.value for matcher in matchers if str(matcher.op).endswith(".Equal")}
     # `le` is the bucket of all events.
-    return {name: value for name, value in equal.items() if name not in {"__name__", "le", *OURS}}
-
-
-def _number(text: str) -> float | int:
-    value = float(text)
-    return int(value) if value == int(value) else value
+    return {name: value for name, value in equal.items() if name not in {"__name__", "le", *RULE_LABELS}}
 
 
 def _sli(indicator: IndicatorSpec) -> tuple[list[str], dict[str, str]]:

@@ -7,6 +7,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from typing import Any
 
+from sightline_core.indexes import group_by
 from sightline_core.yaml_writer import dump
 from sightline_slo.specs.variables import literals
 
@@ -25,14 +26,12 @@ class Imported:
 
 def documents(imported: Iterable[Imported]) -> dict[str, str]:
     """Return the YAML text of each service's spec, by service in alphabetical order."""
-    services: dict[str, list[Mapping[str, Any]]] = {}
-    for entry in [each for each in imported if each.slo]:
-        services.setdefault(entry.service, []).append(entry.slo)
+    services = group_by((entry for entry in imported if entry.slo), lambda entry: entry.service)
     return {service: _document(service, slos) for service, slos in sorted(services.items())}
 
 
-def _document(service: str, slos: list[Mapping[str, Any]]) -> str:
-    entries = [dict(slo) for slo in slos]
+def _document(service: str, imported: list[Imported]) -> str:
+    entries = [dict(entry.slo) for entry in imported]
     # `${name}` is a variable in a spec, but a text where it was imported from.
     variables = non_empty(vars=literals(entries))
     return dump({"version": "sightline/v1", "service": service, **variables, "slos": entries})

@@ -60,7 +60,7 @@ def find_normalized_error(query: str) -> str | None:
 
     try:
         # Prometheus accepts numbers such as 1_000, but the parser does not.
-        promql_parser.parse(_DIGITS.sub(lambda found: found[0].replace("_", ""), query))
+        promql_parser.parse(_DIGITS.sub(lambda match: match[0].replace("_", ""), query))
     except ValueError as error:
         return str(error)
     return _find_experimental(query) or _find_large_repeat(query)
@@ -69,16 +69,16 @@ def find_normalized_error(query: str) -> str | None:
 def _find_experimental(query: str) -> str | None:
     # `@ start()` is a modifier, not a function.
     bare = re.sub(r"@\s*(start|end)\s*\(", "", _STRING.sub("", query))
-    for found in _CALL.finditer(bare):
-        if found[1] in EXPERIMENTAL:
-            return f"`{found[1]}` is experimental and requires the option --enable-feature of Prometheus"
+    for match in _CALL.finditer(bare):
+        if match[1] in EXPERIMENTAL:
+            return f"`{match[1]}` is experimental and requires the option --enable-feature of Prometheus"
     return None
 
 
 def _find_large_repeat(query: str) -> str | None:
     """Return an error for a repeat count above 1000, which Go's regular expressions do not support but Rust's do."""
     for literal in _STRING.finditer(query):
-        for found in _REPEATED.finditer(literal[0]):
-            if any(count and int(count) > _MAX_REPEATS for count in found.groups()):
-                return f"invalid repeat count in a regular expression: {found[0]}"
+        for match in _REPEATED.finditer(literal[0]):
+            if any(count and int(count) > _MAX_REPEATS for count in match.groups()):
+                return f"invalid repeat count in a regular expression: {match[0]}"
     return None

@@ -6,8 +6,10 @@ from collections.abc import Callable
 from enum import IntEnum
 from typing import Any
 
+from sightline_slo.promql.tree import list_children
 
-class Carried(IntEnum):
+
+class LabelValues(IntEnum):
     """What is known about a label of the result, in the order of how much it can tell series apart."""
 
     NEVER = 0
@@ -23,10 +25,10 @@ _ABSENT = frozenset({"absent", "absent_over_time"})
 _SETS = frozenset({"and", "unless"})
 
 
-def find_label(node: Any, label: str) -> Carried:
+def find_label(node: Any, label: str) -> LabelValues:
     """Return what is known about a label of a parsed query's result."""
     find = _FINDERS.get(type(node).__name__)
-    return Carried.NEVER if find is None else find(node, label)
+    return LabelValues.NEVER if find is None else find(node, label)
 
 
 def find_selected(node: Any) -> frozenset[str]:
@@ -36,54 +38,43 @@ def find_selected(node: Any) -> frozenset[str]:
 
 def find_selectors(node: Any) -> list[Any]:
     """Return the vector selectors in a parsed query."""
-    match type(node).__name__:
-        case "VectorSelector":
-            return [node]
-        case "MatrixSelector":
-            parts = [node.vector_selector]
-        case "Call":
-            parts = list(node.args)
-        case "BinaryExpr":
-            parts = [node.lhs, node.rhs]
-        case "ParenExpr" | "UnaryExpr" | "SubqueryExpr" | "AggregateExpr":
-            parts = [node.expr]
-        case _:
-            parts = []
-    return [selector for part in parts for selector in find_selectors(part)]
+    if type(node).__name__ == "VectorSelector":
+        return [node]
+    return [selector for child in list_children(node) for selector in find_selectors(child)]
 
 
-def _of_selector(node: Any, label: str) -> Carried:
-    found = [matcher for matcher in node.matchers.matchers if matcher.name == label]
-    if any(str(matcher.op).endswith(".Equal") for matcher in found):
-        return Carried.SAME
-    return Carried.DIFFERENT if found else Carried.UNKNOWN
+def _of_selector(node: Any, label: str) -> LabelValues:
+    matchers = [matcher for matcher in node.matchers.matchers if matcher.name == label]
+    if any(str(matcher.op).endswith(".Equal") for matcher in matchers):
+        return LabelValues.SAME
+    return LabelValues.DIFFERENT if matchers else LabelValues.UNKNOWN
 
 
-def _of_call(node: Any, label: str) -> Carried:
+def _of_call(node: Any, label: str) -> LabelValues:
     name, arguments = node.func.name, list(node.args)
     if name in _WITHOUT_SERIES:
-        return Carried.NEVER
+        return LabelValues.NEVER
     if name in {"label_replace", "label_join"} and getattr(arguments[1], "val", None) == label:
-        return Carried.DIFFERENT
-    found = max((find_label(argument, label) for argument in arguments), default=Carried.NEVER)
-    return min(found, Carried.SAME) if name in _ABSENT else found
+        return LabelValues.DIFFERENT
+    values = max((find_label(argument, label) for argument in arguments), default=LabelValues.NEVER)
+    return min(values, LabelValues.SAME) if name in _ABSENT else values
 
 
-def _of_aggregation(node: Any, label: str) -> Carried:
+def _of_aggregation(node: Any, label: str) -> LabelValues:
     operator, modifier = str(node.op), node.modifier
     inner = find_label(node.expr, label)
     if operator == "count_values" and getattr(node.param, "val", None) == label:
-        return Carried.DIFFERENT
+        return LabelValues.DIFFERENT
     if any(name in operator for name in ("topk", "bottomk", "limit")):  # these select series
         return inner
     named = modifier is not None and label in modifier.labels
     if modifier is None or named != ("By" in str(modifier.type)):
-        return Carried.NEVER
+        return LabelValues.NEVER
     # Without the labels that told the series apart, they may only differ in this one.
-    return Carried.DIFFERENT if inner is Carried.UNKNOWN else inner
+    return LabelValues.DIFFERENT if inner is LabelValues.UNKNOWN else inner
 
 
-def _of_operation(node: Any, label: str) -> Carried:
+def _of_operation(node: Any, label: str) -> LabelValues:
     left, right = find_label(node.lhs, label), find_label(node.rhs, label)
     if str(node.op) in _SETS:
         return left
@@ -92,14 +83,14 @@ def _of_operation(node: Any, label: str) -> Carried:
         return max(left, right)
     kept = (label in modifier.matching.labels) == str(modifier.matching.type).endswith("Include")
     if label in (modifier.group_labels or ()):  # copied from the other side, as `group_left (label)` does
-        return Carried.DIFFERENT
+        return LabelValues.DIFFERENT
     card = str(modifier.card)
     if card.endswith(("ManyToOne", "OneToMany")):
         return left if card.endswith("ManyToOne") else right
-    return max(left, right) if kept else Carried.NEVER
+    return max(left, right) if kept else LabelValues.NEVER
 
 
-_FINDERS: dict[str, Callable[[Any, str], Carried]] = {
+_FINDERS: dict[str, Callable[[Any, str], LabelValues]] = {
     "VectorSelector": _of_selector,
     "MatrixSelector": lambda node, label: _of_selector(node.vector_selector, label),
     **dict.fromkeys(("ParenExpr", "UnaryExpr", "SubqueryExpr"), lambda node, label: find_label(node.expr, label)),

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from functools import lru_cache
 from typing import Any
 
-from sightline_slo.promql.tree import normalize_query, parse_normalized
+from sightline_slo.promql.tree import list_children, normalize_query, parse_normalized
 
 _COMPARISONS = {
     ">": operator.gt,
@@ -36,17 +36,11 @@ def _find_ratios(query: str, aggregated: bool) -> tuple[Any, ...]:  # noqa: FBT0
 def find_divisions(node: Any, *, aggregated: bool = True) -> Iterator[Any]:
     """Yield the divisions in a parsed query; without `aggregated` only those outside of aggregations."""
     name = type(node).__name__
-    inner: tuple[Any, ...] = ()
-    if name == "BinaryExpr":
-        if str(node.op) == "/":
-            yield node
-        inner = (node.lhs, node.rhs)
-    elif name == "Call":
-        inner = tuple(node.args)
-    elif name in {"ParenExpr", "UnaryExpr", "SubqueryExpr"} or (name == "AggregateExpr" and aggregated):
-        inner = (node.expr,)
-    for child in inner:
-        yield from find_divisions(child, aggregated=aggregated)
+    if name == "BinaryExpr" and str(node.op) == "/":
+        yield node
+    if aggregated or name != "AggregateExpr":
+        for child in list_children(node):
+            yield from find_divisions(child, aggregated=aggregated)
 
 
 def never_zero(node: Any) -> bool:

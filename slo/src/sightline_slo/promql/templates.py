@@ -82,15 +82,15 @@ class _Reader:
             end = _END.match(self.template, at)
             if end is not None:
                 return tokens, end.end()
-            found = _TOKEN.match(self.template, at)
-            if found is None:
+            match = _TOKEN.match(self.template, at)
+            if match is None:
                 rest = self.template[at : at + 1]
                 raise _TemplateError(f"unexpected `{rest}` in an action" if rest else "`{{` without `}}`")
-            if found.lastgroup != "space":
-                tokens.append((str(found.lastgroup), found[0]))
-            elif _END.match(self.template, found.end()) is None and tokens:
+            if match.lastgroup != "space":
+                tokens.append((str(match.lastgroup), match[0]))
+            elif _END.match(self.template, match.end()) is None and tokens:
                 tokens.append(("space", " "))
-            at = found.end()
+            at = match.end()
 
     def _action(self, tokens: list[_Token]) -> None:
         kind, word = tokens[0] if tokens else ("", "")

@@ -50,28 +50,26 @@ def parse_normalized(query: str) -> Any:
         return None
 
 
+def list_children(node: Any) -> list[Any]:
+    """Return the operands or arguments of a parsed expression."""
+    match type(node).__name__:
+        case "MatrixSelector":
+            return [node.vector_selector]
+        case "Call":
+            return list(node.args)
+        case "BinaryExpr":
+            return [node.lhs, node.rhs]
+        case "ParenExpr" | "UnaryExpr" | "SubqueryExpr" | "AggregateExpr":
+            return [node.expr]
+    return []
+
+
 def find_calls(node: Any) -> Iterator[tuple[str, str]]:
     """Yield the function and the metric of each call such as `rate(metric[5m])`."""
-    if node is None:
-        return
-    name = type(node).__name__
-    if name == "Call":
-        for argument in node.args:
-            metric = _metric_name(argument)
-            if metric:
-                yield node.func.name, metric
-            yield from find_calls(argument)
-    elif name == "BinaryExpr":
-        yield from find_calls(node.lhs)
-        yield from find_calls(node.rhs)
-    elif name in {"AggregateExpr", "ParenExpr", "UnaryExpr", "SubqueryExpr"}:
-        yield from find_calls(node.expr)
-
-
-def _metric_name(node: Any) -> str:
-    if type(node).__name__ == "MatrixSelector":
-        return str(node.vector_selector.name or "")
-    return ""
+    for child in list_children(node):
+        if type(node).__name__ == "Call" and type(child).__name__ == "MatrixSelector" and child.vector_selector.name:
+            yield node.func.name, child.vector_selector.name
+        yield from find_calls(child)
 
 
 def result_labels(node: Any) -> frozenset[str] | None:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from sightline_slo.sloth.go import formats
-from sightline_slo.sloth.model import Info, PluginUse, Request, Result, Rules, SlothError
+from sightline_slo.sloth.model import Info, PluginUse, Process, Request, Result, Rules, SlothError
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -96,12 +96,12 @@ class Generator:
         # Extra groups have no name, because Sloth by mistake only sets it on a copy.
         return Result(request.slo, rules)
 
-    def _chain(self, slo: Slo) -> list[plugins.Process]:
+    def _chain(self, slo: Slo) -> list[Process]:
         uses = [*([] if slo.override_plugins else self._command_plugins), *slo.plugins]
         uses.sort(key=lambda use: use.priority)
-        made = [(use.priority, self._repository.slo(use)) for use in uses]
+        processes = [(use.priority, self._repository.slo(use)) for use in uses]
         # For a check, the rules for metadata and alerts are only needed if other plugins use them.
-        default_uses = self._default_chain[:2] if self._checking and not made else self._default_chain
+        default_uses = self._default_chain[:2] if self._checking and not processes else self._default_chain
         default = [] if slo.override_plugins else [self._repository.slo(use) for use in default_uses]
-        before = [process for priority, process in made if priority < 0]
-        return [*before, *default, *(process for priority, process in made if priority >= 0)]
+        before = [process for priority, process in processes if priority < 0]
+        return [*before, *default, *(process for priority, process in processes if priority >= 0)]

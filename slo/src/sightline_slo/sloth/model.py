@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -167,3 +167,7 @@ class Result:
 
     slo: Slo
     rules: Rules
+
+
+Process = Callable[[Request, Rules], None]
+SliPlugin = Callable[[dict[str, str], dict[str, str], dict[str, str]], str]

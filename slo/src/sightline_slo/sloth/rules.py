@@ -46,7 +46,7 @@ def sli_metric(window_ms: int) -> str:
     return SLI_METRIC + formats.format_ms(window_ms)
 
 
-def sli_rules(slo: Slo, windows: Windows, *, optimized: bool = True) -> list[Rule]:
+def build_sli_rules(slo: Slo, windows: Windows, *, optimized: bool = True) -> list[Rule]:
     """Return the recording rules for the error ratio over each alert window and over the period.
 
     Raises:
@@ -98,7 +98,7 @@ def averaged(slo: Slo, windows: Windows, spelled: str) -> str:
     return f"sum_over_time({series})\n/ ignoring ({WINDOW})\ncount_over_time({series})\n"
 
 
-def metadata_rules(info: Info, slo: Slo, windows: Windows) -> list[Rule]:
+def build_metadata_rules(info: Info, slo: Slo, windows: Windows) -> list[Rule]:
     """Return the recording rules for the objective, the error budget, the burn rates and the generator."""
     labels = {**identity(slo), **slo.labels}
     ratio = formats.format_float(slo.objective / 100)
@@ -128,7 +128,7 @@ def metadata_rules(info: Info, slo: Slo, windows: Windows) -> list[Rule]:
     ]
 
 
-def alert_rules(slo: Slo, windows: Windows) -> list[Rule]:
+def build_alert_rules(slo: Slo, windows: Windows) -> list[Rule]:
     """Return an alerting rule for each enabled severity, with a quick and a slow pair of windows."""
     severities = (
         ("page", slo.page, windows.page_quick, windows.page_slow),

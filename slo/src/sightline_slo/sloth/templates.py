@@ -39,21 +39,21 @@ def parse(text: str) -> tuple[Part, ...]:
     at, trim = 0, False
     while (start := text.find("{{", at)) >= 0:
         before = text[at:start]
-        found = _ACTION.match(text, start)
-        if found is None:
+        action = _ACTION.match(text, start)
+        if action is None:
             raise TemplateError("unclosed action")
         # In `{{"}}"}}`, the first match ends inside of the literal.
         if (
             literal := re.compile(r'\{\{(- )?\s*("(?:[^"\\\n]|\\.)*"|`[^`]*`)\s*( -)?\}\}').match(text, start)
         ) is not None:
-            found = literal
+            action = literal
         before = before.lstrip(_SPACE) if trim else before
-        parts.append(before.rstrip(_SPACE) if found[1] else before)
-        trim = found[3] is not None
-        part = _parse_action(found[2])
+        parts.append(before.rstrip(_SPACE) if action[1] else before)
+        trim = action[3] is not None
+        part = _parse_action(action[2])
         if part is not None:
             parts.append(part)
-        at = found.end()
+        at = action.end()
     rest = text[at:]
     parts.append(rest.lstrip(_SPACE) if trim else rest)
     return tuple(part for part in parts if part != "")

@@ -67,8 +67,8 @@ FORMATS = {
     "sightline/v1": "native.reader",
     **{f"openslo/v1/{kind}": "openslo.v1" for kind in _OPENSLO},
     "openslo/v1alpha/SLO": "openslo.v1alpha",
-    "sloth.slok.dev/v1/PrometheusServiceLevel": "sloth.crd",
-    "prometheus/v1": "sloth.v1",
+    "sloth.slok.dev/v1/PrometheusServiceLevel": "sloth",
+    "prometheus/v1": "sloth",
 }
 """The module that reads each format, by the value of `version:`, or by `<apiVersion>/<kind>`."""
 

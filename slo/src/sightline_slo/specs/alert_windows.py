@@ -117,7 +117,7 @@ def read_tables(paths: Iterable[str]) -> tuple[Catalogue, list[Diagnostic], Mapp
     for file, text in sources.items():
         documents, problems = load_all(text, file)
         findings += problems
-        for document in [each for whole in documents for each in objects_of(whole)]:
+        for document in [part for whole in documents for part in objects_of(whole)]:
             if not _is_table(document):
                 findings.append(_form_error(document, "not a table of alert windows", f"use an object of `{VERSION}`"))
                 continue

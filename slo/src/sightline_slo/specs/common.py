@@ -10,8 +10,8 @@ from sightline_slo.specs import codes
 if TYPE_CHECKING:
     from sightline_core.diagnostics import Span
     from sightline_core.spec import Spec
+    from sightline_slo.model import TestCase
     from sightline_slo.specs.native.spec import TestSpec
-    from sightline_slo.testing.model import TestCase
 
 
 def locate_labels(spec: Spec[Any], head: Any, slo: Any) -> dict[str, Span]:
@@ -25,13 +25,13 @@ def read_tests(spec: Spec[Any], written: tuple[TestSpec, ...]) -> tuple[TestCase
     if not written:
         return ()
     # Loading numpy, which tests need, takes longer than reading most specs.
-    from sightline_slo.testing.reader import TestError, make
+    from sightline_slo.testing.reader import TestError, parse_test
 
     cases = []
     for test in written:
         expect = {str(severity): text for severity in Severity if (text := getattr(test.expect, severity)) is not None}
         try:
-            cases.append(make(test.name, test.traffic, test.errors, expect, spec.span(test), on=test.on))
+            cases.append(parse_test(test.name, test.traffic, test.errors, expect, spec.span(test), on=test.on))
         except TestError as error:
             part = test.expect if error.key in expect else test
             spec.report(codes.BAD_TEST, error.message, spec.span(part, error.key), help=error.help_text)

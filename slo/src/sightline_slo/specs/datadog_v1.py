@@ -17,7 +17,7 @@ from sightline_slo.windows import DATADOG, catalogues
 
 if TYPE_CHECKING:
     from sightline_core.diagnostics import Diagnostic
-    from sightline_core.spec import Spec as Written
+    from sightline_core.spec import Spec as ParsedSpec
     from sightline_core.yaml_document import Located, Path
     from sightline_slo.specs import Context
 
@@ -69,7 +69,7 @@ def read(document: Located, context: Context, findings: list[Diagnostic]) -> Spe
     return Spec(VERSION, slos, spec.value.labels, document.span.file)
 
 
-def _slo(spec: Written[FileSpec], slo: SloSpec, context: Context) -> Slo:
+def _slo(spec: ParsedSpec[FileSpec], slo: SloSpec, context: Context) -> Slo:
     period_s = slo.period or context.default_period_s
     table = catalogues()[DATADOG].get(period_s)
     places = Places(

@@ -29,7 +29,7 @@ EXPIRED = Code(
 
 
 def apply(
-    slos: Sequence[Slo], found: Iterable[Diagnostic], today: dt.date, possible_codes: Callable[[Slo], Container[str]]
+    slos: Sequence[Slo], findings: Iterable[Diagnostic], today: dt.date, possible_codes: Callable[[Slo], Container[str]]
 ) -> Iterator[Diagnostic]:
     """Yield the findings that are not suppressed, and the warnings about suppressions.
 
@@ -38,12 +38,12 @@ def apply(
     """
     suppressions = [(slo, suppression) for slo in slos for suppression in slo.suppressions]
     if not suppressions:
-        yield from found
+        yield from findings
         return
     used: set[int] = set()
     errors: set[int] = set()
     by_place = SpanIndex(range(len(suppressions)), lambda index: suppressions[index][0].places.slo)
-    for finding in found:
+    for finding in findings:
         matching = [
             index for index in by_place.find_enclosing(finding.span) if suppressions[index][1].code == finding.code
         ]

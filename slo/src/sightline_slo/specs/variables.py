@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 def literals(value: Any) -> dict[str, str]:
     """Return the `vars:` with which each `${name}` in the texts of a value stands for itself."""
     if isinstance(value, str):
-        return {found[1]: found[0] for found in VARIABLE.finditer(value)}
+        return {match[1]: match[0] for match in VARIABLE.finditer(value)}
     parts = value.values() if isinstance(value, dict) else value if isinstance(value, list | tuple) else ()
     return {name: text for part in parts for name, text in literals(part).items()}
 
@@ -65,16 +65,16 @@ def fill(
             return [filled(item, (*path, index)) for index, item in enumerate(value)]
         if not isinstance(value, str) or "${" not in value or path[:1] == ("vars",) or not where(path):
             return value
-        for found in VARIABLE.finditer(value):
-            if found[1] not in known:
-                fix = suggestion(found[1], names, f"set it under `vars:`, or with --var {found[1]}=…")
-                span, code = document.inside(path, *found.span()), codes.UNKNOWN_VARIABLE
-                message = f"undefined variable `{found[1]}`"
+        for match in VARIABLE.finditer(value):
+            if match[1] not in known:
+                fix = suggestion(match[1], names, f"set it under `vars:`, or with --var {match[1]}=…")
+                span, code = document.inside(path, *match.span()), codes.UNKNOWN_VARIABLE
+                message = f"undefined variable `{match[1]}`"
                 findings.append(Diagnostic(code, Severity.ERROR, message, span, help=fix, url=page(code)))
-        text = VARIABLE.sub(lambda found: str(known.get(found[1], "unset")), value)
+        text = VARIABLE.sub(lambda match: str(known.get(match[1], "unset")), value)
         if text != value:
             changed.append(path)
         return text
 
-    made = filled(value, ())
-    return document.changed(made, changed) if changed else document
+    substituted = filled(value, ())
+    return document.changed(substituted, changed) if changed else document

@@ -18,9 +18,9 @@ if TYPE_CHECKING:
 
     from sightline_datadog.transport import Transport
 
-PAGE = 100
+SLO_PAGE_SIZE = 100
 """The maximum number of SLOs in a response of Datadog's search."""
-MONITORS = 1000
+MONITOR_PAGE_SIZE = 1000
 """The number of monitors per request."""
 STATES = {"ok": State.OK, "warning": State.WARNING, "breached": State.BREACHED, "no_data": State.NO_DATA}
 Triggered = dict[str | tuple[str, str], tuple[TriggeredAlert, ...]]
@@ -41,7 +41,7 @@ def read(transport: Transport, project: str | None) -> dict[str, SloStatus]:
     statuses: dict[str, SloStatus] = {}
     number = 0
     while True:
-        query = [("page[size]", str(PAGE)), ("page[number]", str(number))]
+        query = [("page[size]", str(SLO_PAGE_SIZE)), ("page[number]", str(number))]
         if project:
             query.append(("query", f"sightline_project:{project.lower()}"))
         page = extract(transport.request("GET", "/api/v1/slo/search", query=query), _parse_search, "search SLOs")
@@ -49,7 +49,7 @@ def read(transport: Transport, project: str | None) -> dict[str, SloStatus]:
             status = _make_status(slo["attributes"], str(slo["id"]), firing, project)
             if status is not None:
                 statuses[str(slo["id"])] = status
-        if len(page) < PAGE:
+        if len(page) < SLO_PAGE_SIZE:
             return statuses
         number += 1
 
@@ -121,12 +121,12 @@ def _slo_id(monitor: Mapping[str, Any]) -> str | None:
 def _read_monitors(transport: Transport) -> list[Mapping[str, Any]]:
     monitors: list[Mapping[str, Any]] = []
     for number in itertools.count():
-        query = (("page_size", str(MONITORS)), ("page", str(number)))
+        query = (("page_size", str(MONITOR_PAGE_SIZE)), ("page", str(number)))
         page: list[Mapping[str, Any]] = extract(
             transport.request("GET", "/api/v1/monitor", query=query), _check_list, "list monitors"
         )
         monitors += page
-        if len(page) < MONITORS:
+        if len(page) < MONITOR_PAGE_SIZE:
             break
     return monitors
 

@@ -56,8 +56,8 @@ class _Reader:
             joined = ",".join(batch)
             parameters = (("from", str(self.now - period_s)), ("to", str(self.now)), ("query", joined))
             answer = self.transport.request("GET", "/api/v1/query", query=parameters)
-            found = extract(answer, _parse_series, f"read the series of {joined}")
-            self.known |= {(asked, period_s): found.get(index, {}) for index, asked in enumerate(batch)}
+            by_query = extract(answer, _parse_series, f"read the series of {joined}")
+            self.known |= {(asked, period_s): by_query.get(index, {}) for index, asked in enumerate(batch)}
         return self.known[text, period_s]
 
     def _fill_batch(self, first: str, period_s: int) -> list[str]:
@@ -71,14 +71,14 @@ class _Reader:
 
 def _parse_series(answer: Any) -> dict[int, dict[int, float]]:
     """Return the points of each query, by its position in the request."""
-    found: dict[int, dict[int, float]] = {}
+    by_query: dict[int, dict[int, float]] = {}
     for series in answer["series"]:
-        points = found.setdefault(series["query_index"], {})
+        points = by_query.setdefault(series["query_index"], {})
         for millisecond, value in series["pointlist"]:
             if value is not None:
                 second = int(millisecond) // 1000
                 points[second] = points.get(second, 0.0) + float(value)
-    return found
+    return by_query
 
 
 def with_history(
@@ -89,7 +89,7 @@ def with_history(
     Raises:
         SightlineError: the API refused or did not answer.
     """
-    bodies = {each.id: each.body for each in read_remote(transport, [], [Kind.SLO])}
+    bodies = {slo.id: slo.body for slo in read_remote(transport, [], [Kind.SLO])}
     reader = _Reader(transport, now, defaultdict(deque), {})
     for slo_id, status in statuses.items():
         with suppress(NotEvaluatedError, KeyError, TypeError):  # `_add_history` reports it

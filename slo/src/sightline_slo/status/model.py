@@ -78,12 +78,6 @@ def state_of(remaining: float | None) -> State:
     return State.BREACHED if remaining < -1e-9 else State.OK
 
 
-def remaining(objective: float, bad: float, total: float) -> float | None:
-    """Return the remaining error budget in percent after `bad` of `total` events failed; None without events."""
-    allowed = total * round(1 - objective / 100, 12)
-    return 100 * (1 - bad / allowed) if allowed > 0 else None
-
-
 def worst_first(statuses: list[SloStatus]) -> list[SloStatus]:
     """Sort by state, then by remaining budget, then by key."""
     rank = {state: number for number, state in enumerate(State)}

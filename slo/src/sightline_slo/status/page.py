@@ -1,7 +1,4 @@
-"""The status of SLOs as a single HTML file, without scripts and external resources.
-
-@@The burn-down chart of an error budget, as SVG without scripts and fonts.
-"""
+"""The status of SLOs as a single HTML file with burn-down charts, without scripts and external resources."""
 
 from __future__ import annotations
 
@@ -15,7 +12,7 @@ from sightline_slo.status.table import HEAD, cells, counted, span
 
 WIDTH, HEIGHT = 640, 200
 LEFT, RIGHT, TOP, BOTTOM = 52, 12, 12, 28
-LOWEST = -100.0
+MIN_CHART_PERCENT = -100.0
 """The lowest value that is drawn, in percent; otherwise a very negative budget would flatten the rest of the chart."""
 
 _SIGNS = {State.BREACHED: "✕", State.NO_DATA: "?", State.WARNING: "!", State.OK: "✓"}
@@ -63,7 +60,7 @@ def chart(status: SloStatus, now: int) -> str:
     """Return the chart with a title for screen readers; empty without a history."""
     if not status.history:
         return ""
-    points = [(second, max(left, LOWEST)) for second, left in status.history]
+    points = [(second, max(left, MIN_CHART_PERCENT)) for second, left in status.history]
     low = min(0.0, *(left for _, left in points))
     low = low // 25 * 25
     scale = _Scale(now - status.period_s, now, low)
@@ -168,7 +165,7 @@ def _row(status: SloStatus) -> str:
 
 def _section(status: SloStatus, now: int) -> str:
     burn_down = chart(status, now)
-    firing = "".join(f"<li>{escape(each.severity)}: {escape(each.name)}</li>" for each in status.firing)
+    firing = "".join(f"<li>{escape(alert.severity)}: {escape(alert.name)}</li>" for alert in status.firing)
     parts = [
         f'<h2 id="{_anchor(status)}">{escape(status.key)}</h2>',
         f"<p>{_state(status)} · {escape(_sentence(status))}</p>",

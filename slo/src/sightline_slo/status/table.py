@@ -15,7 +15,7 @@ _RIGHT = {2, 3, 4, 5, 6}
 
 def table(statuses: Sequence[SloStatus], paint: Callable[[str, str], str] = lambda text, _style: text) -> str:
     """Return a table with one line for each SLO; `paint(text, style)` colours the state and the header."""
-    rows = [HEAD, *(cells(each) for each in statuses)]
+    rows = [HEAD, *(cells(status) for status in statuses)]
     styles = ["bold", *(STYLES[status.state] for status in statuses)]
     lines = zip(format_table(rows, right=_RIGHT), rows, styles, strict=True)
     return "\n".join(paint(row[0], style) + line.removeprefix(row[0]) for line, row, style in lines)
@@ -31,7 +31,7 @@ def cells(status: SloStatus) -> tuple[str, ...]:
         "-" if status.budget_remaining is None else f"{status.budget_remaining:.1f} %",
         "-" if status.burn_rate is None else f"{status.burn_rate:.2f}x",
         "-" if status.gone_in_s is None else span(status.gone_in_s),
-        ", ".join(sorted({each.severity for each in status.firing})) or "-",
+        ", ".join(sorted({alert.severity for alert in status.firing})) or "-",
     )
 
 
@@ -45,7 +45,7 @@ def span(seconds: float) -> str:
 
 def counted(statuses: Sequence[SloStatus]) -> str:
     """Return the number of SLOs in each state: `1 breached, 3 ok`."""
-    counts = {state: sum(each.state is state for each in statuses) for state in State}
+    counts = {state: sum(status.state is state for status in statuses) for state in State}
     text = ", ".join(f"{count} {state}" for state, count in counts.items() if count) or "no SLOs"
     # The state is that of the budget, which a dead service does not use.
     alerting = sum(status.state is State.OK and bool(status.firing) for status in statuses)

@@ -1,7 +1,4 @@
-"""Reads the history of one service, and proposes its availability and latency objectives.
-
-@@Chooses how long a service may be without requests, from the gaps in its history.
-"""
+"""Reads the history of one service, and proposes its objectives and its alert on missing requests."""
 
 from __future__ import annotations
 

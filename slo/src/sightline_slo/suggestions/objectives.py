@@ -1,4 +1,4 @@
-"""Judges objectives by a history: whether they were met outside outages, and how often they would have paged."""
+"""Rates objectives by a history: whether they were met outside outages, and how often they would have paged."""
 
 from __future__ import annotations
 
@@ -149,15 +149,15 @@ def find_outages(history: History) -> list[tuple[int, int]]:
     bad, total = history.bad[steps], history.total[steps]
     parts = np.array_split(np.arange(len(steps)), min(30, len(steps)))
     usual = float(np.median([bad[part].sum() / total[part].sum() for part in parts]))
-    found = []
+    outages = []
     for first, after in intervals(bad / total > min(10 * usual, (1 + usual) / 2)):
         failures = bad[first:after]
         severe = failures.sum() >= MIN_OUTAGE_FAILURES and (failures / total[first:after]).max() >= 0.02
         lasting = (failures >= MIN_OUTAGE_FAILURES).sum() * history.step_s >= HOUR_S / 2
         if severe or lasting:
-            found.append((failures.sum(), int(steps[first]), int(steps[after - 1]) + 1))
+            outages.append((failures.sum(), int(steps[first]), int(steps[after - 1]) + 1))
     limit = max(round((history.end - history.start) / (3 * DAY_S)), 1)
-    return sorted((first, after) for _, first, after in sorted(found)[-limit:])
+    return sorted((first, after) for _, first, after in sorted(outages)[-limit:])
 
 
 def _count_pages(history: History, windows: Sequence[Window], budget: float, guard: int) -> int:

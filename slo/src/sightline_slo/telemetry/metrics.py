@@ -33,8 +33,8 @@ _LONG_SECONDS = tuple(map(float, (15, 20, 30, 45, 60, 90, 120, 180, 240, 300, 45
 _HOURS = tuple(3600.0 * hours for hours in (1.5, 2, 3, 4, 6, 8, 12, 18, 24))
 
 METRICS = {
-    each.name: each
-    for each in (
+    metric.name: metric
+    for metric in (
         Metric(
             "http.server.requests",
             "counter",

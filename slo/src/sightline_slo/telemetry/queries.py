@@ -47,7 +47,7 @@ class Selection:
             name += "_count" if within is None else "_bucket"
             if within is not None:
                 parts.append(_bound(within))
-        grouped = f" by ({', '.join(label(each) for each in self.by)}) " if self.by else ""
+        grouped = f" by ({', '.join(label(attribute) for attribute in self.by)}) " if self.by else ""
         return f"sum{grouped}(rate({name}{{{','.join(parts)}}}[{{{{.window}}}}]))"
 
     def datadog(self, within: float | None = None) -> str:

@@ -55,7 +55,7 @@ def boundary_tests(alerts: Iterable[BurnRateAlert]) -> Iterator[BoundaryTest]:
         for factor in (1 - MARGIN, 1 + MARGIN, 2):
             error_ratio = round(alert.ratio * factor, 6)
             if error_ratio <= 1:
-                yield _threshold_test(alert, error_ratio, PER_MINUTE)
+                yield _threshold_test(alert, error_ratio)
         window = alert.long_s // STEP_S
         if alert.min_events:
             yield _guard_test(alert, min(alert.min_events - 1, window))
@@ -63,12 +63,12 @@ def boundary_tests(alerts: Iterable[BurnRateAlert]) -> Iterator[BoundaryTest]:
             yield _guard_test(alert, min(alert.min_failures - 1, window))
 
 
-def _threshold_test(alert: BurnRateAlert, error_ratio: float, per_minute: int) -> BoundaryTest:
+def _threshold_test(alert: BurnRateAlert, error_ratio: float) -> BoundaryTest:
     window, short = alert.long_s // STEP_S, alert.short_s // STEP_S
     quiet, fault = window, window + window // 5
-    total = np.full(quiet + fault + 2 * short + 60, float(per_minute))
+    total = np.full(quiet + fault + 2 * short + 60, float(PER_MINUTE))
     bad = np.zeros(len(total))
-    bad[quiet : quiet + fault] = round(error_ratio * per_minute)
+    bad[quiet : quiet + fault] = round(error_ratio * PER_MINUTE)
     # The fault has to begin at the time of an evaluation, because alerts are evaluated at multiples of the cadence.
     history = History(-quiet * STEP_S % alert.cadence_s, bad, total)
     fires, resets = detection_s(alert, error_ratio), reset_s(alert, error_ratio)

@@ -92,7 +92,7 @@ def evaluate(
     for index, now in enumerate(history.clock[first:].tolist(), first):
         if now % alert.cadence_s == 0:
             measured = counts(over, [(now - window, now) for window in windows], source)
-            evaluation = evaluate_burn_rates(target, [burn_of(target, each) for each in measured], thresholds)
+            evaluation = evaluate_burn_rates(target, [burn_of(target, count) for count in measured], thresholds)
             group_states = advance(group_states, MonitorResult({(): evaluation}, now), rules, touch=False).group_states
             triggered = worst_state(group_states) is State.ALERT and _passes_guard(alert, evaluation)
         states[index] = triggered

@@ -10,12 +10,11 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from fractions import Fraction
 
-from sightline_slo.evaluate.alert import AnyAlert, BurnRateAlert, burn_rate_alerts, list_alerts
+from sightline_slo.evaluate.alert import AnyAlert, BurnRateAlert, list_alerts
 from sightline_slo.evaluate.engine import Engine
 from sightline_slo.evaluate.history import STEP_S
-from sightline_slo.model import Backend, Severity, Slo, TrafficAlert
-from sightline_slo.testing.model import Scenario, TestCase, lead_time
-from sightline_slo.testing.runner import make_engine, observe, problems
+from sightline_slo.model import Backend, Severity, Slo, TestCase, TrafficAlert
+from sightline_slo.testing.runner import Scenario, build_scenario, make_engine, observe, problems
 
 SIZES = {
     "burn rate": 0.1,
@@ -106,13 +105,12 @@ def score(slo: Slo) -> Score:
     killed, survived, equivalent = 0, [], []
     detected: dict[str, bool] = {}
     same: dict[str, bool] = {}
-    for backend in (each for each in Backend if each in slo.sli):
+    for backend in (backend for backend in Backend if backend in slo.sli):
         alerts = list_alerts(slo, backend)
-        lead_s = lead_time((alert.long_s for alert in burn_rate_alerts(slo, backend)), slo.traffic_alert)
         runs = []
         for test in slo.tests:
             if test.on in {None, backend}:
-                scenario = test.scenario(lead_s)
+                scenario = build_scenario(slo, test, backend)
                 runs.append((test, scenario, make_engine(slo, scenario, backend)))
 
         def fails(changed: Sequence[AnyAlert], runs: Sequence[tuple[TestCase, Scenario, Engine]] = runs) -> bool:

@@ -13,9 +13,9 @@ from sightline_core.programs import run_program
 from sightline_core.yaml_writer import dump
 from sightline_slo.backends.prometheus import rules
 from sightline_slo.evaluate.history import STEP_S
-from sightline_slo.model import Backend, Severity
-from sightline_slo.testing.labels import NoSeriesError, derive_series
-from sightline_slo.testing.model import Expectation, lead_time
+from sightline_slo.model import Backend, Expectation, Severity
+from sightline_slo.testing.promtool_series import NoSeriesError, derive_series
+from sightline_slo.testing.runner import build_scenario
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
@@ -24,9 +24,8 @@ if TYPE_CHECKING:
     from numpy.typing import NDArray
 
     from sightline_slo.evaluate.history import History
-    from sightline_slo.model import Slo
-    from sightline_slo.testing.labels import SeriesPair
-    from sightline_slo.testing.model import TestCase
+    from sightline_slo.model import Slo, TestCase
+    from sightline_slo.testing.promtool_series import SeriesPair
 
 RULES, TESTS = "rules.yaml", "tests.yaml"
 
@@ -66,7 +65,7 @@ def write(folder: Path, slo: Slo, tests: Sequence[dict[str, Any]]) -> None:
 
 
 def _convert(slo: Slo, pair: SeriesPair, test: TestCase) -> dict[str, Any]:
-    scenario = test.scenario(lead_time((window.long_s for window in slo.alerting_windows), slo.traffic_alert))
+    scenario = build_scenario(slo, test, Backend.PROMETHEUS)
     times = (scenario.began, scenario.ended, len(scenario.history.total))
     checks = []
     for severity in Severity:
@@ -96,7 +95,9 @@ def _checks(
         yield expect_alert(slo, labels, first, earliest - 1, fires=False)
     yield expect_alert(slo, labels, max(earliest - 1, 0), latest, fires=True)
     if expected.resets is not None:
-        earliest, latest = (ended + each // STEP_S for each in (expected.resets.earliest_s, expected.resets.latest_s))
+        earliest, latest = (
+            ended + second // STEP_S for second in (expected.resets.earliest_s, expected.resets.latest_s)
+        )
         yield expect_alert(slo, labels, max(earliest - 2, 0), last, fires=True)
         yield expect_alert(slo, labels, latest - 1, last, fires=False)
 
@@ -129,8 +130,8 @@ def counter_values(counts: NDArray[np.float64]) -> str:
     starts = np.flatnonzero(np.diff(counts, prepend=np.nan, append=np.nan) != 0)
     parts = ["0"]
     for start, end in itertools.pairwise(starts):
-        each, repeats = counts[start], end - start - 1
-        parts.append(f"{sums[start + 1]:.15g}+{each:.15g}x{repeats}")
+        increase, repeats = counts[start], end - start - 1
+        parts.append(f"{sums[start + 1]:.15g}+{increase:.15g}x{repeats}")
     return " ".join(parts)
 
 

@@ -6,8 +6,7 @@ import re
 from typing import TYPE_CHECKING
 
 from sightline_core.durations import parse_seconds
-from sightline_slo.model import Backend, Severity
-from sightline_slo.testing.model import SERIES_HELP, Expectation, TestCase, TimeRange
+from sightline_slo.model import SERIES_HELP, Backend, Expectation, Severity, TestCase, TimeRange
 from sightline_slo.testing.notation import NotationError, length_s, parse
 
 if TYPE_CHECKING:
@@ -36,7 +35,7 @@ class TestError(ValueError):
         self.help_text = help_text
 
 
-def make(
+def parse_test(
     name: str, traffic: str, errors: str, expect: Mapping[str, str], span: Span, *, on: str | None = None
 ) -> TestCase:
     """Make a test from the texts of its fields.
@@ -70,12 +69,8 @@ def _expectation(severity: str, text: str) -> Expectation:
 
 
 def _time_range(severity: str, text: str) -> TimeRange:
-    earliest, dots, latest = text.rpartition("..")
-    time_range = TimeRange(_seconds(earliest) if dots else 0, _seconds(latest))
+    earliest, _, latest = text.rpartition("..")
+    time_range = TimeRange(parse_seconds(earliest) or 0, parse_seconds(latest) or 0)
     if time_range.earliest_s > time_range.latest_s:
         raise TestError(severity, f"the end of `{text}` is before its start")
     return time_range
-
-
-def _seconds(text: str) -> int:
-    return 0 if text == "0m" else parse_seconds(text) or 0

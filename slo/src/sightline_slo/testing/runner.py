@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 
@@ -10,9 +11,10 @@ import numpy as np
 from sightline_core.durations import format_duration
 from sightline_slo.evaluate.alert import burn_rate_alerts, list_alerts
 from sightline_slo.evaluate.engine import Engine, intervals
-from sightline_slo.model import Backend, Severity, TimeSlice, TrafficAlert
+from sightline_slo.evaluate.history import STEP_S, History
+from sightline_slo.model import Backend, Expectation, Severity, TimeSlice, TrafficAlert
 from sightline_slo.testing.datadog_monitors import burn_rate_queries, evaluate
-from sightline_slo.testing.model import Expectation, lead_time
+from sightline_slo.testing.notation import events, lead_traffic
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Mapping, Sequence
@@ -20,10 +22,23 @@ if TYPE_CHECKING:
     from numpy.typing import NDArray
 
     from sightline_slo.evaluate.alert import AnyAlert
-    from sightline_slo.model import Slo
-    from sightline_slo.testing.model import Scenario, TestCase, TimeRange
+    from sightline_slo.model import Slo, TestCase, TimeRange
 
     Flags = NDArray[np.bool_]
+
+
+@dataclass(frozen=True, slots=True)
+class Scenario:
+    """The history of a test.
+
+    The errors are in the steps from `began` up to, but not including, `ended`. The first `lead` steps are added before
+    the test, with traffic and without errors, so that all alert windows are full when the test begins.
+    """
+
+    history: History
+    lead: int
+    began: int
+    ended: int
 
 
 @dataclass(frozen=True, slots=True)
@@ -40,7 +55,7 @@ class Observed:
 
 
 @dataclass(frozen=True, slots=True)
-class Outcome:
+class ScenarioResult:
     """The result of a test on one backend; it has passed if there are no problems."""
 
     slo: Slo
@@ -50,17 +65,16 @@ class Outcome:
     problems: tuple[str, ...]
 
 
-def run(slo: Slo, tests: Sequence[TestCase], backend: Backend) -> list[Outcome]:
+def run(slo: Slo, tests: Sequence[TestCase], backend: Backend) -> list[ScenarioResult]:
     """Run tests on one backend.
 
     Datadog's burn-rate monitors are evaluated by the evaluator of the local backend, other alerts by `Engine`.
     """
     alerts = list_alerts(slo, backend)
-    lead_s = lead_time((alert.long_s for alert in burn_rate_alerts(slo, backend)), slo.traffic_alert)
     queries = burn_rate_queries(slo) if backend is Backend.DATADOG else {}
-    outcomes = []
+    results = []
     for test in (test for test in tests if test.on in {None, backend}):
-        scenario = test.scenario(lead_s)
+        scenario = build_scenario(slo, test, backend)
         engine = make_engine(slo, scenario, backend)
 
         def firing(alert: AnyAlert, scenario: Scenario = scenario, engine: Engine = engine) -> Flags:
@@ -69,8 +83,20 @@ def run(slo: Slo, tests: Sequence[TestCase], backend: Backend) -> list[Outcome]:
             return evaluate(alert, query, slo, scenario.history, scenario.lead)
 
         observed = observe(alerts, firing, scenario)
-        outcomes.append(Outcome(slo, test, backend, observed, tuple(problems(test, observed))))
-    return outcomes
+        results.append(ScenarioResult(slo, test, backend, observed, tuple(problems(test, observed))))
+    return results
+
+
+def build_scenario(slo: Slo, test: TestCase, backend: Backend) -> Scenario:
+    """Return the history of a test, after whole hours of traffic that outlast any window, even in mutation tests."""
+    windows_s = [alert.long_s for alert in burn_rate_alerts(slo, backend)]
+    if slo.traffic_alert is not None:
+        windows_s.append(slo.traffic_alert.within_s + slo.traffic_alert.delay_s)
+    lead = math.ceil(max(windows_s, default=0) * 1.25 / 3600) * 3600 // STEP_S
+    bad, total, (began, ended) = events(test.traffic, test.errors)
+    all_events = np.concatenate([lead_traffic(test.traffic, lead), total])
+    history = History(0, np.concatenate([np.zeros(lead), bad]), all_events)
+    return Scenario(history, lead, lead + began, lead + ended)
 
 
 def make_engine(slo: Slo, scenario: Scenario, backend: Backend) -> Engine:

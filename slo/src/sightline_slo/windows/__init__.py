@@ -50,7 +50,7 @@ def default() -> Catalogue:
 def table(name: str, data: Mapping[str, Any]) -> Table:
     """Convert a parsed YAML file; each pair of windows has `burn_rate`, `budget` or both."""
     period_s = _seconds(data["period"])
-    return Table(name, period_s, data["source"], tuple(_window(each, period_s) for each in data["windows"]))
+    return Table(name, period_s, data["source"], tuple(_window(pair, period_s) for pair in data["windows"]))
 
 
 def _window(data: Mapping[str, Any], period_s: int) -> Window:
@@ -96,7 +96,7 @@ def window(
 
 def fastest(windows: Iterable[Window], severity: Severity) -> float:
     """Return the highest burn rate of a severity; 0 if it has no windows."""
-    return max((each.burn_rate for each in windows if each.severity is severity), default=0.0)
+    return max((pair.burn_rate for pair in windows if pair.severity is severity), default=0.0)
 
 
 def _seconds(text: str) -> int:

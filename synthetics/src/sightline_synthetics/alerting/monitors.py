@@ -81,7 +81,7 @@ def _watch_retries(check: Check, policy: Policy, locations: Sequence[str]) -> di
     needed = max(2, round(window_s / check.every_s * _FLAKY_RUNS / _FLAKY_OUT_OF))
     series = f"sum:{signals.JOURNEY_FLAKY.name}{{{_filter(check, policy, locations)}}} by {{location}}.as_count()"
     name = f"{check.name} often needs a second try in {policy.env}"
-    query = f"sum(last_{notation.datadog(window_s)}):{series} >= {needed}"
+    query = f"sum(last_{notation.format_datadog_window(window_s)}):{series} >= {needed}"
     message = _write_message(
         check,
         policy,
@@ -104,7 +104,7 @@ def _watch_silence(check: Check, policy: Policy, location: str) -> dict[str, Any
     )
     # Without `default_zero`, a runner that has never started would never be missed.
     total = " + ".join(f"default_zero(sum:{metric.name}{{{where}}}.as_count())" for metric, where in counts)
-    window = notation.datadog(math.ceil(max(find_max_silence(check), _MIN_SILENCE_S) / 60) * 60)
+    window = notation.format_datadog_window(math.ceil(max(find_max_silence(check), _MIN_SILENCE_S) / 60) * 60)
     place = f" from {location}" if location else ""
     name = f"Monitoring is blind: {check.name} has no results{place} in {policy.env}"
     query = f"sum(last_{window}):{total} < 1"

@@ -1,1 +1,1 @@
-"""The steps of the demo. Each has a title and a function `run`, which prints its progress and returns an `Outcome`."""
+"""The steps of the demo. Each has a title and a function `run`, which prints progress and returns a `StepResult`."""

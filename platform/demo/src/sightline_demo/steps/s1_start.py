@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from sightline_demo import stack
 from sightline_demo.context import RunContext
-from sightline_demo.step_result import Check, Outcome
+from sightline_demo.step_result import Check, StepResult
 from sightline_demo.supervisor import RunningProcess
 
 TITLE = "start the local backend and six services"
 TIMEOUT_S = 60.0
 
 
-def run(context: RunContext) -> Outcome:
+def run(context: RunContext) -> StepResult:
     """Start all processes and wait until they are healthy."""
     if context.ports.moved:
         context.note(f"ports in use, others chosen for: {', '.join(context.ports.moved)}")
@@ -27,7 +27,7 @@ def run(context: RunContext) -> Outcome:
     context.supervisor.wait_healthy(TIMEOUT_S, on_healthy=report)
     took = context.clock() - started
     context.note(f"the shop is at {context.ports.url('storefront')}/")
-    return Outcome(
+    return StepResult(
         1,
         TITLE,
         (Check("backend and six services healthy", held=True, found=f"after {took:.1f} s"),),

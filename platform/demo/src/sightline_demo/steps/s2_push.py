@@ -11,7 +11,7 @@ from sightline_core.exit_codes import ExitCode
 from sightline_core.outputs import shell
 from sightline_core.quantities import count_of
 from sightline_core.shop import shop_path
-from sightline_demo.step_result import Check, Outcome
+from sightline_demo.step_result import Check, StepResult
 
 if TYPE_CHECKING:
     from sightline_demo.context import RunContext
@@ -21,7 +21,7 @@ PROJECT = "shop"
 TIMEOUT_S = 60.0
 
 
-def run(context: RunContext) -> Outcome:
+def run(context: RunContext) -> StepResult:
     """Push twice: the first push creates everything, the second changes nothing."""
     first = push(context)
     created = _count(first, "create")
@@ -31,7 +31,7 @@ def run(context: RunContext) -> Outcome:
     kept = _count(second, "keep")
     context.note(f"a second push: {changes} changes, {kept} unchanged")
     kinds = {change["kind"] for pushed in first for change in pushed["changes"]}
-    return Outcome(
+    return StepResult(
         2,
         TITLE,
         (
@@ -63,9 +63,9 @@ def push(context: RunContext) -> list[dict[str, Any]]:
 
 
 def _count(pushed: list[dict[str, Any]], action: str) -> int:
-    return sum(int(each["counts"][action]) for each in pushed)
+    return sum(int(result["counts"][action]) for result in pushed)
 
 
 def _kinds(pushed: list[dict[str, Any]]) -> str:
-    found = [change["kind"] for each in pushed for change in each["changes"] if change["action"] == "create"]
-    return ", ".join(count_of(found.count(kind), kind) for kind in dict.fromkeys(found))
+    kinds = [change["kind"] for result in pushed for change in result["changes"] if change["action"] == "create"]
+    return ", ".join(count_of(kinds.count(kind), kind) for kind in dict.fromkeys(kinds))

@@ -7,7 +7,7 @@ from typing import Any
 from sightline_demo import root_cause, traffic
 from sightline_demo.alerts import list_alerting_monitors
 from sightline_demo.context import RunContext
-from sightline_demo.step_result import Check, Outcome
+from sightline_demo.step_result import Check, StepResult
 
 TITLE = "customers shop: browse, cart, checkout; some leave, some cards are declined"
 TIMEOUT_S = 120.0
@@ -17,7 +17,7 @@ ENOUGH_VISITS = 500
 PROGRESS_EVERY_S = 30.0
 
 
-def run(context: RunContext) -> Outcome:
+def run(context: RunContext) -> StepResult:
     """Start the traffic; after some declined cards and two evaluations, check that no monitor alerts.
 
     A latency alert with slow traces is correct, and depends on the machine: it is reported and does not fail the step.
@@ -45,7 +45,7 @@ def run(context: RunContext) -> Outcome:
     for name in slow:
         context.note(f"  {name}")
     claim = "only latency monitors alert before the fault" if slow else "no monitor alerts before the fault"
-    return Outcome(
+    return StepResult(
         3,
         TITLE,
         (

@@ -8,7 +8,7 @@ from typing import Any
 from sightline_core.shop import shop_path
 from sightline_demo import stack
 from sightline_demo.context import RunContext
-from sightline_demo.step_result import Check, Outcome
+from sightline_demo.step_result import Check, StepResult
 from sightline_demo.supervisor import Completed
 
 TITLE = "a browser searches, adds to cart and checks out"
@@ -17,22 +17,22 @@ NO_BROWSER = "Chromium not found"
 """The command's message if there is no browser; the step is skipped then."""
 
 
-def run(context: RunContext) -> Outcome:
+def run(context: RunContext) -> StepResult:
     """Run all journeys and probes against the storefront, and print their results."""
     done, answer = _run_journeys(context, "--all")
     if any(finding["message"] == NO_BROWSER for finding in answer.get("diagnostics", ())):
-        return Outcome(4, TITLE, (), skipped=_last_output(done.stderr))
+        return StepResult(4, TITLE, (), skipped=_last_output(done.stderr))
     results = answer.get("data")
     if not results:  # the command failed without a result
-        return Outcome(4, TITLE, (Check("the journey runs", held=False, found=_last_output(done.stderr)),))
+        return StepResult(4, TITLE, (Check("the journey runs", held=False, found=_last_output(done.stderr)),))
     context.has_browser = True
     context.note(f"their steps and traces: {context.link('/journeys')}")
     errors = [f"{result['journey']}: {result['error']}" for result in results if result["verdict"] != "passed"]
-    found = "; ".join(errors) or f"{len(results)} runs, {sum(len(result['steps']) for result in results)} steps"
-    return Outcome(
+    detail = "; ".join(errors) or f"{len(results)} runs, {sum(len(result['steps']) for result in results)} steps"
+    return StepResult(
         4,
         TITLE,
-        (Check("the journeys and probes pass", not errors and done.code == 0, found),),
+        (Check("the journeys and probes pass", not errors and done.code == 0, detail),),
         facts={"journey": next(result for result in results if result["journey"] == "buy"), "journeys": results},
     )
 

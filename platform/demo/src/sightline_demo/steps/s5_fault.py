@@ -6,10 +6,11 @@ import contextlib
 import time
 
 from sightline_core.errors import SightlineError
-from sightline_demo import faults, root_cause, traffic
+from sightline_demo import root_cause, traffic
 from sightline_demo.alerts import BurnRateMonitor, list_alerting_monitors, list_burn_rate_monitors
+from sightline_demo.api import Api
 from sightline_demo.context import RunContext
-from sightline_demo.step_result import Check, Outcome
+from sightline_demo.step_result import Check, StepResult
 from sightline_demo.steps import s3_shop, s4_journey
 
 TITLE = "payments fail; an alert fires and leads to the cause; it recovers"
@@ -29,18 +30,18 @@ def get_title(context: RunContext) -> str:
     return QUICK_TITLE if context.options.quick else TITLE
 
 
-def run(context: RunContext) -> Outcome:
+def run(context: RunContext) -> StepResult:
     """Make payments fail, wait for the alert, find its cause, end the fault, and wait for the recovery."""
     context.deadline = context.clock() + LIMIT_S
     context.note("The alert fires above a burn rate of 14.4 over 1 h and over 5 min, as Datadog's recommendation says.")
     context.note("In a total outage, that takes only minutes.")
-    faults.set_payments(context, failing=True)
+    _set_payments(context, failing=True)
     began = context.clock()
     context.note("payments fail from now on")
     try:
         paged = _wait_for_page(context, began)
         paged_after = context.clock() - began
-        found = _follow(context, paged) if paged else None
+        chain = _follow(context, paged) if paged else None
         of_journeys = s4_journey.check_outage(context) if paged else []
         if paged and not context.options.quick:
             _wait_for_minimum_outage(context, paged, began)
@@ -48,12 +49,12 @@ def run(context: RunContext) -> Outcome:
     except BaseException:
         # The payments service may be the cause; an error here must not hide the original one.
         with contextlib.suppress(SightlineError):
-            faults.set_payments(context, failing=False)
+            _set_payments(context, failing=False)
         raise
-    faults.set_payments(context, failing=False)
+    _set_payments(context, failing=False)
     if paged is None or answered is None:
         missing = Check("the alert fires within 3 min", held=False, found=_describe_highest(context))
-        return Outcome(5, get_title(context), (missing,))
+        return StepResult(5, get_title(context), (missing,))
     check_recovery = _check_requests_succeed if context.options.quick else _check_alert_recovers
     recovery, recovery_facts = check_recovery(context, paged)
     named, investigation = answered
@@ -61,31 +62,31 @@ def run(context: RunContext) -> Outcome:
         Check("the alert fires within 3 min", paged_after <= PAGE_WITHIN_S, f"after {paged_after:.0f} s"),
         Check(
             "the alert leads to a failing trace",
-            found is not None,
-            found.trace_id if found else "no failing trace found",
+            chain is not None,
+            chain.trace_id if chain else "no failing trace found",
         ),
         *of_journeys,
     ]
-    if found is not None:
+    if chain is not None:
         checks.append(
             Check(
                 "every service of the trace has logs in it",
-                not found.services_without_logs,
-                f"none of {', '.join(found.services_without_logs)}"
-                if found.services_without_logs
-                else f"{len(found.lines)} lines",
+                not chain.services_without_logs,
+                f"none of {', '.join(chain.services_without_logs)}"
+                if chain.services_without_logs
+                else f"{len(chain.lines)} lines",
             )
         )
-    return Outcome(
+    return StepResult(
         5,
         get_title(context),
         (*checks, named, recovery),
         facts={
             "paged_after_s": round(paged_after, 1),
             **recovery_facts,
-            "chain": found.as_json() if found else None,
+            "chain": chain.as_json() if chain else None,
             "investigation": investigation,
-            "links": _links(context, found),
+            "links": _links(context, chain),
         },
     )
 
@@ -96,9 +97,9 @@ def _check_alert_recovers(context: RunContext, paged: BurnRateMonitor) -> tuple[
     recovered = _wait_for_recovery(context, paged, fixed)
     seconds = context.clock() - fixed
     _print_remaining_alerts(context)
-    found = f"after {seconds:.0f} s" if recovered else f"still alerting: {paged.monitor}"
+    detail = f"after {seconds:.0f} s" if recovered else f"still alerting: {paged.monitor}"
     facts: dict[str, object] = {"recovered_after_s": round(seconds, 1) if recovered else None}
-    return Check("the alert recovers", recovered, found), facts
+    return Check("the alert recovers", recovered, detail), facts
 
 
 def _check_requests_succeed(context: RunContext, paged: BurnRateMonitor) -> tuple[Check, dict[str, object]]:
@@ -114,19 +115,19 @@ def _check_requests_succeed(context: RunContext, paged: BurnRateMonitor) -> tupl
 
     timeout = max(s3_shop.TIMEOUT_S, s3_shop.ENOUGH_VISITS / context.options.rate)
     ordered = context.interrupt.wait_until(has_new_order, timeout=timeout, every=2.0)
-    found = f"{'an' if ordered else 'no'} order after {context.clock() - fixed:.0f} s"
+    detail = f"{'an' if ordered else 'no'} order after {context.clock() - fixed:.0f} s"
     forecast = (
         f"if the shop keeps running, the alert will resolve by about {resolves_at},"
         f" when the errors have left its {paged.short_window} window (--no-quick waits for that)"
     )
     facts: dict[str, object] = {"recovered_after_s": None, "recovery_forecast": forecast if ordered else None}
-    return Check("requests succeed again", ordered, found), facts
+    return Check("requests succeed again", ordered, detail), facts
 
 
 def _wait_for_page(context: RunContext, began: float) -> BurnRateMonitor | None:
     """Print the burn rates until a fast error monitor alerts; name the slower monitors that alert meanwhile."""
-    hit: list[BurnRateMonitor] = []
-    told: set[str] = set()
+    alerting: list[BurnRateMonitor] = []
+    announced: set[str] = set()
     # On a slow machine, latency monitors alert without the fault, and do not recover after it.
     of_errors = {
         monitor.monitor_id
@@ -134,25 +135,25 @@ def _wait_for_page(context: RunContext, began: float) -> BurnRateMonitor | None:
         if monitor.is_fast and not root_cause.measures_latency(context, monitor.monitor_id)
     }
 
-    def look() -> bool:
+    def poll() -> bool:
         context.supervisor.require_alive()
         now = list_burn_rate_monitors(context)
         fast = [item for item in now if item.monitor_id in of_errors]
         if fast:
             context.note(f"+{context.clock() - began:>4.0f} s  {fast[0].describe()}")
         for item in now:
-            if item.state == "ALERT" and not item.is_fast and item.monitor_id not in told:
-                told.add(item.monitor_id)
+            if item.state == "ALERT" and not item.is_fast and item.monitor_id not in announced:
+                announced.add(item.monitor_id)
                 context.note(f"         slower alert: {item.monitor}")
-        hit.extend(item for item in fast if item.state == "ALERT")
-        return bool(hit)
+        alerting.extend(item for item in fast if item.state == "ALERT")
+        return bool(alerting)
 
     # Wait longer than the limit, to tell a late alert from a missing one.
-    context.interrupt.wait_until(look, timeout=PAGE_WITHIN_S + 60, every=5.0)
-    if not hit:
+    context.interrupt.wait_until(poll, timeout=PAGE_WITHIN_S + 60, every=5.0)
+    if not alerting:
         return None
-    context.note(f"ALERT after {context.clock() - began:.0f} s: {hit[0].monitor}")
-    return hit[0]
+    context.note(f"ALERT after {context.clock() - began:.0f} s: {alerting[0].monitor}")
+    return alerting[0]
 
 
 def _wait_for_minimum_outage(context: RunContext, paged: BurnRateMonitor, began: float) -> None:
@@ -171,27 +172,27 @@ def _print_burn_rate(context: RunContext, paged: BurnRateMonitor, since: float) 
 
 def _follow(context: RunContext, paged: BurnRateMonitor) -> root_cause.Chain | None:
     """Print the chain from the alert to its logs; traces may arrive later than the metrics."""
-    found: list[root_cause.Chain] = []
+    chains: list[root_cause.Chain] = []
 
-    def look() -> bool:
+    def poll() -> bool:
         followed = root_cause.follow(context, paged.monitor_id)
         if followed is not None:
-            found.append(followed)
+            chains.append(followed)
         return followed is not None and not followed.services_without_logs
 
-    context.interrupt.wait_until(look, timeout=CHAIN_WITHIN_S, every=1.0)
-    if not found:
+    context.interrupt.wait_until(poll, timeout=CHAIN_WITHIN_S, every=1.0)
+    if not chains:
         return None
-    for line in found[-1].render():
+    for line in chains[-1].render():
         context.note(line)
-    return found[-1]
+    return chains[-1]
 
 
 def _wait_for_recovery(context: RunContext, paged: BurnRateMonitor, fixed: float) -> bool:
     """Print the burn rate until the monitor has recovered; return False on timeout."""
     last = context.clock() - 60.0
 
-    def look() -> bool:
+    def poll() -> bool:
         nonlocal last
         context.supervisor.require_alive()
         still = any(str(item["id"]) == paged.monitor_id for item in list_alerting_monitors(context))
@@ -200,7 +201,7 @@ def _wait_for_recovery(context: RunContext, paged: BurnRateMonitor, fixed: float
             _print_burn_rate(context, paged, fixed)
         return not still
 
-    return context.interrupt.wait_until(look, timeout=RECOVER_WITHIN_S, every=3.0)
+    return context.interrupt.wait_until(poll, timeout=RECOVER_WITHIN_S, every=3.0)
 
 
 def _print_remaining_alerts(context: RunContext) -> None:
@@ -217,11 +218,24 @@ def _describe_highest(context: RunContext) -> str:
     return f"highest: {now[0].describe()}" if now else "no burn-rate monitor in the backend"
 
 
-def _links(context: RunContext, found: root_cause.Chain | None) -> dict[str, str]:
-    if found is None:
+def _links(context: RunContext, chain: root_cause.Chain | None) -> dict[str, str]:
+    if chain is None:
         return {}
     return {
-        "monitor": context.link(f"/monitors/{found.monitor_id}"),
-        "SLO": context.link(f"/slos/{found.slo_id}"),
-        "trace": context.link(f"/traces/{found.trace_id}"),
+        "monitor": context.link(f"/monitors/{chain.monitor_id}"),
+        "SLO": context.link(f"/slos/{chain.slo_id}"),
+        "trace": context.link(f"/traces/{chain.trace_id}"),
     }
+
+
+def _set_payments(context: RunContext, *, failing: bool) -> None:
+    """Make all payments fail, or stop doing so.
+
+    Raises:
+        SightlineError: the payments service does not respond, or refuses the request.
+    """
+    payments = Api(context.ports.url("payments"), {"authorization": f"Bearer {context.admin_token}"})
+    if failing:
+        payments.send("PUT", "/admin/faults/failing_payment", {"ratio": 1.0})
+    else:
+        payments.send("DELETE", "/admin/faults/failing_payment")

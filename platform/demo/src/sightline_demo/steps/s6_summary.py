@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from sightline_demo import memory_usage, orphan_cleanup
-from sightline_demo.step_result import Check, Outcome
+from sightline_demo.step_result import Check, StepResult
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -28,9 +28,9 @@ def measure_memory(context: RunContext, own_pid: int) -> list[memory_usage.Row]:
     return [*rows, *memory_usage.measure_process("demo", own_pid)]
 
 
-def run(context: RunContext, earlier: Sequence[Outcome], rows: Sequence[memory_usage.Row]) -> Outcome:
+def run(context: RunContext, earlier: Sequence[StepResult], rows: Sequence[memory_usage.Row]) -> StepResult:
     """Collect the values of the summary. Memory is reported, and never fails the step."""
-    return Outcome(
+    return StepResult(
         6,
         TITLE,
         (Check("all steps passed", all(item.held for item in earlier)),),

@@ -37,7 +37,7 @@ if TYPE_CHECKING:
     from sightline_drills.actions import ActionRunner
     from sightline_drills.shop.options import ShopOptions
     from sightline_drills.spec import Drill
-    from sightline_drills.verdicts import Result
+    from sightline_drills.verdicts import DrillResult
     from sightline_local.backend import Backend
 
 RATE = 1.0
@@ -56,7 +56,7 @@ def run_drill(
     console: Console,
     interrupt: Interrupt,
     allow_muted: bool,
-) -> Result:
+) -> DrillResult:
     """Run a drill with the monitors that have `tags`; nothing of the shop is left but what `options.save` keeps.
 
     Raises:
@@ -123,7 +123,9 @@ def _serve_backend(context: RunContext) -> Iterator[Backend]:
     ready: Future[Any] = Future()
     stop = asyncio.Event()
     with closing(asyncio.new_event_loop()) as loop, ThreadPoolExecutor(1) as thread:
-        serving = thread.submit(loop.run_until_complete, serve(settings, lambda _, made: ready.set_result(made), stop))
+        serving = thread.submit(
+            loop.run_until_complete, serve(settings, lambda _, backend: ready.set_result(backend), stop)
+        )
         try:
             wait([ready, serving], return_when=FIRST_COMPLETED)
             if serving.done():

@@ -1,7 +1,4 @@
-"""`--backend datadog`: SLOs, corrections and monitors in the format of Datadog's API.
-
-@@Metric configurations. Queries that count values below a threshold need percentiles, which are off by default.
-"""
+"""`--backend datadog`: SLOs, corrections, monitors and metric configurations in the format of Datadog's API."""
 
 from __future__ import annotations
 
@@ -28,10 +25,10 @@ def documents(slos: Sequence[Slo]) -> list[Document]:
     The SLOs must have no errors. Those without queries for Datadog are left out.
     """
     measured = [slo for slo in slos if Backend.DATADOG in slo.sli]
-    compiled = list(configurations(measured))
+    compiled = list(_configure_metrics(measured))
     for slo in measured:
-        made = [Document(Kind.SLO, slo.key, body(slo), slo.places.slo), *_corrections(slo), *monitors(slo)]
-        compiled += [_with_id(each, slo) for each in made] if slo.datadog_ids else made
+        of_slo = [Document(Kind.SLO, slo.key, body(slo), slo.places.slo), *_corrections(slo), *monitors(slo)]
+        compiled += [_with_id(document, slo) for document in of_slo] if slo.datadog_ids else of_slo
     return compiled
 
 
@@ -46,7 +43,7 @@ def _with_id(document: Document, slo: Slo) -> Document:
 
 def body(slo: Slo) -> dict[str, Any]:
     """Return the SLO in the format of the API."""
-    made: dict[str, Any] = {
+    common: dict[str, Any] = {
         "name": f"{slo.service}: {slo.name}",
         "description": slo.description,
         "tags": tags(slo),
@@ -57,14 +54,14 @@ def body(slo: Slo) -> dict[str, Any]:
     sli = slo.sli[Backend.DATADOG]
     match sli:
         case Events():
-            return {"type": "metric", **made, "sli_specification": {"count": _count(sli)}}
+            return {"type": "metric", **common, "sli_specification": {"count": _count(sli)}}
         case TimeSlice():
-            return {"type": "time_slice", **made, "sli_specification": {"time_slice": _slice(sli)}}
+            return {"type": "time_slice", **common, "sli_specification": {"time_slice": _slice(sli)}}
         case Monitors(ids=ids):
             # Datadog's IDs are numbers; `${monitor:key}` is replaced by one when it is pushed.
             return {
                 "type": "monitor",
-                **made,
+                **common,
                 "monitor_ids": [int(monitor) if monitor.isdigit() else monitor for monitor in ids],
             }
         case Ratio():
@@ -126,15 +123,17 @@ def _files(specs: Sequence[Spec]) -> Iterator[tuple[str, str]]:
 
 def _text(specs: Sequence[Spec]) -> str:
     """Return all documents as JSON."""
-    found = documents([slo for spec in specs for slo in spec.slos])
-    return dumps(envelope([{"kind": document.kind, "key": document.key, "body": document.body} for document in found]))
+    compiled = documents([slo for spec in specs for slo in spec.slos])
+    return dumps(
+        envelope([{"kind": document.kind, "key": document.key, "body": document.body} for document in compiled])
+    )
 
 
-OUTPUT = Output(Backend.DATADOG, _files, _text)
+def _configure_metrics(slos: Sequence[Slo]) -> Iterator[Document]:
+    """Yield a configuration for each distribution whose values are counted, with the tags that the queries use.
 
-
-def configurations(slos: Sequence[Slo]) -> Iterator[Document]:
-    """Yield a configuration for each distribution whose values are counted, with the tags that the queries use."""
+    Counting values below a threshold needs percentiles, which are off by default.
+    """
     wanted: dict[str, tuple[set[str], Span]] = {}
     for slo in slos:
         for query in slo.sli[Backend.DATADOG].queries:
@@ -170,3 +169,6 @@ def _tag_keys(node: tree.Filter) -> set[str]:
             return _tag_keys(part)
         case tree.All(parts=parts) | tree.Any(parts=parts):
             return {key for part in parts for key in _tag_keys(part)}
+
+
+OUTPUT = Output(Backend.DATADOG, _files, _text)

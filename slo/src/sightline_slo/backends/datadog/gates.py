@@ -19,7 +19,7 @@ _DEFAULT = "default"
 
 
 @dataclass(frozen=True, slots=True)
-class Gating:
+class GateOptions:
     """The options of deployment gates.
 
     Args:
@@ -41,7 +41,7 @@ class Gating:
     dry_run: bool = False
 
 
-def gates(slos: Sequence[Slo], gating: Gating) -> Iterator[Document]:
+def gates(slos: Sequence[Slo], gating: GateOptions) -> Iterator[Document]:
     """Yield the gate of each service, followed by its rules. SLOs without an alert of these severities have no rule."""
     ruled: dict[str, list[tuple[Slo, list[str]]]] = {}
     for slo in slos:
@@ -59,15 +59,15 @@ def monitors(slo: Slo, severities: Collection[Severity]) -> list[str]:
     """Return the keys of the monitors that notify for these severities."""
     if Backend.DATADOG not in slo.sli:
         return []
-    found = [window_key(slo, window) for window in datadog_windows(slo) if window.severity in severities]
+    keys = [window_key(slo, window) for window in datadog_windows(slo) if window.severity in severities]
     if slo.budget_alert is not None and slo.budget_alert.severity in severities:
-        found.append(budget_key(slo))
+        keys.append(budget_key(slo))
     if slo.traffic_alert is not None and slo.traffic_alert.severity in severities:
-        found.append(traffic_key(slo))
-    return found
+        keys.append(traffic_key(slo))
+    return keys
 
 
-def _rule(slo: Slo, named: Sequence[str], gate: str, gating: Gating) -> Document:
+def _rule(slo: Slo, named: Sequence[str], gate: str, gating: GateOptions) -> Document:
     options = {
         # An empty list means all groups.
         "monitor_ids": [{"id": f"${{monitor:{monitor}}}", "groups": []} for monitor in named],
@@ -85,12 +85,12 @@ def _rule(slo: Slo, named: Sequence[str], gate: str, gating: Gating) -> Document
     return Document(Kind.GATE_RULE, _key(slo.key, gating), body, slo.places.slo)
 
 
-def _key(name: str, gating: Gating) -> str:
+def _key(name: str, gating: GateOptions) -> str:
     more = "" if gating.identifier == _DEFAULT else f"-{gating.identifier}"
     return f"{name}-{gating.env}{more}"
 
 
-def inline_gates(slos: Sequence[Slo], gating: Gating) -> tuple[dict[str, dict[str, Any]], list[str]]:
+def inline_gates(slos: Sequence[Slo], gating: GateOptions) -> tuple[dict[str, dict[str, Any]], list[str]]:
     """Return the configuration of each service's gate, and the SLOs that are left out because they have a guard.
 
     A guard adds monitors with the same tags that only count events, and that alert whenever there is traffic.
@@ -100,16 +100,16 @@ def inline_gates(slos: Sequence[Slo], gating: Gating) -> tuple[dict[str, dict[st
     for slo in slos:
         if not monitors(slo, gating.severities):
             continue
-        if slo.guard.min_events is not None or slo.guard.min_failures is not None:
+        if slo.guard.is_set:
             guarded.append(slo.key)
             continue
-        found = configurations.setdefault(slo.service, {"dryRun": gating.dry_run, "rules": []})
-        found["rules"] += [
+        configuration = configurations.setdefault(slo.service, {"dryRun": gating.dry_run, "rules": []})
+        configuration["rules"] += [
             _inline_rule(slo, severity, gating) for severity in sorted(gating.severities) if monitors(slo, {severity})
         ]
     return configurations, guarded
 
 
-def _inline_rule(slo: Slo, severity: str, gating: Gating) -> dict[str, Any]:
+def _inline_rule(slo: Slo, severity: str, gating: GateOptions) -> dict[str, Any]:
     options = {"query": f"service:{slo.service} slo:{slo.key} severity:{severity}", "duration": gating.watch_s}
     return {"type": "monitor", "name": f"{slo.key} ({severity})", "dry_run": gating.dry_run, "options": options}

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from sightline_datadog.names import normalize_tag
 from sightline_slo.backends.output import describe_silence, number
-from sightline_slo.windows.notation import datadog
+from sightline_slo.windows.notation import format_datadog_window
 
 if TYPE_CHECKING:
     from sightline_slo.model import BudgetAlert, Severity, Slo, TrafficAlert, Window
@@ -19,18 +19,18 @@ def title(slo: Slo, window: Window) -> str:
 
 def pair(window: Window) -> str:
     """Return both windows: `1h/5m`."""
-    return f"{datadog(window.long_s)}/{datadog(window.short_s)}"
+    return f"{format_datadog_window(window.long_s)}/{format_datadog_window(window.short_s)}"
 
 
 def message(slo: Slo, window: Window) -> str:
     """Return the monitor's message, with Datadog's template variables."""
-    long = datadog(window.long_s)
-    if slo.guard.min_events is None and slo.guard.min_failures is None:
+    long = format_datadog_window(window.long_s)
+    if not slo.guard.is_set:
         burns = f"{slo.key} burns its error budget {{{{long_window_burn_rate}}}} times too fast over {long}"
-        short = f"and {{{{short_window_burn_rate}}}} times over {datadog(window.short_s)}"
+        short = f"and {{{{short_window_burn_rate}}}} times over {format_datadog_window(window.short_s)}"
     else:  # composite monitors do not have these variables
         burns = f"{slo.key} burns its error budget too fast over {long}"
-        short = f"and over {datadog(window.short_s)}"
+        short = f"and over {format_datadog_window(window.short_s)}"
     gone = f"At the threshold, {window.budget_percent:g} % of the budget of {slo.period} is gone within {long};"
     lines = [
         "{{#is_alert}}",

@@ -15,7 +15,7 @@ from sightline_slo.backends.datadog.messages import budget_message, message, par
 from sightline_slo.backends.output import number
 from sightline_slo.backends.support import datadog_windows
 from sightline_slo.model import Backend, BudgetAlert, Events, Severity, Slo, TrafficAlert, Window
-from sightline_slo.windows import notation
+from sightline_slo.windows.notation import format_datadog_window
 
 PRIORITY = {Severity.PAGE: PAGE_PRIORITY, Severity.TICKET: TICKET_PRIORITY}
 _OPTIONS = {"include_tags": True, "notify_audit": False}
@@ -58,7 +58,7 @@ def _document(slo: Slo, key: str, body: dict[str, Any]) -> Document:
 
 def _burn_rate(slo: Slo, window: Window) -> str:
     query = f'burn_rate("${{slo:{slo.key}}}").over("{slo.period}")'
-    long, short = notation.datadog(window.long_s), notation.datadog(window.short_s)
+    long, short = format_datadog_window(window.long_s), format_datadog_window(window.short_s)
     return f'{query}.long_window("{long}").short_window("{short}") > {number(window.burn_rate)}'
 
 
@@ -73,7 +73,7 @@ def _counts(slo: Slo, window: Window) -> Iterator[tuple[str, str]]:
         ("failures", bad, slo.guard.min_failures),
     ):
         if minimum is not None:
-            yield name, f"sum(last_{notation.datadog(window.long_s)}):{query} >= {minimum}"
+            yield name, f"sum(last_{format_datadog_window(window.long_s)}):{query} >= {minimum}"
 
 
 def _build_alert(slo: Slo, severity: Severity, name: str, query: str, text: str) -> dict[str, Any]:

@@ -6,7 +6,7 @@ import re
 from functools import lru_cache
 from typing import TYPE_CHECKING
 
-from sightline_slo.windows.notation import prometheus as spell
+from sightline_slo.windows.notation import format_window
 
 if TYPE_CHECKING:
     from sightline_slo.model import Events, Query, Slo, TimeSlice
@@ -28,7 +28,7 @@ def base_s(slo: Slo) -> int:
 
 def recorded(slo: Slo, name: str, window_s: int | None = None) -> str:
     """Return the selector of a series that a rule of this SLO records."""
-    return f"{name}{spell(window_s) if window_s else ''}{_selector(slo.service, slo.name)}"
+    return f"{name}{format_window(window_s) if window_s else ''}{_selector(slo.service, slo.name)}"
 
 
 @lru_cache(maxsize=16)
@@ -38,7 +38,7 @@ def _selector(service: str, name: str) -> str:
 
 def at(query: Query, window_s: int) -> str:
     """Return a query with `{{.window}}` replaced."""
-    return spell(window_s).join(_parts(query.text))
+    return format_window(window_s).join(_parts(query.text))
 
 
 @lru_cache(maxsize=16)
@@ -91,12 +91,12 @@ def slice_error(sli: TimeSlice) -> str:
 
 def chained(slo: Slo, name: str, window_s: int) -> str:
     """Return the average of a recorded series over a longer window; it leaves out maintenance, as the series does."""
-    return f"avg_over_time({recorded(slo, name, base_s(slo))}[{spell(window_s)}])"
+    return f"avg_over_time({recorded(slo, name, base_s(slo))}[{format_window(window_s)}])"
 
 
 def period(slo: Slo, *, exact: bool, sliced: bool) -> str:
     """Return the error ratio of the period: the ratio of all events if `exact`, else the mean of the ratios."""
-    length, base = spell(slo.period_s), base_s(slo)
+    length, base = format_window(slo.period_s), base_s(slo)
     if sliced:
         return f"avg_over_time({recorded(slo, SLICE)}[{length}])"
     if not exact:

@@ -1,6 +1,6 @@
 """`--backend prometheus` and `prometheus-rule`: the rules of each service, as a file or as a Kubernetes object.
 
-@@Writes rules as YAML, some twenty times as fast as a YAML library.
+The YAML is written directly, which is some twenty times as fast as a YAML library.
 """
 
 from __future__ import annotations
@@ -19,28 +19,28 @@ BANNER = "# Made by `sightline slo compile`; changes here are lost.\n"
 def _rule_files(specs: Sequence[Spec]) -> Iterator[tuple[str, str]]:
     """Yield one file per service, because Prometheus only loads the first document of a file."""
     for name, slos in by_service(specs).items():
-        found = [group for slo in slos for group in groups(slo)]
-        if found:
-            yield f"{name}.yaml", rules(found)
+        rule_groups = [group for slo in slos for group in groups(slo)]
+        if rule_groups:
+            yield f"{name}.yaml", rules(rule_groups)
 
 
 def _rules(specs: Sequence[Spec]) -> str:
     """Return all rules as one document."""
-    found = [group for slos in by_service(specs).values() for slo in slos for group in groups(slo)]
-    return rules(found) if found else ""
+    rule_groups = [group for slos in by_service(specs).values() for slo in slos for group in groups(slo)]
+    return rules(rule_groups) if rule_groups else ""
 
 
 def _objects(specs: Sequence[Spec]) -> Iterator[tuple[str, str]]:
     """Yield one object per service, with the metadata of the Kubernetes object that the SLOs were read from."""
     heads = {slo.service: spec.kubernetes for spec in specs for slo in spec.slos}
     for service, slos in by_service(specs).items():
-        found = [group for slo in slos for group in groups(slo)]
+        rule_groups = [group for slo in slos for group in groups(slo)]
         head = heads[service]
-        if found and head is not None:
+        if rule_groups and head is not None:
             meta = {"labels": {**_labels(slos), **head.labels}, "annotations": head.annotations}
-            yield f"{service}.yaml", rule_object(head.name, found, meta, head.namespace)
-        elif found:
-            yield f"{service}.yaml", rule_object(f"slo-{service}", found, {"labels": _labels(slos)})
+            yield f"{service}.yaml", _rule_object(head.name, rule_groups, meta, head.namespace)
+        elif rule_groups:
+            yield f"{service}.yaml", _rule_object(f"slo-{service}", rule_groups, {"labels": _labels(slos)})
 
 
 def _all_objects(specs: Sequence[Spec]) -> str:
@@ -52,20 +52,16 @@ def _labels(slos: list[Slo]) -> dict[str, str]:
     return {"app.kubernetes.io/managed-by": "sightline", "app.kubernetes.io/part-of": slos[0].service}
 
 
-RULES = Output(Backend.PROMETHEUS, _rule_files, _rules)
-OBJECTS = Output(Backend.PROMETHEUS, _objects, _all_objects)
-
-
 def rules(groups: Iterable[Group]) -> str:
     """Return the text of a rule file."""
     return BANNER + "groups:\n" + _groups(groups, "  ")
 
 
-def rule_object(name: str, groups: Iterable[Group], meta: Mapping[str, Mapping[str, str]], namespace: str = "") -> str:
+def _rule_object(name: str, groups: Iterable[Group], meta: Mapping[str, Mapping[str, str]], namespace: str = "") -> str:
     """Return a `PrometheusRule` of the Prometheus Operator; `meta` are its labels and annotations."""
-    head = f"{BANNER}apiVersion: monitoring.coreos.com/v1\nkind: PrometheusRule\nmetadata:\n  name: {scalar(name)}\n"
+    head = f"{BANNER}apiVersion: monitoring.coreos.com/v1\nkind: PrometheusRule\nmetadata:\n  name: {_scalar(name)}\n"
     if namespace:
-        head += f"  namespace: {scalar(namespace)}\n"
+        head += f"  namespace: {_scalar(namespace)}\n"
     for key, values in meta.items():
         head += _mapping(key, values, "  ")
     return head + "spec:\n  groups:\n" + _groups(groups, "    ")
@@ -74,7 +70,7 @@ def rule_object(name: str, groups: Iterable[Group], meta: Mapping[str, Mapping[s
 def _groups(groups: Iterable[Group], indent: str) -> str:
     parts: list[str] = []
     for group in groups:
-        parts.append(f"{indent}- name: {scalar(group['name'])}\n{indent}  rules:\n")
+        parts.append(f"{indent}- name: {_scalar(group['name'])}\n{indent}  rules:\n")
         labels, labels_text = None, ""
         for rule in group["rules"]:
             # All recording rules of an SLO have the same labels, which are most of the text.
@@ -90,14 +86,14 @@ def _rule(rule: Rule, indent: str, labels: str) -> str:
     annotations = _mapping("annotations", rule["annotations"], f"{indent}  ") if "annotations" in rule else ""
     expr = _text(rule["expr"], f"{indent}    ")
     pending = f"{indent}  for: {rule['for']}\n" if "for" in rule else ""
-    return f"{indent}- {kind}: {scalar(rule[kind])}\n{indent}  expr: {expr}\n{pending}{labels}{annotations}"
+    return f"{indent}- {kind}: {_scalar(rule[kind])}\n{indent}  expr: {expr}\n{pending}{labels}{annotations}"
 
 
 def _mapping(key: str, values: Mapping[str, str], indent: str) -> str:
     if not values:
         return ""
     return f"{indent}{key}:\n" + "".join(
-        [f"{indent}  {scalar(name)}: {scalar(value)}\n" for name, value in values.items()]
+        [f"{indent}  {_scalar(name)}: {_scalar(value)}\n" for name, value in values.items()]
     )
 
 
@@ -111,6 +107,10 @@ def _text(text: str, indent: str) -> str:
 
 
 @lru_cache(maxsize=65536)
-def scalar(text: str) -> str:
+def _scalar(text: str) -> str:
     """Return a string as YAML, in quotes if it needs them."""
     return format_string(text)
+
+
+RULES = Output(Backend.PROMETHEUS, _rule_files, _rules)
+OBJECTS = Output(Backend.PROMETHEUS, _objects, _all_objects)

@@ -11,7 +11,7 @@ from collections.abc import Iterable
 from functools import lru_cache
 
 from sightline_slo.model import Backend, Slo
-from sightline_slo.promql.labels import Carried, find_label
+from sightline_slo.promql.labels import LabelValues, find_label
 from sightline_slo.promql.tree import normalize_query, parse_normalized
 
 PREFIX = "exported_"
@@ -26,7 +26,7 @@ def find_overwritten(slo: Slo, names: Iterable[str]) -> tuple[str, ...]:
 
 @lru_cache(maxsize=8192)
 def _differ(query: str, name: str) -> bool:
-    return find_label(parse_normalized(query), name) is Carried.DIFFERENT
+    return find_label(parse_normalized(query), name) is LabelValues.DIFFERENT
 
 
 def keep_labels(slo: Slo, expression: str, names: Iterable[str]) -> str:

@@ -2,31 +2,102 @@
 
 PromQL has no time zones. Daily and weekly rules in a zone without daylight saving time are computed from their first
 start. The occurrences of other rules are listed for ten years, unless there are too many.
+
+Occurrences at regular intervals are combined into ranges. A daily rule in a zone with daylight saving time has one
+range per half-year, a monthly rule has one per occurrence.
 """
 
 from __future__ import annotations
 
 import datetime as dt
+import itertools
 import re
+from dataclasses import dataclass
 from functools import lru_cache
 from typing import TYPE_CHECKING
 
 from sightline_core.outputs.times import format_date
-from sightline_slo.backends.prometheus.occurrences import format_terms, list_occurrences
 
 if TYPE_CHECKING:
     import zoneinfo
+    from collections.abc import Sequence
 
     from sightline_slo.model import Maintenance
 
 DAY = 86400
+HORIZON_S = 3652 * DAY
+MAX_OCCURRENCES, MAX_RANGES = 3700, 150
+"""Enough for a daily rule, and for working days with daylight saving time. More would make rules too large."""
+
+_Range = tuple[int, int]
+"""The first and the last start of occurrences at regular intervals."""
+
 _DAYS = ("MO", "TU", "WE", "TH", "FR", "SA", "SU")
 _PARTS = {"FREQ", "INTERVAL", "COUNT", "UNTIL", "BYDAY", "WKST"}
 
 
+@dataclass(frozen=True, slots=True)
+class _Occurrences:
+    """The listed occurrences of a rule.
+
+    Args:
+        every: the interval in seconds.
+        ranges: grouped by the remainder of their starts modulo `every`.
+        until: the end of the list in Unix time; None if the rule ends before.
+    """
+
+    every: int
+    ranges: tuple[tuple[_Range, ...], ...]
+    until: int | None
+
+
+@lru_cache(maxsize=64)
+def _list_occurrences(maintenance: Maintenance) -> _Occurrences | None:
+    """Return the occurrences of a rule; None if there are too many, or too many ranges."""
+    end = maintenance.start + HORIZON_S
+    times = list(itertools.islice(maintenance.occurrences(maintenance.start, end), MAX_OCCURRENCES + 1))
+    if len(times) > MAX_OCCURRENCES:
+        return None
+    steps = [days * DAY for days in (1, 2, 7, 14)]
+    every, ranges = min(
+        ((step, _find_ranges(times, step)) for step in steps), key=lambda candidate: _count(candidate[1])
+    )
+    if _count(ranges) > MAX_RANGES:
+        return None
+    more = any(start >= end for start in itertools.islice(maintenance.occurrences(end, end + HORIZON_S), 2))
+    return _Occurrences(every, tuple(map(tuple, ranges)), end if more else None)
+
+
+def _find_ranges(times: Sequence[int], every: int) -> list[list[_Range]]:
+    by_remainder: dict[int, list[_Range]] = {}
+    for start in times:
+        known = by_remainder.setdefault(start % every, [])
+        if known and start - known[-1][1] == every:
+            known[-1] = (known[-1][0], start)
+        else:
+            known.append((start, start))
+    return list(by_remainder.values())
+
+
+def _count(ranges: Sequence[Sequence[_Range]]) -> int:
+    return sum(map(len, ranges))
+
+
+def _format_terms(occurrences: _Occurrences, length_s: int) -> list[str]:
+    """Return PromQL terms that are 1 for `length_s` after each start, and nothing otherwise."""
+    terms = []
+    for group in occurrences.ranges:
+        first = group[0][0]
+        since = f"((vector(time()) >= {first}) - {first}) % {occurrences.every}"
+        begun = f"vector(time()) - {since}"
+        ranges = " or ".join(f"({begun} >= {start} <= {last})" for start, last in group)
+        terms.append(f"({since} < {length_s} and on () ({ranges})) * 0 + 1")
+    return terms
+
+
 def explain_unsupported(maintenance: Maintenance) -> str | None:
     """Return why PromQL does not support a rule, or None if it does."""
-    if _why_not_computed(maintenance) is None or list_occurrences(maintenance) is not None:
+    if _why_not_computed(maintenance) is None or _list_occurrences(maintenance) is not None:
         return None
     return f"`{maintenance.rrule}` has too many occurrences"
 
@@ -34,10 +105,10 @@ def explain_unsupported(maintenance: Maintenance) -> str | None:
 def explain_listing(maintenance: Maintenance) -> tuple[str, str] | None:
     """Return why the occurrences of a rule are listed, and until which day; None if it is computed."""
     why = _why_not_computed(maintenance)
-    made = list_occurrences(maintenance) if why else None
-    if why is None or made is None or made.until is None:
+    occurrences = _list_occurrences(maintenance) if why else None
+    if why is None or occurrences is None or occurrences.until is None:
         return None
-    return why, format_date(made.until)
+    return why, format_date(occurrences.until)
 
 
 @lru_cache(maxsize=64)
@@ -70,9 +141,9 @@ def _terms(maintenance: Maintenance, margin_s: int) -> list[str]:
     length = maintenance.duration_s + margin_s
     if maintenance.rrule is None:
         return [f"(vector(time()) >= {maintenance.start} < {maintenance.start + length}) * 0 + 1"]
-    made = list_occurrences(maintenance) if _why_not_computed(maintenance) else None
-    if made is not None:
-        return format_terms(made, length)
+    occurrences = _list_occurrences(maintenance) if _why_not_computed(maintenance) else None
+    if occurrences is not None:
+        return _format_terms(occurrences, length)
     parts = rule_parts(maintenance.rrule)
     every = int(parts.get("INTERVAL", "1")) * (DAY if parts["FREQ"] == "DAILY" else 7 * DAY)
     last = _last(maintenance, parts)
@@ -111,5 +182,4 @@ def _zone(maintenance: Maintenance) -> zoneinfo.ZoneInfo:
 
 def rule_parts(rule: str) -> dict[str, str]:
     """Return the parts of a recurrence rule by their names."""
-    found = re.findall(r"([A-Z]+)=([^;]+)", rule.upper().removeprefix("RRULE:"))
-    return dict(found)
+    return dict(re.findall(r"([A-Z]+)=([^;]+)", rule.upper().removeprefix("RRULE:")))

@@ -11,12 +11,12 @@ from typing import Any
 
 from sightline_slo.backends.output import describe_silence, number
 from sightline_slo.backends.prometheus import expressions as promql
-from sightline_slo.backends.prometheus import maintenance as calendar
+from sightline_slo.backends.prometheus import maintenance
 from sightline_slo.backends.prometheus.label_conflicts import find_overwritten, keep_labels
 from sightline_slo.model import Alert, Backend, Events, Ratio, Slo, TimeSlice, Window
 from sightline_slo.promql.templates import escape_template
 from sightline_slo.telemetry.metrics import label
-from sightline_slo.windows.notation import prometheus as spell
+from sightline_slo.windows.notation import format_window
 
 Rule = dict[str, Any]
 Group = dict[str, Any]
@@ -27,7 +27,7 @@ def groups(slo: Slo) -> list[Group]:
     if slo.sli.get(Backend.PROMETHEUS) is None:
         return []
     own = labels(slo)
-    made = [
+    rule_groups = [
         {"name": f"slo-sli-{slo.key}", "rules": [_record(own, *measurement) for measurement in _measurements(slo)]},
         {"name": f"slo-meta-{slo.key}", "rules": list(_metadata(slo, own))},
         {
@@ -39,7 +39,7 @@ def groups(slo: Slo) -> list[Group]:
             ],
         },
     ]
-    return [group for group in made if group["rules"]]
+    return [group for group in rule_groups if group["rules"]]
 
 
 def labels(slo: Slo) -> dict[str, str]:
@@ -60,7 +60,7 @@ def _measurements(slo: Slo) -> Iterator[tuple[str, str]]:
     unless = ""
     if slo.maintenance:
         # After maintenance, the base window still includes it for its own length.
-        yield promql.MAINTENANCE, calendar.active_expression(slo.maintenance, base)
+        yield promql.MAINTENANCE, maintenance.active_expression(slo.maintenance, base)
         unless = f"\nunless on ()\n{promql.recorded(slo, promql.MAINTENANCE)}"
     sli = slo.sli[Backend.PROMETHEUS]
     overwritten = find_overwritten(slo, labels(slo))
@@ -72,7 +72,7 @@ def _measurements(slo: Slo) -> Iterator[tuple[str, str]]:
         yield promql.SLICE, measure(promql.slice_error(sli))
     for length in lengths:
         chain = bool(unless) and length != base
-        window = spell(length)
+        window = format_window(length)
         match sli:
             case Events():
                 for name, text in (
@@ -111,7 +111,7 @@ def _metadata(slo: Slo, own: dict[str, str]) -> Iterator[Rule]:
         f"1 - {promql.recorded(slo, 'slo:period_burn_rate:ratio')}",
     )
     mode = "slices" if isinstance(sli, TimeSlice) else "events" if exact else "averaged"
-    info = {"objective": f"{slo.objective:g}", "period": spell(slo.period_s), "budget": mode}
+    info = {"objective": f"{slo.objective:g}", "period": format_window(slo.period_s), "budget": mode}
     yield _record({**own, **info}, "slo_info", "vector(1)")
 
 
@@ -139,7 +139,7 @@ def traffic_alert(slo: Slo) -> Iterator[Rule]:
         return
     expr = promql.silence(sli, traffic.within_s, grouped=bool(slo.by))
     if slo.maintenance:
-        expr = _exclude(expr, f"\nunless on ()\n({calendar.active_expression(slo.maintenance, traffic.within_s)})")
+        expr = _exclude(expr, f"\nunless on ()\n({maintenance.active_expression(slo.maintenance, traffic.within_s)})")
     own = slo.alerts[traffic.severity]
     set_here = {"severity": str(traffic.severity), **_prometheus_labels(own)}
     runbook = traffic.runbook or own.annotations.get("runbook") or slo.runbook
@@ -183,7 +183,7 @@ def alert(slo: Slo, window: Window) -> Rule:
         if minimum is not None:
             terms.append(f"{promql.recorded(slo, name, window.long_s)} * {window.long_s} > {minimum - 0.5:g}")
     own = slo.alerts[window.severity]
-    long, short = spell(window.long_s), spell(window.short_s)
+    long, short = format_window(window.long_s), format_window(window.short_s)
     set_here = {
         "severity": str(window.severity),
         "window": window.name,

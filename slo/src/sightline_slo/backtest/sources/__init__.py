@@ -67,7 +67,7 @@ def open_source(given: str, start: int, end: int) -> Source:
 
             return ParquetFile(path)
         case ".json":
-            from sightline_slo.backtest.sources.query_range_file import QueryRangeFile
+            from sightline_slo.backtest.sources.prometheus import QueryRangeFile
 
             return QueryRangeFile(path)
         case _:

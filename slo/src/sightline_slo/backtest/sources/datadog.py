@@ -38,7 +38,7 @@ SPAN_S = 15 * 3600
 LOCAL_SPAN_S = 10 * 86400
 """The same for the local backend, which has no such limit."""
 
-SPARE = 2
+SPARE_REQUESTS = 2
 """Requests that are left to other users of the API before waiting for the rate limit to reset."""
 
 
@@ -142,7 +142,7 @@ class Datadog:
             reset = float(answer.headers["x-ratelimit-reset"])
         except (KeyError, ValueError):
             return
-        if left <= SPARE:
+        if left <= SPARE_REQUESTS:
             self.sleep(min(max(reset, 0.0), 3600.0))
 
 
@@ -151,7 +151,7 @@ def _pointlist(answer: Answer) -> list[tuple[int, float]]:
     series = body.get("series", []) if isinstance(body, dict) else []
     return [
         (int(milliseconds) // 1000, float(value))
-        for each in series
-        for milliseconds, value in each.get("pointlist", [])
+        for group in series
+        for milliseconds, value in group.get("pointlist", [])
         if value is not None
     ]

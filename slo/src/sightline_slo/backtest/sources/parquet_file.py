@@ -25,7 +25,7 @@ class ParquetFile:
         self._connection = duckdb.connect()
         try:
             table = self._connection.from_parquet(str(path))
-            names, kinds = list(table.columns), [str(each) for each in table.types]
+            names, kinds = list(table.columns), [str(kind) for kind in table.types]
         except (duckdb.Error, OSError) as error:
             raise SightlineError("cannot read the history", where=str(path), why=str(error)) from error
         at = find_columns(str(path), names)

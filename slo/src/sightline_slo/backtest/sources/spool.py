@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 
 BATCH_ROWS = 500_000
 """The number of rows that a reader keeps in memory."""
-_MEMORY_BYTES = 64 * 1024**2
+_MAX_MEMORY_BYTES = 64 * 1024**2
 
 
 class Spool:
@@ -29,7 +29,7 @@ class Spool:
 
     def __init__(self, source: Path) -> None:
         self._source = source
-        self._file = tempfile.SpooledTemporaryFile(_MEMORY_BYTES)  # noqa: SIM115 - closed with this object
+        self._file = tempfile.SpooledTemporaryFile(_MAX_MEMORY_BYTES)  # noqa: SIM115 - closed with this object
         weakref.finalize(self, self._file.close)
         self._chunks: dict[str, list[tuple[int, int, list[np.dtype[Any]]]]] = {}
         """For each key the offset, the number of rows and the types of the columns of each of its chunks."""

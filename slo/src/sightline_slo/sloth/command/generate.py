@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 
     from sightline_slo.sloth.command.flags import Values
     from sightline_slo.sloth.model import Result, Spec
-    from sightline_slo.sloth.no_traffic import SpecsToCheck
+    from sightline_slo.sloth.specs.sources import SpecsToCheck
 
 
 def generate(values: Values, out: TextIO, environment: Mapping[str, str], to_check: SpecsToCheck) -> None:
@@ -54,9 +54,9 @@ def _check_directories(source: str, target: str) -> None:
 
 
 def _directory(writer: _Writer, source: str, out: str) -> None:
-    found = paths.find_specs(source, *filters(writer.values))
+    spec_paths = paths.find_specs(source, *filters(writer.values))
     with Staging(Path(out)) as staging:
-        for path in found:
+        for path in spec_paths:
             staging.add(Path(paths.output_path(path, source, out)), "".join(writer.documents(path, read_content(path))))
         staging.move()
 

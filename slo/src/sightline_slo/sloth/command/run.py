@@ -6,13 +6,17 @@ import os
 import sys
 from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
-from typing import TextIO
+from typing import TYPE_CHECKING, TextIO
 
 from sightline_core.outputs import log
 from sightline_slo.sloth.command.flags import UsageError, Values, parse, usage
-from sightline_slo.sloth.command.settings import version
+from sightline_slo.sloth.command.settings import Settings, filters, version
 from sightline_slo.sloth.model import SlothCrashError, SlothError
-from sightline_slo.sloth.no_traffic import SpecsToCheck
+from sightline_slo.sloth.specs import paths
+from sightline_slo.sloth.specs.sources import Source, SpecsToCheck, read_content
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
 
 OK, FAILED, CRASHED = 0, 1, 2
 
@@ -63,9 +67,7 @@ def _run(values: Values, out: TextIO, environment: Mapping[str, str], to_check: 
 
         generate(values, out, environment, to_check)
     else:
-        from sightline_slo.sloth.command.validate import validate
-
-        validate(values, environment, to_check)
+        _validate(values, environment, to_check)
 
 
 def _report_error(text: str, code: int = FAILED) -> int:
@@ -101,3 +103,39 @@ def compile_as_sloth(
         if code != OK:
             return code
     return OK if specs else FAILED
+
+
+def _validate(values: Values, environment: Mapping[str, str], to_check: SpecsToCheck) -> None:
+    """Check all specs below a path, and print their errors.
+
+    Raises:
+        SlothError: a spec has an error.
+    """
+    exclude, include = filters(values)
+    spec_paths = paths.find_specs(values.texts["input"], exclude, include)
+    settings = Settings.of(values, environment)
+    first: dict[str, str] | None = None if values.flags.get("ignore-slo-duplicates") else {}
+    failed = False
+    for path in spec_paths:
+        for message in _find_errors(Source(path, read_content(path), to_check), settings, first):
+            failed = True
+            if not values.flags.get("no-log"):
+                sys.stderr.write(log.line(f"error: {path}: {message}") + "\n")
+    if failed:
+        raise SlothError("validation failed")
+
+
+def _find_errors(source: Source, settings: Settings, first: dict[str, str] | None) -> Iterator[str]:
+    """Yield the errors of a file. `first` has the file of each SLO so far; None if duplicates are allowed."""
+    for document in source.documents():
+        try:
+            spec = source.load(document, settings)
+            settings.generator.check(spec)
+        except SlothError as error:
+            yield f"invalid SLO: {error}"
+            continue
+        for slo in spec.slos if first is not None else ():
+            if first is not None and slo.id in first:
+                yield f"SLO duplicated: {slo.id} already exists in a file: {first[slo.id]}"
+            elif first is not None:
+                first[slo.id] = source.path

@@ -13,9 +13,9 @@ if TYPE_CHECKING:
     from sightline_slo.sloth.go.scalars import Scalar
 
 MS_PER = {unit: NANOSECONDS[unit] // 10**6 for unit in ("y", "w", "d", "h", "m", "s", "ms")}
-_LARGEST_NS = (1 << 63) - 1
-_LEAST_EXPONENT = -4
-_LARGEST_EXPONENT = 6
+_MAX_NS = (1 << 63) - 1
+_MIN_EXPONENT = -4
+_MAX_EXPONENT = 6
 _ORDER = tuple(MS_PER)
 _ESCAPES = {
     '"': '\\"',
@@ -28,7 +28,7 @@ _ESCAPES = {
     "\t": "\\t",
     "\v": "\\v",
 }
-_EASY = re.compile(r"[ !#-\[\]-~]*")
+_NO_ESCAPES = re.compile(r"[ !#-\[\]-~]*")
 _PART = re.compile(r"([0-9]+)([^0-9]+)")
 
 
@@ -65,12 +65,7 @@ def format_float32(value: float) -> str:
 
 def format_decimal(value: float) -> str:
     """Format a float without an exponent, as `FormatFloat(x, 'f', -1)` does."""
-    sign, digits, point = _digits(repr(value))
-    if point <= 0:
-        return f"{sign}0.{'0' * -point}{digits}" if digits != "0" else f"{sign}0"
-    if point >= len(digits):
-        return f"{sign}{digits}{'0' * (point - len(digits))}"
-    return f"{sign}{digits[:point]}.{digits[point:]}"
+    return _place_point(*_digits(repr(value)))
 
 
 def _digits(text: str) -> tuple[str, str, int]:
@@ -87,9 +82,13 @@ def _digits(text: str) -> tuple[str, str, int]:
 def _general(text: str) -> str:
     sign, digits, point = _digits(text)
     exponent = point - 1
-    if exponent < _LEAST_EXPONENT or exponent >= _LARGEST_EXPONENT:
+    if exponent < _MIN_EXPONENT or exponent >= _MAX_EXPONENT:
         tail = f".{digits[1:]}" if len(digits) > 1 else ""
         return f"{sign}{digits[0]}{tail}e{'-' if exponent < 0 else '+'}{abs(exponent):02}"
+    return _place_point(sign, digits, point)
+
+
+def _place_point(sign: str, digits: str, point: int) -> str:
     if point <= 0:
         return f"{sign}0.{'0' * -point}{digits}"
     if point >= len(digits):
@@ -120,7 +119,7 @@ def parse_duration(text: str) -> int:
             raise DurationError(f'not a valid duration string: "{text}"')
         last = position
         total += int(part[1]) * MS_PER[unit]
-        if total * 1_000_000 > _LARGEST_NS:
+        if total * 1_000_000 > _MAX_NS:
             raise DurationError("duration out of range")
         rest = rest[part.end() :]
     return total
@@ -135,7 +134,7 @@ def format_ms(ms: int) -> str:
 @lru_cache(maxsize=4096)
 def quote(text: str) -> str:
     """Quote a string as `%q` does in Go."""
-    if _EASY.fullmatch(text) is not None:
+    if _NO_ESCAPES.fullmatch(text) is not None:
         return f'"{text}"'
     return '"' + "".join(_quoted_char(char) for char in text) + '"'
 

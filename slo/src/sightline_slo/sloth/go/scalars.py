@@ -29,7 +29,7 @@ _INTEGERS = (
     (re.compile(r"([-+]?)0([0-7]+)"), 8),
     (re.compile(r"([-+]?)(0|[1-9][0-9]*)"), 10),
 )
-_MIN, _MAX = -(1 << 63), (1 << 64) - 1
+_MIN_INTEGER, _MAX_INTEGER = -(1 << 63), (1 << 64) - 1
 
 
 @lru_cache(maxsize=65536)
@@ -55,9 +55,9 @@ def resolve(text: str) -> Scalar:
         return text
     bare = text.replace("_", "")
     for pattern, base in _INTEGERS:
-        if found := pattern.fullmatch(bare):
-            number = int(found[1] + found[2], base)
-            if _MIN <= number <= _MAX and not (found[1] and number > _MAX >> 1):
+        if match := pattern.fullmatch(bare):
+            number = int(match[1] + match[2], base)
+            if _MIN_INTEGER <= number <= _MAX_INTEGER and not (match[1] and number > _MAX_INTEGER >> 1):
                 return number
     value = _float(bare)
     return text if isinstance(value, str) else value

@@ -1,7 +1,4 @@
-"""Formats rule files and `PrometheusRule` objects as go-yaml v2 does.
-
-@@Formats the Kubernetes objects of plugins as go-yaml v2 does.
-"""
+"""Formats rule files, `PrometheusRule` objects and the Kubernetes objects of plugins as go-yaml v2 does."""
 
 from __future__ import annotations
 
@@ -75,7 +72,7 @@ def _folded(group: Group) -> Group:
     """Replace the line ends U+0085, as Sloth does by parsing its own JSON as YAML."""
 
     def fold(text: str) -> str:
-        return _NEL.sub(lambda found: "\n" * (found[0].count("\x85") - 1) or " ", text)
+        return _NEL.sub(lambda match: "\n" * (match[0].count("\x85") - 1) or " ", text)
 
     def folded(values: Mapping[str, str]) -> dict[str, str]:
         return {fold(key): fold(value) for key, value in values.items()}

@@ -13,7 +13,7 @@ from itertools import pairwise
 from sightline_slo.sloth.go.scalars import is_text
 
 WIDTH = 80
-_KEY_WIDTH = 128
+_MAX_KEY_BYTES = 128
 
 _BREAKS = "\r\n\x85\u2028\u2029"
 _PLAIN_WORD = re.compile(r"[A-Za-z(/_][!-9;-~]*")
@@ -28,7 +28,7 @@ _ESCAPES = {
 @lru_cache(maxsize=65536)
 def key(text: str) -> str:
     """Return a key with its colon; long keys need the form `? key`."""
-    return f"{_key(text)}:" if len(text.encode()) <= _KEY_WIDTH else f"? {_key(text)}\n:"
+    return f"{_key(text)}:" if len(text.encode()) <= _MAX_KEY_BYTES else f"? {_key(text)}\n:"
 
 
 def _key(text: str) -> str:
@@ -49,15 +49,13 @@ def value(text: str, indent: int, column: int) -> str:
         indent: the indentation of further lines.
         column: the column after the colon.
     """
-    if "\n" in text:
-        if _is_even_block(text):
-            lines = text.replace("\n", "\n" + " " * indent)
-            return f" |\n{' ' * indent}{lines[: -indent - 1]}" if text[-1] == "\n" else f" |-\n{' ' * indent}{lines}"
-        return _value(text, indent, column)
+    if "\n" in text and _is_simple_block(text):
+        lines = text.replace("\n", "\n" + " " * indent)
+        return f" |\n{' ' * indent}{lines[: -indent - 1]}" if text[-1] == "\n" else f" |-\n{' ' * indent}{lines}"
     return _value(text, indent, column)
 
 
-def _is_even_block(text: str) -> bool:
+def _is_simple_block(text: str) -> bool:
     """Whether a string can be written as a literal block by only indenting its lines."""
     return (
         " \n" not in text

@@ -19,21 +19,22 @@ from functools import cache
 from importlib import import_module
 from typing import TYPE_CHECKING, Any
 
-from sightline_slo.sloth.model import SlothError
+from sightline_slo.sloth.model import Process, SliPlugin, SlothError
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
     from pathlib import Path
 
-    from sightline_slo.sloth.model import PluginUse, Request, Rules
+    from sightline_slo.sloth.model import PluginUse
     from sightline_slo.sloth.plugins.discovery import PluginIndex
 
-Process = Callable[["Request", "Rules"], None]
-SliPlugin = Callable[[dict[str, str], dict[str, str], dict[str, str]], str]
+
+__all__ = ["BUILT_IN", "PROMETHEUS_RULE", "Process", "Repository", "SliPlugin"]
 
 PROMETHEUS_RULE = "sloth.dev/k8stransform/prom-operator-prometheus-rule/v1"
 _CORE = ("validate", "sli_rules", "metadata_rules", "alert_rules", "noop", "debug")
 _CONTRIB = (
+    "denominator_corrected_rules",
     "error_budget_exhausted_alert",
     "info_labels",
     "remove_labels",
@@ -43,7 +44,6 @@ _CONTRIB = (
 BUILT_IN = {
     **{f"sloth.dev/core/{name}/v1": ("core", name) for name in _CORE},
     **{f"sloth.dev/contrib/{name}/v1": ("contrib", name) for name in _CONTRIB},
-    "sloth.dev/contrib/denominator_corrected_rules/v1": ("denominator_corrected_rules", "new_plugin"),
 }
 
 
@@ -58,12 +58,12 @@ class Repository:
     """All available plugins: the built-in ones, and those below the given paths."""
 
     def __init__(self, paths: Iterable[Path] = ()) -> None:
-        self._found: PluginIndex | None = None
+        self._index: PluginIndex | None = None
         if paths := list(paths):
             from sightline_slo.sloth.plugins.discovery import discover
 
-            self._found = discover(paths, BUILT_IN)
-        self._made: dict[tuple[str, str], Process] = {}
+            self._index = discover(paths, BUILT_IN)
+        self._processes: dict[tuple[str, str], Process] = {}
 
     def slo(self, use: PluginUse) -> Process:
         """Return an SLO plugin for a configuration; cached.
@@ -72,15 +72,15 @@ class Repository:
             SlothError: the plugin does not exist, or its configuration is invalid.
         """
         key = (use.id, json.dumps(use.config, sort_keys=True, default=str) if use.config is not None else "")
-        made = self._made.get(key)
-        if made is None:
-            made = self._made[key] = self._factory(use.id)(use.config)
-        return made
+        process = self._processes.get(key)
+        if process is None:
+            process = self._processes[key] = self._factory(use.id)(use.config)
+        return process
 
     def _factory(self, plugin: str) -> Callable[[Any], Process]:
         if plugin in BUILT_IN:
             return _built_in(plugin)
-        factory = self._found.slo.get(plugin) if self._found else None
+        factory = self._index.slo.get(plugin) if self._index else None
         if factory is None:
             raise SlothError(f'could not get SLO plugin "{plugin}": {self._explain_missing(plugin)}')
         return factory
@@ -91,11 +91,11 @@ class Repository:
         Raises:
             SlothError: the plugin does not exist, or failed.
         """
-        made = self._found.sli.get(plugin) if self._found else None
-        if made is None:
+        function = self._index.sli.get(plugin) if self._index else None
+        if function is None:
             raise SlothError(f"could not map to model: could not get plugin: {self._explain_missing(plugin)}")
         try:
-            return str(made(meta, labels, options))
+            return str(function(meta, labels, options))
         except Exception as error:
             raise SlothError(f'could not map to model: plugin "{plugin}" execution error: {error}') from error
 
@@ -105,13 +105,13 @@ class Repository:
         Raises:
             SlothError: the plugin does not exist.
         """
-        made = self._found.transforms.get(plugin) if self._found else None
-        if made is None:
+        function = self._index.transforms.get(plugin) if self._index else None
+        if function is None:
             raise SlothError(f'could not get k8s transformer plugin "{plugin}": {self._explain_missing(plugin)}')
-        return made
+        return function
 
     def _explain_missing(self, plugin: str) -> str:
-        source = self._found.go.get(plugin) if self._found else None
+        source = self._index.go.get(plugin) if self._index else None
         if source is None:
             return f'plugin "{plugin}" not found: resource not found'
         return (

@@ -5,19 +5,21 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Any
 
+from sightline_slo.sloth import templates
 from sightline_slo.sloth.go import formats
 from sightline_slo.sloth.model import INFO_METRIC, WINDOW, Rule, SlothError
-from sightline_slo.sloth.plugins.config import Config
-from sightline_slo.sloth.plugins.validation import validate
-from sightline_slo.sloth.rules import identity
+from sightline_slo.sloth.plugins.validation import build_validator
+from sightline_slo.sloth.rules import identity, selector, sli_metric
+from sightline_slo.sloth.specs.decoder import Config
 
 if TYPE_CHECKING:
-    from sightline_slo.sloth.model import Request, Rules
-    from sightline_slo.sloth.plugins import Process
+    from sightline_slo.sloth.model import Process, Request, Rules, Slo, Windows
 
 
 _ALERT_KEYS = frozenset({"threshold", "for", "annotations", "alert_name", "selector_labels", "alert_labels"})
 _ALERT_FOR_MS = 5 * 60_000
+
+_CORRECTION = "slo:numerator_correction:ratio"
 
 
 def error_budget_exhausted_alert(config: Any) -> Process:
@@ -46,6 +48,11 @@ def info_labels(config: Any) -> Process:
     metric = settings.text("metricName") or INFO_METRIC
     if not labels:
         raise SlothError("at least one label is required")
+    return add_metadata_labels(metric, labels)
+
+
+def add_metadata_labels(metric: str, labels: dict[str, str]) -> Process:
+    """Return a plugin that adds labels to the first metadata rule that records `metric`."""
 
     def process(_request: Request, rules: Rules) -> None:
         for rule in rules.metadata.rules:
@@ -98,14 +105,7 @@ _PAIRS = {")": "(", "]": "[", "}": "{"}
 
 def validate_victoria_metrics(_config: Any) -> Process:
     """Validate SLOs with MetricsQL. Only quotes and brackets of queries are checked, because Python has no parser."""
-    return _validate
-
-
-def _validate(request: Request, _rules: Rules) -> None:
-    try:
-        validate(request.slo, _find_error)
-    except SlothError as error:
-        raise SlothError(f'invalid slo "{request.slo.id}": {error}') from error
+    return build_validator(_find_error)
 
 
 def _find_error(query: str) -> str | None:
@@ -121,3 +121,54 @@ def _find_error(query: str) -> str | None:
     if brackets:
         return f"unclosed '{brackets[-1]}'"
     return None if bare.strip() else "the query is empty"
+
+
+def denominator_corrected_rules(config: Any) -> Process:
+    """Weight errors by each window's share of the traffic; with `disableOptimized`, the period counts events."""
+    optimized = not Config(config, known=frozenset({"disableOptimized"})).flag("disableOptimized")
+
+    def process(request: Request, rules: Rules) -> None:
+        slo = request.slo
+        if slo.events is None or not all(slo.events):
+            raise SlothError("denominator corrected SLI requires SLI event type")
+        try:
+            rules.sli.rules = _build_corrected_rules(slo, slo.events, request.windows, optimized=optimized)
+            rules.metadata.rules = [*rules.metadata.rules, *_build_corrections(slo, slo.events[1], request.windows)]
+        except templates.TemplateError as error:
+            raise SlothError(f'could not create "{slo.id}" SLO rule: {error}') from error
+
+    return process
+
+
+def _build_corrected_rules(slo: Slo, events: tuple[str, str], windows: Windows, *, optimized: bool) -> list[Rule]:
+    errors, total = events
+    rules = []
+    for window_ms in [*windows.all_ms, slo.period_ms]:
+        spelled = formats.format_ms(window_ms)
+        if window_ms != slo.period_ms:
+            corrected = f"{_CORRECTION}{spelled}{selector(slo)}"
+            template = f"(\n{corrected}\n* on()\n{errors}\n)\n/\n({total})\n"
+        elif optimized:
+            series = f"{sli_metric(windows.page_quick.short_ms)}{selector(slo)}[{spelled}]"
+            template = f"sum_over_time({series})\n/ ignoring ({WINDOW})\ncount_over_time({series})\n"
+        else:
+            template = f"({errors})\n/\n({total})\n"
+        expr = templates.fill(templates.parse(template), {"window": spelled})
+        rules.append(Rule(sli_metric(window_ms), "", expr, 0, {**identity(slo), WINDOW: spelled, **slo.labels}))
+    return rules
+
+
+def _build_corrections(slo: Slo, total: str, windows: Windows) -> list[Rule]:
+    labels = {**identity(slo), **slo.labels}
+    parts = templates.parse(total)
+    period = templates.fill(parts, {"window": formats.format_ms(slo.period_ms)})
+    return [
+        Rule(
+            f"{_CORRECTION}{formats.format_ms(window_ms)}",
+            "",
+            f"({templates.fill(parts, {'window': formats.format_ms(window_ms)})})/({period})",
+            0,
+            labels,
+        )
+        for window_ms in windows.all_ms
+    ]

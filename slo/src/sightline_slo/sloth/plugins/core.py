@@ -4,26 +4,17 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from sightline_slo.sloth import rules as made
-from sightline_slo.sloth.model import SlothError
-from sightline_slo.sloth.plugins.config import Config
-from sightline_slo.sloth.plugins.validation import validate as check
+from sightline_slo.sloth.plugins.validation import build_validator
+from sightline_slo.sloth.rules import build_alert_rules, build_metadata_rules, build_sli_rules
+from sightline_slo.sloth.specs.decoder import Config
 
 if TYPE_CHECKING:
-    from sightline_slo.sloth.model import Request, Rules
-    from sightline_slo.sloth.plugins import Process
+    from sightline_slo.sloth.model import Process, Request, Rules
 
 
 def validate(_config: Any) -> Process:
     """Validate the SLO."""
-    return _validate
-
-
-def _validate(request: Request, _rules: Rules) -> None:
-    try:
-        check(request.slo)
-    except SlothError as error:
-        raise SlothError(f'invalid slo "{request.slo.id}": {error}') from error
+    return build_validator()
 
 
 def sli_rules(config: Any) -> Process:
@@ -31,7 +22,7 @@ def sli_rules(config: Any) -> Process:
     optimized = not Config(config, known=frozenset({"disableOptimized"})).flag("disableOptimized")
 
     def process(request: Request, rules: Rules) -> None:
-        rules.sli.rules = made.sli_rules(request.slo, request.windows, optimized=optimized)
+        rules.sli.rules = build_sli_rules(request.slo, request.windows, optimized=optimized)
 
     return process
 
@@ -42,7 +33,7 @@ def metadata_rules(_config: Any) -> Process:
 
 
 def _metadata_rules(request: Request, rules: Rules) -> None:
-    rules.metadata.rules = made.metadata_rules(request.info, request.slo, request.windows)
+    rules.metadata.rules = build_metadata_rules(request.info, request.slo, request.windows)
 
 
 def alert_rules(_config: Any) -> Process:
@@ -51,7 +42,7 @@ def alert_rules(_config: Any) -> Process:
 
 
 def _alert_rules(request: Request, rules: Rules) -> None:
-    rules.alerts.rules = made.alert_rules(request.slo, request.windows)
+    rules.alerts.rules = build_alert_rules(request.slo, request.windows)
 
 
 def noop(_config: Any) -> Process:

@@ -44,7 +44,7 @@ def discover(paths: Iterable[Path], taken: Collection[str]) -> PluginIndex:
     Raises:
         SlothError: a path does not exist, an ID is duplicated, or a Python file is not a valid plugin.
     """
-    found = PluginIndex()
+    index = PluginIndex()
     for path in paths:
         if not path.exists():
             raise SlothError(
@@ -53,15 +53,15 @@ def discover(paths: Iterable[Path], taken: Collection[str]) -> PluginIndex:
             )
         for file in sorted(_files(path)):
             if file.name.endswith("plugin.py"):
-                _load(file, found, taken)
+                _load(file, index, taken)
             elif file.name.endswith("plugin.go"):
-                _list_go_plugin(file, found)
-    for name in found.go:
+                _list_go_plugin(file, index)
+    for name in index.go:
         if name in go_plugin_ports.SLI:
-            found.sli.setdefault(name, go_plugin_ports.SLI[name])
+            index.sli.setdefault(name, go_plugin_ports.SLI[name])
         elif name in go_plugin_ports.SLO:
-            found.slo.setdefault(name, go_plugin_ports.SLO[name])
-    return found
+            index.slo.setdefault(name, go_plugin_ports.SLO[name])
+    return index
 
 
 def _files(path: Path) -> Iterator[Path]:
@@ -71,7 +71,7 @@ def _files(path: Path) -> Iterator[Path]:
         yield from (Path(directory) / name for name in files)
 
 
-def _load(file: Path, found: PluginIndex, taken: Collection[str]) -> None:
+def _load(file: Path, index: PluginIndex, taken: Collection[str]) -> None:
     spec = importlib.util.spec_from_file_location(f"sightline_sloth_plugin_{abs(hash(file))}", file)
     if spec is None or spec.loader is None:
         raise SlothError(f"could not load {file}: not a Python file")
@@ -80,21 +80,21 @@ def _load(file: Path, found: PluginIndex, taken: Collection[str]) -> None:
         spec.loader.exec_module(module)
     except Exception as error:
         raise SlothError(f"could not load {file}: {error}") from error
-    name, kind, use = _read(file, module, found)
+    name, kind, use = _read(file, module, index)
     if name in kind or name in taken:
         raise SlothError(f'could not load plugins: plugin "{name}" already loaded')
     kind[name] = use
 
 
 def _read(
-    file: Path, module: ModuleType, found: PluginIndex
+    file: Path, module: ModuleType, index: PluginIndex
 ) -> tuple[str, dict[str, Callable[..., Any]], Callable[..., Any]]:
     if getattr(module, "SLI_PLUGIN_VERSION", None) == _SLI_VERSION:
-        kind, name, use = found.sli, getattr(module, "SLI_PLUGIN_ID", None), getattr(module, "sli_plugin", None)
+        kind, name, use = index.sli, getattr(module, "SLI_PLUGIN_ID", None), getattr(module, "sli_plugin", None)
     elif getattr(module, "PLUGIN_VERSION", None) == _SLO_VERSION:
-        kind, name, use = found.slo, getattr(module, "PLUGIN_ID", None), getattr(module, "new_plugin", None)
+        kind, name, use = index.slo, getattr(module, "PLUGIN_ID", None), getattr(module, "new_plugin", None)
     elif getattr(module, "PLUGIN_VERSION", None) == _K8S_VERSION:
-        kind, name, use = found.transforms, getattr(module, "PLUGIN_ID", None), getattr(module, "transform", None)
+        kind, name, use = index.transforms, getattr(module, "PLUGIN_ID", None), getattr(module, "transform", None)
     else:
         raise SlothError(f"could not load {file}: SLI_PLUGIN_VERSION or PLUGIN_VERSION is missing or not supported")
     if not isinstance(name, str) or not name or not callable(use):
@@ -102,12 +102,12 @@ def _read(
     return name, kind, use
 
 
-def _list_go_plugin(file: Path, found: PluginIndex) -> None:
+def _list_go_plugin(file: Path, index: PluginIndex) -> None:
     try:
         text = read_bytes(file).decode()
     except (OSError, UnicodeDecodeError):
         return
     for pattern, constant in ((_GO_SLI, "SLI_PLUGIN_ID"), (_GO_SLO, "PLUGIN_ID")):
         if (match := pattern.search(text)) is not None:
-            found.go.setdefault(match[1], GoSource(file, constant))
+            index.go.setdefault(match[1], GoSource(file, constant))
             return

@@ -9,11 +9,11 @@ import re
 from typing import TYPE_CHECKING, Any
 
 from sightline_slo.sloth.model import INFO_METRIC
-from sightline_slo.sloth.plugins.config import Config
+from sightline_slo.sloth.plugins.contrib import add_metadata_labels
+from sightline_slo.sloth.specs.decoder import Config
 
 if TYPE_CHECKING:
-    from sightline_slo.sloth.model import Request, Rules
-    from sightline_slo.sloth.plugins import Process, SliPlugin
+    from sightline_slo.sloth.model import Process, SliPlugin
 
 _FILTER = re.compile(r'([^=]+="[^=,"]+",)+')
 
@@ -39,21 +39,14 @@ def availability(metric: str) -> SliPlugin:
     return make
 
 
-def labelled(config: Any) -> Process:
+def add_info_labels(config: Any) -> Process:
     """Return an SLO plugin that adds labels to the info metric."""
     labels = Config(config, known=frozenset({"labels"})).texts("labels") or {}
-
-    def process(_request: Request, rules: Rules) -> None:
-        for rule in rules.metadata.rules:
-            if rule.record == INFO_METRIC:
-                rule.labels = rule.labels | labels
-                break
-
-    return process
+    return add_metadata_labels(INFO_METRIC, labels)
 
 
 SLI = {
     "getting_started_availability": availability("http_request_duration_seconds_count"),
     "integration_test": availability("integration_test"),
 }
-SLO = {"integration-tests/plugin1": labelled}
+SLO = {"integration-tests/plugin1": add_info_labels}

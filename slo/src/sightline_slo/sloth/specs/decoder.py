@@ -1,15 +1,16 @@
 """Reads fields from YAML as Go does. Unknown fields are ignored.
 
-Sloth has three decoders. Its own specs are read by sigs.k8s.io/yaml (`Sigs`), which ignores the case of keys and
-converts numbers to strings. Kubernetes objects (`Kube`) are read strictly. OpenSLO and tables of alert windows are
-read by go-yaml v2 (`Document`), which converts every scalar to a string. `Notes.needs_check` is set if Sightline's
-own reader may have findings, so that it does not need to read all specs.
+Sloth's own specs are read by sigs.k8s.io/yaml (`SigsDocument`), Kubernetes objects strictly (`KubeDocument`), OpenSLO
+and alert windows by go-yaml v2 (`Document`), which converts every scalar to a string, and the configuration of plugins
+by encoding/json (`Config`). `Notes.needs_check` is set if Sightline's own reader may have findings, so that it does not
+need to read all specs.
 """
 
 from __future__ import annotations
 
 from typing import Any, Self
 
+from sightline_slo.sloth.go import formats
 from sightline_slo.sloth.go.formats import as_text
 from sightline_slo.sloth.model import SlothError
 from sightline_slo.sloth.specs.yaml_parser import Notes, Plain
@@ -115,13 +116,13 @@ class Document:
         return SlothError(f"json: cannot unmarshal {_kind(value)} into field {key} of type {wanted}")
 
 
-class Kube(Document):
+class KubeDocument(Document):
     """A mapping that is read as Kubernetes does: without conversions to strings."""
 
     __slots__ = ()
 
 
-class Sigs(Document):
+class SigsDocument(Document):
     """A mapping that is read as sigs.k8s.io/yaml does: keys match in any case, and scalars are converted to strings."""
 
     __slots__ = ()
@@ -129,16 +130,18 @@ class Sigs(Document):
     def _select_known(self, value: dict[str, Any], known: frozenset[str]) -> dict[str, Any]:
         by_folded = {name.casefold(): name for name in known}
         # encoding/json reads the keys in sorted order. If two only differ in case, the last one is used.
-        found: dict[str, Any] = {}
+        fields: dict[str, Any] = {}
         for key in sorted(value):
             name = key if key in known else by_folded.get(key.casefold())
             if name is None:
                 continue
-            earlier, current = found.get(name), value[key]
+            earlier, current = fields.get(name), value[key]
             if earlier is not None and isinstance(earlier, dict | list) != isinstance(current, dict | list):
                 raise self._type_error(key, earlier, _kind(current))
-            found[name] = {**earlier, **current} if isinstance(earlier, dict) and isinstance(current, dict) else current
-        return found
+            fields[name] = (
+                {**earlier, **current} if isinstance(earlier, dict) and isinstance(current, dict) else current
+            )
+        return fields
 
     def _as_text(self, key: str, value: Any) -> str:
         if not isinstance(value, bool | int | float):
@@ -157,3 +160,36 @@ def _kind(value: Any) -> str:
     if isinstance(value, str):
         return "string"
     return "array" if isinstance(value, list) else "object" if isinstance(value, dict) else "null"
+
+
+class Config(SigsDocument):
+    """A mapping whose keys match in any case, without conversions to strings."""
+
+    __slots__ = ()
+
+    def __init__(self, value: Any, notes: Any = None, known: frozenset[str] | None = None) -> None:
+        try:
+            super().__init__(value, notes, known)
+        except SlothError as error:
+            raise SlothError(f"invalid config: {error}") from error
+
+    def _as_text(self, key: str, value: Any) -> str:
+        raise self._type_error(key, value, "string")
+
+    def words(self, key: str) -> list[str]:
+        """Return a list of strings; an empty one if it is missing."""
+        value = self.raw(key)
+        if value is None:
+            return []
+        if not isinstance(value, list) or not all(isinstance(item, str) for item in value):
+            raise self._type_error(key, value, "[]string")
+        return value
+
+    def duration(self, key: str) -> int:
+        """Return a duration in milliseconds; 0 if it is missing."""
+        if not self.has(key):
+            return 0
+        try:
+            return formats.parse_duration(self.text(key))
+        except formats.DurationError as error:
+            raise SlothError(f"invalid config: {error}") from error

@@ -8,7 +8,7 @@ from collections.abc import Callable
 from sightline_core.spec import field_names
 from sightline_slo.files.kubernetes import SERVER_FIELDS, MetadataSpec
 from sightline_slo.sloth.model import AlertMeta, KubernetesMeta, PluginUse, Slo, SlothCrashError, SlothError, Spec
-from sightline_slo.sloth.specs.decoder import Document, Kube, Sigs
+from sightline_slo.sloth.specs.decoder import Document, KubeDocument, SigsDocument
 from sightline_slo.sloth.specs.yaml_parser import Notes, parse_yaml, parse_yaml_with_text
 
 _V1 = re.compile(r"^version: +['\"]?prometheus/v1['\"]?\r?\n? *$", re.MULTILINE)
@@ -96,7 +96,7 @@ class Loader:
 
     def _v1(self, text: str, notes: Notes) -> Spec:
         try:
-            head = Sigs(parse_yaml(text, notes), notes, _SPEC)
+            head = SigsDocument(parse_yaml(text, notes), notes, _SPEC)
             _require(head.text("version") == "prometheus/v1", 'invalid spec version, should be "prometheus/v1"')
             slos = self._slos(head, _SNAKE)
         except SlothError as error:
@@ -105,7 +105,9 @@ class Loader:
 
     def _crd(self, text: str, notes: Notes) -> Spec:
         try:
-            root = Kube(parse_yaml(text, notes), notes, frozenset({"apiVersion", "kind", "metadata", "spec", "status"}))
+            root = KubeDocument(
+                parse_yaml(text, notes), notes, frozenset({"apiVersion", "kind", "metadata", "spec", "status"})
+            )
             named = (root.text("apiVersion"), root.text("kind")) == ("sloth.slok.dev/v1", "PrometheusServiceLevel")
             _require(named, "could not decode kubernetes object")
             slos = self._slos(root.inner("spec", _CRD_SPEC), _CAMEL)

@@ -36,7 +36,7 @@ def compile_filter(text: str, what: str) -> re.Pattern[str] | None:
             raise SlothError(
                 f"invalid {what} regex: error parsing regexp: invalid or unsupported Perl syntax: `{text}`"
             )
-        return re.compile(_POSIX.sub(lambda found: f"[{found[1]}{_CLASSES[found[2]]}]", text).replace(r"\z", r"\Z"))
+        return re.compile(_POSIX.sub(lambda match: f"[{match[1]}{_CLASSES[match[2]]}]", text).replace(r"\z", r"\Z"))
     except re.error as error:
         raise SlothError(f"invalid {what} regex: error parsing regexp: {error}") from error
 
@@ -48,7 +48,7 @@ def find_specs(root: str, exclude: re.Pattern[str] | None, include: re.Pattern[s
         SlothError: the path does not exist, or has no YAML files.
     """
     try:
-        found = [
+        paths = [
             path
             for path in _walk(root)
             if path.lower().endswith(_SUFFIXES)
@@ -59,9 +59,9 @@ def find_specs(root: str, exclude: re.Pattern[str] | None, include: re.Pattern[s
         raise SlothError(
             f"could not discover files: could not find files recursively: {error.filename}: {error.strerror}"
         ) from error
-    if not found:
+    if not paths:
         raise SlothError("0 slo specs have been discovered")
-    return found
+    return paths
 
 
 def _walk(path: str) -> Iterator[str]:

@@ -1,24 +1,89 @@
-"""Reads the files of specs, and splits them into documents."""
+"""Reads the files of specs, splits them into documents, and collects the specs that need warnings."""
 
 from __future__ import annotations
 
 import os
+import re
 from pathlib import Path
 from typing import TYPE_CHECKING
 
 from sightline_core.files import read_bytes
+from sightline_slo.promql.labels import LabelValues, find_label
 from sightline_slo.promql.ratios import find_ratios, never_zero
 from sightline_slo.promql.templates import find_template_error
-from sightline_slo.promql.tree import find_whole_buckets
+from sightline_slo.promql.tree import find_whole_buckets, parse_query
 from sightline_slo.sloth.model import SlothCrashError, SlothError
 from sightline_slo.sloth.specs.loader import split
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
+    from collections.abc import Iterator, Mapping, Sequence
 
     from sightline_slo.sloth.command.settings import Settings
     from sightline_slo.sloth.model import Slo, Spec, Windows
-    from sightline_slo.sloth.no_traffic import SpecsToCheck
+
+
+_SUM = re.compile(r"\s*sum\s*\(\s*(?:rate|increase)\s*\([^()]*\)\s*\)\s*")
+
+
+class SpecsToCheck(dict[str, str]):
+    """The texts of specs that the strict reader should check, by path.
+
+    `zero_totals` are the SLOs that can divide by 0, `overwritten` those whose series differ in a label of the rules.
+    """
+
+    def __init__(self) -> None:
+        super().__init__()
+        self.zero_totals: list[str] = []
+        self.overwritten: list[tuple[str, str]] = []
+
+    def add(self, spec: Spec) -> None:
+        """Find such SLOs in a spec."""
+        self.zero_totals += _find_zero_totals(spec)
+        self.overwritten += _find_overwritten(spec)
+
+    def describe(self) -> str:
+        """Return the warnings about them."""
+        warnings = "".join(
+            f"warning[SLO037]: the rules of `{key}` set the label `{label}`, in which its series differ; Prometheus"
+            " refuses them\n  = help: give the label of the rules another name, or use `sightline slo compile`\n"
+            "  = see: sightline rule SLO037\n"
+            for key, label in self.overwritten
+        )
+        return warnings + (_describe_zero_totals(self.zero_totals) if self.zero_totals else "")
+
+
+def _find_zero_totals(spec: Spec) -> Iterator[str]:
+    """Yield the IDs of the SLOs whose total query can return 0."""
+    for slo in spec.slos:
+        total = slo.events[1] if slo.events is not None else None
+        # Parsing takes a third of the time, and nearly all queries are a sum of rates.
+        if total is not None and (_SUM.fullmatch(total) or not never_zero(parse_query(total))):
+            yield slo.id
+
+
+def _find_overwritten(spec: Spec) -> Iterator[tuple[str, str]]:
+    """Yield the ID of an SLO and each label that overwrites that of its series."""
+    for slo in spec.slos:
+        alerts = [alert for alert in (slo.page, slo.ticket) if not alert.disable]
+        names = dict.fromkeys(slo.labels)
+        names |= {name: None for alert in alerts for name, text in alert.labels.items() if "{{" not in text}
+        for query in slo.events or (slo.raw or "",):
+            if _SUM.fullmatch(query):
+                continue
+            parsed = parse_query(query)
+            for name in [name for name in names if find_label(parsed, name) is LabelValues.DIFFERENT]:
+                names.pop(name)
+                yield slo.id, name
+
+
+def _describe_zero_totals(ids: Sequence[str]) -> str:
+    """Return one warning for all of them, as most specs are written like this."""
+    which = f"`{ids[0]}`" if len(ids) == 1 else f"{len(ids)} SLOs, such as `{ids[0]}`,"
+    return (
+        f"warning[SLO034]: without traffic the error ratio of {which} is NaN, and so is the budget for a whole period\n"
+        "  = help: write `(… > 0)` around the total query, or use `sightline slo compile`\n"
+        "  = see: sightline rule SLO034\n"
+    )
 
 
 def read_content(path: str) -> bytes:
@@ -87,12 +152,12 @@ def _needs_report(spec: Spec, catalogue: Mapping[int, Windows]) -> bool:
     """Whether the strict reader would report something that Sloth accepts."""
     alerted = spec.mode != "cli-gen-openslo"
     return any(
-        _is_odd(slo, catalogue.get(slo.period_ms)) or (alerted and slo.page.disable and slo.ticket.disable)
+        _has_problem(slo, catalogue.get(slo.period_ms)) or (alerted and slo.page.disable and slo.ticket.disable)
         for slo in spec.slos
     )
 
 
-def _is_odd(slo: Slo, windows: Windows | None) -> bool:
+def _has_problem(slo: Slo, windows: Windows | None) -> bool:
     """Whether an alert cannot fire, a label, template or bucket is wrong, or a `raw` query can divide by zero."""
     budget = 1 - slo.objective / 100
     if windows is None or budget <= 0 or windows.page_quick.factor * budget >= 1:

@@ -21,12 +21,12 @@ _PARTS = (("page", "quick"), ("page", "slow"), ("ticket", "quick"), ("ticket", "
 
 
 def _windows(period_ms: int, pairs: tuple[tuple[float, int, int], ...]) -> Windows:
-    made = []
+    alerts = []
     for percent, short_ms, long_ms in pairs:
         # Computed in the same order as in Sloth, whose rules contain 5.6000000000000005 for 28d.
         hours = percent * (period_ms / _HOUR) / 100
-        made.append(Pair(short_ms, long_ms, percent, hours / (long_ms / _HOUR)))
-    return Windows(period_ms, *made)
+        alerts.append(Pair(short_ms, long_ms, percent, hours / (long_ms / _HOUR)))
+    return Windows(period_ms, *alerts)
 
 
 @cache
@@ -41,7 +41,7 @@ def read_catalogue(directory: Path) -> dict[int, Windows]:
     Raises:
         SlothError: a file is not a table of alert windows, or two tables differ for the same period.
     """
-    found: dict[int, Windows] = {}
+    catalogue: dict[int, Windows] = {}
     if not directory.is_dir():
         raise SlothError(f"could not discover period windows: stat {directory}: no such file or directory")
     for file in sorted(path for path in directory.rglob("*") if path.suffix in {".yaml", ".yml"} and not path.is_dir()):
@@ -49,9 +49,9 @@ def read_catalogue(directory: Path) -> dict[int, Windows]:
             windows = _read(read_bytes(file).decode())
         except (SlothError, formats.DurationError, OSError, UnicodeDecodeError) as error:
             raise SlothError(f'could not load "{file.relative_to(directory)}" alert windows: {error}') from error
-        if found.setdefault(windows.period_ms, windows) != windows:
+        if catalogue.setdefault(windows.period_ms, windows) != windows:
             raise SlothError(f'"{formats.format_ms(windows.period_ms)}" slo period is already loaded')
-    return found
+    return catalogue
 
 
 def _read(text: str) -> Windows:

@@ -43,7 +43,7 @@ def parse_yaml(text: str, notes: Notes) -> Any:
 
 
 def parse_yaml_with_text(text: str, notes: Notes | None = None) -> Any:
-    """Return the value of the first document, in which scalars that are not strings keep_text their text (`Plain`).
+    """Return the value of the first document, in which scalars that are not strings keep their text (`Plain`).
 
     Raises:
         SlothError: the text is not valid YAML.

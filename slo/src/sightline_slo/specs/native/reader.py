@@ -17,7 +17,7 @@ from sightline_slo.specs.variables import fill
 
 if TYPE_CHECKING:
     from sightline_core.diagnostics import Diagnostic
-    from sightline_core.spec import Spec as Written
+    from sightline_core.spec import Spec as ParsedSpec
     from sightline_core.yaml_document import Located
     from sightline_slo.model import Window
     from sightline_slo.specs import Context
@@ -34,7 +34,7 @@ def read(document: Located, context: Context, findings: list[Diagnostic]) -> Spe
     return Spec(VERSION, tuple(slo for slo in slos if slo is not None), spec.value.labels, document.span.file)
 
 
-def _slo(spec: Written[FileSpec], slo: SloSpec, context: Context) -> Slo | None:
+def _slo(spec: ParsedSpec[FileSpec], slo: SloSpec, context: Context) -> Slo | None:
     head = spec.value
     period_s = slo.period or head.period or context.default_period_s
     labels = {**head.labels, **slo.labels}
@@ -76,7 +76,7 @@ def _slo(spec: Written[FileSpec], slo: SloSpec, context: Context) -> Slo | None:
     )
 
 
-def _check_ids(spec: Written[FileSpec], slo: SloSpec, windows: tuple[Window, ...]) -> None:
+def _check_ids(spec: ParsedSpec[FileSpec], slo: SloSpec, windows: tuple[Window, ...]) -> None:
     """Report IDs of objects that the SLO does not have, such as that of a window that was renamed."""
     known = {"slo", "budget", "traffic", *(f"{window.severity}-{window.name}" for window in windows)}
     known |= {f"correction-{number}" for number, _ in enumerate(slo.maintenance, 1)}
@@ -87,7 +87,7 @@ def _check_ids(spec: Written[FileSpec], slo: SloSpec, windows: tuple[Window, ...
             spec.report(codes.UNKNOWN_KEY, f"`{slo.name}` has no object `{name}`", span, help=fix)
 
 
-def _places(spec: Written[FileSpec], slo: SloSpec, kind: str) -> Places:
+def _places(spec: ParsedSpec[FileSpec], slo: SloSpec, kind: str) -> Places:
     return Places(
         spec.span(slo),
         spec.span(slo, "name"),

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 from sightline_core.durations import parse_seconds
 from sightline_slo.model import Backend, Events, Monitors, Query, Ratio, Requests, TimeSlice
 from sightline_slo.specs import codes
-from sightline_slo.specs.native import apm, telemetry
+from sightline_slo.specs.native import telemetry
 from sightline_slo.specs.plugins import PluginError, make_query
 
 if TYPE_CHECKING:
@@ -26,7 +26,7 @@ def read_sli(spec: Spec[Any], slo: SloSpec, service: str, labels: Mapping[str, s
     """Return how an SLO is measured."""
     part = slo.sli
     if part.apm is not None:
-        return "apm", apm.read_apm(spec, part.apm, service, slo.by)
+        return "apm", telemetry.read_apm(spec, part.apm, service, slo.by)
     if part.http is not None:
         return "http", telemetry.read_http(spec, part.http, service, slo.by)
     if part.kpi is not None:

@@ -8,8 +8,8 @@ from typing import Annotated, ClassVar, Literal
 
 from sightline_core.durations import SPEC, Form, parse_duration, parse_seconds
 from sightline_core.spec import Codes, Doc, Each, Parsed, Pattern, Range, spec_class
+from sightline_slo.model import SERIES_HELP
 from sightline_slo.specs import codes
-from sightline_slo.testing.model import SERIES_HELP
 
 VERSION = "sightline/v1"
 CODES = Codes(

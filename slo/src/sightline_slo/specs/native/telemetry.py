@@ -1,24 +1,30 @@
-"""Reads `http:`, `kpi:` and `journey:` of `sli:`, whose queries are made from the metrics of Sightline's telemetry."""
+"""Reads the SLIs with generated queries: `http`, `kpi`, `journey` (Sightline's metrics) and `apm` (trace metrics)."""
 
 from __future__ import annotations
 
+import re
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.suggestions import suggestion
+from sightline_slo.model import Backend, Events, Query
 from sightline_slo.specs import codes
 from sightline_slo.telemetry.metrics import METRICS, PROCESS_TAGS
 from sightline_slo.telemetry.queries import Selection, events
+from sightline_slo.telemetry.traces import Spans, build_resource_tag
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
     from sightline_core.spec import Spec
-    from sightline_slo.model import Backend, Sli
+    from sightline_slo.model import Sli
     from sightline_slo.specs.native.spec import ApmSpec, HttpSpec, JourneySpec, KpiSpec, MetricSpec
     from sightline_slo.telemetry.metrics import Metric
 
 
-def check_measure(spec: Spec[Any], part: ApmSpec | HttpSpec) -> bool:
+_METRIC = re.compile(r"trace\.(.+?)(?:\.hits|\.errors)?")
+
+
+def _check_measure(spec: Spec[Any], part: ApmSpec | HttpSpec) -> bool:
     """Whether `measure` and `within` agree; if not, it is reported."""
     slow = part.measure == "latency"
     if slow != (part.within is not None):
@@ -31,7 +37,7 @@ def check_measure(spec: Spec[Any], part: ApmSpec | HttpSpec) -> bool:
 
 def read_http(spec: Spec[Any], part: HttpSpec, service: str, by: tuple[str, ...]) -> Mapping[Backend, Sli] | None:
     """Return how `http:` is measured; report errors and return None if it cannot be."""
-    if not check_measure(spec, part):
+    if not _check_measure(spec, part):
         return None
     slow = part.measure == "latency"
     where = {
@@ -57,13 +63,13 @@ def read_kpi(spec: Spec[Any], part: KpiSpec, service: str, by: tuple[str, ...]) 
     """Return how `kpi:` is measured; report errors and return None if it cannot be."""
 
     def selection(metric: MetricSpec | None) -> Selection | None:
-        found = None if metric is None else _find_metric(spec, metric)
-        if metric is None or found is None:
+        definition = None if metric is None else _find_metric(spec, metric)
+        if metric is None or definition is None:
             return None
         given = {"service": service, "env": part.env, "traffic": None if part.traffic == "any" else part.traffic}
         where = {name: value for name, value in given.items() if value is not None} | dict(metric.where)
-        made = Selection(found, where, by)
-        return made if _has_attributes(spec, metric, made) else None
+        selected = Selection(definition, where, by)
+        return selected if _has_attributes(spec, metric, selected) else None
 
     total, span = selection(part.total), spec.key_span(part)
     if part.within is not None:
@@ -99,11 +105,11 @@ def read_journey(spec: Spec[Any], part: JourneySpec, by: tuple[str, ...]) -> Map
 
 def _find_metric(spec: Spec[Any], part: MetricSpec) -> Metric | None:
     """Look up a metric of the telemetry; report it if it is unknown."""
-    found = METRICS.get(part.metric)
-    if found is None:
+    definition = METRICS.get(part.metric)
+    if definition is None:
         fix = suggestion(part.metric, METRICS, "use `events:` with queries for your own metrics")
         spec.report(codes.NOT_SENT, f"unknown metric `{part.metric}`", spec.span(part, "metric"), help=fix)
-    return found
+    return definition
 
 
 def _has_attributes(spec: Spec[Any], part: object, selection: Selection) -> bool:
@@ -140,3 +146,28 @@ def _has_bucket(spec: Spec[Any], part: object, bound: float, measured: Metric) -
 
 def _format_bound(seconds: float) -> str:
     return f"{seconds:g}s" if seconds >= 1 and seconds == int(seconds) else f"{seconds * 1000:g}ms"
+
+
+def read_apm(spec: Spec[Any], part: ApmSpec, service: str, by: tuple[str, ...]) -> Mapping[Backend, Sli] | None:
+    """Return how `apm:` is measured; report errors and return None if it cannot be."""
+    if not _check_measure(spec, part):
+        return None
+    if metric := _METRIC.fullmatch(part.operation):
+        message = f"`{part.operation}` is a metric, not an operation"
+        spec.report(codes.BAD_FORM, message, spec.span(part, "operation"), help=f"write `{metric[1]}`")
+        return None
+    excluded = set(map(build_resource_tag, part.exclude_resources))
+    for resource in part.resources:
+        if build_resource_tag(resource) in excluded:
+            message = f"the resource `{resource}` is both included and excluded"
+            spec.report(codes.EITHER_OR, message, spec.span(part, "resources"), help="remove it from one list")
+            return None
+    spans = Spans(part.service or service, part.env, part.operation, part.resources, part.exclude_resources, by)
+    span = spec.key_span(part)
+
+    def query(text: str) -> Query:
+        return Query(text, lambda _start, _end: span)
+
+    if part.within is None:
+        return {Backend.DATADOG: Events(query(spans.errors()), None, query(spans.hits()))}
+    return {Backend.DATADOG: Events(None, query(spans.timed(part.within)), query(spans.timed()))}

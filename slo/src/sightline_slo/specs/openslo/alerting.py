@@ -21,7 +21,7 @@ if TYPE_CHECKING:
         SloObject,
     )
 
-SHORT = 12
+WINDOW_RATIO = 12
 """The default of `alertAfter` is `lookbackWindow` divided by this, as the SRE Workbook recommends."""
 
 
@@ -33,10 +33,10 @@ def read_alerting(
     windows: list[Window] = []
     notify: dict[Severity, list[str]] = {severity: [] for severity in Severity}
     for entry in spec.value.spec.alert_policies:
-        found = _policy(spec, objects, entry)
-        if found is None:
+        resolved = _policy(spec, objects, entry)
+        if resolved is None:
             continue
-        at, meta, policy = found
+        at, meta, policy = resolved
         alert_name = (meta.display_name if meta else "") or alert_name
         if not policy.alert_when_breaching:
             continue
@@ -45,10 +45,10 @@ def read_alerting(
                 codes.BAD_FORM, "only one condition is supported", at.span(extra), help="use one policy per condition"
             )
         window_name = _window_name((meta.name if meta else "") or f"policy-{len(windows)}", spec.value.metadata.name)
-        made = _window(at, objects, policy.conditions[0], window_name, period_s)
-        if made is not None:
-            windows.append(made)
-            notify[made.severity] += _handles(at, objects, policy)
+        window = _window(at, objects, policy.conditions[0], window_name, period_s)
+        if window is not None:
+            windows.append(window)
+            notify[window.severity] += _handles(at, objects, policy)
     enabled = {window.severity for window in windows}
     alerts = {
         severity: Alert(severity in enabled, {}, {}, tuple(dict.fromkeys(handles)))
@@ -60,8 +60,8 @@ def read_alerting(
 def _policy(spec: Spec[Any], objects: Objects, entry: PolicyEntrySpec) -> tuple[Spec[Any], Any, PolicySpec] | None:
     if entry.spec is not None:
         return spec, entry.metadata, entry.spec
-    found = objects.find(spec, entry, "alertPolicyRef", entry.alert_policy_ref or "", "AlertPolicy")
-    return None if found is None else (found, found.value.metadata, found.value.spec)
+    resolved = objects.find(spec, entry, "alertPolicyRef", entry.alert_policy_ref or "", "AlertPolicy")
+    return None if resolved is None else (resolved, resolved.value.metadata, resolved.value.spec)
 
 
 def _window_name(policy: str, key: str) -> str:
@@ -73,15 +73,15 @@ def _window_name(policy: str, key: str) -> str:
 def _condition(spec: Spec[Any], objects: Objects, entry: ConditionEntrySpec) -> tuple[Spec[Any], ConditionSpec] | None:
     if entry.spec is not None:
         return spec, entry.spec
-    found = objects.find(spec, entry, "conditionRef", entry.condition_ref or "", "AlertCondition")
-    return None if found is None else (found, found.value.spec)
+    resolved = objects.find(spec, entry, "conditionRef", entry.condition_ref or "", "AlertCondition")
+    return None if resolved is None else (resolved, resolved.value.spec)
 
 
 def _window(spec: Spec[Any], objects: Objects, entry: ConditionEntrySpec, name: str, period_s: int) -> Window | None:
-    found = _condition(spec, objects, entry)
-    if found is None:
+    resolved = _condition(spec, objects, entry)
+    if resolved is None:
         return None
-    at, written = found
+    at, written = resolved
     burn = written.condition
     severity = written.severity.lower()
     if severity not in set(Severity):
@@ -97,7 +97,7 @@ def _window(spec: Spec[Any], objects: Objects, entry: ConditionEntrySpec, name: 
             help="use gt or gte",
         )
         return None
-    long_s, short_s = burn.lookback_window, burn.alert_after or burn.lookback_window // SHORT
+    long_s, short_s = burn.lookback_window, burn.alert_after or burn.lookback_window // WINDOW_RATIO
     if short_s > long_s:
         span = at.span(burn, "alertAfter")
         at.report(codes.BAD_FORM, "`alertAfter` is longer than `lookbackWindow`", span, help="use a shorter duration")
@@ -113,6 +113,6 @@ def _handles(spec: Spec[Any], objects: Objects, policy: PolicySpec) -> list[str]
     for entry in policy.notification_targets:
         if entry.spec is not None:
             targets.append(entry.spec.target)
-        elif found := objects.find(spec, entry, "targetRef", entry.target_ref or "", "AlertNotificationTarget"):
-            targets.append(found.value.spec.target)
+        elif resolved := objects.find(spec, entry, "targetRef", entry.target_ref or "", "AlertNotificationTarget"):
+            targets.append(resolved.value.spec.target)
     return [target for target in targets if target.startswith("@")]

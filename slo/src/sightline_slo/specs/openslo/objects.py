@@ -20,11 +20,11 @@ class Objects:
 
     def find(self, spec: Spec[Any], part: object, field: str, name: str, kind: str) -> Spec[Any] | None:
         """Return the object that a field refers to; report it and return None if it does not exist."""
-        found = self.context.objects.get(f"{API}/{kind}", {}).get(name)
-        if found is None:
+        document = self.context.objects.get(f"{API}/{kind}", {}).get(name)
+        if document is None:
             fix = suggestion(name, self.context.names.get(f"{API}/{kind}", ()), f"add the file with this {kind}")
             spec.report(codes.UNKNOWN_OBJECT, f"unknown {kind} `{name}`", spec.span(part, field), help=fix)
             return None
         # Errors in the object are reported when it is read as a document.
-        read = read_spec(KINDS[kind], found, [], CODES, camel=True, nulls=True)
+        read = read_spec(KINDS[kind], document, [], CODES, camel=True, nulls=True)
         return None if read is None else replace(read, findings=spec.findings)

@@ -26,10 +26,10 @@ SLICE_S = 300
 
 def read_sli(spec: Spec[SloObject], objects: Objects, objective: ObjectiveSpec) -> Measured | None:
     """Return the kind of SLI, and how it is measured; report errors and return None if it cannot be."""
-    found = _find_indicator(spec, objects, objective)
-    if found is None:
+    resolved = _find_indicator(spec, objects, objective)
+    if resolved is None:
         return None
-    at, indicator = found
+    at, indicator = resolved
     method = spec.value.spec.budgeting_method
     if method != "Occurrences" and objective.time_slice_window is None:
         _report_missing(spec, objective, "timeSliceWindow", method)
@@ -61,8 +61,8 @@ def _find_indicator(
             return None
     slo = spec.value.spec
     if (slo.indicator is None) == (slo.indicator_ref is None):
-        found = "" if slo.indicator is None else ", not both"
-        message = f"exactly one of `indicator`, `indicatorRef` is required{found}"
+        suffix = "" if slo.indicator is None else ", not both"
+        message = f"exactly one of `indicator`, `indicatorRef` is required{suffix}"
         spec.report(codes.EITHER_OR, message, spec.span(slo))
         return None
     if slo.indicator is not None:
@@ -112,13 +112,13 @@ def _read_ratio_slices(
     measured = _read_ratio(at, objects, ratio)
     if measured is None:
         return None
-    ((backend, found),) = measured[1].items()
+    ((backend, sli),) = measured[1].items()
     if backend is not Backend.PROMETHEUS:
         fix = "use `thresholdMetric`"
         at.report(codes.BAD_FORM, "time slices of a ratio require Prometheus", at.span(ratio), help=fix)
         return None
-    first = found.queries[0]
-    match found:
+    first = sli.queries[0]
+    match sli:
         case Events(bad=None, good=good, total=total) if good is not None:
             text = f"({good.text.strip()}) / ({total.text.strip()})"
         case Events(bad=bad, total=total) if bad is not None:
@@ -181,10 +181,10 @@ def _find_backend(spec: Spec[Any], objects: Objects, metric: MetricSpec) -> Back
     kind, at, part = source.type, spec, source
     if kind is None:
         # The source is not needed if there is a type: OpenSLO's examples refer to sources that do not exist.
-        found = objects.find(spec, source, "metricSourceRef", source.metric_source_ref or "", "DataSource")
-        if found is None:
+        data_source = objects.find(spec, source, "metricSourceRef", source.metric_source_ref or "", "DataSource")
+        if data_source is None:
             return None
-        kind, at, part = found.value.spec.type, found, found.value.spec
+        kind, at, part = data_source.value.spec.type, data_source, data_source.value.spec
     backend = _TYPES.get(kind.lower())
     if backend is None:
         message, fix = f"unsupported type of data source `{kind}`", "use Prometheus or Datadog"

@@ -15,11 +15,11 @@ OPERATORS = {"lt": "<", "lte": "<=", "gt": ">", "gte": ">="}
 
 
 def _parse_duration(text: str) -> int:
-    found = parse_seconds(text)
+    seconds = parse_seconds(text)
     # Months, quarters and years have no fixed length.
-    if found is None or text.endswith("s"):
+    if seconds is None or text.endswith("s"):
         raise ParseError(f"`{text}` is not a duration in minutes, hours, days or weeks")
-    return found
+    return seconds
 
 
 def _parse_delay(text: str) -> int:
@@ -30,10 +30,10 @@ def _parse_slice(text: str) -> int:
     """Read a duration, or a number of minutes."""
     if not text.replace(".", "", 1).isdigit():
         return _parse_duration(text)
-    found = round(float(text) * 60)
-    if not found:
+    seconds = round(float(text) * 60)
+    if not seconds:
         raise ParseError("a slice must be longer than 0 minutes")
-    return found
+    return seconds
 
 
 Duration = Annotated[int, Parsed(_parse_duration, codes.BAD_DURATION, "use a duration such as 30d")]

@@ -6,7 +6,7 @@ import re
 from typing import cast
 
 from sightline_core.diagnostics import Diagnostic
-from sightline_core.spec import Spec as Written
+from sightline_core.spec import Spec as ParsedSpec
 from sightline_core.spec import read_spec
 from sightline_core.yaml_document import Located
 from sightline_slo.model import Places, Slo, Spec
@@ -28,14 +28,14 @@ def read(document: Located, context: Context, findings: list[Diagnostic]) -> Spe
     spec = read_spec(KINDS[kind], document, findings, CODES, camel=True, nulls=True)
     if spec is None or kind != "SLO":
         return None
-    spec = cast("Written[SloObject]", spec)
+    spec = cast("ParsedSpec[SloObject]", spec)
     objectives = spec.value.spec.objectives
     suffixes = [f"-{number}" for number in range(len(objectives))] if len(objectives) > 1 else [""]
     slos = [_read_slo(spec, context, objective, suffix) for objective, suffix in zip(objectives, suffixes, strict=True)]
     return Spec(VERSION, tuple(slo for slo in slos if slo is not None), {}, document.span.file)
 
 
-def _read_slo(spec: Written[SloObject], context: Context, objective: ObjectiveSpec, suffix: str) -> Slo | None:
+def _read_slo(spec: ParsedSpec[SloObject], context: Context, objective: ObjectiveSpec, suffix: str) -> Slo | None:
     slo, meta, objects = spec.value.spec, spec.value.metadata, Objects(context)
     name = meta.name.removeprefix(f"{slo.service}-") + suffix
     before = len(spec.findings)
@@ -70,7 +70,7 @@ def _read_slo(spec: Written[SloObject], context: Context, objective: ObjectiveSp
     )
 
 
-def _places(spec: Written[SloObject], objective: ObjectiveSpec) -> Places:
+def _places(spec: ParsedSpec[SloObject], objective: ObjectiveSpec) -> Places:
     slo, meta = spec.value.spec, spec.value.metadata
     objectives = spec.key_span(slo, "objectives")
     return Places(
@@ -83,7 +83,7 @@ def _places(spec: Written[SloObject], objective: ObjectiveSpec) -> Places:
     )
 
 
-def _read_period(spec: Written[SloObject], slo: SloSpec, context: Context) -> int:
+def _read_period(spec: ParsedSpec[SloObject], slo: SloSpec, context: Context) -> int:
     if not slo.time_window:
         return context.default_period_s
     first, *others = slo.time_window

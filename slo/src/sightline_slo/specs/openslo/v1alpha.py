@@ -9,11 +9,11 @@ from sightline_slo.model import Alert, Backend, Events, Places, Severity, Slo, S
 from sightline_slo.specs import codes
 from sightline_slo.specs.native.sli import read_query
 from sightline_slo.specs.native.spec import CODES
-from sightline_slo.specs.sloth.common import SlothName, choose_windows
+from sightline_slo.specs.sloth import SlothName, choose_windows
 
 if TYPE_CHECKING:
     from sightline_core.diagnostics import Diagnostic
-    from sightline_core.spec import Spec as Written
+    from sightline_core.spec import Spec as ParsedSpec
     from sightline_core.yaml_document import Located
     from sightline_slo.specs import Context
 
@@ -103,7 +103,7 @@ def read(document: Located, context: Context, findings: list[Diagnostic]) -> Spe
     return Spec(VERSION, tuple(slos), {}, document.span.file)
 
 
-def _slo(spec: Written[ObjectSpec], number: int, objective: ObjectiveSpec, context: Context) -> Slo:
+def _slo(spec: ParsedSpec[ObjectSpec], number: int, objective: ObjectiveSpec, context: Context) -> Slo:
     written = spec.value.spec
     period_s = int(written.time_windows[0].count) * _DAY_S if written.time_windows else context.default_period_s
     ratio = objective.ratio_metrics

@@ -53,7 +53,7 @@ def visible(out: Path) -> dict[str, bytes]:
 
 @pytest.mark.extended
 @pytest.mark.parametrize("backend", list(FORMATS))
-def test_killed_at_any_point_the_outputs_are_whole_and_the_next_run_mends_all(backend: str, tmp_path: Path) -> None:
+def test_killed_at_any_point_the_outputs_are_whole_and_the_next_run_recovers(backend: str, tmp_path: Path) -> None:
     """Every file is the old one or the new one, none is lost before its time, and a run completes it."""
     former, later = specs(tmp_path / "former", "before"), specs(tmp_path / "later", "after")
     old, new, out = tmp_path / "old", tmp_path / "new", tmp_path / "out"
@@ -106,7 +106,7 @@ def test_one_bad_spec_among_many_changes_nothing(backend: str, tmp_path: Path) -
     assert {name: ((out / name).read_bytes(), (out / name).stat().st_mtime_ns) for name in contents(out)} == before
 
 
-def test_what_others_put_beside_is_left_alone(tmp_path: Path) -> None:
+def test_foreign_files_are_left_alone(tmp_path: Path) -> None:
     """Only files of the manifest go; two backends in one directory do not delete one another's."""
     out = tmp_path / "out"
     former, later = specs(tmp_path / "former", "before"), specs(tmp_path / "later", "after")

@@ -103,7 +103,7 @@ def _derive_labels(matchers: Sequence[tuple[str, str, str]]) -> dict[str, str]:
     """Return labels that match, if possible; the caller has to check."""
     labels: dict[str, str] = {}
     # Equality first: it leaves no choice of a value, unlike the other operators.
-    for operator, name, value in sorted(matchers, key=lambda each: ("=", "=~", "!=", "!~").index(each[0])):
+    for operator, name, value in sorted(matchers, key=lambda matcher: ("=", "=~", "!=", "!~").index(matcher[0])):
         if operator == "=":
             labels.setdefault(name, value)
         elif operator == "=~":
@@ -118,7 +118,7 @@ def _variations(labels: dict[str, str], selector: Selector) -> Iterator[dict[str
     for _, name, value in selector.matchers:
         for other in (*_OTHER, value):
             changed = {**labels, name: other}
-            yield {key: each for key, each in changed.items() if each}
+            yield {key: text for key, text in changed.items() if text}
 
 
 def _example(pattern: str) -> str:

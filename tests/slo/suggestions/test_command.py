@@ -14,7 +14,7 @@ from sightline_local.store.columns import SpanColumns
 from sightline_slo.suggestions.services import suggest
 from tests.local.kit import add_span, running, until
 from tests.slo.backend import Proxy, Said
-from tests.slo.suggesting.histories import check, measure
+from tests.slo.suggestions.histories import check, measure
 
 pytestmark = pytest.mark.slow
 
@@ -87,7 +87,7 @@ def test_files_are_kept(tmp_path, capsys):
         (["blog"], "query=count", Said(400, {"errors": ["disabled"]}, {}), 0, "no latency SLO: disabled"),
     ],
 )
-def test_what_was_not_read_is_said(backend, monkeypatch, capsys, *, arguments, part, answer, code, expected):
+def test_what_was_not_read_is_reported(backend, monkeypatch, capsys, *, arguments, part, answer, code, expected):
     with Proxy(backend.addresses["api"], lambda _n, _method, path: answer if part in path else None) as proxy:
         monkeypatch.setenv("DD_HOST", proxy.address)
         assert run(["slo", "suggest", *arguments]) == code

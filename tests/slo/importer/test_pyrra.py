@@ -230,7 +230,7 @@ def test_other_commands_name_the_import(tmp_path: Path, capsys: pytest.CaptureFi
         ("apiVersion", "  apiVersion", "CORE001"),
     ],
 )
-def test_what_is_no_object_of_pyrras_is_refused(
+def test_an_invalid_object_is_refused(
     old: str, new: str, code: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     """With its place, all at once, and nothing is written."""
@@ -241,7 +241,7 @@ def test_what_is_no_object_of_pyrras_is_refused(
     assert not out.exists()
 
 
-def test_what_was_changed_since_is_not_written_over(tmp_path: Path) -> None:
+def test_an_edited_file_is_not_overwritten(tmp_path: Path) -> None:
     """A second import of the same changes nothing; one into a directory with other content is no answer."""
     (tmp_path / "pyrra.yaml").write_text(EVERY)
     call = ["slo", "import", "pyrra", str(tmp_path / "pyrra.yaml"), "-o", str(tmp_path / "out")]

@@ -7,7 +7,7 @@ import pytest
 from sightline_slo.compiler import compile_specs
 from sightline_slo.model import Backend
 from sightline_slo.testing.runner import run
-from tests.slo.alarming import slo
+from tests.slo.builders import slo
 
 
 def outcome(expect: str, errors: str = "20%x30m 0x3h", backend: Backend = Backend.DATADOG) -> tuple[str, ...]:
@@ -34,7 +34,7 @@ def test_a_scenario_that_goes_as_expected_passes(backend: Backend) -> None:
         ("page: 22m, ticket: 1h", "ticket: expected 0m..1h after the start of the errors, not triggered"),
     ],
 )
-def test_what_goes_otherwise_is_said(expect: str, said: str) -> None:
+def test_an_unmet_expectation_is_reported(expect: str, said: str) -> None:
     """Too early, too late, not at all, and whoever was not named."""
     assert said in outcome(expect)
 

@@ -14,7 +14,7 @@ if TYPE_CHECKING:
     from tests.slo.backend import Backend
     from tests.slo.caller import Caller
 
-OURS = """\
+RULE_LABELS = """\
 version: sightline/v1
 service: pay
 owner: checkout
@@ -64,7 +64,7 @@ slos:
 @pytest.fixture
 def imported(caller: Caller, tmp_path: Path) -> Path:
     """Return what an import of specs that were pushed wrote."""
-    (tmp_path / "ours.yaml").write_text(OURS)
+    (tmp_path / "ours.yaml").write_text(RULE_LABELS)
     assert caller("push", tmp_path / "ours.yaml") == 0
     out = tmp_path / "out"
     assert run(["slo", "import", "datadog", "--project", caller.project, "-o", str(out)]) == 0
@@ -88,7 +88,7 @@ def test_imported_compiled_and_planned_there_is_nothing_to_do(
     assert (again / "pay.yaml").read_text() == text
 
 
-def test_what_others_made_is_taken_along_and_can_be_adopted(
+def test_foreign_objects_are_imported_and_can_be_adopted(
     backend: Backend, caller: Caller, tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     """Somebody's SLO with a burn-rate monitor becomes a spec; what does not come along is said; then it is ours."""
@@ -138,7 +138,7 @@ def test_what_others_made_is_taken_along_and_can_be_adopted(
     assert caller("plan", file) == 0
 
 
-def test_nothing_and_no_answer(caller: Caller) -> None:
+def test_no_slos_and_an_unreachable_server(caller: Caller) -> None:
     """A project without SLOs is 3; a target that does not answer is 2."""
     caller.monkeypatch.setenv("DD_HOST", caller.address)
     assert run(["slo", "import", "datadog", "--project", "nobody"]) == 3

@@ -118,7 +118,7 @@ def _text(dumper: _Dumper, value: str) -> yaml.Node:
 _Dumper.add_representer(str, _text)
 
 
-class Specimens:
+class RandomSpecs:
     """Generates random specs.
 
     Args:
@@ -314,7 +314,7 @@ class Specimens:
             allow_unicode=chance.randrange(2) == 0,
             default_flow_style=chance.choice([False, False, False, None]),
         )
-        # The form is told by a plain line.
+        # The format is detected by a plain line.
         for key in ("version", "apiVersion", "kind"):
             lines = text.split("\n")
             for at, line in enumerate(lines):

@@ -65,7 +65,7 @@ def test_what_is_left_out_is_named_with_its_handles():
 
 
 def test_an_escalation_is_named():
-    """Whom a monitor tells later must not be told at once."""
+    """Recipients of an escalation must not be notified at once."""
     one = imported((FAST, "@a"), options={"escalation_message": "still down @boss", "renotify_interval": 60})
     assert notified(one)["page"] == ["@a"]
     assert "home: monitor `m1`: escalation to @boss not imported" in one.notes

@@ -1,6 +1,6 @@
 """Suggests specs from 30 days of seeded histories in the local backend, and evaluates them on the next 30.
 
-python -m tests.slo.suggesting.histories [--first-seed 1000] [--count 50] [--out DIRECTORY]
+python -m tests.slo.suggestions.histories [--first-seed 1000] [--count 50] [--out DIRECTORY]
 """
 
 import argparse

@@ -11,7 +11,7 @@ def grouped(label):
     return compiled(slo(sli, more="    labels: {team: checkout}\n"), Backend.PROMETHEUS)
 
 
-def test_they_are_kept_and_the_user_is_told():
+def test_they_are_kept_and_reported():
     """Prometheus' own name for such a label is used."""
     for label in ("service", "team"):
         made = grouped(label)

@@ -6,7 +6,18 @@ from tests.slo.promtool.engine import compile_rules, run
 
 pytestmark = pytest.mark.slow
 
-OURS = ("service", "slo", "owner", "team", "severity", "window", "long_window", "short_window", "alertname", "area")
+RULE_LABELS = (
+    "service",
+    "slo",
+    "owner",
+    "team",
+    "severity",
+    "window",
+    "long_window",
+    "short_window",
+    "alertname",
+    "area",
+)
 FOREIGN = ("job", "env", "le", "sloth_id", "sloth_service", "sloth_slo", "sloth_window", "alertstate")
 
 HEAD = """\
@@ -48,7 +59,7 @@ def slices(bad, total):
 def test_each_group_is_recorded_and_alerts(kind, grouping, tmp_path):
     """Two groups that only differ in one label, in which everything fails."""
     text, series, expected = HEAD, {}, {}
-    for label in (*OURS, *FOREIGN):
+    for label in (*RULE_LABELS, *FOREIGN):
         name = label.replace("_", "-")
         bad, total = (
             f"sum {grouping.format(label)} (rate({metric}_{label}_total[{{{{.window}}}}]))" for metric in ("bad", "all")

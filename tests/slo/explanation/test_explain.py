@@ -15,7 +15,7 @@ from sightline_slo.evaluate.detection import detection_s, first_to_trigger, one_
 from sightline_slo.explanation.model import explain
 from sightline_slo.explanation.text import render
 from sightline_slo.model import Backend, Severity
-from tests.slo.alarming import slo
+from tests.slo.builders import slo
 from tests.slo.specs import SHOP
 
 if TYPE_CHECKING:
@@ -51,7 +51,7 @@ def test_detection_times_are_those_of_the_workbooks_table(
     assert found[1] == pytest.approx(seconds)
 
 
-def test_what_is_never_detected_is_never() -> None:
+def test_an_undetected_fault_has_no_detection_time() -> None:
     """99 % allows one in a hundred: at that ratio nothing pages, ever."""
     for alert in burn_rate_alerts(slo(objective=99, windows=GOOGLE), Backend.PROMETHEUS)[:2]:
         assert detection_s(alert, 0.01) is None
