@@ -11,7 +11,7 @@ from urllib.parse import parse_qs, urlsplit
 from tests.support.mock_server import MockServer, json_response, raw_path
 
 BOT = "github-actions[bot]"
-LONGEST = 65_536
+MAX_BODY_LENGTH = 65_536
 REPOSITORY = "acme/shop"
 
 
@@ -43,7 +43,7 @@ class GitHubServer:
 
     @property
     def environ(self) -> dict[str, str]:
-        """What a job of its CI is told."""
+        """The environment variables of a CI job."""
         return {"GITHUB_API_URL": self.address, "GITHUB_REPOSITORY": REPOSITORY, "GITHUB_TOKEN": self.token}
 
     @property
@@ -75,7 +75,7 @@ class GitHubServer:
             return status, {"message": "broken"}, headers
         if authorization != f"Bearer {self.token}":
             return 401, {"message": "Bad credentials"}, {}
-        if len((body or {}).get("body") or "") > LONGEST:
+        if len((body or {}).get("body") or "") > MAX_BODY_LENGTH:
             return 422, {"message": "Validation Failed"}, {}
         steps = urlsplit(path).path.removeprefix(f"/repos/{REPOSITORY}")
         return self._about_comments(method, path, steps, body) or self._about_issues(method, path, steps, body)

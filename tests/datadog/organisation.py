@@ -182,7 +182,7 @@ def _named(value: Any, names: dict[str, str]) -> Any:
 
 
 def install(monkeypatch: pytest.MonkeyPatch, folder: Path) -> Organisation:
-    """Put an organisation in place of the vendor's, for the project `shop` and commands that run in a folder."""
+    """Put an organisation in place of Datadog's, for the project `shop` and commands that run in a folder."""
     made = Organisation()
     monkeypatch.setattr(session, "ClientTransport", lambda *_, **__: made)
     monkeypatch.setenv("XDG_CACHE_HOME", str(folder / "cache"))

@@ -18,7 +18,7 @@ from sightline_datadog.sync.endpoints import ENDPOINTS
 from sightline_datadog.sync.remote import read_remote
 from sightline_datadog.sync.stale_plans import documents_of, refresh
 from tests.datadog.organisation import Organisation
-from tests.datadog.test_plan import planned, push, told
+from tests.datadog.test_plan import list_changes, planned, push
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -117,7 +117,7 @@ def test_an_object_of_another_project_is_not_taken() -> None:
     there = Organisation()
     push(there, [Document(Kind.MONITOR, "a", disk("a"))])
     copied = [Document(Kind.MONITOR, "a", disk("a"), id="1"), Document(Kind.MONITOR, "b", disk("b"), id="1")]
-    assert told(planned(there, copied, adopt=True)) == ["create monitor b"]
+    assert list_changes(planned(there, copied, adopt=True)) == ["create monitor b"]
 
 
 def test_a_renamed_file_keeps_its_object_by_id() -> None:
@@ -125,7 +125,7 @@ def test_a_renamed_file_keeps_its_object_by_id() -> None:
     there = Organisation()
     push(there, [Document(Kind.MONITOR, each, disk(each)) for each in ("a", "b")])
     new = [Document(Kind.MONITOR, f"new-{each}", disk(each), id=str(at)) for at, each in enumerate("ab", 1)]
-    assert told(planned(there, new)) == ["update monitor new-a", "update monitor new-b"]
+    assert list_changes(planned(there, new)) == ["update monitor new-a", "update monitor new-b"]
 
 
 def test_dashboards_are_read_whole_by_their_id() -> None:
@@ -148,7 +148,7 @@ def test_a_saved_plan_adopts_and_creates_under_one_name() -> None:
     (identity,) = by_hand(there, Kind.MONITOR, disk("a"))
     documents = [Document(Kind.MONITOR, "a", disk("a"), id=identity), Document(Kind.MONITOR, "b", disk("b"))]
     made = planned(there, documents, adopt=True)
-    assert told(made) == ["update monitor a", "create monitor b"]
+    assert list_changes(made) == ["update monitor a", "create monitor b"]
     left = refresh(made, read_remote(there, documents_of(made), (Kind.MONITOR,), project="shop"))
     assert not left.problems
 

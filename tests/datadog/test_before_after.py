@@ -12,13 +12,12 @@ import pytest
 from sightline_core.cli import run
 from sightline_datadog.document_files import write
 from sightline_datadog.documents import NATURAL, Document, Kind
-from sightline_datadog.importer.documents import compose
-from sightline_datadog.importer.imported_object import ImportedObject
+from sightline_datadog.importer.documents import ImportedObject, compose
 from sightline_datadog.normalise import drop_server_fields
 from sightline_datadog.normalise.monitor import OPTION_DEFAULTS
 from sightline_datadog.ownership import marked
 from sightline_datadog.references import resolve
-from sightline_datadog.schema.root_schemas import ROOTS, root
+from sightline_datadog.schema.loader import ROOTS, root
 from sightline_datadog.sync.endpoints import ENDPOINTS, metric_path
 from tests.datadog import mixed
 from tests.datadog.filled import UNKNOWN, fill

@@ -14,7 +14,7 @@ from click.testing import CliRunner
 from sightline_datadog.checks import check
 from sightline_datadog.cli import main
 from sightline_datadog.documents import Document, Kind
-from sightline_datadog.reader import read_text
+from sightline_datadog.reader import parse_documents
 from tests.datadog.recordings import folder
 
 if TYPE_CHECKING:
@@ -61,7 +61,7 @@ BAD = [
     ("monitor", ("priority",), "3", "DDC009"),
     ("monitor", ("query",), GONE, "DDC008"),
 ]
-"""Kind, field, what is put there, and the code: each left the vendor's client without a word, or without a place."""
+"""Kind, field, what is put there, and the code: each left Datadog's client without a word, or without a place."""
 
 
 def spoilt(kind: str, path: tuple[str | int, ...], value: object) -> dict[str, Any]:
@@ -137,7 +137,7 @@ def test_several_documents_in_a_yaml_file(tmp_path: Path) -> None:
     code, _, err = run(str(file))
     assert code == 1
     assert "DDC010" in err
-    documents, findings = read_text(file.read_text(), "all.yaml", "all.yaml")
+    documents, findings = parse_documents(file.read_text(), "all.yaml", "all.yaml")
     assert findings == []
     assert [(document.kind, document.key, "kind" in document.body) for document in documents] == [
         (Kind.SLO, "s", False),
@@ -149,7 +149,7 @@ def test_the_caret_is_right_after_escapes() -> None:
     r"""In `"slo \"x\" lol"` a character is marked where it is written."""
     query = 'burn_rate("a").over("30d").long_window("1h").short_window("5m") >> 5'
     text = json.dumps({"type": "slo alert", "name": "m", "query": query})
-    ((document,), _) = read_text(text, "f", "monitor.m.json")
+    ((document,), _) = parse_documents(text, "f", "monitor.m.json")
     (finding,) = check([document])
     assert finding.span is not None
     column = finding.span.column - 1
@@ -161,7 +161,7 @@ def test_bodies_in_an_envelope() -> None:
     text = json.dumps(
         {"data": {"type": "downtime", "attributes": {"scope": "prod", "monitor_identifier": {}}}}, indent=1
     )
-    ((document,), _) = read_text(text, "f", "downtime.d.json")
+    ((document,), _) = parse_documents(text, "f", "downtime.d.json")
     assert document.body["scope"] == "prod"
     spans = [each.span.line for each in check([document]) if each.span and each.code == "DDC031"]
     assert spans == [next(number for number, line in enumerate(text.splitlines(), 1) if "scope" in line)]
@@ -204,7 +204,7 @@ def test_the_datadog_client_is_not_imported(tmp_path: Path) -> None:
 
 def test_half_a_surrogate_pair_is_a_finding() -> None:
     """It cannot be sent; a whole pair is valid."""
-    found, findings = read_text('{"name": "x\\ud800"}', "monitor.a.json", "monitor.a.json")
+    found, findings = parse_documents('{"name": "x\\ud800"}', "monitor.a.json", "monitor.a.json")
     assert (found, [(finding.code, finding.span is not None) for finding in findings]) == ([], [("CORE001", True)])
-    (document,), findings = read_text('{"name": "\\ud83d\\ude00"}', "monitor.a.json", "monitor.a.json")
+    (document,), findings = parse_documents('{"name": "\\ud83d\\ude00"}', "monitor.a.json", "monitor.a.json")
     assert (document.body, findings) == ({"name": "\U0001f600"}, [])

@@ -20,7 +20,7 @@ from sightline_datadog.query_check import METRIC, GivenQuery, check_query
 from sightline_datadog.session import Session
 from sightline_datadog.settings import LOCAL, Target
 from sightline_datadog.sync import plan_file
-from sightline_datadog.sync.cache import no_cache
+from sightline_datadog.sync.cache import Cache
 from sightline_datadog.sync.plan import plan
 from sightline_datadog.sync.remote import read_remote
 from sightline_datadog.sync.stale_plans import documents_of, refresh
@@ -86,7 +86,7 @@ def findings_of_a_plan(folder: Path) -> list[Diagnostic]:
     documents = read([folder])[0]
     kinds = tuple(dict.fromkeys(document.kind for document in documents))
     request = PushRequest(documents, kinds, "shop", {}, others=(Kind.MONITOR,))
-    session = Session(Target(LOCAL, "", ""), remote, no_cache(), lambda _line: None)
+    session = Session(Target(LOCAL, "", ""), remote, Cache(None), lambda _line: None)
     return list(build_plan(request, session).problems)
 
 

@@ -21,7 +21,7 @@ DOCUMENTS = [slo(), monitor(), board()]
 
 @pytest.fixture
 def there(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Organisation:
-    """Return an organisation in memory where the vendor's would be, beyond this machine."""
+    """Return an organisation in memory where Datadog's would be, beyond this machine."""
     made = install(monkeypatch, tmp_path)
     for name, value in {"SITE": "datadoghq.eu", "API_KEY": "a", "APP_KEY": "b"}.items():
         monkeypatch.setenv(f"DD_{name}", value)
@@ -182,9 +182,9 @@ def test_an_unusable_snapshot_is_refused(
     if text is not None:
         (tmp_path / "snapshot.json").write_text(text)
     assert datadog("plan", "build", "--snapshot", "snapshot.json") == 2
-    told = capsys.readouterr().err
-    assert said in told
-    assert "sightline datadog snapshot" in told
+    stderr = capsys.readouterr().err
+    assert said in stderr
+    assert "sightline datadog snapshot" in stderr
     assert there.writes == 0
 
 

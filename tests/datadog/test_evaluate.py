@@ -1,4 +1,4 @@
-"""The arithmetic of SLOs and alerts, held to the vendor's formulas."""
+"""The arithmetic of SLOs and alerts, held to Datadog's formulas."""
 
 from __future__ import annotations
 
@@ -33,7 +33,9 @@ def monitor_body(threshold: float = 14.4, warning: float | None = None) -> dict[
     return {"type": "slo alert", "query": query, "options": {"thresholds": thresholds}}
 
 
-def look(numbers: Numbers, monitor: dict[str, Any] | None = None, slo: dict[str, Any] | None = None) -> Evaluation:
+def evaluate_alert(
+    numbers: Numbers, monitor: dict[str, Any] | None = None, slo: dict[str, Any] | None = None
+) -> Evaluation:
     return evaluate_monitor(monitor or monitor_body(), {"s": slo or slo_body()}.get, NOW, numbers)
 
 
@@ -45,14 +47,14 @@ def traffic(long_bad: float, short_bad: float, total: float = 1000.0) -> Numbers
 
 def test_it_alerts_only_when_both_windows_burn() -> None:
     """The long window alone (an old fault) and the short one alone (a blip) do not page; both do."""
-    assert look(traffic(long_bad=500, short_bad=0)).state is State.OK
-    assert look(traffic(long_bad=0, short_bad=20)).state is State.OK
-    assert look(traffic(long_bad=100, short_bad=100)).state is State.ALERT
+    assert evaluate_alert(traffic(long_bad=500, short_bad=0)).state is State.OK
+    assert evaluate_alert(traffic(long_bad=0, short_bad=20)).state is State.OK
+    assert evaluate_alert(traffic(long_bad=100, short_bad=100)).state is State.ALERT
 
 
 def test_the_values_show_the_arithmetic() -> None:
     """Error ratio over budget is the burn rate, for each window, to the digit."""
-    values = look(traffic(long_bad=10, short_bad=20)).values
+    values = evaluate_alert(traffic(long_bad=10, short_bad=20)).values
     assert values["long"]["error_ratio"] == pytest.approx(30 / 2000)
     assert values["long"]["burn_rate"] == pytest.approx(15.0)
     assert values["short"]["burn_rate"] == pytest.approx(20.0)
@@ -61,23 +63,23 @@ def test_the_values_show_the_arithmetic() -> None:
 def test_the_threshold_itself_does_not_pass() -> None:
     """`>` means more than: a burn of exactly the threshold is OK."""
     numbers = traffic(long_bad=10, short_bad=10)
-    assert look(numbers, monitor_body(10)).state is State.OK
-    assert look(numbers, monitor_body(9.999)).state is State.ALERT
+    assert evaluate_alert(numbers, monitor_body(10)).state is State.OK
+    assert evaluate_alert(numbers, monitor_body(9.999)).state is State.ALERT
 
 
 def test_warning_comes_before_alert() -> None:
     """A warning threshold below the critical one gives WARN in between."""
-    assert look(traffic(10, 10), monitor_body(14.4, warning=5)).state is State.WARN
+    assert evaluate_alert(traffic(10, 10), monitor_body(14.4, warning=5)).state is State.WARN
 
 
 def test_no_events_are_no_data() -> None:
     """Without traffic nothing burns and nothing is fine either."""
-    assert look(Numbers()).state is State.NO_DATA
+    assert evaluate_alert(Numbers()).state is State.NO_DATA
 
 
 def test_a_counter_that_never_ticked_is_zero_not_a_gap() -> None:
     """No bad event was ever counted: that is a burn rate of 0."""
-    result = look(Numbers({TOTAL: [(NOW - 60, 10)]}))
+    result = evaluate_alert(Numbers({TOTAL: [(NOW - 60, 10)]}))
     assert result.state is State.OK
     assert result.values["long"]["burn_rate"] == 0
 
@@ -103,7 +105,7 @@ def test_a_counter_that_never_ticked_is_zero_not_a_gap() -> None:
 )
 def test_what_cannot_be_computed_is_never_ok(monitor: dict[str, Any], words: str) -> None:
     """It is NOT EVALUATED, with the reason."""
-    result = look(traffic(0, 0), monitor)
+    result = evaluate_alert(traffic(0, 0), monitor)
     assert result.state is State.NOT_EVALUATED
     assert words in result.reason
 
@@ -114,20 +116,19 @@ def test_a_function_that_is_not_computed_is_no_lack_of_data(inner: str, missing:
     """Without numbers too: a monitor on anomalies must not be resolved because nobody can compute them."""
     query = f"sum(last_4h):anomalies({inner}, 'basic', 2) >= 1"
     monitor = {"type": "query alert", "query": query, "options": {"on_missing_data": missing}}
-    assert look(Numbers(), monitor).state is State.NOT_EVALUATED
+    assert evaluate_alert(Numbers(), monitor).state is State.NOT_EVALUATED
 
 
 def test_a_burn_rate_is_the_error_ratio_over_the_budget() -> None:
     """99.9 % failing wholly burns at 1000."""
-    values = look(traffic(1000, 1000)).values
+    values = evaluate_alert(traffic(1000, 1000)).values
     assert values["long"]["burn_rate"] == pytest.approx(1000)
 
 
 @given(bad=st.integers(0, 1000), extra=st.integers(0, 500), total=st.integers(1000, 5000))
-def test_more_errors_never_mend_an_alert(bad: int, extra: int, total: int) -> None:
-    """The burn rate grows with the errors: whoever alerted still alerts with more of them."""
-    fewer = look(Numbers({BAD: [(NOW - 60, bad)], TOTAL: [(NOW - 60, total)]}))
-    more = look(Numbers({BAD: [(NOW - 60, bad + extra)], TOTAL: [(NOW - 60, total)]}))
+def test_more_errors_never_resolve_an_alert(bad: int, extra: int, total: int) -> None:
+    fewer = evaluate_alert(Numbers({BAD: [(NOW - 60, bad)], TOTAL: [(NOW - 60, total)]}))
+    more = evaluate_alert(Numbers({BAD: [(NOW - 60, bad + extra)], TOTAL: [(NOW - 60, total)]}))
     assert not (fewer.state is State.ALERT and more.state is not State.ALERT)
 
 
@@ -148,7 +149,7 @@ def test_an_error_budget_alert_counts_what_is_used() -> None:
     used = {60: State.OK, 75: State.OK, 80: State.ALERT}
     for percent, state in used.items():
         numbers = Numbers({BAD: [(NOW - 60, percent)], TOTAL: [(NOW - 60, 100_000)]})
-        assert look(numbers, monitor).state is state
+        assert evaluate_alert(numbers, monitor).state is state
 
 
 @pytest.mark.parametrize(
@@ -164,18 +165,18 @@ def test_an_error_budget_alert_counts_what_is_used() -> None:
 def test_metric_alerts_on_counts(query: str, points: int | None, state: State) -> None:
     """A counted monitor adds up its window, computes on the sums, and takes silence for zero."""
     numbers = Numbers({TOTAL: [(NOW - 30, 100)], **({BAD: [(NOW - 30, points)]} if points else {})})
-    assert look(numbers, {"type": "metric alert", "query": query, "options": {}}).state is state
+    assert evaluate_alert(numbers, {"type": "metric alert", "query": query, "options": {}}).state is state
 
 
 def test_thresholds_that_are_null_are_left_out() -> None:
-    """The vendor answers with nulls: critical is the query's number then, and there is no warning."""
+    """Datadog answers with nulls: critical is the query's number then, and there is no warning."""
     monitor = {"type": "metric alert", "query": f"sum(last_5m):{BAD} > 5"}
     options = {"thresholds": {"critical": None, "warning": None}}
-    assert look(Numbers({BAD: [(NOW - 30, 6)]}), monitor | {"options": options}).state is State.ALERT
-    assert look(Numbers({BAD: [(NOW - 30, 5)]}), monitor | {"options": options}).state is State.OK
+    assert evaluate_alert(Numbers({BAD: [(NOW - 30, 6)]}), monitor | {"options": options}).state is State.ALERT
+    assert evaluate_alert(Numbers({BAD: [(NOW - 30, 5)]}), monitor | {"options": options}).state is State.OK
 
 
 @pytest.mark.parametrize(("hours", "minutes"), [(1, 1), (23, 1), (24, 10), (47, 10), (48, 30)])
 def test_cadence(hours: int, minutes: int) -> None:
-    """The vendor looks every 1, 10 or 30 minutes, by the window."""
+    """Datadog evaluates every 1, 10 or 30 minutes, by the window."""
     assert cadence_s(hours * 3600) == minutes * 60

@@ -107,9 +107,9 @@ def test_what_cannot_be_said_is_no_answer(
     monkeypatch.setenv("GITHUB_TOKEN", "wr0ng")
     said(tmp_path, "x")
     assert issue() == 2
-    told = capsys.readouterr().err
-    assert "Bad credentials" in told
-    assert "wr0ng" not in told
+    stderr = capsys.readouterr().err
+    assert "Bad credentials" in stderr
+    assert "wr0ng" not in stderr
     assert github.writes == []
 
 
@@ -154,7 +154,7 @@ def test_a_job_that_does_not_know_where_it_is_says_so(environ: dict[str, str], s
 
 
 def test_the_token_stays_out_of_what_is_printed() -> None:
-    """The repr of a place holds none, and the vendor's address is the default."""
+    """The repr of a place holds none, and Datadog's address is the default."""
     place = resolve({"GITHUB_REPOSITORY": REPOSITORY, "GH_TOKEN": "s3cret"})
     assert "s3cret" not in repr(place)
     assert place.api == "https://api.github.com"

@@ -1,4 +1,4 @@
-"""What people are told, as https://docs.datadoghq.com/monitors/notify/variables/ documents it."""
+"""The text of notifications, as https://docs.datadoghq.com/monitors/notify/variables/ documents it."""
 
 from __future__ import annotations
 
@@ -16,16 +16,18 @@ from sightline_datadog.evaluate.states import GroupState, Notification, Occasion
 
 OK, WARN, ALERT, NO_DATA, _ = State
 AT = 1_622_472_207
-"""2021-05-31 14:43:27 UTC, the moment of the vendor's own example."""
+"""2021-05-31 14:43:27 UTC, the moment of Datadog's own example."""
 STANDING = GroupState(ALERT, AT, AT, "because", {"value": 12.345678}, first_triggered=AT - 90, last_triggered=AT)
 GROUP = ("service:ad-server", "host:web-1", "dot.key.test:five")
 
 
-def told(before: State = OK, after: State = ALERT, **values: Any) -> Notification:
+def make_notification(before: State = OK, after: State = ALERT, **values: Any) -> Notification:
     return replace(Notification(AT, GROUP, before, after, Occasion.TRANSITION, STANDING), **values)
 
 
-def said(text: str, one: Notification | None = None, parts: dict[str, float] | None = None, **body: Any) -> Message:
+def render_message(
+    text: str, one: Notification | None = None, parts: dict[str, float] | None = None, **body: Any
+) -> Message:
     limits = {"critical": 5.0, "warning": 2.5, "critical_recovery": 4.0}
     whole = {
         "name": "Too many",
@@ -34,7 +36,7 @@ def said(text: str, one: Notification | None = None, parts: dict[str, float] | N
         "message": text,
         "options": {"thresholds": limits},
     }
-    return message(whole | body, one or told(), parts)
+    return message(whole | body, one or make_notification(), parts)
 
 
 @pytest.mark.parametrize(
@@ -58,12 +60,12 @@ def test_a_condition_holds_for_its_transitions_and_its_negation_for_all_others(
         "is_alert_to_warning", "is_no_data_recovery", "is_renotify", "is_unknown",
     ]  # fmt: skip
     text = " ".join(f"{{{{#{name}}}}}+{name}{{{{/{name}}}}} {{{{^{name}}}}}-{name}{{{{/{name}}}}}" for name in names)
-    words = said(text, told(before, after)).text.split()
+    words = render_message(text, make_notification(before, after)).text.split()
     assert {word[1:] for word in words if word[0] == "+"} == holds
     assert {word[1:] for word in words if word[0] == "-"} == set(names) - holds
 
 
-def test_the_escalation_of_the_vendors_example() -> None:
+def test_the_documented_escalation_example() -> None:
     """The tab `is_renotify`: the first message, what both have in common, and the escalation."""
     text = """{{^is_renotify}}
 This monitor is alerting and sending a first message @dev-team@company.com
@@ -74,18 +76,23 @@ This part is generic.
 {{#is_renotify}}
   This is the escalation message @lead@company.com
 {{/is_renotify}}"""
-    again = told(ALERT, ALERT, occasion=Occasion.RENOTIFY)
-    assert said(text).text.splitlines()[1] == "This part is generic."
-    assert [handle.text for handle in said(text).handles] == ["@dev-team@company.com"]
-    assert said(text, again).text == "This part is generic.\n  This is the escalation message @lead@company.com"
-    assert said(text, again).title.startswith("[Re-Triggered on")
+    again = make_notification(ALERT, ALERT, occasion=Occasion.RENOTIFY)
+    assert render_message(text).text.splitlines()[1] == "This part is generic."
+    assert [handle.text for handle in render_message(text).handles] == ["@dev-team@company.com"]
+    assert (
+        render_message(text, again).text == "This part is generic.\n  This is the escalation message @lead@company.com"
+    )
+    assert render_message(text, again).title.startswith("[Re-Triggered on")
 
 
 def test_the_old_escalation_message_takes_the_place_of_the_message() -> None:
     """The API's `escalation_message`, of renotifications alone."""
     options = {"escalation_message": "Still! @boss", "renotify_interval": 10}
-    assert said("First @me", told(occasion=Occasion.RENOTIFY), options=options).text == "Still! @boss"
-    assert said("First @me", options=options).text == "First @me"
+    assert (
+        render_message("First @me", make_notification(occasion=Occasion.RENOTIFY), options=options).text
+        == "Still! @boss"
+    )
+    assert render_message("First @me", options=options).text == "First @me"
 
 
 @pytest.mark.parametrize(
@@ -108,20 +115,20 @@ def test_the_old_escalation_message_takes_the_place_of_the_message() -> None:
 def test_a_match_compares_a_variable_with_texts(condition: str, holds: bool) -> None:  # noqa: FBT001 - a table
     """The tabs `is_match` and `is_exact_match`: substrings, several of them, numbers by value, `{{else}}`."""
     name = condition.partition(" ")[0]
-    made = said(f"{{{{#{condition}}}}}yes{{{{else}}}}no{{{{/{name}}}}}", priority=3)
+    made = render_message(f"{{{{#{condition}}}}}yes{{{{else}}}}no{{{{/{name}}}}}", priority=3)
     assert (made.text, made.faults) == ("yes" if holds else "no", ())
-    negated = said(f"{{{{^{condition}}}}}yes{{{{/{name}}}}}", priority=3)
+    negated = render_message(f"{{{{^{condition}}}}}yes{{{{/{name}}}}}", priority=3)
     assert negated.text == ("" if holds else "yes")
 
 
-def test_blocks_nest_and_comments_and_raw_blocks_are_what_they_say() -> None:
+def test_nested_blocks_comments_and_raw_blocks() -> None:
     """#comments and #raw-format."""
     text = (
         '{{#is_alert}}A{{#is_match "host.name" "web"}}B{{^is_warning}}C{{/is_warning}}{{/is_match}}{{/is_alert}}'
         "{{!-- only the editor shows this --}}{{{{raw}}}} {{ .matched }} {{{{/raw}}}}"
         '{{{{is_match "host.name" "web-1"}}}}{{ .matched }} the host name{{{{/is_match}}}}'
     )
-    assert said(text).text == "ABC {{ .matched }} {{ .matched }} the host name"
+    assert render_message(text).text == "ABC {{ .matched }} {{ .matched }} the host name"
 
 
 @pytest.mark.parametrize(
@@ -140,32 +147,32 @@ def test_blocks_nest_and_comments_and_raw_blocks_are_what_they_say() -> None:
         ("{{log.message}}|", "|"),
     ],
 )
-def test_a_variable_says_what_is_known(text: str, shown: str) -> None:
+def test_variables_are_rendered(text: str, shown: str) -> None:
     """#template-variables, #multi-alert-variables, #local-time and the guide to evaluation."""
-    made = said(text)
+    made = render_message(text)
     assert (made.text, made.faults) == (shown, ())
 
 
-def test_what_a_tag_holds_is_escaped_unless_asked_for_as_it_is() -> None:
+def test_tag_values_are_escaped_by_default() -> None:
     """#character-escape."""
-    one = told(group=("app:a<b>",))
-    assert said("{{app.name}} {{{app.name}}}", one).text == "a&lt;b&gt; a<b>"
+    one = make_notification(group=("app:a<b>",))
+    assert render_message("{{app.name}} {{{app.name}}}", one).text == "a&lt;b&gt; a<b>"
 
 
 def test_several_values_of_one_key_stand_in_order() -> None:
     """#multi-alert-variables: "a comma-separated string of all values, in the lexicographic order"."""
-    assert said("{{env.name}}", told(group=("env:prod", "env:dev"))).text == "dev,prod"
+    assert render_message("{{env.name}}", make_notification(group=("env:prod", "env:dev"))).text == "dev,prod"
 
 
 def test_a_composite_names_the_values_of_its_monitors() -> None:
     """#composite-monitor-variables."""
-    assert said("{{ a.value }} and {{b.value}}", parts={"a": 3.5, "b": 2}).text == "3.5 and 2"
+    assert render_message("{{ a.value }} and {{b.value}}", parts={"a": 3.5, "b": 2}).text == "3.5 and 2"
 
 
-def test_what_nobody_knows_is_reported_and_not_swallowed() -> None:
+def test_template_problems_are_reported() -> None:
     """Unknown variables, conditions, zones and functions, blocks without an end or a beginning: each with its place."""
     text = "{{cluster.name}} {{#is_allert}}x{{/is_allert}} {{#is_alert}}y {{/is_warning}} {{eval 'nope(value)'}}"
-    made = said(text)
+    made = render_message(text)
     assert made.text.startswith("{{cluster.name}}")
     assert {fault.message for fault in made.faults} == {
         "unknown variable `cluster.name` for this monitor",
@@ -177,15 +184,15 @@ def test_what_nobody_knows_is_reported_and_not_swallowed() -> None:
     assert all(text[slice(*each.at)].startswith("{{") for each in made.faults)
 
 
-def test_the_title_tells_the_state_and_the_group_unless_asked_not_to() -> None:
+def test_the_title_has_the_state_and_optionally_the_group() -> None:
     """The API's `include_tags`: `[Triggered on {host:h1}] Monitor Title` or `[Triggered] Monitor Title`."""
-    one = told(group=("host:h1",))
-    assert said("", one, name="Monitor {{host.name}}").title == "[Triggered on {host:h1}] Monitor h1"
-    assert said("", one, options={"include_tags": False}).title == "[Triggered] Too many"
-    assert said("", told(ALERT, OK, group=())).title == "[Recovered] Too many"
+    one = make_notification(group=("host:h1",))
+    assert render_message("", one, name="Monitor {{host.name}}").title == "[Triggered on {host:h1}] Monitor h1"
+    assert render_message("", one, options={"include_tags": False}).title == "[Triggered] Too many"
+    assert render_message("", make_notification(ALERT, OK, group=())).title == "[Recovered] Too many"
 
 
-def test_handles_tell_who_is_told() -> None:
+def test_handles_are_extracted() -> None:
     """https://docs.datadoghq.com/monitors/notify/#notifications, with arguments and punctuation around them."""
     text = "Mail ops@shop.com? No: (@ops@shop.com), @here, @slack-a-b @webhook-x: @workflow-w(host=a) @ana. @ana"
     assert [(each.text, each.kind) for each in handles(text)] == [
@@ -194,9 +201,9 @@ def test_handles_tell_who_is_told() -> None:
     ]  # fmt: skip
 
 
-def test_a_preset_hides_the_handles_and_tells_them_all_the_same() -> None:
+def test_hidden_handles_are_still_notified() -> None:
     """https://docs.datadoghq.com/monitors/notify/#toggle-additional-content."""
-    made = said("Look. @ana", options={"notification_preset_name": "hide_handles"})
+    made = render_message("Look. @ana", options={"notification_preset_name": "hide_handles"})
     assert (made.text, [handle.text for handle in made.handles]) == ("Look.", ["@ana"])
 
 
@@ -205,7 +212,9 @@ def test_a_message_can_ask_for_another_priority() -> None:
     text = (
         "{{#is_alert}}{{override_priority 'P1'}}{{/is_alert}}{{#is_warning}}{{override_priority 'P4'}}{{/is_warning}}"
     )
-    assert [said(text, told(OK, each), priority=3).priority for each in (ALERT, WARN, NO_DATA)] == [1, 4, 3]
+    assert [
+        render_message(text, make_notification(OK, each), priority=3).priority for each in (ALERT, WARN, NO_DATA)
+    ] == [1, 4, 3]
 
 
 @pytest.mark.parametrize(
@@ -226,6 +235,5 @@ def test_what_has_no_value_is_refused(text: str) -> None:
 
 @given(st.text("{}#^/!-\"' is_alert match value.name else eval raw@[]()+*", max_size=60))
 def test_no_message_breaks_the_rendering(text: str) -> None:
-    """Whatever people write, they are told something."""
-    said(text)
-    said("{{" + text + "}}")
+    render_message(text)
+    render_message("{{" + text + "}}")

@@ -1,4 +1,4 @@
-"""An object never differs from what the vendor makes of it."""
+"""An object never differs from what Datadog makes of it."""
 
 from __future__ import annotations
 
@@ -48,7 +48,7 @@ def test_what_came_back_is_what_was_sent(kind: Kind, sent: dict[str, Any], came:
         (Kind.DASHBOARD, {"widgets": []}, {"widgets": [{"definition": {"type": "note"}}]}),
     ],
 )
-def test_what_was_decided_is_a_difference(kind: Kind, before: dict[str, Any], after: dict[str, Any]) -> None:
+def test_a_real_change_is_a_difference(kind: Kind, before: dict[str, Any], after: dict[str, Any]) -> None:
     """Normalising hides no change that somebody made."""
     assert list(diff(normalise(kind, before), normalise(kind, after)))
 
@@ -122,14 +122,12 @@ def test_what_a_server_fills_in_is_no_difference(kind: Kind, body: dict[str, Any
         ),
     ],
 )
-def test_what_an_author_took_back_is_a_difference(
-    kind: Kind, there: dict[str, Any], wanted: dict[str, Any], path: str
-) -> None:
-    """A known field that stands otherwise than when left out was said once, on any level."""
+def test_a_removed_field_is_a_difference(kind: Kind, there: dict[str, Any], wanted: dict[str, Any], path: str) -> None:
+    """At any depth, if its remote value is not the default."""
     assert both(kind, there, wanted) == ([path], ())
 
 
-def test_a_field_that_nobody_knows_is_the_authors_where_he_writes_it() -> None:
+def test_an_unknown_field_is_compared_if_the_document_has_it() -> None:
     """The specification lags: what the author adds to a widget is sent, and what another widget has is told apart."""
     plain = {"definition": {"type": "note", "content": "a"}}
     news = {"definition": {"type": "note", "content": "a", "glow": True}}
@@ -171,8 +169,10 @@ AGAIN = {"rrule": "FREQ=DAILY", "duration": "1d"}
         ),
     ],
 )
-def test_what_only_one_side_says_is_no_difference(kind: Kind, sent: dict[str, Any], came: dict[str, Any]) -> None:
-    """As recorded of Terraform: what is taken and not given back, and what is given back and was never sent."""
+def test_write_only_and_read_only_fields_are_no_difference(
+    kind: Kind, sent: dict[str, Any], came: dict[str, Any]
+) -> None:
+    """As in the recordings of the Terraform provider."""
     assert both(kind, came, sent) == ([], ())
     assert both(Kind.DOWNTIME, {"schedule": {"recurrences": [AGAIN]}}, {"schedule": {"recurrences": []}})[0]
 
@@ -187,7 +187,7 @@ def test_what_only_one_side_says_is_no_difference(kind: Kind, sent: dict[str, An
         (Kind.DOWNTIME, {"scope": "env:(staging OR prod) AND -host:(a OR b)", "monitor_identifier": {"monitor_id": 1}}),
     ],
 )
-def test_what_the_vendor_takes_passes_the_checks(kind: Kind, body: dict[str, Any]) -> None:
+def test_what_datadog_accepts_passes_the_checks(kind: Kind, body: dict[str, Any]) -> None:
     """As recorded of Terraform: a rule with its name, and values of a key in brackets."""
     assert [each.message for each in check([Document(kind, "a", body)]) if each.is_error] == []
 

@@ -41,7 +41,7 @@ def push(there: Organisation, documents: Sequence[Document]) -> None:
     assert not any(each.error for each in apply(planned(there, documents), there, pause=lambda _seconds: None))
 
 
-def told(made: Plan) -> list[str]:
+def list_changes(made: Plan) -> list[str]:
     return [f"{change.action} {change.name}" for change in made.changes if change.action is not Action.KEEP]
 
 
@@ -65,7 +65,7 @@ def test_ambiguous_rename_creates_a_new_object() -> None:
     there = Organisation()
     push(there, [replace(slo(key), body=slo("same").body) for key in ("a", "b")])
     made = planned(there, [replace(slo("c"), body=slo("same").body)])
-    assert told(made) == ["create slo c", "delete slo a", "delete slo b"]
+    assert list_changes(made) == ["create slo c", "delete slo a", "delete slo b"]
 
 
 def test_an_object_is_adopted_only_once() -> None:
@@ -76,7 +76,7 @@ def test_an_object_is_adopted_only_once() -> None:
     assert len(planned(there, twins, adopt=True).problems) == 2
     assert len(planned(there, twins).problems) == 2
     other = replace(twins[1], body={**twins[1].body, "query": {"numerator": "sum:b{*}", "denominator": "sum:c{*}"}})
-    assert told(planned(there, [twins[0], other], adopt=True)) == ["update slo a", "create slo b"]
+    assert list_changes(planned(there, [twins[0], other], adopt=True)) == ["update slo a", "create slo b"]
 
 
 def test_a_changed_fixed_field_replaces_the_object() -> None:
@@ -97,7 +97,7 @@ def test_a_changed_fixed_field_replaces_the_object() -> None:
     }
     documents = [Document(Kind.SLO, "pay", sliced), monitor()]
     made = planned(there, documents)
-    assert told(made) == ["create slo pay", "update monitor pay-fast", "delete slo pay"]
+    assert list_changes(made) == ["create slo pay", "update monitor pay-fast", "delete slo pay"]
     push(there, documents)
     assert planned(there, documents).empty
     assert [body["type"] for body in there.objects[Kind.SLO].values()] == ["time_slice"]
@@ -131,9 +131,9 @@ def test_target_includes_references_and_deletes_nothing_else() -> None:
     assert [each.name for each in chosen] == ["slo pay", "monitor pay-fast"]
     others = [(document.kind, document.key) for document in documents]
     made = drop_other_deletions(planned(there, chosen, others=others), ["monitor.pay-*"])
-    assert told(made) == ["create slo pay", "create monitor pay-fast"]
+    assert list_changes(made) == ["create slo pay", "create monitor pay-fast"]
     made = drop_other_deletions(planned(there, [], others=others), ["slo.gone"])
-    assert told(made) == ["delete slo gone"]
+    assert list_changes(made) == ["delete slo gone"]
 
 
 def test_a_mark_is_found_although_the_list_shortens_it() -> None:
@@ -141,7 +141,7 @@ def test_a_mark_is_found_although_the_list_shortens_it() -> None:
     there = Organisation(longest_description=50)
     push(there, [slo(), board()])
     renamed = replace(board(), body={**board().body, "title": "another title"})
-    assert told(planned(there, [slo(), renamed])) == ["update dashboard shop"]
+    assert list_changes(planned(there, [slo(), renamed])) == ["update dashboard shop"]
 
 
 def many(count: int) -> list[Document]:
@@ -261,14 +261,14 @@ def test_an_interrupted_saved_plan_can_be_completed() -> None:
     there = Organisation()
     push(there, [slo("gone"), slo("kept"), monitor("kept-fast", "kept")])
     made = planned(there, [slo("kept", 99.9), monitor("kept-fast", "kept"), slo(), monitor(), board()])
-    for count in range(len(told(made)) + 1):
+    for count in range(len(list_changes(made)) + 1):
         before = {kind: dict(those) for kind, those in there.objects.items()}
         done = [change for change in made.changes if change.action is not Action.KEEP][:count]
         half = Organisation(before, numbers=there.numbers)
         apply(replace(made, changes=tuple(done)), half)
         rest = left(half, made)
         assert rest.problems == ()
-        assert len(told(rest)) == len(told(made)) - count
+        assert len(list_changes(rest)) == len(list_changes(made)) - count
         apply(rest, half)
         assert left(half, made).empty
 
@@ -290,7 +290,7 @@ def test_a_saved_plan_finds_gates_without_a_mark(*, there_first: bool) -> None:
         apply(replace(made, changes=made.changes[:1]), there)
     rest = left(there, made)
     assert rest.problems == ()
-    assert told(rest) == ["create deployment_rule prod"]
+    assert list_changes(rest) == ["create deployment_rule prod"]
     assert not any(each.error for each in apply(rest, there))
     (gate,) = there.objects[Kind.GATE]
     (rule,) = there.objects[Kind.GATE_RULE].values()

@@ -26,7 +26,7 @@ REQUEST = PushRequest([slo(), monitor()], (Kind.SLO, Kind.MONITOR), "shop", {})
 
 @pytest.fixture
 def remote(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Remote:
-    """Return an API in memory that stands where the vendor's would, beyond this machine."""
+    """Return an API in memory that stands where Datadog's would, beyond this machine."""
     made = Remote()
     monkeypatch.setattr(session, "ClientTransport", lambda *_, **__: made)
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))

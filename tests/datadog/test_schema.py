@@ -9,9 +9,8 @@ import yaml
 
 from sightline_datadog.documents import Kind
 from sightline_datadog.schema.build import build
-from sightline_datadog.schema.loader import FILE, schema
-from sightline_datadog.schema.root_schemas import ROOTS
-from sightline_datadog.schema.validator import Zone
+from sightline_datadog.schema.loader import FILE, ROOTS, schema
+from sightline_datadog.schema.validator import Mode
 from tests.support.conformance import conformance
 
 SPECIFICATION: dict[str, Any] = {
@@ -51,7 +50,7 @@ def test_every_kind_has_a_schema() -> None:
     """This includes each type of the kinds that have several."""
     for roots in ROOTS.values():
         for name in roots.values():
-            assert schema().node(name).check({}, Zone.STRICT) is not None
+            assert schema().node(name).check({}, Mode.STRICT) is not None
     assert set(ROOTS) == set(Kind)
 
 
@@ -69,17 +68,17 @@ def test_every_kind_has_a_schema() -> None:
 )
 def test_types_names_and_required_fields_are_checked(body: dict[str, Any], said: list[str]) -> None:
     """Null is the same as a missing field."""
-    assert [each.message for each in schema().node("v1.Monitor").check(body, Zone.STRICT)] == said
+    assert [each.message for each in schema().node("v1.Monitor").check(body, Mode.STRICT)] == said
 
 
 def test_a_reference_may_replace_a_number() -> None:
     """The ID is only known during the push."""
     body = {"name": "s", "type": "monitor", "thresholds": [], "monitor_ids": ["${monitor:a}"]}
-    assert schema().node("v1.ServiceLevelObjectiveRequest").check(body, Zone.STRICT) == []
+    assert schema().node("v1.ServiceLevelObjectiveRequest").check(body, Mode.STRICT) == []
     target = {**body, "thresholds": [{"timeframe": "7d", "target": "${slo:a}"}]}
-    assert len(schema().node("v1.ServiceLevelObjectiveRequest").check(target, Zone.STRICT)) == 1
+    assert len(schema().node("v1.ServiceLevelObjectiveRequest").check(target, Mode.STRICT)) == 1
     body["monitor_ids"] = ["12"]
-    assert len(schema().node("v1.ServiceLevelObjectiveRequest").check(body, Zone.STRICT)) == 1
+    assert len(schema().node("v1.ServiceLevelObjectiveRequest").check(body, Mode.STRICT)) == 1
 
 
 @pytest.mark.parametrize(
@@ -95,5 +94,5 @@ def test_a_reference_may_replace_a_number() -> None:
 def test_unknown_fields_of_widgets_are_warnings(definition: dict[str, Any], *, soft: bool) -> None:
     """An unknown type, a missing field and a wrong type are still errors."""
     body = {"title": "d", "layout_type": "ordered", "widgets": [{"definition": definition}]}
-    (issue,) = schema().node("v1.Dashboard").check(body, Zone.STRICT)
+    (issue,) = schema().node("v1.Dashboard").check(body, Mode.STRICT)
     assert issue.soft is soft

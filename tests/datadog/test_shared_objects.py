@@ -16,15 +16,15 @@ from sightline_datadog.documents import Document, Kind
 from sightline_datadog.session import Session
 from sightline_datadog.settings import Target
 from sightline_datadog.sync import plan_file
-from sightline_datadog.sync.cache import no_cache
+from sightline_datadog.sync.cache import Cache
+from sightline_datadog.sync.comparison import fingerprint
 from sightline_datadog.sync.endpoints import metric_path
-from sightline_datadog.sync.kinds import fingerprint
 from sightline_datadog.sync.metrics import UNUSED_TAG
 from sightline_datadog.sync.plan import Change, Plan, plan
 from sightline_datadog.sync.remote import read_remote
 from sightline_datadog.transport import ClientTransport
 from tests.datadog.organisation import Organisation
-from tests.datadog.test_plan import gate_and_rule, left, planned, push, told
+from tests.datadog.test_plan import gate_and_rule, left, list_changes, planned, push
 from tests.datadog.test_sync import monitor, slo
 from tests.local.kit import Running, running
 
@@ -148,7 +148,7 @@ def test_deletions_on_loopback_are_confirmed_unless_it_is_the_local_backend(back
 
     def asks(app: str, action: Action) -> bool:
         target = Target(backend.addresses[app], "a", "b")
-        session = Session(target, ClientTransport(target), no_cache(), lambda _line: None)
+        session = Session(target, ClientTransport(target), Cache(None), lambda _line: None)
         return needs_confirmation(Plan((Change(action, Kind.SLO, "a", "a"),), "shop"), session)
 
     assert asks("otlp", Action.DELETE)
@@ -186,7 +186,7 @@ def test_a_saved_plan_loses_no_field_that_it_does_not_name() -> None:
     there = Organisation()
     push(there, [slo()])
     saved = planned(there, [replace(slo(), body={**slo().body, "description": "new"})])
-    assert told(left(there, saved)) == told(saved)
+    assert list_changes(left(there, saved)) == list_changes(saved)
     next(iter(there.objects[Kind.SLO].values()))["newer"] = 1
     (problem,) = left(there, saved).problems
     assert "does not show that it changes newer" in problem.message
@@ -221,7 +221,7 @@ def test_what_an_update_cannot_change_is_replaced_and_never_adopted() -> None:
     push(there, [Document(Kind.SLO_CORRECTION, "a", {**once, "rrule": "FREQ=DAILY"})])
     (existing,) = there.objects[Kind.SLO_CORRECTION].values()
     documents = [Document(Kind.SLO_CORRECTION, "a", once, id=existing["id"])]
-    assert told(planned(there, documents)) == ["create slo_correction a", "delete slo_correction a"]
+    assert list_changes(planned(there, documents)) == ["create slo_correction a", "delete slo_correction a"]
     existing["description"] = "made by hand"
     remote = read_remote(there, documents, [Kind.SLO_CORRECTION])
     (problem,) = plan(documents, remote, project="shop", kinds=[Kind.SLO_CORRECTION], adopt=True).problems

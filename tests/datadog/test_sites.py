@@ -13,7 +13,7 @@ from sightline_datadog.sites import SITES, check_site, suggest_site
 KEYS = {"DD_API_KEY": "a", "DD_APP_KEY": "b"}
 
 
-def test_the_sites_are_those_of_the_vendors_client(capsys):
+def test_the_sites_are_those_of_datadogs_client(capsys):
     assert set(SITES) == set(Configuration().get_host_settings()[0]["variables"]["site"]["enum_values"])
     for site in SITES:
         assert resolve({"DD_SITE": site, **KEYS}).host == f"https://api.{site}"

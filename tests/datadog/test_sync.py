@@ -12,7 +12,7 @@ from sightline_core.plan.printer import PlanPrinter
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.ownership import read_mark
 from sightline_datadog.sync.apply import apply
-from sightline_datadog.sync.kinds import LOST
+from sightline_datadog.sync.comparison import LOST
 from sightline_datadog.sync.plan import Plan, plan
 from sightline_datadog.sync.printer import PLANNED, as_data
 from sightline_datadog.sync.remote import read_remote

@@ -1,4 +1,4 @@
-"""`sightline datadog test`: what a file says happens, what comes of it, and what is said where that is a surprise."""
+"""`sightline datadog test`: test files, their simulation, and the reports of unmet expectations."""
 
 from __future__ import annotations
 
@@ -54,7 +54,7 @@ def said(report: Report) -> list[str]:
     return [str(problem) for result in report.results for problem in result.problems]
 
 
-def told(report: Report, key: str = "queue") -> list[tuple[int, str, str, bool]]:
+def list_notifications(report: Report, key: str = "queue") -> list[tuple[int, str, str, bool]]:
     (result,) = report.results
     return [
         (each.notification.at - result.outcome.case.begins, str(each.notification.after), each.message.text,
@@ -87,8 +87,7 @@ def test_values_are_in_the_notation_of_promtool(text: str, values: list[float | 
 
 
 @pytest.mark.parametrize("text", ["", "a", "1+1", "1x", "0x3000000", "1..2", "x5", "--1"])
-def test_what_is_no_value_is_refused_at_its_place(text: str) -> None:
-    """The characters at fault are told, so that a caret can stand there."""
+def test_an_invalid_value_is_refused_with_its_position(text: str) -> None:
     with pytest.raises(notation.NotationError) as caught:
         notation.values(f"7 {text}" if text else text)
     assert ("7 " + text)[slice(*caught.value.at)] == text
@@ -98,7 +97,7 @@ def test_times_and_statuses() -> None:
     """Durations of several units, ranges, and runs of a check."""
     assert [notation.seconds(each) for each in ("0m", "90s", "1h30m", "2d")] == [0, 90, 5400, 172800]
     assert notation.span("5m..1h") == (300, 3600)
-    assert [notation.spell(each) for each in (0, 45, 5400)] == ["0m", "45s", "1h30m"]
+    assert [notation.format_time(each) for each in (0, 45, 5400)] == ["0m", "45s", "1h30m"]
     assert notation.statuses("OKx2 WARN CRITICAL _") == [0, 0, 1, 2, None]
     for bad in ("5m..1m", "1 m", "", "m"):
         with pytest.raises(notation.NotationError):
@@ -124,21 +123,21 @@ def test_a_failed_test_shows_the_timeline_with_what_was_expected(
     )
     assert run(["datadog", "test", str(path)]) == 1
     printed = capsys.readouterr()
-    told = "[Triggered on {queue:mail}] A queue grows: mail: 200 @slack-mail"
+    text = "[Triggered on {queue:mail}] A queue grows: mail: 200 @slack-mail"
     silent = "[No data on {queue:mail}] A queue grows"
     assert printed.out.splitlines() == [
         "FAIL one",
         "  queue {queue:mail}",
         "            1m  OK            10 (threshold: above 100)",
         "           11m  ALERT         200 (threshold: above 100)",
-        f"           11m    notifies @slack-mail: {told}",
+        f"           11m    notifies @slack-mail: {text}",
         "           17m  NO DATA       no data in the last 1m",
         f"           17m    notifies @slack-mail: {silent}: mail: n/a @slack-mail",
         "  queue, not as expected",
         "    -      10m  ALERT at 10m until 20m",
         "    -      10m  a notification for ALERT at 10m..12m",
         "    +      10m  was OK at 10m",
-        f"    +      10m  it does not contain `print`: {told}",
+        f"    +      10m  it does not contain `print`: {text}",
         "    -      17m  never NO DATA",
         "    -      17m  no other notification",
         "    +      17m  was NO DATA at 17m",
@@ -194,7 +193,7 @@ def test_a_timeline_needs_no_expectation(write: Write, capsys: pytest.CaptureFix
     assert "notifies @slack-mail" in out
 
 
-def test_a_monitor_as_a_whole_is_as_its_worst_group(write: Write) -> None:
+def test_a_monitor_has_the_state_of_its_worst_group(write: Write) -> None:
     """Without `group`, states are of the monitor, and notifications of all its groups."""
     report = run_files(
         [
@@ -218,8 +217,8 @@ def test_a_monitor_as_a_whole_is_as_its_worst_group(write: Write) -> None:
     assert said(report) == []
 
 
-def test_a_group_that_never_came_is_named_with_those_that_did(write: Write) -> None:
-    """A tag that is misspelt must not pass for one that is well."""
+def test_an_unknown_group_is_reported_with_the_known_ones(write: Write) -> None:
+    """A misspelt tag must not pass as OK."""
     report = run_files(
         [write(case({"monitor": "queue", "group": "queue:fax", "never": "ALERT"}, series=[depth("10x60")]))]
     )
@@ -241,7 +240,7 @@ def test_what_is_not_evaluated_fails_unless_it_is_expected(write: Write) -> None
     assert said(report) == ["queue: expected no evaluation; it was evaluated"]
 
 
-def test_a_downtime_mutes_and_tells_at_its_end(write: Write) -> None:
+def test_a_downtime_mutes_and_notifies_at_its_end(write: Write) -> None:
     """The states go on; what is muted is not among the notifications that a test expects."""
     report = run_files(
         [
@@ -259,12 +258,12 @@ def test_a_downtime_mutes_and_tells_at_its_end(write: Write) -> None:
         ]
     )
     assert said(report) == []
-    at, state, _, muted = told(report)[0]
+    at, state, _, muted = list_notifications(report)[0]
     assert (at, state, muted) == (660, "ALERT", True)
 
 
 def test_service_checks_count_their_statuses(write: Write) -> None:
-    """Three in a row alert, one success resolves; what stays away for a day is nobody's business in an hour."""
+    """Three failures in a row alert, and one success resolves; NO DATA would take a day."""
     check = {
         "type": "service check",
         "name": "A host is away",
@@ -308,7 +307,7 @@ def test_a_composite_goes_by_the_monitors_of_the_file_and_names_their_values(wri
         ]
     )
     assert said(report) == []
-    assert told(report, "both") == [(1260, "ALERT", "7 9", False)]
+    assert list_notifications(report, "both") == [(1260, "ALERT", "7 9", False)]
 
 
 def test_events_are_searched_and_measured(write: Write) -> None:
@@ -332,10 +331,10 @@ def test_events_are_searched_and_measured(write: Write) -> None:
     ]
     report = run_files([write(case(*expect, series=series), monitors={"slow": logs, "count": count})])
     assert said(report) == []
-    assert told(report, "slow")[0][2] == "/buy"
+    assert list_notifications(report, "slow")[0][2] == "/buy"
 
 
-def test_an_slo_of_monitors_goes_by_how_they_went(write: Write) -> None:
+def test_a_monitor_slo_uses_the_history_of_its_monitors(write: Write) -> None:
     """Down while the monitor alerts: half an hour of an hour burns the budget of 1 % fifty times too fast."""
     slo = {"type": "monitor", "name": "up", "monitor_ids": ["${monitor:one}"],
            "thresholds": [{"timeframe": "30d", "target": 99}]}  # fmt: skip
@@ -484,7 +483,7 @@ def test_a_monitor_is_not_a_test_file(tmp_path: Path) -> None:
         ({"downtimes": [{"during": "2m..1m"}]}, "DDT004"),
     ],
 )
-def test_a_faulty_file_is_refused_with_a_place(write: Write, change: dict[str, Any], code: str) -> None:
+def test_an_invalid_file_is_refused_with_a_position(write: Write, change: dict[str, Any], code: str) -> None:
     """Each mistake has a code and points at its line; the tests of such a file are not run."""
     report = run_files([write(case() | change)])
     assert {finding.code for finding in report.findings} == {code}

@@ -13,10 +13,10 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_core.diagnostics import Severity
 from sightline_core.rules import Finding, rule, rules_in
-from sightline_datadog.checks import Fault, check, dashboards, find_issues
+from sightline_datadog.checks import RuleProblem, check, dashboards, find_schema_problems
 from sightline_datadog.document_fields import texts, widgets
 from sightline_datadog.query import parse_formula, parse_metric_query
-from sightline_datadog.schema.issues import Wrong
+from sightline_datadog.schema.problems import ProblemType
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
@@ -25,7 +25,7 @@ if TYPE_CHECKING:
     from sightline_core.yaml_document import Path
     from sightline_datadog.documents import Document
 
-NARROWEST_CHART = 4
+MIN_CHART_WIDTH = 4
 _REPEATED = {
     dashboards.check_dashboard_layout.code,
     dashboards.check_widget_queries.code,
@@ -41,11 +41,11 @@ def run(documents: Sequence[Document]) -> list[Diagnostic]:
     for document in filter(_is_well_typed, documents):
         titles = {path: _title(widget) for path, widget in widgets(document)}
         for board_rule in rules_in(__name__):
-            for fault in board_rule.check(document):
-                parents = (fault.path[:length] for length in range(len(fault.path), 0, -1))
+            for problem in board_rule.check(document):
+                parents = (problem.path[:length] for length in range(len(problem.path), 0, -1))
                 widget = next((f"`{titles[path]}`: " for path in parents if path in titles), "")
-                finding = Finding(f"{document.name}: {widget}{fault.message}", document.span, help=fault.help)
-                findings.append(replace(board_rule.report(finding), severity=fault.severity))
+                finding = Finding(f"{document.name}: {widget}{problem.message}", document.span, help=problem.help)
+                findings.append(replace(board_rule.report(finding), severity=problem.severity))
     return findings
 
 
@@ -56,7 +56,7 @@ def run(documents: Sequence[Document]) -> list[Diagnostic]:
     "charts narrower than 4 columns are warnings: Datadog moves the former, and the latter have no readable time axis.",
     fix="Change the widget's size or position. `place` moves what does not fit to the next row.",
 )
-def check_placement(document: Document) -> Iterator[Fault]:
+def check_placement(document: Document) -> Iterator[RuleProblem]:
     """Compare the widgets of the dashboard, and those of each group. A free layout has no columns."""
     yield from dashboards.check_dashboard_layout.check(document, {})
     if document.body.get("layout_type") == "free" or document.body.get("reflow_type") == "auto":
@@ -68,16 +68,16 @@ def check_placement(document: Document) -> Iterator[Fault]:
             continue
         if all(isinstance(layout.get(field), int) for field in ("x", "y", "width", "height")):
             groups.setdefault(path[:-1], []).append(widget)
-            if (widget.get("definition") or {}).get("type") == "timeseries" and layout["width"] < NARROWEST_CHART:
+            if (widget.get("definition") or {}).get("type") == "timeseries" and layout["width"] < MIN_CHART_WIDTH:
                 message = f"too narrow: {layout['width']} columns"
-                yield Fault(message, f"use at least {NARROWEST_CHART}", path, severity=Severity.WARNING)
+                yield RuleProblem(message, f"use at least {MIN_CHART_WIDTH}", path, severity=Severity.WARNING)
     for group in groups.values():
         # On wide screens, a column break starts a second grid, whose rows are counted from 0 again.
         if not any(widget["layout"].get("is_column_break") for widget in group):
             yield from _find_overlaps(group)
 
 
-def _find_overlaps(group: Sequence[Mapping[str, Any]]) -> Iterator[Fault]:
+def _find_overlaps(group: Sequence[Mapping[str, Any]]) -> Iterator[RuleProblem]:
     """Sweep from top to bottom, with the lowest edge in each column. A widget is reported once."""
     lowest: dict[int, tuple[int, str]] = {}
     for widget in sorted(group, key=lambda widget: widget["layout"]["y"]):
@@ -89,7 +89,7 @@ def _find_overlaps(group: Sequence[Mapping[str, Any]]) -> Iterator[Fault]:
                 covered = above
             lowest[column] = max((bottom, above), (layout["y"] + layout["height"], title))
         if covered is not None:
-            yield Fault(f"`{covered}` and `{title}` overlap", "move one of them", severity=Severity.WARNING)
+            yield RuleProblem(f"`{covered}` and `{title}` overlap", "move one of them", severity=Severity.WARNING)
 
 
 @rule(
@@ -99,14 +99,14 @@ def _find_overlaps(group: Sequence[Mapping[str, Any]]) -> Iterator[Fault]:
     "widget would show an error.",
     fix="Fix the query, or use the name of one of the widget's queries.",
 )
-def check_queries(document: Document) -> Iterator[Fault]:
+def check_queries(document: Document) -> Iterator[RuleProblem]:
     """Check the metric queries and the formulas of all widgets."""
     yield from dashboards.check_widget_queries.check(document, {})
-    for fault in dashboards.check_formulas.check(document, {}):
-        formula = _read_text(document, fault.path)
+    for problem in dashboards.check_formulas.check(document, {}):
+        formula = _read_text(document, problem.path)
         # The parser knows neither template variables nor the tags in `percentile(a, 'p90', { * })`.
         uncertain = "$" in formula or ("{" in formula and parse_formula(formula)[0] is None)
-        yield replace(fault, severity=Severity.WARNING if uncertain else Severity.ERROR)
+        yield replace(problem, severity=Severity.WARNING if uncertain else Severity.ERROR)
 
 
 @rule(
@@ -116,11 +116,11 @@ def check_queries(document: Document) -> Iterator[Fault]:
     "twice. Unused variables are warnings, and so are undeclared ones in searches, where `$` may be text.",
     fix="Declare the variable once under `template_variables`, or remove it.",
 )
-def check_variables(document: Document) -> Iterator[Fault]:
+def check_variables(document: Document) -> Iterator[RuleProblem]:
     """Compare the declared variables with those in the widgets."""
-    for fault in dashboards.check_template_variables.check(document, {}):
-        in_metric_query = fault.at and parse_metric_query(_read_text(document, fault.path))[0]
-        yield replace(fault, severity=Severity.ERROR) if in_metric_query else fault
+    for problem in dashboards.check_template_variables.check(document, {}):
+        in_metric_query = problem.at and parse_metric_query(_read_text(document, problem.path))[0]
+        yield replace(problem, severity=Severity.ERROR) if in_metric_query else problem
     used = set()
     for path, text in texts(document.body.get("widgets")):
         if "template_variables" in path:  # a powerpack names them without `$`
@@ -130,12 +130,12 @@ def check_variables(document: Document) -> Iterator[Fault]:
             used |= {word[: end.start()] for end in re.finditer(r"[.-]|$", word)}
     for variable in document.body.get("template_variables") or []:
         if (name := variable.get("name")) and name not in used:
-            yield Fault(f"unused variable ${name}", "use it in a query, or remove it", severity=Severity.WARNING)
+            yield RuleProblem(f"unused variable ${name}", "use it in a query, or remove it", severity=Severity.WARNING)
 
 
 def _is_well_typed(document: Document) -> bool:
     try:
-        return not any(issue.wrong is Wrong.TYPE for issue in find_issues(document))
+        return not any(problem.wrong is ProblemType.TYPE for problem in find_schema_problems(document))
     except RecursionError:
         return False  # `check` reports it
 

@@ -49,8 +49,8 @@ def compile_boards(
             findings.append(result)
             continue
         document = result.with_variables(variables or {})
-        found = checks.run([document])
-        findings += found
-        if not has_errors(found):
+        board_findings = checks.run([document])
+        findings += board_findings
+        if not has_errors(board_findings):
             documents.append(document)
     return documents, findings, loader.sources

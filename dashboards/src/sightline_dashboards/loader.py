@@ -50,11 +50,11 @@ class Loader(PythonFiles):
             file = entry if entry.suffix == ".py" else entry / "__init__.py"
             if entry.name.startswith(("_", ".")) or not (file == entry or file.is_file()):
                 continue
-            found = self._import_board(entry.stem, file)
-            if isinstance(found, Board):
-                by_key.setdefault(found.key, []).append(found)
-            elif found is not None:
-                findings.append(found)
+            imported = self._import_board(entry.stem, file)
+            if isinstance(imported, Board):
+                by_key.setdefault(imported.key, []).append(imported)
+            elif imported is not None:
+                findings.append(imported)
         for key, (first, *others) in by_key.items():
             message = f"duplicate dashboard key `{key}`, also in {first.span.file}"
             findings += [_report(message, board.span, "give each file its own `KEY`") for board in others]

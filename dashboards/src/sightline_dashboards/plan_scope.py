@@ -45,7 +45,7 @@ def plan_source(source: str, request: PushRequest, remote: Sequence[RemoteObject
 
 def find_conflicts(request: PushRequest, remote: Sequence[RemoteObject], sources: Sequence[str]) -> list[Diagnostic]:
     """Find the dashboards that would overwrite one which was pushed from none of these sources."""
-    owners = {key: read_source(found) for found in remote if (key := _read_key(found, request.project))}
+    owners = {key: read_source(existing) for existing in remote if (key := _read_key(existing, request.project))}
     return [
         _report_conflict(document, owners[document.key], sources[0])
         for document in select_documents(request)
@@ -63,18 +63,22 @@ def protect_others(
     declared = {document.key for document in request.documents if document.kind is Kind.DASHBOARD}
     complete = not has_errors(request.findings)
 
-    def disown(found: RemoteObject) -> RemoteObject:
-        key = _read_key(found, request.project)
-        if not key or key in declared or (complete and read_source(found) in sources):
-            return found
-        return replace(found, mark=Mark(f"{request.project}/{read_source(found)}", found.kind, key))
+    def disown(existing: RemoteObject) -> RemoteObject:
+        key = _read_key(existing, request.project)
+        if not key or key in declared or (complete and read_source(existing) in sources):
+            return existing
+        return replace(existing, mark=Mark(f"{request.project}/{read_source(existing)}", existing.kind, key))
 
-    return [disown(found) for found in remote]
+    return [disown(existing) for existing in remote]
 
 
-def _read_key(found: RemoteObject, project: str) -> str:
+def _read_key(existing: RemoteObject, project: str) -> str:
     """Return the key of a dashboard of the project; empty for any other object."""
-    return found.mark.key if found.kind is Kind.DASHBOARD and found.mark and found.mark.project == project else ""
+    return (
+        existing.mark.key
+        if existing.kind is Kind.DASHBOARD and existing.mark and existing.mark.project == project
+        else ""
+    )
 
 
 def _report_conflict(document: Document, owner: str, source: str) -> Diagnostic:

@@ -56,5 +56,5 @@ def add_source(document: Document, source: str) -> Document:
 
 def read_source(dashboard: RemoteObject) -> str:
     """Return the source of a pushed dashboard; empty if it has none."""
-    found = _LINE.search(str(dashboard.body.get("description") or ""))
-    return found[1] if found else ""
+    match = _LINE.search(str(dashboard.body.get("description") or ""))
+    return match[1] if match else ""

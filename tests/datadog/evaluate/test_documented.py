@@ -1,4 +1,4 @@
-"""Every worked example of the vendor's documentation, to the digit."""
+"""Every worked example of Datadog's documentation, to the digit."""
 
 from __future__ import annotations
 
@@ -92,7 +92,7 @@ def test_gauges_too_far_apart_are_not_bridged() -> None:
 def test_fill_last_bridges_them() -> None:
     """The same guide: with .fill(last,900) it is (1)/1 + 1/1 + 0/1 + 0/1 + 1/1 + 1/1 + 1/1 = 5.
 
-    The vendor's table counts both ends of the half hour, so that the window here is a minute longer.
+    Datadog's table counts both ends of the half hour, so that the window here is a minute longer.
     """
     query = "sum(last_31m):sum:g{timer:norm}.fill(last,900) / sum:g{timer:offset}.fill(last,900) > 100"
     assert value(query, *gauges(), now=SPARSE + 3600 + 1860) == 5

@@ -73,8 +73,8 @@ def test_notify_no_data_waits_for_twice_the_window(minutes: int, state: State | 
     assert simple("avg(last_5m):avg:m{*} > 5", line, notify_no_data=True, no_data_timeframe=60).state is None
 
 
-def test_a_group_that_is_gone_is_absent_and_one_that_never_came_is_nowhere() -> None:
-    """What has a value is listed; what every other known group is asked to be stands beside it."""
+def test_only_groups_with_values_are_listed() -> None:
+    """`absent` is the result for all other known groups."""
     found = ask("sum(last_5m):sum:c{*} by {host}.as_count() > 5", recent("c", [9.0], kind="count", tags="host:a"))
     assert {group: each.state for group, each in found.groups.items()} == {("host:a",): ALERT}
     assert found.absent is not None
@@ -205,7 +205,7 @@ def test_service_checks_count_statuses_in_a_row(statuses: list[int], state: Stat
 
 
 def test_a_check_that_is_silent_has_no_data() -> None:
-    """Where its monitor asks to be told; after a day by default."""
+    """With `notify_no_data`; after a day by default."""
     assert checks([2], NOW - 700, notify_no_data=True, no_data_timeframe=10).state is NO_DATA
     assert checks([2], NOW - 700, notify_no_data=True).state is ALERT
 
@@ -289,7 +289,7 @@ def test_formulas_over_events() -> None:
 # SLOs
 
 
-def test_corrections_that_come_again() -> None:
+def test_recurring_corrections() -> None:
     """Daily at two for an hour, on the clock of the zone: the day that winter time begins is an hour later in UTC."""
     daily = {"start": utc(2023, 10, 28, 0), "duration": 3600, "rrule": "FREQ=DAILY;COUNT=3", "timezone": "Europe/Paris"}
     window = (utc(2023, 10, 27), utc(2023, 11, 5))
@@ -352,7 +352,7 @@ def test_corrections_take_events_away_from_a_metric_slo() -> None:
         ({}, 0),
     ],
 )
-def test_a_monitor_without_data_is_down_where_it_would_be_told(options: dict[str, Any], bad: float) -> None:
+def test_no_data_is_downtime_only_if_it_notifies(options: dict[str, Any], bad: float) -> None:
     """Show and notify NO DATA is downtime, only shown it is uptime; WARN is uptime."""
     went = History({(): [(NOW - 900, NO_DATA), (NOW - 600, WARN), (NOW - 300, OK)]}, NOW - 900)
     slo = read_slo({"id": "s", "type": "monitor", "monitor_ids": [1], "thresholds": []})

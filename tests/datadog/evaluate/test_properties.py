@@ -1,4 +1,4 @@
-"""What holds of any monitor and any series: monotonicity, invariance; and a replay says what every look says."""
+"""What holds of any monitor and any series: monotonicity, invariance; and a replay equals single evaluations."""
 
 from __future__ import annotations
 
@@ -135,7 +135,7 @@ def test_the_order_of_series_and_tags_changes_nothing(world: list[Column], query
     counts=st.lists(COUNTS, min_size=20, max_size=20), window=st.sampled_from([5, 10]), parts=st.sampled_from([2, 4])
 )
 def test_refining_the_points_of_a_count_changes_nothing(counts: list[float | None], window: int, parts: int) -> None:
-    """The same events told in shorter intervals add up to the same."""
+    """The same events reported in shorter intervals add up to the same."""
     fine = [None if count is None else count / parts for count in counts for _ in range(parts)]
     start = NOW - 60 * len(counts)
     query = f"sum(last_{window}m):sum:c{{*}}.as_count() > 20"
@@ -168,7 +168,7 @@ OPTIONS: list[dict[str, Any]] = [
     query="sum(last_5m):sum:c{*}.as_count() / sum:d{*}.as_count() > 1",
     options={"notify_no_data": True, "no_data_timeframe": 7},
 )
-def test_a_replay_says_what_every_look_says(world: list[Column], query: str, options: dict[str, Any]) -> None:
+def test_a_replay_equals_single_evaluations(world: list[Column], query: str, options: dict[str, Any]) -> None:
     """Computed at once or moment by moment: the same states, of the same groups, at the same time."""
     body = {"type": "query alert", "query": query, "options": options}
     here = sources(*world)
@@ -182,8 +182,8 @@ def test_a_replay_says_what_every_look_says(world: list[Column], query: str, opt
 @pytest.mark.slow
 @given(bad=st.lists(st.integers(0, 9), min_size=150, max_size=150), total=st.lists(COUNTS, min_size=150, max_size=150))
 @settings(max_examples=30, deadline=None)
-def test_a_replay_of_a_burn_rate_says_what_every_look_says(bad: list[int], total: list[float | None]) -> None:
-    """So for the windows of an SLO's alerts, and for its budget."""
+def test_a_burn_rate_replay_equals_single_evaluations(bad: list[int], total: list[float | None]) -> None:
+    """The same holds for burn-rate and error-budget alerts."""
     slo = {
         "id": "s",
         "type": "metric",
@@ -200,6 +200,6 @@ def test_a_replay_of_a_burn_rate_says_what_every_look_says(bad: list[int], total
         'error_budget("s").over("7d") > 75',
     ):
         body = {"type": "slo alert", "query": query, "options": {"thresholds": {"critical": 5, "warning": 2}}}
-        for stretch in replay(body, here, NOW - 3000, NOW + 600):
-            for each in stretch.results():
+        for segment in replay(body, here, NOW - 3000, NOW + 600):
+            for each in segment.results():
                 assert same_result(each, evaluate(body, here, each.at))

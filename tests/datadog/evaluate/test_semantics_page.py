@@ -10,18 +10,18 @@ import pytest
 
 HERE = Path(__file__).parent
 PAGE = HERE.parents[2] / "docs/datadog/monitor-semantics.md"
-STANDINGS = {"recorded", "documented", "assumed"}
+EVIDENCE = {"recorded", "documented", "assumed"}
 
 
 def rows() -> list[list[str]]:
     lines = [line for line in PAGE.read_text().splitlines() if line.startswith("| ")]
     cells = [[cell.strip() for cell in re.split(r"(?<!\\)\|", line)[1:-1]] for line in lines]
-    return [each for each in cells if each[0] != "Behaviour"]
+    return [row for row in cells if row[0] != "Behaviour"]
 
 
-def test_every_behaviour_has_a_standing() -> None:
+def test_every_behaviour_names_its_evidence() -> None:
     """Recorded, documented or assumed; and there are some of each."""
-    assert {group_state for _, group_state, _ in rows()} == STANDINGS
+    assert {evidence for _, evidence, _ in rows()} == EVIDENCE
 
 
 @pytest.mark.parametrize("named", sorted({test.strip("`") for _, _, test in rows()}))

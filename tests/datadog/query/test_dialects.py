@@ -19,7 +19,7 @@ def search(text: str) -> tree.Filter:
     return found.where
 
 
-def test_a_search_binds_as_the_vendor_says() -> None:
+def test_operator_precedence_in_searches() -> None:
     """AND, written or not, binds tighter than OR; a NOT takes one term."""
     a, b, c = tree.Term("a:b"), tree.Term("c"), tree.Term("@d:[1 TO 5]")
     assert search("a:b c OR @d:[1 TO 5]") == tree.Any((tree.All((a, b)), c))
@@ -30,7 +30,7 @@ def test_a_search_binds_as_the_vendor_says() -> None:
     assert search("") == tree.All(())
 
 
-def test_a_composite_binds_as_the_vendor_says() -> None:
+def test_operator_precedence_in_composites() -> None:
     """`&&` binds tighter than `||`, `!` tightest; the terms are the ids."""
     found, _ = read_monitor_query("composite", "1 || 2 && !3")
     one, two, three = tree.Term("1"), tree.Term("2"), tree.Term("3", negated=True)
@@ -49,8 +49,7 @@ def test_parts_of_a_log_alert_come_out() -> None:
     assert (found.source, found.comparator, found.threshold) == ("logs", ">", 2.0)
 
 
-def test_what_is_never_evaluated_from_metrics_has_no_tree_for_an_evaluator() -> None:
-    """A right log alert is neither wrong nor evaluated; a wrong one is wrong."""
+def test_a_log_alert_is_validated_but_has_no_metric_tree() -> None:
     assert parse_monitor_query("log alert", LOGS.format("a")) == (None, ())
     assert parse_monitor_query("log alert", "query")[1]
     assert parse_monitor_query("some future alert", "any words")[1] == ()
@@ -86,7 +85,7 @@ def test_a_wrong_query_says_where_and_why(kind: str, text: str, part: str, words
     assert words in f"{problem.message} {problem.label} {problem.help}"
 
 
-def test_the_place_of_a_fault_is_known_in_bytes_too() -> None:
+def test_a_problem_has_byte_offsets() -> None:
     """Editors count characters, YAML scanners and terminals often bytes."""
     text = 'logs("größe:1 )").last("5m") > 1'
     _, (problem,) = read_monitor_query("log alert", text)
@@ -127,3 +126,16 @@ def test_a_very_long_sum_is_refused_before_it_exhausts_the_stack() -> None:
     assert canonical(found).replace(" ", "") == longest
     _, (problem,) = parse_formula(longest + "+a")
     assert problem.start == len(longest)
+
+
+def test_walk_yields_parents_first_then_left_to_right():
+    expression, _ = parse_formula("abs(a - b) / clamp_min(c, d), e")
+    names = [getattr(node, "name", None) or getattr(node, "operator", ",") for node in tree.walk(expression)]
+    assert names == [",", "/", "abs", "-", "a", "b", "clamp_min", "c", "d", "e"]
+
+
+def test_call_tags_are_split_at_commas_and_unquoted():
+    query, _ = read_monitor_query("service check", '"up".over("*").by("host, env","pod").last(2).count_by_status()')
+    assert tree.call_arguments(query.calls, "by") == ["host, env", "pod"]
+    assert tree.call_tags(query.calls, "by") == ("host", "env", "pod")
+    assert tree.call_tags(query.calls, "exclude") == ()

@@ -69,8 +69,7 @@ def test_nothing_crashes_the_parser(text: str) -> None:
         ("count(v: v<=9e999):a.b{*}", "9e999", "is too large"),
     ],
 )
-def test_a_wrong_query_says_where_and_how_to_mend_it(text: str, part: str, words: str) -> None:
-    """The problem's span covers the wrong word, and its help mends it."""
+def test_an_invalid_query_has_a_position_and_help(text: str, part: str, words: str) -> None:
     _, (problem,) = parse_metric_query(text)
     assert text[problem.start : problem.end].startswith(part)
     assert words in f"{problem.message} {problem.label} {problem.help}"
@@ -86,7 +85,7 @@ def test_a_burn_rate_query_is_read_to_its_last_part() -> None:
 
 @pytest.mark.parametrize("missing", [".over", ".long_window", ".short_window"])
 def test_a_burn_rate_query_without_a_window_is_refused(missing: str) -> None:
-    """The vendor guesses a short window; we ask."""
+    """Datadog would choose a short window, but omitting it is usually a mistake."""
     parts = {".over": '.over("30d")', ".long_window": '.long_window("1h")', ".short_window": '.short_window("5m")'}
     text = 'burn_rate("a")' + "".join(part for name, part in parts.items() if name != missing) + " > 2"
     _, (problem,) = parse_monitor_query("slo alert", text)
@@ -124,13 +123,13 @@ def test_windows_print_as_they_were_written(text: str, printed: str) -> None:
     assert parse_monitor_query("metric alert", printed) == (found, ())
 
 
-def test_formulas_over_the_options_are_left_to_the_vendor() -> None:
-    """Their queries stand elsewhere: neither parsed nor called wrong."""
+def test_a_formula_alert_has_no_metric_tree_and_no_problem() -> None:
+    """Its queries are in the options."""
     assert parse_monitor_query("query alert", 'formula("query1").rollup("sum").last("5m") > 124') == (None, ())
 
 
-def test_an_aggregator_over_a_window_is_one_of_those_there_are() -> None:
-    """`median(last_5m)` is caught here and not by the vendor."""
+def test_an_unknown_time_aggregator_is_refused() -> None:
+    """`median(last_5m)` is caught here and not by Datadog."""
     _, (problem,) = parse_monitor_query("metric alert", "median(last_5m):avg:a{*} > 5")
     assert (problem.start, problem.end) == (0, 6)
 

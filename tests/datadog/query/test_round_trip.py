@@ -1,4 +1,4 @@
-"""Whatever the vendor took parses, and prints back as it was but for white space."""
+"""Whatever Datadog took parses, and prints back as it was but for white space."""
 
 from __future__ import annotations
 

@@ -69,7 +69,7 @@ SECTIONS = {
 }
 """The groups of the help."""
 
-FIND_DECLARED = Command("sightline_project.declared_documents:find_declared", "Compile all parts of a project name.")
+FIND_DECLARED = Command("sightline_project.compiler:find_declared", "Compile all parts of a project name.")
 """For the `push` of one area, which cannot import the others."""
 
 

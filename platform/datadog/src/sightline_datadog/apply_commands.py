@@ -15,8 +15,7 @@ from sightline_core.plan.confirmation import confirm
 from sightline_core.plan.printer import print_plan
 from sightline_datadog.settings import LOCAL
 from sightline_datadog.sync import plan_file
-from sightline_datadog.sync.apply import apply
-from sightline_datadog.sync.combined_plan import apply_parts
+from sightline_datadog.sync.apply import apply, apply_parts
 from sightline_datadog.sync.plan import Change, Plan, plan
 from sightline_datadog.sync.printer import PLANNED, as_data
 from sightline_datadog.sync.stale_plans import documents_of, refresh

@@ -14,12 +14,12 @@ from sightline_core.files import list_below, read_text
 from sightline_core.indexes import group_by
 from sightline_core.project.discovery import find_part
 from sightline_datadog import external_tools
-from sightline_datadog import reader as reading
 from sightline_datadog.checks import check
 from sightline_datadog.document_files import TEST_ENDINGS, list_documents
 from sightline_datadog.documents import Document
 from sightline_datadog.external_documents import ExternalDocument, mask, not_checked, read_external
 from sightline_datadog.json_positions import Places
+from sightline_datadog.reader import BAD_NAME, ENDINGS, NOT_A_BODY, parse_documents
 from sightline_datadog.references import check_references
 
 
@@ -51,7 +51,7 @@ def check_paths(
 
 
 def read_paths(paths: Sequence[Path], *, guess: bool) -> tuple[list[Document], list[Diagnostic], dict[str, str]]:
-    """Do what `directory.read` does, but read the files of other tools too, and skip tests in directories."""
+    """Do what `document_files.read` does, but read the files of other tools too, and skip tests in directories."""
     listed = {path: list_documents(path) if path.is_dir() else [path] for path in paths}
     # All are read before any is parsed, so that one that is too large is refused at once.
     texts = {str(file): external_tools.read_source(file) for files in listed.values() for file in files}
@@ -85,7 +85,7 @@ class _Reader:
             self.findings.append(not_checked(f"{file}: not checked: it is {what}", None, fix, self.severity))
             return
         foreign: list[tuple[Any, Places]] = []
-        own, findings = reading.read_text(text, str(file), file.name, guess=self.guess, foreign=foreign)
+        own, findings = parse_documents(text, str(file), file.name, guess=self.guess, foreign=foreign)
         external, omissions = read_external(foreign, str(file)) if foreign else ([], [])
         self.documents += own + external
         self.findings += findings + omissions
@@ -94,7 +94,7 @@ class _Reader:
 
     def search(self, directory: Path, named: Container[str]) -> None:
         """Read the states and subdirectories of a directory. Beside documents, they are only named."""
-        files = list_below(directory, (*reading.ENDINGS, ".tfstate", *external_tools.CONFIGURATION), os.path.isfile)
+        files = list_below(directory, (*ENDINGS, ".tfstate", *external_tools.CONFIGURATION), os.path.isfile)
         has_own = not all(isinstance(document, ExternalDocument) for document in self.documents)
         for file in files:
             if str(file) in named or file.name.endswith(TEST_ENDINGS + external_tools.CONFIGURATION):
@@ -111,6 +111,6 @@ class _Reader:
         if not self.has_plan and any(file.name.endswith(external_tools.CONFIGURATION) for file in files):
             self.findings.append(not_checked(f"{directory}: .tf files are not checked", None, external_tools.SHOW_PLAN))
         for number, finding in enumerate(self.findings if self.documents and not has_own else ()):
-            if finding.code in {reading.BAD_NAME, reading.NOT_A_BODY} and finding.span:
+            if finding.code in {BAD_NAME, NOT_A_BODY} and finding.span:
                 message = f"{finding.span}: not checked: neither a document, a manifest, a plan nor a state"
                 self.findings[number] = not_checked(message, None)

@@ -18,10 +18,9 @@ if TYPE_CHECKING:
     from sightline_datadog.transport_protocol import Transport
 
 PATH = "/api/v2/dora/deployment"
-MOST_TAGS = 100
+MAX_TAGS = 100
 ID = re.compile(r"[A-Za-z0-9_.:-]{16,128}")
 SHA = re.compile(r"[0-9a-fA-F]{40}|[0-9a-fA-F]{64}")
-_NS = 10**9
 _EPOCH = re.compile(r"\d{9,11}(\.\d+)?")
 
 
@@ -40,21 +39,21 @@ class Deployment:
     id: str = ""
     tags: tuple[str, ...] = ()
 
-    def faults(self) -> list[str]:
+    def find_problems(self) -> list[str]:
         """Return what is invalid; empty if everything is valid."""
-        found = [] if self.service else ["missing service"]
+        problems = [] if self.service else ["missing service"]
         if self.started > self.finished:
-            found.append(f"the end {self.finished.isoformat()} is before the start {self.started.isoformat()}")
+            problems.append(f"the end {self.finished.isoformat()} is before the start {self.started.isoformat()}")
         if bool(self.commit) != bool(self.repository):
-            found.append("commit and repository must be set together")
+            problems.append("commit and repository must be set together")
         if self.commit and not SHA.fullmatch(self.commit):
-            found.append(f"`{self.commit}` is not a full commit SHA")
+            problems.append(f"`{self.commit}` is not a full commit SHA")
         if self.id and not ID.fullmatch(self.id):
-            found.append(f"invalid ID `{self.id}`: use 16 to 128 letters, digits and - _ . :")
-        found += [f"invalid tag `{tag}`: use KEY:VALUE" for tag in self.tags if not re.match(r"[^:]+:.", tag)]
-        if len(self.tags) > MOST_TAGS:
-            found.append(f"{len(self.tags)} tags, but Datadog supports {MOST_TAGS}")
-        return found
+            problems.append(f"invalid ID `{self.id}`: use 16 to 128 letters, digits and - _ . :")
+        problems += [f"invalid tag `{tag}`: use KEY:VALUE" for tag in self.tags if not re.match(r"[^:]+:.", tag)]
+        if len(self.tags) > MAX_TAGS:
+            problems.append(f"{len(self.tags)} tags, but Datadog supports {MAX_TAGS}")
+        return problems
 
     def body(self) -> dict[str, Any]:
         """Return the request's body."""
@@ -86,7 +85,7 @@ def report_deployment(transport: Transport, deployment: Deployment) -> tuple[str
     answer = require_available(transport.request("POST", PATH, body=deployment.body()), what)
     if not answer.ok:
         return "", answer.errors
-    return extract(answer, _id, what), ""
+    return extract(answer, lambda body: str(body["data"]["id"]), what), ""
 
 
 def parse_time(text: str) -> dt.datetime:
@@ -97,22 +96,18 @@ def parse_time(text: str) -> dt.datetime:
     """
     if _EPOCH.fullmatch(text):
         return dt.datetime.fromtimestamp(float(text), dt.UTC)
-    found = dt.datetime.fromisoformat(text)
-    if found.tzinfo is None:
+    moment = dt.datetime.fromisoformat(text)
+    if moment.tzinfo is None:
         raise ValueError("missing time zone")
-    return found
+    return moment
 
 
 def detect_source(environ: Mapping[str, str]) -> tuple[str, str]:
     """Return the commit and the URL of the repository in GitHub Actions; elsewhere two empty strings."""
-    server, name, commit = (environ.get(f"GITHUB_{each}", "") for each in ("SERVER_URL", "REPOSITORY", "SHA"))
+    server, name, commit = (environ.get(f"GITHUB_{suffix}", "") for suffix in ("SERVER_URL", "REPOSITORY", "SHA"))
     return (commit, f"{server}/{name}") if server and name and commit else ("", "")
 
 
 def _nanoseconds(moment: dt.datetime) -> int:
     # Integers, because a float is off by hundreds of nanoseconds.
-    return (moment - dt.datetime(1970, 1, 1, tzinfo=dt.UTC)) // dt.timedelta(microseconds=1) * (_NS // 10**6)
-
-
-def _id(answer: Any) -> str:
-    return str(answer["data"]["id"])
+    return (moment - dt.datetime(1970, 1, 1, tzinfo=dt.UTC)) // dt.timedelta(microseconds=1) * 1000

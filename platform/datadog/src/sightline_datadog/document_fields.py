@@ -15,7 +15,7 @@ if TYPE_CHECKING:
     from sightline_datadog.query import Problem
     from sightline_datadog.query.alerts import AnyMonitorQuery
 
-Among = dict[tuple[Kind, str], Document]
+DocumentIndex = dict[tuple[Kind, str], Document]
 """The documents that are checked together, by kind and key."""
 
 
@@ -41,12 +41,11 @@ def groups(query: AnyMonitorQuery | None) -> frozenset[str] | None:
     """Return the tags that a monitor's query is grouped by; None if the query does not show them."""
     expression = getattr(query, "expression", None)
     if expression is not None and isinstance(query, tree.MetricAlert):
-        return frozenset(tag for each in tree.queries(expression) for tag in each.by)
+        return frozenset(tag for leaf in tree.queries(expression) for tag in leaf.by)
     calls: Sequence[tree.Call] = getattr(query, "calls", ())
-    by = [call for call in calls if call.name == "by"]
-    if not by:
+    if not any(call.name == "by" for call in calls):
         return frozenset() if calls and expression is None else None
-    return frozenset(text.strip("\"' ") for call in by for argument in call.arguments for text in argument.split(","))
+    return frozenset(tree.call_tags(calls, "by"))
 
 
 def widgets(document: Document) -> Iterator[tuple[Path, dict[str, Any]]]:
@@ -65,8 +64,8 @@ def _with_inner(widget: Any, path: Path) -> Iterator[tuple[Path, dict[str, Any]]
         return
     yield path, widget
     inner = definition.get("widgets")
-    for index, each in enumerate(inner if isinstance(inner, list) else []):
-        yield from _with_inner(each, (*path, "definition", "widgets", index))
+    for index, child in enumerate(inner if isinstance(inner, list) else []):
+        yield from _with_inner(child, (*path, "definition", "widgets", index))
 
 
 def texts(value: Any, path: Path = ()) -> list[tuple[Path, str]]:

@@ -14,8 +14,7 @@ from sightline_core.errors import SightlineError
 from sightline_core.files import read_text
 from sightline_core.project.discovery import is_project_file
 from sightline_datadog.documents import Document, Kind
-from sightline_datadog.reader import ENDINGS
-from sightline_datadog.reader import read_text as read_documents
+from sightline_datadog.reader import ENDINGS, parse_documents
 
 TEST_ENDINGS = (".test.yaml", ".test.yml")
 _TEST_FIELD = re.compile(r"""\btests["']?\s*:""")
@@ -75,18 +74,14 @@ def read(paths: Sequence[Path], *, guess: bool = False) -> tuple[list[Document],
     """
     documents: list[Document] = []
     findings: list[Diagnostic] = []
-    files = _files(paths)
+    files = [file for path in paths for file in (list_documents(path) if path.is_dir() else [path])]
     # All are read before any is parsed, so that one that is too large is refused at once.
     sources = {str(path): read_text(path) for path in files}
     for path in files:
-        found, wrong = read_documents(sources[str(path)], str(path), path.name, guess=guess)
-        documents += found
+        parsed, wrong = parse_documents(sources[str(path)], str(path), path.name, guess=guess)
+        documents += parsed
         findings += wrong
     return documents, findings, sources
-
-
-def _files(paths: Sequence[Path]) -> list[Path]:
-    return [file for path in paths for file in (list_documents(path) if path.is_dir() else [path])]
 
 
 def list_documents(directory: Path) -> list[Path]:

@@ -13,8 +13,8 @@ from sightline_core.diagnostics import Diagnostic, Severity, Span, page
 from sightline_core.indexes import group_by
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.external_tools import SHOW_PLAN, is_terraform
+from sightline_datadog.importer.documents import insert_references
 from sightline_datadog.importer.operator_manifests import read_manifest
-from sightline_datadog.importer.references import insert_references
 from sightline_datadog.importer.resources import Resource, ResourcePlaces, list_names, with_distinct_keys
 from sightline_datadog.importer.terraform import read_resources
 from sightline_datadog.json_positions import Places, Within
@@ -71,8 +71,8 @@ def read_external(bodies: Sequence[tuple[Any, Places]], file: str) -> tuple[list
     placed: list[tuple[Resource, Places]] = []
     for body, places in bodies:
         try:
-            found = read_resources(body, hide=True) if is_terraform(body) else read_manifest(body)
-            placed += [(resource, places) for resource in found]
+            parsed = read_resources(body, hide=True) if is_terraform(body) else read_manifest(body)
+            placed += [(resource, places) for resource in parsed]
         except ValueError as error:
             findings.append(not_checked(str(error), places.span_of(()), SHOW_PLAN, Severity.ERROR))
         if body.get("complete") is False and not body.get("errored"):
@@ -92,16 +92,18 @@ def read_external(bodies: Sequence[tuple[Any, Places]], file: str) -> tuple[list
 
 
 def _to_documents(resource: Resource, places: Places) -> list[ExternalDocument]:
-    if (found := resource.converted) is None:
+    if (imported := resource.converted) is None:
         return []
     hidden = [*resource.unknown, *resource.sensitive]
-    body = {name: value for name, value in found.body.items() if name != "id"}
+    body = {name: value for name, value in imported.body.items() if name != "id"}
     if ("name",) in hidden:
         body["name"] = resource.address
     lacks = list_names([path for path in hidden if _DESCRIPTIVE.isdisjoint(path[:1])])
     gaps = frozenset(places.span_of(resource.path + path[:end]) for path in hidden for end in range(len(path) + 1))
     span, located = places.span_of(resource.path), ResourcePlaces(places, resource)
-    return [ExternalDocument(found.kind, found.key, body, span, located, found.id, resource.address, lacks, gaps)]
+    return [
+        ExternalDocument(imported.kind, imported.key, body, span, located, imported.id, resource.address, lacks, gaps)
+    ]
 
 
 def _explain(resource: Resource, places: Places) -> Iterator[Diagnostic]:
@@ -109,7 +111,7 @@ def _explain(resource: Resource, places: Places) -> Iterator[Diagnostic]:
         return
     span = places.key_span(resource.path)
     written = ExternalDocument(Kind.MONITOR, "", {}, span, Within(places, resource.path), resource=resource.address)
-    yield from (to_finding(written, issue) for issue in resource.issues)
+    yield from (to_finding(written, problem) for problem in resource.issues)
     if resource.reason:
         yield not_checked(f"{resource.address}: not checked: {resource.reason}", span)
     for why, names, fix in (

@@ -79,9 +79,9 @@ class Connection:
         except SightlineError as error:
             outcome = SendResult.UNKNOWN if isinstance(error, NoAnswerError) and error.maybe_done else SendResult.AWAY
             return Answer(outcome, f"no response from {server}: {error.why or error.message}")
-        return self._judge(response, f"{server} answers {response.status}")
+        return self._classify(response, f"{server} answers {response.status}")
 
-    def _judge(self, response: Response, why: str) -> Answer:
+    def _classify(self, response: Response, why: str) -> Answer:
         status = response.status
         if response.ok:
             return Answer(SendResult.TAKEN, status=status)

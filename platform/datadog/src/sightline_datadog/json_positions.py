@@ -49,19 +49,19 @@ class JsonPlaces:
 
     def span_of(self, path: Path) -> Span:
         """Return the place of the value at `path`, or of the nearest value that encloses it."""
-        self._look()
+        self._index()
         while path and path not in self._values:
             path = path[:-1]
         return self._span(*self._values[path])
 
     def key_span(self, path: Path) -> Span:
         """Return the place of the key that `path` ends in; for an entry of a list, that of the entry."""
-        self._look()
+        self._index()
         return self._span(*self._keys[path]) if path in self._keys else self.span_of(path)
 
     def inside(self, path: Path, start: int, end: int) -> Span:
         """Return the place of the characters `start` to `end` of a string, counted after escapes were decoded."""
-        self._look()
+        self._index()
         begin, stop = self._values.get(path, (0, 0))
         if not self._text.startswith('"', begin) or stop <= begin:
             return self.span_of(path)
@@ -69,13 +69,13 @@ class JsonPlaces:
         if "\\" not in raw:
             return self._span(begin + 1 + start, begin + 1 + max(end, start + 1))
         # Each match is one character of the decoded string.
-        marks = [found.start() for found in _ESCAPE.finditer(raw)] + [len(raw)]
+        marks = [match.start() for match in _ESCAPE.finditer(raw)] + [len(raw)]
         first, last = min(start, len(marks) - 1), min(max(end, start + 1), len(marks) - 1)
         return self._span(begin + 1 + marks[first], begin + 1 + marks[last])
 
-    def _look(self) -> None:
+    def _index(self) -> None:
         if not self._values:
-            self._starts = [0, *(found.end() for found in re.finditer("\n", self._text))]
+            self._starts = [0, *(match.end() for match in re.finditer("\n", self._text))]
             self._value(self._skip(0), ())
 
     def _span(self, start: int, end: int) -> Span:
@@ -115,8 +115,8 @@ class JsonPlaces:
         return self._past(_SPACE, at)
 
     def _past(self, pattern: re.Pattern[str], at: int) -> int:
-        found = pattern.match(self._text, at)
-        return found.end() if found else at
+        match = pattern.match(self._text, at)
+        return match.end() if match else at
 
 
 class Within:

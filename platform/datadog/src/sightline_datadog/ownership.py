@@ -35,8 +35,8 @@ TEXT = {
 _TAGGED = frozenset({Kind.SLO, Kind.MONITOR, Kind.SYNTHETICS})
 _MARK = re.compile(rf"(?:^|\s)sightline:({PROJECT}):({'|'.join(Kind)}):({KEY})\s*$")
 _NOTE = "Managed as code: a change made here is undone by the next push."
-_POWERPACK_TAG = 80
-_POWERPACK_TAGS = 8
+_MAX_POWERPACK_TAG_LENGTH = 80
+_MAX_POWERPACK_TAGS = 8
 """The longest tag of a powerpack and the most tags, by Datadog's specification."""
 
 
@@ -63,8 +63,8 @@ def marked(document: Document, project: str) -> dict[str, Any]:
     body[field] = f"{text} {mark}".lstrip() if field == "name" else f"{text}\n\n{_NOTE}\n{mark}".lstrip()
     own = [f"sightline_key:{tag_value(document.key)}", f"sightline_project:{tag_value(project)}"]
     if document.kind is Kind.POWERPACK:
-        tags = [*map(str, body.get("tags") or []), own[1][:_POWERPACK_TAG]]
-        body["tags"] = list(dict.fromkeys(tags))[:_POWERPACK_TAGS]
+        tags = [*map(str, body.get("tags") or []), own[1][:_MAX_POWERPACK_TAG_LENGTH]]
+        body["tags"] = list(dict.fromkeys(tags))[:_MAX_POWERPACK_TAGS]
     elif document.kind in _TAGGED:
         body["tags"] = sorted({*map(str, body.get("tags") or []), *own})
     return body
@@ -72,10 +72,10 @@ def marked(document: Document, project: str) -> dict[str, Any]:
 
 def read_mark(kind: Kind, body: Mapping[str, Any]) -> Mark | None:
     """Return the mark of an object; None if it has none, or one that was copied from an object of another kind."""
-    found = _MARK.search(str(body.get(TEXT.get(kind, "")) or ""))
-    if not found or found[2] != kind:
+    match = _MARK.search(str(body.get(TEXT.get(kind, "")) or ""))
+    if not match or match[2] != kind:
         return None
-    return Mark(found[1], kind, found[3])
+    return Mark(match[1], kind, match[3])
 
 
 def without_mark(text: str) -> str:

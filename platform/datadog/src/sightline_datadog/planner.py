@@ -19,9 +19,8 @@ from sightline_datadog.project_documents import find_declared, find_takeovers, k
 from sightline_datadog.references import references
 from sightline_datadog.reports.formats import PlanReport
 from sightline_datadog.sync import snapshot
-from sightline_datadog.sync.combined_plan import combine
 from sightline_datadog.sync.guard import check_deletions, check_empty_lists, find_left
-from sightline_datadog.sync.plan import Plan, plan
+from sightline_datadog.sync.plan import Plan, combine, plan
 from sightline_datadog.sync.targets import drop_other_deletions, leave_deletions, select_targets
 from sightline_datadog.sync.validation import validate_monitors
 
@@ -96,10 +95,10 @@ def _plan_part(request: PushRequest, remote: Sequence[RemoteObject], session: Se
     last_counts = {} if session.target.local else session.cache.last_counts(request.project)
     planned = _plan_in_scope(request, remote)
     if not request.allow_recreate:
-        seen = {found.kind for found in remote}
+        seen = {existing.kind for existing in remote}
         planned = _with(planned, check_empty_lists(planned, documents, seen, last_counts))
     if not planned.blocked:
-        session.cache.record_counts(request.project, remote, request.kinds)
+        session.cache.record_counts(request.project, [existing.mark for existing in remote], request.kinds)
     return planned
 
 

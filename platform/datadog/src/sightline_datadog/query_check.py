@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, fields, is_dataclass
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.diagnostics import Diagnostic, Span
@@ -63,15 +63,11 @@ class CheckedQuery:
 
     def lines(self) -> list[str]:
         """The indented syntax tree."""
-        from sightline_datadog.query.dump import as_data, as_lines
-
-        return as_lines(as_data(self.tree))
+        return _tree_as_lines(_tree_as_data(self.tree))
 
     def data(self) -> dict[str, Any]:
         """The result as JSON-ready data; the place of an error is in characters and in bytes of UTF-8."""
-        from sightline_datadog.query.dump import as_data
-
-        tree = None if self.tree is None else as_data(self.tree)
+        tree = None if self.tree is None else _tree_as_data(self.tree)
         errors = [
             {
                 "code": problem.code,
@@ -107,3 +103,28 @@ def check_query(query: GivenQuery, kind: str | None, file: str) -> CheckedQuery:
         return Span(file, line, column, line, column + max(len(rest), 1))
 
     return CheckedQuery(text, chosen or "search", tree, problems, [problem.diagnostic(place) for problem in problems])
+
+
+def _tree_as_data(node: Any) -> Any:
+    """Return a node as a mapping with its class name under `node`, without the fields that only keep the spelling."""
+    if isinstance(node, tuple):
+        return [_tree_as_data(child) for child in node]
+    if not is_dataclass(node):
+        return node
+    kept = {field.name: getattr(node, field.name) for field in fields(node) if field.compare or field.name == "at"}
+    return {"node": type(node).__name__, **{name: _tree_as_data(value) for name, value in kept.items()}}
+
+
+def _tree_as_lines(data: Any, name: str = "", depth: int = 0) -> list[str]:
+    """Return the result of `_tree_as_data` as indented lines, without empty fields."""
+    head = "  " * depth + (f"{name}: " if name else "")
+    if isinstance(data, dict):
+        inner = [(key, value) for key, value in data.items() if key not in {"node", "at"} and value not in ([], None)]
+        place = "{}-{}".format(*data["at"]) if data.get("at", [0, 0]) != [0, 0] else ""
+        lines = [f"{head}{data['node']} {place}".rstrip()]
+        return lines + [line for key, value in inner for line in _tree_as_lines(value, key, depth + 1)]
+    if isinstance(data, list):
+        if all(isinstance(item, str) for item in data):
+            return [head + ", ".join(data)]
+        return [head.rstrip(), *(line for item in data for line in _tree_as_lines(item, "-", depth + 1))]
+    return [f"{head}{data}"]

@@ -46,7 +46,7 @@ class _NeedsLocationError(Exception):
     """The JSON has an error whose place only the slower YAML reader can tell."""
 
 
-def read_text(
+def parse_documents(
     text: str, file: str, name: str, *, guess: bool = False, foreign: list[tuple[Any, Places]] | None = None
 ) -> tuple[list[Document], list[Diagnostic]]:
     """Read the documents of a text.
@@ -107,7 +107,7 @@ def _bodies(text: str, file: str) -> tuple[list[tuple[Any, Places]], list[Diagno
         return [(body, JsonPlaces(text, file))], []
     except (ValueError, RecursionError, _NeedsLocationError):
         located, findings = load_all(text, file)
-        return [(each.value, each) for each in located], list(findings)
+        return [(document.value, document) for document in located], list(findings)
 
 
 def _refuse_duplicates(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
@@ -125,8 +125,8 @@ def _refuse_depth(body: Any) -> None:
         if depth > MAX_DEPTH:
             raise _NeedsLocationError
         inside: list[Any] = []
-        for each in level:
-            values = each.values() if isinstance(each, dict) else each
+        for container in level:
+            values = container.values() if isinstance(container, dict) else container
             inside += [value for value in values if type(value) is dict or type(value) is list]
         level = inside
 
@@ -163,7 +163,9 @@ def _guess(body: dict[str, Any], name: str, index: int) -> tuple[Kind, str] | No
 
 def _has_objects(values: Iterable[Any]) -> bool:
     """Whether one of the values is a list of objects, as in Datadog's answers."""
-    return any(isinstance(each, list) and each and all(isinstance(inner, dict) for inner in each) for each in values)
+    return any(
+        isinstance(value, list) and value and all(isinstance(inner, dict) for inner in value) for value in values
+    )
 
 
 def _unwrap(body: dict[str, Any]) -> tuple[dict[str, Any], tuple[str, ...]]:
@@ -189,13 +191,13 @@ def _document(kind: Kind, key: str, body: dict[str, Any], places: Places, file: 
 
 def _pop_id(body: dict[str, Any]) -> str:
     """Remove the object's ID from a body and return it: it tells where a document is from, and is never sent."""
-    found = ""
+    identity = ""
     for name in ID_FIELDS:
         value = body.get(name)
         if isinstance(value, int | str) and not isinstance(value, bool):
-            found = found or str(value)
+            identity = identity or str(value)
             del body[name]
-    return found
+    return identity
 
 
 def _bad_name(body: dict[str, Any], name: str, place: Span) -> Diagnostic:

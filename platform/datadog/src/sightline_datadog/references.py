@@ -39,9 +39,9 @@ def references(value: Any) -> list[Address]:
     if isinstance(value, str):
         return [(Kind(kind), key) for kind, key in _REFERENCE.findall(value)]
     if isinstance(value, dict):
-        return [each for inner in value.values() for each in references(inner)]
+        return [address for inner in value.values() for address in references(inner)]
     if isinstance(value, list):
-        return [each for inner in value for each in references(inner)]
+        return [address for inner in value for address in references(inner)]
     return []
 
 
@@ -56,8 +56,8 @@ def resolve(value: Any, ids: Mapping[Address, str], field: str = "") -> Any:
     """
     if isinstance(value, str):
         if (whole := _REFERENCE.fullmatch(value)) and field in NUMBERED:
-            found = ids.get((Kind(whole[1]), whole[2]))
-            return int(found) if found and found.isdigit() else found or value
+            identity = ids.get((Kind(whole[1]), whole[2]))
+            return int(identity) if identity and identity.isdigit() else identity or value
         return _REFERENCE.sub(lambda match: ids.get((Kind(match[1]), match[2]), match[0]), value)
     if isinstance(value, dict):
         return {key: resolve(inner, ids, str(key)) for key, inner in value.items()}
@@ -74,7 +74,7 @@ def check_references(
     findings = []
     everything = list(documents)
     for document in everything:
-        if (document.kind, document.key) in known:
+        if document.address in known:
             findings.append(
                 Diagnostic(
                     DUPLICATE_KEY,
@@ -86,7 +86,7 @@ def check_references(
                     url=page(DUPLICATE_KEY),
                 )
             )
-        known.setdefault((document.kind, document.key), document)
+        known.setdefault(document.address, document)
     keys = {kind: KnownNames(key for other, key in known if other is kind) for kind in Kind}
     for document in everything:
         for (kind, key), (path, at) in _locate_references(document).items():

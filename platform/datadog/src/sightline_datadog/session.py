@@ -11,7 +11,7 @@ from sightline_core.progress import progress_line
 from sightline_datadog import settings
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.settings import Target
-from sightline_datadog.sync.cache import Cache, no_cache, open_cache
+from sightline_datadog.sync.cache import Cache, open_cache
 from sightline_datadog.sync.remote import RemoteObject, read_remote
 from sightline_datadog.transport import ClientTransport, Transport
 
@@ -51,4 +51,4 @@ def open_session(console: Console, *, project: str, cache: bool = True, both_key
     console.note(f"target: {where}" + (f", project: {project}" if project else ""))
     tell = progress_line(console)
     transport = ClientTransport(target, waiting=tell)
-    return Session(target, transport, open_cache(target) if cache else no_cache(), tell)
+    return Session(target, transport, open_cache(target) if cache else Cache(None), tell)

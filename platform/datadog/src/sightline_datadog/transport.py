@@ -1,11 +1,14 @@
-"""Sends requests with Datadog's official client, with plain JSON bodies and our own retry policy."""
+"""Sends requests with Datadog's official client: with plain JSON bodies, our own retries, and within rate limits."""
 
 from __future__ import annotations
 
 import contextlib
 import json
 import re
+import threading
 import time
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 import urllib3
@@ -13,24 +16,75 @@ from datadog_api_client import ApiClient, Configuration
 from datadog_api_client.exceptions import ApiException
 
 from sightline_core.http_client.responses import NoAnswerError
-from sightline_core.http_client.retry_policy import IDEMPOTENT, RetryPolicy
+from sightline_core.http_client.retry_policy import IDEMPOTENT, RetryPolicy, asked_wait
 from sightline_core.renamed_arguments import renamed_arguments
-from sightline_datadog.rate_limits import Budget
 from sightline_datadog.transport_protocol import Answer, Transport
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
+    from collections.abc import Sequence
 
     from sightline_datadog.settings import Target
+
 
 __all__ = ["Answer", "ClientTransport", "Transport"]
 
 TIMEOUT_S = 60
 CONNECTIONS = 8
 """The most requests at a time: Datadog answers 512 if there are many more (datadog-sync-cli)."""
-_ATTEMPTS = 3
+_MAX_ATTEMPTS = 3
 # Redirects are not followed: urllib3 would send our keys to the new address.
 _NO_RETRY = urllib3.Retry(0, raise_on_redirect=False)
+
+
+@dataclass(slots=True)
+class _Limit:
+    left: int
+    until: float
+
+
+class RateLimiter:
+    """Counts the requests left for each `X-RateLimit-Name`, by the headers of the last responses. Thread-safe."""
+
+    def __init__(self, clock: Callable[[], float] = time.time) -> None:
+        self._clock = clock
+        self._lock = threading.Lock()
+        self._limits: dict[str, _Limit] = {}
+        self._names: dict[tuple[str, str, int], str] = {}
+
+    def take(self, method: str, path: str) -> float:
+        """Count a request, and return how many seconds to wait before sending it."""
+        with self._lock:
+            limit = self._limits.get(self._names.get(_route(method, path), ""))
+            now = self._clock()
+            if limit is None or now >= limit.until:
+                return 0.0
+            if limit.left > 0:
+                limit.left -= 1
+                return 0.0
+            return limit.until - now
+
+    def learn(self, method: str, path: str, headers: Mapping[str, str]) -> None:
+        """Read the rate limit from the headers of an answer, whose names are lower case."""
+        left, wait = headers.get("x-ratelimit-remaining", ""), asked_wait(headers, self._clock())
+        if not left.isdigit() or wait is None:
+            return
+        route = _route(method, path)
+        with self._lock:
+            name = headers.get("x-ratelimit-name") or "/".join(map(str, route))
+            self._names[route] = name
+            until = self._clock() + wait
+            known = self._limits.get(name)
+            # Answers arrive out of order, so within a period the lowest count is the current one.
+            # The reset is given in whole seconds, so the ends of one period differ by up to a second, plus latency.
+            same = known is not None and abs(known.until - until) < 1.5
+            least = min(known.left, int(left)) if known is not None and same else int(left)
+            self._limits[name] = _Limit(least, until)
+
+
+def _route(method: str, path: str) -> tuple[str, str, int]:
+    """Return what requests with the same limit have in common. A list and one of its objects have different limits."""
+    steps = path.split("/")
+    return method, "/".join(steps[:4]), len(steps)
 
 
 class ClientTransport:
@@ -66,23 +120,23 @@ class ClientTransport:
         self._sleep = sleep
         self._timeout_s = timeout_s
         self._retry = retry or RetryPolicy()
-        self._budget = Budget()
+        self._rate_limiter = RateLimiter()
         self._waiting = waiting
 
     def request(self, method: str, path: str, *, query: Sequence[tuple[str, str]] = (), body: object = None) -> Answer:
         """Send a request. Wait for rate limits, and repeat idempotent requests that failed."""
-        self._wait(min(self._budget.take(method, path), self._retry.longest_s), f"the rate limit of {path}")
+        self._wait(min(self._rate_limiter.take(method, path), self._retry.longest_s), f"the rate limit of {path}")
         attempt = 0
         while True:
             attempt += 1
             try:
                 answer = self._once(method, path, query, body)
             except NoAnswerError as error:
-                if not error.maybe_done or method not in IDEMPOTENT or attempt >= _ATTEMPTS:
+                if not error.maybe_done or method not in IDEMPOTENT or attempt >= _MAX_ATTEMPTS:
                     raise
                 self._wait(self._retry.backoff(attempt), error.message)
                 continue
-            self._budget.learn(method, path, answer.headers)
+            self._rate_limiter.learn(method, path, answer.headers)
             pause = self._retry.pause(method, answer.status, answer.headers, attempt, time.time())
             if pause is None:
                 return answer
@@ -126,14 +180,14 @@ class ClientTransport:
         maybe_done = not isinstance(reason, urllib3.exceptions.ConnectTimeoutError)
         if isinstance(reason, urllib3.exceptions.ReadTimeoutError):
             # The change may have been made; the next push finds out by the ownership mark.
-            why, way_out = f"timeout after {self._timeout_s:g} s", "push again; finished changes are detected"
+            why, fix = f"timeout after {self._timeout_s:g} s", "push again; finished changes are detected"
         else:
             why = re.sub(r"<[^>]*>:?\s*", "", str(reason))
-            way_out = "check DD_SITE or DD_HOST, and the network"
+            fix = "check DD_SITE or DD_HOST, and the network"
             if self._target.local:
-                way_out = "start the local backend (`sightline local serve`), or set DD_SITE and the keys"
+                fix = "start the local backend (`sightline local serve`), or set DD_SITE and the keys"
         return NoAnswerError(
-            f"no response to {method} {path}", maybe_done=maybe_done, where=self._target.host, why=why, help=way_out
+            f"no response to {method} {path}", maybe_done=maybe_done, where=self._target.host, why=why, help=fix
         )
 
 

@@ -26,7 +26,7 @@ class Answer:
         """Datadog's error messages in one line."""
         if isinstance(self.body, dict) and self.body.get("errors"):
             given = self.body["errors"]
-            return "; ".join(_words(each) for each in (given if isinstance(given, list) else [given]))
+            return "; ".join(_words(error) for error in (given if isinstance(given, list) else [given]))
         return f"status {self.status}" + (f": {self.body}" if self.body else "")
 
 

@@ -14,9 +14,8 @@ from sightline_core.project.model import Environment, Part, Project
 from sightline_core.quantities import count_of
 from sightline_datadog.documents import Document
 from sightline_project.compiler import compile_environment
-from sightline_project.parts import CompiledPart, list_files, read_external, report_failure, require_path
+from sightline_project.parts import CompiledPart, PartResult, list_files, read_external, report_failure, require_path
 from sightline_project.platform_parts import check_platform
-from sightline_project.results import PartResult
 from sightline_slo.evaluate.alert import burn_rate_alerts
 from sightline_slo.model import Slo
 from sightline_slo.testing import boundaries
@@ -64,7 +63,10 @@ def check_project(project: Project, environments: Sequence[Environment]) -> Repo
 def _test_part(compiled: CompiledPart, shared: Iterable[Diagnostic], env: Environment) -> PartResult:
     """Run the tests of a part; `shared` are the findings of all parts together."""
     part, counts = compiled.part, _count(compiled.documents)
-    findings = [*compiled.findings, *(found for found in shared if found.span and found.span.file in compiled.sources)]
+    findings = [
+        *compiled.findings,
+        *(finding for finding in shared if finding.span and finding.span.file in compiled.sources),
+    ]
     if compiled.slos:
         findings += [failure for slo in compiled.slos for failure in _test_slo(slo)]
         counts |= {"SLO": len(compiled.slos), "test": sum(len(slo.tests) for slo in compiled.slos)}

@@ -123,3 +123,12 @@ def _merge_shared(by_owner: Mapping[str, Sequence[CompiledPart]]) -> dict[str, l
     for owner, document in metrics.values():
         merged[owner].append(document)
     return merged
+
+
+def find_declared(project: Project, env: Environment, owner: str) -> Sequence[Document] | None:
+    """Return the documents of a project name; None if a part has errors, so that some may be missing.
+
+    The `push` of one area calls this, through `sightline_core.commands.FIND_DECLARED`.
+    """
+    compiled = compile_environment(project, env, owner)
+    return None if any(has_errors(part.findings) for part in compiled.parts) else compiled.documents[owner]

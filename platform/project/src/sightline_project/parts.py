@@ -1,4 +1,4 @@
-"""Compiles one part of a project to Datadog documents."""
+"""Compiles one part of a project to Datadog documents, and describes the result of checking it."""
 
 from __future__ import annotations
 
@@ -196,3 +196,14 @@ def _find_nested(part: Part, pattern: str) -> list[Diagnostic]:
         codes.report(codes.UNREADABLE, f"the {part.area} in `{folder}` are not read", part.span, fix, Severity.WARNING)
         for folder in sorted(folders)
     ]
+
+
+@dataclass(frozen=True, slots=True)
+class PartResult:
+    """A checked part; `counts` says what it has, by singular nouns such as `test`."""
+
+    part: Part
+    findings: Sequence[Diagnostic]
+    sources: Mapping[str, str] = field(default_factory=dict)
+    counts: Mapping[str, int] = field(default_factory=dict)
+    env: str = ""

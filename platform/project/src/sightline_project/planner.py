@@ -89,7 +89,9 @@ def _plan_owner(
 def _find_copies(planned: Plan, remote: Sequence[RemoteObject], names: Collection[str]) -> Iterator[Diagnostic]:
     created = {(change.kind, change.key, change.title) for change in planned.of(Action.CREATE)}
     marks = [
-        found.mark for found in remote if found.mark and (found.kind, found.mark.key, bare_title(found)) in created
+        existing.mark
+        for existing in remote
+        if existing.mark and (existing.kind, existing.mark.key, bare_title(existing)) in created
     ]
     for owner, owned in group_by(marks, lambda mark: mark.project).items():
         if owner not in names:

@@ -16,7 +16,7 @@ from sightline_core.files import read_text
 from sightline_core.installation import EXTRAS, require_extra
 from sightline_core.json_output import from_json
 from sightline_core.project import codes
-from sightline_project.results import PartResult
+from sightline_project.parts import PartResult
 
 if TYPE_CHECKING:
     from sightline_core.project.model import Part

@@ -13,21 +13,21 @@ from sightline_core.diagnostics import Diagnostic, Severity, page
 from sightline_core.rules import rules_in
 from sightline_core.yaml_errors import BAD_VALUE
 from sightline_datadog.normalise import drop_server_fields
-from sightline_datadog.schema.findings import issues_of, to_finding
-from sightline_datadog.schema.issues import Wrong
+from sightline_datadog.schema.findings import to_finding, validate_document
+from sightline_datadog.schema.problems import ProblemType
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
     from sightline_core.rules import Rule
     from sightline_core.yaml_document import Path
-    from sightline_datadog.document_fields import Among
+    from sightline_datadog.document_fields import DocumentIndex
     from sightline_datadog.documents import Document
-    from sightline_datadog.schema.issues import Issue
+    from sightline_datadog.schema.problems import SchemaProblem
 
 
 @dataclass(frozen=True, slots=True)
-class Fault:
+class RuleProblem:
     """A problem that a rule found.
 
     Args:
@@ -46,18 +46,18 @@ class Fault:
 
 
 @cache
-def rules() -> Sequence[Rule[[Document, Among], Fault]]:
+def rules() -> Sequence[Rule[[Document, DocumentIndex], RuleProblem]]:
     """Return every rule, sorted by code. A rule is called with a document and all documents that are checked."""
     return rules_in(__name__)
 
 
-def find_issues(document: Document) -> list[Issue]:
+def find_schema_problems(document: Document) -> list[SchemaProblem]:
     """Return what contradicts the specification of the kind, without the fields that only the server sets.
 
     Raises:
         RecursionError: the body has too many nested levels.
     """
-    return issues_of(replace(document, body=drop_server_fields(document.kind, document.body)))
+    return validate_document(replace(document, body=drop_server_fields(document.kind, document.body)))
 
 
 def check(documents: Sequence[Document]) -> list[Diagnostic]:
@@ -67,33 +67,33 @@ def check(documents: Sequence[Document]) -> list[Diagnostic]:
     specifications are not reported twice.
     """
     findings: list[Diagnostic] = []
-    well_typed: list[tuple[Document, list[Issue]]] = []
+    well_typed: list[tuple[Document, list[SchemaProblem]]] = []
     for document in documents:
         try:
-            issues = find_issues(document)
+            problems = find_schema_problems(document)
         except RecursionError:
             message, url = f"{document.name} has too many nested levels", page(BAD_VALUE)
             findings.append(Diagnostic(BAD_VALUE, Severity.ERROR, message, document.span, url=url))
             continue
-        findings += [to_finding(document, each) for each in issues]
-        if not any(each.wrong is Wrong.TYPE for each in issues):
-            well_typed.append((document, issues))
+        findings += [to_finding(document, problem) for problem in problems]
+        if not any(problem.wrong is ProblemType.TYPE for problem in problems):
+            well_typed.append((document, problems))
     among = {document.address: document for document, _ in well_typed}
     # One document after the other, because the rules share a cache of parsed queries.
-    for document, issues in well_typed:
-        findings += _apply_rules(document, among, {issue.path for issue in issues if not issue.soft})
+    for document, problems in well_typed:
+        findings += _apply_rules(document, among, {problem.path for problem in problems if not problem.soft})
     return findings
 
 
-def _apply_rules(document: Document, among: Among, invalid: set[Path]) -> Iterator[Diagnostic]:
+def _apply_rules(document: Document, among: DocumentIndex, invalid: set[Path]) -> Iterator[Diagnostic]:
     """Yield the findings of all rules, except those in an invalid field or in one that contains it."""
     enclosing = {prefix for path in invalid for prefix in _prefixes(path)}
     for rule in rules():
-        for fault in rule.check(document, among):
-            if fault.path not in enclosing and invalid.isdisjoint(_prefixes(fault.path)):
-                place = document.place(fault.path, fault.at)
-                message, url = f"{document.name}: {fault.message}", page(rule.code)
-                yield Diagnostic(rule.code, fault.severity, message, place, help=fault.help, url=url)
+        for problem in rule.check(document, among):
+            if problem.path not in enclosing and invalid.isdisjoint(_prefixes(problem.path)):
+                place = document.place(problem.path, problem.at)
+                message, url = f"{document.name}: {problem.message}", page(rule.code)
+                yield Diagnostic(rule.code, problem.severity, message, place, help=problem.help, url=url)
 
 
 def _prefixes(path: Path) -> Iterator[Path]:

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 from sightline_core.diagnostics import Severity
 from sightline_core.rules import rule
 from sightline_core.suggestions import KnownNames, suggestion
-from sightline_datadog.checks import Fault
+from sightline_datadog.checks import RuleProblem
 from sightline_datadog.document_fields import options, texts, widgets
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.query import parse_formula, parse_metric_query, tree
@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
     from sightline_core.yaml_document import Path
-    from sightline_datadog.document_fields import Among
+    from sightline_datadog.document_fields import DocumentIndex
 
 
 @rule(
@@ -27,7 +27,7 @@ if TYPE_CHECKING:
     "A query of the widget is invalid. Datadog accepts the dashboard, but the widget stays empty.",
     fix="Fix it at the marked place. `sightline datadog query check 'QUERY'` checks a single query.",
 )
-def check_widget_queries(document: Document, _among: Among) -> Iterator[Fault]:
+def check_widget_queries(document: Document, _among: DocumentIndex) -> Iterator[RuleProblem]:
     """Check both forms of queries: `q`, and `query` with the data source `metrics`."""
     if document.kind not in {Kind.DASHBOARD, Kind.POWERPACK}:
         return
@@ -37,7 +37,7 @@ def check_widget_queries(document: Document, _among: Among) -> Iterator[Fault]:
         if problems and any(path[:end] in definitions and path[end] != "widgets" for end in range(len(path))):
             for problem in problems:
                 message = f"invalid metric query at character {problem.start + 1}: {problem.message}"
-                yield Fault(message, problem.help or problem.label, path, (problem.start, problem.end))
+                yield RuleProblem(message, problem.help or problem.label, path, (problem.start, problem.end))
 
 
 def _find_queries(document: Document) -> Iterator[tuple[Path, str]]:
@@ -50,7 +50,7 @@ def _find_queries(document: Document) -> Iterator[tuple[Path, str]]:
 
 
 COLUMNS = 12
-_TOP = 2
+_TOP_LEVEL_PATH_LENGTH = 2
 """The length of the path of a widget that is not in a group."""
 
 
@@ -61,7 +61,7 @@ _TOP = 2
     "contains another group, or a powerpack is not a group.",
     fix="Follow the help.",
 )
-def check_dashboard_layout(document: Document, _among: Among) -> Iterator[Fault]:
+def check_dashboard_layout(document: Document, _among: DocumentIndex) -> Iterator[RuleProblem]:
     """Check the layout of each widget.
 
     By the specification of `Dashboard.reflow_type`, it requires an ordered layout. If it is `fixed`, each widget needs
@@ -70,38 +70,42 @@ def check_dashboard_layout(document: Document, _among: Among) -> Iterator[Fault]
     if document.kind is Kind.POWERPACK:
         group = document.body.get("group_widget") or {}
         if (group.get("definition") or {}).get("type") != "group":
-            yield Fault("a powerpack must be a group widget", "set `definition.type` to `group`", ("group_widget",))
+            yield RuleProblem(
+                "a powerpack must be a group widget", "set `definition.type` to `group`", ("group_widget",)
+            )
     if document.kind is not Kind.DASHBOARD:
         return
     kind, reflow = document.body.get("layout_type"), document.body.get("reflow_type")
     if reflow and kind == "free":
-        yield Fault("`reflow_type` requires an ordered layout", "remove it, or use an ordered layout", ("reflow_type",))
+        yield RuleProblem(
+            "`reflow_type` requires an ordered layout", "remove it, or use an ordered layout", ("reflow_type",)
+        )
     for path, widget in widgets(document):
         definition, layout = widget.get("definition") or {}, widget.get("layout")
-        inside = len(path) > _TOP
+        inside = len(path) > _TOP_LEVEL_PATH_LENGTH
         if inside and definition.get("type") == "group":
-            yield Fault(
+            yield RuleProblem(
                 "group widgets cannot be nested",
                 "move its widgets out of the outer group",
                 (*path, "definition", "type"),
             )
         if not inside and layout is None and (kind == "free" or reflow == "fixed"):
             words = "a free layout" if kind == "free" else "a layout that does not reflow"
-            yield Fault(f"each widget in {words} requires a `layout`", 'add `"layout": {"x": …}`', path)
+            yield RuleProblem(f"each widget in {words} requires a `layout`", 'add `"layout": {"x": …}`', path)
         if kind == "ordered" and isinstance(layout, dict):
-            yield from _place(layout, (*path, "layout"), automatic=reflow == "auto" and not inside)
+            yield from _check_position(layout, (*path, "layout"), automatic=reflow == "auto" and not inside)
 
 
-def _place(layout: dict[str, object], path: Path, *, automatic: bool) -> Iterator[Fault]:
+def _check_position(layout: dict[str, object], path: Path, *, automatic: bool) -> Iterator[RuleProblem]:
     x, width = layout.get("x"), layout.get("width")
     if automatic:
         message = "`layout` has no effect with `reflow_type: auto`"
-        yield Fault(message, "remove it", path, severity=Severity.WARNING)
+        yield RuleProblem(message, "remove it", path, severity=Severity.WARNING)
     elif any(isinstance(value, float) and not value.is_integer() for value in layout.values()):
-        yield Fault("fractions require a free layout", "use whole columns and rows", path)
+        yield RuleProblem("fractions require a free layout", "use whole columns and rows", path)
     elif isinstance(x, int) and isinstance(width, int) and x + width > COLUMNS:
         message = f"the widget ends at column {x + width}, but there are {COLUMNS}"
-        yield Fault(message, "move it to the left, or make it narrower", path)
+        yield RuleProblem(message, "move it to the left, or make it narrower", path)
 
 
 _USED = re.compile(r"(?<![\w$\\])\$([A-Za-z][\w-]*(?:\.[\w-]+)*)")
@@ -116,7 +120,7 @@ _SEARCHED = frozenset({"q", "query", "filter", "scope", "search"})
     "A template variable is used but not declared, or declared twice.",
     fix="Declare it once under `template_variables`, or fix its name.",
 )
-def check_template_variables(document: Document, _among: Among) -> Iterator[Fault]:
+def check_template_variables(document: Document, _among: DocumentIndex) -> Iterator[RuleProblem]:
     """Check the declarations, the presets and the queries of widgets."""
     if document.kind is not Kind.DASHBOARD:
         return
@@ -125,11 +129,11 @@ def check_template_variables(document: Document, _among: Among) -> Iterator[Faul
         name = str(variable.get("name"))
         if name in declared:
             path: Path = ("template_variables", index, "name")
-            yield Fault(f"duplicate template variable `{name}`", "remove one of them", path)
+            yield RuleProblem(f"duplicate template variable `{name}`", "remove one of them", path)
         declared.setdefault(name, index)
         if variable.get("default") is not None and variable.get("defaults") is not None:
             message = f"the template variable `{name}` has both `default` and `defaults`"
-            yield Fault(message, "keep `defaults`", ("template_variables", index, "default"))
+            yield RuleProblem(message, "keep `defaults`", ("template_variables", index, "default"))
     known = KnownNames(declared)
     for index, preset in enumerate(document.body.get("template_variable_presets") or []):
         for inner, variable in enumerate(preset.get("template_variables") or []):
@@ -137,14 +141,14 @@ def check_template_variables(document: Document, _among: Among) -> Iterator[Faul
             yield from _undeclared(str(variable.get("name")), known, place, None)
     for where, text in document.contents.texts:
         if "$" in text and where[-1] in _SEARCHED and where[0] == "widgets":
-            for found in _USED.finditer(text):
-                yield from _undeclared(found[1], known, where, found.span())
+            for match in _USED.finditer(text):
+                yield from _undeclared(match[1], known, where, match.span())
 
 
-def _undeclared(name: str, declared: KnownNames, path: Path, at: tuple[int, int] | None) -> Iterator[Fault]:
+def _undeclared(name: str, declared: KnownNames, path: Path, at: tuple[int, int] | None) -> Iterator[RuleProblem]:
     if name not in declared and not any(name.removesuffix(part) in declared for part in _PARTS):
         help_text = suggestion(name, declared, "declare it under `template_variables`")
-        yield Fault(f"unknown template variable `{name}`", help_text, path, at, severity=Severity.WARNING)
+        yield RuleProblem(f"unknown template variable `{name}`", help_text, path, at, severity=Severity.WARNING)
 
 
 _MONITOR_FORMULA = re.compile(r"""\s*formula\(\s*(["'])(.*?)\1\s*\)""", re.DOTALL)
@@ -157,7 +161,7 @@ _SINGLE = ("good_events_formula", "bad_events_formula", "total_events_formula")
     "The formula is invalid, or uses a query that is not defined beside it.",
     fix="Use the name of an existing query. A monitor defines its queries in `options.variables`.",
 )
-def check_formulas(document: Document, _among: Among) -> Iterator[Fault]:
+def check_formulas(document: Document, _among: DocumentIndex) -> Iterator[RuleProblem]:
     """Check the formulas of monitors, SLOs and widgets."""
     if document.kind is Kind.MONITOR:
         yield from _check_monitor_formulas(document)
@@ -167,7 +171,7 @@ def check_formulas(document: Document, _among: Among) -> Iterator[Fault]:
         yield from (replace(formula, severity=severity) for formula in _find_formulas(document))
 
 
-def _check_monitor_formulas(document: Document) -> Iterator[Fault]:
+def _check_monitor_formulas(document: Document) -> Iterator[RuleProblem]:
     """Find undefined names in a monitor's query, and in thresholds that are queries."""
     thresholds = texts(options(document).get("thresholds"), ("options", "thresholds"))
     for path, text in [*texts(document.body.get("query"), ("query",)), *thresholds]:
@@ -176,50 +180,38 @@ def _check_monitor_formulas(document: Document) -> Iterator[Fault]:
             yield from _find_undefined(parse_formula(formula[2])[0], names, path, formula.start(2), "options.variables")
 
 
-def _find_formulas(document: Document) -> Iterator[Fault]:
+def _find_formulas(document: Document) -> Iterator[RuleProblem]:
     for path, mapping in document.contents.mappings:
         queries = mapping.get("queries", [] if "formulas" in mapping else None)
         if isinstance(queries, list) and all(isinstance(query, dict) and query.get("name") for query in queries):
             yield from _check_formulas(mapping, KnownNames(str(query["name"]) for query in queries), path)
 
 
-def _check_formulas(holder: Mapping[str, Any], names: KnownNames, path: Path) -> Iterator[Fault]:
+def _check_formulas(holder: Mapping[str, Any], names: KnownNames, path: Path) -> Iterator[RuleProblem]:
     formulas = holder["formulas"] if isinstance(holder.get("formulas"), list) else []
-    found = [((*path, "formulas", index), formula) for index, formula in enumerate(formulas)]
-    found += [((*path, key), holder[key]) for key in _SINGLE if holder.get(key)]
-    for where, each in found:
-        if isinstance(each, dict) and isinstance(text := each.get("formula"), str):
+    located = [((*path, "formulas", index), formula) for index, formula in enumerate(formulas)]
+    located += [((*path, key), holder[key]) for key in _SINGLE if holder.get(key)]
+    for where, entry in located:
+        if isinstance(entry, dict) and isinstance(text := entry.get("formula"), str):
             yield from _check_formula(text, names, (*where, "formula"))
 
 
-def _check_formula(text: str, names: KnownNames, path: Path) -> Iterator[Fault]:
+def _check_formula(text: str, names: KnownNames, path: Path) -> Iterator[RuleProblem]:
     expression, problems = parse_formula(text)
     for problem in problems:
         message = f"invalid formula at character {problem.start + 1}: {problem.message}"
-        yield Fault(message, problem.help or problem.label, path, (problem.start, problem.end))
+        yield RuleProblem(message, problem.help or problem.label, path, (problem.start, problem.end))
     yield from _find_undefined(expression, names, path, 0, "queries")
 
 
-def _find_undefined(expression: object, names: KnownNames, path: Path, offset: int, field: str) -> Iterator[Fault]:
+def _find_undefined(
+    expression: tree.Expression | None, names: KnownNames, path: Path, offset: int, field: str
+) -> Iterator[RuleProblem]:
     """Yield the names of a formula that `field` does not define. It starts at `offset` in the text at `path`."""
-    for variable in _variables(expression):
-        if variable.name not in names:
-            way_out = f"available: {names.listing}" if names.listing else f"define it in `{field}`"
+    for variable in tree.walk(expression) if expression else ():
+        if isinstance(variable, tree.Variable) and variable.name not in names:
+            fix = f"available: {names.listing}" if names.listing else f"define it in `{field}`"
             at = (variable.at[0] + offset, variable.at[1] + offset)
-            yield Fault(
-                f"unknown query `{variable.name}` in the formula", suggestion(variable.name, names, way_out), path, at
+            yield RuleProblem(
+                f"unknown query `{variable.name}` in the formula", suggestion(variable.name, names, fix), path, at
             )
-
-
-def _variables(expression: object) -> Iterator[tree.Variable]:
-    if isinstance(expression, tree.Variable):
-        yield expression
-    elif isinstance(expression, tree.Arithmetic):
-        yield from _variables(expression.left)
-        yield from _variables(expression.right)
-    elif isinstance(expression, tree.Function):
-        for argument in expression.arguments:
-            yield from _variables(argument)
-    elif isinstance(expression, tree.Listing):
-        for part in expression.parts:
-            yield from _variables(part)

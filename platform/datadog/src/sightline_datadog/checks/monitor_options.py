@@ -8,11 +8,11 @@ from collections.abc import Iterator
 from sightline_core.diagnostics import Severity
 from sightline_core.rules import rule
 from sightline_core.suggestions import suggestion
-from sightline_datadog.checks import Fault
-from sightline_datadog.document_fields import Among, groups, monitor_query, options
+from sightline_datadog.checks import RuleProblem
+from sightline_datadog.document_fields import DocumentIndex, groups, monitor_query, options
 from sightline_datadog.documents import Document, Kind
 
-_HERE = ("options", "on_missing_data")
+_ON_MISSING_DATA = ("options", "on_missing_data")
 
 
 @rule(
@@ -21,7 +21,7 @@ _HERE = ("options", "on_missing_data")
     "`on_missing_data` is combined with an older option for missing data, or has no effect here.",
     fix="Keep `on_missing_data`, and remove the other option.",
 )
-def check_missing_data(document: Document, _among: Among) -> Iterator[Fault]:
+def check_missing_data(document: Document, _among: DocumentIndex) -> Iterator[RuleProblem]:
     """Check `on_missing_data` and the options that conflict with it.
 
     https://docs.datadoghq.com/monitors/configuration/#no-data
@@ -35,20 +35,24 @@ def check_missing_data(document: Document, _among: Among) -> Iterator[Fault]:
     for key in ("notify_no_data", "no_data_timeframe"):
         if given.get(key):
             message = f"`on_missing_data` cannot be combined with `{key}`"
-            yield Fault(message, f"remove `{key}`", ("options", key))
+            yield RuleProblem(message, f"remove `{key}`", ("options", key))
     if document.body.get("type") == "composite":
-        yield Fault(
+        yield RuleProblem(
             "composite monitors do not support `on_missing_data`",
             "remove it, and set it in the monitors of the composite",
-            _HERE,
+            _ON_MISSING_DATA,
         )
     if chosen == "resolve" and given.get("timeout_h"):
-        yield Fault("`resolve` cannot be combined with `timeout_h`", "remove one of the two", ("options", "timeout_h"))
+        yield RuleProblem(
+            "`resolve` cannot be combined with `timeout_h`", "remove one of the two", ("options", "timeout_h")
+        )
     if chosen != "default" and "default_zero(" in str(document.body.get("query") or ""):
-        yield Fault(f"`{chosen}` has no effect: default_zero fills missing data", "write `default`", _HERE)
+        yield RuleProblem(
+            f"`{chosen}` has no effect: default_zero fills missing data", "write `default`", _ON_MISSING_DATA
+        )
 
 
-DEFAULT_S = 300
+DEFAULT_HOST_DELAY_S = 300
 """Datadog's default for `new_host_delay`, which exported monitors have."""
 
 
@@ -58,22 +62,22 @@ DEFAULT_S = 300
     "`new_group_delay` has no effect without groups, and cannot be combined with `new_host_delay`.",
     fix="Keep only `new_group_delay`, in monitors with groups.",
 )
-def check_group_delays(document: Document, _among: Among) -> Iterator[Fault]:
+def check_group_delays(document: Document, _among: DocumentIndex) -> Iterator[RuleProblem]:
     """Check for both delays at once, and for a delay without groups."""
     if document.kind is not Kind.MONITOR:
         return
     given, path = options(document), ("options", "new_group_delay")
     if given.get("new_group_delay") is None:
         return
-    if given.get("new_host_delay") not in (None, 0, DEFAULT_S):
+    if given.get("new_host_delay") not in (None, 0, DEFAULT_HOST_DELAY_S):
         message = "`new_host_delay` has no effect beside `new_group_delay`"
-        yield Fault(message, "remove it", ("options", "new_host_delay"), severity=Severity.WARNING)
+        yield RuleProblem(message, "remove it", ("options", "new_host_delay"), severity=Severity.WARNING)
     elif given["new_group_delay"] and groups(monitor_query(document)) == frozenset():
         message = "`new_group_delay` has no effect: the query has no `by`"
-        yield Fault(message, "group the query, or remove this field", path, severity=Severity.WARNING)
+        yield RuleProblem(message, "group the query, or remove this field", path, severity=Severity.WARNING)
 
 
-_FIELDS = ("renotify_occurrences", "renotify_statuses", "escalation_message")
+_RENOTIFY_FIELDS = ("renotify_occurrences", "renotify_statuses", "escalation_message")
 
 
 @rule(
@@ -82,17 +86,17 @@ _FIELDS = ("renotify_occurrences", "renotify_statuses", "escalation_message")
     "Options for repeated notifications have no effect without `renotify_interval`.",
     fix="Add `renotify_interval` in minutes, or remove the other options.",
 )
-def check_renotify(document: Document, _among: Among) -> Iterator[Fault]:
+def check_renotify(document: Document, _among: DocumentIndex) -> Iterator[RuleProblem]:
     """Check the options of repeated notifications."""
     if document.kind is not Kind.MONITOR:
         return
     given = options(document)
     if given.get("renotify_interval") in (None, 0, "0", ""):
-        for key in _FIELDS:
+        for key in _RENOTIFY_FIELDS:
             if given.get(key):
                 message = f"`{key}` has no effect without `renotify_interval`"
                 help_text = "add `renotify_interval` in minutes, or remove it"
-                yield Fault(message, help_text, ("options", key), severity=Severity.WARNING)
+                yield RuleProblem(message, help_text, ("options", key), severity=Severity.WARNING)
 
 
 _CURRENT = re.compile(r"""\bcurrent(?:_\d+(?:h|d|mo)\b|\(\s*["']\d+(?:h|d|mo)["']\s*\))""")
@@ -106,22 +110,22 @@ _CURRENT = re.compile(r"""\bcurrent(?:_\d+(?:h|d|mo)\b|\(\s*["']\d+(?:h|d|mo)["'
     "`scheduling_options.evaluation_window` require each other.",
     fix="Add the missing one.",
 )
-def check_calendar_window(document: Document, _among: Among) -> Iterator[Fault]:
+def check_calendar_window(document: Document, _among: DocumentIndex) -> Iterator[RuleProblem]:
     """Compare the window in the query with the options.
 
     https://docs.datadoghq.com/monitors/configuration/#evaluation-window
     """
     if document.kind is not Kind.MONITOR:
         return
-    found = _CURRENT.search(str(document.body.get("query") or ""))
+    current = _CURRENT.search(str(document.body.get("query") or ""))
     window = (options(document).get("scheduling_options") or {}).get("evaluation_window")
-    if found and not window:
+    if current and not window:
         help_text = 'add `"scheduling_options": {"evaluation_window": …}` with its start'
-        yield Fault(f"the window `{found[0]}` has no start", help_text, ("query",), found.span())
-    if window and not found:
+        yield RuleProblem(f"the window `{current[0]}` has no start", help_text, ("query",), current.span())
+    if window and not current:
         message = 'a calendar window requires a query over `current_1d` or, in a search, `.current("1d")`'
         path = ("options", "scheduling_options", "evaluation_window")
-        yield Fault(message, "use a calendar window in the query, or remove this field", path)
+        yield RuleProblem(message, "use a calendar window in the query, or remove this field", path)
 
 
 _VARIABLE = re.compile(r"\{\{\s*(?:[#^]is_(?:exact_)?match\s+\")?\[?([\w.@:-]+?)\]?\.name\b")
@@ -133,7 +137,7 @@ _VARIABLE = re.compile(r"\{\{\s*(?:[#^]is_(?:exact_)?match\s+\")?\[?([\w.@:-]+?)
     "The message uses a tag that the query is not grouped by. Datadog shows nothing in its place.",
     fix="Group the query by the tag, or remove the variable.",
 )
-def check_message_variables(document: Document, _among: Among) -> Iterator[Fault]:
+def check_message_variables(document: Document, _among: DocumentIndex) -> Iterator[RuleProblem]:
     """Check the message of monitors whose groups are known from the query.
 
     https://docs.datadoghq.com/monitors/notify/variables/
@@ -143,13 +147,13 @@ def check_message_variables(document: Document, _among: Among) -> Iterator[Fault
     known = groups(monitor_query(document))
     if known is None or "*" in known:
         return
-    for found in _VARIABLE.finditer(str(document.body.get("message") or "")):
-        name = found[1]
+    for match in _VARIABLE.finditer(str(document.body.get("message") or "")):
+        name = match[1]
         if name not in known:
             groups_text = f"by {{{', '.join(sorted(known))}}}" if known else "without `by`"
             message = f"`{{{{{name}.name}}}}` is always empty: the query is {groups_text}"
             help_text = suggestion(name, known, f"group the query by `{name}`, or remove it")
-            yield Fault(message, help_text, ("message",), found.span(1), severity=Severity.WARNING)
+            yield RuleProblem(message, help_text, ("message",), match.span(1), severity=Severity.WARNING)
 
 
 @rule(
@@ -158,7 +162,7 @@ def check_message_variables(document: Document, _among: Among) -> Iterator[Fault
     "`notify_by` has a tag that the query is not grouped by. Datadog refuses the monitor.",
     fix="Use a tag from the query's `by`, or only `*`.",
 )
-def check_notify_by(document: Document, _among: Among) -> Iterator[Fault]:
+def check_notify_by(document: Document, _among: DocumentIndex) -> Iterator[RuleProblem]:
     """Compare `notify_by` with the groups of the query, if they are known."""
     if document.kind is not Kind.MONITOR:
         return
@@ -168,6 +172,6 @@ def check_notify_by(document: Document, _among: Among) -> Iterator[Fault]:
     for index, tag in enumerate(wanted):
         if tag != "*" and tag not in known:
             by = f"the query is grouped by {', '.join(sorted(known))}" if known else "the query has no `by`"
-            yield Fault(
+            yield RuleProblem(
                 f"`notify_by` has `{tag}`, but {by}", "use one of the query's groups", ("options", "notify_by", index)
             )

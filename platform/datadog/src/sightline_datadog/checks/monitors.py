@@ -1,4 +1,4 @@
-"""Queries and thresholds of monitors."""
+"""Queries and thresholds of monitors, and searches in monitors and widgets."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from sightline_core.diagnostics import Severity
 from sightline_core.rules import rule
-from sightline_datadog.checks import Fault
+from sightline_datadog.checks import RuleProblem
 from sightline_datadog.checks.slos import METRIC_MONITORS, list_monitors
 from sightline_datadog.document_fields import monitor_query, options, read_query
 from sightline_datadog.documents import Document, Kind
@@ -19,8 +19,12 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
 
     from sightline_core.yaml_document import Path
-    from sightline_datadog.document_fields import Among
-    from sightline_datadog.documents import Document
+    from sightline_datadog.document_fields import DocumentIndex
+
+
+_SEARCH_FIELDS = frozenset({"query", "query_string", "q"})
+# Only as a comparison: the events themselves may contain such text.
+_ESCAPED = re.compile(r":&([lg]t);")
 
 
 @rule(
@@ -32,12 +36,12 @@ if TYPE_CHECKING:
         " a single query."
     ),
 )
-def check_monitor_query(document: Document, _among: Among) -> Iterator[Fault]:
+def check_monitor_query(document: Document, _among: DocumentIndex) -> Iterator[RuleProblem]:
     """Check the query of every monitor type that the parser knows."""
     if document.kind is not Kind.MONITOR or document.body.get("query") is None:
         return
     if document.body.get("type") == "synthetics alert":
-        yield Fault(
+        yield RuleProblem(
             "a synthetics test creates its monitor; it cannot be created alone", "remove this document", ("type",)
         )
         return
@@ -45,11 +49,11 @@ def check_monitor_query(document: Document, _among: Among) -> Iterator[Fault]:
     _, problems = read_query(str(document.body.get("type")), text)
     for problem in problems:
         message = f"invalid query at character {problem.start + 1}: {problem.message}"
-        yield Fault(message, problem.help or problem.label, ("query",), (problem.start, problem.end))
+        yield RuleProblem(message, problem.help or problem.label, ("query",), (problem.start, problem.end))
 
 
 HOUR = 3600
-LONGEST_H = 48
+MAX_LONG_WINDOW_H = 48
 _QUERY = ("query",)
 
 
@@ -62,7 +66,7 @@ _QUERY = ("query",)
     "hours, or a short one that is not whole minutes, is a warning.",
     fix="Use a lower threshold, a higher target, or another window.",
 )
-def check_burn_rate(document: Document, among: Among) -> Iterator[Fault]:
+def check_burn_rate(document: Document, among: DocumentIndex) -> Iterator[RuleProblem]:
     """Check the windows and the threshold, and the SLO if it is among the documents.
 
     The limits are: 0 < threshold ≤ 1/(1 - target), 1 h ≤ long window ≤ 48 h, short window < long window.
@@ -74,17 +78,22 @@ def check_burn_rate(document: Document, among: Among) -> Iterator[Fault]:
     if not isinstance(query, tree.BurnRate | tree.ErrorBudget):
         return
     if isinstance(query, tree.BurnRate):
-        yield from _windows(query)
+        yield from _check_windows(query)
     slo = _slo(query.slo_id, among)
     if slo is None:
         return
     for _, key, monitor_type in list_monitors(slo, among):
         if monitor_type not in METRIC_MONITORS:
             message = f"alerts need an SLO of metric monitors only, but the type of `{key}` is `{monitor_type}`"
-            yield Fault(message, "let that monitor notify, or use a metric or time-slice SLO", _QUERY)
-    targets = {each.get("timeframe"): float(each.get("target") or 0) for each in slo.body.get("thresholds") or []}
+            yield RuleProblem(message, "let that monitor notify, or use a metric or time-slice SLO", _QUERY)
+    targets = {
+        threshold.get("timeframe"): float(threshold.get("target") or 0)
+        for threshold in slo.body.get("thresholds") or []
+    }
     if query.over not in targets:
-        yield Fault(f"the SLO has no timeframe {query.over}", f"use one of {', '.join(map(str, targets))}", _QUERY)
+        yield RuleProblem(
+            f"the SLO has no timeframe {query.over}", f"use one of {', '.join(map(str, targets))}", _QUERY
+        )
     elif isinstance(query, tree.BurnRate):
         # 100/(100 - t) is more exact than 1/(1 - t/100), which gives 999.9999 for 99.9.
         highest = round(100 / (100 - targets[query.over]), 6) if targets[query.over] < 100 else 0.0
@@ -92,24 +101,26 @@ def check_burn_rate(document: Document, among: Among) -> Iterator[Fault]:
         if query.threshold > highest or (query.threshold == highest and query.comparator == ">"):
             more = f"a burn rate {query.comparator} {query.threshold:g}"
             message = f"{more} is impossible: the maximum is {highest:g}, at 100% errors"
-            yield Fault(message, "choose a lower threshold", _QUERY)
+            yield RuleProblem(message, "choose a lower threshold", _QUERY)
 
 
-def _windows(query: tree.BurnRate) -> Iterator[Fault]:
-    if not HOUR <= query.long_window_s <= LONGEST_H * HOUR:
+def _check_windows(query: tree.BurnRate) -> Iterator[RuleProblem]:
+    if not HOUR <= query.long_window_s <= MAX_LONG_WINDOW_H * HOUR:
         message = f"unsupported long window {format_duration(query.long_window_s)}"
-        yield Fault(message, "choose one from 1h to 48h", _QUERY)
+        yield RuleProblem(message, "choose one from 1h to 48h", _QUERY)
     elif query.long_window_s % HOUR or query.short_window_s % 60:
         pair = f"{format_duration(query.long_window_s)}/{format_duration(query.short_window_s)}"
         fix = "use whole hours for the long window, and whole minutes for the short"
-        yield Fault(f"Datadog may refuse the windows {pair}", fix, _QUERY, severity=Severity.WARNING)
+        yield RuleProblem(f"Datadog may refuse the windows {pair}", fix, _QUERY, severity=Severity.WARNING)
     if query.short_window_s >= query.long_window_s:
-        yield Fault("the short window must be shorter than the long one", "use a twelfth of the long window", _QUERY)
+        yield RuleProblem(
+            "the short window must be shorter than the long one", "use a twelfth of the long window", _QUERY
+        )
     if query.threshold <= 0:
-        yield Fault("the threshold must be above 0", "write a burn rate, such as 14.4", _QUERY)
+        yield RuleProblem("the threshold must be above 0", "write a burn rate, such as 14.4", _QUERY)
 
 
-def _slo(reference: str, among: Among) -> Document | None:
+def _slo(reference: str, among: DocumentIndex) -> Document | None:
     key = re.fullmatch(r"\$\{slo:(.+)\}", reference)
     return among.get((Kind.SLO, key[1])) if key else None
 
@@ -124,7 +135,7 @@ _THRESHOLDS = ("options", "thresholds")
     "is beyond the critical one.",
     fix="Use the same number in both places, and a warning threshold that is reached first.",
 )
-def check_thresholds(document: Document, _among: Among) -> Iterator[Fault]:
+def check_thresholds(document: Document, _among: DocumentIndex) -> Iterator[RuleProblem]:
     """Check what Datadog would refuse with `Alert threshold does not match that used in query`."""
     if document.kind is not Kind.MONITOR:
         return
@@ -137,12 +148,12 @@ def check_thresholds(document: Document, _among: Among) -> Iterator[Fault]:
         return
     if critical != query.threshold:
         message = f"the threshold in the query is {query.threshold:g}, but options.thresholds.critical is {critical:g}"
-        yield Fault(message, "write the same number in both", (*_THRESHOLDS, "critical"))
+        yield RuleProblem(message, "write the same number in both", (*_THRESHOLDS, "critical"))
     if warning is not None:
         upward = query.comparator in {">", ">="}
         if (upward and warning >= critical) or (not upward and warning <= critical):
             message = f"the warning threshold {warning:g} is beyond the critical one {critical:g}"
-            yield Fault(message, "swap them", (*_THRESHOLDS, "warning"))
+            yield RuleProblem(message, "swap them", (*_THRESHOLDS, "warning"))
 
 
 def _number(value: object) -> float | None:
@@ -156,7 +167,7 @@ def _number(value: object) -> float | None:
     "recover at the same value.",
     fix="Use a recovery threshold on the other side of the threshold.",
 )
-def check_recovery(document: Document, _among: Among) -> Iterator[Fault]:
+def check_recovery(document: Document, _among: DocumentIndex) -> Iterator[RuleProblem]:
     """Compare each recovery threshold with its threshold. They may be equal, which is the default.
 
     https://docs.datadoghq.com/monitors/configuration/#thresholds
@@ -173,7 +184,7 @@ def check_recovery(document: Document, _among: Among) -> Iterator[Fault]:
         if beyond:
             message = f"invalid recovery threshold {recovery:g} for {name}, whose threshold is {limit:g}"
             side = "below" if comparator.startswith(">") else "above"
-            yield Fault(message, f"use a value {side} it", ("options", "thresholds", f"{name}_recovery"))
+            yield RuleProblem(message, f"use a value {side} it", ("options", "thresholds", f"{name}_recovery"))
 
 
 RANGES: dict[Path, tuple[int, int]] = {
@@ -184,7 +195,7 @@ RANGES: dict[Path, tuple[int, int]] = {
     ("options", "renotify_interval"): (0, 525_600),
 }
 _MINUTES = {"m": 1, "h": 60, "d": 1440}
-_KEPT = (60, 72 * 60)
+_RETENTION_RANGE_MINUTES = (60, 72 * 60)
 
 
 @rule(
@@ -193,7 +204,7 @@ _KEPT = (60, 72 * 60)
     "A priority, a delay or a time is outside of the range that Datadog accepts.",
     fix="Use a value from the range in the help.",
 )
-def check_monitor_ranges(document: Document, _among: Among) -> Iterator[Fault]:
+def check_monitor_ranges(document: Document, _among: DocumentIndex) -> Iterator[RuleProblem]:
     """Compare each option with its range.
 
     https://docs.datadoghq.com/monitors/configuration/
@@ -202,12 +213,33 @@ def check_monitor_ranges(document: Document, _among: Among) -> Iterator[Fault]:
         return
     for path, (least, most) in RANGES.items():
         inside = document.body if len(path) == 1 else options(document)
-        found = inside.get(str(path[-1]))
+        value = inside.get(str(path[-1]))
         # Terraform sends 0 for a monitor without a priority, and Datadog accepts it.
-        if isinstance(found, int | float) and found != 0 and not least <= found <= most:
-            yield Fault(f"`{path[-1]}` is out of range: {found:g}", f"use a value from {least} to {most}", path)
+        if isinstance(value, int | float) and value != 0 and not least <= value <= most:
+            yield RuleProblem(f"`{path[-1]}` is out of range: {value:g}", f"use a value from {least} to {most}", path)
     kept = str(options(document).get("group_retention_duration") or "")
     duration = re.fullmatch(r"(\d+)([mhd])", kept)
-    if kept and not (duration and _KEPT[0] <= int(duration[1]) * _MINUTES[duration[2]] <= _KEPT[1]):
+    if kept and not (
+        duration
+        and _RETENTION_RANGE_MINUTES[0] <= int(duration[1]) * _MINUTES[duration[2]] <= _RETENTION_RANGE_MINUTES[1]
+    ):
         path = ("options", "group_retention_duration")
-        yield Fault(f"invalid retention of groups `{kept}`", "use a value from 60m to 72h", path)
+        yield RuleProblem(f"invalid retention of groups `{kept}`", "use a value from 60m to 72h", path)
+
+
+@rule(
+    "DDC038",
+    "HTML escape in a search",
+    "The search compares with `&lt;` or `&gt;`, as text copied from a web page may have it. Datadog accepts it, but "
+    "finds nothing.",
+    fix="Write `<` or `>`.",
+)
+def check_escaped_searches(document: Document, _among: DocumentIndex) -> Iterator[RuleProblem]:
+    """Look for escaped comparisons in all queries of a monitor or a dashboard."""
+    if document.kind not in {Kind.MONITOR, Kind.DASHBOARD, Kind.POWERPACK}:
+        return
+    for path, text in document.contents.texts:
+        if "&" in text and path[-1] in _SEARCH_FIELDS and (match := _ESCAPED.search(text)):
+            written = "<" if match[1] == "lt" else ">"
+            message = f"`&{match[1]};` in a search is not read as `{written}`"
+            yield RuleProblem(message, f"write `{written}`", path, (match.start() + 1, match.end()), Severity.WARNING)

@@ -8,24 +8,24 @@ from typing import TYPE_CHECKING
 
 from sightline_core.diagnostics import Severity
 from sightline_core.rules import rule
-from sightline_datadog.checks import Fault
+from sightline_datadog.checks import RuleProblem
 from sightline_datadog.document_fields import texts
 from sightline_datadog.documents import Document, Kind
+from sightline_datadog.names import MAX_TAG_LENGTH
 from sightline_datadog.references import references
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
     from sightline_core.yaml_document import Path
-    from sightline_datadog.document_fields import Among
+    from sightline_datadog.document_fields import DocumentIndex
 
 
-LONGEST = 200
-MOST = 80
+MAX_TAGS = 80
 """The most tags of an object. Datadog drops further ones."""
-MOST_TEAMS = 5
+MAX_DASHBOARD_TAGS = 5
 """The most tags of a dashboard: https://docs.datadoghq.com/dashboards/#dashboard-tags"""
-_ODD = re.compile(r"[^\w./:-]")
+_INVALID_CHARACTER = re.compile(r"[^\w./:-]")
 
 
 @rule(
@@ -36,35 +36,37 @@ _ODD = re.compile(r"[^\w./:-]")
     "would then show a difference. Monitors keep them, so there it is a warning. Dashboards only support `team:` tags.",
     fix="Write the tag as the help shows.",
 )
-def check_tags(document: Document, _among: Among) -> Iterator[Fault]:
+def check_tags(document: Document, _among: DocumentIndex) -> Iterator[RuleProblem]:
     """Check the number and the form of tags. Powerpacks are skipped, because their tags are plain words."""
     if document.kind is Kind.POWERPACK:
         return
     tags = document.body.get("tags") or []
-    most = MOST_TEAMS if document.kind is Kind.DASHBOARD else MOST
+    most = MAX_DASHBOARD_TAGS if document.kind is Kind.DASHBOARD else MAX_TAGS
     if len(tags) > most:
-        yield Fault(f"{len(tags)} tags, but Datadog keeps only {most}", "remove some", ("tags",))
+        yield RuleProblem(f"{len(tags)} tags, but Datadog keeps only {most}", "remove some", ("tags",))
     for index, tag in enumerate(tags):
         text, path = str(tag), ("tags", index)
-        if fault := _odd(text, path, lowered=document.kind is Kind.SLO):
+        if problem := _check_tag_spelling(text, path, lowered=document.kind is Kind.SLO):
             # Monitors keep such tags: they are in Datadog's own answers.
-            yield replace(fault, severity=Severity.WARNING) if document.kind is Kind.MONITOR else fault
-        if len(text) > LONGEST:
-            yield Fault(f"the tag `{text[:40]}…` is longer than {LONGEST} characters", "shorten it", path)
+            yield replace(problem, severity=Severity.WARNING) if document.kind is Kind.MONITOR else problem
+        if len(text) > MAX_TAG_LENGTH:
+            yield RuleProblem(f"the tag `{text[:40]}…` is longer than {MAX_TAG_LENGTH} characters", "shorten it", path)
         if document.kind is Kind.DASHBOARD and not text.startswith("team:"):
-            yield Fault(f"unsupported tag `{text}` on a dashboard", "dashboards only support `team:` tags", path)
+            yield RuleProblem(f"unsupported tag `{text}` on a dashboard", "dashboards only support `team:` tags", path)
 
 
-def _odd(text: str, path: Path, *, lowered: bool) -> Fault | None:
+def _check_tag_spelling(text: str, path: Path, *, lowered: bool) -> RuleProblem | None:
     if lowered and text != text.lower():
         message = f"the tag `{text}` has upper-case letters, which Datadog changes"
-        return Fault(message, f"write `{text.lower()}`", path, severity=Severity.WARNING)
+        return RuleProblem(message, f"write `{text.lower()}`", path, severity=Severity.WARNING)
     if not text[:1].isalpha():
-        return Fault(f"the tag `{text}` does not begin with a letter", "begin it with a letter", path)
+        return RuleProblem(f"the tag `{text}` does not begin with a letter", "begin it with a letter", path)
     if text.endswith(":"):
-        return Fault(f"the tag `{text}` ends with a colon", f"write `{text.rstrip(':')}`, or add a value", path)
-    if odd := _ODD.search(text):
-        return Fault(f"invalid character `{odd[0]}` in the tag `{text}`", f"write `{_ODD.sub('_', text)}`", path)
+        return RuleProblem(f"the tag `{text}` ends with a colon", f"write `{text.rstrip(':')}`, or add a value", path)
+    if odd := _INVALID_CHARACTER.search(text):
+        return RuleProblem(
+            f"invalid character `{odd[0]}` in the tag `{text}`", f"write `{_INVALID_CHARACTER.sub('_', text)}`", path
+        )
     return None
 
 
@@ -74,7 +76,7 @@ def _odd(text: str, path: Path, *, lowered: bool) -> Fault | None:
     "The rule has no filter, no recipients, both kinds of them, or a recipient that begins with `@`.",
     fix="Use one kind of recipients, without `@`.",
 )
-def check_notification_rule_body(document: Document, _among: Among) -> Iterator[Fault]:
+def check_notification_rule_body(document: Document, _among: DocumentIndex) -> Iterator[RuleProblem]:
     """Check both forms of recipients.
 
     Datadog's error is `Recipient handle should not start with '@'`.
@@ -84,17 +86,17 @@ def check_notification_rule_body(document: Document, _among: Among) -> Iterator[
     body = document.body
     if bool(body.get("recipients")) == bool(body.get("conditional_recipients")):
         message = "exactly one of `recipients` and `conditional_recipients` is required"
-        yield Fault(message, "use one, not both")
+        yield RuleProblem(message, "use one, not both")
     if not body.get("filter"):
-        yield Fault("missing field `filter`", "add `filter`, such as {tags: ['team:payments']}")
+        yield RuleProblem("missing field `filter`", "add `filter`, such as {tags: ['team:payments']}")
     for field in ("recipients", "conditional_recipients"):
         for path, text in texts(body.get(field), (field,)):
             if text.startswith("@"):
-                yield Fault(f"the recipient `{text}` must not begin with `@`", f"write `{text[1:]}`", path)
+                yield RuleProblem(f"the recipient `{text}` must not begin with `@`", f"write `{text[1:]}`", path)
 
 
-TYPES = ("monitor", "faulty_deployment_detection")
-LONGEST_S = 7200
+GATE_RULE_TYPES = ("monitor", "faulty_deployment_detection")
+MAX_GATE_DURATION_S = 7200
 
 
 @rule(
@@ -103,28 +105,32 @@ LONGEST_S = 7200
     "The rule has an unknown type, no gate, no monitors, or a duration that is too long.",
     fix="Follow the help.",
 )
-def check_gate_rule_body(document: Document, _among: Among) -> Iterator[Fault]:
+def check_gate_rule_body(document: Document, _among: DocumentIndex) -> Iterator[RuleProblem]:
     """Check type, options and gate, by the specifications `DeploymentGatesMonitorRule` and `DeploymentGatesFDDRule`."""
     if document.kind is not Kind.GATE_RULE:
         return
     body = document.body
     given = body.get("options") or {}
-    if body.get("type") not in TYPES:
-        yield Fault(f"unknown rule type `{body.get('type')}`", f"use one of {', '.join(TYPES)}", ("type",))
+    if body.get("type") not in GATE_RULE_TYPES:
+        yield RuleProblem(
+            f"unknown rule type `{body.get('type')}`", f"use one of {', '.join(GATE_RULE_TYPES)}", ("type",)
+        )
     if not body.get("gate_id"):
-        yield Fault("missing field `gate_id`", "add `gate_id`, such as `${deployment_gate:KEY}`")
+        yield RuleProblem("missing field `gate_id`", "add `gate_id`, such as `${deployment_gate:KEY}`")
     if body.get("type") == "monitor" and bool(given.get("query")) == bool(given.get("monitor_ids")):
-        yield Fault("exactly one of `query` and `monitor_ids` is required", "use one, not both", ("options",))
+        yield RuleProblem("exactly one of `query` and `monitor_ids` is required", "use one, not both", ("options",))
     if given.get("allowed_resources") and given.get("excluded_resources"):
-        yield Fault(
+        yield RuleProblem(
             "`allowed_resources` and `excluded_resources` cannot be combined", "remove one of the two", ("options",)
         )
     duration = given.get("duration")
-    if isinstance(duration, int | float) and duration > LONGEST_S:
-        yield Fault(f"`duration` of {duration:g} s is too long", f"use at most {LONGEST_S}", ("options", "duration"))
+    if isinstance(duration, int | float) and duration > MAX_GATE_DURATION_S:
+        yield RuleProblem(
+            f"`duration` of {duration:g} s is too long", f"use at most {MAX_GATE_DURATION_S}", ("options", "duration")
+        )
 
 
-HOLDS: dict[str, Kind] = {
+KIND_BY_FIELD: dict[str, Kind] = {
     "slo_id": Kind.SLO,
     "monitor_id": Kind.MONITOR,
     "monitor_ids": Kind.MONITOR,
@@ -142,16 +148,16 @@ _QUERIES = {"slo alert": Kind.SLO, "composite": Kind.MONITOR}
     "A reference to an object of one kind is used where Datadog expects the ID of another kind.",
     fix="Reference an object of the kind in the help.",
 )
-def check_reference_kind(document: Document, _among: Among) -> Iterator[Fault]:
+def check_reference_kind(document: Document, _among: DocumentIndex) -> Iterator[RuleProblem]:
     """Compare the kind of each reference with the field that it is in."""
     for path, text in document.contents.texts:
         if "${" not in text:
             continue
         field = next((str(step) for step in reversed(path) if isinstance(step, str)), "")
-        wanted = HOLDS.get(field)
+        wanted = KIND_BY_FIELD.get(field)
         if path == ("query",) and document.kind is Kind.MONITOR:
             wanted = _QUERIES.get(str(document.body.get("type")))
         for kind, key in references(text):
             if wanted is not None and kind is not wanted:
                 message = f"`{field}` requires the ID of a {wanted}, but `${{{kind}:{key}}}` is a {kind}"
-                yield Fault(message, f"reference a {wanted}, as `${{{wanted}:KEY}}`", path)
+                yield RuleProblem(message, f"reference a {wanted}, as `${{{wanted}:KEY}}`", path)

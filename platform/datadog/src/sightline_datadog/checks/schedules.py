@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 from sightline_core.diagnostics import Severity
 from sightline_core.durations import Form, parse_seconds
 from sightline_core.rules import rule
-from sightline_datadog.checks import Fault
+from sightline_datadog.checks import RuleProblem
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.evaluate.recurrence import check
@@ -17,10 +17,10 @@ from sightline_datadog.evaluate.recurrence import check
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
-    from sightline_datadog.document_fields import Among
+    from sightline_datadog.document_fields import DocumentIndex
 
 
-EVERY_S = (30, 604_800)
+INTERVAL_RANGE_S = (30, 604_800)
 _LIMITS = {"steps": (10, "steps"), "assertions": (20, "assertions"), "body": (50_000, "bytes of body")}
 
 
@@ -30,7 +30,7 @@ _LIMITS = {"steps": (10, "steps"), "assertions": (20, "assertions"), "body": (50
     "The synthetics test has no assertion, no step or no interval. Datadog refuses it.",
     fix="Add what the help names.",
 )
-def check_synthetics_body(document: Document, _among: Among) -> Iterator[Fault]:
+def check_synthetics_body(document: Document, _among: DocumentIndex) -> Iterator[RuleProblem]:
     """Check assertions, steps and the interval.
 
     Datadog's errors are `Minimum number of elements in parameter 'assertions' should be 1` and `Required parameter
@@ -42,15 +42,17 @@ def check_synthetics_body(document: Document, _among: Among) -> Iterator[Fault]:
     if document.body.get("type") == "api":
         if document.body.get("subtype") == "multi":
             if not config.get("steps"):
-                yield Fault("multistep test without steps", "add one under `config.steps`", ("config", "steps"))
+                yield RuleProblem("multistep test without steps", "add one under `config.steps`", ("config", "steps"))
         elif not config.get("assertions"):
-            yield Fault("test without assertions", "add one under `config.assertions`", ("config", "assertions"))
+            yield RuleProblem("test without assertions", "add one under `config.assertions`", ("config", "assertions"))
     every = (document.body.get("options") or {}).get("tick_every")
     path = ("options", "tick_every")
     if every is None:
-        yield Fault("missing field `options.tick_every`", "add `options.tick_every` in seconds", path)
-    elif isinstance(every, int | float) and not EVERY_S[0] <= every <= EVERY_S[1]:
-        yield Fault(f"invalid interval {every:g} s", f"use a value from {EVERY_S[0]} to {EVERY_S[1]}", path)
+        yield RuleProblem("missing field `options.tick_every`", "add `options.tick_every` in seconds", path)
+    elif isinstance(every, int | float) and not INTERVAL_RANGE_S[0] <= every <= INTERVAL_RANGE_S[1]:
+        yield RuleProblem(
+            f"invalid interval {every:g} s", f"use a value from {INTERVAL_RANGE_S[0]} to {INTERVAL_RANGE_S[1]}", path
+        )
 
 
 @rule(
@@ -59,18 +61,18 @@ def check_synthetics_body(document: Document, _among: Among) -> Iterator[Fault]:
     "Datadog documents at most 10 steps for a multistep test, and 20 assertions and a body of 50 kB for a request.",
     fix="Split the test. Datadog's support can raise the limit of steps.",
 )
-def check_synthetics_limits(document: Document, _among: Among) -> Iterator[Fault]:
+def check_synthetics_limits(document: Document, _among: DocumentIndex) -> Iterator[RuleProblem]:
     """Only warn, because an organisation may have other limits."""
     if document.kind is Kind.SYNTHETICS and document.body.get("type") == "api":
         yield from _find_excess(document.body.get("config"), ("config",))
 
 
-def _find_excess(value: Any, path: tuple[str | int, ...]) -> Iterator[Fault]:
+def _find_excess(value: Any, path: tuple[str | int, ...]) -> Iterator[RuleProblem]:
     most, what = _LIMITS.get(str(path[-1]), (0, ""))
     items = value.encode(errors="replace") if isinstance(value, str) else value
     if most and isinstance(items, bytes | list) and len(items) > most:
         message = f"{len(items)} {what}, but Datadog's limit is {most}"
-        yield Fault(message, "split the test, or ask Datadog's support", path, severity=Severity.WARNING)
+        yield RuleProblem(message, "split the test, or ask Datadog's support", path, severity=Severity.WARNING)
     for key, inner in value.items() if isinstance(value, dict) else enumerate(value if isinstance(value, list) else ()):
         yield from _find_excess(inner, (*path, key))
 
@@ -87,7 +89,7 @@ _OPERATORS = frozenset({"AND", "OR", "NOT", "IN", "*"})
     "recurrence has an invalid rule, start, duration or time zone.",
     fix="Follow the help.",
 )
-def check_downtime_body(document: Document, _among: Among) -> Iterator[Fault]:
+def check_downtime_body(document: Document, _among: DocumentIndex) -> Iterator[RuleProblem]:
     """Check scope and schedule.
 
     Datadog's error is `All values must have a key`.
@@ -96,53 +98,53 @@ def check_downtime_body(document: Document, _among: Among) -> Iterator[Fault]:
         return
     scope = str(document.body.get("scope") or "")
     if not scope.strip():
-        yield Fault("the scope is empty", "write `*` for everything, or `key:value`", ("scope",))
+        yield RuleProblem("the scope is empty", "write `*` for everything, or `key:value`", ("scope",))
     if " IN " not in scope.upper():
         # Blank out the values of `key:(one OR other)`, which have a key. The length stays, so that places are right.
         plain = _GROUP.sub(lambda group: ":" + " " * (len(group[0]) - 1), scope)
-        for found in _WORDS.finditer(plain):
-            if found[0].upper().lstrip("-!") not in _OPERATORS and ":" not in found[0] and "$" not in found[0]:
-                yield Fault(f"the tag `{found[0]}` has no key", f"write `key:{found[0]}`", ("scope",), found.span())
+        for word in _WORDS.finditer(plain):
+            if word[0].upper().lstrip("-!") not in _OPERATORS and ":" not in word[0] and "$" not in word[0]:
+                yield RuleProblem(f"the tag `{word[0]}` has no key", f"write `key:{word[0]}`", ("scope",), word.span())
     schedule = document.body.get("schedule") or {}
-    start, end = _moment(schedule.get("start")), _moment(schedule.get("end"))
+    start, end = _parse_time(schedule.get("start")), _parse_time(schedule.get("end"))
     if start and end and end <= start:
-        yield Fault("the end is before the start", "set the end after the start", ("schedule", "end"))
+        yield RuleProblem("the end is before the start", "set the end after the start", ("schedule", "end"))
     yield from _check_recurrences(schedule)
 
 
-MOST_RECURRENCES = 5
+MAX_RECURRENCES = 5
 DURATION = Form("mhdw", "[1-9][0-9]{0,5}")
 """The durations of recurring downtimes."""
 
 
-def _check_recurrences(schedule: Mapping[str, Any]) -> Iterator[Fault]:
+def _check_recurrences(schedule: Mapping[str, Any]) -> Iterator[RuleProblem]:
     """Check each recurrence by itself; start times are local, and a rule without one begins when it is created."""
-    found = schedule.get("recurrences")
-    if found is None:
+    recurrences = schedule.get("recurrences")
+    if recurrences is None:
         return
     path = ("schedule", "recurrences")
-    if not 1 <= len(found) <= MOST_RECURRENCES:
-        yield Fault(f"{len(found)} recurrences are not supported", f"use 1 to {MOST_RECURRENCES}", path)
+    if not 1 <= len(recurrences) <= MAX_RECURRENCES:
+        yield RuleProblem(f"{len(recurrences)} recurrences are not supported", f"use 1 to {MAX_RECURRENCES}", path)
     zone = str(schedule.get("timezone") or "UTC")
-    for index, each in enumerate(found):
-        if parse_seconds(str(each.get("duration")), DURATION) is None:
+    for index, recurrence in enumerate(recurrences):
+        if parse_seconds(str(recurrence.get("duration")), DURATION) is None:
             help_text = "use a whole number and one of m, h, d, w, such as 2h"
-            yield Fault(f"invalid duration `{each.get('duration')}`", help_text, (*path, index, "duration"))
-        start = each.get("start")
-        if start and _moment(start) is None:
-            yield Fault(
+            yield RuleProblem(f"invalid duration `{recurrence.get('duration')}`", help_text, (*path, index, "duration"))
+        start = recurrence.get("start")
+        if start and _parse_time(start) is None:
+            yield RuleProblem(
                 f"invalid start `{start}`", "write a local time, such as 2030-01-01T01:00", (*path, index, "start")
             )
         try:
-            check(str(each.get("rrule")), 0, zone)
+            check(str(recurrence.get("rrule")), 0, zone)
         except NotEvaluatedError as error:
             help_text = "write a rule such as FREQ=WEEKLY;BYDAY=MO, and a time zone such as Europe/Paris"
-            yield Fault(str(error), help_text, (*path, index, "rrule"))
+            yield RuleProblem(str(error), help_text, (*path, index, "rrule"))
 
 
-def _moment(value: object) -> dt.datetime | None:
+def _parse_time(value: object) -> dt.datetime | None:
     try:
-        found = dt.datetime.fromisoformat(str(value))
+        moment = dt.datetime.fromisoformat(str(value))
     except ValueError:
         return None
-    return found if found.tzinfo else found.replace(tzinfo=dt.UTC)
+    return moment if moment.tzinfo else moment.replace(tzinfo=dt.UTC)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.rules import rule
-from sightline_datadog.checks import Fault
+from sightline_datadog.checks import RuleProblem
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.query import parse_metric_query, tree
 from sightline_datadog.references import references
@@ -15,10 +15,10 @@ if TYPE_CHECKING:
     from typing import Any
 
     from sightline_core.yaml_document import Path
-    from sightline_datadog.document_fields import Among
+    from sightline_datadog.document_fields import DocumentIndex
 
 
-_DECIMALS = 3
+_MAX_DECIMALS = 3
 
 
 @rule(
@@ -28,7 +28,7 @@ _DECIMALS = 3
     "timeframes are 7d, 30d and 90d, and a warning is above the target.",
     fix="Fix the value in the message.",
 )
-def check_slo_body(document: Document, _among: Among) -> Iterator[Fault]:
+def check_slo_body(document: Document, _among: DocumentIndex) -> Iterator[RuleProblem]:
     """Check thresholds and queries."""
     if document.kind is not Kind.SLO:
         return
@@ -36,33 +36,33 @@ def check_slo_body(document: Document, _among: Among) -> Iterator[Fault]:
     if document.body.get("type") == "metric" and not (
         document.body.get("query") or document.body.get("sli_specification")
     ):
-        yield Fault("an SLO of the type `metric` requires a query", "add `query` or `sli_specification.count`")
+        yield RuleProblem("an SLO of the type `metric` requires a query", "add `query` or `sli_specification.count`")
     if not thresholds:
-        yield Fault("missing threshold", "add one such as {timeframe: 30d, target: 99.9}", ("thresholds",))
+        yield RuleProblem("missing threshold", "add one such as {timeframe: 30d, target: 99.9}", ("thresholds",))
     for index, threshold in enumerate(thresholds):
         path: Path = ("thresholds", index)
         target, warning = float(threshold.get("target") or 0), threshold.get("warning")
         if threshold.get("timeframe") == "custom":
-            yield Fault("unsupported timeframe `custom`", "use 7d, 30d or 90d", (*path, "timeframe"))
+            yield RuleProblem("unsupported timeframe `custom`", "use 7d, 30d or 90d", (*path, "timeframe"))
         if not 0 < target < 100:
-            yield Fault(f"invalid target {target:g}%", "use a value above 0 and below 100", (*path, "target"))
-        elif round(target, _DECIMALS) != target:
-            message = f"the target {target!r}% has more than {_DECIMALS} decimals"
-            yield Fault(message, "round it", (*path, "target"))
+            yield RuleProblem(f"invalid target {target:g}%", "use a value above 0 and below 100", (*path, "target"))
+        elif round(target, _MAX_DECIMALS) != target:
+            message = f"the target {target!r}% has more than {_MAX_DECIMALS} decimals"
+            yield RuleProblem(message, "round it", (*path, "target"))
         if warning is not None and float(warning) <= target:
             message = f"the warning {warning:g}% must be above the target {target:g}%"
-            yield Fault(message, "increase it", (*path, "warning"))
+            yield RuleProblem(message, "increase it", (*path, "warning"))
     yield from _check_queries(document)
 
 
-def _check_queries(document: Document) -> Iterator[Fault]:
+def _check_queries(document: Document) -> Iterator[RuleProblem]:
     for name, text, where in _queries(document):
         expression, problems = parse_metric_query(text)
         if isinstance(expression, tree.Listing):
-            yield Fault(f"the query `{name}` has several queries", "join them with `+`", where)
+            yield RuleProblem(f"the query `{name}` has several queries", "join them with `+`", where)
         for problem in problems:
             message = f"invalid query `{name}` at character {problem.start + 1}: {problem.message}"
-            yield Fault(message, problem.help, where, (problem.start, problem.end))
+            yield RuleProblem(message, problem.help, where, (problem.start, problem.end))
 
 
 def _queries(document: Document) -> Iterator[tuple[str, str, Path]]:
@@ -72,26 +72,23 @@ def _queries(document: Document) -> Iterator[tuple[str, str, Path]]:
     specification = document.body.get("sli_specification") or {}
     counted: Path = ("sli_specification", "count")
     sliced: Path = ("sli_specification", "time_slice", "query")
-    for path, holder in ((counted, specification.get("count")), (sliced, _query_of(specification))):
-        for index, each in enumerate((holder or {}).get("queries") or []):
-            if isinstance(each, dict):  # Others are findings of the schema.
-                yield str(each.get("name")), str(each.get("query") or ""), (*path, "queries", index, "query")
+    slice_query = (specification.get("time_slice") or {}).get("query")
+    for path, holder in ((counted, specification.get("count")), (sliced, slice_query)):
+        queries = holder.get("queries") if isinstance(holder, dict) else None
+        for index, named in enumerate(queries or []):
+            if isinstance(named, dict):  # Others are findings of the schema.
+                yield str(named.get("name")), str(named.get("query") or ""), (*path, "queries", index, "query")
 
 
-def _query_of(specification: dict[str, Any]) -> dict[str, Any] | None:
-    found = (specification.get("time_slice") or {}).get("query")
-    return found if isinstance(found, dict) else None
-
-
-MOST_MONITORS = 20
-_DECIMALS_OF_MONITORS = 2
+MAX_MONITORS = 20
+_MAX_UPTIME_DECIMALS = 2
 METRIC_MONITORS = frozenset({"metric alert", "query alert"})
 """The types of metric, integration, APM metric, anomaly, forecast and outlier monitors."""
 UPTIME_MONITORS = METRIC_MONITORS | {"synthetics alert", "service check"}
 """The types of monitors that an SLO can measure."""
 
 
-def list_monitors(slo: Document, among: Among) -> Iterator[tuple[int, str, str]]:
+def list_monitors(slo: Document, among: DocumentIndex) -> Iterator[tuple[int, str, str]]:
     """Yield the position, the key and the type of each monitor of an SLO that is among the documents."""
     for index, reference in enumerate(slo.body.get("monitor_ids") or [] if slo.body.get("type") == "monitor" else []):
         for kind, key in references(reference):
@@ -107,7 +104,7 @@ def list_monitors(slo: Document, among: Among) -> Iterator[tuple[int, str, str]]
     "service check monitor.",
     fix="Follow the help.",
 )
-def check_slo_agrees(document: Document, among: Among) -> Iterator[Fault]:
+def check_slo_agrees(document: Document, among: DocumentIndex) -> Iterator[RuleProblem]:
     """Compare the thresholds with each other, with the primary one, and with the limits of monitor-based SLOs.
 
     https://docs.datadoghq.com/service_level_objectives/monitor/
@@ -120,31 +117,33 @@ def check_slo_agrees(document: Document, among: Among) -> Iterator[Fault]:
         timeframe, target = str(threshold.get("timeframe")), float(threshold.get("target") or 0)
         if timeframe in targets:
             path = ("thresholds", index, "timeframe")
-            yield Fault(f"duplicate timeframe {timeframe}", "remove one of the two", path)
+            yield RuleProblem(f"duplicate timeframe {timeframe}", "remove one of the two", path)
         targets.setdefault(timeframe, target)
         if (
             body.get("type") == "monitor"
             and timeframe in {"7d", "30d"}
-            and round(target, _DECIMALS_OF_MONITORS) != target
+            and round(target, _MAX_UPTIME_DECIMALS) != target
         ):
-            message = f"the target {target!r}% of an SLO of monitors has more than {_DECIMALS_OF_MONITORS} decimals"
-            yield Fault(message, "round it, or use 90d", ("thresholds", index, "target"))
+            message = f"the target {target!r}% of an SLO of monitors has more than {_MAX_UPTIME_DECIMALS} decimals"
+            yield RuleProblem(message, "round it, or use 90d", ("thresholds", index, "target"))
     leading, target_there = body.get("timeframe"), body.get("target_threshold")
     if leading is not None and str(leading) not in targets:
-        yield Fault(f"no threshold has the timeframe {leading}", f"use one of {', '.join(targets)}", ("timeframe",))
+        yield RuleProblem(
+            f"no threshold has the timeframe {leading}", f"use one of {', '.join(targets)}", ("timeframe",)
+        )
     elif leading is not None and target_there is not None and target_there != targets[str(leading)]:
         message = f"target_threshold is {target_there}, but the target of {leading} is {targets[str(leading)]:g}"
-        yield Fault(message, "write the same number in both", ("target_threshold",))
-    if body.get("type") == "monitor" and not 1 <= len(body.get("monitor_ids") or []) <= MOST_MONITORS:
+        yield RuleProblem(message, "write the same number in both", ("target_threshold",))
+    if body.get("type") == "monitor" and not 1 <= len(body.get("monitor_ids") or []) <= MAX_MONITORS:
         count = len(body.get("monitor_ids") or [])
-        yield Fault(f"an SLO of {count} monitors is not supported", f"use 1 to {MOST_MONITORS}", ("monitor_ids",))
+        yield RuleProblem(f"an SLO of {count} monitors is not supported", f"use 1 to {MAX_MONITORS}", ("monitor_ids",))
     for index, key, monitor_type in list_monitors(document, among):
         if monitor_type not in UPTIME_MONITORS:
             message = f"an SLO cannot measure the monitor `{key}`, whose type is `{monitor_type}`"
-            yield Fault(message, "use a metric, synthetic or service check monitor", ("monitor_ids", index))
+            yield RuleProblem(message, "use a metric, synthetic or service check monitor", ("monitor_ids", index))
 
 
-RULES = ("FREQ", "INTERVAL", "COUNT", "UNTIL", "BYDAY")
+RRULE_PARTS = ("FREQ", "INTERVAL", "COUNT", "UNTIL", "BYDAY")
 
 
 @rule(
@@ -153,26 +152,28 @@ RULES = ("FREQ", "INTERVAL", "COUNT", "UNTIL", "BYDAY")
     "The correction has both or neither of SLO and query, ends before its start, or has an unsupported recurrence.",
     fix="Follow the help.",
 )
-def check_correction_body(document: Document, _among: Among) -> Iterator[Fault]:
+def check_correction_body(document: Document, _among: DocumentIndex) -> Iterator[RuleProblem]:
     """Check what is corrected, and when."""
     if document.kind is not Kind.SLO_CORRECTION:
         return
     body = document.body
     if bool(body.get("slo_id")) == bool(body.get("slo_query")):
-        yield Fault("exactly one of `slo_id` and `slo_query` is required", "use one, not both")
+        yield RuleProblem("exactly one of `slo_id` and `slo_query` is required", "use one, not both")
     yield from _check_times(body)
 
 
-def _check_times(body: Mapping[str, Any]) -> Iterator[Fault]:
+def _check_times(body: Mapping[str, Any]) -> Iterator[RuleProblem]:
     start, end = body.get("start"), body.get("end")
     if isinstance(start, int | float) and isinstance(end, int | float) and end <= start:
-        yield Fault("the end is before the start", "write Unix seconds, the end after the start", ("end",))
+        yield RuleProblem("the end is before the start", "write Unix seconds, the end after the start", ("end",))
     entry = body.get("rrule")
     if entry and not body.get("duration"):
-        yield Fault("missing field `duration` for `rrule`", "add `duration` in seconds", ("rrule",))
+        yield RuleProblem("missing field `duration` for `rrule`", "add `duration` in seconds", ("rrule",))
     if not entry and end is None:
-        yield Fault("missing end", "add `end`, or `rrule` and `duration`")
+        yield RuleProblem("missing end", "add `end`, or `rrule` and `duration`")
     for part in str(entry or "").upper().removeprefix("RRULE:").split(";"):
         name = part.partition("=")[0]
-        if part and name not in RULES:
-            yield Fault(f"unsupported part `{name}` of `rrule`", f"supported: {', '.join(RULES)}", ("rrule",))
+        if part and name not in RRULE_PARTS:
+            yield RuleProblem(
+                f"unsupported part `{name}` of `rrule`", f"supported: {', '.join(RRULE_PARTS)}", ("rrule",)
+            )

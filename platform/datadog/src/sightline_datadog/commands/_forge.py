@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable
     from pathlib import Path
 
-    from sightline_datadog.forge.sticky_comments import Done, Forge
+    from sightline_datadog.forge.sticky_comments import Forge, PostResult
 
 _REPOSITORY = click.option("--repository", metavar="OWNER/NAME", help="Repository. Default: GITHUB_REPOSITORY.")
 _AUTHOR = click.option(
@@ -32,7 +32,9 @@ def forge_options(command: Callable[..., Any]) -> Callable[..., Any]:
     return _REPOSITORY(_AUTHOR(command))
 
 
-def send_report(report: Path, repository: str | None, send: Callable[[Forge, str], Done], *, as_json: bool) -> int:
+def send_report(
+    report: Path, repository: str | None, send: Callable[[Forge, str], PostResult], *, as_json: bool
+) -> int:
     """Read a report, call `send` with it, and print the result."""
     from sightline_datadog.forge.github import GitHub, resolve
 

@@ -37,7 +37,10 @@ def command(paths: tuple[Path, ...], form: str, *, as_json: bool) -> int:
     with answering(name, console, silent=as_json):
         documents, findings = check_paths(paths, sources)
     cases = [Case(document.name, document.span or Span("<arguments>", 1, 1, 1, 1)) for document in documents]
-    data = [{"kind": each.kind, "key": each.key, "file": each.span.file if each.span else None} for each in documents]
+    data = [
+        {"kind": document.kind, "key": document.key, "file": document.span.file if document.span else None}
+        for document in documents
+    ]
     summary = f"{count_of(len(documents), 'document')} checked"
     report = Report(findings, sources, cases, data, summary, "sightline datadog check")
     if not documents and not has_errors(findings):

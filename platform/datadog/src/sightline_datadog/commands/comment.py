@@ -24,7 +24,7 @@ def command(report: Path, number: int, repository: str | None, author: str, *, a
     """Post or update the comment."""
     from sightline_datadog.forge import sticky_comments
 
-    def send(forge: sticky_comments.Forge, text: str) -> sticky_comments.Done:
+    def send(forge: sticky_comments.Forge, text: str) -> sticky_comments.PostResult:
         return sticky_comments.comment(forge, number, text, str(report), author)
 
     return send_report(report, repository, send, as_json=as_json)

@@ -77,8 +77,8 @@ def command(
         tags=tags,
         **names,
     )
-    if faults := deployment.faults():
-        raise click.UsageError("; ".join(faults))
+    if problems := deployment.find_problems():
+        raise click.UsageError("; ".join(problems))
     session = open_session(console, project="", cache=False, both_keys=False)
     sent_id, refusal = deployments.report_deployment(session.transport, deployment)
     if refusal:

@@ -28,7 +28,7 @@ from sightline_datadog.options import json_option
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from sightline_datadog.importer.imported_object import ImportedObject
+    from sightline_datadog.importer.documents import ImportedObject
 
 _KINDS = [kind.value for kind in Kind if kind is not Kind.METRIC]
 
@@ -48,25 +48,25 @@ def command(what: tuple[str, ...], title: str | None, kinds: tuple[str, ...], ou
     if not what and not title and not flags["everything"]:
         raise click.UsageError("missing argument: files, URLs, IDs, --title GLOB or --all")
     chosen = tuple(Kind(kind) for kind in kinds or _KINDS)
-    found = [each for each in _read_files(what, console) if each.kind in chosen]
-    words = [each for each in what if not Path(each).exists()]
+    objects = [imported for imported in _read_files(what, console) if imported.kind in chosen]
+    words = [word for word in what if not Path(word).exists()]
     if words or title or flags["everything"]:
-        found += _read_live(words, "*" if flags["everything"] else title, chosen, console)
+        objects += _read_live(words, "*" if flags["everything"] else title, chosen, console)
     if flags["everything"] and not kinds:
         console.note(f"only these kinds are imported: {', '.join(_KINDS)}")
-    documents = compose(found, console.warn, strict=True)
+    documents = compose(objects, console.warn, strict=True)
     files = _write(out, documents)
     console.note(f"imported {count_of(len(documents), 'document')} to {out}")
     if flags["as_json"]:
         pairs = zip(documents, files, strict=True)
-        data = [{"kind": each.kind, "key": each.key, "file": str(file)} for each, file in pairs]
+        data = [{"kind": document.kind, "key": document.key, "file": str(file)} for document, file in pairs]
         console.out(dumps(envelope(data)), end="")
     return ExitCode.OK if documents else ExitCode.NOTHING
 
 
 def _read_files(what: Sequence[str], console: Console) -> list[ImportedObject]:
-    found: list[ImportedObject] = []
-    for given in (Path(each) for each in what if Path(each).exists()):
+    imported: list[ImportedObject] = []
+    for given in (Path(word) for word in what if Path(word).exists()):
         for file in _list_files(given) if given.is_dir() else [given]:
             text = external_tools.read_source(file)
             if unrendered := external_tools.explain_unrendered(file.name, text):
@@ -79,8 +79,8 @@ def _read_files(what: Sequence[str], console: Console) -> list[ImportedObject]:
                 console.warn(f"{file}: {message}")
             if not objects:
                 console.warn(f"{file}: no Datadog objects found")
-            found += objects
-    return found
+            imported += objects
+    return imported
 
 
 def _list_files(directory: Path) -> list[Path]:
@@ -140,10 +140,10 @@ def _read_live(
     from sightline_datadog.session import open_session
 
     transport = open_session(console, project="", cache=False).transport
-    found = read_objects(transport, words)
+    objects = read_objects(transport, words)
     if title:
-        found += read_matching(transport, find_readable(transport, kinds, console.warn), title, console.warn)
-    return found
+        objects += read_matching(transport, find_readable(transport, kinds, console.warn), title, console.warn)
+    return objects
 
 
 def _write(out: Path, documents: Sequence[Document]) -> list[Path]:

@@ -25,7 +25,7 @@ def command(report: Path, title: str, repository: str | None, author: str, *, cl
     """Open, update or close the issue."""
     from sightline_datadog.forge import sticky_comments
 
-    def send(forge: sticky_comments.Forge, text: str) -> sticky_comments.Done:
+    def send(forge: sticky_comments.Forge, text: str) -> sticky_comments.PostResult:
         if closing:
             return sticky_comments.close(forge, text, str(report), author)
         return sticky_comments.issue(forge, title, text, str(report), author)

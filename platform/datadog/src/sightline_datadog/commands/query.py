@@ -11,6 +11,7 @@ from sightline_core.console import Console
 from sightline_core.exit_codes import ExitCode
 from sightline_core.files import STDIN, read_texts
 from sightline_core.json_output import dumps, envelope
+from sightline_datadog.options import json_option
 from sightline_datadog.query_check import FORMULA, METRIC, MONITOR_TYPES, check_query, read_arguments, read_lines
 
 
@@ -26,7 +27,7 @@ def command() -> None:
 @click.option("--metric", is_flag=True, help="Parse as metric queries.")
 @click.option("--formula", is_flag=True, help="Parse as formulas over named queries.")
 @click.option("--tree", is_flag=True, help="Print the syntax tree.")
-@click.option("--json", "as_json", is_flag=True, help="Print JSON.")
+@json_option
 def check_queries(queries: tuple[str, ...], path: Path | None, **flags: Any) -> int:
     """Check queries and print their canonical form.
 
@@ -42,7 +43,7 @@ def check_queries(queries: tuple[str, ...], path: Path | None, **flags: Any) -> 
     file = "<arguments>" if queries else str(path or "<stdin>")
     source = "\n".join(queries) if queries else _read(path)
     given = list(read_arguments(queries)) if queries else read_lines(source)
-    results = [check_query(each, chosen[0] if chosen else None, file) for each in given]
+    results = [check_query(query, chosen[0] if chosen else None, file) for query in given]
     findings = [finding for result in results for finding in result.findings]
     if flags["as_json"]:
         console.out(dumps(envelope([result.data() for result in results], findings)), end="")

@@ -40,7 +40,9 @@ def command(paths: tuple[Path, ...], project: str, out: Path, *, no_cache: bool,
     console = Console.detect()
     documents: list[Document] = read(paths)[0] if paths else [*(find_declared(project) or ())]
     session = open_session(console, project=project, cache=not no_cache)
-    needed = {each.kind for each in documents} | {kind for each in documents for kind, _ in references(each.body)}
+    needed = {document.kind for document in documents} | {
+        kind for document in documents for kind, _ in references(document.body)
+    }
     kinds = tuple(kind for kind in Kind if not (paths and documents) or kind in needed)
     remote = session.read(documents, kinds, project)
     titles = {(document.kind, title(document)) for document in documents}
@@ -54,11 +56,9 @@ def command(paths: tuple[Path, ...], project: str, out: Path, *, no_cache: bool,
     try:
         atomic_files.write_text(out, snapshot.to_text(taken))
     except OSError as error:
-        way_out = "use a file in a writable directory"
-        raise SightlineError(
-            "cannot write the snapshot", where=str(out), why=str(error.strerror), help=way_out
-        ) from error
-    count = sum(each.mark is not None for each in taken.objects)
+        fix = "use a file in a writable directory"
+        raise SightlineError("cannot write the snapshot", where=str(out), why=str(error.strerror), help=fix) from error
+    count = sum(saved.mark is not None for saved in taken.objects)
     console.note(f"wrote {out}: {count_of(count, 'object')} of {project}")
     if as_json:
         console.out(dumps(envelope({"file": str(out), "taken_at": taken.taken_at, "objects": count})), end="")

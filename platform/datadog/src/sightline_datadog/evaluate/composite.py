@@ -40,12 +40,14 @@ class CompositeWatch:
             if sources.find_monitor is not None and sources.find_monitor(part) is None:
                 raise NotEvaluatedError(f"monitor {part} not found")
             parts[part] = sources.find_standing(part) or {(): State.NO_DATA}
-        return MonitorResult({group: self._judge(states) for group, states in match_states(parts).items()}, now)
+        return MonitorResult(
+            {group: self._evaluate_group(states) for group, states in match_states(parts).items()}, now
+        )
 
-    def _judge(self, states: Mapping[str, State]) -> Evaluation:
+    def _evaluate_group(self, states: Mapping[str, State]) -> Evaluation:
         state = combine_states(self.query.condition, states)
-        reason = ", ".join(f"{part} is {each}" for part, each in states.items())
-        values = {"states": {part: str(each) for part, each in states.items()}}
+        reason = ", ".join(f"{part} is {state}" for part, state in states.items())
+        values = {"states": {part: str(state) for part, state in states.items()}}
         if state is State.NO_DATA and not self.options.get("notify_no_data"):
             return Evaluation(None, f"{reason}: no data, state unchanged", values, missing=True)
         return Evaluation(state, reason, values, missing=state is State.NO_DATA)
@@ -65,7 +67,7 @@ def monitors_of(condition: tree.Filter) -> tuple[str, ...]:
         case tree.Term(text=text):
             return (text,)
         case tree.All(parts=parts) | tree.Any(parts=parts):
-            return tuple(each for part in parts for each in monitors_of(part))
+            return tuple(monitor_id for part in parts for monitor_id in monitors_of(part))
         case tree.Not(part=part):
             return monitors_of(part)
         case _:
@@ -83,10 +85,10 @@ def combine_states(condition: tree.Filter, states: Mapping[str, State]) -> State
         case tree.Not(part=part):
             return _opposite(combine_states(part, states))
         case tree.All(parts=parts) | tree.Any(parts=parts):
-            found = [combine_states(part, states) for part in parts]
-            known = [each for each in found if each is not State.NOT_EVALUATED]
+            part_states = [combine_states(part, states) for part in parts]
+            known = [state for state in part_states if state is not State.NOT_EVALUATED]
             extreme, decides = (min, State.OK) if isinstance(condition, tree.All) else (max, State.ALERT)
-            if len(known) < len(found) and decides not in known:
+            if len(known) < len(part_states) and decides not in known:
                 return State.NOT_EVALUATED
             return extreme(known, key=SEVERITY.__getitem__)
         case _:
@@ -105,13 +107,13 @@ def match_states(parts: Mapping[str, Mapping[Group, State]]) -> dict[Group, dict
     Groups match if the tag values of one contain those of the other; keys do not matter. A monitor without groups
     matches every group.
     """
-    found: list[tuple[Group, dict[str, State]]] = [((), {})]
+    matched: list[tuple[Group, dict[str, State]]] = [((), {})]
     for part, states in parts.items():
         groups = list(states)
-        positions = pair_nested([_values(tags) for tags, _ in found], list(map(_values, groups)))
-        pairs = [(found[one], groups[other]) for one, other in positions]
-        found = [(max(tags, group, key=len), {**known, part: states[group]}) for (tags, known), group in pairs]
-    return dict(found)
+        positions = pair_nested([_values(tags) for tags, _ in matched], list(map(_values, groups)))
+        pairs = [(matched[one], groups[other]) for one, other in positions]
+        matched = [(max(tags, group, key=len), {**known, part: states[group]}) for (tags, known), group in pairs]
+    return dict(matched)
 
 
 def _values(group: Group) -> set[str]:

@@ -37,10 +37,10 @@ def corrected_intervals(corrections: Sequence[Mapping[str, Any]], window: Interv
     Raises:
         NotEvaluatedError: an `rrule` is invalid.
     """
-    return merge(piece for correction in corrections for piece in clip(_stretches(correction, window), window))
+    return merge(piece for correction in corrections for piece in clip(_list_intervals(correction, window), window))
 
 
-def _stretches(correction: Mapping[str, Any], window: Interval) -> list[Interval]:
+def _list_intervals(correction: Mapping[str, Any], window: Interval) -> list[Interval]:
     start, (_, last) = int(correction["start"]), window
     duration = int(correction.get("duration") or 0)
     rule = correction.get("rrule")
@@ -48,5 +48,5 @@ def _stretches(correction: Mapping[str, Any], window: Interval) -> list[Interval
         end = correction.get("end")
         return [(start, int(end) if end is not None else start + duration if duration else last)]
     zone = str(correction.get("timezone") or "UTC")
-    found = occurrences(str(rule), start, zone, window[0] - duration, last)
-    return [(moment, moment + duration) for moment in found]
+    starts = occurrences(str(rule), start, zone, window[0] - duration, last)
+    return [(moment, moment + duration) for moment in starts]

@@ -39,28 +39,28 @@ def sums(expression: tree.Expression, span: Span, source: MetricSource) -> dict[
     whole = [leaf for leaf in leaves if not leaf.by and not pointwise_formulas.rollup_s(leaf)]
     requests = [_request(leaf, span) for leaf in whole]
     alone = dict(zip(whole, source.sums(requests), strict=True)) if requests else {}
-    found: dict[tree.MetricQuery, dict[Group, float]] = {}
+    by_query: dict[tree.MetricQuery, dict[Group, float]] = {}
     for leaf in leaves:
         if leaf in alone:
             value = alone[leaf]
-            found[leaf] = {} if value is None else {(): value}
+            by_query[leaf] = {} if value is None else {(): value}
         else:
-            found[leaf] = _folded(leaf, span, source)
-    table = _join(found, _list_finest_groups(found) if pointwise_formulas.grouped(expression) else [()])
+            by_query[leaf] = _sum_by_group(leaf, span, source)
+    table = _join(by_query, _list_finest_groups(by_query) if pointwise_formulas.grouped(expression) else [()])
     values = {group: compute_on_sums(expression, row) for group, row in table.items()}
     return {group: value for group, value in values.items() if value is not None}
 
 
-def _list_finest_groups(found: Sums) -> list[Group]:
-    groups = [group for by_group in found.values() for group in by_group]
+def _list_finest_groups(by_query: Sums) -> list[Group]:
+    groups = [group for by_group in by_query.values() for group in by_group]
     most_tags = max(map(len, groups), default=0)
     return [group for group in groups if len(group) == most_tags]
 
 
-def _join(found: Sums, groups: list[Group]) -> dict[Group, dict[tree.MetricQuery, float | None]]:
+def _join(by_query: Sums, groups: list[Group]) -> dict[Group, dict[tree.MetricQuery, float | None]]:
     """Return the sum of each query for each group, which may have more tags than the query's own groups."""
-    table: dict[Group, dict[tree.MetricQuery, float | None]] = {group: dict.fromkeys(found) for group in groups}
-    for query, by_group in found.items():
+    table: dict[Group, dict[tree.MetricQuery, float | None]] = {group: dict.fromkeys(by_query) for group in groups}
+    for query, by_group in by_query.items():
         for larger, group, own in match_groups(table, by_group):
             if larger == group and table[group][query] is None:
                 table[group][query] = by_group[own]
@@ -72,9 +72,13 @@ def _request(leaf: tree.MetricQuery, span: Span) -> SumRequest:
     return SumRequest(query, span.start - shift, span.end - shift)
 
 
-def _folded(leaf: tree.MetricQuery, span: Span, source: MetricSource) -> dict[Group, float]:
+def _sum_by_group(leaf: tree.MetricQuery, span: Span, source: MetricSource) -> dict[Group, float]:
     query, shift = split_shift(leaf)
     start, end = pointwise_formulas.bucketed(leaf, span)
     interval = _COARSE_S if query.aggregator == "sum" else span.interval
-    found = source.series(query, start - shift, end - shift, interval)
-    return {tuple(sorted(each.tags)): math.fsum(value for _, value in each.points) for each in found if each.points}
+    all_series = source.series(query, start - shift, end - shift, interval)
+    return {
+        tuple(sorted(series.tags)): math.fsum(value for _, value in series.points)
+        for series in all_series
+        if series.points
+    }

@@ -45,7 +45,7 @@ def _holds(part: str, group: Group) -> bool:
     several = _ONE_OF.fullmatch(part)
     wanted = [f"{several[1]}:{value.strip()}" for value in _OR.split(several[2])] if several else [part]
     # Only `*` is a wildcard here; fnmatch has others.
-    patterns = [re.sub(r"([\[?])", r"[\1]", each) for each in wanted]
+    patterns = [re.sub(r"([\[?])", r"[\1]", text) for text in wanted]
     return any(fnmatchcase(tag, pattern) for tag in group for pattern in patterns)
 
 
@@ -66,8 +66,8 @@ def muting(downtimes: Sequence[Downtime], group: Group, now: float) -> Muting | 
     on = [downtime.muting for downtime in downtimes if downtime.mutes(group, now)]
     if not on:
         return None
-    last = max(on, key=lambda each: each.until)
-    return Muting(last.until, all(each.first_recovery for each in on), last.at_end)
+    last = max(on, key=lambda active: active.until)
+    return Muting(last.until, all(active.first_recovery for active in on), last.at_end)
 
 
 def end_states(names: Iterable[str]) -> frozenset[State]:

@@ -47,17 +47,9 @@ def refuse_functions(expression: tree.Expression, context: str = "as_count") -> 
         NotEvaluatedError: it contains an unsupported function.
     """
     refuse_unknown(expression)
-    match expression:
-        case tree.Arithmetic(left=left, right=right):
-            refuse_functions(left, context)
-            refuse_functions(right, context)
-        case tree.Function(name=name, arguments=arguments):
-            if name not in POINTWISE and name not in FILLING:
-                raise NotEvaluatedError(f"unsupported function `{name}` with `{context}`")
-            for argument in arguments:
-                refuse_functions(argument, context)
-        case _:
-            pass
+    for node in tree.walk(expression):
+        if isinstance(node, tree.Function) and node.name not in POINTWISE and node.name not in FILLING:
+            raise NotEvaluatedError(f"unsupported function `{node.name}` with `{context}`")
 
 
 def _value(node: tree.Expression, sums: Mapping[tree.MetricQuery, float | None]) -> float | None:

@@ -44,7 +44,7 @@ class FormulaWatch:
         values = {name: self._measured(variable, window, sources, now) for name, variable in self.variables.items()}
         counts = {name for name, variable in self.variables.items() if _counts(variable)}
         by = sorted({key for variable in self.variables.values() for key in _by(variable)})
-        groups = {group for found in values.values() for group in found if group or not by}
+        groups = {group for by_group in values.values() for group in by_group if group or not by}
         if groups or not by:
             for name in counts:
                 # A count without events is zero if another variable has events.
@@ -52,16 +52,16 @@ class FormulaWatch:
                     values[name] = values[name] or {(): 0.0}
                 else:
                     values[name] = {**dict.fromkeys(groups, 0.0), **values[name]}
-        nothing = not any(values.values()) or all(not any(found.values()) for found in values.values())
+        nothing = all(not any(by_group.values()) for by_group in values.values())
         result = self._computed(values)
         if nothing and not by:
             result = {}
         every = len(counts) == len(self.variables)
-        return search_alert.judge_groups(self.thresholds, result, self.options, now, by=by, counts=every)
+        return search_alert.evaluate_groups(self.thresholds, result, self.options, now, by=by, counts=every)
 
     def _computed(self, values: Mapping[str, Mapping[Group, float]]) -> dict[Group, float]:
         lines: dict[str, Lines] = {
-            name: {group: {_NOW: value} for group, value in found.items()} for name, found in values.items()
+            name: {group: {_NOW: value} for group, value in by_group.items()} for name, by_group in values.items()
         }
         result = _value(self.query.expression, lines)
         if not isinstance(result, dict):
@@ -96,7 +96,7 @@ def _of_metric(
     functions.refuse_unknown(expression)
     ready = resolve_shifts(expression)
     span = pointwise_formulas.Span(*edges, pointwise_formulas.default_interval(window.length_s), now)
-    if any(each.has("as_count") for each in tree.queries(ready)):
+    if any(leaf.has("as_count") for leaf in tree.queries(ready)):
         return count_formulas.sums(ready, span, sources.metrics)
     aggregator = str(variable.get("aggregator") or "avg")
     if aggregator == "percentile":
@@ -104,8 +104,8 @@ def _of_metric(
     if aggregator not in {"avg", "sum", "min", "max"}:
         raise NotEvaluatedError(f"unsupported aggregator `{aggregator}` over a window")
     lines = pointwise_formulas.lines(ready, span, sources.metrics)
-    found = {group: aggregate_window(aggregator, line) for group, line in lines.items()}
-    return {group: value for group, value in found.items() if value is not None}
+    values = {group: aggregate_window(aggregator, line) for group, line in lines.items()}
+    return {group: value for group, value in values.items() if value is not None}
 
 
 def read_formula_alert(query: alerts.FormulaAlert, options: Mapping[str, Any]) -> FormulaWatch:
@@ -114,28 +114,17 @@ def read_formula_alert(query: alerts.FormulaAlert, options: Mapping[str, Any]) -
     Raises:
         NotEvaluatedError: it is not supported, or a variable is missing.
     """
-    search_alert.refuse(query.calls)
+    search_alert.refuse_unsupported_calls(query.calls)
     if any(call.name == "rollup" for call in query.calls):
         raise NotEvaluatedError("unsupported `.rollup(…)` after a formula")
     variables = {str(variable.get("name")): variable for variable in options.get("variables") or ()}
-    for name in _names(query.expression):
+    names = [node.name for node in tree.walk(query.expression) if isinstance(node, tree.Variable)]
+    for name in names:
         if name not in variables:
             raise NotEvaluatedError(f"unknown query `{name}` in the formula")
     thresholds = read_thresholds(query.comparator, query.threshold, options)
-    used = {name: variables[name] for name in _names(query.expression)}
+    used = {name: variables[name] for name in names}
     return FormulaWatch(query, used, search_alert.window_of(query.calls), thresholds, options)
-
-
-def _names(expression: tree.Expression) -> tuple[str, ...]:
-    match expression:
-        case tree.Variable(name=name):
-            return (name,)
-        case tree.Arithmetic(left=left, right=right):
-            return _names(left) + _names(right)
-        case tree.Function(arguments=arguments):
-            return tuple(name for argument in arguments for name in _names(argument))
-        case _:
-            return ()
 
 
 def _value(node: tree.Expression, values: Mapping[str, Lines]) -> Value:
@@ -161,6 +150,6 @@ def _counts(variable: Mapping[str, Any]) -> bool:
 def _by(variable: Mapping[str, Any]) -> Sequence[str]:
     if variable.get("data_source") == "metrics":
         expression, _ = parse_metric_query(str(variable.get("query") or ""))
-        found = tree.queries(expression) if expression is not None else ()
-        return tuple(dict.fromkeys(key for each in found for key in each.by))
-    return tuple(str(each["facet"]) for each in variable.get("group_by") or () if each.get("facet"))
+        leaves = tree.queries(expression) if expression is not None else ()
+        return tuple(dict.fromkeys(key for leaf in leaves for key in leaf.by))
+    return tuple(str(grouping["facet"]) for grouping in variable.get("group_by") or () if grouping.get("facet"))

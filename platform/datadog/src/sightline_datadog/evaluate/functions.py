@@ -47,25 +47,18 @@ def refuse_unknown(expression: tree.Expression) -> None:
     Raises:
         NotEvaluatedError: it contains something that is not supported.
     """
-    match expression:
-        case tree.Arithmetic(left=left, right=right):
-            refuse_unknown(left)
-            refuse_unknown(right)
-        case tree.Function(name=name, arguments=arguments, calls=calls):
-            if name not in KNOWN and name not in BEFORE:
+    for node in tree.walk(expression):
+        match node:
+            case tree.Function(name=name) if name not in KNOWN and name not in BEFORE:
                 raise NotEvaluatedError(f"unsupported function `{name}`")
-            if calls:
+            case tree.Function(calls=calls) if calls:
                 raise NotEvaluatedError(f"unsupported `.{calls[0].name}()` after a function")
-            for argument in arguments:
-                refuse_unknown(argument)
-        case tree.Listing():
-            raise NotEvaluatedError("unsupported list of queries")
-        case tree.Keyword(name=name):
-            raise NotEvaluatedError(f"unsupported argument `{name}=`")
-        case tree.Variable(name=name):
-            raise NotEvaluatedError(f"unknown query `{name}` in the formula")
-        case _:
-            pass
+            case tree.Listing():
+                raise NotEvaluatedError("unsupported list of queries")
+            case tree.Keyword(name=name):
+                raise NotEvaluatedError(f"unsupported argument `{name}=`")
+            case tree.Variable(name=name):
+                raise NotEvaluatedError(f"unknown query `{name}` in the formula")
 
 
 def lookback_s(expression: tree.Expression, step_s: int = 60) -> int:
@@ -120,11 +113,11 @@ def _along(name: str, line: Line, number: float, texts: Sequence[str], grid: Seq
 
 
 def _count(lines: Lines, *, nonzero: bool) -> Lines:
-    found: Line = {}
+    counts: Line = {}
     for line in lines.values():
         for moment, value in line.items():
-            found[moment] = found.get(moment, 0.0) + (1.0 if value or not nonzero else 0.0)
-    return {(): found}
+            counts[moment] = counts.get(moment, 0.0) + (1.0 if value or not nonzero else 0.0)
+    return {(): counts}
 
 
 def _moving(line: Line, width_s: int, method: str) -> Line:
@@ -134,7 +127,7 @@ def _moving(line: Line, width_s: int, method: str) -> Line:
     result = {}
     for position, moment in enumerate(moments):
         first = bisect_left(moments, moment - width_s + 1)
-        inside = {each: line[each] for each in moments[first : position + 1]}
+        inside = {second: line[second] for second in moments[first : position + 1]}
         value = float(len(inside)) if method == "count" else aggregate_window(method, inside)
         if value is not None:
             result[moment] = value

@@ -53,20 +53,20 @@ def is_unchanged(
     missing = evaluation.missing or evaluation.state is State.NO_DATA
     if missing is (before.missing is None) or _renotifies(before, rules, now):
         return False
-    return _waits(before, evaluation, group, rules, now) if missing else evaluation.state is before.state
+    return _keeps_state(before, evaluation, group, rules, now) if missing else evaluation.state is before.state
 
 
-def _waits(before: GroupState, evaluation: Evaluation, group: Group, rules: MonitorOptions, now: int) -> bool:
+def _keeps_state(before: GroupState, evaluation: Evaluation, group: Group, rules: MonitorOptions, now: int) -> bool:
     """Whether a group without data keeps its state."""
     if before.reported is None:
         return evaluation.state is not State.NOT_EVALUATED
     gone_s = now - (before.missing or now)
     if group and gone_s >= rules.retention_s:
         return False
-    return _gone(before.state, evaluation.state, gone_s, rules) is before.state
+    return _state_without_data(before.state, evaluation.state, gone_s, rules) is before.state
 
 
-def _gone(before: State, wanted: State | None, gone_s: int, rules: MonitorOptions) -> State:
+def _state_without_data(before: State, wanted: State | None, gone_s: int, rules: MonitorOptions) -> State:
     """Return the state of a group without data for `gone_s` seconds; `wanted` is the result of the evaluation."""
     if wanted is not None and wanted is not State.NO_DATA:
         return wanted
@@ -94,11 +94,11 @@ def update_group(
         now: the time of the evaluation, in Unix seconds.
         muting: its active downtime.
     """
-    return _Case(before or GroupState(State.NO_DATA, now, now), evaluation, group, rules, now, muting).step()
+    return _GroupUpdate(before or GroupState(State.NO_DATA, now, now), evaluation, group, rules, now, muting).step()
 
 
 @dataclass(frozen=True, slots=True)
-class _Case:
+class _GroupUpdate:
     old: GroupState
     evaluation: Evaluation
     group: Group
@@ -126,7 +126,7 @@ class _Case:
         if self.muting is not None:
             muted = self.muting.until if state in self.muting.at_end else FOREVER
         # Collected first, so that a replay creates only one new object for each step.
-        seen = {
+        fields = {
             "at": now,
             "reason": reason,
             "values": evaluation.values,
@@ -134,7 +134,7 @@ class _Case:
             "missing": since,
             "muted": muted,
         }
-        return self.keep_state(seen) if state is old.state else self.changed(seen, state)
+        return self.keep_state(fields) if state is old.state else self.changed(fields, state)
 
     def present(self, reported: int) -> tuple[State, str]:
         """Return the new state of a group with data, and the reason."""
@@ -153,55 +153,55 @@ class _Case:
         """Return the new state of a group without data, and the reason."""
         wanted, resolve_s = self.evaluation.state, self.rules.resolve_after_s
         gone_s = self.now - since
-        state = _gone(self.old.state, wanted, gone_s, self.rules)
+        state = _state_without_data(self.old.state, wanted, gone_s, self.rules)
         if resolve_s is not None and gone_s >= resolve_s and wanted in {None, State.NO_DATA}:
             return state, f"no data for {resolve_s // 3600} h, resolved by `timeout_h`"
         return state, self.evaluation.reason
 
-    def changed(self, seen: dict[str, Any], state: State) -> Step:
+    def changed(self, fields: dict[str, Any], state: State) -> Step:
         """Return the step into another state."""
         old, now, muting = self.old, self.now, self.muting
         # No notification if it was only NOT EVALUATED in between.
         again = old.state is State.NOT_EVALUATED and old.told is state
-        tells = seen["reported"] is not None and self.rules.tells(state) and not again
+        triggers = fields["reported"] is not None and self.rules.notifies(state) and not again
         recovers = state is State.OK and old.told is not None
-        seen |= {"state": state, "since": now, "renotified": 0}
-        if tells:
+        fields |= {"state": state, "since": now, "renotified": 0}
+        if triggers:
             first = now if old.first_triggered is None else old.first_triggered
-            seen |= {"told": state, "last_triggered": now, "first_triggered": first}
+            fields |= {"told": state, "last_triggered": now, "first_triggered": first}
         if state is State.NO_DATA:
-            seen["last_no_data"] = now
+            fields["last_no_data"] = now
         if state is State.OK:
-            seen |= {"told": None, "last_resolved": now}
-        notifies = tells or recovers
-        transition = Transition(now, old.state, state, seen["reason"], seen["values"], self.group, notifies)
+            fields |= {"told": None, "last_resolved": now}
+        notifies = triggers or recovers
+        transition = Transition(now, old.state, state, fields["reason"], fields["values"], self.group, notifies)
         if not notifies:
-            return Step(_closed(replace(old, **seen)), transition)
+            return Step(_reset_after_recovery(replace(old, **fields)), transition)
         # The first recovery is sent even in a downtime, because other systems close their incidents with it.
-        loud = muting is None or (recovers and old.aloud and muting.first_recovery)
-        seen |= {"aloud": loud and not recovers, "last_notified": now if loud else old.last_notified}
-        new = replace(old, **seen)
-        told = Notification(now, self.group, old.state, state, Occasion.TRANSITION, new, muted=not loud)
-        return Step(_closed(new), transition, told)
+        is_sent = muting is None or (recovers and old.aloud and muting.first_recovery)
+        fields |= {"aloud": is_sent and not recovers, "last_notified": now if is_sent else old.last_notified}
+        new = replace(old, **fields)
+        notification = Notification(now, self.group, old.state, state, Occasion.TRANSITION, new, muted=not is_sent)
+        return Step(_reset_after_recovery(new), transition, notification)
 
-    def keep_state(self, seen: dict[str, Any]) -> Step:
+    def keep_state(self, fields: dict[str, Any]) -> Step:
         """Return the step that keeps the state; it may notify again."""
         old, now = self.old, self.now
         if self.muting is not None:
-            return Step(replace(old, **seen))
+            return Step(replace(old, **fields))
         if old.muted is not None and now >= old.muted and old.told is old.state:
             occasion = Occasion.DOWNTIME_END
-            seen |= {"aloud": True, "last_notified": now}
+            fields |= {"aloud": True, "last_notified": now}
         elif _renotifies(old, self.rules, now):
             occasion = Occasion.RENOTIFY
-            seen |= {"aloud": True, "last_notified": now, "renotified": old.renotified + 1}
+            fields |= {"aloud": True, "last_notified": now, "renotified": old.renotified + 1}
         else:
-            return Step(replace(old, **seen))
-        new = replace(old, **seen)
+            return Step(replace(old, **fields))
+        new = replace(old, **fields)
         return Step(new, None, Notification(now, self.group, old.state, old.state, occasion, new))
 
 
-def _closed(group_state: GroupState) -> GroupState:
+def _reset_after_recovery(group_state: GroupState) -> GroupState:
     """Reset `first_triggered` after a recovery. The recovery's notification still needs it."""
     if group_state.state is State.OK and group_state.first_triggered is not None:
         return replace(group_state, first_triggered=None)
@@ -218,11 +218,11 @@ def next_timer(group_state: GroupState, rules: MonitorOptions, now: int) -> floa
     if group_state.reported is not None:
         times.append(group_state.reported + rules.new_group_delay_s)
     if rules.renotify_s is not None and group_state.told is group_state.state:
-        times.append(_last_told(group_state) + rules.renotify_s)
+        times.append(_last_notified(group_state) + rules.renotify_s)
     return min((time for time in times if time > now), default=FOREVER)
 
 
-def _last_told(group_state: GroupState) -> int:
+def _last_notified(group_state: GroupState) -> int:
     last = group_state.last_notified
     return group_state.since if last is None else max(last, group_state.since)
 
@@ -239,4 +239,4 @@ def _renotifies(group_state: GroupState, rules: MonitorOptions, now: int) -> boo
             return False
     elif group_state.renotified >= rules.renotify_times:
         return False
-    return now - _last_told(group_state) >= rules.renotify_s
+    return now - _last_notified(group_state) >= rules.renotify_s

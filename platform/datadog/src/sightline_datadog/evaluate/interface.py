@@ -5,6 +5,8 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Protocol
 
+from sightline_datadog.evaluate.states import Group
+
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
 
@@ -12,8 +14,8 @@ if TYPE_CHECKING:
     from sightline_datadog.evaluate.states import Evaluation, State
     from sightline_datadog.query.alerts import SearchAlert, ServiceCheck
 
-Group = tuple[str, ...]
-"""The sorted tags (`key:value`) of a group; `()` for a monitor without groups."""
+
+__all__ = ["CheckSource", "EventSource", "Group", "History", "MonitorResult", "Sources"]
 
 
 @dataclass(frozen=True, slots=True)

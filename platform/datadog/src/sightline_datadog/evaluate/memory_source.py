@@ -12,10 +12,10 @@ from typing import TYPE_CHECKING
 
 from sightline_datadog.evaluate import interpolation
 from sightline_datadog.evaluate.aggregation import aggregate, percentile_of, rollup_method, rollup_of
-from sightline_datadog.evaluate.comparators import passes
 from sightline_datadog.evaluate.interpolation import Fill
 from sightline_datadog.evaluate.source import MetricKind, Series, SumRequest
 from sightline_datadog.evaluate.tag_filters import by_key, matches
+from sightline_datadog.evaluate.thresholds import passes
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Sequence
@@ -24,7 +24,7 @@ if TYPE_CHECKING:
     from sightline_datadog.query.tree import MetricQuery
 
 Tags = tuple[str, ...]
-_FEW = 300
+_MAX_EXACT_SUM_POINTS = 300
 
 
 @dataclass(frozen=True, slots=True, eq=False)
@@ -77,7 +77,7 @@ class _Sums:
         one, other = (min(max(-(-(edge - column.start) // column.step), 0), last) for edge in (start, end))
         if self.known[other] == self.known[one]:
             return None
-        if other - one <= _FEW:
+        if other - one <= _MAX_EXACT_SUM_POINTS:
             # The difference of two large sums is less exact, which could matter at a threshold.
             return math.fsum(value for value in column.values[one:other] if value is not None) * self.scale
         return self.total[other] - self.total[one]
@@ -104,13 +104,13 @@ class MemorySource:
         columns = self._selected(query)
         added = query.aggregator == "sum" and query.condition is None and not query.has("as_rate")
         if not added or any(column.kind == "gauge" and len(columns) > 1 for column in columns):
-            found = self.series(query, request.start, request.end, 10)
-            values = [value for each in found for _, value in each.points]
+            all_series = self.series(query, request.start, request.end, 10)
+            values = [value for series in all_series for _, value in series.points]
             return math.fsum(values) if values else None
         if query not in self._sums:
             self._sums[query] = [_Sums(column) for column in columns]
-        found_sums = [each.between(request.start, request.end) for each in self._sums[query]]
-        known = [each for each in found_sums if each is not None]
+        found_sums = [prefix_sums.between(request.start, request.end) for prefix_sums in self._sums[query]]
+        known = [total for total in found_sums if total is not None]
         return math.fsum(known) if known else None
 
     def series(self, query: MetricQuery, start: int, end: int, interval: int) -> list[Series]:
@@ -134,10 +134,11 @@ class MemorySource:
             pooled = [_buckets(column, start, end, width) for column in columns]
             return {
                 moment: value * scale
-                for moment in sorted({moment for each in pooled for moment in each})
-                if (value := _of_samples(query, [one for each in pooled for one in each.get(moment, ())])) is not None
+                for moment in sorted({moment for buckets in pooled for moment in buckets})
+                if (value := _of_samples(query, [one for buckets in pooled for one in buckets.get(moment, ())]))
+                is not None
             }
-        if len(columns) == 1 and plain(query, columns[0], width):
+        if len(columns) == 1 and returns_raw_points(query, columns[0], width):
             return {moment: value * scale for moment, value in columns[0].points(start, end)}
         lines = [self._in_time(query, column, method, span) for column in columns]
         if len(lines) == 1:
@@ -158,8 +159,8 @@ class MemorySource:
         counts = column.kind == "rate" and query.has("as_count")
         how = rollup_method(method, "count" if counts else column.kind)
         scale = column.step if counts else 1
-        found = _buckets(column, start, end, width)
-        return {moment: aggregate(how, values) * scale for moment, values in found.items()}
+        buckets = _buckets(column, start, end, width)
+        return {moment: aggregate(how, values) * scale for moment, values in buckets.items()}
 
     def _selected(self, query: MetricQuery) -> list[Column]:
         return list(dict.fromkeys(column for columns in self.columns(query).values() for column in columns))
@@ -168,14 +169,14 @@ class MemorySource:
         """Return the series of each group of a query."""
         if query not in self._groups:
             self.asked.add(query.metric)
-            found: dict[Tags, list[Column]] = {}
+            groups: dict[Tags, list[Column]] = {}
             for column, tags in self._named.get(query.metric, ()):
                 if matches(query.where, tags):
                     # As in Datadog, a series without one of the tags is in no group.
                     held = [[f"{key}:{value}" for value in tags.get(key.lower(), ())] for key in query.by]
                     for group in product(*held):
-                        found.setdefault(group, []).append(column)
-            self._groups[query] = found
+                        groups.setdefault(group, []).append(column)
+            self._groups[query] = groups
         return self._groups[query]
 
 
@@ -184,22 +185,24 @@ def scale_of(query: MetricQuery, column: Column, width: int) -> float:
     return 1 / max(width, column.step) if query.has("as_rate") and column.kind == "count" else 1.0
 
 
-def plain(query: MetricQuery, column: Column, width: int) -> bool:
+def returns_raw_points(query: MetricQuery, column: Column, width: int) -> bool:
     """Whether the query returns the points of a series unchanged: each bucket has one point, and there is no rollup."""
     alone = column.step % width == 0 and column.start % width == 0 and not query.has("rollup")
     return alone and query.aggregator in {"sum", "avg", "min", "max", "last"} and column.kind in {"gauge", "count"}
 
 
 def _buckets(column: Column, start: int, end: int, width: int) -> dict[int, list[float]]:
-    found: dict[int, list[float]] = {}
+    buckets: dict[int, list[float]] = {}
     for moment, value in column.points(start, end):
-        found.setdefault(moment - moment % width, []).append(value)
-    return found
+        buckets.setdefault(moment - moment % width, []).append(value)
+    return buckets
 
 
 def _of_samples(query: MetricQuery, samples: list[float]) -> float | None:
     if query.condition is not None:
-        samples = [each for each in samples if passes(each, query.condition.comparator, query.condition.threshold)]
+        samples = [
+            sample for sample in samples if passes(sample, query.condition.comparator, query.condition.threshold)
+        ]
     if not samples:
         return None
     level = percentile_of(query.aggregator)

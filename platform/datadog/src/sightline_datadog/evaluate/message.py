@@ -16,7 +16,7 @@ from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
 from sightline_datadog.evaluate import message_template as template
 from sightline_datadog.evaluate.message_eval import NoValueError, evaluate
 from sightline_datadog.evaluate.message_handles import Handle, handles, without_handles
-from sightline_datadog.evaluate.message_values import Known, known, number
+from sightline_datadog.evaluate.message_values import MessageContext, build_context, number
 from sightline_datadog.evaluate.states import Notification, Occasion, State
 from sightline_datadog.ownership import without_mark
 
@@ -46,50 +46,50 @@ class Message:
     title: str
     text: str
     handles: tuple[Handle, ...]
-    faults: tuple[template.Fault, ...]
+    faults: tuple[template.TemplateProblem, ...]
     priority: int | None
 
 
-def message(body: Mapping[str, Any], told: Notification, parts: Mapping[str, Any] | None = None) -> Message:
+def message(body: Mapping[str, Any], notification: Notification, parts: Mapping[str, Any] | None = None) -> Message:
     """Render the message of a notification.
 
     Args:
         body: the monitor as returned by Datadog's API.
-        told: the notification.
+        notification: the notification.
         parts: for composites, the values of their monitors by letter.
     """
-    names = known(body, told, parts)
+    names = build_context(body, notification, parts)
     options = body.get("options") or {}
     written = without_mark(str(body.get("message") or ""))
     escalation = options.get("escalation_message")
-    if told.occasion is Occasion.RENOTIFY and escalation:
+    if notification.occasion is Occasion.RENOTIFY and escalation:
         written = str(escalation)
-    name, name_faults, _ = render(str(body.get("name") or ""), names)
-    text, faults, priority = render(written, names)
+    name, name_problems, _ = render(str(body.get("name") or ""), names)
+    text, problems, priority = render(written, names)
     to = handles(text)
     if options.get("notification_preset_name") in _HIDING:
         text = without_handles(text)
-    on = ",".join(told.group) if told.group and options.get("include_tags", True) else ""
-    again = "Re-" if told.occasion is Occasion.RENOTIFY else ""
-    head = f"[{again}{TITLES[told.after]} on {{{on}}}]" if on else f"[{again}{TITLES[told.after]}]"
-    return Message(f"{head} {name}", text, to, name_faults + faults, priority or names.priority)
+    on = ",".join(notification.group) if notification.group and options.get("include_tags", True) else ""
+    again = "Re-" if notification.occasion is Occasion.RENOTIFY else ""
+    head = f"[{again}{TITLES[notification.after]} on {{{on}}}]" if on else f"[{again}{TITLES[notification.after]}]"
+    return Message(f"{head} {name}", text, to, name_problems + problems, priority or names.priority)
 
 
-def render(text: str, names: Known) -> tuple[str, tuple[template.Fault, ...], int | None]:
+def render(text: str, names: MessageContext) -> tuple[str, tuple[template.TemplateProblem, ...], int | None]:
     """Render a template; return the text without empty lines, its problems, and the priority that it sets."""
-    nodes, faults = template.parse(text)
-    run = _Run(names, list(faults))
+    nodes, problems = template.parse(text)
+    run = _Renderer(names, list(problems))
     made = "".join(map(run.node, nodes))
     lines = [line for line in made.strip().splitlines() if line.strip()]
-    return "\n".join(lines), tuple(run.faults), run.priority
+    return "\n".join(lines), tuple(run.problems), run.priority
 
 
 @dataclass(slots=True)
-class _Run:
+class _Renderer:
     """Renders the nodes of a template, and collects problems."""
 
-    names: Known
-    faults: list[template.Fault] = field(default_factory=list)
+    names: MessageContext
+    problems: list[template.TemplateProblem] = field(default_factory=list)
     priority: int | None = None
 
     def node(self, node: template.Node) -> str:
@@ -109,27 +109,29 @@ class _Run:
             return self.matches(block)
         if block.name == "is_priority":
             return f"P{self.names.priority}" in block.arguments
-        self.faults.append(template.Fault(f"unknown condition `{block.name}`", block.at))
+        self.problems.append(template.TemplateProblem(f"unknown condition `{block.name}`", block.at))
         return False
 
     def matches(self, block: template.Block) -> bool:
         if len(block.arguments) < 2:
-            self.faults.append(template.Fault(f"`{block.name}` requires a variable and a quoted string", block.at))
+            self.problems.append(
+                template.TemplateProblem(f"`{block.name}` requires a variable and a quoted string", block.at)
+            )
             return False
         name, *wanted = block.arguments
         value = self.value_of(name, block.at)
         if block.name == "is_match":
             # An empty string matches any non-empty value.
-            return any(each in value if each else bool(value) for each in wanted)
-        return any(value == each or _same_number(value, each) for each in wanted)
+            return any(text in value if text else bool(value) for text in wanted)
+        return any(value == text or _same_number(value, text) for text in wanted)
 
     def value_of(self, name: str, at: tuple[int, int]) -> str:
-        found = self.names.text(name)
-        if found is None and not name.endswith(".name"):
-            found = self.names.text(f"{name}.name")
-        if found is None and name not in _ALWAYS_KNOWN:
-            self.faults.append(template.Fault(f"unknown variable `{name}` for this monitor", at))
-        return found or ""
+        value = self.names.text(name)
+        if value is None and not name.endswith(".name"):
+            value = self.names.text(f"{name}.name")
+        if value is None and name not in _ALWAYS_KNOWN:
+            self.problems.append(template.TemplateProblem(f"unknown variable `{name}` for this monitor", at))
+        return value or ""
 
     def variable(self, node: template.Variable) -> str:
         match node.name, node.arguments:
@@ -141,21 +143,21 @@ class _Run:
                 self.priority = int(priority[1])
                 return ""
             case name, ():
-                found = self.names.text(name)
-                if found is None and name in _ALWAYS_KNOWN:
+                value = self.names.text(name)
+                if value is None and name in _ALWAYS_KNOWN:
                     return "n/a"
-                if found is not None:
+                if value is not None:
                     # "Variable content is escaped by default". The comparator is not from user data.
-                    return found if node.plain or name == "comparator" else html.escape(found)
+                    return value if node.plain or name == "comparator" else html.escape(value)
         what = f"unknown variable `{node.name}` for this monitor"
-        self.faults.append(template.Fault(what, node.at))
+        self.problems.append(template.TemplateProblem(what, node.at))
         return node.written
 
     def computed(self, expression: str, node: template.Variable) -> str:
         try:
             made = evaluate(expression, self.names.numbers)
         except NoValueError as error:
-            self.faults.append(template.Fault(str(error), node.at))
+            self.problems.append(template.TemplateProblem(str(error), node.at))
             return node.written
         return made if isinstance(made, str) else number(made)
 
@@ -164,7 +166,7 @@ class _Run:
         try:
             place = ZoneInfo(zone)
         except (ZoneInfoNotFoundError, ValueError, OSError):
-            self.faults.append(template.Fault(f"unknown time zone `{zone}`", node.at))
+            self.problems.append(template.TemplateProblem(f"unknown time zone `{zone}`", node.at))
             return node.written
         if second is None:
             return ""

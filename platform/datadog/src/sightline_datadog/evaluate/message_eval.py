@@ -12,7 +12,7 @@ from collections.abc import Callable, Mapping
 _TOKEN = re.compile(
     r"\s*(?:(?P<number>[0-9]+(?:\.[0-9]*)?|\.[0-9]+)|(?P<name>[A-Za-z_@][\w.@]*)|(?P<sign>[-+*/^%(),]))"
 )
-_LONGEST = 500
+_MAX_EXPRESSION_LENGTH = 500
 
 
 class NoValueError(ValueError):
@@ -51,13 +51,13 @@ def evaluate(text: str, numbers: Mapping[str, float]) -> float | str:
     Raises:
         NoValueError: it is invalid, uses an unknown number, or has no result.
     """
-    if len(text) > _LONGEST:
-        raise NoValueError(f"expression in `eval` is longer than {_LONGEST} characters")
-    found = re.fullmatch(r"\s*(humanize_bytes|humanize_bits|to_bool)\s*\((.*)\)\s*", text, re.DOTALL)
-    inner = found[2] if found else text
+    if len(text) > _MAX_EXPRESSION_LENGTH:
+        raise NoValueError(f"expression in `eval` is longer than {_MAX_EXPRESSION_LENGTH} characters")
+    call = re.fullmatch(r"\s*(humanize_bytes|humanize_bits|to_bool)\s*\((.*)\)\s*", text, re.DOTALL)
+    inner = call[2] if call else text
     try:
         value = _Reader(inner, numbers).evaluate_all()
-        return _TEXTS[found[1]](value) if found else value
+        return _TEXTS[call[1]](value) if call else value
     except (ZeroDivisionError, OverflowError, RecursionError) as error:
         raise NoValueError(f"cannot compute `{text}`") from error
     except (ValueError, TypeError) as error:
@@ -92,23 +92,23 @@ class _Reader:
     def power(self) -> float:
         if self.take("-"):
             return -self.power()
-        value = self.alone()
+        value = self.operand()
         return float(value ** self.power()) if self.take("^") else value
 
-    def alone(self) -> float:
-        found = _TOKEN.match(self.text, self.at)
-        if found is None:
+    def operand(self) -> float:
+        token = _TOKEN.match(self.text, self.at)
+        if token is None:
             raise NoValueError(f"unexpected end of `{self.text}`")
-        self.at = found.end()
-        if found["number"]:
-            return float(found["number"])
-        if found["sign"] == "(":
+        self.at = token.end()
+        if token["number"]:
+            return float(token["number"])
+        if token["sign"] == "(":
             value = self.sum()
-            self.need(")")
+            self.expect(")")
             return value
-        name = found["name"]
+        name = token["name"]
         if name is None:
-            raise NoValueError(f"unexpected `{found['sign']}` in `{self.text}`")
+            raise NoValueError(f"unexpected `{token['sign']}` in `{self.text}`")
         if self.take("("):
             return self.call(name)
         if name not in self.numbers:
@@ -121,16 +121,16 @@ class _Reader:
         arguments = [self.sum()]
         while self.take(","):
             arguments.append(self.sum())
-        self.need(")")
+        self.expect(")")
         return float(_FUNCTIONS[name](*arguments))
 
     def take(self, signs: str) -> str:
-        found = _TOKEN.match(self.text, self.at)
-        if found is None or not found["sign"] or found["sign"] not in signs:
+        token = _TOKEN.match(self.text, self.at)
+        if token is None or not token["sign"] or token["sign"] not in signs:
             return ""
-        self.at = found.end()
-        return found["sign"]
+        self.at = token.end()
+        return token["sign"]
 
-    def need(self, sign: str) -> None:
+    def expect(self, sign: str) -> None:
         if not self.take(sign):
             raise NoValueError(f"missing `{sign}` in `{self.text}`")

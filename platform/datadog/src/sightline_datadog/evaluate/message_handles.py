@@ -27,11 +27,11 @@ class Handle:
 
 def handles(text: str) -> tuple[Handle, ...]:
     """Return the handles in a text, each once, in order."""
-    found: dict[str, Handle] = {}
+    by_name: dict[str, Handle] = {}
     for match in _HANDLE.finditer(text):
         name = match["name"].rstrip(".,/+-")
-        found.setdefault(name, Handle(f"@{name}", _kind(name)))
-    return tuple(found.values())
+        by_name.setdefault(name, Handle(f"@{name}", _kind(name)))
+    return tuple(by_name.values())
 
 
 def without_handles(text: str) -> str:

@@ -53,7 +53,7 @@ Node = Text | Variable | Block
 
 
 @dataclass(frozen=True, slots=True)
-class Fault:
+class TemplateProblem:
     """A problem in a message, at the characters `at`."""
 
     message: str
@@ -77,19 +77,19 @@ class _Open:
         return Block(self.name, self.arguments, self.negated, tuple(self.inside), tuple(self.otherwise or ()), self.at)
 
 
-def parse(message: str) -> tuple[tuple[Node, ...], tuple[Fault, ...]]:
+def parse(message: str) -> tuple[tuple[Node, ...], tuple[TemplateProblem, ...]]:
     """Parse a message; return its nodes and problems."""
     reader = _Reader()
     position = 0
-    for found in _TAG.finditer(message):
-        if found.start() > position:
-            reader.put(Text(message[position : found.start()]))
-        position = found.end()
-        reader.tag(found)
+    for match in _TAG.finditer(message):
+        if match.start() > position:
+            reader.put(Text(message[position : match.start()]))
+        position = match.end()
+        reader.tag(match)
     if position < len(message):
         reader.put(Text(message[position:]))
     reader.close(None)
-    return tuple(reader.top), tuple(reader.faults)
+    return tuple(reader.top), tuple(reader.problems)
 
 
 @dataclass(slots=True)
@@ -98,31 +98,31 @@ class _Reader:
 
     top: list[Node] = field(default_factory=list)
     stack: list[_Open] = field(default_factory=list)
-    faults: list[Fault] = field(default_factory=list)
+    problems: list[TemplateProblem] = field(default_factory=list)
 
     def put(self, node: Node) -> None:
         (self.stack[-1].current if self.stack else self.top).append(node)
 
-    def tag(self, found: re.Match[str]) -> None:
-        at = found.span()
-        if found["raw"]:
-            self.put(_raw(found))
-        elif found["plain"]:
-            self.put(Variable(*_split(found["plain"]), at, found[0], plain=True))
-        elif found["body"] is not None:
-            name, arguments = _split(found["body"])
-            if found["sign"] == "/":
+    def tag(self, match: re.Match[str]) -> None:
+        at = match.span()
+        if match["raw"]:
+            self.put(_raw(match))
+        elif match["plain"]:
+            self.put(Variable(*_split(match["plain"]), at, match[0], plain=True))
+        elif match["body"] is not None:
+            name, arguments = _split(match["body"])
+            if match["sign"] == "/":
                 self.closing(name, at)
-            elif found["sign"]:
-                self.stack.append(_Open(name, arguments, found["sign"] == "^", at, []))
+            elif match["sign"]:
+                self.stack.append(_Open(name, arguments, match["sign"] == "^", at, []))
             elif name == "else" and self.stack and self.stack[-1].otherwise is None:
                 self.stack[-1].otherwise = []
             else:
-                self.put(Variable(name, arguments, at, found[0]))
+                self.put(Variable(name, arguments, at, match[0]))
 
     def closing(self, name: str, at: tuple[int, int]) -> None:
-        if all(each.name != name for each in self.stack):
-            self.faults.append(Fault(f"`{{{{/{name}}}}}` without an opening tag", at))
+        if all(block.name != name for block in self.stack):
+            self.problems.append(TemplateProblem(f"`{{{{/{name}}}}}` without an opening tag", at))
         else:
             self.close(name)
 
@@ -133,19 +133,19 @@ class _Reader:
             self.put(block.closed())
             if block.name == name:
                 return
-            self.faults.append(Fault(f"`{{{{#{block.name}}}}}` is not closed", block.at))
+            self.problems.append(TemplateProblem(f"`{{{{#{block.name}}}}}` is not closed", block.at))
 
 
-def _raw(found: re.Match[str]) -> Node:
-    inner = found["inner"].removeprefix("\n").removesuffix("\n")
-    if found["raw"] == "raw":
+def _raw(match: re.Match[str]) -> Node:
+    inner = match["inner"].removeprefix("\n").removesuffix("\n")
+    if match["raw"] == "raw":
         return Text(inner)
     # `{{{{is_match "host.name" "a"}}}}` is a condition around literal text.
-    _, arguments = _split(f"x {found['rawargs']}")
-    return Block(found["raw"], arguments, negated=False, inside=(Text(inner),), otherwise=(), at=found.span())
+    _, arguments = _split(f"x {match['rawargs']}")
+    return Block(match["raw"], arguments, negated=False, inside=(Text(inner),), otherwise=(), at=match.span())
 
 
 def _split(text: str) -> tuple[str, tuple[str, ...]]:
     name, _, rest = text.strip().partition(" ")
-    found: Sequence[tuple[str, str, str]] = _ARGUMENTS.findall(rest)
-    return name, tuple(double or single or bare for double, single, bare in found)
+    arguments: Sequence[tuple[str, str, str]] = _ARGUMENTS.findall(rest)
+    return name, tuple(double or single or bare for double, single, bare in arguments)

@@ -5,8 +5,9 @@ They are documented at https://docs.datadoghq.com/monitors/notify/variables/.
 
 from __future__ import annotations
 
+import math
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from datetime import UTC, datetime
 from typing import Any
 
@@ -17,7 +18,7 @@ _OPTIONAL = ("event", "log", "span", "rum", "host", "ci", "error", "issue", "kub
 
 
 @dataclass(frozen=True, slots=True)
-class Known:
+class MessageContext:
     """The variables and conditions for one message."""
 
     texts: Mapping[str, str]
@@ -25,7 +26,6 @@ class Known:
     times: Mapping[str, int]
     holds: Mapping[str, bool]
     priority: int | None = None
-    elsewhere: frozenset[str] = field(default=frozenset(_OPTIONAL))
 
     def text(self, name: str) -> str | None:
         """Return the value of a variable; None if it is unknown."""
@@ -35,10 +35,12 @@ class Known:
         if key in self.numbers:
             return number(self.numbers[key])
         first = key.partition(".")[0]
-        return "" if first in self.elsewhere and first != key else None
+        return "" if first in _OPTIONAL and first != key else None
 
 
-def known(body: Mapping[str, Any], notification: Notification, parts: Mapping[str, Any] | None = None) -> Known:
+def build_context(
+    body: Mapping[str, Any], notification: Notification, parts: Mapping[str, Any] | None = None
+) -> MessageContext:
     """Return the variables and conditions for a notification.
 
     Args:
@@ -71,13 +73,15 @@ def known(body: Mapping[str, Any], notification: Notification, parts: Mapping[st
     for name in times.keys() - present.keys():
         texts[name] = texts[f"{name}_epoch"] = ""
     priority = body.get("priority")
-    return Known(texts, numbers, present, conditions(notification), priority if isinstance(priority, int) else None)
+    return MessageContext(
+        texts, numbers, present, conditions(notification), priority if isinstance(priority, int) else None
+    )
 
 
-def conditions(told: Notification) -> dict[str, bool]:
+def conditions(notification: Notification) -> dict[str, bool]:
     """Return the values of the conditions without arguments."""
-    after, before = told.after, told.before
-    changed = told.occasion is Occasion.TRANSITION
+    after, before = notification.after, notification.before
+    changed = notification.occasion is Occasion.TRANSITION
     return {
         "is_alert": after is State.ALERT,
         "is_warning": after is State.WARN,
@@ -88,13 +92,13 @@ def conditions(told: Notification) -> dict[str, bool]:
         "is_warning_recovery": changed and after is State.OK and before is State.WARN,
         "is_alert_to_warning": changed and after is State.WARN and before is State.ALERT,
         "is_no_data_recovery": changed and before is State.NO_DATA and after is State.OK,
-        "is_renotify": told.occasion is Occasion.RENOTIFY,
+        "is_renotify": notification.occasion is Occasion.RENOTIFY,
     }
 
 
 def number(value: float) -> str:
     """Return a number with at most three decimals, or four significant digits if it is below 1."""
-    if value != value or value in {float("inf"), float("-inf")}:  # noqa: PLR0124 - true for NaN
+    if not math.isfinite(value):
         return "n/a"
     if value and abs(value) < 1:
         return f"{value:.4g}"
@@ -105,7 +109,7 @@ def _numbers(options: Mapping[str, Any], values: Mapping[str, Any]) -> dict[str,
     limits = options.get("thresholds") or {}
     long, short = values.get("long"), values.get("short")
     left = values.get("budget_remaining")
-    found = {
+    numbers = {
         "value": values.get("value", 100 - left if isinstance(left, int | float) else None),
         "threshold": values.get("threshold", limits.get("critical")),
         "warn_threshold": limits.get("warning"),
@@ -113,7 +117,7 @@ def _numbers(options: Mapping[str, Any], values: Mapping[str, Any]) -> dict[str,
         "long_window_burn_rate": long.get("burn_rate") if isinstance(long, dict) else None,
         "short_window_burn_rate": short.get("burn_rate") if isinstance(short, dict) else None,
     }
-    return {name: float(value) for name, value in found.items() if isinstance(value, int | float)}
+    return {name: float(value) for name, value in numbers.items() if isinstance(value, int | float)}
 
 
 def _comparator(body: Mapping[str, Any]) -> str:

@@ -16,17 +16,17 @@ from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.evaluate.formula import refuse_functions
 from sightline_datadog.evaluate.functions import refuse_unknown
 from sightline_datadog.evaluate.interface import Group, MonitorResult, Sources
-from sightline_datadog.evaluate.no_data import missing, no_data_delay_s
+from sightline_datadog.evaluate.no_data import evaluate_no_data, no_data_delay_s
 from sightline_datadog.evaluate.percentiles import compute_percentiles
 from sightline_datadog.evaluate.pointwise_formulas import Span
 from sightline_datadog.evaluate.series_arithmetic import aggregate_window, resolve_shifts
 from sightline_datadog.evaluate.source import MetricSource
 from sightline_datadog.evaluate.states import Evaluation
-from sightline_datadog.evaluate.thresholds import Thresholds, judge, read_thresholds
+from sightline_datadog.evaluate.thresholds import Thresholds, evaluate_value, read_thresholds
 from sightline_datadog.query import tree
 
 INTERVAL_S = 10
-FULL_GAPS = 3
+MAX_EMPTY_BUCKETS = 3
 """The number of empty buckets that a full window may have. https://docs.datadoghq.com/monitors/types/metric/#data-window"""
 
 
@@ -42,8 +42,35 @@ class MetricWatch:
     grouped: bool
 
     def evaluate(self, sources: Sources, now: int) -> MonitorResult:
-        """Evaluate it at `now`; see `evaluate_metric`."""
-        return evaluate_metric(self, now, sources.metrics)
+        """Evaluate each group that has a value.
+
+        Raises:
+            NotEvaluatedError: something in it is not supported.
+        """
+        start, end = windows.bounds(self.window, self.options, now)
+        interval = pointwise_formulas.default_interval(self.window.length_s)
+        span = Span(start, end, interval, now)
+        values = _values(self, span, sources.metrics)
+        evaluations = {group: evaluate_value(self.thresholds, value) for group, value in values.items()}
+        if self.options.get("require_full_window") is True:
+            evaluations = _where_full(self, span, sources.metrics, evaluations)
+        reason = f"no data in the last {format_duration(end - start, several=True)}"
+        no_data = evaluate_no_data(self.options, reason, _zero(self))
+        delay_s = no_data_delay_s(self.options, 2 * self.window.length_s)
+        if delay_s is not None:
+            waiting = Evaluation(
+                None, f"{reason}; NO DATA after {format_duration(delay_s, several=True)}", missing=True
+            )
+            recent = _values(self, Span(end - delay_s, end, interval, now), sources.metrics)
+            if delay_s < end - start:
+                evaluations = {
+                    group: evaluation if group in recent else no_data for group, evaluation in evaluations.items()
+                }
+            else:
+                evaluations = {**dict.fromkeys(recent, waiting), **evaluations}
+        if self.grouped:
+            return MonitorResult(evaluations, now, no_data)
+        return MonitorResult({(): evaluations.get((), no_data)}, now, no_data)
 
 
 def read_metric_alert(query: tree.MetricAlert, options: Mapping[str, Any]) -> MetricWatch:
@@ -61,41 +88,13 @@ def read_metric_alert(query: tree.MetricAlert, options: Mapping[str, Any]) -> Me
         expression = change
         if window.percent:
             expression = tree.Arithmetic("*", tree.Arithmetic("/", change, before), tree.Number(100.0))
-    counts = any(each.has("as_count") for each in tree.queries(expression))
+    counts = any(leaf.has("as_count") for leaf in tree.queries(expression))
     if counts:
         if window.aggregator != "sum":
             raise NotEvaluatedError(f"unsupported aggregator `{window.aggregator}` over counts; use `sum`")
         refuse_functions(expression)
     thresholds = read_thresholds(query.comparator, query.threshold, options)
     return MetricWatch(expression, window, thresholds, options, counts, pointwise_formulas.grouped(expression))
-
-
-def evaluate_metric(watch: MetricWatch, now: int, source: MetricSource) -> MonitorResult:
-    """Evaluate each group of a metric alert that has a value.
-
-    Raises:
-        NotEvaluatedError: something in it is not supported.
-    """
-    start, end = windows.bounds(watch.window, watch.options, now)
-    interval = pointwise_formulas.default_interval(watch.window.length_s)
-    span = Span(start, end, interval, now)
-    values = _values(watch, span, source)
-    found = {group: judge(watch.thresholds, value) for group, value in values.items()}
-    if watch.options.get("require_full_window") is True:
-        found = _where_full(watch, span, source, found)
-    reason = f"no data in the last {format_duration(end - start, several=True)}"
-    gone = missing(watch.options, reason, _zero(watch))
-    patience = no_data_delay_s(watch.options, 2 * watch.window.length_s)
-    if patience is not None:
-        waiting = Evaluation(None, f"{reason}; NO DATA after {format_duration(patience, several=True)}", missing=True)
-        recent = _values(watch, Span(end - patience, end, interval, now), source)
-        if patience < end - start:
-            found = {group: each if group in recent else gone for group, each in found.items()}
-        else:
-            found = {**dict.fromkeys(recent, waiting), **found}
-    if watch.grouped:
-        return MonitorResult(found, now, gone)
-    return MonitorResult({(): found.get((), gone)}, now, gone)
 
 
 def _values(watch: MetricWatch, span: Span, source: MetricSource) -> dict[Group, float]:
@@ -112,19 +111,22 @@ def _zero(watch: MetricWatch) -> Any:
     # With `default_zero()`, a missing value means a missing group, which keeps its state.
     if not watch.counts or pointwise_formulas.fills(watch.expression):
         return None
-    return lambda: judge(watch.thresholds, 0.0)
+    return lambda: evaluate_value(watch.thresholds, 0.0)
 
 
 def _where_full(
-    watch: MetricWatch, span: Span, source: MetricSource, found: Mapping[Group, Evaluation]
+    watch: MetricWatch, span: Span, source: MetricSource, evaluations: Mapping[Group, Evaluation]
 ) -> dict[Group, Evaluation]:
     lines = pointwise_formulas.lines(watch.expression, Span(span.start, span.end, INTERVAL_S, span.known), source)
     width = watch.window.bucket_s
     buckets = -(-(span.end - span.start) // width)
     result = {}
-    for group, evaluation in found.items():
+    for group, evaluation in evaluations.items():
         filled = {(moment - span.start) // width for moment in lines.get(group, {}) if moment < span.end}
-        if min(filled, default=0) > 0 or buckets - len({each for each in filled if each >= 0}) > FULL_GAPS:
+        if (
+            min(filled, default=0) > 0
+            or buckets - len({bucket for bucket in filled if bucket >= 0}) > MAX_EMPTY_BUCKETS
+        ):
             result[group] = Evaluation(
                 None, "incomplete window (`require_full_window`); state unchanged", evaluation.values
             )

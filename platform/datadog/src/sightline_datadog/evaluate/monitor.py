@@ -40,12 +40,12 @@ class Monitor:
     def evaluate(self, sources: Sources, now: int) -> MonitorResult:
         """Evaluate it at `now`. If that is not supported, the result is NOT EVALUATED with the reason."""
         if isinstance(self.watch, str):
-            return _refused(self.watch, now)
+            return _not_evaluated(self.watch, now)
         try:
-            found = self.watch.evaluate(sources, now)
+            result = self.watch.evaluate(sources, now)
         except NotEvaluatedError as error:
-            return _refused(str(error), now)
-        return _folded(found) if self.simple else found
+            return _not_evaluated(str(error), now)
+        return _keep_worst_group(result) if self.simple else result
 
     look = evaluate  # the old name
 
@@ -81,9 +81,9 @@ def evaluate_monitor(
     source: MetricSource,
 ) -> Evaluation:
     """Evaluate a monitor without groups, from metrics and SLOs. Others are NOT EVALUATED."""
-    found = evaluate(body, Sources(source, find_slo), now)
-    if () in found.groups:
-        return found.groups[()]
+    result = evaluate(body, Sources(source, find_slo), now)
+    if () in result.groups:
+        return result.groups[()]
     return Evaluation(State.NOT_EVALUATED, "monitors with groups are not supported")
 
 
@@ -114,17 +114,17 @@ def _watch(kind: str, text: str, options: Mapping[str, Any]) -> Watch:
             raise NotEvaluatedError(f"monitors of type `{kind}` are not supported")
 
 
-def _refused(reason: str, now: int) -> MonitorResult:
+def _not_evaluated(reason: str, now: int) -> MonitorResult:
     return MonitorResult({(): Evaluation(State.NOT_EVALUATED, reason)}, now)
 
 
-def _folded(found: MonitorResult) -> MonitorResult:
+def _keep_worst_group(result: MonitorResult) -> MonitorResult:
     """Reduce the groups to the worst one, for simple alerts with a grouped query."""
-    groups = list(found.groups.values()) or ([found.absent] if found.absent else [])
+    groups = list(result.groups.values()) or ([result.absent] if result.absent else [])
     if not groups:
-        return found
-    worst = max(groups, key=lambda each: SEVERITY.get(each.state, 0))
-    return MonitorResult({(): worst}, found.at, found.absent)
+        return result
+    worst = max(groups, key=lambda evaluation: SEVERITY.get(evaluation.state, 0))
+    return MonitorResult({(): worst}, result.at, result.absent)
 
 
 def slo_id_of(body: Mapping[str, Any]) -> str | None:

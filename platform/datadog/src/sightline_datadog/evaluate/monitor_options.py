@@ -49,7 +49,7 @@ class MonitorOptions:
     renotify_states: frozenset[State] = frozenset({State.ALERT, State.NO_DATA})
     notify_by: tuple[str, ...] | None = None
 
-    def tells(self, state: State) -> bool:
+    def notifies(self, state: State) -> bool:
         """Whether a change to this state sends a notification."""
         return state in {State.ALERT, State.WARN} or (state is State.NO_DATA and self.notify_no_data)
 
@@ -90,8 +90,7 @@ def longest_window(query: object) -> int:
         case tree.BurnRate(long_window_s=window_s) | tree.MetricAlert(window_s=window_s):
             return window_s
         case alerts.SearchAlert(calls=calls) | alerts.FormulaAlert(calls=calls):
-            texts = [argument.strip("\"' ") for call in calls if call.name == "last" for argument in call.arguments]
-            return max((window_seconds(text) or 0 for text in texts), default=0)
+            return max((window_seconds(text) or 0 for text in tree.call_arguments(calls, "last")), default=0)
         case _:
             return 0
 
@@ -109,31 +108,24 @@ def _group_delay(query: object, options: Mapping[str, Any]) -> int:
     if options.get("new_group_delay") is not None:
         return _seconds(options, "new_group_delay", 1)
     # The deprecated option, which only affects monitors grouped by host.
-    return _seconds(options, "new_host_delay", 1) if "host" in groups_of(query) else 0
+    return _seconds(options, "new_host_delay", 1) if _is_grouped_by_host(query) else 0
 
 
-def groups_of(query: object) -> tuple[str, ...]:
-    """Return the tags that a query is grouped by."""
-    match query:
-        case tree.MetricAlert(expression=expression):
-            found = [key for each in tree.queries(expression) for key in each.by]
-        case alerts.SearchAlert(calls=calls) | alerts.ServiceCheck(calls=calls):
-            arguments = [argument for call in calls if call.name == "by" for argument in call.arguments]
-            found = [key.strip() for each in arguments for key in each.strip("\"' ").split(",")]
-        case _:
-            return ()
-    return tuple(dict.fromkeys(each for each in found if each != "*"))
+def _is_grouped_by_host(query: object) -> bool:
+    if isinstance(query, tree.MetricAlert):
+        return any("host" in leaf.by for leaf in tree.queries(query.expression))
+    return isinstance(query, alerts.SearchAlert | alerts.ServiceCheck) and "host" in tree.call_tags(query.calls, "by")
 
 
-_LONGEST = 10**9
+_MAX_OPTION_VALUE = 10**9
 """Larger values of options are ignored, to avoid overflows."""
 
 
 def _seconds(options: Mapping[str, Any], key: str, unit: int) -> int:
     value = options.get(key)
-    return int(value * unit) if isinstance(value, int | float) and 0 < value < _LONGEST else 0
+    return int(value * unit) if isinstance(value, int | float) and 0 < value < _MAX_OPTION_VALUE else 0
 
 
 def _retention(value: object) -> int:
-    found = parse_seconds(value.strip(), _RETENTION) if isinstance(value, str) else None
-    return GROUP_RETENTION_S if found is None else found
+    seconds = parse_seconds(value.strip(), _RETENTION) if isinstance(value, str) else None
+    return GROUP_RETENTION_S if seconds is None else seconds

@@ -19,8 +19,6 @@ if TYPE_CHECKING:
 
     from sightline_datadog.evaluate.interface import Group, Sources
 
-MOST_MONITORS = 20
-
 
 @dataclass(frozen=True, slots=True)
 class MonitorSli:
@@ -36,7 +34,7 @@ def read_monitor_slo(body: Mapping[str, Any]) -> MonitorSli:
     Raises:
         NotEvaluatedError: it has none.
     """
-    ids = tuple(str(each) for each in body.get("monitor_ids") or ())
+    ids = tuple(str(monitor_id) for monitor_id in body.get("monitor_ids") or ())
     if not ids:
         raise NotEvaluatedError("the SLO has no `monitor_ids`")
     groups = tuple(
@@ -66,18 +64,18 @@ def downtime(sli: MonitorSli, window: Interval, sources: Sources) -> tuple[dict[
                 continue
             if any(state is State.NOT_EVALUATED for _, state in states):
                 raise NotEvaluatedError(f"monitor {monitor_id} was NOT EVALUATED in a part of the period")
-            down[(f"monitor:{monitor_id}", *group)] = clip(_stretches(states, window[1], bad), window)
+            down[(f"monitor:{monitor_id}", *group)] = clip(_list_intervals(states, window[1], bad), window)
     return down, since
 
 
 def _bad_states(body: Mapping[str, Any] | None) -> frozenset[State]:
     options = (body or {}).get("options") or {}
     wanted = options.get("on_missing_data")
-    told = wanted == "show_and_notify_no_data" if wanted else bool(options.get("notify_no_data"))
-    return frozenset({State.ALERT, State.NO_DATA}) if told else frozenset({State.ALERT})
+    notifies = wanted == "show_and_notify_no_data" if wanted else bool(options.get("notify_no_data"))
+    return frozenset({State.ALERT, State.NO_DATA}) if notifies else frozenset({State.ALERT})
 
 
-def _stretches(states: Sequence[tuple[int, State]], end: int, bad: frozenset[State]) -> list[Interval]:
+def _list_intervals(states: Sequence[tuple[int, State]], end: int, bad: frozenset[State]) -> list[Interval]:
     edges = [second for second, _ in states[1:]] + [end]
     return [(second, edge) for (second, state), edge in zip(states, edges, strict=True) if state in bad]
 
@@ -86,6 +84,6 @@ def uptime(window: Interval, down: Sequence[Interval], since: int, counted: Sequ
     """Return the seconds of downtime and of all `counted` time since the states are known."""
     start, end = window
     pieces = clip(counted, (max(start, since), end))
-    bad = total_length(merge(piece for each in pieces for piece in clip(down, each)))
+    bad = total_length(merge(piece for period in pieces for piece in clip(down, period)))
     total = total_length(pieces)
     return Count(start, end, float(bad), float(total)) if total else Count(start, end, None, None)

@@ -12,7 +12,7 @@ from typing import Any
 from sightline_datadog.evaluate.states import Evaluation, State
 
 
-def missing(options: Mapping[str, Any], reason: str, zero: Callable[[], Evaluation] | None) -> Evaluation:
+def evaluate_no_data(options: Mapping[str, Any], reason: str, zero: Callable[[], Evaluation] | None) -> Evaluation:
     """Return the result for a monitor or group without data.
 
     Args:

@@ -48,10 +48,10 @@ def _read_window(leaf: tree.MetricQuery, span: pointwise_formulas.Span, source: 
     for call in query.calls:
         if call.name not in {"rollup", "fill"}:
             raise NotEvaluatedError(f"unsupported `.{call.name}()` with `percentile`")
-    found = source.series(replace(query, calls=()), span.start - shift, span.end - shift, _ALL_TIME_S)
-    for series in found:
+    all_series = source.series(replace(query, calls=()), span.start - shift, span.end - shift, _ALL_TIME_S)
+    for series in all_series:
         if series.kind not in {"", "distribution"}:
             raise NotEvaluatedError(
                 f"`percentile` requires the type `distribution`; `{query.metric}` is a {series.kind}"
             )
-    return {tuple(sorted(series.tags)): dict(series.points) for series in found}
+    return {tuple(sorted(series.tags)): dict(series.points) for series in all_series}

@@ -6,7 +6,7 @@ https://docs.datadoghq.com/monitors/guide/as-count-in-monitor-evaluations/
 from __future__ import annotations
 
 import sys
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 
 from sightline_datadog.evaluate import functions, interpolation
@@ -51,7 +51,7 @@ def rollup_s(query: tree.MetricQuery) -> int:
         if call.name == "rollup":
             texts = (text.strip("\"' ") for text in call.arguments)
             # `"²".isdigit()` is true, but `int("²")` fails.
-            return next((int(each) for each in texts if each.isascii() and each.isdigit()), 0)
+            return next((int(text) for text in texts if text.isascii() and text.isdigit()), 0)
     return 0
 
 
@@ -75,21 +75,23 @@ def lines(expression: tree.Expression, span: Span, source: MetricSource) -> Line
     leaves = list(dict.fromkeys(tree.queries(expression)))
     # Many metrics report once a minute, whatever interval is requested.
     lookback = functions.lookback_s(expression, max(60, span.interval, *map(rollup_s, leaves)))
-    asked = {leaf: _ask(leaf, span, source, lookback, alone=len(leaves) == 1) for leaf in leaves}
+    asked = {leaf: _read_series(leaf, span, source, lookback, alone=len(leaves) == 1) for leaf in leaves}
     starts = {leaf: bucketed(leaf, span)[0] for leaf in leaves}
     start = min(starts.values(), default=span.start)
     moments = _moments(asked, expression, start - lookback, span)
-    union = sorted({moment for found in asked.values() for line in _tagged(found).values() for moment in line})
+    union = sorted(
+        {moment for all_series in asked.values() for line in _tagged(all_series).values() for moment in line}
+    )
     values: dict[tree.MetricQuery, Lines] = {}
-    for leaf, found in asked.items():
+    for leaf, all_series in asked.items():
         fill = interpolation.fill_of(leaf)
         ready = {}
-        for group, line in _tagged(found).items():
+        for group, line in _tagged(all_series).items():
             if fill is not None:
                 line = interpolation.fill_gaps(line, moments, fill)  # noqa: PLW2901 - the same line, without its gaps
-            elif len(leaves) > 1 and _bridged(leaf, found):
+            elif len(leaves) > 1 and _is_interpolated(leaf, all_series):
                 line = interpolation.fill_gaps(line, union, Fill("linear"))  # noqa: PLW2901 - as above
-            ready[group] = line if lookback else interpolation.crop(line, starts[leaf], _end(leaf, span))
+            ready[group] = line if lookback else interpolation.crop(line, starts[leaf], bucketed(leaf, span)[1])
         values[leaf] = ready
     result = compute(expression, values, moments, start)
     if not isinstance(result, dict):
@@ -97,32 +99,27 @@ def lines(expression: tree.Expression, span: Span, source: MetricSource) -> Line
     return {group: interpolation.crop(line, start, max(span.end, span.known)) for group, line in result.items()}
 
 
-def _end(leaf: tree.MetricQuery, span: Span) -> int:
-    return bucketed(leaf, span)[1]
-
-
-def _ask(leaf: tree.MetricQuery, span: Span, source: MetricSource, lookback: int, *, alone: bool) -> list[Series]:
+def _read_series(
+    leaf: tree.MetricQuery, span: Span, source: MetricSource, lookback: int, *, alone: bool
+) -> list[Series]:
     query, shift = split_shift(leaf)
     fill = interpolation.fill_of(leaf)
     before = lookback + (fill.limit_s if fill else 0 if alone else interpolation.DEFAULT_LIMIT_S)
     start, end = bucketed(leaf, span)
     width = rollup_s(leaf)
     start -= before + (-before % width if width else 0)
-    found = source.series(query, start - shift, end - shift, span.interval)
+    all_series = source.series(query, start - shift, end - shift, span.interval)
     if not shift:
-        return found
-    return [
-        type(each)(each.tags, tuple((moment + shift, value) for moment, value in each.points), each.kind, each.step)
-        for each in found
-    ]
+        return all_series
+    return [replace(series, points=tuple((at + shift, value) for at, value in series.points)) for series in all_series]
 
 
-def _tagged(found: Sequence[Series]) -> Lines:
-    return {tuple(sorted(each.tags)): dict(each.points) for each in found}
+def _tagged(all_series: Sequence[Series]) -> Lines:
+    return {tuple(sorted(series.tags)): dict(series.points) for series in all_series}
 
 
-def _bridged(leaf: tree.MetricQuery, found: Sequence[Series]) -> bool:
-    return any(each.kind == "gauge" for each in found) and not leaf.has("as_count") and not leaf.has("as_rate")
+def _is_interpolated(leaf: tree.MetricQuery, all_series: Sequence[Series]) -> bool:
+    return any(series.kind == "gauge" for series in all_series) and not leaf.has("as_count") and not leaf.has("as_rate")
 
 
 def _moments(
@@ -131,19 +128,15 @@ def _moments(
     if not any(interpolation.fill_of(leaf) for leaf in asked) and not fills(expression):
         return []
     interval = max((rollup_s(leaf) for leaf in asked), default=0) or span.interval
-    points: list[tuple[Line, int]] = [(dict(each.points), each.step) for found in asked.values() for each in found]
+    points: list[tuple[Line, int]] = [
+        (dict(series.points), series.step) for all_series in asked.values() for series in all_series
+    ]
     return interpolation.expected_times(points, start, span.end, interval)
 
 
 def fills(expression: tree.Expression) -> bool:
     """Whether an expression contains a function that fills gaps."""
-    match expression:
-        case tree.Arithmetic(left=left, right=right):
-            return fills(left) or fills(right)
-        case tree.Function(name=name, arguments=arguments):
-            return name in functions.FILLING or any(fills(argument) for argument in arguments)
-        case _:
-            return False
+    return any(isinstance(node, tree.Function) and node.name in functions.FILLING for node in tree.walk(expression))
 
 
 def compute(
@@ -158,7 +151,11 @@ def compute(
         case tree.Arithmetic(operator=operator, left=left, right=right):
             return combine(operator, compute(left, values, moments, start), compute(right, values, moments, start))
         case tree.Function(name=name, arguments=arguments):
-            inner = [compute(each, values, moments, start) for each in arguments if not isinstance(each, tree.Text)]
+            inner = [
+                compute(argument, values, moments, start)
+                for argument in arguments
+                if not isinstance(argument, tree.Text)
+            ]
             texts = [argument.value for argument in arguments if isinstance(argument, tree.Text)]
             if name in functions.FILLING and inner and inner[0] == {} and not grouped(arguments[0]):
                 empty: Group = ()

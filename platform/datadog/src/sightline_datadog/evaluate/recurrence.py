@@ -14,7 +14,7 @@ if TYPE_CHECKING:
 
     from dateutil.rrule import rrule
 
-MOST_STEPS = 200_000
+MAX_STEPS = 200_000
 """Rules with more steps would take seconds to compute, so they are not evaluated."""
 
 _STEP_S = (366 * 86400, 28 * 86400, 7 * 86400, 86400, 3600, 60, 1)
@@ -35,10 +35,10 @@ def occurrences(rule: str, first: int, timezone: str, start: int, end: int) -> I
     parsed, zone = _read(rule, first, timezone)
     known: dict[str, Any] = vars(parsed)
     try:
-        after, before = (dt.datetime.fromtimestamp(each, zone) for each in (max(start, first), max(end, first)))
-        for number, wall in enumerate(_walls(rule, parsed, after, before)):
-            if number >= MOST_STEPS:
-                raise _endless(rule)
+        after, before = (dt.datetime.fromtimestamp(second, zone) for second in (max(start, first), max(end, first)))
+        for number, wall in enumerate(_local_occurrences(rule, parsed, after, before)):
+            if number >= MAX_STEPS:
+                raise _too_many_occurrences(rule)
             moment = wall.replace(tzinfo=zone)
             if after <= moment < before and (known["_until"] is None or moment <= known["_until"]):
                 yield int(moment.timestamp())
@@ -73,24 +73,24 @@ def _read(rule: str, first: int, timezone: str) -> tuple[rrule, zoneinfo.ZoneInf
     return parsed, zone
 
 
-def _walls(rule: str, parsed: rrule, after: dt.datetime, before: dt.datetime) -> Iterator[dt.datetime]:
+def _local_occurrences(rule: str, parsed: rrule, after: dt.datetime, before: dt.datetime) -> Iterator[dt.datetime]:
     """Yield the occurrences up to `before` in local time.
 
     `dateutil` searches for the next occurrence up to the year 9999, which is slow for rules without one. So the rule is
     computed in the last 400 years before 9999, where the calendar is the same.
     """
     known: dict[str, Any] = vars(parsed)
-    begin, last = (each.replace(tzinfo=None) for each in (known["_dtstart"], before))
+    begin, last = (moment.replace(tzinfo=None) for moment in (known["_dtstart"], before))
     step = dt.timedelta(seconds=_STEP_S[known["_freq"]] * known["_interval"])
     if known["_count"] is None and known["_freq"] >= _WEEKLY:
         # Without COUNT, the first steps can be skipped.
         begin += max((after.replace(tzinfo=None) - begin) // step - 1, 0) * step
-    if (last - begin) / step > MOST_STEPS:
-        raise _endless(rule)
+    if (last - begin) / step > MAX_STEPS:
+        raise _too_many_occurrences(rule)
     later = (dt.MAXYEAR - last.year) // 400 * _CYCLE
-    found = iter(parsed.replace(dtstart=begin + later, count=None, until=last + later))
-    return (each - later for each in itertools.islice(found, known["_count"]))
+    shifted = iter(parsed.replace(dtstart=begin + later, count=None, until=last + later))
+    return (moment - later for moment in itertools.islice(shifted, known["_count"]))
 
 
-def _endless(rule: str) -> NotEvaluatedError:
+def _too_many_occurrences(rule: str) -> NotEvaluatedError:
     return NotEvaluatedError(f"the rule `{rule[:100]}` has too many occurrences in this period")

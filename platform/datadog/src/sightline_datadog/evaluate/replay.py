@@ -1,9 +1,7 @@
-"""Replays a monitor over past data.
+"""Replays a monitor over past data, with its notifications.
 
-`replay_marks` finds the moments at which the result may change, for all moments at once. Only these are evaluated. For
-monitors that it does not support, every moment is.
-
-@@Replays a monitor over past data, with its notifications; skips evaluations that cannot change anything.
+`replay_change_points` finds the moments at which the result may change, for all moments at once. Only these are
+evaluated. For monitors that it does not support, every moment is.
 """
 
 from __future__ import annotations
@@ -29,7 +27,7 @@ if TYPE_CHECKING:
 
 
 @dataclass(frozen=True, slots=True)
-class Stretch:
+class Segment:
     """Successive evaluations with the same result: the first one, and the Unix seconds of all."""
 
     result: MonitorResult
@@ -40,7 +38,7 @@ class Stretch:
         return (self.result if moment == self.result.at else replace(self.result, at=moment) for moment in self.moments)
 
 
-def replay(body: Mapping[str, Any], sources: Sources, start: int, end: int) -> Iterator[Stretch]:
+def replay(body: Mapping[str, Any], sources: Sources, start: int, end: int) -> Iterator[Segment]:
     """Evaluate a monitor as often as Datadog does, from `start` up to but not including `end`.
 
     The data must not change during the replay, so this is not for composites, which depend on other monitors.
@@ -50,31 +48,31 @@ def replay(body: Mapping[str, Any], sources: Sources, start: int, end: int) -> I
     if not moments:
         return
     changes = _changes(monitor, sources, moments)
-    found = monitor.evaluate(sources, moments[0])
+    result = monitor.evaluate(sources, moments[0])
     first = 0
     for position in changes:
         if position == 0:
             continue
         now = monitor.evaluate(sources, moments[position])
-        if not same_result(found, now):
-            yield Stretch(found, moments[first:position])
-            found, first = now, position
-    yield Stretch(found, moments[first:])
+        if not same_result(result, now):
+            yield Segment(result, moments[first:position])
+            result, first = now, position
+    yield Segment(result, moments[first:])
 
 
 def _changes(monitor: Monitor, sources: Sources, moments: Sequence[int]) -> Sequence[int]:
     # Imported here because it needs numpy, which single evaluations do not.
     from sightline_datadog.evaluate.replay_change_points import changes
 
-    found = changes(monitor, sources, moments)
-    return range(len(moments)) if found is None else found
+    positions = changes(monitor, sources, moments)
+    return range(len(moments)) if positions is None else positions
 
 
 def same_result(one: MonitorResult, other: MonitorResult) -> bool:
     """Whether two evaluations have the same states for the same groups."""
     return (
         one.groups.keys() == other.groups.keys()
-        and all(_same(each, other.groups[group]) for group, each in one.groups.items())
+        and all(_same(evaluation, other.groups[group]) for group, evaluation in one.groups.items())
         and _same(one.absent, other.absent)
     )
 
@@ -83,11 +81,6 @@ def _same(one: Evaluation | None, other: Evaluation | None) -> bool:
     if one is None or other is None:
         return one is other
     return one.state is other.state and one.missing == other.missing and one.holds == other.holds
-
-
-def groups_of(stretches: Sequence[Stretch]) -> set[Group]:
-    """Return all groups that had a value at any time."""
-    return {group for stretch in stretches for group in stretch.result.groups}
 
 
 def replay_monitor(
@@ -110,7 +103,7 @@ def replay_monitor(
 
 
 def walk(
-    stretches: Iterable[Stretch],
+    segments: Iterable[Segment],
     rules: MonitorOptions,
     body: Mapping[str, Any],
     sources: Sources,
@@ -118,18 +111,18 @@ def walk(
 ) -> Iterator[tuple[int, StateUpdate]]:
     """Apply evaluations to a monitor's states, and yield the changes as `replay_monitor` does."""
     group_states: Mapping[Group, GroupState] = {}
-    for stretch in stretches:
-        moments, position = stretch.moments, 0
+    for segment in segments:
+        moments, position = segment.moments, 0
         while position < len(moments):
             at = moments[position]
-            found = stretch.result if at == stretch.result.at else replace(stretch.result, at=at)
-            moved = advance(group_states, found, rules, muted or unmuted, touch=False)
-            if (moved.notifications or moved.transitions) and at != stretch.result.at:
-                # The stretch has the values of its first evaluation; a notification needs the current ones.
-                moved = advance(group_states, evaluate(body, sources, at), rules, muted or unmuted, touch=False)
-            if moved.group_states is not group_states:
-                group_states = moved.group_states
-                yield at, moved
+            result = segment.result if at == segment.result.at else replace(segment.result, at=at)
+            update = advance(group_states, result, rules, muted or unmuted, touch=False)
+            if (update.notifications or update.transitions) and at != segment.result.at:
+                # The segment has the values of its first evaluation; a notification needs the current ones.
+                update = advance(group_states, evaluate(body, sources, at), rules, muted or unmuted, touch=False)
+            if update.group_states is not group_states:
+                group_states = update.group_states
+                yield at, update
             position += 1
             if muted is None:
                 next_at = min((next_timer(state, rules, at) for state in group_states.values()), default=FOREVER)

@@ -6,7 +6,6 @@ the result does not change either. If a value is so close to a threshold that ro
 
 from __future__ import annotations
 
-import operator
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
@@ -16,15 +15,15 @@ from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.evaluate.metric_alert import MetricWatch
 from sightline_datadog.evaluate.no_data import no_data_delay_s
 from sightline_datadog.evaluate.pointwise_formulas import default_interval
-from sightline_datadog.evaluate.replay_series import NotAtOnceError, Reader, compute_on_sums
+from sightline_datadog.evaluate.replay_series import NotVectorizedError, Reader, compute_on_sums
 from sightline_datadog.evaluate.slo import TIMEFRAMES, MetricSlo
 from sightline_datadog.evaluate.slo_alert import SloWatch
 from sightline_datadog.evaluate.slos import read_slo
-from sightline_datadog.evaluate.thresholds import RECOVERY, read_thresholds
+from sightline_datadog.evaluate.thresholds import OPERATORS, RECOVERY, read_thresholds
 from sightline_datadog.query import tree
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Sequence
+    from collections.abc import Iterable, Sequence
 
     from numpy.typing import NDArray
 
@@ -36,15 +35,8 @@ if TYPE_CHECKING:
     Floats = NDArray[np.float64]
     Moments = NDArray[np.int64]
 
-_COMPARE: dict[str, Callable[[Floats, float], Flags]] = {
-    ">": operator.gt,
-    ">=": operator.ge,
-    "<": operator.lt,
-    "<=": operator.le,
-    "==": operator.eq,
-    "!=": operator.ne,
-}
-_NEAR = 1e-9
+
+_ROUNDING_TOLERANCE = 1e-9  # relative to the threshold
 _COUNTED_S = 60
 
 
@@ -60,26 +52,26 @@ def changes(monitor: Monitor, sources: Sources, moments: Sequence[int]) -> list[
             marks = list(_of_slo(monitor.watch, sources, clock))
         else:
             return None
-    except (NotAtOnceError, NotEvaluatedError):
+    except (NotVectorizedError, NotEvaluatedError):
         return None
     changed = np.zeros(len(clock), dtype=np.bool_)
     for mark in marks:
         changed[1:] |= mark[1:] != mark[:-1]
-    return [int(each) for each in np.flatnonzero(changed)]
+    return [int(position) for position in np.flatnonzero(changed)]
 
 
 def _of_metric(watch: MetricWatch, sources: Sources, clock: Moments) -> Iterable[Flags]:
     window = watch.window
     if window.cumulative or window.aggregator == "percentile" or watch.options.get("require_full_window") is True:
-        raise NotAtOnceError
+        raise NotVectorizedError
     delay = watch.options.get("evaluation_delay")
     ends = clock - (int(delay) if isinstance(delay, int | float) else 0)
     interval = default_interval(window.length_s)
     reader = Reader(watch.expression, sources.metrics, window.length_s, ends, interval)
-    patience = no_data_delay_s(watch.options, 2 * window.length_s)
-    if patience is not None:
-        recent = Reader(watch.expression, sources.metrics, patience, ends, interval)
-        yield from (np.isnan(each) for each in recent.values(counts=watch.counts, aggregator=window.aggregator))
+    delay_s = no_data_delay_s(watch.options, 2 * window.length_s)
+    if delay_s is not None:
+        recent = Reader(watch.expression, sources.metrics, delay_s, ends, interval)
+        yield from (np.isnan(values) for values in recent.values(counts=watch.counts, aggregator=window.aggregator))
     for values in reader.values(counts=watch.counts, aggregator=window.aggregator):
         yield from _marks(values, watch.thresholds)
 
@@ -92,12 +84,12 @@ def _marks(values: Floats, thresholds: Thresholds) -> Iterable[Flags]:
         compared += [(back, thresholds.critical_recovery), (back, thresholds.warning_recovery)]
     for comparator, threshold in compared:
         if threshold is not None:
-            yield _COMPARE[comparator](values, threshold)
+            yield OPERATORS[comparator][0](values, threshold)
             yield from _near(values, threshold)
 
 
 def _near(values: Floats, threshold: float) -> Iterable[Flags]:
-    near = np.abs(values - threshold) <= _NEAR * max(abs(threshold), 1e-3)
+    near = np.abs(values - threshold) <= _ROUNDING_TOLERANCE * max(abs(threshold), 1e-3)
     if near.any():
         # Alternating values mark each of these moments as a change.
         yield near
@@ -108,10 +100,10 @@ def _of_slo(watch: SloWatch, sources: Sources, clock: Moments) -> Iterable[Flags
     body = sources.find_slo(watch.query.slo_id)
     slo = read_slo(body) if body is not None else None
     if slo is None or not isinstance(slo.sli, MetricSlo):
-        raise NotAtOnceError
+        raise NotVectorizedError
     target = slo.target(watch.query.over)
     if target is None or (sources.find_corrections is not None and sources.find_corrections(slo.id)):
-        raise NotAtOnceError
+        raise NotVectorizedError
     thresholds = read_thresholds(watch.query.comparator, watch.query.threshold, watch.options)
     burns = isinstance(watch.query, tree.BurnRate)
     widths = (
@@ -121,7 +113,7 @@ def _of_slo(watch: SloWatch, sources: Sources, clock: Moments) -> Iterable[Flags
     )
     part = slo.sli.bad if slo.sli.bad is not None else slo.sli.good
     if part is None:
-        raise NotAtOnceError
+        raise NotVectorizedError
     for width in widths:
         totals = _formula_values(slo.sli.total, sources, width, clock)
         parts = np.nan_to_num(_formula_values(part, sources, width, clock))

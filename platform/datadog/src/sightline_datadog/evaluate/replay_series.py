@@ -10,7 +10,7 @@ import numpy as np
 from numpy.lib.stride_tricks import sliding_window_view
 
 from sightline_datadog.evaluate import functions, interpolation, pointwise_formulas
-from sightline_datadog.evaluate.memory_source import MemorySource, plain, scale_of
+from sightline_datadog.evaluate.memory_source import MemorySource, returns_raw_points, scale_of
 from sightline_datadog.evaluate.series_arithmetic import split_shift
 from sightline_datadog.query import tree
 
@@ -26,10 +26,12 @@ if TYPE_CHECKING:
     Floats = NDArray[np.float64]
     Moments = NDArray[np.int64]
 
-_AT_ONCE = frozenset({"", "abs", "clamp_min", "clamp_max", "cutoff_min", "cutoff_max", "is_greater", "is_less"})
+_VECTORIZED_FUNCTIONS = frozenset(
+    {"", "abs", "clamp_min", "clamp_max", "cutoff_min", "cutoff_max", "is_greater", "is_less"}
+)
 
 
-class NotAtOnceError(Exception):
+class NotVectorizedError(Exception):
     """Not supported here; each moment must be evaluated on its own."""
 
 
@@ -61,29 +63,29 @@ class Reader:
     """The series of an expression, for all windows of `width_s` seconds that end at `ends`.
 
     Raises:
-        NotAtOnceError: the expression is not supported.
+        NotVectorizedError: the expression is not supported.
     """
 
     def __init__(
         self, expression: tree.Expression, source: MetricSource, width_s: int, ends: Moments, interval: int
     ) -> None:
         if np.any(ends % interval) or width_s % interval:
-            raise NotAtOnceError
+            raise NotVectorizedError
         _refuse(expression)
         self._leaves = list(dict.fromkeys(tree.queries(expression)))
         if len({leaf.by for leaf in self._leaves}) > 1:
-            raise NotAtOnceError
+            raise NotVectorizedError
         self._expression, self._width, self._ends = expression, width_s, ends
         span = (int(ends[0]) - width_s, int(ends[-1]))
-        found = {leaf: arrays(leaf, source, span, interval) for leaf in self._leaves}
-        every = [each for group in found.values() for each in group]
+        by_query = {leaf: arrays(leaf, source, span, interval) for leaf in self._leaves}
+        every = [array for group in by_query.values() for array in group]
         self._grid = _grid(every, span)
         self._lines: dict[tree.MetricQuery, dict[Group, Floats]] = {
-            leaf: {each.tags: _placed(each, self._grid) for each in group} for leaf, group in found.items()
+            leaf: {array.tags: _placed(array, self._grid) for array in group} for leaf, group in by_query.items()
         }
-        if len(self._leaves) > 1 and any(each.gauge for each in every):
-            _refuse_bridges([line for lines in self._lines.values() for line in lines.values()])
-        self._groups = list(dict.fromkeys(each.tags for each in every)) or [()]
+        if len(self._leaves) > 1 and any(array.gauge for array in every):
+            _refuse_interpolation([line for lines in self._lines.values() for line in lines.values()])
+        self._groups = list(dict.fromkeys(array.tags for array in every)) or [()]
 
     def values(self, *, counts: bool, aggregator: str) -> Iterable[Floats]:
         """Yield the values of all windows for each group; NaN for windows without a value."""
@@ -92,7 +94,7 @@ class Reader:
                 sums = {leaf: self._sum(lines.get(group)) for leaf, lines in self._lines.items()}
                 if pointwise_formulas.grouped(self._expression):
                     # If one query has a value for a group, the others count as zero.
-                    known = [~np.isnan(each) for each in sums.values()]
+                    known = [~np.isnan(totals) for totals in sums.values()]
                     yield np.where(np.any(known, axis=0), compute_on_sums(self._expression, sums), np.nan)
                 else:
                     yield compute_on_sums(self._expression, sums)
@@ -127,7 +129,7 @@ class Reader:
                 return added / self._count(line, self._width)
         grid = self._grid
         if self._width % grid.step:
-            raise NotAtOnceError
+            raise NotVectorizedError
         places = self._width // grid.step
         worst = -np.inf if aggregator == "max" else np.inf
         margin = np.full(places, worst)
@@ -139,45 +141,38 @@ class Reader:
 
 
 def _refuse(expression: tree.Expression) -> None:
-    match expression:
-        case tree.MetricQuery():
-            if pointwise_formulas.rollup_s(expression) or interpolation.fill_of(expression) is not None:
-                raise NotAtOnceError
-        case tree.Arithmetic(left=left, right=right):
-            _refuse(left)
-            _refuse(right)
-        case tree.Function(name=name, arguments=arguments):
-            if name not in _AT_ONCE:
-                raise NotAtOnceError
-            for argument in arguments:
-                _refuse(argument)
-        case tree.Number():
-            pass
-        case _:
-            raise NotAtOnceError
+    for node in tree.walk(expression):
+        if isinstance(node, tree.MetricQuery):
+            supported = not pointwise_formulas.rollup_s(node) and interpolation.fill_of(node) is None
+        elif isinstance(node, tree.Function):
+            supported = node.name in _VECTORIZED_FUNCTIONS
+        else:
+            supported = isinstance(node, tree.Arithmetic | tree.Number)
+        if not supported:
+            raise NotVectorizedError
 
 
 def arrays(leaf: tree.MetricQuery, source: MetricSource, span: tuple[int, int], interval: int) -> list[Array]:
     """Return the series of each group of a query; they may contain points outside the span.
 
     Raises:
-        NotAtOnceError: the value of a point depends on the time of the evaluation.
+        NotVectorizedError: the value of a point depends on the time of the evaluation.
     """
     if not isinstance(source, MemorySource):
-        raise NotAtOnceError
+        raise NotVectorizedError
     query, shift = split_shift(leaf)
     groups = source.columns(query)
-    if any(len(group) > 1 and _bridged(group) for group in groups.values()):
-        raise NotAtOnceError
+    if any(len(group) > 1 and _is_interpolated(group) for group in groups.values()):
+        raise NotVectorizedError
     stacked = [_stacked(tags, columns, query, interval, shift) for tags, columns in groups.items()]
-    ready = [each for each in stacked if each is not None]
+    ready = [array for array in stacked if array is not None]
     if len(ready) == len(stacked):
         return ready
     start, end = span
-    return [_of_points(each, shift) for each in source.series(query, start - shift, end - shift, interval)]
+    return [_of_points(series, shift) for series in source.series(query, start - shift, end - shift, interval)]
 
 
-def _bridged(columns: Sequence[Column]) -> bool:
+def _is_interpolated(columns: Sequence[Column]) -> bool:
     """Whether gaps are interpolated. Inside a gap, an evaluation does not know its end yet and has another value."""
     alike = len({(column.start, column.step, len(column.values)) for column in columns}) == 1
     return columns[0].kind == "gauge" and (not alike or any(None in column.values for column in columns))
@@ -188,9 +183,10 @@ def _stacked(
 ) -> Array | None:
     first = columns[0]
     alike = all(
-        (each.start, each.step, len(each.values)) == (first.start, first.step, len(first.values)) for each in columns
+        (column.start, column.step, len(column.values)) == (first.start, first.step, len(first.values))
+        for column in columns
     )
-    if not alike or not plain(query, first, interval):
+    if not alike or not returns_raw_points(query, first, interval):
         return None
     values = [np.array(column.values, dtype=np.float64) for column in columns]
     joined = values[0]
@@ -221,10 +217,12 @@ def _of_points(series: Series, shift: int) -> Array:
 def _grid(every: Sequence[Array], span: tuple[int, int]) -> Grid:
     if not every:
         return Grid(span[0], max(span[1] - span[0], 1), 1)
-    start = min(each.start for each in every)
-    step = math.gcd(*(each.step for each in every if len(each.values) > 1), *(each.start - start for each in every))
+    start = min(array.start for array in every)
+    step = math.gcd(
+        *(array.step for array in every if len(array.values) > 1), *(array.start - start for array in every)
+    )
     step = step or 1
-    end = max(each.start + (len(each.values) - 1) * each.step for each in every)
+    end = max(array.start + (len(array.values) - 1) * array.step for array in every)
     return Grid(start, step, (end - start) // step + 1)
 
 
@@ -237,13 +235,13 @@ def _placed(array: Array, grid: Grid) -> Floats:
     return line
 
 
-def _refuse_bridges(lines: Sequence[Floats]) -> None:
-    """Raise NotAtOnceError if a line has a gap where another has a point, because such gaps are interpolated."""
+def _refuse_interpolation(lines: Sequence[Floats]) -> None:
+    """Raise NotVectorizedError if a line has a gap where another has a point, because such gaps are interpolated."""
     known = np.any([~np.isnan(line) for line in lines], axis=0)
     for line in lines:
         own = np.flatnonzero(~np.isnan(line))
         if len(own) and np.any(known[own[0] : own[-1]] & np.isnan(line[own[0] : own[-1]])):
-            raise NotAtOnceError
+            raise NotVectorizedError
 
 
 def _pointwise(node: tree.Expression, lines: dict[tree.MetricQuery, Floats]) -> Floats:
@@ -257,13 +255,13 @@ def _pointwise(node: tree.Expression, lines: dict[tree.MetricQuery, Floats]) -> 
         case tree.Function(name=name, arguments=arguments):
             return _function(name, [_pointwise(argument, lines) for argument in arguments])
         case _:
-            raise NotAtOnceError
+            raise NotVectorizedError
 
 
 def compute_on_sums(node: tree.Expression, sums: dict[tree.MetricQuery, Floats]) -> Floats:
     """Compute a formula on the sums of its queries; NaN where none of them has a point."""
-    known = np.any([~np.isnan(each) for each in sums.values()], axis=0)
-    zeros = {query: np.nan_to_num(each) for query, each in sums.items()}
+    known = np.any([~np.isnan(totals) for totals in sums.values()], axis=0)
+    zeros = {query: np.nan_to_num(totals) for query, totals in sums.items()}
     return np.where(known, _pointwise(node, zeros), np.nan)
 
 
@@ -291,5 +289,5 @@ def _function(name: str, arguments: Sequence[Floats]) -> Floats:
         "is_greater": lambda: np.where(np.isnan(first), np.nan, first > number),
         "is_less": lambda: np.where(np.isnan(first), np.nan, first < number),
     }
-    assert table.keys() == functions.POINTWISE.keys() & _AT_ONCE  # noqa: S101 - detects a missing function in every test
+    assert table.keys() == functions.POINTWISE.keys() & _VECTORIZED_FUNCTIONS  # noqa: S101 - detects a missing function in every test
     return table[name]()

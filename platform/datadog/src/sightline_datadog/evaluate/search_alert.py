@@ -11,13 +11,13 @@ from typing import Any
 
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.evaluate.interface import Group, MonitorResult, Sources
-from sightline_datadog.evaluate.no_data import missing
+from sightline_datadog.evaluate.no_data import evaluate_no_data
 from sightline_datadog.evaluate.states import Evaluation
-from sightline_datadog.evaluate.thresholds import Thresholds, judge, read_thresholds
+from sightline_datadog.evaluate.thresholds import Thresholds, evaluate_value, read_thresholds
 from sightline_datadog.evaluate.windows import Window, bounds, cumulative_window
 from sightline_datadog.query.alerts import SearchAlert
 from sightline_datadog.query.monitor import parse_duration
-from sightline_datadog.query.tree import Call
+from sightline_datadog.query.tree import Call, call_arguments
 
 _METHODS = frozenset(
     {"count", "cardinality", "avg", "sum", "min", "max", "median", "pc75", "pc90", "pc95", "pc98", "pc99"}
@@ -47,10 +47,10 @@ class SearchWatch:
             raise NotEvaluatedError(f"events of `{self.query.source}` are not available")
         window = bounds(self.window, self.options, now)
         values = sources.events.measure(self.query, self.by, window, self.method, self.measure)
-        return judge_groups(self.thresholds, values, self.options, now, by=self.by, counts=self.method == "count")
+        return evaluate_groups(self.thresholds, values, self.options, now, by=self.by, counts=self.method == "count")
 
 
-def judge_groups(
+def evaluate_groups(
     thresholds: Thresholds,
     values: Mapping[Group, float],
     options: Mapping[str, Any],
@@ -60,16 +60,16 @@ def judge_groups(
     counts: bool,
 ) -> MonitorResult:
     """Compare the value of each group. Without events, a count is 0 unless the options say otherwise."""
-    groups = {group: judge(thresholds, value) for group, value in values.items()}
+    groups = {group: evaluate_value(thresholds, value) for group, value in values.items()}
     reason = "no events in the window"
-    zero = (lambda: judge(thresholds, 0.0)) if counts else None
-    gone = missing(options, reason, zero)
+    zero = (lambda: evaluate_value(thresholds, 0.0)) if counts else None
+    no_data = evaluate_no_data(options, reason, zero)
     if not by:
-        return MonitorResult({(): groups.get((), gone)}, now, gone)
-    absent: Evaluation | None = gone
-    if groups and thresholds.comparator in {"<", "<="} and counts and "value" in gone.values:
+        return MonitorResult({(): groups.get((), no_data)}, now, no_data)
+    absent: Evaluation | None = no_data
+    if groups and thresholds.comparator in {"<", "<="} and counts and "value" in no_data.values:
         # Datadog: with `<`, a group alerts only if it has events, or if there are none for all groups.
-        absent = missing(options, reason, None)
+        absent = evaluate_no_data(options, reason, None)
     return MonitorResult(groups, now, absent)
 
 
@@ -79,14 +79,14 @@ def read_search_alert(query: SearchAlert, options: Mapping[str, Any]) -> SearchW
     Raises:
         NotEvaluatedError: it is not supported.
     """
-    refuse(query.calls)
+    refuse_unsupported_calls(query.calls)
     method, measure = rollup_of(query.calls)
     thresholds = read_thresholds(query.comparator, query.threshold, options)
-    by = tuple(part for text in _texts(query.calls, "by") for part in text.split(",") if part)
+    by = tuple(part for text in call_arguments(query.calls, "by") for part in text.split(",") if part)
     return SearchWatch(query, window_of(query.calls), thresholds, by, method, measure, options)
 
 
-def refuse(calls: Sequence[Call]) -> None:
+def refuse_unsupported_calls(calls: Sequence[Call]) -> None:
     """Check that all calls of a query are supported.
 
     Raises:
@@ -99,7 +99,7 @@ def refuse(calls: Sequence[Call]) -> None:
 
 def rollup_of(calls: Sequence[Call]) -> tuple[str, str]:
     """Return the aggregation of `.rollup(…)` and its facet."""
-    method, *measure = _texts(calls, "rollup") or ["count"]
+    method, *measure = call_arguments(calls, "rollup") or ["count"]
     if method not in _METHODS:
         raise NotEvaluatedError(f"unsupported `.rollup({method})` for events")
     return method, measure[0] if measure else ""
@@ -107,14 +107,10 @@ def rollup_of(calls: Sequence[Call]) -> tuple[str, str]:
 
 def window_of(calls: Sequence[Call]) -> Window:
     """Return the window of `.last("5m")` or `.current("1d")`."""
-    if current := _texts(calls, "current"):
+    if current := call_arguments(calls, "current"):
         return cumulative_window("sum", current[0])
-    (text,) = _texts(calls, "last") or [""]
+    (text,) = call_arguments(calls, "last") or [""]
     seconds = parse_duration(text)
     if not seconds:
         raise NotEvaluatedError(f"unsupported window `{text}`")
     return Window("sum", seconds)
-
-
-def _texts(calls: Sequence[Call], name: str) -> list[str]:
-    return [argument.strip("\"' ") for call in calls if call.name == name for argument in call.arguments]

@@ -11,8 +11,8 @@ from functools import lru_cache
 from itertools import product
 from typing import TYPE_CHECKING, Any
 
-from sightline_datadog.evaluate.comparators import passes
 from sightline_datadog.evaluate.errors import NotEvaluatedError
+from sightline_datadog.evaluate.thresholds import passes
 from sightline_datadog.query import tree
 from sightline_datadog.query.search_terms import (
     FREE_TEXT,

@@ -6,12 +6,14 @@ The state changes after as many equal statuses in a row as the threshold says. h
 from __future__ import annotations
 
 from dataclasses import dataclass
+from itertools import takewhile
 from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.evaluate.interface import MonitorResult
-from sightline_datadog.evaluate.no_data import missing, no_data_delay_s
+from sightline_datadog.evaluate.no_data import evaluate_no_data, no_data_delay_s
 from sightline_datadog.evaluate.states import Evaluation, State
+from sightline_datadog.query.tree import call_tags
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -21,7 +23,7 @@ if TYPE_CHECKING:
 
 NAMES = ("ok", "warning", "critical", "unknown")
 _STATES = {"ok": State.OK, "warning": State.WARN, "critical": State.ALERT}
-DEFAULT_PATIENCE_S = 24 * 3600
+DEFAULT_NO_DATA_DELAY_S = 24 * 3600
 """The default time without a status until NO DATA."""
 
 
@@ -42,35 +44,24 @@ class CheckWatch:
             raise NotEvaluatedError("percentages of service checks are not supported")
         if sources.checks is None:
             raise NotEvaluatedError("service checks are not available")
-        by = self._arguments("by")
-        count = int((self._arguments("last") or ("1",))[0])
-        found = sources.checks.statuses(self.query, by, count, now)
-        patience = no_data_delay_s(self.options, DEFAULT_PATIENCE_S)
-        gone = missing(self.options, "no recent status", None)
+        by = call_tags(self.query.calls, "by")
+        count = int((call_tags(self.query.calls, "last") or ("1",))[0])
+        by_group = sources.checks.statuses(self.query, by, count, now)
+        delay_s = no_data_delay_s(self.options, DEFAULT_NO_DATA_DELAY_S)
+        no_data = evaluate_no_data(self.options, "no recent status", None)
         groups = {}
-        for group, statuses in found.items():
-            late = patience is not None and statuses and now - statuses[-1][0] >= patience
-            groups[group] = gone if late or not statuses else self._judge([status for _, status in statuses])
+        for group, statuses in by_group.items():
+            late = delay_s is not None and statuses and now - statuses[-1][0] >= delay_s
+            groups[group] = (
+                no_data if late or not statuses else self._evaluate_statuses([status for _, status in statuses])
+            )
         if not by:
-            return MonitorResult({(): groups.get((), gone)}, now, gone)
-        return MonitorResult(groups, now, gone)
+            return MonitorResult({(): groups.get((), no_data)}, now, no_data)
+        return MonitorResult(groups, now, no_data)
 
-    def _arguments(self, name: str) -> tuple[str, ...]:
-        return tuple(
-            part.strip("\"' ")
-            for call in self.query.calls
-            if call.name == name
-            for argument in call.arguments
-            for part in argument.strip("\"' ").split(",")
-        )
-
-    def _judge(self, statuses: Sequence[int]) -> Evaluation:
+    def _evaluate_statuses(self, statuses: Sequence[int]) -> Evaluation:
         last = NAMES[statuses[-1]] if 0 <= statuses[-1] < len(NAMES) else "unknown"
-        row = 0
-        for status in reversed(statuses):
-            if status != statuses[-1]:
-                break
-            row += 1
+        row = len(list(takewhile(lambda status: status == statuses[-1], reversed(statuses))))
         given = self.options.get("thresholds") or {}
         # By default, one status is enough for each state.
         needed = int(given.get(last) or 1)

@@ -43,12 +43,12 @@ class MetricSlo:
     @property
     def queries(self) -> tuple[tree.MetricQuery, ...]:
         """All queries, each once."""
-        parts = [each for each in (self.good, self.bad, self.total) if each is not None]
+        parts = [part for part in (self.good, self.bad, self.total) if part is not None]
         return tuple(dict.fromkeys(query for part in parts for query in tree.queries(part)))
 
     def target(self, timeframe: str) -> Target | None:
         """Return the target over `timeframe`, or None."""
-        return next((each for each in self.targets if each.timeframe == timeframe), None)
+        return next((target for target in self.targets if target.timeframe == timeframe), None)
 
 
 @dataclass(frozen=True, slots=True)
@@ -96,13 +96,13 @@ def parse_slo(body: Mapping[str, Any]) -> MetricSlo:
     targets = read_targets(body)
     specification = (body.get("sli_specification") or {}).get("count")
     if specification:
-        texts = {each["name"]: str(each["query"]) for each in specification["queries"]}
+        texts = {query["name"]: str(query["query"]) for query in specification["queries"]}
 
         def formula(key: str) -> tree.Expression | None:
             value = specification.get(key)
             return inlined_formula(str(value["formula"]), texts) if value else None
 
-        good, bad, total = (formula(f"{each}_events_formula") for each in ("good", "bad", "total"))
+        good, bad, total = (formula(f"{events}_events_formula") for events in ("good", "bad", "total"))
         if total is None and good is not None and bad is not None:
             total = tree.Arithmetic("+", good, bad)
     else:
@@ -204,5 +204,5 @@ def status(target: Target, count: Count) -> Status:
 
 def statuses(slo: MetricSlo, now: int, source: MetricSource) -> list[Status]:
     """Compute the status of an SLO over each of its timeframes."""
-    windows = [(now - TIMEFRAMES[each.timeframe], now) for each in slo.targets]
+    windows = [(now - TIMEFRAMES[target.timeframe], now) for target in slo.targets]
     return [status(target, count) for target, count in zip(slo.targets, counts(slo, windows, source), strict=True)]

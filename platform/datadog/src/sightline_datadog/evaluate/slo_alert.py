@@ -11,13 +11,12 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from sightline_datadog.evaluate.comparators import passes, words
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.evaluate.interface import MonitorResult, Sources
 from sightline_datadog.evaluate.slo import TIMEFRAMES, Count, Target, status
 from sightline_datadog.evaluate.slos import Slo, measure, read_slo
 from sightline_datadog.evaluate.states import Evaluation, State
-from sightline_datadog.evaluate.thresholds import Thresholds, read_thresholds
+from sightline_datadog.evaluate.thresholds import Thresholds, describe_comparator, passes, read_thresholds
 from sightline_datadog.query import tree
 from sightline_datadog.query.monitor import format_duration
 
@@ -98,18 +97,17 @@ def evaluate_burn_rates(target: Target, burns: Sequence[Burn], thresholds: Thres
         return Evaluation(State.NO_DATA, reason, values, missing=True)
     rates = (long.rate, short.rate or 0.0)
     reason = _reason(long, short, comparator, critical)
-    if all(passes(rate, comparator, critical) for rate in rates):
-        return Evaluation(State.ALERT, reason, values)
-    warning = thresholds.warning
-    if warning is not None and all(passes(rate, comparator, warning) for rate in rates):
-        return Evaluation(State.WARN, reason, values)
-    return Evaluation(State.OK, reason, values)
+    return Evaluation(thresholds.find_state(*rates), reason, values)
 
 
 def _reason(long: Burn, short: Burn, comparator: tree.Comparator, critical: float) -> str:
     def describe(burn: Burn) -> str:
         rate = 0.0 if burn.rate is None else burn.rate
-        relation = words(comparator) if passes(rate, comparator, critical) else f"not {words(comparator)}"
+        relation = (
+            describe_comparator(comparator)
+            if passes(rate, comparator, critical)
+            else f"not {describe_comparator(comparator)}"
+        )
         return f"{rate:.4g} over {format_duration(burn.window_s)} is {relation} {critical:g}"
 
     return f"burn rate {describe(long)}; {describe(short)}"
@@ -117,22 +115,18 @@ def _reason(long: Burn, short: Burn, comparator: tree.Comparator, critical: floa
 
 def _evaluate_budget(target: Target, count: Count, thresholds: Thresholds) -> Evaluation:
     """Evaluate an error-budget alert, which compares the used budget in percent."""
-    found = status(target, count)
+    current = status(target, count)
     values = {
         "good": count.good,
         "bad": count.bad,
         "total": count.total,
-        "budget_remaining": found.budget_remaining,
+        "budget_remaining": current.budget_remaining,
         "threshold": thresholds.critical,
         "timeframe": target.timeframe,
     }
-    if found.budget_remaining is None:
+    if current.budget_remaining is None:
         return Evaluation(State.NO_DATA, f"no events in the last {target.timeframe}", values, missing=True)
-    used = 100 - found.budget_remaining
+    used = 100 - current.budget_remaining
     values["value"] = used
     reason = f"{used:.4g}% of the error budget is used, the threshold is {thresholds.critical:g}"
-    if passes(used, thresholds.comparator, thresholds.critical):
-        return Evaluation(State.ALERT, reason, values)
-    if thresholds.warning is not None and passes(used, thresholds.comparator, thresholds.warning):
-        return Evaluation(State.WARN, reason, values)
-    return Evaluation(State.OK, reason, values)
+    return Evaluation(thresholds.find_state(used), reason, values)

@@ -38,7 +38,7 @@ class Slo:
 
     def target(self, timeframe: str) -> Target | None:
         """Return the target over `timeframe`, or None."""
-        return next((each for each in self.targets if each.timeframe == timeframe), None)
+        return next((target for target in self.targets if target.timeframe == timeframe), None)
 
 
 def read_slo(body: Mapping[str, Any]) -> Slo:
@@ -80,17 +80,17 @@ def measure(wanted: Sequence[tuple[Slo, Interval]], sources: Sources, now: int) 
     pieces = [_counted(slo, window, sources) for slo, window in wanted]
     asked = [
         (slo.sli, piece)
-        for (slo, _), each in zip(wanted, pieces, strict=True)
+        for (slo, _), periods in zip(wanted, pieces, strict=True)
         if isinstance(slo.sli, MetricSlo)
-        for piece in each
+        for piece in periods
     ]
-    found = iter(counts_of(asked, sources.metrics) if asked else ())
+    counts = iter(counts_of(asked, sources.metrics) if asked else ())
     down = _downs(wanted, sources, now)
     return [
-        _added(window, [next(found) for _ in each])
+        _added(window, [next(counts) for _ in periods])
         if isinstance(slo.sli, MetricSlo)
-        else _uptime(slo, window, down[id(slo)].overall, down[id(slo)].since, each)
-        for (slo, window), each in zip(wanted, pieces, strict=True)
+        else _uptime(slo, window, down[id(slo)].overall, down[id(slo)].since, periods)
+        for (slo, window), periods in zip(wanted, pieces, strict=True)
     ]
 
 
@@ -104,7 +104,11 @@ def measure_groups(slo: Slo, window: Interval, sources: Sources, now: int) -> di
     if isinstance(slo.sli, MetricSlo):
         return _event_groups(slo.sli, window, counted_time, sources, now)
     down = down_of(slo, window, sources, now)
-    return {group: _uptime(slo, window, each, down.since, counted_time) for group, each in down.groups.items() if group}
+    return {
+        group: _uptime(slo, window, periods, down.since, counted_time)
+        for group, periods in down.groups.items()
+        if group
+    }
 
 
 def down_of(slo: Slo, window: Interval, sources: Sources, now: int) -> Down:
@@ -153,7 +157,7 @@ def _event_groups(
     counts: dict[Group, list[Count]] = {}
     for start, end in pieces:
         span = pointwise_formulas.Span(start, end, pointwise_formulas.default_interval(end - start), now)
-        totals, parts = (count_formulas.sums(each, span, sources.metrics) for each in (sli.total, part))
+        totals, parts = (count_formulas.sums(formula, span, sources.metrics) for formula in (sli.total, part))
         for group, total in totals.items():
             value = parts.get(group, 0.0)
             bad = value if sli.bad is not None else max(total - value, 0.0)
@@ -173,7 +177,7 @@ def _added(window: Interval, counts: Sequence[Count]) -> Count:
     known = [count for count in counts if count.total is not None]
     if not known:
         return Count(start, end, None, None)
-    return Count(start, end, sum(each.bad or 0.0 for each in known), sum(each.total or 0.0 for each in known))
+    return Count(start, end, sum(count.bad or 0.0 for count in known), sum(count.total or 0.0 for count in known))
 
 
 def statuses(slo: Slo, sources: Sources, now: int) -> list[Status]:
@@ -182,5 +186,5 @@ def statuses(slo: Slo, sources: Sources, now: int) -> list[Status]:
     Raises:
         NotEvaluatedError: it is not supported.
     """
-    windows = [(slo, (now - TIMEFRAMES[each.timeframe], now)) for each in slo.targets]
+    windows = [(slo, (now - TIMEFRAMES[target.timeframe], now)) for target in slo.targets]
     return [status(target, count) for target, count in zip(slo.targets, measure(windows, sources, now), strict=True)]

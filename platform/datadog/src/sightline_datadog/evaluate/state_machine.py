@@ -29,7 +29,7 @@ if TYPE_CHECKING:
     Muted = Callable[[Group], Muting | None]
     GroupStates = Mapping[Group, GroupState]
 
-_SILENT = Evaluation(None, "no data, state unchanged", missing=True)
+_NO_DATA = Evaluation(None, "no data, state unchanged", missing=True)
 
 
 def unmuted(_group: Group) -> Muting | None:
@@ -70,7 +70,7 @@ def advance(
         old, muting = before.get(group), muted(group)
         if touch or old is None or not is_unchanged(old, evaluation, group, rules, now, muting=muting):
             steps[group] = update_group(old, evaluation, group, rules, now, muting=muting)
-    absent = result.absent or _SILENT
+    absent = result.absent or _NO_DATA
     for group, old in before.items():
         if group not in result.groups:
             muting = muted(group)
@@ -88,7 +88,7 @@ def advance(
     kept = {group: group_state for group, group_state in group_states.items() if group_state is not None}
     return StateUpdate(
         kept or {(): GroupState(State.NO_DATA, now, now, absent.reason, absent.values, missing=now)},
-        tuple(each.transition for each in steps.values() if each.transition is not None),
+        tuple(step.transition for step in steps.values() if step.transition is not None),
         _notifications(before, group_states, steps, rules),
         tuple(group for group, step in steps.items() if step.group_state is None and group in before),
     )
@@ -103,28 +103,28 @@ def worst_group(group_states: GroupStates) -> GroupState | None:
     """Return the worst state; of several, the latest. None without groups."""
     state = worst_state(group_states)
     return max(
-        (each for each in group_states.values() if each.state is state), key=lambda each: each.since, default=None
+        (group for group in group_states.values() if group.state is state), key=lambda group: group.since, default=None
     )
 
 
 def _notifications(
     before: GroupStates, after: Mapping[Group, GroupState | None], steps: Mapping[Group, Step], rules: MonitorOptions
 ) -> tuple[Notification, ...]:
-    found = tuple(step.notification for step in steps.values() if step.notification is not None)
-    if rules.notify_by is None or not found:
-        return found
+    notifications = tuple(step.notification for step in steps.values() if step.notification is not None)
+    if rules.notify_by is None or not notifications:
+        return notifications
     by = rules.notify_by
-    told: list[Notification] = []
+    merged: list[Notification] = []
     old, new = (group_by(states, lambda group: _scope(group, by)) for states in (before, after))
-    for scope, members in group_by(found, lambda notification: _scope(notification.group, by)).items():
+    for scope, members in group_by(notifications, lambda notification: _scope(notification.group, by)).items():
         was = worst(before[group].state for group in old.get(scope, ()))
         now = worst(current.state for group in new.get(scope, ()) if (current := after[group]) is not None)
-        loudest = max(members, key=lambda each: (each.after is now, not each.muted))
-        if loudest.occasion is not Occasion.TRANSITION:
-            told.append(replace(loudest, group=scope))
+        chosen = max(members, key=lambda member: (member.after is now, not member.muted))
+        if chosen.occasion is not Occasion.TRANSITION:
+            merged.append(replace(chosen, group=scope))
         elif was is not now:
-            told.append(replace(loudest, group=scope, before=was, after=now))
-    return tuple(told)
+            merged.append(replace(chosen, group=scope, before=was, after=now))
+    return tuple(merged)
 
 
 def _scope(group: Group, by: tuple[str, ...]) -> Group:

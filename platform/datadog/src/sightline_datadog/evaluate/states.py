@@ -9,7 +9,8 @@ from typing import TYPE_CHECKING, Any
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
 
-    from sightline_datadog.evaluate.interface import Group
+Group = tuple[str, ...]
+"""The sorted tags (`key:value`) of a group; `()` for a monitor without groups."""
 
 
 class State(StrEnum):

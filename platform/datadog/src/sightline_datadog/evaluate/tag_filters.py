@@ -14,11 +14,11 @@ if TYPE_CHECKING:
 
 def by_key(tags: Iterable[str]) -> dict[str, tuple[str, ...]]:
     """Return the values of `key:value` tags by key, in lower case; a tag without a value has ''."""
-    found: dict[str, tuple[str, ...]] = {}
+    values: dict[str, tuple[str, ...]] = {}
     for tag in tags:
         key, _, value = tag.lower().partition(":")
-        found[key] = (*found.get(key, ()), value)
-    return found
+        values[key] = (*values.get(key, ()), value)
+    return values
 
 
 def matches(where: tree.Filter, tags: Tags) -> bool:
@@ -28,7 +28,7 @@ def matches(where: tree.Filter, tags: Tags) -> bool:
             return _term(where, tags)
         case tree.Membership(key=key, values=values, negated=negated):
             held = tags.get(key.lower(), ())
-            return any(fits(_bare(value), each) for value in values for each in held) != negated
+            return any(fits(_bare(value), tag_value) for value in values for tag_value in held) != negated
         case tree.All(parts=parts):
             return all(matches(part, tags) for part in parts)
         case tree.Any(parts=parts):
@@ -48,7 +48,7 @@ def _term(term: tree.Term, tags: Tags) -> bool:
     if value.startswith("$"):
         return True
     pattern = _bare(value)
-    return any(fits(pattern, each) for each in tags.get(term.key.lower(), ())) != term.negated
+    return any(fits(pattern, tag_value) for tag_value in tags.get(term.key.lower(), ())) != term.negated
 
 
 def _bare(text: str) -> str:
@@ -65,8 +65,8 @@ def fits(pattern: str, text: str) -> bool:
         return False
     at, end = len(first), len(text) - len(last)
     for part in others:
-        found = text.find(part, at, end)
-        if found < 0:
+        position = text.find(part, at, end)
+        if position < 0:
             return False
-        at = found + len(part)
+        at = position + len(part)
     return True

@@ -5,20 +5,30 @@ https://docs.datadoghq.com/monitors/guide/recovery-thresholds/
 
 from __future__ import annotations
 
+import operator
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
-from sightline_datadog.evaluate.comparators import passes, words
 from sightline_datadog.evaluate.errors import number_of
 from sightline_datadog.evaluate.states import Evaluation, State
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
+    from collections.abc import Callable, Mapping
 
     from sightline_datadog.query.tree import Comparator
 
 # The comparator of the recovery threshold. There is none for `==` and `!=`.
 RECOVERY: dict[Comparator, Comparator] = {">": "<=", ">=": "<", "<": ">=", "<=": ">"}
+
+OPERATORS: dict[Comparator, tuple[Callable[[Any, float], Any], str]] = {
+    ">": (operator.gt, "above"),
+    ">=": (operator.ge, "at or above"),
+    "<": (operator.lt, "below"),
+    "<=": (operator.le, "at or below"),
+    "==": (operator.eq, "equal to"),
+    "!=": (operator.ne, "different from"),
+}
+"""The function of each comparator, which also takes an array, and its name in words."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -30,6 +40,13 @@ class Thresholds:
     warning: float | None = None
     critical_recovery: float | None = None
     warning_recovery: float | None = None
+
+    def find_state(self, *values: float) -> State:
+        """Return the worst state whose threshold all values pass, regardless of recovery thresholds."""
+        for state, threshold in ((State.ALERT, self.critical), (State.WARN, self.warning)):
+            if threshold is not None and all(passes(value, self.comparator, threshold) for value in values):
+                return state
+        return State.OK
 
 
 def read_thresholds(comparator: Comparator, number: float, options: Mapping[str, Any]) -> Thresholds:
@@ -53,16 +70,14 @@ def read_thresholds(comparator: Comparator, number: float, options: Mapping[str,
     )
 
 
-def judge(thresholds: Thresholds, value: float, values: Mapping[str, Any] | None = None) -> Evaluation:
+def evaluate_value(thresholds: Thresholds, value: float) -> Evaluation:
     """Compare a value with the thresholds."""
     sign, critical = thresholds.comparator, thresholds.critical
-    known = {"value": value, "threshold": critical, **(values or {})}
-    reason = f"{value:.6g} (threshold: {words(sign)} {critical:g})"
-    if passes(value, sign, critical):
-        return Evaluation(State.ALERT, reason, known)
-    state = State.OK
-    if thresholds.warning is not None and passes(value, sign, thresholds.warning):
-        state = State.WARN
+    known = {"value": value, "threshold": critical}
+    reason = f"{value:.6g} (threshold: {describe_comparator(sign)} {critical:g})"
+    state = thresholds.find_state(value)
+    if state is State.ALERT:
+        return Evaluation(state, reason, known)
     holds = held_states(thresholds, value)
     return Evaluation(state, reason, known, holds=holds - {state})
 
@@ -76,3 +91,13 @@ def held_states(thresholds: Thresholds, value: float) -> frozenset[State]:
         for state, threshold in pairs
         if back is not None and threshold is not None and not passes(value, back, threshold)
     )
+
+
+def passes(value: float, comparator: Comparator, threshold: float) -> bool:
+    """Whether `value comparator threshold` holds."""
+    return bool(OPERATORS[comparator][0](value, threshold))
+
+
+def describe_comparator(comparator: Comparator) -> str:
+    """Return a comparator in words, such as `above`."""
+    return OPERATORS[comparator][1]

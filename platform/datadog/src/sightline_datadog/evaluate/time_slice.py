@@ -10,12 +10,12 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.evaluate import pointwise_formulas
-from sightline_datadog.evaluate.comparators import passes
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.evaluate.functions import refuse_unknown
 from sightline_datadog.evaluate.intervals import Interval, clip, merge, subtract, total_length
 from sightline_datadog.evaluate.series_arithmetic import resolve_shifts
 from sightline_datadog.evaluate.slo import Count, inlined_formula
+from sightline_datadog.evaluate.thresholds import passes
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -44,18 +44,18 @@ def read_time_slice(body: Mapping[str, Any]) -> TimeSliceSli:
     Raises:
         NotEvaluatedError: it is incomplete or not supported.
     """
-    found = (body.get("sli_specification") or {}).get("time_slice") or {}
+    condition = (body.get("sli_specification") or {}).get("time_slice") or {}
     try:
-        asked = found["query"]
+        asked = condition["query"]
         texts = {query["name"]: str(query["query"]) for query in asked["queries"]}
         expression = inlined_formula(str(asked["formulas"][0]["formula"]), texts)
-        comparator, threshold = found["comparator"], float(found["threshold"])
+        comparator, threshold = condition["comparator"], float(condition["threshold"])
     except (KeyError, IndexError, TypeError) as error:
         raise NotEvaluatedError(f"missing or invalid field in `sli_specification.time_slice`: {error}") from None
     if comparator not in {">", ">=", "<", "<="}:
         raise NotEvaluatedError(f"unsupported comparator `{comparator}` for time slices")
     refuse_unknown(expression)
-    slice_s = int(found.get("query_interval_seconds") or DEFAULT_SLICE_S)
+    slice_s = int(condition.get("query_interval_seconds") or DEFAULT_SLICE_S)
     if slice_s not in SLICES_S:
         raise NotEvaluatedError(f"unsupported `query_interval_seconds` {slice_s}: must be 60 or 300")
     return TimeSliceSli(resolve_shifts(expression), comparator, threshold, slice_s)

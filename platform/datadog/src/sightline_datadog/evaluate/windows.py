@@ -54,17 +54,17 @@ def read_window(query: MetricAlert) -> Window:
     """
     if not query.other:
         return Window(query.aggregator, query.window_s)
-    found = _CUMULATIVE.match(query.other)
-    if found:
-        return cumulative_window(found[1], found[2])
-    found = _PERCENTILE.match(query.other)
-    if found and (length_s := window_seconds(found[1])):
+    match = _CUMULATIVE.match(query.other)
+    if match:
+        return cumulative_window(match[1], match[2])
+    match = _PERCENTILE.match(query.other)
+    if match and (length_s := window_seconds(match[1])):
         return Window("percentile", length_s)
-    found = _CHANGE.match(query.other)
-    if found:
-        length_s, shift_s = window_seconds(found[3]), window_seconds(found[4] or found[5])
+    match = _CHANGE.match(query.other)
+    if match:
+        length_s, shift_s = window_seconds(match[3]), window_seconds(match[4] or match[5])
         if length_s and shift_s:
-            return Window(found[2], length_s, shift_s=shift_s, percent=bool(found[1]))
+            return Window(match[2], length_s, shift_s=shift_s, percent=bool(match[1]))
     if query.written == "threshold":
         raise NotEvaluatedError("dynamic thresholds (`critical_query`) are not supported")
     raise NotEvaluatedError(f"unsupported window `{query.other}`")

@@ -27,7 +27,7 @@ _RETRY = RetryPolicy(
 
 
 @dataclass(frozen=True, slots=True)
-class Place:
+class RepositoryAccess:
     """A repository, the URL of its API and a token, which the repr does not show."""
 
     api: str
@@ -35,7 +35,7 @@ class Place:
     token: str = field(repr=False)
 
 
-def resolve(environ: Mapping[str, str], repository: str | None = None) -> Place:
+def resolve(environ: Mapping[str, str], repository: str | None = None) -> RepositoryAccess:
     """Read GITHUB_REPOSITORY, GITHUB_API_URL, and GITHUB_TOKEN or GH_TOKEN.
 
     Raises:
@@ -59,13 +59,13 @@ def resolve(environ: Mapping[str, str], repository: str | None = None) -> Place:
             help="add `env: GITHUB_TOKEN: ${{ github.token }}` to the step",
         )
     require_encryption(api, where=f"GITHUB_API_URL = {api}")
-    return Place(api, name, token)
+    return RepositoryAccess(api, name, token)
 
 
 class GitHub:
     """A client for one repository. `environment_proxy` is that of `HttpClient`."""
 
-    def __init__(self, place: Place, *, environment_proxy: bool = False) -> None:
+    def __init__(self, place: RepositoryAccess, *, environment_proxy: bool = False) -> None:
         self._place = place
         self._http = HttpClient("GitHub", timeout_s=TIMEOUT_S, retry=_RETRY, environment_proxy=environment_proxy)
 
@@ -100,11 +100,11 @@ class GitHub:
         """
         number, more = 1, True
         while more:
-            found, headers = self._request_json("GET", f"{path}&per_page={PAGE}&page={number}", None)
-            yield from found
+            entries, headers = self._request_json("GET", f"{path}&per_page={PAGE}&page={number}", None)
+            yield from entries
             number += 1
             # The link itself is not followed, because it could lead to another host.
-            more = bool(found) and 'rel="next"' in headers.get("link", "")
+            more = bool(entries) and 'rel="next"' in headers.get("link", "")
 
     def close(self) -> None:
         """Close the connections."""

@@ -28,7 +28,7 @@ class Forge(Protocol):
 
 
 @dataclass(frozen=True, slots=True)
-class Done:
+class PostResult:
     """The result: `created`, `updated`, `unchanged`, `closed` or `nothing`, and the URL of the comment or issue."""
 
     what: str
@@ -52,7 +52,7 @@ def marker_of(text: str, where: str) -> str:
     return first
 
 
-def comment(forge: Forge, number: int, text: str, where: str, author: str = AUTHOR) -> Done:
+def comment(forge: Forge, number: int, text: str, where: str, author: str = AUTHOR) -> PostResult:
     """Post a report as a comment of a pull request or issue, or update the existing comment. Duplicates are deleted.
 
     Raises:
@@ -61,16 +61,16 @@ def comment(forge: Forge, number: int, text: str, where: str, author: str = AUTH
     place, marker = f"/issues/{number}/comments", marker_of(text, where)
     ours = _find_own(forge.pages(f"{place}?sort=created"), marker, author)
     if not ours:
-        return Done("created", forge.request("POST", place, {"body": text})["html_url"])
+        return PostResult("created", forge.request("POST", place, {"body": text})["html_url"])
     first, *others = ours
     for other in others:
         forge.request("DELETE", f"/issues/comments/{other['id']}")
     if _is_unchanged(first, text):
-        return Done("unchanged", first["html_url"])
-    return Done("updated", forge.request("PATCH", f"/issues/comments/{first['id']}", {"body": text})["html_url"])
+        return PostResult("unchanged", first["html_url"])
+    return PostResult("updated", forge.request("PATCH", f"/issues/comments/{first['id']}", {"body": text})["html_url"])
 
 
-def issue(forge: Forge, title: str, text: str, where: str, author: str = AUTHOR) -> Done:
+def issue(forge: Forge, title: str, text: str, where: str, author: str = AUTHOR) -> PostResult:
     """Open an issue with a report, or update the open one.
 
     Raises:
@@ -78,34 +78,36 @@ def issue(forge: Forge, title: str, text: str, where: str, author: str = AUTHOR)
     """
     ours = _find_own(_open_issues(forge), marker_of(text, where), author)
     if not ours:
-        return Done("created", forge.request("POST", "/issues", {"title": title, "body": text})["html_url"])
+        return PostResult("created", forge.request("POST", "/issues", {"title": title, "body": text})["html_url"])
     if _is_unchanged(ours[0], text):
-        return Done("unchanged", ours[0]["html_url"])
-    return Done("updated", forge.request("PATCH", f"/issues/{ours[0]['number']}", {"body": text})["html_url"])
+        return PostResult("unchanged", ours[0]["html_url"])
+    return PostResult("updated", forge.request("PATCH", f"/issues/{ours[0]['number']}", {"body": text})["html_url"])
 
 
-def close(forge: Forge, text: str, where: str, author: str = AUTHOR) -> Done:
+def close(forge: Forge, text: str, where: str, author: str = AUTHOR) -> PostResult:
     """Close the issue that `issue` opened, and replace its text with the report.
 
     Raises:
         SightlineError: see `comment`.
     """
-    done = Done("nothing")
-    for each in _find_own(_open_issues(forge), marker_of(text, where), author):
+    done = PostResult("nothing")
+    for entry in _find_own(_open_issues(forge), marker_of(text, where), author):
         body = {"body": text, "state": "closed", "state_reason": "completed"}
-        done = Done("closed", forge.request("PATCH", f"/issues/{each['number']}", body)["html_url"])
+        done = PostResult("closed", forge.request("PATCH", f"/issues/{entry['number']}", body)["html_url"])
     return done
 
 
 def _open_issues(forge: Forge) -> Iterator[dict[str, Any]]:
     # GitHub lists pull requests as issues, too.
-    return (each for each in forge.pages("/issues?state=open&sort=created") if "pull_request" not in each)
+    return (entry for entry in forge.pages("/issues?state=open&sort=created") if "pull_request" not in entry)
 
 
-def _find_own(found: Iterable[dict[str, Any]], marker: str, author: str) -> list[dict[str, Any]]:
+def _find_own(entries: Iterable[dict[str, Any]], marker: str, author: str) -> list[dict[str, Any]]:
     """Return the comments or issues with this marker and author, oldest first."""
-    ours = [each for each in found if _first_line(each) == marker and (each.get("user") or {}).get("login") == author]
-    return sorted(ours, key=lambda each: int(each["id"]))
+    ours = [
+        entry for entry in entries if _first_line(entry) == marker and (entry.get("user") or {}).get("login") == author
+    ]
+    return sorted(ours, key=lambda entry: int(entry["id"]))
 
 
 def _first_line(entry: dict[str, Any]) -> str:

@@ -10,7 +10,7 @@ from urllib.parse import parse_qs, urlsplit
 from sightline_core.errors import SightlineError
 from sightline_core.parallel import ordered
 from sightline_datadog.documents import Kind
-from sightline_datadog.importer.imported_object import ImportedObject
+from sightline_datadog.importer.documents import ImportedObject
 from sightline_datadog.ownership import without_mark
 from sightline_datadog.sync.endpoints import ENDPOINTS
 from sightline_datadog.sync.remote import WORKERS, list_entries
@@ -42,7 +42,7 @@ def parse_id(text: str) -> list[tuple[Kind, str]]:
         slo = parse_qs(parts.query).get("slo_id")
         if slo:
             return [(Kind.SLO, slo[0])]
-        return [(kind, found[1]) for page, kind in _PAGES if (found := page.search(parts.path))][:1]
+        return [(kind, match[1]) for page, kind in _PAGES if (match := page.search(parts.path))][:1]
     kind, colon, identity = text.partition(":")
     if colon and kind in set(Kind):
         return [(Kind(kind), identity)]
@@ -71,33 +71,33 @@ def _read_object(transport: Transport, word: str) -> ImportedObject:
         answer = transport.request(call.method, call.path, query=call.query)
         if answer.status != 404:
             body = extract(answer, endpoint.unwrap, f"read {kind} {identity}")
-            return ImportedObject(kind, _complete(transport, kind, body))
+            return _read_complete(transport, kind, body) if endpoint.family else ImportedObject(kind, body)
     why = " or ".join(kind for kind, _ in candidates) + ": not found"
     raise SightlineError(f"object {word} not found", why=why, help="check the ID and the organisation")
 
 
-def _complete(transport: Transport, kind: Kind, body: dict[str, Any]) -> dict[str, Any]:
-    """Read a browser test again, from the path that returns its steps."""
+def _read_complete(transport: Transport, kind: Kind, body: Mapping[str, Any]) -> ImportedObject:
+    """Read an object again if it lacks parts, such as a browser test from the path that returns its steps."""
     endpoint = ENDPOINTS[kind]
-    if not endpoint.family or not endpoint.partial(body):
-        return body
-    call = endpoint.read(body["id"], body)
-    return extract(transport.request(call.method, call.path), endpoint.unwrap, f"read {kind} {body['id']}")
+    if endpoint.partial(body):
+        call = endpoint.read(body["id"], body)
+        body = extract(transport.request(call.method, call.path), endpoint.unwrap, f"read {kind} {body['id']}")
+    return ImportedObject(kind, body)
 
 
 def find_readable(transport: Transport, kinds: Sequence[Kind], warn: Callable[[str], None]) -> list[Kind]:
     """Return the kinds that the keys may list, and warn about the others. A single kind is not checked."""
     if len(kinds) < 2:
         return list(kinds)
-    found = []
+    readable = []
     for kind in kinds:
         call = ENDPOINTS[kind].page(0) if kind is not Kind.GATE_RULE else ENDPOINTS[Kind.GATE].page(0)
         answer = transport.request(call.method, call.path, query=call.query)
         if answer.status in {403, 404}:
             warn(f"{kind.plural} not imported: {answer.errors}")
         else:
-            found.append(kind)
-    return found
+            readable.append(kind)
+    return readable
 
 
 def read_matching(
@@ -116,12 +116,4 @@ def read_matching(
             else:
                 entries.append((kind, listed))
 
-    def read_whole(entry: tuple[Kind, Mapping[str, Any]]) -> ImportedObject:
-        kind, body = entry
-        endpoint = ENDPOINTS[kind]
-        if endpoint.partial(body):
-            call = endpoint.read(body["id"], body)
-            body = extract(transport.request(call.method, call.path), endpoint.unwrap, f"read {kind} {body['id']}")
-        return ImportedObject(kind, body)
-
-    return list(ordered(read_whole, entries, WORKERS))
+    return list(ordered(lambda entry: _read_complete(transport, *entry), entries, WORKERS))

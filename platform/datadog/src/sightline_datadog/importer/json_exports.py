@@ -1,6 +1,6 @@
-"""Reads exported JSON files: one object, a list, or an answer of Datadog's API.
+"""Reads exported JSON files (one object, a list, or a response of Datadog's API), and those of kennel.
 
-@@Reads kennel's files `generated/<project>/<id>.json`, whose references are `%{project:id}`.
+Kennel's files are `generated/<project>/<id>.json`, and their references are `%{project:id}`.
 """
 
 from __future__ import annotations
@@ -10,8 +10,7 @@ from pathlib import PurePath
 from typing import Any
 
 from sightline_datadog.documents import Kind
-from sightline_datadog.importer.documents import slug
-from sightline_datadog.importer.imported_object import ImportedObject
+from sightline_datadog.importer.documents import ImportedObject, slug
 from sightline_datadog.importer.omissions import is_set
 from sightline_datadog.sync.endpoints import ENDPOINTS
 
@@ -19,7 +18,7 @@ _ENVELOPES = ("data", "dashboards", "monitors", "tests", "slos", "definition")
 _TYPES = {endpoint.type: kind for kind, endpoint in ENDPOINTS.items() if endpoint.type}
 _SLOS = frozenset({"metric", "monitor", "time_slice"})
 
-_KINDS = {
+_KENNEL_KINDS = {
     "monitor": Kind.MONITOR,
     "dashboard": Kind.DASHBOARD,
     "slo": Kind.SLO,
@@ -81,11 +80,13 @@ def _flat(kind: Kind, body: Mapping[str, Any]) -> dict[str, Any]:
 
 def is_kennel(content: Any) -> bool:
     """Whether a file was written by kennel."""
-    return isinstance(content, dict) and content.get("api_resource") in _KINDS
+    return isinstance(content, dict) and content.get("api_resource") in _KENNEL_KINDS
 
 
 def read_kennel(content: dict[str, Any], path: PurePath) -> ImportedObject:
     """Return the object of a file; kennel's ID for it is in the path."""
     body = {name: value for name, value in content.items() if name not in {"api_resource", "klass", "tracking_id"}}
     project, name = path.parent.name, path.name.removesuffix(".json")
-    return ImportedObject(_KINDS[content["api_resource"]], body, slug(f"{project}-{name}"), (f"{project}:{name}",))
+    return ImportedObject(
+        _KENNEL_KINDS[content["api_resource"]], body, slug(f"{project}-{name}"), (f"{project}:{name}",)
+    )

@@ -7,12 +7,11 @@ from collections.abc import Mapping
 from copy import deepcopy
 from typing import Any
 
-from sightline_datadog.checks import find_issues
+from sightline_datadog.checks import find_schema_problems
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.importer.terraform_blocks import parse_number
-from sightline_datadog.schema.issues import Wrong
-from sightline_datadog.schema.loader import schema
-from sightline_datadog.schema.root_schemas import root
+from sightline_datadog.schema.loader import root, schema
+from sightline_datadog.schema.problems import ProblemType
 from sightline_datadog.sync.endpoints import ENDPOINTS
 
 _UNFILTERED = frozenset({"widgets", "group_widget"})
@@ -22,12 +21,12 @@ _UNFILTERED = frozenset({"widgets", "group_widget"})
 def convert_types(kind: Kind, body: Mapping[str, Any]) -> dict[str, Any]:
     """Return a body without quotes around its numbers and booleans, and with quotes where a string is expected."""
     converted = deepcopy(dict(body))
-    for issue in find_issues(Document(kind, "", body)):
-        if issue.wrong is Wrong.TYPE:
+    for problem in find_schema_problems(Document(kind, "", body)):
+        if problem.wrong is ProblemType.TYPE:
             parent: Any = converted
-            for step in issue.path[:-1]:
+            for step in problem.path[:-1]:
                 parent = parent[step]
-            parent[issue.path[-1]] = _convert(parent[issue.path[-1]], issue.expected)
+            parent[problem.path[-1]] = _convert(parent[problem.path[-1]], problem.expected)
     return converted
 
 
@@ -55,14 +54,14 @@ def _drop_unknown(given: Any, value: Any, path: str, dropped: list[str]) -> Any:
     if shape is None:
         return value
     if isinstance(value, list):
-        return [_drop_unknown(shape.get("of"), each, f"{path}[]", dropped) for each in value]
+        return [_drop_unknown(shape.get("of"), item, f"{path}[]", dropped) for item in value]
     if not isinstance(value, dict):
         return value
     fields, rest, kept = shape.get("has", {}), shape.get("rest"), {}
-    for key, each in value.items():
+    for key, item in value.items():
         where = f"{path}.{key}" if path else key
         if key not in fields and rest is None:
             dropped.append(where)
         else:
-            kept[key] = each if key in _UNFILTERED else _drop_unknown(fields.get(key), each, where, dropped)
+            kept[key] = item if key in _UNFILTERED else _drop_unknown(fields.get(key), item, where, dropped)
     return kept

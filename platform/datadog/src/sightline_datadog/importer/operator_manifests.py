@@ -9,13 +9,12 @@ from difflib import get_close_matches
 from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.documents import Kind
-from sightline_datadog.importer.documents import slug
-from sightline_datadog.importer.imported_object import ImportedObject
+from sightline_datadog.importer.documents import ImportedObject, slug
 from sightline_datadog.importer.resources import Resource
 from sightline_datadog.importer.terraform_blocks import parse_number
 from sightline_datadog.schema import validator
-from sightline_datadog.schema.issues import Issue, Wrong
 from sightline_datadog.schema.loader import schema
+from sightline_datadog.schema.problems import ProblemType, SchemaProblem
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -94,7 +93,7 @@ def read_manifest(manifest: Any, path: Path = ()) -> Iterator[Resource]:
         yield replace(resource, converted=ImportedObject(*converted, slug("-".join(names))), omitted=omitted)
 
 
-def _validate(kind: str, manifest: dict[str, Any]) -> list[Issue]:
+def _validate(kind: str, manifest: dict[str, Any]) -> list[SchemaProblem]:
     shape = _fields(
         needs="apiVersion kind metadata spec",
         apiVersion={**_TEXT, "among": ["datadoghq.com/v1alpha1"]},
@@ -103,13 +102,13 @@ def _validate(kind: str, manifest: dict[str, Any]) -> list[Issue]:
         spec=_SPECS.get(kind, _ANY),
         status={"is": "mapping"},
     )
-    if issues := validator.make(shape, schema().node).check(manifest, validator.Zone.STRICT):
+    if issues := validator.make(shape, schema().node).check(manifest, validator.Mode.STRICT):
         return issues
     spec = manifest["spec"]
     sliced = spec["type"] == "time_slice"
     if sliced != bool(spec.get("timeSlice")) or (sliced and (spec.get("query") or spec.get("monitorIDs"))):
         fix = "`time_slice` takes only `timeSlice`, `metric` takes `query`, and `monitor` takes `monitorIDs`"
-        return [Issue(Wrong.WORD, "the type does not match the fields", fix, ("spec", "type"))]
+        return [SchemaProblem(ProblemType.WORD, "the type does not match the fields", fix, ("spec", "type"))]
     return []
 
 
@@ -143,5 +142,5 @@ def _slo(spec: dict[str, Any]) -> dict[str, Any]:
 
 def _parse_quantity(value: Any) -> Any:
     """Convert a Kubernetes quantity, in which 99.9 may be `99900m`. Invalid ones stay, for `check` to report."""
-    found = _QUANTITY.fullmatch(str(value))
-    return float(Decimal(found[1]) * _FACTORS[found[2]]) if found else value
+    match = _QUANTITY.fullmatch(str(value))
+    return float(Decimal(match[1]) * _FACTORS[match[2]]) if match else value

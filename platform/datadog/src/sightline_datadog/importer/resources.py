@@ -14,9 +14,9 @@ if TYPE_CHECKING:
 
     from sightline_core.diagnostics import Span
     from sightline_core.yaml_document import Path
-    from sightline_datadog.importer.imported_object import ImportedObject
+    from sightline_datadog.importer.documents import ImportedObject
     from sightline_datadog.json_positions import Places
-    from sightline_datadog.schema.issues import Issue
+    from sightline_datadog.schema.problems import SchemaProblem
 
 
 @dataclass(frozen=True, slots=True)
@@ -42,7 +42,7 @@ class Resource:
     converted: ImportedObject | None = None
     reason: str = ""
     harmless: bool = False
-    issues: Sequence[Issue] = ()
+    issues: Sequence[SchemaProblem] = ()
     omitted: Sequence[str] = ()
     unknown: Sequence[Path] = ()
     sensitive: Sequence[Path] = ()
@@ -55,10 +55,10 @@ def list_names(paths: Sequence[Path]) -> str:
 
 def with_distinct_keys(resources: Sequence[Resource]) -> list[Resource]:
     """Add a checksum of the address to keys that are equal, so that no key depends on the order."""
-    counts = Counter((found.kind, found.key) for resource in resources if (found := resource.converted))
+    counts = Counter((imported.kind, imported.key) for resource in resources if (imported := resource.converted))
     return [
-        replace(resource, converted=replace(found, key=f"{found.key}-{crc32(resource.address.encode()):08x}"))
-        if (found := resource.converted) and (counts[found.kind, found.key] > 1 or not found.key)
+        replace(resource, converted=replace(imported, key=f"{imported.key}-{crc32(resource.address.encode()):08x}"))
+        if (imported := resource.converted) and (counts[imported.kind, imported.key] > 1 or not imported.key)
         else resource
         for resource in resources
     ]
@@ -66,21 +66,24 @@ def with_distinct_keys(resources: Sequence[Resource]) -> list[Resource]:
 
 def select_importable(resources: Sequence[Resource]) -> tuple[list[ImportedObject], list[str]]:
     """Return the objects that are complete, and messages about all that is left out."""
-    found, messages = [], []
+    objects, messages = [], []
     for resource in resources:
-        reasons = [resource.reason, *(f"{list_names([issue.path])}: {issue.message}" for issue in resource.issues)]
+        reasons = [
+            resource.reason,
+            *(f"{list_names([problem.path])}: {problem.message}" for problem in resource.issues),
+        ]
         if resource.unknown:
             reasons = [f"unknown until apply: {list_names(resource.unknown)}; import the state afterwards"]
         if any(reasons) or resource.converted is None:
             messages.append(f"{resource.address} not imported: {'; '.join(filter(None, reasons))}")
             continue
-        found.append(resource.converted)
+        objects.append(resource.converted)
         if resource.omitted:
             messages.append(f"{resource.address}: attributes not imported: {', '.join(resource.omitted)}")
         if resource.sensitive:
             names = list_names(resource.sensitive)
             messages.append(f"{resource.address}: sensitive, so review the document before you commit it: {names}")
-    return found, messages
+    return objects, messages
 
 
 _SOURCES = {
@@ -113,21 +116,21 @@ class ResourcePlaces:
 
     def inside(self, path: Path, start: int, end: int) -> Span:
         """Return the place of the characters `start` to `end` of a string."""
-        found, value = self._find(path)
-        exact = isinstance(value, str) and end <= len(value) and found[-1] == path[-1]
-        return self.places.inside(found, start, end) if exact else self.places.span_of(found)
+        source, value = self._find(path)
+        exact = isinstance(value, str) and end <= len(value) and source[-1] == path[-1]
+        return self.places.inside(source, start, end) if exact else self.places.span_of(source)
 
     def _find(self, path: Path) -> tuple[Path, Any]:
-        found: Path = self.resource.path
+        source: Path = self.resource.path
         value: Any = self.resource.values
         # The first steps lead into a manifest, or to the text of a `*_json` resource.
         for step in ("spec", "monitor", "dashboard", *path):
             if isinstance(step, str) and len(blocks(value)) == 1:
-                found, value = (*found, 0), value[0]
+                source, value = (*source, 0), value[0]
             if isinstance(step, int) and isinstance(value, list) and step < len(value):
-                found, value = (*found, step), value[step]
+                source, value = (*source, step), value[step]
             elif isinstance(step, str) and isinstance(value, dict):
                 wanted = {fold_name(step), *_SOURCES.get(step, ())}
                 if name := next((key for key in value if fold_name(key) in wanted and value[key] is not None), None):
-                    found, value = (*found, name), value[name]
-        return found, value
+                    source, value = (*source, name), value[name]
+        return source, value

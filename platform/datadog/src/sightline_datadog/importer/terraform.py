@@ -9,21 +9,18 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.documents import Kind
 from sightline_datadog.external_tools import MARKER
-from sightline_datadog.importer.documents import slug
-from sightline_datadog.importer.imported_object import ImportedObject
+from sightline_datadog.importer.documents import ImportedObject, slug
 from sightline_datadog.importer.resources import Resource
-from sightline_datadog.importer.terraform_blocks import blocks, first_block, list_remaining, take
+from sightline_datadog.importer.terraform_blocks import Block, blocks, first_block, list_remaining, take
 from sightline_datadog.importer.terraform_files import MODULE, find_resources
-from sightline_datadog.importer.terraform_synthetics import test_body
 from sightline_datadog.normalise.common import without
-from sightline_datadog.schema.issues import Issue, Wrong
+from sightline_datadog.schema.problems import ProblemType, SchemaProblem
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
     from sightline_core.yaml_document import Path
 
-    Attributes = dict[str, Any]
 
 _VARIABLES = {
     "event_query": "Event",
@@ -43,6 +40,12 @@ _UNSUPPORTED = {
     "datadog_monitor_notification_rule": (Kind.NOTIFICATION_RULE, "this type is not converted"),
 }
 """The resources that can be imported from Datadog instead, and why."""
+
+_TARGETS = {
+    "targetjsonpath": "v1.SyntheticsAssertionJSONPathTargetTarget",
+    "targetjsonschema": "v1.SyntheticsAssertionJSONSchemaTargetTarget",
+    "targetxpath": "v1.SyntheticsAssertionXPathTargetTarget",
+}
 
 
 def read_resources(content: Mapping[str, Any], *, hide: bool) -> list[Resource]:
@@ -78,15 +81,17 @@ def _convert(resource: Resource, resource_type: str, key: str, *, hide: bool) ->
         _remove(attributes, path)
     convert = _CONVERTERS.get(resource_type)
     if converted := convert and convert(attributes):
-        found = ImportedObject(converted[0], {**converted[1], "id": identity}, key)
-        return replace(resource, converted=found, omitted=list(dict.fromkeys(list_remaining(attributes))))
+        imported = ImportedObject(converted[0], {**converted[1], "id": identity}, key)
+        return replace(resource, converted=imported, omitted=list(dict.fromkeys(list_remaining(attributes))))
     if resource_type in _UNSUPPORTED:
         kind, why = _UNSUPPORTED[resource_type]
         reason = f"{why}; `sightline datadog import {kind}:{identity or 'ID'} --out DIR` reads it from Datadog"
         return Resource(resource.address, resource.path, reason=reason)
     if convert is None:
         return Resource(resource.address, resource.path, reason="unsupported type", harmless=True)
-    invalid = Issue(Wrong.TYPE, "must be a JSON object", "use `jsonencode`", (resource_type.split("_")[1],))
+    invalid = SchemaProblem(
+        ProblemType.TYPE, "must be a JSON object", "use `jsonencode`", (resource_type.split("_")[1],)
+    )
     return resource if hidden else replace(resource, issues=[invalid])
 
 
@@ -103,7 +108,7 @@ def _remove(block: Any, path: Path) -> None:
         block.pop(path[0], None)
 
 
-def _monitor(given: Attributes) -> tuple[Kind, dict[str, Any]]:
+def _monitor(given: Block) -> tuple[Kind, dict[str, Any]]:
     # Unlike elsewhere, `false` is what the provider sends for these.
     options: dict[str, Any] = {
         name: False for name in ("require_full_window", "enable_logs_sample") if given.get(name) is False
@@ -128,7 +133,7 @@ def _monitor(given: Attributes) -> tuple[Kind, dict[str, Any]]:
     return Kind.MONITOR, {**take(given, "v1.Monitor"), "options": options}
 
 
-def _slo(given: Attributes) -> tuple[Kind, dict[str, Any]]:
+def _slo(given: Block) -> tuple[Kind, dict[str, Any]]:
     body = take(given, "v1.ServiceLevelObjectiveRequest", skip=("sli_specification",))
     specification = first_block(given.get("sli_specification"))
     if slices := first_block(specification.get("time_slice")):
@@ -140,7 +145,7 @@ def _slo(given: Attributes) -> tuple[Kind, dict[str, Any]]:
     return Kind.SLO, body
 
 
-def _time_slice(given: Attributes) -> dict[str, Any]:
+def _time_slice(given: Block) -> dict[str, Any]:
     query = first_block(given.get("query"))
     formulas = [take(formula, "v1.SLOFormula") for formula in blocks(query.get("formula"))]
     condition = take(given, "v1.SLOTimeSliceCondition", skip=("query",))
@@ -152,7 +157,7 @@ def _metric_queries(given: Any) -> list[dict[str, Any]]:
     return [take(metric, "v1.FormulaAndFunctionMetricQueryDefinition") for metric in metrics]
 
 
-def _downtime(given: Attributes) -> tuple[Kind, dict[str, Any]]:
+def _downtime(given: Block) -> tuple[Kind, dict[str, Any]]:
     # Unlike older resources, this one has its single blocks as mappings.
     given.update({name: [value] for name, value in given.items() if isinstance(value, dict)})
     body = take(given, "v2.DowntimeCreateRequestAttributes", skip=("monitor_identifier",))
@@ -167,8 +172,8 @@ def _downtime(given: Attributes) -> tuple[Kind, dict[str, Any]]:
     return Kind.DOWNTIME, body
 
 
-def _json(kind: Kind, attribute: str) -> Callable[[Attributes], tuple[Kind, dict[str, Any]] | None]:
-    def convert(given: Attributes) -> tuple[Kind, dict[str, Any]] | None:
+def _json(kind: Kind, attribute: str) -> Callable[[Block], tuple[Kind, dict[str, Any]] | None]:
+    def convert(given: Block) -> tuple[Kind, dict[str, Any]] | None:
         try:
             body = json.loads(given.pop(attribute))
         except (KeyError, TypeError, ValueError):
@@ -178,12 +183,37 @@ def _json(kind: Kind, attribute: str) -> Callable[[Attributes], tuple[Kind, dict
     return convert
 
 
-def _synthetics(given: Attributes) -> tuple[Kind, dict[str, Any]] | None:
-    body = test_body(given)
-    return (Kind.SYNTHETICS, body) if body else None
+def _synthetics(given: Block) -> tuple[Kind, dict[str, Any]] | None:
+    """Take the body of an HTTP test out of its attributes; return None for any other test."""
+    if given.get("type") != "api" or given.get("subtype") not in {"http", None, ""}:
+        return None
+    request = take(first_block(given.get("request_definition")), "v1.SyntheticsTestRequest")
+    for name in ("headers", "query"):
+        if values := given.pop(f"request_{name}", None):
+            request[name] = values
+    return Kind.SYNTHETICS, {
+        "subtype": "http",
+        "message": "",
+        **take(given, "v1.SyntheticsAPITest"),
+        "config": {"request": request, "assertions": [_assertion(block) for block in blocks(given.get("assertion"))]},
+        "options": take(first_block(given.get("options_list")), "v1.SyntheticsTestOptions"),
+    }
 
 
-_CONVERTERS: dict[str, Callable[[Attributes], tuple[Kind, dict[str, Any]] | None]] = {
+def _assertion(given: Block) -> dict[str, Any]:
+    if given.get("type") == "javascript":
+        return take(given, "v1.SyntheticsAssertionJavascript")
+    assertion = take(given, "v1.SyntheticsAssertionTarget")
+    if str(assertion.get("target")).isdecimal():
+        # Terraform's state has every target as a string, but Datadog expects numbers.
+        assertion["target"] = int(assertion["target"])
+    for name, reference in _TARGETS.items():
+        if target := take(first_block(given.get(name)), reference):
+            assertion["target"] = target
+    return assertion
+
+
+_CONVERTERS: dict[str, Callable[[Block], tuple[Kind, dict[str, Any]] | None]] = {
     "datadog_monitor": _monitor,
     "datadog_monitor_json": _json(Kind.MONITOR, "monitor"),
     "datadog_service_level_objective": _slo,

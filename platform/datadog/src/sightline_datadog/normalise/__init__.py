@@ -1,7 +1,7 @@
 """Brings documents and objects from Datadog into one form, so that an unchanged object has no diff.
 
-Datadog adds, drops, rounds and reorders fields. There is one module for each kind; fields that it does not name stay as
-they are.
+Datadog adds, drops, rounds and reorders fields. There is one function for each kind; fields that it does not name stay
+as they are.
 """
 
 from __future__ import annotations
@@ -10,31 +10,20 @@ from collections.abc import Callable, Mapping
 from typing import Any
 
 from sightline_datadog.documents import Kind
-from sightline_datadog.normalise import (
-    correction,
-    dashboard,
-    downtime,
-    gate,
-    metric,
-    monitor,
-    notification_rule,
-    powerpack,
-    slo,
-    synthetics,
-)
+from sightline_datadog.normalise import dashboard, downtime, monitor, simple_kinds, slo, synthetics
 
 _NORMALISERS: dict[Kind, Callable[[Mapping[str, Any]], dict[str, Any]]] = {
-    Kind.METRIC: metric.normalise,
+    Kind.METRIC: simple_kinds.normalise_metric_configuration,
     Kind.SLO: slo.normalise,
-    Kind.SLO_CORRECTION: correction.normalise,
+    Kind.SLO_CORRECTION: simple_kinds.normalise_correction,
     Kind.MONITOR: monitor.normalise,
     Kind.SYNTHETICS: synthetics.normalise,
     Kind.DOWNTIME: downtime.normalise,
-    Kind.NOTIFICATION_RULE: notification_rule.normalise,
-    Kind.POWERPACK: powerpack.normalise,
+    Kind.NOTIFICATION_RULE: simple_kinds.normalise_notification_rule,
+    Kind.POWERPACK: dashboard.normalise_powerpack,
     Kind.DASHBOARD: dashboard.normalise,
-    Kind.GATE: gate.normalise,
-    Kind.GATE_RULE: gate.normalise_rule,
+    Kind.GATE: simple_kinds.normalise_gate,
+    Kind.GATE_RULE: simple_kinds.normalise_gate_rule,
 }
 
 
@@ -46,15 +35,15 @@ def normalise(kind: Kind, body: Mapping[str, Any]) -> dict[str, Any]:
 _SERVER_FIELDS: dict[Kind, frozenset[str]] = {
     Kind.METRIC: frozenset({"created_at", "modified_at"}),
     Kind.SLO: frozenset(slo.SERVER_FIELDS),
-    Kind.SLO_CORRECTION: frozenset(correction.SERVER_FIELDS),
+    Kind.SLO_CORRECTION: frozenset(simple_kinds.CORRECTION_SERVER_FIELDS),
     Kind.MONITOR: frozenset(monitor.SERVER_FIELDS),
     Kind.SYNTHETICS: frozenset(synthetics.SERVER_FIELDS),
     Kind.DOWNTIME: frozenset(downtime.SERVER_FIELDS),
-    Kind.NOTIFICATION_RULE: frozenset(notification_rule.SERVER_FIELDS),
+    Kind.NOTIFICATION_RULE: frozenset(simple_kinds.NOTIFICATION_RULE_SERVER_FIELDS),
     Kind.POWERPACK: frozenset({"id"}),
     Kind.DASHBOARD: frozenset(dashboard.SERVER_FIELDS) - {"experience_type"},
-    Kind.GATE: frozenset(gate.SERVER_FIELDS),
-    Kind.GATE_RULE: frozenset(gate.SERVER_FIELDS),
+    Kind.GATE: frozenset(simple_kinds.GATE_SERVER_FIELDS),
+    Kind.GATE_RULE: frozenset(simple_kinds.GATE_SERVER_FIELDS),
 }
 
 

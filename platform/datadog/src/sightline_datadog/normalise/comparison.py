@@ -20,9 +20,8 @@ from typing import Any
 from sightline_core.plan.diff import Differ
 from sightline_datadog.documents import Kind
 from sightline_datadog.names import normalize_tag
-from sightline_datadog.normalise import dashboard, downtime, monitor, normalise, powerpack, slo, synthetics
-from sightline_datadog.schema.loader import Walker, fits, schema
-from sightline_datadog.schema.root_schemas import root
+from sightline_datadog.normalise import dashboard, downtime, monitor, normalise, slo, synthetics
+from sightline_datadog.schema.loader import Walker, fits, root, schema
 
 diff = Differ(
     unordered=frozenset(
@@ -51,7 +50,7 @@ _RECONCILERS: dict[Kind, Callable[[dict[str, Any], dict[str, Any]], None]] = {
     Kind.DASHBOARD: dashboard.reconcile,
     Kind.DOWNTIME: downtime.reconcile,
     Kind.MONITOR: monitor.reconcile,
-    Kind.POWERPACK: powerpack.reconcile,
+    Kind.POWERPACK: dashboard.reconcile_powerpack,
     Kind.SLO: slo.reconcile,
     Kind.SYNTHETICS: synthetics.reconcile,
 }
@@ -138,8 +137,8 @@ class _DefaultRemover:
         if isinstance(body, list):
             inner, paired = (shape or {}).get("of"), isinstance(other, list) and len(other) == len(body)
             return [
-                self.remove(inner, each, other[index] if paired else None, f"{path}[]")
-                for index, each in enumerate(body)
+                self.remove(inner, item, other[index] if paired else None, f"{path}[]")
+                for index, item in enumerate(body)
             ]
         return self._mapping(shape, body, other, path) if isinstance(body, dict) else body
 
@@ -175,10 +174,10 @@ class _DefaultRemover:
 
 def _paths(value: Any, path: str) -> Iterator[str]:
     if isinstance(value, dict):
-        for key, each in value.items():
+        for key, item in value.items():
             where = f"{path}.{key}" if path else str(key)
             yield where
-            yield from _paths(each, where)
+            yield from _paths(item, where)
     elif isinstance(value, list):
-        for each in value:
-            yield from _paths(each, f"{path}[]")
+        for item in value:
+            yield from _paths(item, f"{path}[]")

@@ -10,7 +10,6 @@ from sightline_core.durations import parse_seconds
 from sightline_datadog.normalise.common import (
     sort_rule,
     sort_texts,
-    with_defaults,
     without,
     without_empty,
     without_null,
@@ -19,7 +18,7 @@ from sightline_datadog.normalise.common import (
 SERVER_FIELDS = ("id", "created", "modified", "canceled", "status", "run_as")
 """Fields that only the server sets, as recorded in its responses."""
 
-DEFAULTS = {
+DEFAULTS: dict[str, Any] = {
     "display_timezone": "UTC",
     "message": "",
     "mute_first_recovery_notification": False,
@@ -31,7 +30,7 @@ _SETS = ("notify_end_states", "notify_end_types")
 
 def normalise(body: Mapping[str, Any]) -> dict[str, Any]:
     """Drop the server's fields, fill in defaults, and sort the lists that it returns in any order."""
-    kept = with_defaults(without_empty(without_null(without(body, SERVER_FIELDS)), ("display_timezone",)), DEFAULTS)
+    kept = DEFAULTS | without_empty(without_null(without(body, SERVER_FIELDS)), ("display_timezone",))
     kept |= {key: sort_texts(kept[key]) for key in _SETS}
     schedule = kept.get("schedule")
     kept["schedule"] = _schedule(schedule) if isinstance(schedule, dict) else {}
@@ -46,7 +45,7 @@ def _schedule(schedule: Mapping[str, Any]) -> dict[str, Any]:
         made["timezone"] = made.get("timezone") or "UTC"
         again: Any = made["recurrences"]
         if isinstance(again, list):
-            made["recurrences"] = [_recurrence(each) if isinstance(each, dict) else each for each in again]
+            made["recurrences"] = [_recurrence(rule) if isinstance(rule, dict) else rule for rule in again]
     return made
 
 
@@ -69,21 +68,21 @@ def _local(text: str) -> str:
 
 def _seconds(text: str) -> str:
     """Return a duration such as `2h` in seconds."""
-    found = parse_seconds(text)
-    return text if found is None else f"{found}s"
+    seconds = parse_seconds(text)
+    return text if seconds is None else f"{seconds}s"
 
 
 def _moment(text: Any) -> Any:
     try:
-        found = dt.datetime.fromisoformat(text)
+        moment = dt.datetime.fromisoformat(text)
     except (TypeError, ValueError):
         return text
-    return (found.astimezone(dt.UTC) if found.tzinfo else found.replace(tzinfo=dt.UTC)).isoformat()
+    return (moment.astimezone(dt.UTC) if moment.tzinfo else moment.replace(tzinfo=dt.UTC)).isoformat()
 
 
 def is_begun(there: Mapping[str, Any], wanted: Mapping[str, Any]) -> bool:
     """Whether a single downtime is in progress and should begin at another time, which Datadog refuses."""
-    starts = [normalise(each)["schedule"].get("start") for each in (there, wanted)]
+    starts = [normalise(body)["schedule"].get("start") for body in (there, wanted)]
     return there.get("status") == "active" and None not in starts and starts[0] != starts[1]
 
 
@@ -91,7 +90,7 @@ def reconcile(before: dict[str, Any], after: dict[str, Any]) -> None:
     """Ignore the server's start where the document has none: it is the time of creation."""
     if "start" not in after["schedule"]:
         before["schedule"].pop("start", None)
-    there, wanted = (each["schedule"].get("recurrences") for each in (before, after))
+    there, wanted = (body["schedule"].get("recurrences") for body in (before, after))
     if isinstance(there, list) and isinstance(wanted, list):
         for old, new in zip(there, wanted, strict=False):
             if isinstance(old, dict) and isinstance(new, dict) and not new.get("start"):

@@ -1,7 +1,4 @@
-"""Normalises SLOs.
-
-@@Derives the older `query` of an SLO from its `sli_specification.count`, as Datadog does.
-"""
+"""Normalises SLOs, and derives the older `query` from `sli_specification.count` as Datadog does."""
 
 from __future__ import annotations
 
@@ -39,7 +36,9 @@ def normalise(body: Mapping[str, Any]) -> dict[str, Any]:
     kept |= _specification(kept.get("sli_specification") or {})
     thresholds = body.get("thresholds")
     if isinstance(thresholds, list):
-        kept["thresholds"] = sorted((_threshold(each) for each in thresholds), key=lambda each: str(each["timeframe"]))
+        kept["thresholds"] = sorted(
+            (_threshold(threshold) for threshold in thresholds), key=lambda threshold: str(threshold["timeframe"])
+        )
     return kept
 
 

@@ -98,7 +98,7 @@ def _global_variables(before: dict[str, Any], after: Mapping[str, Any]) -> None:
     if not isinstance(there, list) or not isinstance(wanted, dict) or wanted.get("configVariables"):
         return
     text = json.dumps(after)
-    kept = [each for each in there if not (_global(each) and f"{{{{ {each.get('name')} }}}}" in text)]
+    kept = [variable for variable in there if not (_global(variable) and f"{{{{ {variable.get('name')} }}}}" in text)]
     before["config"] = without_empty({**config, "configVariables": kept}, ("configVariables",))
 
 
@@ -125,5 +125,5 @@ def _remove_missing(other: Any, value: Any, steps: list[str]) -> None:
 
 def _paired(there: Any, wanted: Any) -> Iterator[tuple[Any, Any]]:
     old = there if isinstance(there, list) else []
-    for index, each in enumerate(wanted if isinstance(wanted, list) else []):
-        yield (old[index] if index < len(old) else None), each
+    for index, item in enumerate(wanted if isinstance(wanted, list) else []):
+        yield (old[index] if index < len(old) else None), item

@@ -30,8 +30,8 @@ class Dialect:
 def parse_or(scanner: Scanner, dialect: Dialect) -> tree.Filter:
     """Parse `a OR b OR c`, where each part may contain AND."""
     parts, words = [parse_and(scanner, dialect)], []
-    while found := scanner.match(dialect.or_operator):
-        words.append(found.group())
+    while operator := scanner.match(dialect.or_operator):
+        words.append(operator.group())
         parts.append(parse_and(scanner, dialect))
     return parts[0] if len(parts) == 1 else tree.Any(tuple(parts), tuple(words))
 
@@ -40,10 +40,10 @@ def parse_and(scanner: Scanner, dialect: Dialect) -> tree.Filter:
     """Parse `a AND b`, or `a b` in languages where that means the same."""
     parts, words = [dialect.parse_operand(scanner)], []
     while True:
-        found = scanner.match(dialect.and_operator)
-        if found is None and not _at_implicit_and(scanner, dialect):
+        operator = scanner.match(dialect.and_operator)
+        if operator is None and not _at_implicit_and(scanner, dialect):
             break
-        words.append(found.group() if found else "")
+        words.append(operator.group() if operator else "")
         parts.append(dialect.parse_operand(scanner))
     return parts[0] if len(parts) == 1 else tree.All(tuple(parts), tuple(words))
 

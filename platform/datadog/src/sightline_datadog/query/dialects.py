@@ -137,8 +137,8 @@ def _parse_operand(scanner: Scanner) -> tree.Filter:
         inner = add_brackets(parse_or(scanner, COMPOSITE))
         scanner.expect(")", "to close the bracket")
     else:
-        found = scanner.match(_MONITOR) or scanner.fail("expected a monitor ID", help="for example `123 && !456`")
-        inner = tree.Term(found.group(), at=(start, scanner.position))
+        monitor_id = scanner.match(_MONITOR) or scanner.fail("expected a monitor ID", help="for example `123 && !456`")
+        inner = tree.Term(monitor_id.group(), at=(start, scanner.position))
     scanner.depth -= 1
     return inner
 

@@ -36,8 +36,8 @@ def parse_filter(scanner: Scanner) -> tree.All:
 
 def _parse_operand(scanner: Scanner) -> tree.Filter:
     start = scanner.skip()
-    found = scanner.match(_SIGN)
-    sign = found.group() if found else ""
+    negation = scanner.match(_SIGN)
+    sign = negation.group() if negation else ""
     if scanner.take("("):
         inner = _parse_brackets(scanner)
         return tree.Not(inner, sign) if sign else inner
@@ -73,8 +73,8 @@ def parse_values(scanner: Scanner, term: re.Pattern[str]) -> tuple[tuple[str, ..
     values: list[str] = []
     words: list[str] = []
     while True:
-        found = scanner.match(term) or scanner.fail("expected a value")
-        values.append(found.group())
+        value = scanner.match(term) or scanner.fail("expected a value")
+        values.append(value.group())
         between = scanner.match(_BETWEEN)
         if not between:
             break

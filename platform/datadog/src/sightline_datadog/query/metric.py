@@ -99,9 +99,9 @@ def _parse_factor(scanner: Scanner) -> tree.Expression:
         inner = _parse_factor(scanner)
         scanner.depth -= 1
         return tree.Arithmetic("*", tree.Number(-1.0, written="-"), inner, (start, scanner.position))
-    found = scanner.match(_AGGREGATOR)
-    if found:
-        return _parse_metric_query(scanner, found.group(), found.start())
+    aggregator = scanner.match(_AGGREGATOR)
+    if aggregator:
+        return _parse_metric_query(scanner, aggregator.group(), aggregator.start())
     return _parse_function_or_bare_metric(scanner, start)
 
 
@@ -132,8 +132,8 @@ def _parse_metric_query(scanner: Scanner, aggregator: str, start: int) -> tree.M
         condition = tree.Condition(comparator, *threshold)
         scanner.expect(")", "to close the condition")
     scanner.expect(":", "between aggregator and metric")
-    found = scanner.match(_METRIC) or scanner.fail("expected the name of a metric")
-    return _parse_filter_and_groups(scanner, aggregator, found.group(), condition, start)
+    metric = scanner.match(_METRIC) or scanner.fail("expected the name of a metric")
+    return _parse_filter_and_groups(scanner, aggregator, metric.group(), condition, start)
 
 
 def _parse_filter_and_groups(
@@ -146,8 +146,8 @@ def _parse_filter_and_groups(
     if scanner.match(_BY):
         groups = []
         while True:
-            found = scanner.match(_GROUP) or scanner.fail("expected a tag to group by")
-            groups.append(found.group())
+            tag = scanner.match(_GROUP) or scanner.fail("expected a tag to group by")
+            groups.append(tag.group())
             if not scanner.take(","):
                 break
         scanner.expect("}", "to close the groups")
@@ -162,7 +162,7 @@ def parse_calls(scanner: Scanner) -> tuple[tree.Call, ...]:
     while scanner.peek("."):
         start = scanner.position
         scanner.take(".")
-        found = scanner.match(_WORD) or scanner.fail("expected a function such as `as_count`")
+        name = scanner.match(_WORD) or scanner.fail("expected a function such as `as_count`")
         scanner.expect("(", "add brackets to the function")
         arguments: list[str] = []
         while arguments or not scanner.peek(")"):
@@ -171,7 +171,7 @@ def parse_calls(scanner: Scanner) -> tuple[tree.Call, ...]:
             if not scanner.take(","):
                 break
         scanner.expect(")", "to close the arguments")
-        calls.append(tree.Call(found.group(), tuple(arguments), (start, scanner.position)))
+        calls.append(tree.Call(name.group(), tuple(arguments), (start, scanner.position)))
     return tuple(calls)
 
 
@@ -237,5 +237,5 @@ def _parse_text(scanner: Scanner) -> tree.Text | None:
 
 def _parse_number(scanner: Scanner) -> tree.Number | None:
     start = scanner.skip()
-    found = scanner.take_number()
-    return None if found is None else tree.Number(found[0], (start, scanner.position), found[1])
+    number = scanner.take_number()
+    return None if number is None else tree.Number(number[0], (start, scanner.position), number[1])

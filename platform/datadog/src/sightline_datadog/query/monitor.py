@@ -119,11 +119,11 @@ def _parse_slo_alert(scanner: Scanner) -> tree.BurnRate | tree.ErrorBudget:
     scanner.expect(")", "to close the SLO's ID")
     windows: dict[str, tuple[str, int, int]] = {}
     while scanner.peek("."):
-        found = scanner.match(_METHOD) or scanner.fail("expected `.over(…)` or a window")
+        method = scanner.match(_METHOD) or scanner.fail("expected `.over(…)` or a window")
         start = scanner.skip()
-        if found[1] in windows:
-            scanner.fail(f"duplicate `.{found[1]}(…)`", start=found.start(), end=found.end())
-        windows[found[1]] = (_take_string(scanner), start, scanner.position)
+        if method[1] in windows:
+            scanner.fail(f"duplicate `.{method[1]}(…)`", start=method.start(), end=method.end())
+        windows[method[1]] = (_take_string(scanner), start, scanner.position)
         scanner.expect(")", "to close the window")
     comparator, threshold, written = parse_comparison(scanner)
     wanted = ("over", "long_window", "short_window") if head[1] == "burn_rate" else ("over",)
@@ -156,8 +156,8 @@ def _parse_window(scanner: Scanner, text: str, start: int, end: int) -> int:
 
 
 def _take_string(scanner: Scanner) -> str:
-    found = scanner.match(_STRING) or scanner.fail("expected a quoted string")
-    return found.group()
+    quoted = scanner.match(_STRING) or scanner.fail("expected a quoted string")
+    return quoted.group()
 
 
 def _parse_metric_alert(scanner: Scanner) -> tree.MetricAlert:
@@ -192,21 +192,21 @@ def _parse_alert(scanner: Scanner) -> tree.MetricAlert:
         comparator, threshold, written = parse_comparison(scanner)
         text = re.sub(r"\s+", "", other.group())
         return tree.MetricAlert("", 0, expression, comparator, threshold, text, at, written=written)
-    found = scanner.match(_WINDOW) or scanner.fail(
+    match = scanner.match(_WINDOW) or scanner.fail(
         "expected a time window such as `avg(last_5m):`", help="for example `avg(last_5m):avg:metric{*} > 5`"
     )
-    aggregator, seconds = found[1], window_seconds(found[2] + found[3])
+    aggregator, seconds = match[1], window_seconds(match[2] + match[3])
     if aggregator not in TIME_AGGREGATORS:
         scanner.fail(
             f"unknown time aggregator `{aggregator}`",
-            start=found.start(),
-            end=found.start() + len(aggregator),
+            start=match.start(),
+            end=match.start() + len(aggregator),
             label=f"use one of {', '.join(TIME_AGGREGATORS)}, change, pct_change",
         )
     if not seconds:
-        scanner.fail("empty time window", start=found.start(2), end=found.end(3), code=BAD_WINDOW)
+        scanner.fail("empty time window", start=match.start(2), end=match.end(3), code=BAD_WINDOW)
     expression = parse_expression(scanner)
-    window = found[2] + found[3]
+    window = match[2] + match[3]
     dynamic = scanner.match(_DYNAMIC)
     if dynamic:
         # The threshold is the result of another query, `options.thresholds.critical_query`.

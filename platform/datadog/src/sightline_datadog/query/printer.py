@@ -1,7 +1,4 @@
-"""Prints query trees: with the original spelling where it is known, and uniform white space.
-
-@@Prints filters, searches and composite conditions.
-"""
+"""Prints queries, filters and searches: with the original spelling where it is known, and uniform white space."""
 
 from __future__ import annotations
 
@@ -9,9 +6,9 @@ from sightline_core import durations
 from sightline_datadog.query import alerts, tree
 from sightline_datadog.query.monitor import format_duration, parse_duration, window_seconds
 
-LONGEST_IN_HOURS_S = 168 * 3600
-_STRENGTH = {"+": 1, "-": 1, "*": 2, "/": 2}
-_SIGNED = 3
+MAX_WINDOW_IN_HOURS_S = 168 * 3600
+_PRECEDENCE = {"+": 1, "-": 1, "*": 2, "/": 2}
+_SIGN_PRECEDENCE = 3
 
 
 def canonical(node: tree.Expression | alerts.AnyMonitorQuery) -> str:
@@ -25,24 +22,16 @@ def canonical(node: tree.Expression | alerts.AnyMonitorQuery) -> str:
             return f"{head}({node.quote}{node.slo_id}{node.quote}){_windows(node)} {_compared(node)}"
         case alerts.SearchAlert() | alerts.FormulaAlert():
             if isinstance(node, alerts.SearchAlert):
-                head, inner = node.source, inner_text(node.where)
+                head, inner = node.source, _inner_text(node.where)
             else:
                 head, inner = "formula", _expression(node.expression, 0)
             return f"{head}({node.quote}{inner}{node.quote}){_calls(node.calls)} {_compared(node)}"
-        case alerts.ServiceCheck() | alerts.Composite() | alerts.Verbatim():
-            return _unthresholded(node)
-        case _:
-            return _expression(node, 0)
-
-
-def _unthresholded(node: alerts.ServiceCheck | alerts.Composite | alerts.Verbatim) -> str:
-    match node:
         case alerts.ServiceCheck():
             return f"{node.quote}{node.check}{node.quote}{_calls(node.calls)}"
-        case alerts.Composite():
-            return inner_text(node.condition)
-        case alerts.Verbatim():
-            return node.text
+        case alerts.Composite() | alerts.Verbatim():
+            return _inner_text(node.condition) if isinstance(node, alerts.Composite) else node.text
+        case _:
+            return _expression(node, 0)
 
 
 def _compared(
@@ -70,7 +59,7 @@ def _window(node: tree.MetricAlert) -> str:
     if window_seconds(node.window) == node.window_s:
         return node.window
     # Datadog accepts at most 168 hours; longer windows must be in days, weeks or months.
-    if node.window_s <= LONGEST_IN_HOURS_S:
+    if node.window_s <= MAX_WINDOW_IN_HOURS_S:
         return format_duration(node.window_s)
     return durations.format_duration(node.window_s, ("mo", "w", "d", "h", "m"))
 
@@ -82,7 +71,7 @@ def format_number(value: float, written: str = "") -> str:
     return str(int(value)) if value == int(value) and abs(value) < 1e15 else repr(value)
 
 
-def _expression(node: tree.Expression, strength: int) -> str:
+def _expression(node: tree.Expression, precedence: int) -> str:
     match node:
         case tree.Number(value=value, written=written):
             text = format_number(value, written)
@@ -100,7 +89,7 @@ def _expression(node: tree.Expression, strength: int) -> str:
             text = f"{name}({', '.join(_expression(argument, 0) for argument in arguments)})" + _calls(calls)
         case tree.Arithmetic():
             text, own = _arithmetic(node)
-            if own < strength and not node.brackets:
+            if own < precedence and not node.brackets:
                 return f"({text})"
     return "(" * node.brackets + text + ")" * node.brackets
 
@@ -108,9 +97,9 @@ def _expression(node: tree.Expression, strength: int) -> str:
 def _arithmetic(node: tree.Arithmetic) -> tuple[str, int]:
     match node.left:
         case tree.Number(value=-1.0, written="-", brackets=0) if node.operator == "*":
-            return f"-{_expression(node.right, _SIGNED)}", _SIGNED
+            return f"-{_expression(node.right, _SIGN_PRECEDENCE)}", _SIGN_PRECEDENCE
         case left:
-            own = _STRENGTH[node.operator]
+            own = _PRECEDENCE[node.operator]
             # On the right, equal precedence needs brackets: a - (b - c) is not a - b - c.
             return f"{_expression(left, own)} {node.operator} {_expression(node.right, own + 1)}", own
 
@@ -120,26 +109,26 @@ def _metric_query(node: tree.MetricQuery) -> str:
     kept = f"(v: v{condition.comparator}{format_number(condition.threshold, condition.written)})" if condition else ""
     head = "" if node.bare and node.aggregator == "avg" and not kept else f"{node.aggregator}{kept}:"
     by = f" by {{{','.join(node.by)}}}" if node.by else ""
-    return f"{head}{node.metric}{{{filter_text(node.where)}}}{by}{_calls(node.calls)}"
+    return f"{head}{node.metric}{{{_filter_text(node.where)}}}{by}{_calls(node.calls)}"
 
 
 def _calls(calls: tuple[tree.Call, ...]) -> str:
     return "".join(f".{call.name}({', '.join(call.arguments)})" for call in calls)
 
 
-def filter_text(where: tree.All) -> str:
+def _filter_text(where: tree.All) -> str:
     """Return the text between the braces: `*` for an empty filter, unless the query was written with `{}`."""
     if not where.parts:
         return "" if where.words else "*"
     return _joined(where, ",", 0)
 
 
-def inner_text(node: tree.Filter) -> str:
+def _inner_text(node: tree.Filter) -> str:
     """Return a search or a condition as text."""
     return "" if isinstance(node, tree.All) and not node.parts else _filter(node, 0)
 
 
-def _filter(node: tree.Filter, strength: int) -> str:
+def _filter(node: tree.Filter, precedence: int) -> str:
     needed = 0
     match node:
         case tree.Term(text=term, negated=negated):
@@ -150,10 +139,10 @@ def _filter(node: tree.Filter, strength: int) -> str:
             # NOT applies to one term; anything longer needs brackets.
             text = f"{_sign(node.sign)}{_filter(part, 3)}"
         case tree.Any():
-            text, needed = _joined(node, "OR", 1), int(strength > 0)
+            text, needed = _joined(node, "OR", 1), int(precedence > 0)
         case tree.All():
             text = _joined(node, "AND", 2)
-            needed = int(strength > (0 if node.words and node.words[0].startswith(",") else 1))
+            needed = int(precedence > (0 if node.words and node.words[0].startswith(",") else 1))
     count = max(node.brackets, needed)
     return "(" * count + text + ")" * count
 
@@ -167,16 +156,16 @@ def _membership(node: tree.Membership) -> str:
     sign, word = (node.sign, node.word or "IN") if spelled else ("", "NOT IN" if node.negated else "IN")
     words = node.words if len(node.words) == len(node.values) - 1 else (",",) * (len(node.values) - 1)
     values = "".join(
-        each + ("," if after == "," else f" {after} " if after else "")
-        for each, after in zip(node.values, (*words, ""), strict=True)
+        value + ("," if after == "," else f" {after} " if after else "")
+        for value, after in zip(node.values, (*words, ""), strict=True)
     )
     return f"{_sign(sign) if sign else ''}{node.key}{':' if word == ':' else f' {word} '}({values})"
 
 
-def _joined(node: tree.All | tree.Any, usual: str, strength: int) -> str:
+def _joined(node: tree.All | tree.Any, usual: str, precedence: int) -> str:
     missing = len(node.parts) - 1
     words = node.words if len(node.words) in {missing, missing + 1} and node.words else (usual,) * missing
-    inside = 0 if words and words[0].startswith(",") else strength
+    inside = 0 if words and words[0].startswith(",") else precedence
     texts = [_filter(part, inside) for part in node.parts]
     between = [word if word.startswith(",") else f" {word} " if word else " " for word in words]
     return "".join(text + after for text, after in zip(texts, [*between, ""], strict=False))

@@ -55,10 +55,10 @@ class Scanner:
 
     def match(self, pattern: re.Pattern[str]) -> re.Match[str] | None:
         """Take what `pattern` matches here, if anything."""
-        found = pattern.match(self.text, self.skip())
-        if found:
-            self.position = found.end()
-        return found
+        match = pattern.match(self.text, self.skip())
+        if match:
+            self.position = match.end()
+        return match
 
     def expect(self, literal: str, why: str) -> None:
         """Take `literal`, or fail with `why` as the label of the problem."""
@@ -69,20 +69,20 @@ class Scanner:
         """Take a number with an optional minus; return its value and its spelling, or None."""
         start = self.skip()
         sign = "-" if self.take("-") else ""
-        found = self.match(_NUMBER)
-        if found is None:
+        digits = self.match(_NUMBER)
+        if digits is None:
             self.position = start
             return None
-        value = float(found.group())
+        value = float(digits.group())
         if math.isinf(value):
-            text, begin, end = found.group()[:40], found.start(), found.end()
+            text, begin, end = digits.group()[:40], digits.start(), digits.end()
             self.fail(f"number `{text}` is too large", start=begin, end=end, label="use a smaller one")
-        return (-value if sign else value), sign + found.group()
+        return (-value if sign else value), sign + digits.group()
 
     def take_comparator(self) -> Comparator | None:
         """Take one of `> >= < <= == !=`."""
-        found = self.match(_COMPARATOR)
-        return cast("Comparator", found.group()) if found else None
+        match = self.match(_COMPARATOR)
+        return cast("Comparator", match.group()) if match else None
 
     def fail(
         self,

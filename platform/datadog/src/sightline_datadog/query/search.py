@@ -27,10 +27,10 @@ def parse_search(scanner: Scanner) -> tree.Filter:
     """Parse a whole search. An empty one matches everything."""
     if scanner.at_end():
         return tree.All((), ("",))
-    found = parse_or(scanner, DIALECT)
+    search = parse_or(scanner, DIALECT)
     if not scanner.at_end():
         scanner.fail("unexpected text after the search", help="`)` without `(`")
-    return found
+    return search
 
 
 def _parse_operand(scanner: Scanner) -> tree.Filter:
@@ -72,10 +72,10 @@ def _parse_values_of(scanner: Scanner, head: str, start: int) -> tree.Filter:
 
 def _find_closing_bracket(text: str, opening: int) -> int | None:
     depth = 0
-    for found in re.finditer(r"\\.|[()]", text[opening:]):
-        depth += {"(": 1, ")": -1}.get(found.group(), 0)
-        if depth == 0 and found.group() == ")":
-            return opening + found.end()
+    for match in re.finditer(r"\\.|[()]", text[opening:]):
+        depth += {"(": 1, ")": -1}.get(match.group(), 0)
+        if depth == 0 and match.group() == ")":
+            return opening + match.end()
     return None
 
 

@@ -96,10 +96,10 @@ def _read_value(key: str, value: str) -> Pattern | Bounds:
 
 
 def _read_number(key: str, text: str) -> float:
-    found, is_duration = _NUMBER.fullmatch(text), key.endswith("duration")
-    if not found or (found[2] and not is_duration):
+    match, is_duration = _NUMBER.fullmatch(text), key.endswith("duration")
+    if not match or (match[2] and not is_duration):
         raise TermError("expected a duration such as `250ms` or `1.5s`" if is_duration else "expected a number")
-    return round(float(found[1]) * NANOSECONDS[found[2].replace("min", "m")]) if found[2] else float(found[1])
+    return round(float(match[1]) * NANOSECONDS[match[2].replace("min", "m")]) if match[2] else float(match[1])
 
 
 def _read_pattern(key: str, value: str) -> Pattern:

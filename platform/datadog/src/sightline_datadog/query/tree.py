@@ -7,6 +7,7 @@ Comparisons ignore both.
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field, replace
 from typing import Any as Any_
 from typing import Literal
@@ -120,7 +121,7 @@ class MetricQuery:
 
     def has(self, call: str) -> bool:
         """Whether the query is followed by `.call()`."""
-        return any(each.name == call for each in self.calls)
+        return any(own.name == call for own in self.calls)
 
 
 @dataclass(frozen=True, slots=True)
@@ -245,14 +246,31 @@ class MetricAlert:
 MonitorQuery = BurnRate | ErrorBudget | MetricAlert
 
 
+def walk(expression: Expression) -> Iterator[Expression]:
+    """Yield an expression and all that it contains: parents first, then left to right."""
+    pending = [expression]
+    while pending:
+        node = pending.pop()
+        yield node
+        match node:
+            case Arithmetic(left=left, right=right):
+                pending += (right, left)
+            case Function(arguments=inside) | Listing(parts=inside):
+                pending += reversed(inside)
+
+
 def queries(expression: Expression) -> tuple[MetricQuery, ...]:
     """Return the metric queries of an expression, left to right, without their brackets."""
-    match expression:
-        case MetricQuery():
-            return (replace(expression, brackets=0) if expression.brackets else expression,)
-        case Arithmetic(left=left, right=right):
-            return queries(left) + queries(right)
-        case Function(arguments=inside) | Listing(parts=inside):
-            return tuple(query for each in inside for query in queries(each))
-        case _:
-            return ()
+    if isinstance(expression, MetricQuery):
+        return (replace(expression, brackets=0) if expression.brackets else expression,)
+    return tuple(queries(node)[0] for node in walk(expression) if isinstance(node, MetricQuery))
+
+
+def call_arguments(calls: Iterable[Call], name: str) -> list[str]:
+    """Return the arguments of all calls with this name, without their quotes."""
+    return [argument.strip("\"' ") for call in calls if call.name == name for argument in call.arguments]
+
+
+def call_tags(calls: Iterable[Call], name: str) -> tuple[str, ...]:
+    """Return the tags of calls such as `.by("host,env")` or `.by("host","env")`."""
+    return tuple(tag.strip("\"' ") for argument in call_arguments(calls, name) for tag in argument.split(","))

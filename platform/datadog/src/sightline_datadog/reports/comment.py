@@ -1,6 +1,6 @@
 """The Markdown of a plan or drift, for a pull request comment or an issue: the riskiest changes come first.
 
-@@The fields of a change as a diff in Markdown: `-` is the remote object, `+` the document.
+The fields of a change are a diff: `-` is the remote object, `+` the document.
 """
 
 from __future__ import annotations
@@ -14,7 +14,7 @@ from sightline_core.plan.changes import Action
 from sightline_core.plan.diff import ABSENT, FieldChange, shorten_pair, show
 from sightline_core.quantities import count_of
 from sightline_datadog.normalise.comparison import diff
-from sightline_datadog.reports.truncation import GITHUB, Block, Group, Size, fitted
+from sightline_datadog.reports.truncation import GITHUB, Block, Group, Size, truncate_report
 from sightline_datadog.sync.risk import Risk, risk
 
 if TYPE_CHECKING:
@@ -24,17 +24,17 @@ if TYPE_CHECKING:
     from sightline_datadog.reports.titles import ReportHeader
     from sightline_datadog.sync.plan import Change, Plan
 
-MOST_ERRORS = 20
+MAX_ERRORS = 20
 """The most errors before the changes; the others follow after them, so that deletions are always visible."""
 MAX_EFFECTS = 20
 """The same for effects."""
 _LEGEND = "`-` is the current state, `+` the documents."
-_LONGEST = 300
+_MAX_MESSAGE_LENGTH = 300
 """The longest message of a finding, in characters."""
 
-MOST_LINES = 120
+MAX_DIFF_LINES = 120
 """The most lines for one change."""
-WIDTH = 400
+MAX_LINE_LENGTH = 400
 """The longest line."""
 
 
@@ -63,16 +63,16 @@ def comment(
     others = [finding for finding in findings if not finding.is_error]
     changes = () if plan is None else plan.pending
     groups = [
-        _group("Problems", [_finding(error) for error in errors[:MOST_ERRORS]]),
+        _group("Problems", [_finding(error) for error in errors[:MAX_ERRORS]]),
         _group("Effect", effects[:MAX_EFFECTS]),
         *_by_risk(changes, about),
         _group("Further effects", effects[MAX_EFFECTS:]),
-        _group("Left alone", [_left(each) for each in (plan.of(Action.UNMANAGED) if plan else ())]),
+        _group("Left alone", [_left(change) for change in (plan.of(Action.UNMANAGED) if plan else ())]),
         *more,
-        _group("Findings", [_finding(each) for each in [*errors[MOST_ERRORS:], *others]]),
+        _group("Findings", [_finding(finding) for finding in [*errors[MAX_ERRORS:], *others]]),
     ]
     head = "\n\n".join([about.marker, f"## {about.title}", *_headlines(plan, about, len(errors), changes)]) + "\n"
-    return fitted(head, [group for group in groups if group.blocks], lambda *left: _foot(about, *left), limit)
+    return truncate_report(head, [group for group in groups if group.blocks], lambda *left: _foot(about, *left), limit)
 
 
 def _headlines(plan: Plan | None, about: ReportHeader, errors: int, changes: Sequence[Change]) -> list[str]:
@@ -94,11 +94,11 @@ def _headlines(plan: Plan | None, about: ReportHeader, errors: int, changes: Seq
 
 
 def _by_risk(changes: Sequence[Change], about: ReportHeader) -> list[Group]:
-    found: dict[Risk, list[Change]] = {each: [] for each in about.wording.headings}
+    by_risk: dict[Risk, list[Change]] = {degree: [] for degree in about.wording.headings}
     for change in changes:
-        found[risk(change)].append(change)
+        by_risk[risk(change)].append(change)
     return [
-        _group(f"{heading} ({len(found[degree])})", [_change(each, about) for each in found[degree]])
+        _group(f"{heading} ({len(by_risk[degree])})", [_change(change, about) for change in by_risk[degree]])
         for degree, heading in about.wording.headings.items()
     ]
 
@@ -112,7 +112,7 @@ def _change(change: Change, about: ReportHeader) -> Block:
     brief = f"- {verb} {change.kind} {code(change.key)}: {code(change.title)}{_reason(change)}\n"
 
     def full() -> str:
-        shown = block(change)
+        shown = _diff_block(change)
         summary = f"{verb} {change.kind} {html_code(change.key)}: {html_code(change.title)}{_reason(change, html=True)}"
         return f"<details><summary>{summary}</summary>\n\n{shown}\n\n</details>\n\n" if shown else ""
 
@@ -133,9 +133,9 @@ def _reason(change: Change, *, html: bool = False) -> str:
 
 def _finding(finding: Diagnostic) -> Block:
     place = f"{code(str(finding.span))}: " if finding.span else ""
-    brief = f"- {finding.severity} {finding.code}: {place}{code(finding.message, _LONGEST)}\n"
+    brief = f"- {finding.severity} {finding.code}: {place}{code(finding.message, _MAX_MESSAGE_LENGTH)}\n"
     notes = [("help", finding.help), ("note", finding.note)]
-    lines = "".join(f"  - {name}: {code(text, _LONGEST)}\n" for name, text in notes if text)
+    lines = "".join(f"  - {name}: {code(text, _MAX_MESSAGE_LENGTH)}\n" for name, text in notes if text)
     return Block(brief, lambda: brief + lines if lines else "")
 
 
@@ -149,19 +149,19 @@ def _foot(about: ReportHeader, left: int, shortened: int) -> str:
     return f"\n*Shortened: {' and '.join(what)} left out. See {where} for everything.*\n"
 
 
-def fields(change: Change) -> tuple[FieldChange, ...]:
+def _changed_fields(change: Change) -> tuple[FieldChange, ...]:
     """Return the changed fields, or all fields of a new object. Secrets are hidden."""
     if change.action is Action.CREATE and change.body is not None:
         return tuple(diff({}, dict(change.body)))
     return change.fields
 
 
-def block(change: Change) -> str:
+def _diff_block(change: Change) -> str:
     """Return a code block with the changed fields; "" if there are none."""
-    lines = [line for each in fields(change) for line in _lines(each)]
-    if len(lines) > MOST_LINES:
-        lines = [*lines[:MOST_LINES], f"… and {len(lines) - MOST_LINES} more lines"]
-    return fenced([_cut(each) for each in lines], "diff") if lines else ""
+    lines = [line for field in _changed_fields(change) for line in _lines(field)]
+    if len(lines) > MAX_DIFF_LINES:
+        lines = [*lines[:MAX_DIFF_LINES], f"… and {len(lines) - MAX_DIFF_LINES} more lines"]
+    return fenced([_cut(line) for line in lines], "diff") if lines else ""
 
 
 def _lines(field: FieldChange) -> Iterator[str]:
@@ -175,9 +175,9 @@ def _lines(field: FieldChange) -> Iterator[str]:
     if before is ABSENT and isinstance(after, str) and "\n" in after:
         yield from (f"+ {line}" for line in after.split("\n"))
         return
-    left, right = ("" if each is ABSENT else show(each, 10**6) for each in (before, after))
+    left, right = ("" if value is ABSENT else show(value, 10**6) for value in (before, after))
     if left and right:
-        left, right = shorten_pair(left, right, WIDTH)
+        left, right = shorten_pair(left, right, MAX_LINE_LENGTH)
     yield from (f"{sign} {text}" for sign, text in (("-", left), ("+", right)) if text)
 
 
@@ -194,10 +194,10 @@ def _shorten_lines(lines: list[str]) -> list[str]:
     """Shorten a long line and the one that replaces it to what differs."""
     for index, (old, new) in enumerate(pairwise(lines)):
         if old.startswith("-") and new.startswith("+"):
-            left, right = shorten_pair(old[1:], new[1:], WIDTH)
+            left, right = shorten_pair(old[1:], new[1:], MAX_LINE_LENGTH)
             lines[index : index + 2] = [f"-{left}", f"+{right}"]
     return lines
 
 
 def _cut(line: str) -> str:
-    return line if len(line) <= WIDTH else line[: WIDTH - 1] + "…"
+    return line if len(line) <= MAX_LINE_LENGTH else line[: MAX_LINE_LENGTH - 1] + "…"

@@ -112,7 +112,7 @@ def print_report(form: str, console: Console, about: ReportHeader, report: PlanR
 
 
 def _explain_deletions(plan: Plan, console: Console) -> None:
-    lacking = sum(each.reason == NOT_IN_FILES for each in plan.of(Action.DELETE))
+    lacking = sum(change.reason == NOT_IN_FILES for change in plan.of(Action.DELETE))
     if lacking:
         console.note(
             f"these files lack {count_of(lacking, 'object')} of {plan.project}, to be deleted; --no-delete leaves "

@@ -53,7 +53,7 @@ class Group:
     blocks: tuple[Block, ...]
 
 
-def fitted(head: str, groups: Sequence[Group], foot: Callable[[int, int], str], limit: Size) -> str:
+def truncate_report(head: str, groups: Sequence[Group], foot: Callable[[int, int], str], limit: Size) -> str:
     """Return a report that is not larger than `limit`.
 
     Args:

@@ -16,9 +16,8 @@ from typing import Any
 import yaml
 
 from sightline_core import atomic_files
-from sightline_datadog.schema.loader import FILE
+from sightline_datadog.schema.loader import FILE, ROOTS
 from sightline_datadog.schema.overrides import CORRECTIONS
-from sightline_datadog.schema.root_schemas import ROOTS
 
 _SCALARS = {"string": "text", "number": "number", "integer": "integer", "boolean": "flag"}
 _BOUNDS = {
@@ -43,15 +42,15 @@ class Builder:
         if name not in self.types:
             self.types[name] = {}
             self.types[name] = self._node(self._schemas[name], name.partition(".")[0])
-            for key, each in CORRECTIONS.get(name, {}).items():
-                own = self._own(each)
+            for key, correction in CORRECTIONS.get(name, {}).items():
+                own = self._compile_correction(correction)
                 self.types[name][key] = self.types[name].get(key, {}) | own if isinstance(own, dict) else own
         return name
 
-    def _own(self, value: Any) -> Any:
+    def _compile_correction(self, value: Any) -> Any:
         """Compile the schemas that a correction references."""
         if isinstance(value, dict):
-            return {key: self._own(each) for key, each in value.items()}
+            return {key: self._compile_correction(item) for key, item in value.items()}
         return self.reach(value) if isinstance(value, str) and value in self._schemas else value
 
     def _node(self, schema: dict[str, Any], version: str) -> Any:
@@ -60,64 +59,64 @@ class Builder:
         if "oneOf" in schema:
             return {"is": "either", "members": self._members(schema, version)}
         kind = schema.get("type")
-        found: dict[str, Any] = {new: schema[old] for old, new in _BOUNDS.items() if old in schema}
+        limits: dict[str, Any] = {new: schema[old] for old, new in _BOUNDS.items() if old in schema}
         if schema.get("default") is not None:
-            found["unless"] = schema["default"]
+            limits["unless"] = schema["default"]
         if kind in _SCALARS:
-            return {"is": _SCALARS[kind], **found, **({"among": schema["enum"]} if "enum" in schema else {})}
+            return {"is": _SCALARS[kind], **limits, **({"among": schema["enum"]} if "enum" in schema else {})}
         if kind == "array":
-            return {"is": "list", "of": self._node(schema["items"], version), **found}
+            return {"is": "list", "of": self._node(schema["items"], version), **limits}
         properties = schema.get("properties") or {}
         rest = schema.get("additionalProperties")
         if not properties and rest in (None, {}, True):
             return {"is": "mapping"} if kind == "object" else {"is": "anything"}
-        has = {name: self._node(each, version) for name, each in properties.items()}
+        has = {name: self._node(inner, version) for name, inner in properties.items()}
         closed = {} if rest in (None, False) else {"rest": self._node(rest, version) if rest else {"is": "anything"}}
         needs = {"needs": schema["required"]} if schema.get("required") else {}
         return {"is": "object", "has": has, **needs, **closed}
 
     def _members(self, schema: dict[str, Any], version: str) -> list[Any]:
         """Return the members of a union, including those of inner unions."""
-        found: list[Any] = []
-        for each in schema["oneOf"]:
-            target = self._schemas[f"{version}.{each['$ref'].rpartition('/')[2]}"] if "$ref" in each else each
-            found += self._members(target, version) if "oneOf" in target else [self._node(each, version)]
-        return found
+        members: list[Any] = []
+        for member in schema["oneOf"]:
+            target = self._schemas[f"{version}.{member['$ref'].rpartition('/')[2]}"] if "$ref" in member else member
+            members += self._members(target, version) if "oneOf" in target else [self._node(member, version)]
+        return members
 
     def tell_apart(self) -> None:
         """Find the field that distinguishes the members of each union. Call this when all schemas are compiled."""
-        for each in list(self.types.values()):
-            self._tell(each)
+        for node in list(self.types.values()):
+            self._add_discriminator(node)
 
-    def _tell(self, node: Any) -> None:
+    def _add_discriminator(self, node: Any) -> None:
         if not isinstance(node, dict):
             return
         for inner in [node.get("of"), node.get("rest"), *node.get("has", {}).values()]:
-            self._tell(inner)
+            self._add_discriminator(inner)
         if node.get("is") != "either":
             return
-        words = [self._words(member) for member in node["members"]]
+        words = [self._list_enums(member) for member in node["members"]]
         best = 1
-        for field in dict.fromkeys(field for each in words for field in each):
-            told: dict[str, list[int]] = {}
-            for index, each in enumerate(words):
-                for word in each.get(field, ()):
-                    told.setdefault(word, []).append(index)
-            others = [index for index, each in enumerate(words) if field not in each]
-            apart = len(told) - 10 * len(others)
+        for field in dict.fromkeys(field for enums in words for field in enums):
+            members_by_value: dict[str, list[int]] = {}
+            for index, enums in enumerate(words):
+                for word in enums.get(field, ()):
+                    members_by_value.setdefault(word, []).append(index)
+            others = [index for index, enums in enumerate(words) if field not in enums]
+            apart = len(members_by_value) - 10 * len(others)
             if apart > best:
                 best = apart
-                node |= {"by": field, "told": told, "others": others}
+                node |= {"by": field, "told": members_by_value, "others": others}
 
-    def _words(self, node: Any) -> dict[str, list[str]]:
+    def _list_enums(self, node: Any) -> dict[str, list[str]]:
         """Return the required enum fields of an object, with their values."""
         target = self._resolved(node)
-        found = {}
+        enums = {}
         for name in target.get("needs", ()):
             leaf = self._resolved(target.get("has", {}).get(name, {}))
             if leaf.get("among"):
-                found[name] = [str(each) for each in leaf["among"]]
-        return found
+                enums[name] = [str(value) for value in leaf["among"]]
+        return enums
 
     def _resolved(self, node: Any) -> dict[str, Any]:
         while isinstance(node, str):

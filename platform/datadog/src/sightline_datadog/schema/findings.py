@@ -1,14 +1,13 @@
-"""Validates documents by Datadog's specifications, and turns the issues into findings."""
+"""Validates documents by Datadog's specifications, and turns the problems into findings."""
 
 from __future__ import annotations
 
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Severity, page
 from sightline_datadog.documents import Document
-from sightline_datadog.schema.issues import Issue, Wrong, word_issue
-from sightline_datadog.schema.loader import schema
-from sightline_datadog.schema.root_schemas import BY_TYPE, ROOTS, root
-from sightline_datadog.schema.validator import Zone
+from sightline_datadog.schema.loader import BY_TYPE, ROOTS, root, schema
+from sightline_datadog.schema.problems import ProblemType, SchemaProblem, unknown_value
+from sightline_datadog.schema.validator import Mode
 
 UNKNOWN = Code(
     "DDC006",
@@ -42,43 +41,43 @@ BOUND = Code(
     fix="Use a value within the range in the help.",
 )
 CODES = {
-    Wrong.UNKNOWN: UNKNOWN,
-    Wrong.WORD: WORD,
-    Wrong.MISSING: MISSING,
-    Wrong.TYPE: TYPE,
-    Wrong.BOUND: BOUND,
+    ProblemType.UNKNOWN: UNKNOWN,
+    ProblemType.WORD: WORD,
+    ProblemType.MISSING: MISSING,
+    ProblemType.TYPE: TYPE,
+    ProblemType.BOUND: BOUND,
 }
-LAGGING = Code(
+INVALID_WIDGET = Code(
     "DDC017",
     "invalid widget",
     "The widget has a field or a value that Datadog's specification does not list. This is a warning,"
     " because the specification is incomplete.",
     fix="Fix the spelling if the help suggests another name. Otherwise nothing needs to be done.",
 )
-"""Any issue in a part of the specification that is known to be incomplete."""
+"""Any problem in a part of the specification that is known to be incomplete."""
 
 
-def issues_of(document: Document) -> list[Issue]:
-    """Return the issues of a document by Datadog's specifications."""
+def validate_document(document: Document) -> list[SchemaProblem]:
+    """Return the problems of a document by Datadog's specifications."""
     name = root(document.kind, document.body)
     if name is None:
         given = document.body.get(BY_TYPE)
         kinds = sorted(ROOTS[document.kind])
         if given is None:
-            return [Issue(Wrong.MISSING, f"missing field `{BY_TYPE}`", f"use one of {', '.join(kinds)}")]
-        issue = word_issue(str(given), kinds, soft=False)
-        return [Issue(issue.wrong, issue.message, issue.help, (BY_TYPE,))]
-    return schema().node(name).check(document.body, Zone.STRICT)
+            return [SchemaProblem(ProblemType.MISSING, f"missing field `{BY_TYPE}`", f"use one of {', '.join(kinds)}")]
+        problem = unknown_value(str(given), kinds, soft=False)
+        return [SchemaProblem(problem.wrong, problem.message, problem.help, (BY_TYPE,))]
+    return schema().node(name).check(document.body, Mode.STRICT)
 
 
-def to_finding(document: Document, issue: Issue) -> Diagnostic:
-    """Return an issue as a finding with its place."""
-    code = LAGGING if issue.soft else CODES[issue.wrong]
-    severity = Severity.WARNING if issue.soft else Severity.ERROR
-    place = document.key_place(issue.path) if issue.at_key else document.place(issue.path)
-    parent = issue.path[:-1] if issue.at_key else issue.path
+def to_finding(document: Document, problem: SchemaProblem) -> Diagnostic:
+    """Return a problem as a finding with its place."""
+    code = INVALID_WIDGET if problem.soft else CODES[problem.wrong]
+    severity = Severity.WARNING if problem.soft else Severity.ERROR
+    place = document.key_place(problem.path) if problem.at_key else document.place(problem.path)
+    parent = problem.path[:-1] if problem.at_key else problem.path
     where = f"{document.name}: " + (f"{_format_path(parent)}: " if parent else "")
-    return Diagnostic(code, severity, where + issue.message, place, help=issue.help, url=page(code))
+    return Diagnostic(code, severity, where + problem.message, place, help=problem.help, url=page(code))
 
 
 def _format_path(path: tuple[str | int, ...]) -> str:

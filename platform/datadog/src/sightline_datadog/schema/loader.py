@@ -1,24 +1,46 @@
-"""Loads the compiled specifications from `vendor.json`.
-
-@@Finds the schema of each field of a value in the compiled specifications.
-"""
+"""Loads the compiled specifications from `vendor.json`, and finds the schema of each document and field."""
 
 from __future__ import annotations
 
 import json
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from functools import cache
 from pathlib import Path
 from typing import Any
 
+from sightline_datadog.documents import Kind
 from sightline_datadog.schema import validator
-from sightline_datadog.schema.root_schemas import LENIENT
 
 Shape = dict[str, Any] | None
 """The compiled schema of a value; None if the specification does not describe it."""
 
 WIDGET = "v1.WidgetDefinition"
 FILE = Path(__file__).with_name("vendor.json")
+
+BY_TYPE = "type"
+"""The field that selects the schema if a kind has several."""
+
+ROOTS: dict[Kind, dict[str, str]] = {
+    Kind.METRIC: {"": "v2.MetricTagConfigurationCreateAttributes"},
+    Kind.SLO: {"": "v1.ServiceLevelObjectiveRequest"},
+    Kind.SLO_CORRECTION: {"": "v1.SLOCorrectionCreateRequestAttributes"},
+    Kind.MONITOR: {"": "v1.Monitor"},
+    Kind.SYNTHETICS: {
+        "api": "v1.SyntheticsAPITest",
+        "browser": "v1.SyntheticsBrowserTest",
+        "mobile": "v1.SyntheticsMobileTest",
+    },
+    Kind.DOWNTIME: {"": "v2.DowntimeCreateRequestAttributes"},
+    Kind.NOTIFICATION_RULE: {"": "v2.MonitorNotificationRuleAttributes"},
+    Kind.POWERPACK: {"": "v2.PowerpackAttributes"},
+    Kind.DASHBOARD: {"": "v1.Dashboard"},
+    Kind.GATE: {"": "v2.CreateDeploymentGateParamsDataAttributes"},
+    Kind.GATE_RULE: {"": "v2.CreateDeploymentRuleParamsDataAttributes"},
+}
+
+LENIENT = frozenset({"v1.Widget", "v2.PowerpackInnerWidgets", "v2.PowerpackGroupWidget"})
+"""Inside of these, unknown fields and values are only warnings, because the specification of widgets is incomplete:
+real dashboards have fields such as `color_order` and `order_reverse`, which it does not list."""
 
 
 class Walker:
@@ -40,14 +62,14 @@ class Walker:
     def _member(self, given: dict[str, Any], value: Any) -> Shape:
         candidates: Sequence[int] = range(len(given["members"]))
         if given.get("by") and isinstance(value, dict):
-            told = given["told"].get(str(value.get(given["by"])))
-            candidates = candidates if told is None else [*told, *given["others"]]
+            matching = given["told"].get(str(value.get(given["by"])))
+            candidates = candidates if matching is None else [*matching, *given["others"]]
         shapes = [self.shape(given["members"][index], value) for index in candidates]
-        fitting = [each for each in shapes if each is not None and fits(each, value)]
+        fitting = [shape for shape in shapes if shape is not None and fits(shape, value)]
         if not isinstance(value, dict):
             return fitting[0] if fitting else None
         # The member that has most of the value's fields.
-        return max(fitting, key=lambda each: len(value.keys() & each["has"].keys()), default=None)
+        return max(fitting, key=lambda shape: len(value.keys() & shape["has"].keys()), default=None)
 
 
 def fits(shape: Shape, value: Any) -> bool:
@@ -71,14 +93,20 @@ class Schema:
 
     def node(self, name: str) -> validator.Node:
         """Return the node of a schema by name."""
-        found = self._made.get(name)
-        if found is None:
-            found = validator.make(self._types[name], self.node, lenient=name in LENIENT, firm=name in self._widgets)
-            self._made[name] = found
-        return found
+        node = self._made.get(name)
+        if node is None:
+            node = validator.make(self._types[name], self.node, lenient=name in LENIENT, firm=name in self._widgets)
+            self._made[name] = node
+        return node
 
 
 @cache
 def schema() -> Schema:
     """Return the specifications that are part of this package."""
     return Schema(FILE.read_text(encoding="utf-8"))
+
+
+def root(kind: Kind, body: Mapping[str, Any]) -> str | None:
+    """Return the name of the schema of a body; None if its type is unknown."""
+    roots = ROOTS[kind]
+    return roots.get("") or roots.get(str(body.get(BY_TYPE)))

@@ -1,8 +1,8 @@
 """Finds the unmanaged object that a new document takes over with `--adopt`.
 
 `import` writes the ID of each object into its document, and exactly that object is taken over. A document without an ID
-takes the object of its name. Datadog allows several of the same name: then it takes the one that asks the same, and if
-that is not clear, a person must decide.
+takes the object of its name. Datadog allows several of the same name: then it takes the one that measures the same,
+and if that is not clear, a person must decide.
 """
 
 from __future__ import annotations
@@ -14,8 +14,8 @@ from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Severity, page
 from sightline_datadog.documents import NATURAL, Document, Kind
 from sightline_datadog.references import references, resolve
+from sightline_datadog.sync.comparison import compare
 from sightline_datadog.sync.inventory import changeable, title
-from sightline_datadog.sync.kinds import compare
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence
@@ -36,7 +36,7 @@ FOREIGN = Code(
     ),
 )
 
-_ASKED = frozenset(
+_MEASURING_FIELDS = frozenset(
     {"type", "query", "sli_specification", "monitor_ids", "config", "steps", "widgets", "group_widget", "filter"}
 )
 """The fields that tell objects of the same name apart: what is measured, not how it is called or whom it notifies."""
@@ -69,10 +69,10 @@ class Adoption:
 
         `ids` are the IDs of the objects that references stand for.
         """
-        found, problem = self._match(document, ids)
-        if found is None or changeable(document.kind, resolve(document.body, ids), found):
-            return found, problem
-        message = f"{document.name} cannot take over ID {found.id}: it differs in a field that Datadog cannot update"
+        existing, problem = self._match(document, ids)
+        if existing is None or changeable(document.kind, resolve(document.body, ids), existing):
+            return existing, problem
+        message = f"{document.name} cannot take over ID {existing.id}: it differs in a field that Datadog cannot update"
         return None, _finding(document, message, "import the object to compare them, or use another name and no `id`")
 
     def _match(self, document: Document, ids: Mapping[Address, str]) -> Found:
@@ -82,7 +82,7 @@ class Adoption:
             return (there[0] if there else None), None
         if (origin := self._origin(document)) is not None:
             return self._find_origin(document, origin)
-        candidates = [each for each in there if (each.kind, each.id) not in self._by_origin]
+        candidates = [existing for existing in there if (existing.kind, existing.id) not in self._by_origin]
         if not candidates:
             return None, None
         if not self._adopt:
@@ -94,7 +94,7 @@ class Adoption:
         return self._inventory.others.get((document.kind, document.id)) if document.id else None
 
     def _find_origin(self, document: Document, origin: RemoteObject) -> Found:
-        rivals = [each for each in self._by_origin[origin.kind, origin.id] if each is not document]
+        rivals = [rival for rival in self._by_origin[origin.kind, origin.id] if rival is not document]
         if not self._adopt:
             if origin.mark is not None:
                 return None, None
@@ -127,13 +127,14 @@ class Adoption:
         )
         if key not in self._pairs:
             self._pairs[key] = {
-                found.id: [rival for rival in rivals if _asks_same(rival, found, ids)] for found in candidates
+                existing.id: [rival for rival in rivals if _measures_same(rival, existing, ids)]
+                for existing in candidates
             }
         pairs = self._pairs[key]
         mine = [candidate for candidate in candidates if document in pairs[candidate.id]]
         if len(mine) == 1 and len(pairs[mine[0].id]) == 1:
             return mine[0], None
-        if not mine and all(len(found) == 1 for found in pairs.values()):
+        if not mine and all(len(owners) == 1 for owners in pairs.values()):
             return None, None  # Each object has its own document, so that this one is new.
         return None, _ambiguous(document, candidates)
 
@@ -150,34 +151,35 @@ def check_gate(document: Document, gate: RemoteObject, inventory: Inventory) -> 
     return [_finding(document, message, "use --adopt to change it, or write its current settings into the document")]
 
 
-def _asks_same(document: Document, found: RemoteObject, ids: Mapping[Address, str]) -> bool:
+def _measures_same(document: Document, existing: RemoteObject, ids: Mapping[Address, str]) -> bool:
     """Whether a document and an object measure the same."""
-    fields = compare(document.kind, found.body, resolve(document.body, ids)).fields
-    return _ASKED.isdisjoint(field.path.partition(".")[0].partition("[")[0] for field in fields)
+    fields = compare(document.kind, existing.body, resolve(document.body, ids)).fields
+    return _MEASURING_FIELDS.isdisjoint(field.path.partition(".")[0].partition("[")[0] for field in fields)
 
 
-def _foreign(document: Document, found: Sequence[RemoteObject]) -> Diagnostic:
-    message = f"an unmanaged {document.kind} called `{found[0].title}` exists (ID {found[0].id})"
-    if len(found) > 1:
+def _foreign(document: Document, objects: Sequence[RemoteObject]) -> Diagnostic:
+    message = f"an unmanaged {document.kind} called `{objects[0].title}` exists (ID {objects[0].id})"
+    if len(objects) > 1:
         message = (
-            f"{len(found)} unmanaged {document.kind.plural} called `{found[0].title}` exist (IDs {_list_ids(found)})"
+            f"{len(objects)} unmanaged {document.kind.plural} called `{objects[0].title}` exist "
+            f"(IDs {_list_ids(objects)})"
         )
     return _finding(document, message, "use --adopt to take it over, or choose another name")
 
 
-def _ambiguous(document: Document, found: Sequence[RemoteObject]) -> Diagnostic:
-    several = f"{document.kind} of the same name exists (ID {found[0].id}), but another document may mean it, too"
-    if len(found) > 1:
-        several = f"{len(found)} {document.kind.plural} of the same name exist (IDs {_list_ids(found)})"
+def _ambiguous(document: Document, objects: Sequence[RemoteObject]) -> Diagnostic:
+    several = f"{document.kind} of the same name exists (ID {objects[0].id}), but another document may mean it, too"
+    if len(objects) > 1:
+        several = f"{len(objects)} {document.kind.plural} of the same name exist (IDs {_list_ids(objects)})"
     elif document.id:
-        several = f"no {document.kind} has its ID {document.id}, and that of the same name (ID {found[0].id}) differs"
+        several = f"no {document.kind} has its ID {document.id}, and that of the same name (ID {objects[0].id}) differs"
     message = f"cannot tell which object {document.name} takes over: {several}"
     return _finding(document, message, "write the ID of the right one into the document, as `id`")
 
 
-def _list_ids(found: Sequence[RemoteObject]) -> str:
-    return ", ".join(each.id for each in found)
+def _list_ids(objects: Sequence[RemoteObject]) -> str:
+    return ", ".join(existing.id for existing in objects)
 
 
-def _finding(document: Document, message: str, way_out: str) -> Diagnostic:
-    return Diagnostic(FOREIGN, Severity.ERROR, message, document.span, help=way_out, url=page(FOREIGN))
+def _finding(document: Document, message: str, fix: str) -> Diagnostic:
+    return Diagnostic(FOREIGN, Severity.ERROR, message, document.span, help=fix, url=page(FOREIGN))

@@ -1,23 +1,22 @@
-"""Applies a plan: one level after another, and several changes of a level at the same time.
-
-@@Finds objects that Datadog refuses to delete, such as an SLO that a dashboard shows.
-"""
+"""Applies a plan: one level after another, and several changes of a level at the same time."""
 
 from __future__ import annotations
 
 import itertools
 import time
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.errors import SightlineError
 from sightline_core.plan.apply import Outcome, apply_levels
 from sightline_core.plan.changes import Action
 from sightline_datadog.documents import Kind
+from sightline_datadog.normalise.common import without
 from sightline_datadog.ownership import Mark
 from sightline_datadog.references import references, resolve
 from sightline_datadog.sync.creation import Writer
 from sightline_datadog.sync.endpoints import ENDPOINTS, Call, metric_path
+from sightline_datadog.sync.plan import Change, Plan
 from sightline_datadog.sync.remote import WORKERS
 from sightline_datadog.sync.responses import CHECK_KEYS, RESTRICTED, describe_refusal, require_object_answer
 
@@ -25,12 +24,14 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping, Sequence
 
     from sightline_datadog.references import Address
-    from sightline_datadog.sync.plan import Change, Plan
     from sightline_datadog.transport_protocol import Transport
 
 
-_ENDPOINTS = {Kind.MONITOR: ("/api/v1/monitor/can_delete", "monitor_ids"), Kind.SLO: ("/api/v1/slo/can_delete", "ids")}
-_MOST = 100
+_CAN_DELETE_ENDPOINTS = {
+    Kind.MONITOR: ("/api/v1/monitor/can_delete", "monitor_ids"),
+    Kind.SLO: ("/api/v1/slo/can_delete", "ids"),
+}
+_MAX_IDS_PER_REQUEST = 100
 """The most IDs in a request: they are part of its URL, whose length is limited."""
 
 
@@ -81,10 +82,12 @@ class _Run:
 
     def levels(self) -> Iterator[list[Change]]:
         """Yield the changes of each level, with the IDs of the objects that the level before created."""
-        for _, level in itertools.groupby(self.plan.pending, lambda each: (each.action is Action.DELETE, each.level)):
+        for _, level in itertools.groupby(
+            self.plan.pending, lambda change: (change.action is Action.DELETE, change.level)
+        ):
             changes = list(level)
             self.refused = any(outcome.error for outcome in self.outcomes)
-            self.blocked = {} if self.refused else find_undeletable(self.transport, changes)
+            self.blocked = {} if self.refused else _find_undeletable(self.transport, changes)
             yield changes
             for outcome in self.outcomes:
                 change = outcome.change
@@ -122,7 +125,8 @@ class _Run:
 
     def _metric(self, change: Change, body: Mapping[str, Any]) -> Outcome[Change]:
         """Create or update the configuration of a metric. A conflict means that an earlier attempt created it."""
-        method, attributes = ("POST", dict(body)) if change.id is None else ("PATCH", _patch(body))
+        # An update must not repeat the type.
+        method, attributes = ("POST", dict(body)) if change.id is None else ("PATCH", without(body, ("metric_type",)))
         document = {"data": {"type": "manage_tags", "id": change.key, "attributes": attributes}}
         answer = self.writer.send(Call(method, metric_path(change.key), body=document), _what(change))
         done = answer.ok or (answer.status == 409 and change.id is None)
@@ -133,28 +137,25 @@ def _what(change: Change) -> str:
     return f"{change.action} {change.kind} {change.key}"
 
 
-def _patch(body: Mapping[str, Any]) -> dict[str, Any]:
-    """Drop the type of a metric, which an update must not repeat."""
-    return {key: value for key, value in body.items() if key != "metric_type"}
-
-
-def find_undeletable(transport: Transport, changes: Sequence[Change]) -> dict[str, str]:
+def _find_undeletable(transport: Transport, changes: Sequence[Change]) -> dict[str, str]:
     """Return the objects that cannot be deleted because others need them: `kind/id` and Datadog's reason.
+
+    An example is an SLO that a dashboard shows.
 
     Raises:
         SightlineError: Datadog did not answer, or refuses all requests.
     """
-    found: dict[str, str] = {}
-    for kind, (path, name) in _ENDPOINTS.items():
+    reasons: dict[str, str] = {}
+    for kind, (path, name) in _CAN_DELETE_ENDPOINTS.items():
         ids = [str(change.id) for change in changes if change.action is Action.DELETE and change.kind is kind]
-        for start in range(0, len(ids), _MOST):
-            batch = ids[start : start + _MOST]
+        for start in range(0, len(ids), _MAX_IDS_PER_REQUEST):
+            batch = ids[start : start + _MAX_IDS_PER_REQUEST]
             answer = require_object_answer(
                 transport.request("GET", path, query=[(name, ",".join(batch))]),
                 f"check which {kind.plural} can be deleted",
             )
-            found |= {f"{kind}/{each}": reason for each, reason in _reasons(answer.body).items() if each in batch}
-    return found
+            reasons |= {f"{kind}/{key}": reason for key, reason in _reasons(answer.body).items() if key in batch}
+    return reasons
 
 
 def _reasons(body: Any) -> Mapping[str, str]:
@@ -165,3 +166,16 @@ def _reasons(body: Any) -> Mapping[str, str]:
     return {
         str(key): "; ".join(map(str, error)) if isinstance(error, list) else str(error) for key, error in errors.items()
     }
+
+
+def apply_parts(plan: Plan, transport: Transport, observe: Callable[[Outcome[Change]], None]) -> None:
+    """Apply a combined plan, as `apply` does. Deletions come last, because another part may have the replacement."""
+    outcomes: list[Outcome[Change]] = []
+    for part in plan.parts:
+        outcomes += apply(replace(part, changes=part.of(Action.CREATE, Action.UPDATE)), transport, observe)
+    for part in plan.parts:
+        if any(outcome.error for outcome in outcomes):
+            for change in part.of(Action.DELETE):
+                observe(Outcome(change, "not deleted, because an earlier change failed", change.id))
+        else:
+            outcomes += apply(replace(part, changes=part.of(Action.DELETE)), transport, observe)

@@ -19,12 +19,12 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_core import atomic_files
 from sightline_datadog.documents import Kind
+from sightline_datadog.ownership import Mark
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Iterable, Mapping
 
     from sightline_datadog.settings import Target
-    from sightline_datadog.sync.remote import RemoteObject
 
 VERSION = 1
 SETTLED_S = 5.0
@@ -32,21 +32,21 @@ SETTLED_S = 5.0
 
 
 class Cache:
-    """The cache of one target. Thread-safe; the file is only written by `save`."""
+    """The cache of one target. Thread-safe; the file is only written by `save`, and never without a path."""
 
     def __init__(self, path: Path | None, clock: Callable[[], float] = time.time) -> None:
         self._path = path
         self._clock = clock
         self._lock = threading.Lock()
-        self._known, self._looks = _load(path) if path else ({}, {})
+        self._known, self._counts = _load(path) if path else ({}, {})
         self._dirty = False
 
     def get(self, kind: Kind, identity: str, modified: object) -> dict[str, Any] | None:
         """Return a cached object, if it has not changed since."""
-        found = self._known.get(f"{kind}/{identity}")
-        if modified is None or found is None or found["modified_at"] != modified:
+        entry = self._known.get(f"{kind}/{identity}")
+        if modified is None or entry is None or entry["modified_at"] != modified:
             return None
-        body: dict[str, Any] = found["body"]
+        body: dict[str, Any] = entry["body"]
         return body
 
     def put(self, kind: Kind, identity: str, modified: object, body: Mapping[str, Any]) -> None:
@@ -70,28 +70,25 @@ class Cache:
 
     def last_counts(self, project: str) -> dict[Kind, int]:
         """Return how many objects of each kind a project had at the last run on this machine."""
-        return {Kind(kind): count for kind, count in self._looks.get(project, {}).items() if kind in set(Kind)}
+        return {Kind(kind): count for kind, count in self._counts.get(project, {}).items() if kind in set(Kind)}
 
-    def record_counts(self, project: str, remote: Iterable[RemoteObject], kinds: Iterable[Kind]) -> None:
-        """Save how many objects of each of these kinds a project has."""
-        marks = [found.mark for found in remote if found.mark is not None and found.mark.project == project]
-        counts = Counter(str(mark.kind) for mark in marks)
+    def record_counts(self, project: str, marks: Iterable[Mark | None], kinds: Iterable[Kind]) -> None:
+        """Save how many objects of each of these kinds a project has, given the marks of all objects."""
+        counts = Counter(str(mark.kind) for mark in marks if mark is not None and mark.project == project)
         self._save_counts(project, dict.fromkeys(map(str, kinds), 0) | dict(counts))
 
     def update_counts(self, project: str, created: Iterable[Kind], deleted: Iterable[Kind]) -> None:
         """Save the new counts after a push, so that the next plan does not miss the objects that were deleted."""
-        counts = Counter(
-            {Kind(kind): count for kind, count in self._looks.get(project, {}).items() if kind in set(Kind)}
-        )
+        counts = Counter(self.last_counts(project))
         counts.update(created)
         counts.subtract(deleted)
         self._save_counts(project, {str(kind): max(count, 0) for kind, count in counts.items()})
 
     def _save_counts(self, project: str, counts: Mapping[str, int]) -> None:
-        look = {**self._looks.get(project, {}), **counts}
+        merged = {**self._counts.get(project, {}), **counts}
         with self._lock:
-            self._dirty = self._dirty or look != self._looks.get(project)
-            self._looks[project] = look
+            self._dirty = self._dirty or merged != self._counts.get(project)
+            self._counts[project] = merged
         self.save()
 
     def save(self) -> None:
@@ -100,15 +97,10 @@ class Cache:
             if self._path is not None and self._dirty:
                 self._path.parent.mkdir(parents=True, exist_ok=True, mode=0o700)
                 text = json.dumps(
-                    {"version": VERSION, "looks": self._looks, "objects": self._known}, separators=(",", ":")
+                    {"version": VERSION, "looks": self._counts, "objects": self._known}, separators=(",", ":")
                 )
                 atomic_files.write_text(self._path, text)
                 self._dirty = False
-
-
-def no_cache() -> Cache:
-    """Return a cache that is not saved."""
-    return Cache(None)
 
 
 def open_cache(target: Target, environ: Mapping[str, str] = os.environ) -> Cache:
@@ -116,27 +108,28 @@ def open_cache(target: Target, environ: Mapping[str, str] = os.environ) -> Cache
     home = environ.get("HOME")
     base = environ.get("XDG_CACHE_HOME") or (f"{home}/.cache" if home else "")
     if not base:
-        return no_cache()
+        return Cache(None)
     name = hashlib.sha256(f"{target.host}\n{target.api_key}".encode()).hexdigest()[:16]
     return Cache(Path(base) / "sightline" / "datadog" / f"{name}.json")
 
 
 def _load(path: Path) -> tuple[dict[str, dict[str, Any]], dict[str, dict[str, int]]]:
     try:
-        found = json.loads(path.read_bytes())
-        if found["version"] != VERSION:
+        content = json.loads(path.read_bytes())
+        if content["version"] != VERSION:
             return {}, {}
         objects = {
-            name: each
-            for name, each in found["objects"].items()
-            if isinstance(each["body"], dict) and "modified_at" in each
+            name: entry
+            for name, entry in content["objects"].items()
+            if isinstance(entry["body"], dict) and "modified_at" in entry
         }
-        looks = {
-            project: {kind: int(count) for kind, count in each.items()} for project, each in found["looks"].items()
+        counts = {
+            project: {kind: int(count) for kind, count in by_kind.items()}
+            for project, by_kind in content["looks"].items()
         }
     except (OSError, ValueError, KeyError, TypeError, AttributeError, RecursionError):
         return {}, {}
-    return objects, looks
+    return objects, counts
 
 
 def _seconds(modified: object) -> float | None:

@@ -20,7 +20,7 @@ if TYPE_CHECKING:
     from sightline_datadog.sync.endpoints import Call
     from sightline_datadog.transport_protocol import Answer, Transport
 
-ATTEMPTS = 4
+MAX_ATTEMPTS = 4
 """The most attempts to create an object."""
 _DUPLICATE = ("duplicate", "already exists")
 
@@ -48,18 +48,18 @@ class Writer:
         endpoint, what = ENDPOINTS[mark.kind], f"create {mark.kind} {mark.key}"
         title = endpoint.titled(body)
         call = endpoint.create(body)
-        for attempt in range(1, ATTEMPTS + 1):
+        for attempt in range(1, MAX_ATTEMPTS + 1):
             answer, failure = self._try(call)
             if answer is not None and not _inconclusive(answer):
                 if answer.ok:
                     return extract(answer, lambda body: str(endpoint.unwrap(body)["id"]), what), ""
-                found = self._find(mark, title) if _duplicate(answer) else None
-                return (found, "") if found else ("", describe_refusal(require_object_answer(answer, what)))
+                existing_id = self._find(mark, title) if _duplicate(answer) else None
+                return (existing_id, "") if existing_id else ("", describe_refusal(require_object_answer(answer, what)))
             self._pause(self._retry.backoff(attempt))
-            found = self._find(mark, title)
-            if found:
-                return found, ""
-            if attempt == ATTEMPTS:
+            existing_id = self._find(mark, title)
+            if existing_id:
+                return existing_id, ""
+            if attempt == MAX_ATTEMPTS:
                 if failure is not None:
                     raise failure
                 if answer is not None:
@@ -75,7 +75,7 @@ class Writer:
         Raises:
             SightlineError: Datadog did not answer, or refuses all requests.
         """
-        attempts = 1 if call.method in IDEMPOTENT else ATTEMPTS
+        attempts = 1 if call.method in IDEMPOTENT else MAX_ATTEMPTS
         for attempt in range(1, attempts + 1):
             answer, failure = self._try(call)
             if answer is not None and (not _inconclusive(answer) or attempt == attempts):

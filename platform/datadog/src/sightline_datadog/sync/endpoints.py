@@ -11,7 +11,7 @@ from typing import Any
 from urllib.parse import quote
 
 from sightline_datadog.documents import Kind
-from sightline_datadog.normalise import correction, downtime, gate
+from sightline_datadog.normalise import downtime, simple_kinds
 
 Query = tuple[tuple[str, str], ...]
 
@@ -126,10 +126,10 @@ class Endpoint:
         if answer is None:
             # Treating this as an empty list would create every object again.
             raise TypeError("a list has a body")
-        found = answer
+        entries = answer
         for step in self.results.split(".") if self.results else ():
-            found = found[step]
-        return [self._flat(each) for each in found or []]
+            entries = entries[step]
+        return [self._flat(entry) for entry in entries or []]
 
     def unwrap(self, answer: Any) -> dict[str, Any]:
         """Return the object from the answer to a create, an update or a read."""
@@ -172,7 +172,7 @@ ENDPOINTS = {
     Kind.SLO_CORRECTION: Endpoint(
         "/api/v1/slo/correction", "description", Paging("limit", 1000, "offset"),
         type="correction", results="data", method="PATCH", fixed=("slo_id",), named=False,
-        cleared=correction.DEFAULTS, locked=correction.needs_replacement, merges=True,
+        cleared=simple_kinds.CORRECTION_DEFAULTS, locked=simple_kinds.must_replace_correction, merges=True,
     ),
     Kind.MONITOR: Endpoint(
         "/api/v1/monitor", "name", Paging("page_size", 1000, "page", counts_pages=True),
@@ -202,12 +202,12 @@ ENDPOINTS = {
     Kind.GATE: Endpoint(
         "/api/v2/deployment_gates", "service env identifier", Paging("page[size]", 1000, "page[cursor]", cursor=True),
         type="deployment_gate", results="data", fixed=("service", "env", "identifier"),
-        cleared=gate.DEFAULTS,
+        cleared=simple_kinds.GATE_DEFAULTS,
     ),
     Kind.GATE_RULE: Endpoint(
         "/api/v2/deployment_gates/{gate_id}/rules", "name", None,
         type="deployment_rule", results="data.attributes.rules", fixed=("type", "gate_id"),
-        cleared=gate.DEFAULTS,
+        cleared=simple_kinds.GATE_DEFAULTS,
     ),
 }  # fmt: skip
 """The kinds that Datadog lists. Metric configurations are read and written by name (`metric_path`)."""

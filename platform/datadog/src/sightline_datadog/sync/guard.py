@@ -40,6 +40,7 @@ NOTHING_LISTED = Code(
     fix="Plan again later. If they were really deleted, use `--allow-recreate`.",
 )
 
+_MAX_NAMES = 5
 _NOUNS = {"synthetics": "synthetic test"}
 
 LEFT = Code(
@@ -53,9 +54,9 @@ LEFT = Code(
     ),
 )
 
-FEW = 5
+MIN_ALLOWED_DELETIONS = 5
 """This many deletions are always allowed."""
-SHARE = 0.2
+ALLOWED_DELETION_SHARE = 0.2
 """This share of all objects may always be deleted."""
 
 
@@ -65,19 +66,19 @@ def check_deletions(plan: Plan, allowed: int | None) -> list[Diagnostic]:
     Duplicates of objects that are kept do not count.
     """
     kept = {(change.kind, change.key) for change in plan.changes if change.action is not Action.DELETE}
-    lost = [each for each in plan.of(Action.DELETE) if (each.kind, each.key) not in kept]
+    lost = [change for change in plan.of(Action.DELETE) if (change.kind, change.key) not in kept]
     total = len(lost) + sum(change.id is not None for change in plan.changes if change.action is not Action.DELETE)
-    most = max(FEW, int(SHARE * total)) if allowed is None else allowed
-    if len(lost) <= most:
+    limit = max(MIN_ALLOWED_DELETIONS, int(ALLOWED_DELETION_SHARE * total)) if allowed is None else allowed
+    if len(lost) <= limit:
         return []
-    some = _name_few([each.name for each in lost])
+    some = _name_few([change.name for change in lost])
     return [
         Diagnostic(
             TOO_MANY,
             Severity.ERROR,
             f"{len(lost)} of {total} objects of `{plan.project}` would be deleted: {some}",
             help=f"review the plan; to allow it, use --allow-deletes {len(lost)}, or --allow-deletes all",
-            note=f"{most} are allowed by default" if allowed is None else f"--allow-deletes {allowed} is set",
+            note=f"{limit} are allowed by default" if allowed is None else f"--allow-deletes {allowed} is set",
             url=page(TOO_MANY),
         )
     ]
@@ -95,23 +96,25 @@ def check_empty_lists(
         last_counts: how many objects of each kind the project had at the last run.
     """
     existing = {
-        (each.kind, each.key) for each in plan.changes if each.id is not None and each.action is not Action.DELETE
+        (change.kind, change.key)
+        for change in plan.changes
+        if change.id is not None and change.action is not Action.DELETE
     }
-    created = {(each.kind, each.key): each for each in plan.of(Action.CREATE)}
+    created = {(change.kind, change.key): change for change in plan.of(Action.CREATE)}
     reasons: dict[Kind, str] = {}
     for document in documents:
-        if (document.kind, document.key) in existing:
+        if document.address in existing:
             for address in references(document.body):
                 if address in created and address[0] not in seen:
                     reasons.setdefault(address[0], f"{document.name} exists and references {created[address].name}")
     for kind, count in last_counts.items():
-        if count and kind in ENDPOINTS and kind not in seen and any(each[0] is kind for each in created):
+        if count and kind in ENDPOINTS and kind not in seen and any(address[0] is kind for address in created):
             reasons.setdefault(kind, f"{count} managed ones existed at the last run on this machine")
     return [
         Diagnostic(
             NOTHING_LISTED,
             Severity.ERROR,
-            f"the target lists no {kind} at all; {sum(each[0] is kind for each in created)} would be recreated",
+            f"the target lists no {kind} at all; {sum(address[0] is kind for address in created)} would be recreated",
             help="plan again later; if they were really deleted, use --allow-recreate",
             note=reason,
             url=page(NOTHING_LISTED),
@@ -122,10 +125,10 @@ def check_empty_lists(
 
 def find_left(remote: Iterable[RemoteObject], project: str, kinds: Collection[Kind]) -> list[Diagnostic]:
     """Name the project's objects of kinds that no document has: they stay, although nothing may declare them."""
-    found: dict[Kind, list[str]] = {}
-    for each in remote:
-        if each.kind in kinds and each.mark is not None and each.mark.project == project:
-            found.setdefault(each.kind, []).append(each.mark.key)
+    keys_by_kind: dict[Kind, list[str]] = {}
+    for existing in remote:
+        if existing.kind in kinds and existing.mark is not None and existing.mark.project == project:
+            keys_by_kind.setdefault(existing.kind, []).append(existing.mark.key)
     return [
         Diagnostic(
             LEFT,
@@ -135,10 +138,10 @@ def find_left(remote: Iterable[RemoteObject], project: str, kinds: Collection[Ki
             help=f"to delete them, use `sightline datadog destroy --project {project} --kind {kind}`",
             url=page(LEFT),
         )
-        for kind, keys in found.items()
+        for kind, keys in keys_by_kind.items()
     ]
 
 
 def _name_few(names: Sequence[str]) -> str:
-    more = f" and {len(names) - FEW} more" if len(names) > FEW else ""
-    return f"{', '.join(names[:FEW])}{more}"
+    more = f" and {len(names) - _MAX_NAMES} more" if len(names) > _MAX_NAMES else ""
+    return f"{', '.join(names[:_MAX_NAMES])}{more}"

@@ -46,32 +46,36 @@ def take_inventory(remote: Iterable[RemoteObject], project: str) -> Inventory:
     managed: dict[Address, list[RemoteObject]] = {}
     unmanaged: dict[tuple[Kind, str], list[RemoteObject]] = {}
     others: dict[tuple[Kind, str], RemoteObject] = {}
-    for found in sorted(remote, key=_age):
-        if found.mark is not None and found.mark.project == project:
-            same_mark = managed.setdefault((found.kind, found.mark.key), [])
-            if not (same_mark and _is_copy(found, same_mark[0])):
-                same_mark.append(found)
+    for existing in sorted(remote, key=_age):
+        if existing.mark is not None and existing.mark.project == project:
+            same_mark = managed.setdefault((existing.kind, existing.mark.key), [])
+            if not (same_mark and _is_copy(existing, same_mark[0])):
+                same_mark.append(existing)
                 continue
-        others[found.kind, found.id] = found
-        if found.mark is None and found.title and (found.kind is Kind.METRIC or ENDPOINTS[found.kind].named):
-            unmanaged.setdefault((found.kind, found.title), []).append(found)
+        others[existing.kind, existing.id] = existing
+        if (
+            existing.mark is None
+            and existing.title
+            and (existing.kind is Kind.METRIC or ENDPOINTS[existing.kind].named)
+        ):
+            unmanaged.setdefault((existing.kind, existing.title), []).append(existing)
     return Inventory(
-        {address: tuple(each) for address, each in managed.items()},
-        {name: tuple(each) for name, each in unmanaged.items()},
+        {address: tuple(objects) for address, objects in managed.items()},
+        {name: tuple(objects) for name, objects in unmanaged.items()},
         others,
     )
 
 
-def _age(found: RemoteObject) -> tuple[str, int, str]:
+def _age(existing: RemoteObject) -> tuple[str, int, str]:
     """Sort the oldest first. Numeric IDs ascend; of others created in the same second, a copy has the longer title."""
-    if found.id.isdigit():
-        return "", len(found.id), found.id
-    return str(found.body.get("created_at") or found.body.get("created") or ""), len(found.title), found.id
+    if existing.id.isdigit():
+        return "", len(existing.id), existing.id
+    return str(existing.body.get("created_at") or existing.body.get("created") or ""), len(existing.title), existing.id
 
 
-def _is_copy(found: RemoteObject, original: RemoteObject) -> bool:
+def _is_copy(existing: RemoteObject, original: RemoteObject) -> bool:
     """Whether somebody cloned an object with its mark. A push only leaves duplicates of one title, or replacements."""
-    return found.title != original.title and changeable(found.kind, found.body, original)
+    return existing.title != original.title and changeable(existing.kind, existing.body, original)
 
 
 def title(document: Document) -> str:
@@ -81,19 +85,19 @@ def title(document: Document) -> str:
     return ENDPOINTS[document.kind].titled(document.body)
 
 
-def bare_title(found: RemoteObject) -> str:
+def bare_title(existing: RemoteObject) -> str:
     """Return the title of an object without an ownership mark."""
-    return without_mark(found.title)
+    return without_mark(existing.title)
 
 
-def changeable(kind: Kind, body: Mapping[str, Any], found: RemoteObject) -> bool:
+def changeable(kind: Kind, body: Mapping[str, Any], existing: RemoteObject) -> bool:
     """Whether an object can be updated to `body`, which must not change its fixed fields."""
     endpoint = ENDPOINTS.get(kind)
     if endpoint is None:
         return True
-    if endpoint.locked(found.body, body):
+    if endpoint.locked(existing.body, body):
         return False
     if not endpoint.fixed:
         return True
-    wanted, remote = normalise(kind, body), normalise(kind, found.body)
+    wanted, remote = normalise(kind, body), normalise(kind, existing.body)
     return all(wanted[field] == remote[field] for field in endpoint.fixed if field in wanted and field in remote)

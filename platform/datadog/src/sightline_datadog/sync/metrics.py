@@ -57,8 +57,8 @@ def extend_configuration(body: Mapping[str, Any], remote: Mapping[str, Any]) -> 
 def find_unapplied(document: Document, remote: Mapping[str, Any] | None) -> Iterator[Diagnostic]:
     """Warn of what a document asks for and a push will not do; `remote` is None without a configuration."""
     for reason in _list_unapplied(document.key, document.body, remote or {}):
-        message, way_out = f"{document.name}: {reason}", "review the metric on Datadog's Metrics Summary page"
-        yield Diagnostic(NOT_APPLIED, Severity.WARNING, message, document.span, help=way_out, url=page(NOT_APPLIED))
+        message, fix = f"{document.name}: {reason}", "review the metric on Datadog's Metrics Summary page"
+        yield Diagnostic(NOT_APPLIED, Severity.WARNING, message, document.span, help=fix, url=page(NOT_APPLIED))
 
 
 def _list_unapplied(name: str, body: Mapping[str, Any], remote: Mapping[str, Any]) -> Iterator[str]:

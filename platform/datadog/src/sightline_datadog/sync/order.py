@@ -28,7 +28,7 @@ def creation_levels(documents: Iterable[Document]) -> dict[Address, int]:
 
     Kinds in `NATURAL` come first, because queries for percentiles require the configuration of the metric.
     """
-    referenced = {(document.kind, document.key): references(document.body) for document in documents}
+    referenced = {document.address: references(document.body) for document in documents}
     return _levels(referenced, lambda address: 0 if address[0] in NATURAL else 1)
 
 
@@ -42,23 +42,23 @@ def deletion_levels(gone: Sequence[RemoteObject]) -> dict[str, int]:
 
     Datadog refuses to delete a monitor that a composite or an SLO uses, and an SLO that a dashboard shows.
     """
-    ids = {each.id: _name(each) for each in gone}
-    users: dict[str, list[str]] = {_name(each): [] for each in gone}
-    for each in gone:
-        for found in _ids_in(each.body, ids):
-            if ids[found] != _name(each):
-                users[ids[found]].append(_name(each))
+    ids = {existing.id: _name(existing) for existing in gone}
+    users: dict[str, list[str]] = {_name(existing): [] for existing in gone}
+    for existing in gone:
+        for used_id in _ids_in(existing.body, ids):
+            if ids[used_id] != _name(existing):
+                users[ids[used_id]].append(_name(existing))
     return _levels(users, lambda _name: 0)
 
 
-def deletion_order(found: RemoteObject, level: int) -> tuple[int, bool, int, int, str]:
+def deletion_order(existing: RemoteObject, level: int) -> tuple[int, bool, int, int, str]:
     """Return a sort key for deletions: level, then dashboards first and SLOs last."""
-    later = found.kind is not Kind.DASHBOARD
-    return level, later, -CREATE_ORDER.index(found.kind), len(found.id), found.id
+    later = existing.kind is not Kind.DASHBOARD
+    return level, later, -CREATE_ORDER.index(existing.kind), len(existing.id), existing.id
 
 
-def _name(found: RemoteObject) -> str:
-    return f"{found.kind}/{found.id}"
+def _name(existing: RemoteObject) -> str:
+    return f"{existing.kind}/{existing.id}"
 
 
 def _levels(below: Mapping[Node, Iterable[Node]], least: Callable[[Node], int]) -> dict[Node, int]:
@@ -67,7 +67,7 @@ def _levels(below: Mapping[Node, Iterable[Node]], least: Callable[[Node], int]) 
 
     def settle(node: Node) -> None:
         """Visit the nodes without recursion, because a chain may be longer than Python's stack allows."""
-        path = [(node, [each for each in below[node] if each in below])]
+        path = [(node, [child for child in below[node] if child in below])]
         under_way = {node}
         while path:
             top, left = path[-1]
@@ -75,10 +75,10 @@ def _levels(below: Mapping[Node, Iterable[Node]], least: Callable[[Node], int]) 
                 following = left.pop()
                 if following not in levels and following not in under_way:
                     under_way.add(following)
-                    path.append((following, [each for each in below[following] if each in below]))
+                    path.append((following, [child for child in below[following] if child in below]))
                 continue
             path.pop()
-            levels[top] = max([least(top), *(levels[each] + 1 for each in below[top] if each in levels)])
+            levels[top] = max([least(top), *(levels[child] + 1 for child in below[top] if child in levels)])
 
     for node in below:
         if node not in levels:
@@ -90,7 +90,7 @@ def _ids_in(value: Any, ids: Mapping[str, Any]) -> set[str]:
     if isinstance(value, str):
         return {word for word in _WORD.findall(value) if word in ids}
     if isinstance(value, dict):
-        return {found for each in value.values() for found in _ids_in(each, ids)}
+        return {used_id for item in value.values() for used_id in _ids_in(item, ids)}
     if isinstance(value, list):
-        return {found for each in value for found in _ids_in(each, ids)}
+        return {used_id for item in value for used_id in _ids_in(item, ids)}
     return {str(value)} if isinstance(value, int) and str(value) in ids else set()

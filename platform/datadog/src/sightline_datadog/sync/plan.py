@@ -6,6 +6,7 @@ import re
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any
 
+from sightline_core.indexes import group_by
 from sightline_core.plan import changes as core
 from sightline_core.plan.changes import Action
 from sightline_datadog.documents import Kind
@@ -13,9 +14,9 @@ from sightline_datadog.normalise.comparison import diff
 from sightline_datadog.ownership import marked
 from sightline_datadog.references import check_references, resolve
 from sightline_datadog.sync.adoption import Adoption, check_gate
+from sightline_datadog.sync.comparison import compare, fingerprint, list_effects, merge
 from sightline_datadog.sync.endpoints import ENDPOINTS
 from sightline_datadog.sync.inventory import Inventory, bare_title, changeable, take_inventory, title
-from sightline_datadog.sync.kinds import compare, fingerprint, list_effects, merge
 from sightline_datadog.sync.metrics import find_unapplied, new_configuration
 from sightline_datadog.sync.order import creation_levels, creation_order, deletion_levels, deletion_order
 from sightline_datadog.sync.updates import complete
@@ -103,7 +104,7 @@ def plan(
         The plan. If `problems` has errors, it must not be applied.
     """
     inventory, managed_kinds = take_inventory(remote, project), set(kinds)
-    ids: dict[Address, str] = {address: found[0].id for address, found in inventory.managed.items()}
+    ids: dict[Address, str] = {address: objects[0].id for address, objects in inventory.managed.items()}
     wanted = {*others, *(document.address for document in desired)}
     # References to objects that this push deletes are errors.
     problems = check_references(
@@ -123,33 +124,33 @@ def plan(
     for document in sorted(desired, key=lambda document: creation_order(document.address, levels[document.address])):
         address = document.address
         body = marked(document, project)
-        found, reason = inventory.find_managed(document, resolve(body, ids)), ""
-        if found is None and address not in inventory.managed:
-            found = renamed.get(address)
-            reason = f"was {found.mark.key}" if found is not None and found.mark else ""
-        if found is None and address not in inventory.managed:
-            found, problem = adoption.find(document, ids)
+        existing, reason = inventory.find_managed(document, resolve(body, ids)), ""
+        if existing is None and address not in inventory.managed:
+            existing = renamed.get(address)
+            reason = f"was {existing.mark.key}" if existing is not None and existing.mark else ""
+        if existing is None and address not in inventory.managed:
+            existing, problem = adoption.find(document, ids)
             if problem is not None:
                 problems.append(problem)
                 continue
         if document.kind is Kind.METRIC:
-            problems += find_unapplied(document, found.body if found else None)
-        if found is None:
+            problems += find_unapplied(document, existing.body if existing else None)
+        if existing is None:
             ids.pop(address, None)
             reason = "another object in its place" if address in inventory.managed else ""
             changes.append(_create(document, body, reason, levels[address]))
         else:
-            ids[address] = found.id
-            used.add((found.kind, found.id))
-            change = _update_or_keep(document, body, found, ids)
+            ids[address] = existing.id
+            used.add((existing.kind, existing.id))
+            change = _update_or_keep(document, body, existing, ids)
             if document.kind is Kind.GATE and change.action.modifies and not adopt:
-                problems += check_gate(document, found, inventory)
+                problems += check_gate(document, existing, inventory)
             changes.append(replace(change, reason=reason, level=levels[address]))
     declared = {document.address for document in desired}
     gone = [
         owned
-        for address, found in inventory.managed.items()
-        for owned in found
+        for address, objects in inventory.managed.items()
+        for owned in objects
         if (owned.kind, owned.id) not in used and (address in undeclared or address in declared)
     ]
     changes += _delete(gone, declared)
@@ -172,17 +173,14 @@ def _find_renamed(
     unknown = [document for document in desired if document.address not in inventory.managed]
     renamed: dict[Address, RemoteObject] = {}
     for document in unknown:
-        found = left.get((document.kind, document.id))
-        if found is not None and changeable(document.kind, document.body, found):
+        existing = left.get((document.kind, document.id))
+        if existing is not None and changeable(document.kind, document.body, existing):
             renamed[document.address] = left.pop((document.kind, document.id))
-    old: dict[tuple[Kind, str], list[RemoteObject]] = {}
-    for found in left.values():
-        if ENDPOINTS[found.kind].named:
-            old.setdefault((found.kind, bare_title(found)), []).append(found)
-    new: dict[tuple[Kind, str], list[Document]] = {}
-    for document in unknown:
-        if document.address not in renamed:
-            new.setdefault((document.kind, title(document)), []).append(document)
+    old = group_by(
+        (owned for owned in left.values() if ENDPOINTS[owned.kind].named), lambda owned: (owned.kind, bare_title(owned))
+    )
+    unmatched = (document for document in unknown if document.address not in renamed)
+    new = group_by(unmatched, lambda document: (document.kind, title(document)))
     return renamed | {
         documents[0].address: old[name][0]
         for name, documents in new.items()
@@ -206,45 +204,56 @@ def keep_tags_queryable(change: Change) -> Change:
 
 
 def _update_or_keep(
-    document: Document, body: Mapping[str, Any], found: RemoteObject, ids: Mapping[Address, str]
+    document: Document, body: Mapping[str, Any], existing: RemoteObject, ids: Mapping[Address, str]
 ) -> Change:
     kind = document.kind
-    whole = merge(kind, body, found.body)
-    comparison = compare(kind, found.body, resolve(whole, ids))
-    change = Change(Action.KEEP, kind, document.key, title(document), found.id, unknown=comparison.unknown)
+    whole = merge(kind, body, existing.body)
+    comparison = compare(kind, existing.body, resolve(whole, ids))
+    change = Change(Action.KEEP, kind, document.key, title(document), existing.id, unknown=comparison.unknown)
     if not comparison.fields:
         return change
-    whole = complete(kind, whole, found.body)
+    whole = complete(kind, whole, existing.body)
     sent = resolve(whole, ids)
-    fields, read = list_effects(kind, found.body, sent), compare(kind, found.body, sent).read
+    fields, read = list_effects(kind, existing.body, sent), compare(kind, existing.body, sent).read
     return replace(change, action=Action.UPDATE, body=whole, fields=fields, read=read)
 
 
 def _delete(gone: Sequence[RemoteObject], declared: set[Address]) -> list[Change]:
     levels = deletion_levels(gone)
     changes = []
-    for found in sorted(gone, key=lambda owned: deletion_order(owned, levels[f"{owned.kind}/{owned.id}"])):
-        key = found.mark.key if found.mark else found.id
+    for existing in sorted(gone, key=lambda owned: deletion_order(owned, levels[f"{owned.kind}/{owned.id}"])):
+        key = existing.mark.key if existing.mark else existing.id
         reason = NOT_IN_FILES if declared else ""  # `destroy` has no files
-        if (found.kind, key) in declared:
+        if (existing.kind, key) in declared:
             reason = "duplicate of another managed object"
         changes.append(
             Change(
                 Action.DELETE,
-                found.kind,
+                existing.kind,
                 key,
-                bare_title(found),
-                found.id,
-                _path_fields(found),
+                bare_title(existing),
+                existing.id,
+                _path_fields(existing),
                 reason=reason,
-                read=fingerprint(found.kind, found.body),
-                level=levels[f"{found.kind}/{found.id}"],
+                read=fingerprint(existing.kind, existing.body),
+                level=levels[f"{existing.kind}/{existing.id}"],
             )
         )
     return changes
 
 
-def _path_fields(found: RemoteObject) -> Mapping[str, Any] | None:
+def _path_fields(existing: RemoteObject) -> Mapping[str, Any] | None:
     """Return the fields that the path of its deletion requires, such as `gate_id`."""
-    names = re.findall(r"{(\w+)}", ENDPOINTS[found.kind].path)
-    return {name: found.body.get(name) for name in names} or None
+    names = re.findall(r"{(\w+)}", ENDPOINTS[existing.kind].path)
+    return {name: existing.body.get(name) for name in names} or None
+
+
+def combine(plans: Sequence[Plan], title: str) -> Plan:
+    """Return a plan with the changes and problems of several project names; a single plan as it is."""
+    if len(plans) == 1:
+        return plans[0]
+    parts = tuple(
+        replace(plan, changes=tuple(replace(change, project=plan.project) for change in plan.changes)) for plan in plans
+    )
+    changes = tuple(change for part in parts for change in part.changes)
+    return Plan(changes, title, parts=parts, problems=tuple(problem for part in parts for problem in part.problems))

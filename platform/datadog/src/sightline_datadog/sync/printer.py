@@ -30,11 +30,11 @@ DRIFTED = {
 
 def unknown_fields(plan: Plan) -> dict[str, list[str]]:
     """Return, by kind, the remote fields that are not in Datadog's specification."""
-    found: dict[str, list[str]] = {}
+    by_kind: dict[str, list[str]] = {}
     for change in plan.changes:
-        known = found.setdefault(change.kind, [])
-        known += [each for each in change.unknown if each not in known]
-    return {kind: each for kind, each in found.items() if each}
+        known = by_kind.setdefault(change.kind, [])
+        known += [path for path in change.unknown if path not in known]
+    return {kind: paths for kind, paths in by_kind.items() if paths}
 
 
 def as_data(plan: Plan) -> dict[str, Any]:
@@ -54,11 +54,11 @@ def as_data(plan: Plan) -> dict[str, Any]:
         for change in plan.pending
     ]
     left = [
-        {"kind": each.kind, "key": each.key, "title": each.title, "id": each.id, "reason": each.reason}
-        for each in plan.of(Action.UNMANAGED)
+        {"kind": change.kind, "key": change.key, "title": change.title, "id": change.id, "reason": change.reason}
+        for change in plan.of(Action.UNMANAGED)
     ]
     counts = {str(action): len(plan.of(action)) for action in PLANNED}
-    risks = dict(Counter(str(each["risk"]) for each in changes))
+    risks = dict(Counter(str(change["risk"]) for change in changes))
     return {
         "project": plan.project,
         "empty": plan.empty,

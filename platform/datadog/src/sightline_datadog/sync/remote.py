@@ -11,7 +11,7 @@ from sightline_core.progress import Progress
 from sightline_datadog.documents import Kind
 from sightline_datadog.ownership import TEXT, Mark, read_mark
 from sightline_datadog.references import references
-from sightline_datadog.sync.cache import Cache, no_cache
+from sightline_datadog.sync.cache import Cache
 from sightline_datadog.sync.endpoints import ENDPOINTS, metric_path
 from sightline_datadog.sync.responses import RESTRICTED, extract
 
@@ -70,34 +70,37 @@ def read_remote(
     # The rules of a gate tell who owns it.
     optional = frozenset({*others, *([Kind.GATE_RULE] if Kind.GATE in needed else [])}) - needed
     wanted = [kind for kind in ENDPOINTS if kind in needed | optional]
-    metrics = list(dict.fromkeys(each.key for each in desired if each.kind is Kind.METRIC))
-    reader = _Reader(transport, cache or no_cache(), Progress("reading", progress), project, optional)
+    metrics = list(dict.fromkeys(document.key for document in desired if document.kind is Kind.METRIC))
+    reader = _Reader(transport, cache or Cache(None), Progress("reading", progress), project, optional)
     try:
-        titles = {kind: {ENDPOINTS[kind].titled(each.body) for each in desired if each.kind is kind} for kind in wanted}
-        origins = {(each.kind, each.id) for each in desired}
+        titles = {
+            kind: {ENDPOINTS[kind].titled(document.body) for document in desired if document.kind is kind}
+            for kind in wanted
+        }
+        origins = {(document.kind, document.id) for document in desired}
         reader.progress.expect(len(wanted) + len(metrics))
         lists = list(ordered(reader.read_list, wanted, workers))
-        entries = [(kind, each) for kind, found in zip(wanted, lists, strict=True) for each in found]
+        entries = [(kind, entry) for kind, listed in zip(wanted, lists, strict=True) for entry in listed]
         incomplete = [
-            (kind, each)
-            for kind, each in entries
-            if reader.must_read(kind, each, titles[kind], imported=(kind, each["id"]) in origins)
+            (kind, entry)
+            for kind, entry in entries
+            if reader.must_read(kind, entry, titles[kind], imported=(kind, entry["id"]) in origins)
         ]
         reader.progress.expect(len(incomplete))
         complete = {
-            (kind, each["id"]): body
-            for (kind, each), body in zip(incomplete, ordered(reader.read, incomplete, workers), strict=True)
+            (kind, entry["id"]): body
+            for (kind, entry), body in zip(incomplete, ordered(reader.read, incomplete, workers), strict=True)
         }
-        found = [
-            _to_object(kind, each, body)
-            for kind, each in entries
-            if (body := complete.get((kind, each["id"]), each)) is not None
+        objects = [
+            _to_object(kind, entry, body)
+            for kind, entry in entries
+            if (body := complete.get((kind, entry["id"]), entry)) is not None
         ]
-        for each in ordered(reader.read_metric, metrics, workers):
-            found += each
+        for configurations in ordered(reader.read_metric, metrics, workers):
+            objects += configurations
     finally:
         reader.cache.save()
-    return found
+    return objects
 
 
 @dataclass(frozen=True, slots=True)
@@ -112,14 +115,16 @@ class _Reader:
         """Return the list of a kind, without deleted objects."""
         endpoint = ENDPOINTS[kind]
         try:
-            found = [each for each in list_entries(self.transport, kind) if "id" in each and not endpoint.dead(each)]
+            entries = [
+                entry for entry in list_entries(self.transport, kind) if "id" in entry and not endpoint.dead(entry)
+            ]
         except SightlineError:
             if kind not in self.optional:
                 raise
             return []
-        self.cache.keep_only(kind, {each["id"] for each in found})
+        self.cache.keep_only(kind, {entry["id"] for entry in entries})
         self.progress.step()
-        return found
+        return entries
 
     def must_read(self, kind: Kind, entry: Mapping[str, Any], titles: set[str], *, imported: bool) -> bool:
         """Whether an entry lacks parts that the plan may need."""

@@ -44,15 +44,15 @@ class Snapshot:
 def take(remote: Iterable[RemoteObject], *, target: str, project: str, kinds: Sequence[Kind], at: str) -> Snapshot:
     """Take a snapshot. Of unmanaged objects it only has the title, because anybody can read the file."""
     kept = []
-    for found in remote:
-        if found.mark is not None and found.mark.project == project:
-            body = hide_sensitive(normalise(found.kind, found.body))
-            kept.append(RemoteObject(found.kind, found.id, found.title, body, found.mark))
-        elif found.mark is None:
+    for existing in remote:
+        if existing.mark is not None and existing.mark.project == project:
+            body = hide_sensitive(normalise(existing.kind, existing.body))
+            kept.append(RemoteObject(existing.kind, existing.id, existing.title, body, existing.mark))
+        elif existing.mark is None:
             # Kinds without marks are compared, so their bodies are needed.
-            body = hide_sensitive(normalise(found.kind, found.body)) if found.kind in NATURAL else {}
-            kept.append(RemoteObject(found.kind, found.id, found.title, body, None))
-    ordered = sorted(kept, key=lambda each: (each.kind, len(each.id), each.id))
+            body = hide_sensitive(normalise(existing.kind, existing.body)) if existing.kind in NATURAL else {}
+            kept.append(RemoteObject(existing.kind, existing.id, existing.title, body, None))
+    ordered = sorted(kept, key=lambda saved: (saved.kind, len(saved.id), saved.id))
     return Snapshot(target, project, at, tuple(kinds), tuple(ordered))
 
 
@@ -62,16 +62,18 @@ def drop_unrelated(remote: Iterable[RemoteObject], titles: Collection[tuple[Kind
     Without titles, all objects of kinds without marks are kept, because the project's gate rules may need their gates.
     """
 
-    def is_needed(each: RemoteObject) -> bool:
-        shared = each.kind in NATURAL and not titles
-        return each.mark is not None or shared or (each.kind, each.title) in titles
+    def is_needed(existing: RemoteObject) -> bool:
+        shared = existing.kind in NATURAL and not titles
+        return existing.mark is not None or shared or (existing.kind, existing.title) in titles
 
-    return [each for each in remote if is_needed(each)]
+    return [existing for existing in remote if is_needed(existing)]
 
 
 def to_text(snapshot: Snapshot) -> str:
     """Return the content of the file."""
-    objects = [{"kind": each.kind, "id": each.id, "title": each.title, "body": each.body} for each in snapshot.objects]
+    objects = [
+        {"kind": saved.kind, "id": saved.id, "title": saved.title, "body": saved.body} for saved in snapshot.objects
+    ]
     whole = {
         "format": FORMAT,
         "version": VERSION,
@@ -90,23 +92,23 @@ def from_text(text: str, name: str) -> Snapshot:
     Raises:
         SightlineError: the file is not a snapshot, or has an unsupported version.
     """
-    way_out = "create one with `sightline datadog snapshot --out FILE`"
+    fix = "create one with `sightline datadog snapshot --out FILE`"
     whole = parse(text)
     if whole.get("format") != FORMAT:
-        raise SightlineError("invalid snapshot", where=name, why="the file is not a snapshot", help=way_out)
+        raise SightlineError("invalid snapshot", where=name, why="the file is not a snapshot", help=fix)
     if whole.get("version") != VERSION:
         why = f"version {whole.get('version')}, expected {VERSION}"
-        raise SightlineError("unsupported snapshot version", where=name, why=why, help=way_out)
+        raise SightlineError("unsupported snapshot version", where=name, why=why, help=fix)
     try:
         dt.datetime.fromisoformat(whole["taken_at"])
         objects = tuple(
-            RemoteObject(kind, each["id"], each["title"], each["body"], read_mark(kind, each["body"]))
-            for each in whole["objects"]
-            for kind in [Kind(each["kind"])]
+            RemoteObject(kind, entry["id"], entry["title"], entry["body"], read_mark(kind, entry["body"]))
+            for entry in whole["objects"]
+            for kind in [Kind(entry["kind"])]
         )
-        kinds = tuple(Kind(each) for each in whole["kinds"])
+        kinds = tuple(Kind(name) for name in whole["kinds"])
         return Snapshot(whole["target"], whole["project"], whole["taken_at"], kinds, objects)
     except KeyError as error:
-        raise SightlineError("invalid snapshot", where=name, why=f"missing field {error}", help=way_out) from error
+        raise SightlineError("invalid snapshot", where=name, why=f"missing field {error}", help=fix) from error
     except (ValueError, TypeError, AttributeError, RecursionError) as error:
-        raise SightlineError("invalid snapshot", where=name, why=str(error), help=way_out) from error
+        raise SightlineError("invalid snapshot", where=name, why=str(error), help=fix) from error

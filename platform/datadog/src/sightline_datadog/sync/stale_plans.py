@@ -10,8 +10,8 @@ from sightline_core.diagnostics import Diagnostic, Severity, page
 from sightline_core.plan.changes import Action
 from sightline_datadog.documents import NATURAL, Document
 from sightline_datadog.references import references, resolve
+from sightline_datadog.sync.comparison import compare, fingerprint, list_effects
 from sightline_datadog.sync.inventory import changeable, take_inventory
-from sightline_datadog.sync.kinds import compare, fingerprint, list_effects
 from sightline_datadog.sync.plan import keep_tags_queryable
 from sightline_datadog.sync.updates import complete
 
@@ -44,9 +44,9 @@ def refresh(plan: Plan, remote: Iterable[RemoteObject]) -> Plan:
     that somebody else changed since the plan was saved.
     """
     everything = list(remote)
-    objects = {(each.kind, each.id): each for each in everything}
+    objects = {(existing.kind, existing.id): existing for existing in everything}
     current = _Current(take_inventory(everything, plan.project), objects, plan)
-    ids = {address: found[0].id for address, found in current.inventory.managed.items()} | current.shared_ids(plan)
+    ids = {address: owned[0].id for address, owned in current.inventory.managed.items()} | current.shared_ids(plan)
     # Objects that the plan adopts have no mark yet.
     ids |= {(change.kind, change.key): change.id for change in plan.of(Action.UPDATE) if change.id}
     changes, problems = [], []
@@ -79,60 +79,64 @@ class _Current:
     def shared_ids(self, plan: Plan) -> dict[Address, str]:
         """Return the IDs of the plan's objects that have no mark (`NATURAL`)."""
         kept = {address: identity for address, identity in plan.ids if (address[0], identity) in self._objects}
-        changed = {(each.kind, each.key): found.id for each in plan.changes if (found := self._find(each)) is not None}
+        changed = {
+            (change.kind, change.key): existing.id
+            for change in plan.changes
+            if (existing := self._find(change)) is not None
+        }
         return {address: identity for address, identity in (kept | changed).items() if address[0] in NATURAL}
 
     def compare(self, change: Change, ids: dict[Address, str]) -> tuple[bool, str]:
         """Return whether a change was already made, and what happened to its object since; "" for nothing."""
         if not change.action.modifies:
             return True, ""
-        found = self._find(change)
+        existing = self._find(change)
         if change.action is Action.DELETE:
-            same = found is None or fingerprint(found.kind, found.body) == change.read
-            return found is None, "" if same else "was changed"
-        if found is None:
+            same = existing is None or fingerprint(existing.kind, existing.body) == change.read
+            return existing is None, "" if same else "was changed"
+        if existing is None:
             return False, self._missing(change)
-        comparison = compare(change.kind, found.body, resolve(change.body, ids))
+        comparison = compare(change.kind, existing.body, resolve(change.body, ids))
         if not comparison.fields:
             return True, ""
         if change.action is Action.UPDATE:
             return False, "" if comparison.read == change.read else "was changed"
-        return False, f"was created by somebody else (ID {found.id})"
+        return False, f"was created by somebody else (ID {existing.id})"
 
     def complete(self, change: Change) -> Change:
         """Return an update with the fields that it must keep of the object as it is now."""
-        found = self._find(change)
-        if change.action is not Action.UPDATE or found is None:
+        existing = self._find(change)
+        if change.action is not Action.UPDATE or existing is None:
             return change
-        return replace(change, body=complete(change.kind, change.body or {}, found.body))
+        return replace(change, body=complete(change.kind, change.body or {}, existing.body))
 
     def find_unplanned(self, change: Change, ids: dict[Address, str]) -> list[str]:
         """Return the fields that an update would change, and that neither its plan nor its fingerprint has."""
-        found = self._find(change)
-        if change.action is not Action.UPDATE or found is None:
+        existing = self._find(change)
+        if change.action is not Action.UPDATE or existing is None:
             return []
         body = resolve(change.body, ids)
-        if found.body.get("exclude_tags_mode") and not body.get("exclude_tags_mode"):
+        if existing.body.get("exclude_tags_mode") and not body.get("exclude_tags_mode"):
             return ["exclude_tags_mode"]
-        seen = {field.path for field in (*change.fields, *compare(change.kind, found.body, body).fields)}
-        return [field.path for field in list_effects(change.kind, found.body, body) if field.path not in seen]
+        seen = {field.path for field in (*change.fields, *compare(change.kind, existing.body, body).fields)}
+        return [field.path for field in list_effects(change.kind, existing.body, body) if field.path not in seen]
 
     def _missing(self, change: Change) -> str:
         """Return why a missing object cannot be updated or created; "" if it can."""
         if change.action is Action.UPDATE:
             return "was deleted"
         there = self.inventory.unmanaged.get((change.kind, change.title), ())
-        unmanaged = next((each for each in there if (each.kind, each.id) not in self._planned), None)
+        unmanaged = next((other for other in there if (other.kind, other.id) not in self._planned), None)
         return f"has the name of an unmanaged object (ID {unmanaged.id})" if unmanaged else ""
 
     def id_of(self, change: Change) -> str | None:
         """Return the current ID of a change's object."""
-        found = self._find(change)
-        return found.id if found else change.id
+        existing = self._find(change)
+        return existing.id if existing else change.id
 
     def find_lost_references(self, plan: Plan, ids: dict[Address, str]) -> list[Diagnostic]:
         """Find references to objects that were deleted or replaced since the plan was saved."""
-        created = {(each.kind, each.key) for each in plan.of(Action.CREATE)}
+        created = {(change.kind, change.key) for change in plan.of(Action.CREATE)}
         planned = dict(plan.ids)
         return [
             _stale(change, f"references {address[0]} {address[1]}, which was replaced or deleted")
@@ -148,7 +152,9 @@ class _Current:
             return next(iter(self.inventory.unmanaged.get((change.kind, change.title), ())), None)
         # A replacement is created before the old object is deleted. It is the one that can be updated.
         candidates = self.inventory.managed.get((change.kind, change.key), ())
-        return next((each for each in reversed(candidates) if changeable(change.kind, change.body or {}, each)), None)
+        return next(
+            (owned for owned in reversed(candidates) if changeable(change.kind, change.body or {}, owned)), None
+        )
 
 
 def _stale(change: Change, conflict: str) -> Diagnostic:

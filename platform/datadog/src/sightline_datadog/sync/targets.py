@@ -26,7 +26,7 @@ def select_targets(documents: Sequence[Document], patterns: Sequence[str]) -> li
     """Return the documents that match a pattern, and those that they reference. Without patterns, return all."""
     if not patterns:
         return list(documents)
-    known = {(document.kind, document.key): document for document in documents}
+    known = {document.address: document for document in documents}
     chosen: set[Address] = set()
     pending = [address for address in known if _matches(address, patterns)]
     while pending:
@@ -34,7 +34,7 @@ def select_targets(documents: Sequence[Document], patterns: Sequence[str]) -> li
         if address in known and address not in chosen:
             chosen.add(address)
             pending += references(known[address].body)
-    return [document for document in documents if (document.kind, document.key) in chosen]
+    return [document for document in documents if document.address in chosen]
 
 
 def drop_other_deletions(plan: Plan, patterns: Sequence[str]) -> Plan:
@@ -42,7 +42,9 @@ def drop_other_deletions(plan: Plan, patterns: Sequence[str]) -> Plan:
     if not patterns:
         return plan
     kept = [
-        each for each in plan.changes if each.action is not Action.DELETE or _matches((each.kind, each.key), patterns)
+        change
+        for change in plan.changes
+        if change.action is not Action.DELETE or _matches((change.kind, change.key), patterns)
     ]
     return replace(plan, changes=tuple(kept))
 
@@ -50,6 +52,7 @@ def drop_other_deletions(plan: Plan, patterns: Sequence[str]) -> Plan:
 def leave_deletions(plan: Plan) -> Plan:
     """Return the plan with the objects that it would delete as unmanaged ones, which are listed and left."""
     changes = [
-        replace(each, action=Action.UNMANAGED) if each.action is Action.DELETE else each for each in plan.changes
+        replace(change, action=Action.UNMANAGED) if change.action is Action.DELETE else change
+        for change in plan.changes
     ]
     return replace(plan, changes=tuple(changes))

@@ -12,8 +12,7 @@ from sightline_datadog.documents import Kind
 from sightline_datadog.normalise.common import without_empty, without_null
 from sightline_datadog.normalise.monitor import ASSET_EXTRAS
 from sightline_datadog.normalise.synthetics import SERVER_CHOICES
-from sightline_datadog.schema.loader import schema
-from sightline_datadog.schema.root_schemas import root
+from sightline_datadog.schema.loader import root, schema
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping

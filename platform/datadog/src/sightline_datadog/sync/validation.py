@@ -41,7 +41,7 @@ NOT_VALIDATED = Code(
 def validate_monitors(plan: Plan, documents: Sequence[Document], session: Session) -> Plan:
     """Return the plan with an error for each refused monitor, and findings that count those not validated."""
     monitors = [change for change in plan.of(Action.CREATE, Action.UPDATE) if change.kind is Kind.MONITOR]
-    # Datadog would judge a burn rate by the old objective.
+    # Datadog would check a burn rate against the old objective.
     changing = {(change.kind, change.key) for change in plan.of(Action.UPDATE) if _changes_limits(change)}
     ids = {address: identity for address, identity in plan.ids if address not in changing}
     metrics = [f":{change.key}{{" for change in plan.pending if change.kind is Kind.METRIC]
@@ -51,7 +51,7 @@ def validate_monitors(plan: Plan, documents: Sequence[Document], session: Sessio
         if not references(body := resolve(change.body, ids))
         and not any(metric in body.get("query", "") for metric in metrics)
     ]
-    refusals, failures = _ask(ready, session)
+    refusals, failures = _request_validation(ready, session)
     places = {document.key: document for document in documents if document.kind is Kind.MONITOR}
     problems = [
         Diagnostic(
@@ -75,7 +75,7 @@ def _changes_limits(change: Change) -> bool:
     return change.kind is Kind.SLO and not all(field.path.startswith(texts) for field in change.fields)
 
 
-def _ask(changes: Sequence[Change], session: Session) -> tuple[dict[str, str], dict[str, str]]:
+def _request_validation(changes: Sequence[Change], session: Session) -> tuple[dict[str, str], dict[str, str]]:
     """Return why monitors were refused, and why others got no verdict, by key."""
     progress = Progress("validating", session.tell)
     progress.expect(len(changes))

@@ -13,10 +13,12 @@ from typing import Any
 
 from sightline_core.plan.diff import ABSENT, FieldChange, canonical, field_change
 from sightline_core.quantities import count_of
+from sightline_datadog.normalise.common import without
 from sightline_datadog.normalise.comparison import diff
 
 Widget = dict[str, Any]
 
+_STRUCTURE = ("id", "layout", "definition")
 _QUERIES = ("requests", "query", "queries", "content", "slo_id", "alert_id", "log_query", "url", "check")
 
 
@@ -48,7 +50,7 @@ def keep_widget_ids(body: Mapping[str, Any], remote: Mapping[str, Any]) -> dict[
 
 def diff_dashboards(before: Mapping[str, Any], after: Mapping[str, Any]) -> Iterator[FieldChange]:
     """Yield the differences between two dashboards: first their own fields, then the widgets, then the moves."""
-    yield from diff(_bare(before), _bare(after))
+    yield from diff(without(before, ("widgets",)), without(after, ("widgets",)))
     moves = Moves()
     yield from _differing(_list(before), _list(after), "widgets", moves)
     yield from moves.change()
@@ -56,7 +58,7 @@ def diff_dashboards(before: Mapping[str, Any], after: Mapping[str, Any]) -> Iter
 
 def match_widgets(old: Sequence[Widget], new: Sequence[Widget]) -> list[int | None]:
     """Return, for each new widget, the index of the matching old one; None if it was added."""
-    found: list[int | None] = [None] * len(new)
+    matches: list[int | None] = [None] * len(new)
     left_old, left_new = list(range(len(old))), list(range(len(new)))
     for key in _KEYS:
         if not left_new or not left_old:
@@ -68,27 +70,27 @@ def match_widgets(old: Sequence[Widget], new: Sequence[Widget]) -> list[int | No
         for index in left_new:
             candidates = known.get(key(new[index]))
             if candidates:
-                found[index] = candidates.popleft()
-        taken = {index for index in found if index is not None}
+                matches[index] = candidates.popleft()
+        taken = {index for index in matches if index is not None}
         left_old = [index for index in left_old if index not in taken]
-        left_new = [index for index in left_new if found[index] is None]
-    return found
+        left_new = [index for index in left_new if matches[index] is None]
+    return matches
 
 
 def _with_ids(new: Sequence[Widget], old: Sequence[Widget]) -> list[Widget]:
     result = []
     for widget, index in zip(new, match_widgets(old, new), strict=True):
-        found = old[index] if index is not None else {}
-        kept = {**({"id": found["id"]} if "id" in found else {}), **widget}
+        previous = old[index] if index is not None else {}
+        kept = {**({"id": previous["id"]} if "id" in previous else {}), **widget}
         if _inner(widget):
-            kept["definition"] = {**_definition(widget), "widgets": _with_ids(_inner(widget), _inner(found))}
+            kept["definition"] = {**_definition(widget), "widgets": _with_ids(_inner(widget), _inner(previous))}
         result.append(kept)
     return result
 
 
 def _differing(old: Sequence[Widget], new: Sequence[Widget], where: str, moves: Moves) -> Iterator[FieldChange]:
-    found = match_widgets(old, new)
-    for widget, index in zip(new, found, strict=True):
+    matches = match_widgets(old, new)
+    for widget, index in zip(new, matches, strict=True):
         label = f"{where}[{_label(widget)}]"
         if index is None:
             yield field_change(label, ABSENT, widget)
@@ -96,10 +98,10 @@ def _differing(old: Sequence[Widget], new: Sequence[Widget], where: str, moves: 
         was = old[index]
         if was.get("layout") != widget.get("layout"):
             moves.add(label, was.get("layout"), widget.get("layout"))
-        yield from diff(_rest(was), _rest(widget), label)
-        yield from diff(_definition(_without_inner(was)), _definition(_without_inner(widget)), label)
+        yield from diff(without(was, _STRUCTURE), without(widget, _STRUCTURE), label)
+        yield from diff(_own_definition(was), _own_definition(widget), label)
         yield from _differing(_inner(was), _inner(widget), label, moves)
-    kept = [index for index in found if index is not None]
+    kept = [index for index in matches if index is not None]
     gone = set(range(len(old))) - set(kept)
     yield from (field_change(f"{where}[{_label(old[index])}]", old[index], ABSENT) for index in sorted(gone))
     moves.shuffled += len(kept) - _longest_increasing(kept)
@@ -121,7 +123,7 @@ def _label(widget: Widget) -> str:
 
 
 def _content(widget: Widget) -> str:
-    return canonical(_definition(_without_inner(widget))) if not _inner(widget) else _type_and_title(widget)
+    return canonical(_own_definition(widget)) if not _inner(widget) else _type_and_title(widget)
 
 
 def _type_and_title(widget: Widget) -> str:
@@ -157,22 +159,13 @@ def _definition(widget: Mapping[str, Any]) -> dict[str, Any]:
 
 
 def _list(body: Mapping[str, Any]) -> list[Widget]:
-    found = body.get("widgets")
-    return [each for each in found if isinstance(each, dict)] if isinstance(found, list) else []
+    widgets = body.get("widgets")
+    return [widget for widget in widgets if isinstance(widget, dict)] if isinstance(widgets, list) else []
 
 
 def _inner(widget: Mapping[str, Any]) -> list[Widget]:
     return _list(_definition(widget))
 
 
-def _without_inner(widget: Widget) -> Widget:
-    definition = {key: value for key, value in _definition(widget).items() if key != "widgets"}
-    return {**widget, "definition": definition}
-
-
-def _rest(widget: Widget) -> Widget:
-    return {key: value for key, value in widget.items() if key not in {"id", "layout", "definition"}}
-
-
-def _bare(body: Mapping[str, Any]) -> dict[str, Any]:
-    return {key: value for key, value in body.items() if key != "widgets"}
+def _own_definition(widget: Widget) -> dict[str, Any]:
+    return without(_definition(widget), ("widgets",))

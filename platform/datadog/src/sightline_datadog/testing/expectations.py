@@ -5,14 +5,14 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
-from sightline_datadog.testing.notation import spell
+from sightline_datadog.testing.notation import format_time
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
 
     from sightline_core.diagnostics import Span
     from sightline_datadog.testing.model import Expectation, ExpectedNotification, ExpectedState
-    from sightline_datadog.testing.simulation import MonitorRun, Outcome, SentNotification
+    from sightline_datadog.testing.simulation import MonitorRun, SentNotification, SimulationResult
 
 
 @dataclass(frozen=True, slots=True)
@@ -29,12 +29,12 @@ class Problem:
         return f"{self.monitor}: expected {self.wanted}; {self.came}"
 
 
-def problems(outcome: Outcome) -> list[Problem]:
+def check_expectations(outcome: SimulationResult) -> list[Problem]:
     """Return the expectations that were not met, in the order of the file."""
-    found: list[Problem] = []
+    problems: list[Problem] = []
     for expectation in outcome.case.expectations:
-        found += _check(expectation, outcome.runs[expectation.monitor], outcome.case.begins)
-    return found
+        problems += _check(expectation, outcome.runs[expectation.monitor], outcome.case.begins)
+    return problems
 
 
 def _check(expectation: Expectation, run: MonitorRun, begins: int) -> Iterator[Problem]:
@@ -62,12 +62,14 @@ def _describe_evaluation(run: MonitorRun) -> tuple[str, str]:
 
 def _check_states(expectation: Expectation, state: ExpectedState, run: MonitorRun, begins: int) -> Iterator[Problem]:
     start, end = begins + state.start, begins + state.end
-    for at in [start, *(each for each in run.moments(expectation.group) if start < each <= end)]:
+    for at in [start, *(moment for moment in run.moments(expectation.group) if start < moment <= end)]:
         came = run.state(expectation.group, at)
         if came is not state.state:
-            until = f" until {spell(state.end)}" if end > start else ""
-            what = f"{state.state} at {spell(state.start)}{until}"
-            yield Problem(expectation.monitor, at - begins, what, f"was {came} at {spell(at - begins)}", state.span)
+            until = f" until {format_time(state.end)}" if end > start else ""
+            what = f"{state.state} at {format_time(state.start)}{until}"
+            yield Problem(
+                expectation.monitor, at - begins, what, f"was {came} at {format_time(at - begins)}", state.span
+            )
             return
 
 
@@ -77,7 +79,7 @@ def _check_never(expectation: Expectation, run: MonitorRun, begins: int) -> Iter
         for change in changes:
             if change.state in expectation.never:
                 whose = f" ({','.join(group)})" if group and expectation.group is None else ""
-                came = f"was {change.state} at {spell(change.at - begins)}{whose}"
+                came = f"was {change.state} at {format_time(change.at - begins)}{whose}"
                 yield Problem(expectation.monitor, change.at - begins, f"never {change.state}", came, expectation.span)
                 break
 
@@ -85,21 +87,21 @@ def _check_never(expectation: Expectation, run: MonitorRun, begins: int) -> Iter
 def _check_notifications(
     expectation: Expectation, expected: Iterable[ExpectedNotification], run: MonitorRun, begins: int
 ) -> Iterator[Problem]:
-    left = [each for each in run.notifications if not each.notification.muted and _concerns(expectation, each)]
-    for each in expected:
-        found = next((sent for sent in left if not list(_differences(each, sent, begins))), None)
-        if found is not None:
-            left.remove(found)
+    left = [sent for sent in run.notifications if not sent.notification.muted and _concerns(expectation, sent)]
+    for wanted in expected:
+        match = next((sent for sent in left if not list(_differences(wanted, sent, begins))), None)
+        if match is not None:
+            left.remove(match)
             continue
-        near = next((sent for sent in left if _in_time(each, sent, begins)), None)
+        near = next((sent for sent in left if _in_time(wanted, sent, begins)), None)
         came = "there was none"
         if near is not None:
             left.remove(near)
-            came = "; ".join(_differences(each, near, begins))
-        yield Problem(expectation.monitor, each.start, f"a notification {_describe(each)}", came, each.span)
+            came = "; ".join(_differences(wanted, near, begins))
+        yield Problem(expectation.monitor, wanted.start, f"a notification {_describe(wanted)}", came, wanted.span)
     for sent in left:
         at = sent.notification.at - begins
-        came = f"notification at {spell(at)}: `{sent.message.title}`"
+        came = f"notification at {format_time(at)}: `{sent.message.title}`"
         yield Problem(
             expectation.monitor, at, "no other notification" if expected else "no notification", came, expectation.span
         )
@@ -116,14 +118,14 @@ def _in_time(wanted: ExpectedNotification, sent: SentNotification, begins: int) 
 
 def _differences(wanted: ExpectedNotification, sent: SentNotification, begins: int) -> Iterator[str]:
     if not _in_time(wanted, sent, begins):
-        yield f"it was sent at {spell(sent.notification.at - begins)}"
+        yield f"it was sent at {format_time(sent.notification.at - begins)}"
     if wanted.state is not None and sent.notification.after is not wanted.state:
         yield f"its state is {sent.notification.after}"
     whole = f"{sent.message.title}\n{sent.message.text}"
     for text in wanted.contains:
         if text not in whole:
             yield f"it does not contain `{text}`: {sent.message.title}: {sent.message.text}"
-    handles = [each.text for each in sent.message.handles]
+    handles = [handle.text for handle in sent.message.handles]
     for handle in wanted.handles:
         if handle not in handles:
             yield f"it notifies {', '.join(handles) or 'nobody'}, not {handle}"
@@ -131,5 +133,9 @@ def _differences(wanted: ExpectedNotification, sent: SentNotification, begins: i
 
 def _describe(wanted: ExpectedNotification) -> str:
     state = f"for {wanted.state} " if wanted.state else ""
-    at = spell(wanted.start) if wanted.start == wanted.end else f"{spell(wanted.start)}..{spell(wanted.end)}"
+    at = (
+        format_time(wanted.start)
+        if wanted.start == wanted.end
+        else f"{format_time(wanted.start)}..{format_time(wanted.end)}"
+    )
     return f"{state}at {at}"

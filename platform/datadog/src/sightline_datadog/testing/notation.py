@@ -15,7 +15,7 @@ from sightline_core.spec import ParseError
 STATUSES = {"OK": 0, "WARNING": 1, "WARN": 1, "CRITICAL": 2, "UNKNOWN": 3}
 """The numbers of the statuses: https://docs.datadoghq.com/api/latest/service-checks/."""
 
-MOST_VALUES = 2_000_000
+MAX_VALUES = 2_000_000
 _NUMBER = r"[-+]?(?:[0-9]+(?:\.[0-9]*)?|\.[0-9]+)(?:[eE][-+]?[0-9]{1,3})?"
 _STEP = re.compile(rf"(?P<first>{_NUMBER})(?:(?P<sign>[-+])(?P<by>{_NUMBER}))?(?:x(?P<times>[0-9]{{1,7}}))?")
 _GAP = re.compile(r"_(?:x(?P<times>[0-9]{1,7}))?")
@@ -37,21 +37,21 @@ def values(text: str) -> list[float | None]:
     Raises:
         NotationError: a step is invalid, or there are too many values.
     """
-    found: list[float | None] = []
+    parsed: list[float | None] = []
     for step, at in _steps(text):
         gap, numbers = _GAP.fullmatch(step), _STEP.fullmatch(step)
         if gap:
-            found += [None] * int(gap["times"] or 1)
+            parsed += [None] * int(gap["times"] or 1)
         elif numbers:
             first, times = float(numbers["first"]), int(numbers["times"] or 0)
             by = float(numbers["by"] or 0) * (-1 if numbers["sign"] == "-" else 1)
             if numbers["by"] and not numbers["times"]:
                 raise NotationError(f"missing count in `{step}`: write `{step}x10`", at)
-            found += [first + by * index for index in range(times + 1)]
+            parsed += [first + by * index for index in range(times + 1)]
         else:
             raise NotationError(f"invalid value `{step}`: write for example `7`, `5x10`, `0+10x30` or `_x5`", at)
-        _bounded(found, at)
-    return found
+        _check_length(parsed, at)
+    return parsed
 
 
 def statuses(text: str) -> list[int | None]:
@@ -60,7 +60,7 @@ def statuses(text: str) -> list[int | None]:
     Raises:
         NotationError: a step is invalid, or there are too many statuses.
     """
-    found: list[int | None] = []
+    parsed: list[int | None] = []
     for step, at in _steps(text):
         read = _STATUS.fullmatch(step)
         name = read["name"].upper() if read else ""
@@ -68,21 +68,21 @@ def statuses(text: str) -> list[int | None]:
             raise NotationError(
                 f"invalid status `{step}`: write for example `OKx10`, `WARNING`, `CRITICALx3`, `UNKNOWN` or `_`", at
             )
-        found += [STATUSES.get(name)] * int(read["times"] or 1)
-        _bounded(found, at)
-    return found
+        parsed += [STATUSES.get(name)] * int(read["times"] or 1)
+        _check_length(parsed, at)
+    return parsed
 
 
 def _steps(text: str) -> Iterator[tuple[str, tuple[int, int]]]:
-    steps = [(found.group(), found.span()) for found in re.finditer(r"\S+", text)]
+    steps = [(match.group(), match.span()) for match in re.finditer(r"\S+", text)]
     if not steps:
         raise NotationError("no values", (0, len(text)))
     yield from steps
 
 
-def _bounded(found: list[float | None] | list[int | None], at: tuple[int, int]) -> None:
-    if len(found) > MOST_VALUES:
-        raise NotationError(f"more than {MOST_VALUES} values", at)
+def _check_length(parsed: list[float | None] | list[int | None], at: tuple[int, int]) -> None:
+    if len(parsed) > MAX_VALUES:
+        raise NotationError(f"more than {MAX_VALUES} values", at)
 
 
 def seconds(text: str) -> int:
@@ -91,10 +91,10 @@ def seconds(text: str) -> int:
     Raises:
         NotationError: it is invalid.
     """
-    found = parse_seconds(text.strip(), _DURATION)
-    if found is None:
+    duration = parse_seconds(text.strip(), _DURATION)
+    if duration is None:
         raise NotationError(f"invalid duration `{text}`: write for example `90s`, `5m` or `1h30m`", (0, len(text)))
-    return found
+    return duration
 
 
 def span(text: str) -> tuple[int, int]:
@@ -111,6 +111,6 @@ def span(text: str) -> tuple[int, int]:
     return start, end
 
 
-def spell(value: int) -> str:
+def format_time(value: int) -> str:
     """Return seconds as written in a test file: `1h30m`, `45s`, `0m`."""
     return format_duration(value, several=True) if value else "0m"

@@ -16,17 +16,17 @@ from sightline_core.spec import ParseError, Spec, read_spec
 from sightline_core.suggestions import KnownNames, suggestion
 from sightline_core.variables import substitute
 from sightline_core.yaml_document import load_all
-from sightline_datadog import reader as reading
 from sightline_datadog.checker import read_paths
-from sightline_datadog.checks import find_issues
+from sightline_datadog.checks import find_schema_problems
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.evaluate.states import State
 from sightline_datadog.external_documents import NOT_CHECKED, ExternalDocument
 from sightline_datadog.external_tools import is_manifest, is_terraform
 from sightline_datadog.json_positions import Within
+from sightline_datadog.reader import parse_documents
 from sightline_datadog.references import DUPLICATE_KEY
 from sightline_datadog.schema.findings import to_finding
-from sightline_datadog.schema.issues import Wrong
+from sightline_datadog.schema.problems import ProblemType
 from sightline_datadog.testing import codes, notation
 from sightline_datadog.testing.model import (
     Case,
@@ -70,14 +70,14 @@ def read(path: Path, variables: Mapping[str, str] | None = None) -> tuple[TestFi
     bodies, findings = load_all(text, str(path))
     if bodies and (is_terraform(bodies[0].value) or is_manifest(bodies[0].value)):
         message, help_text = f"{path} is not a test file", "list it under `documents:` in one"
-        found = Diagnostic(codes.BAD_FORM, Severity.ERROR, message, help=help_text, url=page(codes.BAD_FORM))
-        return TestFile(str(path), (), ()), [found], {}
+        finding = Diagnostic(codes.BAD_FORM, Severity.ERROR, message, help=help_text, url=page(codes.BAD_FORM))
+        return TestFile(str(path), (), ()), [finding], {}
     if bodies and (other := _find_document(text, path, bodies[0].value)) is not None:
         message, help_text = f"this is a {other.kind}, not a test file", "use `sightline datadog check`"
-        found = Diagnostic(
+        finding = Diagnostic(
             codes.BAD_FORM, Severity.ERROR, message, other.span, help=help_text, url=page(codes.BAD_FORM)
         )
-        return TestFile(str(path), (), ()), [found], sources
+        return TestFile(str(path), (), ()), [finding], sources
     variables = find_part([path], any_env=True)[1].variables if variables is None else variables
     bodies = [body.changed(substitute(body.value, variables), ()) for body in bodies] if variables else bodies
     spec = read_spec(FileSpec, bodies[0], findings, CODES) if bodies else None
@@ -86,7 +86,7 @@ def read(path: Path, variables: Mapping[str, str] | None = None) -> tuple[TestFi
     reader = _Reader(spec)
     documents = [document.with_variables(variables) for document in reader.read_documents(path.parent, sources)]
     documents += reader.inline()
-    findings += _misshapen(documents)
+    findings += _find_wrong_types(documents)
     reader.monitors.update((name, document) for document in documents for name in _list_names(document))
     known = KnownNames(reader.monitors)
     cases = tuple(reader.case(test, known) for test in spec.value.tests)
@@ -113,22 +113,26 @@ def _find_duplicates(documents: Sequence[Document]) -> Iterator[Diagnostic]:
 
 def _find_document(text: str, path: Path, body: object) -> Document | None:
     """Return the document of a file that was taken for a test file, such as a monitor; None if it is a test file."""
-    if not isinstance(body, dict) or body.keys() & {each.name for each in fields(FileSpec)}:
+    if not isinstance(body, dict) or body.keys() & {field.name for field in fields(FileSpec)}:
         return None
-    documents, _ = reading.read_text(text, str(path), path.name, guess=True)
+    documents, _ = parse_documents(text, str(path), path.name, guess=True)
     return documents[0] if documents else None
 
 
-def _misshapen(documents: Sequence[Document]) -> Iterator[Diagnostic]:
+def _find_wrong_types(documents: Sequence[Document]) -> Iterator[Diagnostic]:
     """Yield values of the wrong type, which the evaluator cannot read. `datadog check` reports the rest."""
     for document in documents:
         try:
-            issues = find_issues(document)
+            problems = find_schema_problems(document)
         except RecursionError:
             message = f"{document.name} has too many nested levels"
             yield Diagnostic(codes.BAD_FORM, Severity.ERROR, message, document.span, url=page(codes.BAD_FORM))
             continue
-        yield from (to_finding(document, issue) for issue in issues if issue.wrong is Wrong.TYPE and not issue.soft)
+        yield from (
+            to_finding(document, problem)
+            for problem in problems
+            if problem.wrong is ProblemType.TYPE and not problem.soft
+        )
 
 
 @dataclass(frozen=True, slots=True)
@@ -146,9 +150,9 @@ class _Reader:
                 span = self.spec.span(self.spec.value, "documents")
                 self.spec.report(codes.NO_DOCUMENTS, f"no documents found at `{name}`", span)
                 continue
-            documents, found, texts = read_paths([path], guess=False)
+            documents, findings, texts = read_paths([path], guess=False)
             sources |= texts
-            self.spec.findings.extend(found)
+            self.spec.findings.extend(findings)
             yield from documents
 
     def inline(self) -> Iterator[Document]:
@@ -173,12 +177,14 @@ class _Reader:
             for downtime in case.downtimes
             if downtime.monitor is None or self._knows(downtime, downtime.monitor, known)
         ]
-        expectations = [self._expectation(each) for each in case.expect if self._knows(each, each.monitor, known)]
+        expectations = [
+            self._expectation(expected) for expected in case.expect if self._knows(expected, expected.monitor, known)
+        ]
         return Case(
             case.name,
             BEGINS if case.begins is None else case.begins,
             case.lasts,
-            tuple(self._series(each) for each in case.series),
+            tuple(self._series(series) for series in case.series),
             tuple(downtimes),
             tuple(expectations),
             self.spec.span(case),

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_core.suggestions import KnownNames
 from sightline_datadog.evaluate.cadence import evaluation_times
-from sightline_datadog.evaluate.composite import monitors_of
+from sightline_datadog.evaluate.composite import list_part_ids
 from sightline_datadog.evaluate.corrections import matches_slo
 from sightline_datadog.evaluate.downtimes import Downtime, muting, silenced
 from sightline_datadog.evaluate.errors import NotEvaluatedError
@@ -17,12 +17,10 @@ from sightline_datadog.evaluate.interface import History, Sources
 from sightline_datadog.evaluate.message import message
 from sightline_datadog.evaluate.monitor import prepare, slo_id_of
 from sightline_datadog.evaluate.monitor_options import read_options
-from sightline_datadog.evaluate.replay import Stretch, replay_monitor, walk
+from sightline_datadog.evaluate.replay import Segment, replay_monitor, walk
 from sightline_datadog.evaluate.states import State, worst
-from sightline_datadog.query import alerts, read_monitor_query
 from sightline_datadog.testing.model import CheckSeries, EventSeries, MetricSeries
-from sightline_datadog.testing.sources import Checks, Events, metrics
-from sightline_datadog.testing.subjects import Subjects
+from sightline_datadog.testing.sources import Checks, Events, Subjects, metrics
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Mapping, Sequence
@@ -67,8 +65,8 @@ class MonitorRun:
     def state(self, group: Group | None, at: int) -> State:
         """Return the state of a group at a second; without a group, that of the worst one."""
         wanted = self.changes.values() if group is None else [self.changes.get(group, [])]
-        found = [next((change.state for change in reversed(changes) if change.at <= at), None) for changes in wanted]
-        return worst(each for each in found if each is not None)
+        states = [next((change.state for change in reversed(changes) if change.at <= at), None) for changes in wanted]
+        return worst(state for state in states if state is not None)
 
     def moments(self, group: Group | None) -> list[int]:
         """Return when a group changed its state; without a group, when any did."""
@@ -82,7 +80,7 @@ class MonitorRun:
 
 
 @dataclass(frozen=True, slots=True)
-class Outcome:
+class SimulationResult:
     """The result of a test: a run for each monitor, the series that no monitor uses, and the metrics that they use."""
 
     case: Case
@@ -93,7 +91,7 @@ class Outcome:
     """The runs that are not shared with an earlier test."""
 
 
-def run_cases(cases: Iterable[Case], documents: Sequence[Document]) -> Iterator[Outcome]:
+def run_cases(cases: Iterable[Case], documents: Sequence[Document]) -> Iterator[SimulationResult]:
     """Run each test with all monitors of its file.
 
     Most metric monitors have no data in most tests. Tests of the same period share these runs.
@@ -113,7 +111,7 @@ def run_cases(cases: Iterable[Case], documents: Sequence[Document]) -> Iterator[
         idle.update((key, runs[key]) for key in pending if key in subjects.queries and key not in affected)
         simulation.metrics.asked |= subjects.metrics
         in_order, asked = {key: runs[key] for key in subjects.monitors}, KnownNames(simulation.metrics.asked)
-        yield Outcome(case, in_order, simulation.unused_fixtures(), asked, tuple(runs[key] for key in pending))
+        yield SimulationResult(case, in_order, simulation.unused_fixtures(), asked, tuple(runs[key] for key in pending))
 
 
 class _Simulation:
@@ -128,10 +126,10 @@ class _Simulation:
         self.now = case.begins
         self.sources = Sources(
             self.metrics,
-            lambda each: self.slos.get(self.resolve(each)),
+            lambda name: self.slos.get(self.resolve(name)),
             self.checks,
             self.events,
-            find_monitor=lambda each: self.monitors.get(self.resolve(each)),
+            find_monitor=lambda name: self.monitors.get(self.resolve(name)),
             find_standing=self.states_of,
             find_corrections=self.corrections_of,
             find_history=self.history,
@@ -139,8 +137,8 @@ class _Simulation:
 
     def resolve(self, name: str) -> str:
         """Return the key for a reference `${kind:key}` or an ID."""
-        found = _REFERENCE.fullmatch(name)
-        return found[1] if found else self.ids.get(name, name)
+        match = _REFERENCE.fullmatch(name)
+        return match[1] if match else self.ids.get(name, name)
 
     def states_of(self, name: str) -> Mapping[Group, State]:
         run = self.runs.get(self.resolve(name))
@@ -155,7 +153,11 @@ class _Simulation:
         states = {
             group: [
                 (start, run.state(group, start)),
-                *((each.at, each.state) for each in changes if start < each.at < end and each.state is not None),
+                *(
+                    (change.at, change.state)
+                    for change in changes
+                    if start < change.at < end and change.state is not None
+                ),
             ]
             for group, changes in run.changes.items()
         }
@@ -165,15 +167,16 @@ class _Simulation:
         key = self.resolve(name)
         slo = self.slos.get(key, {})
         return [
-            each
-            for each in self.corrections
-            if self.resolve(str(each.get("slo_id"))) == key or matches_slo(str(each.get("slo_query") or ""), slo)
+            correction
+            for correction in self.corrections
+            if self.resolve(str(correction.get("slo_id"))) == key
+            or matches_slo(str(correction.get("slo_query") or ""), slo)
         ]
 
     def unused_fixtures(self) -> tuple[Fixture, ...]:
-        found = []
-        for each in self.case.fixtures:
-            match each:
+        unused = []
+        for fixture in self.case.fixtures:
+            match fixture:
                 case MetricSeries(metric=name):
                     used = name in self.metrics.asked
                 case CheckSeries(check=name):
@@ -181,10 +184,10 @@ class _Simulation:
                 case EventSeries(source=name):
                     used = name in self.events.asked
             # A monitor that is not evaluated asks for nothing, although it uses the series.
-            used = used or any(each.unevaluated and name in str(each.body.get("query")) for each in self.runs.values())
+            used = used or any(run.unevaluated and name in str(run.body.get("query")) for run in self.runs.values())
             if not used:
-                found.append(each)
-        return tuple(found)
+                unused.append(fixture)
+        return tuple(unused)
 
     def run(self, key: str, dependants: tuple[str, ...]) -> None:
         """Run a monitor, after those that it depends on."""
@@ -196,9 +199,9 @@ class _Simulation:
         run = self.runs[key] = MonitorRun(key, body)
         parts = self.parts(body)
         try:
-            for at, moved in self.steps(body, key):
-                _record(run, at, moved)
-                for notification in moved.notifications:
+            for at, update in self.steps(body, key):
+                _record(run, at, update)
+                for notification in update.notifications:
                     values = {letter: self.value_at(part, at) for letter, part in parts.items()}
                     run.notifications.append(SentNotification(notification, message(body, notification, values)))
         except NotEvaluatedError as error:
@@ -208,14 +211,11 @@ class _Simulation:
 
     def dependencies(self, body: Mapping[str, Any]) -> list[str]:
         slo = self.slos.get(self.resolve(slo_id_of(body) or ""), {})
-        return [*self.parts(body).values(), *(self.resolve(str(each)) for each in slo.get("monitor_ids") or ())]
+        return [*self.parts(body).values(), *(self.resolve(str(part)) for part in slo.get("monitor_ids") or ())]
 
     def parts(self, body: Mapping[str, Any]) -> dict[str, str]:
         """Return the monitors of a composite by the letters that its message uses for them."""
-        query, _ = read_monitor_query(str(body.get("type")), str(body.get("query", "")))
-        if not isinstance(query, alerts.Composite):
-            return {}
-        names = dict.fromkeys(self.resolve(each) for each in monitors_of(query.condition))
+        names = dict.fromkeys(map(self.resolve, list_part_ids(body)))
         return dict(zip("abcdefghij", names, strict=False))
 
     def value_at(self, key: str, at: int) -> Any:
@@ -223,9 +223,9 @@ class _Simulation:
         body = self.monitors.get(key)
         if body is None:
             return None
-        found = list(prepare(body).evaluate(self.sources, at).groups.values())
-        state = worst(each.state for each in found if each.state is not None)
-        return next((each.values.get("value") for each in found if each.state is state), None)
+        evaluations = list(prepare(body).evaluate(self.sources, at).groups.values())
+        state = worst(evaluation.state for evaluation in evaluations if evaluation.state is not None)
+        return next((evaluation.values.get("value") for evaluation in evaluations if evaluation.state is state), None)
 
     def steps(self, body: Mapping[str, Any], key: str) -> Iterator[tuple[int, StateUpdate]]:
         # An evaluation sees the data before its second, so one more second includes the last value.
@@ -240,37 +240,37 @@ class _Simulation:
         monitor, rules = prepare(body), read_options(body)
         yield from walk(self.evaluate_each_time(monitor.evaluate, body, start, end), rules, body, self.sources, muted)
 
-    def evaluate_each_time(self, evaluate: Any, body: Mapping[str, Any], start: int, end: int) -> Iterator[Stretch]:
+    def evaluate_each_time(self, evaluate: Any, body: Mapping[str, Any], start: int, end: int) -> Iterator[Segment]:
         """Evaluate at every moment, for monitors whose result depends on other monitors or on downtimes."""
         for at in evaluation_times(body, start, end):
             self.now = at
-            yield Stretch(evaluate(self.sources, at), [at])
+            yield Segment(evaluate(self.sources, at), [at])
 
     def downtimes(self, body: Mapping[str, Any], key: str) -> tuple[Downtime, ...]:
         begins = self.case.begins
         planned = [downtime for downtime in self.case.downtimes if downtime.monitor in {None, key}]
         return silenced(body.get("options") or {}, begins) + tuple(
             Downtime(
-                each.scope,
-                begins + each.start,
-                begins + each.end,
-                Muting(begins + each.end, first_recovery=each.first_recovery),
+                downtime.scope,
+                begins + downtime.start,
+                begins + downtime.end,
+                Muting(begins + downtime.end, first_recovery=downtime.first_recovery),
             )
-            for each in planned
+            for downtime in planned
         )
 
 
-def _record(run: MonitorRun, at: int, moved: StateUpdate) -> None:
-    for transition in moved.transitions:
+def _record(run: MonitorRun, at: int, update: StateUpdate) -> None:
+    for transition in update.transitions:
         run.changes.setdefault(transition.group, []).append(Change(at, transition.after, transition.reason))
         if transition.after is State.NOT_EVALUATED and not run.unevaluated:
             run.unevaluated = transition.reason
-    for group, group_state in moved.group_states.items():
+    for group, group_state in update.group_states.items():
         if group not in run.changes:
             run.changes[group] = [Change(at, group_state.state, group_state.reason)]
-    if () not in moved.group_states:
+    if () not in update.group_states:
         # It was a placeholder until the first group reported.
         run.changes.pop((), None)
-    for group in run.changes.keys() - moved.group_states.keys():
+    for group in run.changes.keys() - update.group_states.keys():
         if run.changes[group][-1].state is not None:
             run.changes[group].append(Change(at, None, "no data for longer than `group_retention_duration`"))

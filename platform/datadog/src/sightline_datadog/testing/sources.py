@@ -1,4 +1,4 @@
-"""Provides the series of a test to the evaluator: metrics, service checks, logs and other events."""
+"""What the evaluator reads in a test: monitors and SLOs, and series of metrics, service checks and events."""
 
 from __future__ import annotations
 
@@ -6,27 +6,30 @@ from collections import defaultdict
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
+from sightline_core.indexes import TermIndex
+from sightline_datadog.document_fields import monitor_query
+from sightline_datadog.documents import Document, Kind
 from sightline_datadog.evaluate.aggregation import aggregate
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.evaluate.memory_source import Column, MemorySource
 from sightline_datadog.evaluate.search_matcher import attribute_of, groups_of, matches_event
 from sightline_datadog.evaluate.tag_filters import by_key, matches
 from sightline_datadog.query import tree
-from sightline_datadog.testing.model import CheckSeries, EventSeries, MetricSeries
+from sightline_datadog.testing.model import Case, CheckSeries, EventSeries, MetricSeries
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
     from sightline_datadog.evaluate.interface import Group
     from sightline_datadog.query.alerts import SearchAlert, ServiceCheck
-    from sightline_datadog.testing.model import Case
 
 
 def metrics(case: Case) -> MemorySource:
     """Return the metrics of a test."""
-    found = [fixture for fixture in case.fixtures if isinstance(fixture, MetricSeries)]
+    fixtures = [fixture for fixture in case.fixtures if isinstance(fixture, MetricSeries)]
     return MemorySource(
-        Column(each.metric, each.tags, each.kind, case.begins, each.interval_s, each.values) for each in found
+        Column(series.metric, series.tags, series.kind, case.begins, series.interval_s, series.values)
+        for series in fixtures
     )
 
 
@@ -42,7 +45,7 @@ class Checks:
     ) -> Mapping[Group, Sequence[tuple[int, int]]]:
         """Return the last `count` statuses of each group before `now` as (second, status), newest last."""
         self.asked.add(query.check)
-        found: dict[Group, list[tuple[int, int]]] = defaultdict(list)
+        by_group: dict[Group, list[tuple[int, int]]] = defaultdict(list)
         for series in self.case.fixtures:
             if not isinstance(series, CheckSeries) or series.check != query.check or not _selects(query, series.tags):
                 continue
@@ -51,23 +54,16 @@ class Checks:
                 continue
             chosen = series.tags if by == ("*",) else [tag for tag in series.tags if tag.partition(":")[0] in by]
             moments = ((self.case.begins + at * series.interval_s, value) for at, value in enumerate(series.values))
-            found[tuple(sorted(chosen))] += [(at, each) for at, each in moments if each is not None and at < now]
-        return {group: sorted(each)[-max(count, 1) :] for group, each in found.items() if each}
+            by_group[tuple(sorted(chosen))] += [
+                (at, status) for at, status in moments if status is not None and at < now
+            ]
+        return {group: sorted(runs)[-max(count, 1) :] for group, runs in by_group.items() if runs}
 
 
 def _selects(query: ServiceCheck, tags: tuple[str, ...]) -> bool:
     keyed = by_key(tags)
-    wanted, left_out = (_texts(query, name) for name in ("over", "exclude"))
-    return all(_has(each, keyed) for each in wanted) and not any(_has(each, keyed) for each in left_out)
-
-
-def _texts(query: ServiceCheck, name: str) -> list[str]:
-    arguments = [text for call in query.calls if call.name == name for text in call.arguments]
-    return [part.strip("\"' ") for text in arguments for part in text.strip("\"' ").split(",")]
-
-
-def _has(text: str, keyed: Mapping[str, tuple[str, ...]]) -> bool:
-    return matches(tree.Term(text), keyed)
+    required, excluded = (map(tree.Term, tree.call_tags(query.calls, name)) for name in ("over", "exclude"))
+    return all(matches(term, keyed) for term in required) and not any(matches(term, keyed) for term in excluded)
 
 
 @dataclass(slots=True)
@@ -86,9 +82,13 @@ class Events:
             NotEvaluatedError: the measured attribute is not a number.
         """
         self.asked.add(query.source)
-        found = [each for each in self.case.fixtures if isinstance(each, EventSeries) and each.source == query.source]
+        fixtures = [
+            fixture
+            for fixture in self.case.fixtures
+            if isinstance(fixture, EventSeries) and fixture.source == query.source
+        ]
         values: dict[Group, list[tuple[Any, float]]] = defaultdict(list)
-        for series in found:
+        for series in fixtures:
             value = attribute_of(measure, series.attributes) if measure else 1.0
             if not matches_event(query.where, series.attributes):
                 continue
@@ -97,7 +97,7 @@ class Events:
                 continue
             for group in groups_of(series.attributes, by):
                 values[group].append((value, count))
-        return {group: _measured(method, each) for group, each in values.items()}
+        return {group: _measured(method, samples) for group, samples in values.items()}
 
 
 def _count(begins: int, series: EventSeries, window: tuple[int, int]) -> float:
@@ -119,3 +119,30 @@ def _measured(method: str, values: Sequence[tuple[Any, float]]) -> float:
         total = sum(value * count for value, count in numbers)
         return total if method == "sum" else total / sum(count for _, count in numbers)
     return aggregate(method.replace("pc", "p"), [value for value, count in numbers for _ in range(max(int(count), 1))])
+
+
+class Subjects:
+    """The monitors, SLOs and corrections of a file and the metrics that they query, indexed once for all tests."""
+
+    def __init__(self, documents: Sequence[Document]) -> None:
+        monitors = {document.key: document for document in documents if document.kind is Kind.MONITOR}
+        self.monitors = {key: document.body for key, document in monitors.items()}
+        self.slos = {document.key: document.body for document in documents if document.kind is Kind.SLO}
+        self.corrections = [document.body for document in documents if document.kind is Kind.SLO_CORRECTION]
+        self.ids = {str(body["id"]): key for key, body in (self.monitors | self.slos).items() if "id" in body}
+        self.ids |= {document.id: document.key for document in documents if document.id}
+        self.queries = {
+            key: list(tree.queries(query.expression))
+            for key, document in monitors.items()
+            if isinstance(query := monitor_query(document), tree.MetricAlert)
+        }
+        self.metrics = {query.metric for queries in self.queries.values() for query in queries}
+        self._by_metric = TermIndex(self.queries, lambda key: (query.metric for query in self.queries[key]))
+
+    def find_affected(self, case: Case, source: MemorySource) -> set[str]:
+        """Return the keys of the metric monitors that a series or a downtime of a test is for."""
+        if any(downtime.monitor is None for downtime in case.downtimes):
+            return set(self.queries)
+        names = {fixture.metric for fixture in case.fixtures if isinstance(fixture, MetricSeries)}
+        with_data = {key for key in self._by_metric.find_any(names) if any(map(source.columns, self.queries[key]))}
+        return with_data | {downtime.monitor for downtime in case.downtimes if downtime.monitor}

@@ -16,10 +16,10 @@ CODES = Codes(codes.BAD_FORM)
 
 def _moment(text: str) -> int:
     try:
-        found = dt.datetime.fromisoformat(text)
+        moment = dt.datetime.fromisoformat(text)
     except ValueError:
         raise ParseError(f"`{text}` is not a time such as `2026-01-05T00:00:00Z`") from None
-    return int((found if found.tzinfo else found.replace(tzinfo=dt.UTC)).timestamp())
+    return int((moment if moment.tzinfo else moment.replace(tzinfo=dt.UTC)).timestamp())
 
 
 def _interval(text: str) -> int:

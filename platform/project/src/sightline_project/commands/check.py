@@ -31,7 +31,9 @@ def command(env: str | None, form: str, *, strict: bool, as_json: bool) -> int:
         report = Report(findings, sources, summary="nothing else was checked", command="sightline check")
         if project is not None:
             report = check_project(project, project.select(env))
-    if has_errors(report.findings) or (strict and any(found.severity is Severity.WARNING for found in report.findings)):
+    if has_errors(report.findings) or (
+        strict and any(finding.severity is Severity.WARNING for finding in report.findings)
+    ):
         return emit(report, name, console, ExitCode.FAILED)
     checked = any(not part["project"] or any(part["counts"].values()) for part in report.data)
     return emit(report, name, console, ExitCode.OK if checked else ExitCode.NOTHING)

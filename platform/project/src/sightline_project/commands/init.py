@@ -22,8 +22,14 @@ from sightline_core.exit_codes import ExitCode
 from sightline_core.json_output import dumps, envelope
 from sightline_core.project.model import Project
 from sightline_project.loader import find_file, load_project
-from sightline_project.scaffold import build_workflow, list_service_files, start_project
-from sightline_project.scaffold_texts import Service, describe_service, to_name
+from sightline_project.scaffold import (
+    Service,
+    build_workflow,
+    describe_service,
+    list_service_files,
+    start_project,
+    to_name,
+)
 
 DEFAULT_OPERATION = "http.request"
 _TAG = (r"[A-Za-z0-9][A-Za-z0-9_./:-]{0,99}", "use up to 100 letters, digits and _ . / : -")
@@ -66,8 +72,8 @@ def command(name: str | None, *, discover: bool, as_json: bool, **answers: Any) 
     if project is not None:
         environments = [project.select(next(iter(environments), None))[0].variables.get("env", "")]
     if discover:
-        services, found, code = _discover(answers, next(iter(environments), None), console)
-        environments = environments or [found]
+        services, discovered_env, code = _discover(answers, next(iter(environments), None), console)
+        environments = environments or [discovered_env]
     else:
         operation = answers["operation"] or DEFAULT_OPERATION
         services = [

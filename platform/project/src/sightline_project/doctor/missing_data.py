@@ -1,7 +1,4 @@
-"""Finds the queries that have had no data, and the nearest metric or tag that has.
-
-@@Finds the queries of documents.
-"""
+"""Finds the queries of documents that have had no data, and the nearest metric or tag that has."""
 
 from __future__ import annotations
 
@@ -55,7 +52,7 @@ class DataCheck:
         """
         users: dict[tree.MetricQuery | str, dict[str, Document]] = {}
         for document in documents:
-            for query in list_queries(document):
+            for query in _list_queries(document):
                 users.setdefault(query, {})[document.name] = document
         queries = [query for query in users if not isinstance(query, str)]
         progress, passed = Progress("querying", tell), 0
@@ -76,10 +73,10 @@ class DataCheck:
 
     def _check(self, query: tree.MetricQuery) -> Verdict | None:
         text, whole = canonical(query), replace(query, by=())
-        found = self._has_data(whole)
-        if isinstance(found, str):
-            return Verdict("failed", "data", f"{text} is refused: {found}")
-        if found:
+        has_data = self._has_data(whole)
+        if isinstance(has_data, str):
+            return Verdict("failed", "data", f"{text} is refused: {has_data}")
+        if has_data:
             keys = {tag.partition(":")[0] for tag in self._tags(query.metric)} if query.by else set()
             for key in query.by if keys else ():
                 if key.lower() not in keys:
@@ -93,7 +90,7 @@ class DataCheck:
         return Verdict("failed", "data", f"no data for {text}", self._explain(whole))
 
     def _explain(self, query: tree.MetricQuery) -> str:
-        wanted = [tag.lower() for tag in list_tags(query.where)]
+        wanted = [tag.lower() for tag in _list_filter_tags(query.where)]
         service = next((tag for tag in wanted if tag.startswith("service:")), "")
         if service and query.metric.startswith("trace.") and query.metric not in (own := self._metrics(service)):
             operations = [name[6:-5] for name in own if name.startswith("trace.") and name.endswith(".hits")]
@@ -156,7 +153,7 @@ def _join(names: Sequence[str]) -> str:
     return ", ".join(names[:_MAX_NAMES]) + (f" and {len(names) - _MAX_NAMES} more" if names[_MAX_NAMES:] else "")
 
 
-def list_queries(document: Document) -> Iterator[tree.MetricQuery | str]:
+def _list_queries(document: Document) -> Iterator[tree.MetricQuery | str]:
     """Yield the series that each metric query reads, as a plain query; for any other query, its data source."""
     if document.kind is Kind.MONITOR:
         alert = monitor_query(document)
@@ -178,7 +175,7 @@ def list_queries(document: Document) -> Iterator[tree.MetricQuery | str]:
                 yield from map(_simplify, tree.queries(expression)) if expression else ["unparsed query"]
 
 
-def list_tags(node: tree.Filter) -> Iterator[str]:
+def _list_filter_tags(node: tree.Filter) -> Iterator[str]:
     """Yield the tags that a filter asks for, without those that it excludes."""
     match node:
         case tree.Term(negated=False) if node != _ANY:
@@ -187,7 +184,7 @@ def list_tags(node: tree.Filter) -> Iterator[str]:
             yield from (f"{node.key}:{value}" for value in node.values)
         case tree.All() | tree.Any():
             for part in node.parts:
-                yield from list_tags(part)
+                yield from _list_filter_tags(part)
 
 
 def _simplify(query: tree.MetricQuery) -> tree.MetricQuery:

@@ -36,10 +36,10 @@ def examine(env: str | None, period: tuple[int, int], tell: Callable[[str], None
         kinds = {document.kind for document in documents}
         for part in (part for part in project.unmanaged if part.area == "external"):
             try:
-                external, found, _ = read_external(part)
+                external, part_findings, _ = read_external(part)
             except SightlineError as error:
-                external, found = [], [report_failure(part, error)]
-            documents, findings = [*documents, *external], [*findings, *found]
+                external, part_findings = [], [report_failure(part, error)]
+            documents, findings = [*documents, *external], [*findings, *part_findings]
     if first := next((finding for finding in findings if finding.is_error), None):
         fix = "run `sightline check`; the queries of files with errors are not checked"
         yield Verdict("failed", "project", first.message, fix, str(first.span or ""))

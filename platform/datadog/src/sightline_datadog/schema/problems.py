@@ -1,4 +1,4 @@
-"""The issues that the validator finds, and their messages."""
+"""The problems that the validator finds, and their messages."""
 
 from __future__ import annotations
 
@@ -15,8 +15,8 @@ if TYPE_CHECKING:
     from sightline_core.yaml_document import Path
 
 
-class Wrong(StrEnum):
-    """The types of issues. Each has its own code."""
+class ProblemType(StrEnum):
+    """The types of problems. Each has its own code."""
 
     UNKNOWN = "unknown"
     WORD = "word"
@@ -26,8 +26,8 @@ class Wrong(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class Issue:
-    """One issue.
+class SchemaProblem:
+    """One problem.
 
     Args:
         wrong: its type.
@@ -39,7 +39,7 @@ class Issue:
         expected: the right type in words, if the type is wrong.
     """
 
-    wrong: Wrong
+    wrong: ProblemType
     message: str
     help: str = ""
     path: Path = ()
@@ -48,41 +48,49 @@ class Issue:
     expected: str = ""
 
 
-Issues = list[Issue]
-_FEW = 12
+Problems = list[SchemaProblem]
+_MAX_LISTED_VALUES = 12
 """The most allowed values that a message lists."""
 
 
-def below(step: str | int, issues: Issues) -> Issues:
-    """Return the issues of an inner value with the key or index of that value before their paths."""
-    return [replace(issue, path=(step, *issue.path)) for issue in issues]
+def prefix_paths(step: str | int, problems: Problems) -> Problems:
+    """Return the problems of an inner value with the key or index of that value before their paths."""
+    return [replace(problem, path=(step, *problem.path)) for problem in problems]
 
 
-def word_issue(word: str, among: Collection[str], *, soft: bool) -> Issue:
-    """Return the issue that a string is none of the allowed values."""
+def unknown_value(word: str, among: Collection[str], *, soft: bool) -> SchemaProblem:
+    """Return the problem that a string is none of the allowed values."""
     near = did_you_mean(word, sorted(among))
-    few = ", ".join(sorted(among)) if len(among) <= _FEW else ", ".join(sorted(among)[:_FEW]) + ", …"
-    return Issue(Wrong.WORD, f"unknown value `{word}`", f"did you mean `{near}`?" if near else few, soft=soft)
+    few = (
+        ", ".join(sorted(among))
+        if len(among) <= _MAX_LISTED_VALUES
+        else ", ".join(sorted(among)[:_MAX_LISTED_VALUES]) + ", …"
+    )
+    return SchemaProblem(
+        ProblemType.WORD, f"unknown value `{word}`", f"did you mean `{near}`?" if near else few, soft=soft
+    )
 
 
-def unknown_issue(key: str, has: Iterable[str], *, soft: bool) -> Issue:
-    """Return the issue that a field does not exist."""
+def unknown_field(key: str, has: Iterable[str], *, soft: bool) -> SchemaProblem:
+    """Return the problem that a field does not exist."""
     help_text = suggestion(key, has, "remove it")
-    return Issue(Wrong.UNKNOWN, f"unknown field `{key}`", help_text, (key,), at_key=True, soft=soft)
+    return SchemaProblem(ProblemType.UNKNOWN, f"unknown field `{key}`", help_text, (key,), at_key=True, soft=soft)
 
 
 def is_misspelt(word: str, known: Iterable[str]) -> bool:
     """Whether a word is a known one with a typing error, rather than one that the specification does not list yet."""
     near = did_you_mean(word, known)
-    return near is not None and SequenceMatcher(None, word.casefold(), near.casefold()).ratio() >= _TYPO
+    return near is not None and SequenceMatcher(None, word.casefold(), near.casefold()).ratio() >= _MIN_TYPO_SIMILARITY
 
 
-_TYPO = 0.75
+_MIN_TYPO_SIMILARITY = 0.75
 
 
-def type_issue(wanted: str, value: object) -> Issues:
-    """Return the issue that a value has the wrong type."""
-    return [Issue(Wrong.TYPE, f"must be {wanted}, not {_type_name(value)}", f"use {wanted}", expected=wanted)]
+def wrong_type(wanted: str, value: object) -> Problems:
+    """Return the problem that a value has the wrong type."""
+    return [
+        SchemaProblem(ProblemType.TYPE, f"must be {wanted}, not {_type_name(value)}", f"use {wanted}", expected=wanted)
+    ]
 
 
 def _type_name(value: object) -> str:
@@ -92,7 +100,7 @@ def _type_name(value: object) -> str:
     return names.get(type(value), "something else")
 
 
-def bounds(least: Any, most: Any) -> str:
+def describe_range(least: Any, most: Any) -> str:
     """Return a range in words; either limit may be None."""
     if most is None:
         return f"use at least {least}"

@@ -19,7 +19,7 @@ from sightline_core.outputs.markdown import code, fenced, html_code
 from sightline_core.plan.changes import Action
 from sightline_core.plan.diff import ABSENT, FieldChange
 from sightline_datadog.documents import Kind
-from sightline_datadog.reports.comment import MOST_LINES, comment
+from sightline_datadog.reports.comment import MAX_DIFF_LINES, comment
 from sightline_datadog.reports.formats import describe_report
 from sightline_datadog.reports.junit import junit
 from sightline_datadog.reports.titles import DRIFT
@@ -136,8 +136,8 @@ def test_markdown_stays_within_the_limit(
     left = re.search(r"^\*Shortened: (\d+) more", text, re.MULTILINE)
     assert (text == whole) == (not re.search(r"^\*Shortened", text, re.MULTILINE))
     degrees = [risk(each) for each in changes if each.action is not Action.KEEP]
-    told = shown(text)
-    assert told == sorted(degrees, key=ORDER.index)[: len(told)]
+    risks = shown(text)
+    assert risks == sorted(degrees, key=ORDER.index)[: len(risks)]
     assert shown(whole) == sorted(degrees, key=ORDER.index)
     blocks = len(degrees) + len(findings)
     listed = len([line for line in outside(text) if line.startswith(("- ", "<details>"))])
@@ -183,7 +183,7 @@ def test_a_plan_of_two_thousand_changes_fits() -> None:
     assert re.search(r"Shortened: 1\d\d\d more and the details of \d+ left out\. See the output of `sightline", text)
     long = FieldChange("message", "a\n" * 999, "b\n" * 999)
     folded = comment(Plan((change(Action.UPDATE, Kind.SLO, "x", long),), "shop"), ABOUT)
-    assert f"… and {999 * 2 + 1 + 1 - MOST_LINES} more lines" in folded
+    assert f"… and {999 * 2 + 1 + 1 - MAX_DIFF_LINES} more lines" in folded
 
 
 def test_long_values_are_shown_where_they_differ() -> None:

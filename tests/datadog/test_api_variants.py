@@ -11,15 +11,14 @@ from sightline_core.diagnostics import has_errors
 from sightline_datadog.checks import check
 from sightline_datadog.document_files import read, write
 from sightline_datadog.documents import Document, Kind
-from sightline_datadog.importer.documents import compose
-from sightline_datadog.importer.imported_object import ImportedObject
+from sightline_datadog.importer.documents import ImportedObject, compose
 from sightline_datadog.importer.json_exports import read_exported
 from sightline_datadog.ownership import marked
 from sightline_datadog.query import canonical, parse_metric_query, read_monitor_query
 from sightline_datadog.sync.endpoints import ENDPOINTS
 from tests.datadog.organisation import Organisation
 from tests.datadog.recordings import creates, folder
-from tests.datadog.test_plan import planned, push, told
+from tests.datadog.test_plan import list_changes, planned, push
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -82,7 +81,7 @@ def test_searches_have_calendar_windows_too(source: str) -> None:
 
 
 def test_formulas_over_new_data_sources_are_kept() -> None:
-    """The vendor has more sources of events than its specification lists. An import keeps their queries whole."""
+    """Datadog has more sources of events than its specification lists. An import keeps their queries whole."""
     variable = {
         "name": "a",
         "data_source": "llm_observability",
@@ -110,7 +109,7 @@ def test_monitors_keep_unusual_tags(tag: str) -> None:
     monitor = {**LOAD, "tags": [tag]}
     assert found_in(monitor) == [("DDC014", "WARNING")]
     there, document = there_after(Kind.MONITOR, monitor)
-    assert told(planned(there, [document])) == []
+    assert list_changes(planned(there, [document])) == []
 
 
 def there_after(kind: Kind, body: dict[str, Any], **by_hand: Any) -> tuple[Organisation, Document]:
@@ -130,7 +129,7 @@ def test_a_draft_is_published() -> None:
     push(there, [document])
     assert there.objects[Kind.MONITOR]["1"]["draft_status"] == "published"
     draft = Document(Kind.MONITOR, "x", {**LOAD, "draft_status": "draft"})
-    assert told(planned(there, [draft])) == ["update monitor x"]
+    assert list_changes(planned(there, [draft])) == ["update monitor x"]
     push(there, [draft])
     assert planned(there, [draft]).empty
 
@@ -163,7 +162,7 @@ def test_roles_of_the_document_are_compared() -> None:
     there, _ = there_after(Kind.MONITOR, LOAD, restricted_roles=["r"])
     for roles in ([], ["s"]):
         document = Document(Kind.MONITOR, "x", {**LOAD, "restricted_roles": roles})
-        assert told(planned(there, [document])) == ["update monitor x"]
+        assert list_changes(planned(there, [document])) == ["update monitor x"]
         push(there, [document])
         assert planned(there, [document]).empty
 
@@ -186,7 +185,7 @@ def test_a_count_specification_that_comes_back_as_a_query() -> None:
         there, document = there_after(Kind.SLO, {**ORDERS, "sli_specification": {"count": COUNT}}, query=query)
         (made,) = there.objects[Kind.SLO].values()
         del made["sli_specification"]
-        assert bool(told(planned(there, [document]))) is changed
+        assert bool(list_changes(planned(there, [document]))) is changed
 
 
 @pytest.mark.parametrize(
@@ -207,10 +206,10 @@ def test_the_same_time_never_differs(sent: dict[str, str], came: dict[str, str])
 
 
 @pytest.mark.parametrize(
-    ("status", "told_of"),
+    ("status", "expected_changes"),
     [("scheduled", ["update downtime x"]), ("active", ["create downtime x", "delete downtime x"])],
 )
-def test_a_downtime_in_progress_is_replaced_to_begin_later(status: str, told_of: list[str]) -> None:
+def test_a_downtime_in_progress_is_replaced_to_begin_later(status: str, expected_changes: list[str]) -> None:
     """Datadog refuses to change its start; all else is an update."""
     schedule = {"start": "2030-01-01T01:00:00Z", "end": "2030-01-02T01:00:00Z"}
     body = {"scope": "env:prod", "monitor_identifier": {"monitor_tags": ["*"]}, "schedule": schedule}
@@ -218,8 +217,8 @@ def test_a_downtime_in_progress_is_replaced_to_begin_later(status: str, told_of:
     later = Document(Kind.DOWNTIME, "x", {**body, "schedule": {**schedule, "start": "2030-01-01T02:00:00Z"}})
     longer = Document(Kind.DOWNTIME, "x", {**body, "schedule": {**schedule, "end": "2030-01-03T01:00:00Z"}})
     assert planned(there, [document]).empty
-    assert told(planned(there, [longer])) == ["update downtime x"]
-    assert told(planned(there, [later])) == told_of
+    assert list_changes(planned(there, [longer])) == ["update downtime x"]
+    assert list_changes(planned(there, [later])) == expected_changes
 
 
 @pytest.mark.parametrize(("stored", "changed"), [("ManagedBy:Ann", False), ("managedby:ann", False), ("a:b", True)])
@@ -228,7 +227,7 @@ def test_tags_keep_their_capitals(stored: str, changed: bool) -> None:  # noqa: 
     there, document = there_after(Kind.MONITOR, {**LOAD, "tags": ["ManagedBy:Ann"]})
     (made,) = there.objects[Kind.MONITOR].values()
     made["tags"] = [stored if tag == "ManagedBy:Ann" else tag for tag in made["tags"]]
-    assert bool(told(planned(there, [document]))) is changed
+    assert bool(list_changes(planned(there, [document]))) is changed
     assert check([document]) == []
     (imported,) = compose([ImportedObject(Kind.MONITOR, made)])
     assert imported.body["tags"] == [stored]
@@ -253,7 +252,7 @@ def test_an_import_names_what_it_drops_by_its_kind() -> None:
 
 
 def test_variables_may_have_a_tag_for_each_data_source() -> None:
-    """The vendor's specification lacks the field. It is sent and compared like the others."""
+    """Datadog's specification lacks the field. It is sent and compared like the others."""
     variable = {"name": "ring", "prefix": "ring", "data_source_mappings": {"metrics": "ring", "spans": "@ring"}}
     there, document = there_after(Kind.DASHBOARD, {**BOARD, "template_variables": [variable]})
     assert check([document]) == []
@@ -261,7 +260,7 @@ def test_variables_may_have_a_tag_for_each_data_source() -> None:
     assert made["template_variables"][0]["data_source_mappings"] == variable["data_source_mappings"]
     other = {**variable, "data_source_mappings": {"metrics": "rings"}}
     changed = Document(Kind.DASHBOARD, "x", {**BOARD, "template_variables": [other]})
-    assert told(planned(there, [changed])) == ["update dashboard x"]
+    assert list_changes(planned(there, [changed])) == ["update dashboard x"]
 
 
 def test_tabs_keep_their_ids() -> None:

@@ -49,7 +49,7 @@ def _merge_dashboard(body: Body, remote: Body) -> dict[str, Any]:
 
 def _merge_synthetics(body: Body, remote: Body) -> dict[str, Any]:
     """Keep who may edit the test if the document does not say it."""
-    theirs, own = (each.get("options") or {} for each in (remote, body))
+    theirs, own = (test.get("options") or {} for test in (remote, body))
     roles = theirs.get("restricted_roles") if own.get("restricted_roles") is None else None
     return {**body, "options": {**own, "restricted_roles": roles}} if roles else dict(body)
 

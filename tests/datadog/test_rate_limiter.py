@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from sightline_datadog.rate_limits import Budget
+from sightline_datadog.transport import RateLimiter
 
 NOW = 1_800_000_000.0
 
@@ -14,20 +14,20 @@ def limit(left: int, reset: float, name: str = "dashboards") -> dict[str, str]:
 def test_routes_with_the_same_limit_share_it() -> None:
     """Two routes with the same limit name share it, and after the reset no request waits."""
     clock = [NOW]
-    budget = Budget(lambda: clock[0])
+    budget = RateLimiter(lambda: clock[0])
     assert budget.take("GET", "/api/v1/dashboard/a-b-c") == 0
     budget.learn("GET", "/api/v1/dashboard/a-b-c", limit(2, 30))
     budget.learn("PUT", "/api/v1/dashboard/a-b-c", limit(2, 30))
     assert [budget.take("GET", "/api/v1/dashboard/d-e-f"), budget.take("PUT", "/api/v1/dashboard/d-e-f")] == [0, 0]
     assert budget.take("GET", "/api/v1/dashboard/g-h-i") == 30
-    assert budget.take("GET", "/api/v1/dashboard") == 0, "the list has a limit of its own, of which nobody told"
+    assert budget.take("GET", "/api/v1/dashboard") == 0, "the list has a limit of its own, which is still unknown"
     clock[0] += 30
     assert budget.take("GET", "/api/v1/dashboard/g-h-i") == 0
 
 
 def test_late_answers_do_not_raise_the_limit() -> None:
     """Within a period the lowest number counts, even if a later answer has a higher one."""
-    budget = Budget(lambda: NOW)
+    budget = RateLimiter(lambda: NOW)
     for left in (1, 5):
         budget.learn("GET", "/api/v1/slo", limit(left, 20))
     assert [budget.take("GET", "/api/v1/slo") for _ in range(2)] == [0, 20]

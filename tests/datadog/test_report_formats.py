@@ -96,8 +96,8 @@ def test_problems_and_api_errors_in_every_format(
     junit = ET.fromstring(said(capsys, "plan", "build", "--format", "junit", code=2))  # noqa: S314 - our own document
     assert (junit.attrib["failures"], junit.attrib["errors"]) == ("0", "1")
     for words in (["--format", "json"], ["--json"]):
-        told = json.loads(said(capsys, "plan", "build", *words, code=2))
-        assert [diagnostic["code"] for diagnostic in told["diagnostics"]] == ["CORE005"]
+        printed = json.loads(said(capsys, "plan", "build", *words, code=2))
+        assert [diagnostic["code"] for diagnostic in printed["diagnostics"]] == ["CORE005"]
 
 
 def test_a_refused_plan_has_no_counts(there, tmp_path, capsys):

@@ -12,8 +12,7 @@ from sightline_datadog import session
 from sightline_datadog.document_files import read
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.importer.api_reader import parse_id
-from sightline_datadog.importer.documents import compose, slug
-from sightline_datadog.importer.imported_object import ImportedObject
+from sightline_datadog.importer.documents import ImportedObject, compose, slug
 from sightline_datadog.importer.json_exports import read_exported, read_kennel
 from sightline_datadog.ownership import Mark, marked
 from sightline_datadog.sync.endpoints import ENDPOINTS

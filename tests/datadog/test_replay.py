@@ -1,4 +1,4 @@
-"""A monitor through history: what is left out between looks changes nothing."""
+"""The evaluations that a replay skips change nothing."""
 
 from __future__ import annotations
 
@@ -40,24 +40,26 @@ OPTIONS = st.fixed_dictionaries(
 )
 
 
-def brute(body: dict[str, Any], sources: Sources, end: int) -> tuple[list[Transition], list[Notification]]:
+def evaluate_every_minute(
+    body: dict[str, Any], sources: Sources, end: int
+) -> tuple[list[Transition], list[Notification]]:
     """Evaluate the monitor every minute."""
     monitor, rules = prepare(body), read_options(body)
     group_states: Mapping[Group, GroupState] = {}
     transitions: list[Transition] = []
-    told: list[Notification] = []
+    notifications: list[Notification] = []
     for now in range(START, end, 60):
         moved = advance(group_states, monitor.evaluate(sources, now), rules)
         group_states = moved.group_states
         transitions += moved.transitions
-        told += moved.notifications
-    return transitions, told
+        notifications += moved.notifications
+    return transitions, notifications
 
 
 @pytest.mark.slow
 @settings(max_examples=60)
 @given(VALUES, VALUES, OPTIONS)
-def test_the_quick_way_through_history_tells_what_every_look_tells(
+def test_a_replay_equals_evaluating_every_minute(
     first: list[float | None], second: list[float | None], options: dict[str, Any]
 ) -> None:
     """Same transitions and notifications at the same seconds with the same numbers, gaps and timers included."""
@@ -67,17 +69,17 @@ def test_the_quick_way_through_history_tells_what_every_look_tells(
     body = {"type": "query alert", "query": "avg(last_5m):avg:load{*} by {host} > 5", "options": options}
     sources = Sources(MemorySource(columns), lambda _: None)
     end = START + 60 * (max(len(first), len(second)) + 150)
-    transitions, told = brute(body, sources, end)
+    transitions, notifications = evaluate_every_minute(body, sources, end)
     moved = [each for _, each in replay_monitor(body, sources, START, end)]
     assert [transition for one in moved for transition in one.transitions] == transitions
     quick = [notification for one in moved for notification in one.notifications]
     assert [(each.at, each.group, each.before, each.after, each.occasion) for each in quick] == [
-        (each.at, each.group, each.before, each.after, each.occasion) for each in told
+        (each.at, each.group, each.before, each.after, each.occasion) for each in notifications
     ]
-    assert [each.group_state.values for each in quick] == [each.group_state.values for each in told]
+    assert [each.group_state.values for each in quick] == [each.group_state.values for each in notifications]
 
 
-def test_a_group_that_is_new_comes_with_the_numbers_of_its_own_look() -> None:
+def test_a_new_group_notifies_with_current_values() -> None:
     """Its delay ends while nothing changes but the number."""
     columns = [Column("load", ("host:b",), "gauge", START, 60, [0.0, 4.0])]
     body = {
@@ -87,12 +89,12 @@ def test_a_group_that_is_new_comes_with_the_numbers_of_its_own_look() -> None:
     }
     sources, end = Sources(MemorySource(columns), lambda _: None), START + 3600
     moved = [transition for _, one in replay_monitor(body, sources, START, end) for transition in one.transitions]
-    assert moved == brute(body, sources, end)[0]
+    assert moved == evaluate_every_minute(body, sources, end)[0]
     assert [each.values["value"] for each in moved if each.after is State.OK] == [2.0]
 
 
-def test_a_renotification_has_the_numbers_of_its_own_look() -> None:
-    """They move on while the state stays, and people are told the present ones."""
+def test_a_renotification_has_current_values() -> None:
+    """The values change while the state stays."""
     values: list[float | None] = [*[0.0] * 10, *map(float, range(10, 40))]
     body = {"type": "query alert", "query": "max(last_5m):avg:load{*} > 5", "options": {"renotify_interval": 10}}
     sources = Sources(MemorySource([Column("load", (), "gauge", START, 60, values)]), lambda _: None)

@@ -10,10 +10,9 @@ from hypothesis import strategies as st
 
 from sightline_core.cli import run
 from sightline_datadog.checker import check_paths
-from sightline_datadog.checks import check, find_issues
+from sightline_datadog.checks import check, find_schema_problems
 from sightline_datadog.documents import Document, Kind
-from sightline_datadog.importer.documents import compose
-from sightline_datadog.importer.imported_object import ImportedObject
+from sightline_datadog.importer.documents import ImportedObject, compose
 from sightline_datadog.testing.report import run_files
 from tests.datadog.terraform import read_terraform
 
@@ -131,7 +130,7 @@ def test_secrets_are_not_shown(form, capsys):
         (plan(7), "error", "not a plan or state"),
     ],
 )
-def test_what_is_not_checked_is_said(content, severity, words):
+def test_what_is_not_checked_is_reported(content, severity, words):
     """A run that checked nothing does not pass."""
     (finding,) = findings_of(content)
     assert finding.severity == severity
@@ -219,7 +218,7 @@ def test_an_import_is_valid_or_named(fields):
     """Whatever types the values have."""
     messages = []
     documents = compose([ImportedObject(Kind.MONITOR, QUEUE | fields)], messages.append, strict=True)
-    assert find_issues(documents[0]) == [] if documents else "invalid" in messages[0]
+    assert find_schema_problems(documents[0]) == [] if documents else "invalid" in messages[0]
 
 
 @given(st.lists(st.text("aA._é", max_size=3), unique=True, max_size=5))
