@@ -41,7 +41,7 @@ if TYPE_CHECKING:
     from sightline_core.plan.diff import FieldChange
 
 PROJECT = "benchmark"
-MOST_REQUESTS, MOST_S, MOST_DIFF_MS = 15, 5.0, 20.0
+MAX_REQUESTS, MAX_S, MAX_DIFF_MS = 15, 5.0, 20.0
 
 
 def documents(monitors: int, slos: int, dashboards: int, tests: int) -> list[Document]:
@@ -241,7 +241,7 @@ def main() -> int:
     print(f"diff of a widget on top of 101: {milliseconds:.1f} ms CPU")
     for change in said:
         print(f"  {change}")
-    kept = warm[0] <= MOST_REQUESTS and warm[1] <= MOST_S and milliseconds <= MOST_DIFF_MS and len(said) == 2
+    kept = warm[0] <= MAX_REQUESTS and warm[1] <= MAX_S and milliseconds <= MAX_DIFF_MS and len(said) == 2
     return 0 if kept else 1
 
 

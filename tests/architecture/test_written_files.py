@@ -64,20 +64,20 @@ WRITTEN = {
 }
 """What is written in one go, and the rest of a command line that writes it."""
 ELSEWHERE = {
-    "compliance github --out": "needs a server; `atomic` writes it",
-    "drill run --junit": "needs a server; `atomic` writes it",
+    "compliance github --out": "needs a server; `atomic_files` writes it",
+    "drill run --junit": "needs a server; `atomic_files` writes it",
     "load run --ledger": "tests/synthetics/load/test_ledger.py",
-    "local status-page --out": "needs a server; `atomic` writes it",
-    "sbom image --out": "needs syft; `atomic` writes it",
-    "sbom python --out": "needs the extra `sbom`; `atomic` writes it",
-    "sbom scan --out": "needs grype; `atomic` writes it",
-    "signing key --out": "needs cosign; `atomic` writes it",
+    "local status-page --out": "needs a server; `atomic_files` writes it",
+    "sbom image --out": "needs syft; `atomic_files` writes it",
+    "sbom python --out": "needs the extra `sbom`; `atomic_files` writes it",
+    "sbom scan --out": "needs grype; `atomic_files` writes it",
+    "signing key --out": "needs cosign; `atomic_files` writes it",
     "signing trust --out": "read again by --check, which a pipe cannot be",
     "vault audit-ship --position": "read again by the next run, which a pipe cannot be",
     "vault init --to": "read again by the next run; tests/vault/seal/test_commands.py",
     "vault kms-probe --alive": "touched, never written",
-    "vault plan --out": "needs a server; `atomic` writes it",
-    "vault snapshot drill --report": "needs a server; `atomic` writes it",
+    "vault plan --out": "needs a server; `atomic_files` writes it",
+    "vault snapshot drill --report": "needs a server; `atomic_files` writes it",
 }
 READ = {
     "--backtest", "--ca-file", "--certificate", "--declared", "--file", "--incidents", "--key", "--login-token",
@@ -165,7 +165,7 @@ OWN_FILES = {
     "sightline_local/store/lock.py": "the lock of the store's own folder",
     "sightline_secops/bench/": "new files in an empty or a temporary folder",
     "sightline_secops/runtime/feedback_journal.py": "appends to a file of the state's own folder",
-    "sightline_slo/files/staged_files.py": "a folder of its own, out of which `atomic` moves",
+    "sightline_slo/files/staged_files.py": "a folder of its own, out of which `atomic_files` moves",
     "sightline_synthetics/journeys/capture.py": "new files in the new folder of a run",
     "sightline_synthetics/recorder/": "a new journey, never over a file; the log of the recorder",
     "sightline_synthetics/suites/session.py": "the null device",
@@ -181,7 +181,7 @@ def writes(call: ast.Call) -> bool:
     modes = [each.value for each in call.args if isinstance(each, ast.Constant) and isinstance(each.value, str)]
     match call.func.attr:
         case "write_text" | "write_bytes":
-            return not (isinstance(call.func.value, ast.Name) and call.func.value.id == "atomic")
+            return not (isinstance(call.func.value, ast.Name) and call.func.value.id == "atomic_files")
         case "open":
             return any(set(mode) & set("wax+") and set(mode) <= set("wax+bt") for mode in modes)
         case "replace":

@@ -11,7 +11,7 @@ from functools import reduce
 from operator import getitem
 from typing import TYPE_CHECKING, Any
 
-from sightline_core.diagnostics import Severity
+from sightline_core.diagnostics import Diagnostic, Severity
 from sightline_core.rules import Finding, rule, rules_in
 from sightline_datadog.checks import RuleProblem, check, dashboards, find_schema_problems
 from sightline_datadog.document_fields import texts, widgets
@@ -21,7 +21,6 @@ from sightline_datadog.schema.problems import ProblemType
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
 
-    from sightline_core.diagnostics import Diagnostic
     from sightline_core.yaml_document import Path
     from sightline_datadog.documents import Document
 

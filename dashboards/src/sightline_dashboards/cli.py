@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 import click
 
 from sightline_core.console import Console
-from sightline_core.diagnostics import has_errors
+from sightline_core.diagnostics import Diagnostic, has_errors
 from sightline_core.exit_codes import ExitCode
 from sightline_core.json_output import dumps, envelope
 from sightline_core.project.discovery import find_folder, find_part
@@ -22,7 +22,6 @@ from sightline_datadog.options import json_option, plan_options, push_options
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from sightline_core.diagnostics import Diagnostic
     from sightline_datadog.push_request import PushRequest
 
 

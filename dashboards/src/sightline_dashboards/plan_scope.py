@@ -8,14 +8,13 @@ from typing import TYPE_CHECKING
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Severity, has_errors, page
 from sightline_dashboards.source_marks import read_source
-from sightline_datadog.documents import Kind
+from sightline_datadog.documents import Document, Kind
 from sightline_datadog.ownership import Mark
 from sightline_datadog.planner import select_documents
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Sequence
 
-    from sightline_datadog.documents import Document
     from sightline_datadog.push_request import Compare, PushRequest
     from sightline_datadog.sync.plan import Plan
     from sightline_datadog.sync.remote import RemoteObject

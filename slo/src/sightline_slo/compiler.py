@@ -7,13 +7,13 @@ from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import TYPE_CHECKING
 
-from sightline_core.diagnostics import has_errors, ordered
-from sightline_core.yaml_document import load_all
+from sightline_core.diagnostics import Diagnostic, has_errors, ordered
+from sightline_core.yaml_document import Located, load_all
 from sightline_slo import checks
 from sightline_slo.backends import support, unsupported_features
 from sightline_slo.files.kubernetes import objects_of
 from sightline_slo.gate import policy
-from sightline_slo.model import Backend
+from sightline_slo.model import Backend, Slo, Spec
 from sightline_slo.specs import Context, suppressions
 from sightline_slo.specs import read as read_spec
 from sightline_slo.windows import default
@@ -21,10 +21,7 @@ from sightline_slo.windows import default
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
 
-    from sightline_core.diagnostics import Diagnostic
-    from sightline_core.yaml_document import Located
     from sightline_datadog.documents import Document
-    from sightline_slo.model import Slo, Spec
     from sightline_slo.windows import Catalogue
 
 

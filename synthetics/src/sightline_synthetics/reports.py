@@ -13,13 +13,12 @@ from sightline_core.outputs.junit import JunitCase, JunitProblem, dump_junit
 from sightline_core.outputs.log import visible
 from sightline_core.quantities import count_of
 from sightline_synthetics import codes
-from sightline_synthetics.results import Cause
+from sightline_synthetics.results import Cause, RunResult, StepResult
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
     from sightline_synthetics.checks import Check
-    from sightline_synthetics.results import RunResult, StepResult
 
 _FINDINGS = {
     Cause.FLAKY: (codes.FLAKY, Severity.WARNING),

@@ -6,14 +6,13 @@ from dataclasses import dataclass, replace
 from functools import reduce
 from typing import TYPE_CHECKING
 
-from sightline_synthetics.results import Cause, Verdict
+from sightline_synthetics.results import Cause, RunResult, Verdict
 from sightline_telemetry.signals import JOURNEY_FLAKY, JOURNEY_RUNS, JOURNEY_UNANSWERED
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
 
     from sightline_synthetics.checks import Check
-    from sightline_synthetics.results import RunResult
 
 FAILURES = 2
 OUT_OF = 3

@@ -8,14 +8,13 @@ from sightline_core.errors import SightlineError
 from sightline_core.http_client import is_http_url, without_credentials
 from sightline_synthetics.journeys.model import Journey
 from sightline_synthetics.journeys.runner import JourneyRunner
-from sightline_synthetics.probes.model import HeartbeatProbe, Probe
+from sightline_synthetics.probes.model import HeartbeatProbe, Heartbeats, Probe
 from sightline_synthetics.probes.runner import ProbeRunner
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
     from sightline_synthetics.checks import Check
-    from sightline_synthetics.probes.model import Heartbeats
     from sightline_synthetics.results import RunResult, StepResult
     from sightline_synthetics.settings import RunSettings
     from sightline_synthetics.telemetry import Recorder

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from sightline_compliance.project.loader import load_configuration
+from sightline_compliance.project_loader import load_configuration
 from sightline_signing.key_files import generate
 from tests.support.check_pages import EXAMPLES, assert_finding, examples, good
 

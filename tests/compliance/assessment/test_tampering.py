@@ -9,7 +9,7 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 
 from sightline_compliance.evidence.writer import open_signer, record_run
-from sightline_compliance.project.loader import load_configuration
+from sightline_compliance.project_loader import load_configuration
 from sightline_signing.key_files import KeyKind, generate
 from tests.compliance.assessment.small import POLICY, REVIEW
 

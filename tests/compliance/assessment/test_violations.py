@@ -14,8 +14,8 @@ from sightline_compliance.evidence.check_runner import observe
 from sightline_compliance.evidence.history import read_history
 from sightline_compliance.evidence.writer import open_signer, record_run
 from sightline_compliance.frameworks import load_controls, load_frameworks
-from sightline_compliance.project.loader import load_configuration
 from sightline_compliance.project.spec import VERSION
+from sightline_compliance.project_loader import load_configuration
 from sightline_core.durations import parse_seconds
 from sightline_signing.key_files import generate
 from tests.compliance import company

@@ -17,7 +17,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from sightline_vault.seal.certificate_reload import check_certificate, read_pair, read_served
+from sightline_vault.certificate_reload import check_certificate, read_pair, read_served
 from sightline_vault.testing import KmsSeal, Site, by_model
 from tests.support.paths import SIGHTLINE
 from tests.support.servers import vault_cluster as servers

@@ -12,8 +12,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from sightline_vault.dogstatsd import Dogstatsd
-from sightline_vault.seal.certificate_reload import (
+from sightline_vault.certificate_reload import (
     Action,
     CertificateStatus,
     Reloader,
@@ -22,6 +21,7 @@ from sightline_vault.seal.certificate_reload import (
     read_pair,
     read_served,
 )
+from sightline_vault.dogstatsd import Dogstatsd
 from sightline_vault.seal.processes import find_servers, send_sighup
 from tests.support.mock_server import MockServer
 from tests.support.servers.tls import Authority

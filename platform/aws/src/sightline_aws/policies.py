@@ -12,12 +12,11 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
 from sightline_aws import iam
-from sightline_aws.iam import Statement, allow, below, document
+from sightline_aws.iam import Statement, Text, allow, below, document
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
-    from sightline_aws.iam import Text
     from sightline_aws.needs import AwsNeeds, Bucket, Key
 
 USE = ("kms:Encrypt", "kms:Decrypt", "kms:ReEncrypt*", "kms:GenerateDataKey*")

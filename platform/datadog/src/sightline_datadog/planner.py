@@ -6,7 +6,7 @@ from dataclasses import replace
 from functools import cache
 from typing import TYPE_CHECKING
 
-from sightline_core.diagnostics import has_errors
+from sightline_core.diagnostics import Diagnostic, has_errors
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 from sightline_core.files import read_text
@@ -28,7 +28,6 @@ if TYPE_CHECKING:
     from collections.abc import Sequence
     from pathlib import Path
 
-    from sightline_core.diagnostics import Diagnostic
     from sightline_datadog.documents import Document
     from sightline_datadog.push_request import PushRequest
     from sightline_datadog.session import Session

@@ -23,7 +23,7 @@ from sightline_datadog.planner import (
     validate_plan,
 )
 from sightline_datadog.reports.formats import describe_report, print_report, reporting_errors
-from sightline_datadog.reports.titles import DRIFT, PLAN
+from sightline_datadog.reports.titles import DRIFT, PLAN, Wording
 from sightline_datadog.sync import plan_file
 from sightline_datadog.sync.printer import PLANNED
 
@@ -33,7 +33,6 @@ if TYPE_CHECKING:
 
     from sightline_core.console import Console
     from sightline_datadog.push_request import PushRequest
-    from sightline_datadog.reports.titles import Wording
     from sightline_datadog.session import Session
     from sightline_datadog.sync.plan import Plan
 

@@ -9,12 +9,11 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_core.outputs import shell
 from sightline_core.outputs.tables import format_table
-from sightline_demo.context import command
+from sightline_demo.context import RunContext, command
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from sightline_demo.context import RunContext
     from sightline_demo.step_result import StepResult
 
 REOPEN = "to open this run in the console again:"

@@ -16,12 +16,11 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from sightline_core.codes import Code
-from sightline_core.diagnostics import Diagnostic, Severity, page
+from sightline_core.diagnostics import Diagnostic, Severity, Span, page
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
 
-    from sightline_core.diagnostics import Span
     from sightline_kube.manifests import Bundle, Manifest
 
 PREFIX = "sightline/suppress-"

@@ -55,7 +55,7 @@ def check_platform(part: Part) -> PartResult:
 def _check_compliance(part: Part) -> PartResult:
     """Only the configuration is checked: `compliance run` writes evidence."""
     require_extra("compliance", *EXTRAS["compliance"], what="this part")
-    from sightline_compliance.project.loader import load_configuration
+    from sightline_compliance.project_loader import load_configuration
 
     reading = load_configuration(part.path, for_run=True, today=dt.datetime.now(dt.UTC).date())
     return PartResult(part, reading.findings, reading.sources, {"configuration": 1})

@@ -14,14 +14,12 @@ from gunicorn.app.base import BaseApplication
 from gunicorn.arbiter import Arbiter
 
 from sightline_core.errors import SightlineError
-from sightline_service.settings import from_env
+from sightline_service.settings import ServiceSettings, from_env
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
     from flask import Flask
-
-    from sightline_service.settings import ServiceSettings
 
 
 class _Application(BaseApplication):  # type: ignore[misc]  # gunicorn ships no types

@@ -14,14 +14,13 @@ from sightline_service.consumer import Consumer
 from sightline_service.database import OUTAGES, Database
 from sightline_service.faults import Faults
 from sightline_service.problems import invalid, unavailable
-from sightline_service.settings import number
+from sightline_service.settings import ServiceSettings, number
 from sightline_telemetry import get_logger
 
 if TYPE_CHECKING:
     from flask import Flask
     from flask.typing import ResponseReturnValue
 
-    from sightline_service.settings import ServiceSettings
 
 STREAM = "orders.placed"
 RENAMED_FIELD = "renamed_field"

@@ -10,7 +10,7 @@ from flask import Response, request
 from sightline_service.app import make_app
 from sightline_service.faults import Faults
 from sightline_service.keys import load_secret_key
-from sightline_service.settings import number
+from sightline_service.settings import ServiceSettings, number
 from sightline_storefront import account, api, pages
 from sightline_storefront.forms import Forms
 from sightline_storefront.shop import Shop
@@ -20,7 +20,6 @@ if TYPE_CHECKING:
     from flask import Flask
 
     from sightline_service.problems import Problem
-    from sightline_service.settings import ServiceSettings
 
 _HEADERS = {
     "Content-Security-Policy": (

@@ -12,14 +12,13 @@ import numpy as np
 from sightline_core.indexes import RangeIndex
 from sightline_slo.evaluate.alert import burn_rate_alerts
 from sightline_slo.evaluate.engine import Engine, intervals
-from sightline_slo.model import Backend, Maintenance, Severity, TimeSlice
+from sightline_slo.model import Backend, Maintenance, Severity, Slo, TimeSlice
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
     from sightline_slo.backtest.incidents import Incident
     from sightline_slo.evaluate.history import History
-    from sightline_slo.model import Slo
 
 
 @dataclass(frozen=True, slots=True)

@@ -13,7 +13,7 @@ import numpy as np
 
 from sightline_core.durations import format_duration
 from sightline_slo.evaluate.engine import intervals
-from sightline_slo.model import Backend, TimeSlice
+from sightline_slo.model import Backend, Slo, TimeSlice
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
@@ -21,7 +21,6 @@ if TYPE_CHECKING:
     from numpy.typing import NDArray
 
     from sightline_slo.evaluate.history import History
-    from sightline_slo.model import Slo
 
 _JITTER_S = 15
 """Intervals that differ by less count as equal."""

@@ -7,13 +7,12 @@ from typing import TYPE_CHECKING
 from sightline_core.diagnostics import Severity
 from sightline_core.rules import Finding, rule
 from sightline_datadog.names import normalize_tag
-from sightline_slo.model import Backend, Events
+from sightline_slo.model import Backend, Events, Slo
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
     from sightline_datadog.query import tree
-    from sightline_slo.model import Slo
 
 
 @rule(

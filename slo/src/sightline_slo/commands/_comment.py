@@ -5,11 +5,11 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any, cast
 
-from sightline_core.diagnostics import split_lines
+from sightline_core.diagnostics import Diagnostic, split_lines
 from sightline_core.outputs.markdown import code
 from sightline_core.plan.changes import Action
 from sightline_core.plan.diff import Differ
-from sightline_datadog.documents import Kind
+from sightline_datadog.documents import Document, Kind
 from sightline_datadog.reports.comment import comment as planned
 from sightline_datadog.reports.titles import ReportHeader
 from sightline_datadog.reports.truncation import GITHUB, UNLIMITED, Block, Group, Size
@@ -17,16 +17,13 @@ from sightline_datadog.sync.plan import Change, Plan
 from sightline_slo.backends.output import plain
 from sightline_slo.backends.prometheus.rules import traffic_alert
 from sightline_slo.backends.support import datadog_windows
-from sightline_slo.model import Backend, Events, Monitors, Ratio, Severity
+from sightline_slo.model import Backend, Events, Monitors, Ratio, Severity, Sli, Slo
 from sightline_slo.windows.notation import format_window
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
 
-    from sightline_core.diagnostics import Diagnostic
-    from sightline_datadog.documents import Document
     from sightline_slo.compiler import Compiled
-    from sightline_slo.model import Sli, Slo
 
 MARK = "<!-- sightline-slo-plan -->"
 """The workflow finds its previous comment by this text, and updates it."""

@@ -18,7 +18,7 @@ from sightline_core.json_output import dumps, envelope
 from sightline_core.project.discovery import find_part
 from sightline_core.quantities import count_of
 from sightline_core.suggestions import suggestion
-from sightline_slo.model import Backend
+from sightline_slo.model import Backend, Slo
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
@@ -26,7 +26,6 @@ if TYPE_CHECKING:
     from sightline_core.diagnostics import Diagnostic
     from sightline_core.project.model import Environment
     from sightline_slo.compiler import Compiled
-    from sightline_slo.model import Slo
 
 _SPECS = click.argument("specs", nargs=-1, required=True)
 _VARIABLES = click.option("--var", "variables", multiple=True, metavar="NAME=VALUE", help="Set a variable. Repeatable.")

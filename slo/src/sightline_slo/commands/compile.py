@@ -12,12 +12,11 @@ import click
 
 from sightline_core.console import Console
 from sightline_core.json_output import dumps, envelope
-from sightline_slo.backends.output import FORMATS
+from sightline_slo.backends.output import FORMATS, Output
 from sightline_slo.commands._options import exit_code, read_and_compile, specs_options, summarize
 from sightline_slo.model import Backend
 
 if TYPE_CHECKING:
-    from sightline_slo.backends.output import Output
     from sightline_slo.compiler import Compiled
 
 

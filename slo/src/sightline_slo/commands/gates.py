@@ -18,13 +18,12 @@ from sightline_core.durations import parse_seconds
 from sightline_core.exit_codes import ExitCode
 from sightline_core.json_output import dumps, envelope
 from sightline_slo.commands._options import read_and_compile, report_errors, specs_options
-from sightline_slo.model import Severity
+from sightline_slo.model import Severity, Slo
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
     from sightline_slo.backends.datadog.gates import GateOptions
-    from sightline_slo.model import Slo
 
 MAX_DURATION_S = 7200
 """The longest duration that Datadog's documentation allows for a rule."""

@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING
 import numpy as np
 
 from sightline_datadog.evaluate import cadence
-from sightline_slo.evaluate.history import prefix_sums
+from sightline_slo.evaluate.history import History, prefix_sums
 from sightline_slo.model import Backend, TrafficAlert
 
 if TYPE_CHECKING:
@@ -22,7 +22,6 @@ if TYPE_CHECKING:
     from numpy.typing import NDArray
 
     from sightline_slo.evaluate.alert import BurnRateAlert
-    from sightline_slo.evaluate.history import History
 
     Flags = NDArray[np.bool_]
     Floats = NDArray[np.float64]

@@ -8,13 +8,12 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Annotated, ClassVar, Literal
 
 from sightline_core.codes import Code
-from sightline_core.diagnostics import has_errors
+from sightline_core.diagnostics import Diagnostic, Span, has_errors
 from sightline_core.spec import Codes, Parsed, ParseError, Pattern, Range, read_spec_text, spec_class
 from sightline_core.suggestions import KnownNames, suggestion
 from sightline_slo.specs import codes
 
 if TYPE_CHECKING:
-    from sightline_core.diagnostics import Diagnostic, Span
     from sightline_slo.status.model import SloStatus
 
 VERSION = "sightline/gate-v1"

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_core.indexes import TermIndex, UniqueNames, group_by
 from sightline_core.plan.diff import ABSENT
-from sightline_datadog.documents import Kind
+from sightline_datadog.documents import Document, Kind
 from sightline_datadog.importer.omissions import find_omitted
 from sightline_datadog.normalise import normalise
 from sightline_datadog.normalise.comparison import compared, diff
@@ -28,7 +28,6 @@ from sightline_slo.importer.spec_writer import Imported, non_empty, slug
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
 
-    from sightline_datadog.documents import Document
     from sightline_datadog.sync.remote import RemoteObject
 
 _GENERATED_TAGS = ("service:", "slo:", "sightline_key:", "sightline_project:")

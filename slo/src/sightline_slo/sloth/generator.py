@@ -5,13 +5,12 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from sightline_slo.sloth.go import formats
-from sightline_slo.sloth.model import Info, PluginUse, Process, Request, Result, Rules, SlothError
+from sightline_slo.sloth.model import Info, PluginUse, Process, Request, Result, Rules, Slo, SlothError, Spec, Windows
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
     from sightline_slo.sloth import plugins
-    from sightline_slo.sloth.model import Slo, Spec, Windows
 
 DEFAULT_CHAIN = tuple(
     PluginUse(f"sloth.dev/core/{name}/v1") for name in ("validate", "sli_rules", "metadata_rules", "alert_rules")

@@ -9,7 +9,7 @@ from sightline_core.diagnostics import Diagnostic, Related, page
 from sightline_core.diagnostics import Severity as FindingSeverity
 from sightline_core.durations import format_duration
 from sightline_core.spec import Parsed, ParseError, read_spec, spec_class
-from sightline_core.yaml_document import load_all
+from sightline_core.yaml_document import Located, load_all
 from sightline_slo.files.kubernetes import MetadataSpec, objects_of
 from sightline_slo.files.specs import read as read_files
 from sightline_slo.model import Severity, Spec
@@ -21,7 +21,6 @@ from sightline_slo.windows import Catalogue, Table, default, window
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
 
-    from sightline_core.yaml_document import Located
     from sightline_slo.specs import Context
 
 

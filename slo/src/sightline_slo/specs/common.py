@@ -4,13 +4,12 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from sightline_slo.model import Severity
+from sightline_slo.model import Severity, TestCase
 from sightline_slo.specs import codes
 
 if TYPE_CHECKING:
     from sightline_core.diagnostics import Span
     from sightline_core.spec import Spec
-    from sightline_slo.model import TestCase
     from sightline_slo.specs.native.spec import TestSpec
 
 

@@ -8,14 +8,13 @@ from sightline_core.diagnostics import Diagnostic, Severity, page
 from sightline_core.project.codes import INVALID, report
 from sightline_core.suggestions import KnownNames, suggestion
 from sightline_core.variables import VARIABLE
-from sightline_core.yaml_document import load_all
+from sightline_core.yaml_document import Located, Path, load_all
 from sightline_slo.specs import codes
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping
 
     from sightline_core.project.model import Environment
-    from sightline_core.yaml_document import Located, Path
 
 
 def literals(value: Any) -> dict[str, str]:

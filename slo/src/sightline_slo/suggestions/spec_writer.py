@@ -14,13 +14,12 @@ from sightline_core.yaml_writer import format_string
 from sightline_datadog.evaluate.cadence import cadence_s
 from sightline_slo.model import Severity
 from sightline_slo.specs.native.spec import VERSION
-from sightline_slo.suggestions.objectives import DEFAULT_WINDOWS
+from sightline_slo.suggestions.objectives import DEFAULT_WINDOWS, Proposal, Traffic
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
     from sightline_slo.suggestions.measurements import Measurement, Silence
-    from sightline_slo.suggestions.objectives import Proposal, Traffic
 
 
 def write_spec(measured: Measurement, name: str, env: str, notify: Sequence[str], now: int) -> str:

@@ -6,16 +6,14 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from sightline_datadog.names import normalize_tag
-from sightline_slo.model import Backend, Events, Query
+from sightline_slo.model import Backend, Events, Query, Sli
 from sightline_slo.sloth.go.formats import quote
-from sightline_slo.telemetry.metrics import PROCESS_TAGS, label
+from sightline_slo.telemetry.metrics import PROCESS_TAGS, Metric, label
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
     from sightline_core.diagnostics import Span
-    from sightline_slo.model import Sli
-    from sightline_slo.telemetry.metrics import Metric
 
 
 @dataclass(frozen=True, slots=True)

@@ -8,27 +8,24 @@ from typing import TYPE_CHECKING
 import numpy as np
 
 from sightline_datadog.documents import Kind
-from sightline_datadog.evaluate.interface import MonitorResult
+from sightline_datadog.evaluate.interface import Group, MonitorResult
 from sightline_datadog.evaluate.monitor_options import MonitorOptions
 from sightline_datadog.evaluate.slo import MetricSlo, Target, counts
 from sightline_datadog.evaluate.slo_alert import burn_of, evaluate_burn_rates
 from sightline_datadog.evaluate.state_machine import advance, worst_state
-from sightline_datadog.evaluate.states import State
+from sightline_datadog.evaluate.states import Evaluation, GroupState, State
 from sightline_datadog.evaluate.thresholds import Thresholds
 from sightline_datadog.query import parse_monitor_query, tree
 from sightline_slo.backends.datadog import documents
-from sightline_slo.evaluate.history import prefix_sums
+from sightline_slo.evaluate.history import History, prefix_sums
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
     from numpy.typing import NDArray
 
-    from sightline_datadog.evaluate.interface import Group
     from sightline_datadog.evaluate.source import Series, SumRequest
-    from sightline_datadog.evaluate.states import Evaluation, GroupState
     from sightline_slo.evaluate.alert import BurnRateAlert
-    from sightline_slo.evaluate.history import History
     from sightline_slo.model import Slo
 
 _EVERYTHING = tree.All((tree.Term("*"),))

@@ -12,9 +12,9 @@ from sightline_core.atomic_files import write_text
 from sightline_core.programs import run_program
 from sightline_core.yaml_writer import dump
 from sightline_slo.backends.prometheus import rules
-from sightline_slo.evaluate.history import STEP_S
-from sightline_slo.model import Backend, Expectation, Severity
-from sightline_slo.testing.promtool_series import NoSeriesError, derive_series
+from sightline_slo.evaluate.history import STEP_S, History
+from sightline_slo.model import Backend, Expectation, Severity, Slo, TestCase
+from sightline_slo.testing.promtool_series import NoSeriesError, SeriesPair, derive_series
 from sightline_slo.testing.runner import build_scenario
 
 if TYPE_CHECKING:
@@ -23,9 +23,6 @@ if TYPE_CHECKING:
 
     from numpy.typing import NDArray
 
-    from sightline_slo.evaluate.history import History
-    from sightline_slo.model import Slo, TestCase
-    from sightline_slo.testing.promtool_series import SeriesPair
 
 RULES, TESTS = "rules.yaml", "tests.yaml"
 

@@ -9,10 +9,10 @@ from typing import TYPE_CHECKING
 import numpy as np
 
 from sightline_core.durations import format_duration
-from sightline_slo.evaluate.alert import burn_rate_alerts, list_alerts
+from sightline_slo.evaluate.alert import AnyAlert, burn_rate_alerts, list_alerts
 from sightline_slo.evaluate.engine import Engine, intervals
 from sightline_slo.evaluate.history import STEP_S, History
-from sightline_slo.model import Backend, Expectation, Severity, TimeSlice, TrafficAlert
+from sightline_slo.model import Backend, Expectation, Severity, Slo, TestCase, TimeRange, TimeSlice, TrafficAlert
 from sightline_slo.testing.datadog_monitors import burn_rate_queries, evaluate
 from sightline_slo.testing.notation import events, lead_traffic
 
@@ -20,9 +20,6 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Mapping, Sequence
 
     from numpy.typing import NDArray
-
-    from sightline_slo.evaluate.alert import AnyAlert
-    from sightline_slo.model import Slo, TestCase, TimeRange
 
     Flags = NDArray[np.bool_]
 

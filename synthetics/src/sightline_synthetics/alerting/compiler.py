@@ -5,20 +5,18 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
-from sightline_core.diagnostics import Severity, has_errors
+from sightline_core.diagnostics import Diagnostic, Severity, has_errors
 from sightline_core.yaml_writer import dump
 from sightline_datadog.document_files import file_name, to_json
 from sightline_slo.compiler import Options, compile_specs
 from sightline_slo.model import Backend
 from sightline_synthetics.alerting.monitors import build_monitors
-from sightline_synthetics.alerting.policy import HANDLE, escape_text, escape_url
+from sightline_synthetics.alerting.policy import HANDLE, Policy, escape_text, escape_url
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
 
-    from sightline_core.diagnostics import Diagnostic
     from sightline_datadog.documents import Document
-    from sightline_synthetics.alerting.policy import Policy
     from sightline_synthetics.checks import Catalog, Check
 
 SPEC_FILE = "slo/journeys.yaml"

@@ -15,7 +15,7 @@ import click
 
 from sightline_core import atomic_files
 from sightline_core.console import Console
-from sightline_core.diagnostics import has_errors
+from sightline_core.diagnostics import Diagnostic, has_errors
 from sightline_core.exit_codes import ExitCode
 from sightline_core.formats import github
 from sightline_core.formats.option import resolve_format
@@ -24,15 +24,13 @@ from sightline_core.json_output import dumps, envelope
 from sightline_core.shutdown import handle_signals
 from sightline_synthetics import reports
 from sightline_synthetics.commands import options
-from sightline_synthetics.results import Verdict
+from sightline_synthetics.results import RunResult, Verdict
 from sightline_synthetics.settings import RunSettings
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Sequence
 
-    from sightline_core.diagnostics import Diagnostic
     from sightline_synthetics.checks import Check
-    from sightline_synthetics.results import RunResult
     from sightline_synthetics.runner import Runner
 
 

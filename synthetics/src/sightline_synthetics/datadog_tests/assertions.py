@@ -10,12 +10,11 @@ import json
 import re
 from typing import TYPE_CHECKING
 
-from sightline_synthetics.datadog_tests.draft import write_script_text
+from sightline_synthetics.datadog_tests.draft import Draft, write_script_text
 from sightline_synthetics.datadog_tests.model import UnsupportedError
 from sightline_synthetics.datadog_tests.xpath import quote
 
 if TYPE_CHECKING:
-    from sightline_synthetics.datadog_tests.draft import Draft
     from sightline_synthetics.datadog_tests.events import Call
     from sightline_synthetics.datadog_tests.locators import Element
 

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any, cast
 from sightline_datadog.checks import check as check_documents
 from sightline_datadog.documents import Document, Kind
 from sightline_synthetics.datadog_tests.journey_tests import compile_journey
-from sightline_synthetics.datadog_tests.model import Compiled, Fidelity, unsupported
+from sightline_synthetics.datadog_tests.model import Compiled, Destination, Fidelity, unsupported
 from sightline_synthetics.datadog_tests.probe_tests import compile_probe
 from sightline_synthetics.journeys.model import Journey
 from sightline_synthetics.probes.model import Probe
@@ -16,7 +16,6 @@ from sightline_synthetics.results import Verdict
 
 if TYPE_CHECKING:
     from sightline_synthetics.checks import Check
-    from sightline_synthetics.datadog_tests.model import Destination
     from sightline_synthetics.runner import Runner
 
 OBSERVER = "sightline_synthetics.datadog_tests.observer:Observer"

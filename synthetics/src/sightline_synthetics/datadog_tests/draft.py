@@ -7,13 +7,11 @@ import re
 from typing import TYPE_CHECKING, Any
 from urllib.parse import urljoin, urlsplit
 
-from sightline_synthetics.datadog_tests.model import UnsupportedError
-from sightline_synthetics.datadog_tests.values import VARIABLE
+from sightline_synthetics.datadog_tests.model import Json, UnsupportedError
+from sightline_synthetics.datadog_tests.values import VARIABLE, Values
 
 if TYPE_CHECKING:
     from sightline_synthetics.datadog_tests.locators import Element
-    from sightline_synthetics.datadog_tests.model import Json
-    from sightline_synthetics.datadog_tests.values import Values
 
 _ONLY_PYTHON = re.compile(r"\(\?[P#aiLmsux(>]|\\[AZ]|[*+?}]\+")
 

@@ -8,12 +8,19 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.checks.browser_steps import MAX_WAIT_S
 from sightline_synthetics.datadog_tests.common_fields import complete
-from sightline_synthetics.datadog_tests.model import Compiled, Item, StepReport, approximated, unsupported
+from sightline_synthetics.datadog_tests.model import (
+    Compiled,
+    Destination,
+    Item,
+    Json,
+    StepReport,
+    approximated,
+    unsupported,
+)
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
-    from sightline_synthetics.datadog_tests.model import Destination, Json
     from sightline_synthetics.journeys.model import Journey
 
 _DEVICES = ((600, "mobile_small"), (1100, "tablet"), (math.inf, "laptop_large"))

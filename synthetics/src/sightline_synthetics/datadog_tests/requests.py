@@ -8,8 +8,8 @@ import re
 from typing import TYPE_CHECKING, Any
 from urllib.parse import quote_plus
 
-from sightline_synthetics.datadog_tests.model import UnsupportedError
-from sightline_synthetics.datadog_tests.values import VARIABLE
+from sightline_synthetics.datadog_tests.model import Json, UnsupportedError
+from sightline_synthetics.datadog_tests.values import VARIABLE, Values
 from sightline_synthetics.probes.json_paths import parse_path, shorten_path
 from sightline_synthetics.probes.request import guess_type
 
@@ -18,8 +18,6 @@ if TYPE_CHECKING:
 
     from sightline_synthetics.datadog_tests.draft import Draft
     from sightline_synthetics.datadog_tests.events import Assert, Request, ResponsePart
-    from sightline_synthetics.datadog_tests.model import Json
-    from sightline_synthetics.datadog_tests.values import Values
 
 SUCCESS = r"^2\d\d$"
 UNESCAPED = "Datadog puts a variable in as it is, so its value must need no escaping"

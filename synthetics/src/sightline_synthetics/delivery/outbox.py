@@ -11,8 +11,8 @@ from typing import TYPE_CHECKING
 from sightline_datadog.settings import resolve
 from sightline_synthetics.delivery import bodies
 from sightline_synthetics.delivery.intake import IntakeClient
-from sightline_synthetics.delivery.items import HealthRecord, Kind, State
-from sightline_synthetics.delivery.report import FlushReport
+from sightline_synthetics.delivery.items import HealthRecord, Item, Kind, State
+from sightline_synthetics.delivery.report import FlushReport, Tally
 from sightline_synthetics.delivery.sender import Sender
 from sightline_synthetics.delivery.spool import MAX_BYTES
 from sightline_synthetics.delivery.storage import Storage
@@ -24,8 +24,6 @@ if TYPE_CHECKING:
     from pathlib import Path
 
     from sightline_synthetics.checks import Check
-    from sightline_synthetics.delivery.items import Item
-    from sightline_synthetics.delivery.report import Tally
     from sightline_synthetics.results import Cause, RunResult
 
     History = Callable[[str, str], Sequence[Cause] | None]

@@ -8,15 +8,13 @@ from itertools import accumulate
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.http_client import RetryPolicy
-from sightline_datadog.intake import SendResult
-from sightline_synthetics.delivery.items import Kind, State
+from sightline_datadog.intake import Answer, SendResult
+from sightline_synthetics.delivery.items import Item, Kind, State
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
 
-    from sightline_datadog.intake import Answer
     from sightline_synthetics.delivery.intake import IntakeClient
-    from sightline_synthetics.delivery.items import Item
     from sightline_synthetics.delivery.spool import Spool
 
 # Datadog takes 1,000 logs and 500 kB of series in a request. A lost response leaves all its durations unconfirmed.

@@ -17,7 +17,7 @@ from sightline_synthetics.journeys import diagnosis, failures
 from sightline_synthetics.journeys.browser import BrowserMissingError
 from sightline_synthetics.journeys.capture import capture_evidence
 from sightline_synthetics.journeys.failures import OverBudgetError
-from sightline_synthetics.journeys.messages import NOT_RECORDED, Done
+from sightline_synthetics.journeys.messages import NOT_RECORDED, Channel, Done, TryRequest
 from sightline_synthetics.journeys.network import Network
 from sightline_synthetics.journeys.observations import ErrorAnswer, Failure, Kind, Observation, Role
 from sightline_synthetics.journeys.trace_headers import Origins
@@ -32,7 +32,6 @@ if TYPE_CHECKING:
     from playwright.sync_api import BrowserContext
 
     from sightline_synthetics.journeys.discovery import JourneyFiles
-    from sightline_synthetics.journeys.messages import Channel, TryRequest
     from sightline_synthetics.journeys.model import Journey
     from sightline_synthetics.journeys.session import Session
     from sightline_synthetics.journeys.watchdog import Limit, Watchdog

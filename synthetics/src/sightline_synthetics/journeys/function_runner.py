@@ -14,7 +14,7 @@ from playwright.sync_api import sync_playwright
 
 from sightline_core.atomic_files import write_bytes
 from sightline_core.errors import SightlineError
-from sightline_synthetics.journeys.attempt import FROZEN
+from sightline_synthetics.journeys.attempt import FROZEN, Attempt
 from sightline_synthetics.journeys.browser import require_device
 from sightline_synthetics.journeys.discovery import IMPORT_TIMEOUT_S, JourneyFiles
 from sightline_synthetics.journeys.failures import OverBudgetError
@@ -25,7 +25,6 @@ if TYPE_CHECKING:
 
     from playwright.sync_api import Browser
 
-    from sightline_synthetics.journeys.attempt import Attempt
     from sightline_synthetics.journeys.messages import Done, TryRequest
     from sightline_synthetics.journeys.model import Journey
     from sightline_synthetics.journeys.session import Session

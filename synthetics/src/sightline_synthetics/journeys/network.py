@@ -14,14 +14,13 @@ from playwright.sync_api import Error as PlaywrightError
 from sightline_core.http_client import find_origin
 from sightline_synthetics.journeys.failures import RUNNER_NETWORK
 from sightline_synthetics.journeys.observations import ErrorAnswer, Role
-from sightline_synthetics.journeys.trace_headers import make_listener
+from sightline_synthetics.journeys.trace_headers import Origins, make_listener
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
 
     from playwright.sync_api import BrowserContext, ConsoleMessage, Request, Response, WebError
 
-    from sightline_synthetics.journeys.trace_headers import Origins
 
 _MAX_ERRORS = 20
 """Kept for each role and class of status, so that missing images cannot hide a server error."""

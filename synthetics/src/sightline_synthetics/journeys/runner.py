@@ -15,7 +15,7 @@ from sightline_synthetics.journeys import browser, verdicts
 from sightline_synthetics.journeys.evidence import EvidenceStore
 from sightline_synthetics.journeys.messages import NOT_RECORDED, Done, StepBegan, TryRequest
 from sightline_synthetics.journeys.observations import ErrorAnswer, Failure, Kind, Observation, Role
-from sightline_synthetics.journeys.worker_pool import Setup, WorkerLostError, WorkerPool
+from sightline_synthetics.journeys.worker_pool import Setup, WorkerLostError, WorkerPool, WorkerProcess
 from sightline_synthetics.results import Cause, RunResult, StepResult
 
 if TYPE_CHECKING:
@@ -23,7 +23,6 @@ if TYPE_CHECKING:
 
     from sightline_synthetics.journeys.model import Journey
     from sightline_synthetics.journeys.verdicts import TryVerdict
-    from sightline_synthetics.journeys.worker_pool import WorkerProcess
     from sightline_synthetics.settings import RunSettings
     from sightline_synthetics.telemetry import Recorder
     from sightline_telemetry.tracing import SpanHandle

@@ -21,18 +21,16 @@ from sightline_synthetics.journeys.browser import (
     pin_keys,
     require_browser,
 )
-from sightline_synthetics.journeys.messages import Launched
+from sightline_synthetics.journeys.messages import Channel, Launched
 from sightline_synthetics.journeys.patches import wrap
-from sightline_synthetics.journeys.trace_headers import HeaderInjection
+from sightline_synthetics.journeys.trace_headers import HeaderInjection, Origins
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
     from playwright.sync_api import APIRequestContext, BrowserContext
 
-    from sightline_synthetics.journeys.messages import Channel
     from sightline_synthetics.journeys.model import Journey
-    from sightline_synthetics.journeys.trace_headers import Origins
     from sightline_synthetics.journeys.visit import BrowserVisit
     from sightline_synthetics.journeys.watchdog import Watchdog
 

@@ -10,21 +10,19 @@ from typing import TYPE_CHECKING, Any
 from playwright.sync_api import expect
 
 from sightline_synthetics.journeys.failures import OverBudgetError, summarise
-from sightline_synthetics.journeys.messages import StepBegan
+from sightline_synthetics.journeys.messages import Channel, StepBegan
 from sightline_synthetics.journeys.model import check_budget, list_fixtures
 from sightline_synthetics.journeys.playwright_traces import MIN_PASSWORD_LENGTH
 from sightline_synthetics.results import StepResult
-from sightline_synthetics.secret_values import read_secret
+from sightline_synthetics.secret_values import Redactor, read_secret
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping, Sequence
 
     from playwright.sync_api import BrowserContext, Page
 
-    from sightline_synthetics.journeys.messages import Channel
     from sightline_synthetics.journeys.network import Network
     from sightline_synthetics.journeys.watchdog import Limit, Watchdog
-    from sightline_synthetics.secret_values import Redactor
 
 MIN_WAIT_S = 10.0
 WAIT_SHARE = 1 / 3

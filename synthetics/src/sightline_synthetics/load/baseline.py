@@ -11,11 +11,10 @@ from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
 from sightline_core.files import read_text
-from sightline_synthetics.load.measurements import Timings
+from sightline_synthetics.load.measurements import Tally, Timings
 from sightline_synthetics.load.thresholds import FAIL_RATIO, Check, Limit, RequestsResult, format_ms
 
 if TYPE_CHECKING:
-    from sightline_synthetics.load.measurements import Tally
     from sightline_synthetics.load.settings import LoadSettings
 
 _FALSE_ALARMS = 0.01

@@ -11,12 +11,11 @@ from typing import TYPE_CHECKING
 from sightline_core.console import Console
 from sightline_core.errors import SightlineError
 from sightline_core.project.discovery import find_part
-from sightline_synthetics.load.measurements import OTHER, Timings
+from sightline_synthetics.load.measurements import OTHER, Tally, Timings
 from sightline_synthetics.load.thresholds import FAIL_RATIO, Check, Limit
 
 if TYPE_CHECKING:
     from sightline_slo.model import Requests, Slo
-    from sightline_synthetics.load.measurements import Tally
     from sightline_synthetics.load.settings import LoadSettings
 
 _BY_ENDPOINT = frozenset({"http.route", "resource_name"})

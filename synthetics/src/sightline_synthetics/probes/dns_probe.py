@@ -13,13 +13,12 @@ import dns.reversename
 from sightline_synthetics.probes import resolvers
 from sightline_synthetics.probes.connections import split_address
 from sightline_synthetics.probes.failures import blame_probe, blame_runner, blame_target
-from sightline_synthetics.probes.model import join_address
+from sightline_synthetics.probes.model import DnsProbe, join_address
 from sightline_synthetics.probes.values import is_ip_address
 from sightline_synthetics.results import Reason
 
 if TYPE_CHECKING:
     from sightline_synthetics.probes.attempt import Attempt
-    from sightline_synthetics.probes.model import DnsProbe
 
 
 def check_dns(probe: DnsProbe, target: str, attempt: Attempt) -> None:

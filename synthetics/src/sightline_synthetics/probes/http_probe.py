@@ -22,8 +22,8 @@ from sightline_core.quantities import format_size
 from sightline_synthetics.probes.connections import connect, create_context, split_address, start_tls
 from sightline_synthetics.probes.content import check_body, check_headers
 from sightline_synthetics.probes.failures import blame_probe, blame_target
-from sightline_synthetics.probes.model import REDIRECTS
-from sightline_synthetics.probes.request import build_request, follow_redirect
+from sightline_synthetics.probes.model import REDIRECTS, HttpProbe
+from sightline_synthetics.probes.request import Request, build_request, follow_redirect
 from sightline_synthetics.probes.response import FinalResponse
 from sightline_synthetics.results import Reason
 from sightline_telemetry import traffic_tokens
@@ -34,8 +34,6 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
 
     from sightline_synthetics.probes.attempt import Attempt
-    from sightline_synthetics.probes.model import HttpProbe
-    from sightline_synthetics.probes.request import Request
 
 MAX_REDIRECTS = 10
 _DEFAULT_HEADERS = {"user-agent": "Sightline-Probe", "accept": "*/*", "connection": "close"}

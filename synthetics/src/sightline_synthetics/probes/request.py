@@ -12,14 +12,13 @@ from urllib.parse import quote, quote_plus, unquote, urljoin, urlsplit
 from sightline_core.http_client import find_origin, is_http_url
 from sightline_synthetics.probes.connections import split_address
 from sightline_synthetics.probes.failures import blame_probe, blame_target
-from sightline_synthetics.probes.model import SECRET, fill_secrets
+from sightline_synthetics.probes.model import SECRET, HttpProbe, fill_secrets
 from sightline_synthetics.results import Reason
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
     from sightline_synthetics.probes.attempt import Attempt
-    from sightline_synthetics.probes.model import HttpProbe
 
 _KEPT_IN_URLS = "%/:?@!$&'()*+,;=[]#"
 

@@ -14,16 +14,14 @@ from sightline_synthetics.probes.deadline import Deadline
 from sightline_synthetics.probes.dns_probe import check_dns
 from sightline_synthetics.probes.failures import ProbeError, blame_probe, blame_runner, blame_target
 from sightline_synthetics.probes.http_probe import check_http
-from sightline_synthetics.probes.model import DnsProbe, HeartbeatProbe, HttpProbe, TcpProbe, TlsProbe
+from sightline_synthetics.probes.model import DnsProbe, HeartbeatProbe, Heartbeats, HttpProbe, Probe, TcpProbe, TlsProbe
 from sightline_synthetics.probes.tcp_probe import check_tcp
 from sightline_synthetics.probes.tls_probe import check_tls
-from sightline_synthetics.results import STOPPED, Cause, Reason, RunResult
+from sightline_synthetics.results import STOPPED, Cause, Reason, RunResult, StepResult
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from sightline_synthetics.probes.model import Heartbeats, Probe
-    from sightline_synthetics.results import StepResult
     from sightline_synthetics.settings import RunSettings
     from sightline_synthetics.telemetry import Recorder
 

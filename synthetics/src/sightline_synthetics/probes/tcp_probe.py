@@ -6,14 +6,13 @@ from typing import TYPE_CHECKING
 
 from sightline_synthetics.probes.connections import connect, split_address
 from sightline_synthetics.probes.failures import blame_target
-from sightline_synthetics.probes.model import fill_secrets, join_address
+from sightline_synthetics.probes.model import TcpProbe, fill_secrets, join_address
 from sightline_synthetics.results import Reason
 
 if TYPE_CHECKING:
     import socket
 
     from sightline_synthetics.probes.attempt import Attempt
-    from sightline_synthetics.probes.model import TcpProbe
 
 MAX_REPLY_BYTES = 64 * 1024
 

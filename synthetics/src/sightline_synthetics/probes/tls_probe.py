@@ -8,12 +8,11 @@ from typing import TYPE_CHECKING, Any
 from sightline_core.outputs.times import format_time
 from sightline_synthetics.probes.connections import connect, create_context, split_address, start_tls
 from sightline_synthetics.probes.failures import blame_probe, blame_target
-from sightline_synthetics.probes.model import join_address
+from sightline_synthetics.probes.model import TlsProbe, join_address
 from sightline_synthetics.results import Reason
 
 if TYPE_CHECKING:
     from sightline_synthetics.probes.attempt import Attempt
-    from sightline_synthetics.probes.model import TlsProbe
 
 _DAY_S = 86_400
 

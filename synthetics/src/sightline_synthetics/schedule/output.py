@@ -7,13 +7,12 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_core.outputs.tables import format_table
 from sightline_core.outputs.times import format_timestamp
-from sightline_synthetics.schedule.slots import State
+from sightline_synthetics.schedule.slots import Slot, State
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
     from sightline_synthetics.results import RunResult
-    from sightline_synthetics.schedule.slots import Slot
 
 
 def format_run(slot: Slot, result: RunResult) -> str:

@@ -8,18 +8,16 @@ from dataclasses import dataclass, replace
 from enum import StrEnum
 from typing import TYPE_CHECKING, Protocol
 
-from sightline_synthetics.schedule.ledger import CLOCK_BACK_S, STILL_RUNNING
+from sightline_synthetics.schedule.ledger import CLOCK_BACK_S, STILL_RUNNING, Ledger
 from sightline_synthetics.schedule.slots import Slot, State, find_slot
 from sightline_synthetics.schedule.storage import UnavailableError
-from sightline_synthetics.schedule.windows import find_window
+from sightline_synthetics.schedule.windows import Window, find_window
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Sequence
 
     from sightline_synthetics.checks import Check
     from sightline_synthetics.results import Cause, RunResult
-    from sightline_synthetics.schedule.ledger import Ledger
-    from sightline_synthetics.schedule.windows import Window
 
 LEASE_S = 30
 """A lease lasts this much longer than two tries may take, and than its last renewal."""

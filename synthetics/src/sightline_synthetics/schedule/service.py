@@ -12,16 +12,14 @@ from sightline_core.errors import SightlineError
 from sightline_core.quantities import count_of
 from sightline_synthetics.probes.model import HeartbeatProbe
 from sightline_synthetics.results import Cause, RunResult
-from sightline_synthetics.schedule.reporter import describe_error
-from sightline_synthetics.schedule.scheduler import Lane
+from sightline_synthetics.schedule.reporter import Reporter, describe_error
+from sightline_synthetics.schedule.scheduler import Job, Lane, Scheduler
 from sightline_synthetics.schedule.timer import Timer
 
 if TYPE_CHECKING:
     from sightline_core.console import Console
     from sightline_synthetics.runner import Runner
     from sightline_synthetics.schedule.heartbeats import StoredHeartbeats
-    from sightline_synthetics.schedule.reporter import Reporter
-    from sightline_synthetics.schedule.scheduler import Job, Scheduler
     from sightline_synthetics.schedule.selection import Plan
 
 ROUND_S = 5

@@ -23,7 +23,7 @@ from sightline_core.diagnostics import Diagnostic, Severity, Span, page
 from sightline_core.quantities import count_of
 from sightline_synthetics.codes import COLLECTED, LEFT_OUT
 from sightline_synthetics.journeys.discovery import report_unusable
-from sightline_synthetics.journeys.messages import Collected
+from sightline_synthetics.journeys.messages import Collect, Collected
 from sightline_synthetics.journeys.model import FIXTURES, Journey, SuiteTest, journey
 from sightline_synthetics.secret_values import Redactor, guess_secrets
 from sightline_synthetics.suites.session import SuiteSession
@@ -31,7 +31,6 @@ from sightline_synthetics.suites.session import SuiteSession
 if TYPE_CHECKING:
     from warnings import WarningMessage
 
-    from sightline_synthetics.journeys.messages import Collect
 
 _BY_FIXTURES = frozenset({"device", "context", "login", "login_kept"})
 

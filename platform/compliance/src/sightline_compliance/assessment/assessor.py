@@ -21,10 +21,10 @@ from sightline_compliance.assessment.model import (
     spell,
 )
 from sightline_compliance.discovery import find_checks
-from sightline_compliance.evidence.history import CLOCK_SKEW, find_problems, load_observation
-from sightline_compliance.evidence.model import CheckOutcome, Scope
+from sightline_compliance.evidence.history import CLOCK_SKEW, Entry, find_problems, load_observation
+from sightline_compliance.evidence.model import CheckOutcome, Declared, Definition, Run, Scope
 from sightline_compliance.evidence.writer import define_checks
-from sightline_compliance.frameworks import load_controls, load_frameworks
+from sightline_compliance.frameworks import Control, load_controls, load_frameworks
 from sightline_core.durations import format_duration
 from sightline_core.errors import SightlineError
 from sightline_core.outputs.times import format_timestamp
@@ -34,10 +34,7 @@ if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
     from datetime import date, datetime
 
-    from sightline_compliance.evidence.history import Entry
-    from sightline_compliance.evidence.model import Declared, Definition, Run
-    from sightline_compliance.frameworks import Control
-    from sightline_compliance.project.loader import Configuration
+    from sightline_compliance.project_loader import Configuration
 
 _MAX_WARNINGS = 5
 

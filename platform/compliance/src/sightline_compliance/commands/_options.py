@@ -14,7 +14,7 @@ from sightline_core.json_output import dumps, envelope
 
 if TYPE_CHECKING:
     from sightline_compliance.assessment.model import Assessment
-    from sightline_compliance.project.loader import Configuration
+    from sightline_compliance.project_loader import Configuration
     from sightline_core.console import Console
 
 
@@ -64,7 +64,7 @@ def require_configuration(file: Path, console: Console, *, as_json: bool, for_ru
     Raises:
         SightlineError: The file cannot be read.
     """
-    from sightline_compliance.project.loader import load_configuration
+    from sightline_compliance.project_loader import load_configuration
 
     reading = load_configuration(file, for_run=for_run, today=read_clock().date())
     if reading.configuration is None and as_json:

@@ -25,7 +25,7 @@ if TYPE_CHECKING:
 
     from sightline_compliance.assessment.model import Assessment
     from sightline_compliance.evidence.history import Entry
-    from sightline_compliance.project.loader import Configuration
+    from sightline_compliance.project_loader import Configuration
 
 
 @click.command("diff", help=__doc__)

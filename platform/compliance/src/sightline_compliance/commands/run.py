@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 
     from sightline_compliance.checking import Check
     from sightline_compliance.evidence.model import Observation
-    from sightline_compliance.project.loader import Configuration
+    from sightline_compliance.project_loader import Configuration
 
 
 @click.command("run", help=__doc__)

@@ -14,7 +14,7 @@ from datetime import date
 from pathlib import Path, PurePath
 from typing import TYPE_CHECKING, Any
 
-from sightline_compliance.checking import NotConfiguredError, Result
+from sightline_compliance.checking import Check, NotConfiguredError, Result
 from sightline_compliance.evidence.model import CheckOutcome, Observation
 from sightline_compliance.project.model import Project
 from sightline_core.errors import SightlineError
@@ -26,8 +26,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator, Sequence
     from datetime import datetime
 
-    from sightline_compliance.checking import Check
-    from sightline_compliance.project.loader import Configuration
+    from sightline_compliance.project_loader import Configuration
 
 # With these limits, a signed observation is always smaller than the largest file that is read.
 _MAX_PROBLEMS = 200

@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from datetime import datetime
     from pathlib import Path
 
-    from sightline_compliance.project.loader import Configuration
+    from sightline_compliance.project_loader import Configuration
     from sightline_signing.signer import Verifier
 
 T = TypeVar("T", Observation, Run)

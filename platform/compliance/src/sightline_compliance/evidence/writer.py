@@ -11,15 +11,17 @@ from typing import TYPE_CHECKING
 
 from sightline_compliance.evidence import folder
 from sightline_compliance.evidence.model import (
+    CheckOutcome,
     Declared,
     Definition,
+    Observation,
     Run,
     Scope,
     build_observation_statement,
     build_run_statement,
 )
 from sightline_compliance.frameworks import select_controls
-from sightline_compliance.project.plugins import CHECK_ID
+from sightline_compliance.plugins import CHECK_ID
 from sightline_compliance.project.values import parse_age
 from sightline_core.errors import SightlineError
 from sightline_core.installation import version
@@ -34,9 +36,8 @@ if TYPE_CHECKING:
     from pathlib import Path
 
     from sightline_compliance.checking import Check
-    from sightline_compliance.evidence.model import CheckOutcome, Observation
-    from sightline_compliance.project.loader import Configuration
     from sightline_compliance.project.spec import ComplianceSpec, Declaration, Justification
+    from sightline_compliance.project_loader import Configuration
     from sightline_signing.signer import Signer
 
 

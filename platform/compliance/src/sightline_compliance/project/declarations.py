@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from sightline_compliance.project import codes
-from sightline_core.diagnostics import Diagnostic, Severity, page
+from sightline_core.diagnostics import Diagnostic, Severity, Span, page
 from sightline_core.errors import SightlineError
 from sightline_signing.files import hash_file
 
@@ -17,7 +17,6 @@ if TYPE_CHECKING:
     from pathlib import Path
 
     from sightline_compliance.project.spec import ComplianceSpec
-    from sightline_core.diagnostics import Span
     from sightline_core.spec import Spec
 
 _BOUND = re.compile(r"(.+)@sha256(?::(.*))?")

@@ -14,7 +14,7 @@ if TYPE_CHECKING:
     from collections.abc import Sequence
 
     from sightline_compliance.assessment.model import Assessment
-    from sightline_compliance.project.loader import TrustedKey
+    from sightline_compliance.project_loader import TrustedKey
 
 
 def render_bundle(assessment: Assessment, keys: Sequence[TrustedKey]) -> dict[str, str]:

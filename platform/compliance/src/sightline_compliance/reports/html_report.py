@@ -11,7 +11,16 @@ from typing import TYPE_CHECKING
 import jinja2
 from markupsafe import Markup
 
-from sightline_compliance.assessment.model import ADVERSE, SILENT, State, Status, list_notices, spell
+from sightline_compliance.assessment.model import (
+    ADVERSE,
+    SILENT,
+    Assessment,
+    State,
+    Status,
+    Verdict,
+    list_notices,
+    spell,
+)
 from sightline_core.durations import format_duration
 from sightline_core.outputs.log import lines
 from sightline_core.outputs.times import format_elapsed, format_time
@@ -20,8 +29,7 @@ from sightline_core.quantities import count_of
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
-    from sightline_compliance.assessment.model import Assessment, Verdict
-    from sightline_compliance.project.loader import TrustedKey
+    from sightline_compliance.project_loader import TrustedKey
 
 VERIFY = """\
 jq -r .payload "$FILE" | base64 -d > statement.json

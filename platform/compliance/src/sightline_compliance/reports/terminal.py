@@ -6,9 +6,19 @@ import re
 from collections import Counter
 from typing import TYPE_CHECKING
 
-from sightline_compliance.assessment.diff import Direction
-from sightline_compliance.assessment.model import ADVERSE, SILENT, State, Status, list_notices, spell
-from sightline_compliance.evidence.model import CheckOutcome
+from sightline_compliance.assessment.diff import Change, Direction
+from sightline_compliance.assessment.model import (
+    ADVERSE,
+    SILENT,
+    Assessment,
+    Evidence,
+    State,
+    Status,
+    Verdict,
+    list_notices,
+    spell,
+)
+from sightline_compliance.evidence.model import CheckOutcome, Observation
 from sightline_compliance.project.declarations import format_binding
 from sightline_core.outputs.log import visible
 from sightline_core.outputs.tables import format_table
@@ -18,9 +28,6 @@ from sightline_core.quantities import count_of
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Sequence
 
-    from sightline_compliance.assessment.diff import Change
-    from sightline_compliance.assessment.model import Assessment, Evidence, Verdict
-    from sightline_compliance.evidence.model import Observation
     from sightline_core.console import Console
 
 _MAX_PROBLEMS_SHOWN = 5

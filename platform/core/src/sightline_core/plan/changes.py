@@ -6,10 +6,9 @@ from dataclasses import dataclass, field
 from enum import StrEnum
 from typing import TYPE_CHECKING, Generic, TypeVar
 
-from sightline_core.diagnostics import has_errors
+from sightline_core.diagnostics import Diagnostic, has_errors
 
 if TYPE_CHECKING:
-    from sightline_core.diagnostics import Diagnostic
     from sightline_core.plan.diff import FieldChange
 
 

@@ -5,13 +5,12 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from sightline_core.outputs.log import visible
-from sightline_core.plan.changes import Action
+from sightline_core.plan.changes import Action, Change, Plan
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
     from sightline_core.console import Console
-    from sightline_core.plan.changes import Change, Plan
 
 _SIGNS = {
     Action.CREATE: ("+", "green"),

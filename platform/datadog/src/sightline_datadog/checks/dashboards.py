@@ -10,7 +10,7 @@ from sightline_core.diagnostics import Severity
 from sightline_core.rules import rule
 from sightline_core.suggestions import KnownNames, suggestion
 from sightline_datadog.checks import RuleProblem
-from sightline_datadog.document_fields import options, texts, widgets
+from sightline_datadog.document_fields import DocumentIndex, options, texts, widgets
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.query import parse_formula, parse_metric_query, tree
 
@@ -18,7 +18,6 @@ if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
     from sightline_core.yaml_document import Path
-    from sightline_datadog.document_fields import DocumentIndex
 
 
 @rule(

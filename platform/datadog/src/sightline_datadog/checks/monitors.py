@@ -9,7 +9,7 @@ from sightline_core.diagnostics import Severity
 from sightline_core.rules import rule
 from sightline_datadog.checks import RuleProblem
 from sightline_datadog.checks.slos import METRIC_MONITORS, list_monitors
-from sightline_datadog.document_fields import monitor_query, options, read_query
+from sightline_datadog.document_fields import DocumentIndex, monitor_query, options, read_query
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.query import tree
 from sightline_datadog.query.alerts import Composite, ServiceCheck, Verbatim
@@ -19,7 +19,6 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
 
     from sightline_core.yaml_document import Path
-    from sightline_datadog.document_fields import DocumentIndex
 
 
 _SEARCH_FIELDS = frozenset({"query", "query_string", "q"})

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 from sightline_core.diagnostics import Severity
 from sightline_core.rules import rule
 from sightline_datadog.checks import RuleProblem
-from sightline_datadog.document_fields import texts
+from sightline_datadog.document_fields import DocumentIndex, texts
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.names import MAX_TAG_LENGTH
 from sightline_datadog.references import references
@@ -18,7 +18,6 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
 
     from sightline_core.yaml_document import Path
-    from sightline_datadog.document_fields import DocumentIndex
 
 
 MAX_TAGS = 80

@@ -9,7 +9,7 @@ from sightline_datadog.evaluate import interpolation, pointwise_formulas
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.evaluate.formula import compute_on_sums
 from sightline_datadog.evaluate.series_arithmetic import match_groups, split_shift
-from sightline_datadog.evaluate.source import SumRequest
+from sightline_datadog.evaluate.source import MetricSource, SumRequest
 from sightline_datadog.query import tree
 
 if TYPE_CHECKING:
@@ -17,7 +17,6 @@ if TYPE_CHECKING:
 
     from sightline_datadog.evaluate.interface import Group
     from sightline_datadog.evaluate.pointwise_formulas import Span
-    from sightline_datadog.evaluate.source import MetricSource
 
     Sums = Mapping[tree.MetricQuery, Mapping[Group, float]]
 

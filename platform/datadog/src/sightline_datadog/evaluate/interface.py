@@ -5,13 +5,12 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Protocol
 
-from sightline_datadog.evaluate.states import Group
+from sightline_datadog.evaluate.states import Evaluation, Group, State
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
 
     from sightline_datadog.evaluate.source import MetricSource
-    from sightline_datadog.evaluate.states import Evaluation, State
     from sightline_datadog.query.alerts import SearchAlert, ServiceCheck
 
 

@@ -12,17 +12,14 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.evaluate.cadence import evaluation_times
 from sightline_datadog.evaluate.group_state import FOREVER, next_timer
-from sightline_datadog.evaluate.monitor import evaluate, prepare
-from sightline_datadog.evaluate.monitor_options import read_options
-from sightline_datadog.evaluate.state_machine import advance, unmuted
+from sightline_datadog.evaluate.monitor import Monitor, evaluate, prepare
+from sightline_datadog.evaluate.monitor_options import MonitorOptions, read_options
+from sightline_datadog.evaluate.state_machine import Muted, StateUpdate, advance, unmuted
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Mapping, Sequence
 
     from sightline_datadog.evaluate.interface import Group, MonitorResult, Sources
-    from sightline_datadog.evaluate.monitor import Monitor
-    from sightline_datadog.evaluate.monitor_options import MonitorOptions
-    from sightline_datadog.evaluate.state_machine import Muted, StateUpdate
     from sightline_datadog.evaluate.states import Evaluation, GroupState
 
 

@@ -19,7 +19,7 @@ from sightline_datadog.evaluate.replay_series import NotVectorizedError, Reader,
 from sightline_datadog.evaluate.slo import TIMEFRAMES, MetricSlo
 from sightline_datadog.evaluate.slo_alert import SloWatch
 from sightline_datadog.evaluate.slos import read_slo
-from sightline_datadog.evaluate.thresholds import OPERATORS, RECOVERY, read_thresholds
+from sightline_datadog.evaluate.thresholds import OPERATORS, RECOVERY, Thresholds, read_thresholds
 from sightline_datadog.query import tree
 
 if TYPE_CHECKING:
@@ -29,7 +29,6 @@ if TYPE_CHECKING:
 
     from sightline_datadog.evaluate.interface import Sources
     from sightline_datadog.evaluate.monitor import Monitor
-    from sightline_datadog.evaluate.thresholds import Thresholds
 
     Flags = NDArray[np.bool_]
     Floats = NDArray[np.float64]

@@ -10,7 +10,7 @@ import numpy as np
 from numpy.lib.stride_tricks import sliding_window_view
 
 from sightline_datadog.evaluate import functions, interpolation, pointwise_formulas
-from sightline_datadog.evaluate.memory_source import MemorySource, returns_raw_points, scale_of
+from sightline_datadog.evaluate.memory_source import Column, MemorySource, returns_raw_points, scale_of
 from sightline_datadog.evaluate.series_arithmetic import split_shift
 from sightline_datadog.query import tree
 
@@ -20,7 +20,6 @@ if TYPE_CHECKING:
     from numpy.typing import NDArray
 
     from sightline_datadog.evaluate.interface import Group
-    from sightline_datadog.evaluate.memory_source import Column
     from sightline_datadog.evaluate.source import MetricSource, Series
 
     Floats = NDArray[np.float64]

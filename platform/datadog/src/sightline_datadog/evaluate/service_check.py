@@ -10,7 +10,7 @@ from itertools import takewhile
 from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.evaluate.errors import NotEvaluatedError
-from sightline_datadog.evaluate.interface import MonitorResult
+from sightline_datadog.evaluate.interface import MonitorResult, Sources
 from sightline_datadog.evaluate.no_data import evaluate_no_data, no_data_delay_s
 from sightline_datadog.evaluate.states import Evaluation, State
 from sightline_datadog.query.tree import call_tags
@@ -18,7 +18,6 @@ from sightline_datadog.query.tree import call_tags
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
-    from sightline_datadog.evaluate.interface import Sources
     from sightline_datadog.query.alerts import ServiceCheck
 
 NAMES = ("ok", "warning", "critical", "unknown")

@@ -8,7 +8,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
-from sightline_core.diagnostics import Severity
+from sightline_core.diagnostics import Diagnostic, Severity
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 from sightline_core.formats.option import resolve_format
@@ -19,17 +19,14 @@ from sightline_core.plan.printer import print_plan
 from sightline_core.quantities import count_of
 from sightline_datadog.documents import Kind
 from sightline_datadog.options import command_path
-from sightline_datadog.reports.titles import DRIFT, PLAN, ReportHeader
-from sightline_datadog.sync.plan import NOT_IN_FILES
+from sightline_datadog.reports.titles import DRIFT, PLAN, ReportHeader, Wording
+from sightline_datadog.sync.plan import NOT_IN_FILES, Plan
 from sightline_datadog.sync.printer import as_data, unknown_fields
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
 
     from sightline_core.console import Console
-    from sightline_core.diagnostics import Diagnostic
-    from sightline_datadog.reports.titles import Wording
-    from sightline_datadog.sync.plan import Plan
 
 _RUN = re.compile(r"https?://[\w.:-]+/[\w./-]+")
 

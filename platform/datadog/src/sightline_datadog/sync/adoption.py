@@ -13,15 +13,13 @@ from typing import TYPE_CHECKING
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Severity, page
 from sightline_datadog.documents import NATURAL, Document, Kind
-from sightline_datadog.references import references, resolve
+from sightline_datadog.references import Address, references, resolve
 from sightline_datadog.sync.comparison import compare
-from sightline_datadog.sync.inventory import changeable, title
+from sightline_datadog.sync.inventory import Inventory, changeable, title
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence
 
-    from sightline_datadog.references import Address
-    from sightline_datadog.sync.inventory import Inventory
     from sightline_datadog.sync.remote import RemoteObject
 
     Found = tuple[RemoteObject | None, Diagnostic | None]

@@ -13,7 +13,7 @@ from sightline_core.plan.changes import Action
 from sightline_datadog.documents import Kind
 from sightline_datadog.normalise.common import without
 from sightline_datadog.ownership import Mark
-from sightline_datadog.references import references, resolve
+from sightline_datadog.references import Address, references, resolve
 from sightline_datadog.sync.creation import Writer
 from sightline_datadog.sync.endpoints import ENDPOINTS, Call, metric_path
 from sightline_datadog.sync.plan import Change, Plan
@@ -23,7 +23,6 @@ from sightline_datadog.sync.responses import CHECK_KEYS, RESTRICTED, describe_re
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping, Sequence
 
-    from sightline_datadog.references import Address
     from sightline_datadog.transport_protocol import Transport
 
 

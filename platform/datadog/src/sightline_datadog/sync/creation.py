@@ -9,7 +9,7 @@ from sightline_core.http_client.responses import NoAnswerError
 from sightline_core.http_client.retry_policy import BROKEN, IDEMPOTENT, RetryPolicy
 from sightline_datadog.documents import NATURAL
 from sightline_datadog.ownership import Mark, read_mark
-from sightline_datadog.sync.endpoints import ENDPOINTS
+from sightline_datadog.sync.endpoints import ENDPOINTS, Call
 from sightline_datadog.sync.remote import list_entries
 from sightline_datadog.sync.responses import describe_refusal, extract, require_available, require_object_answer
 
@@ -17,7 +17,6 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
     from typing import Any
 
-    from sightline_datadog.sync.endpoints import Call
     from sightline_datadog.transport_protocol import Answer, Transport
 
 MAX_ATTEMPTS = 4

@@ -8,14 +8,12 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Any, TypeVar
 
-from sightline_datadog.documents import CREATE_ORDER, NATURAL, Kind
-from sightline_datadog.references import references
+from sightline_datadog.documents import CREATE_ORDER, NATURAL, Document, Kind
+from sightline_datadog.references import Address, references
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Mapping, Sequence
 
-    from sightline_datadog.documents import Document
-    from sightline_datadog.references import Address
     from sightline_datadog.sync.remote import RemoteObject
 
 Node = TypeVar("Node")

@@ -9,10 +9,10 @@ from typing import TYPE_CHECKING, Any
 from sightline_core.indexes import group_by
 from sightline_core.plan import changes as core
 from sightline_core.plan.changes import Action
-from sightline_datadog.documents import Kind
+from sightline_datadog.documents import Document, Kind
 from sightline_datadog.normalise.comparison import diff
 from sightline_datadog.ownership import marked
-from sightline_datadog.references import check_references, resolve
+from sightline_datadog.references import Address, check_references, resolve
 from sightline_datadog.sync.adoption import Adoption, check_gate
 from sightline_datadog.sync.comparison import compare, fingerprint, list_effects, merge
 from sightline_datadog.sync.endpoints import ENDPOINTS
@@ -25,8 +25,6 @@ if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Mapping, Sequence
 
     from sightline_core.diagnostics import Diagnostic
-    from sightline_datadog.documents import Document
-    from sightline_datadog.references import Address
     from sightline_datadog.sync.remote import RemoteObject
 
 NOT_IN_FILES = "in the project but not in these files"

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 from sightline_core.errors import SightlineError
 from sightline_core.parallel import ordered
 from sightline_core.progress import Progress
-from sightline_datadog.documents import Kind
+from sightline_datadog.documents import Document, Kind
 from sightline_datadog.ownership import TEXT, Mark, read_mark
 from sightline_datadog.references import references
 from sightline_datadog.sync.cache import Cache
@@ -18,7 +18,6 @@ from sightline_datadog.sync.responses import RESTRICTED, extract
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 
-    from sightline_datadog.documents import Document
     from sightline_datadog.transport_protocol import Transport
 
 WORKERS = 8

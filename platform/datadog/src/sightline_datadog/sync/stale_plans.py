@@ -8,20 +8,16 @@ from typing import TYPE_CHECKING
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Severity, page
 from sightline_core.plan.changes import Action
-from sightline_datadog.documents import NATURAL, Document
-from sightline_datadog.references import references, resolve
+from sightline_datadog.documents import NATURAL, Document, Kind
+from sightline_datadog.references import Address, references, resolve
 from sightline_datadog.sync.comparison import compare, fingerprint, list_effects
-from sightline_datadog.sync.inventory import changeable, take_inventory
-from sightline_datadog.sync.plan import keep_tags_queryable
+from sightline_datadog.sync.inventory import Inventory, changeable, take_inventory
+from sightline_datadog.sync.plan import Change, Plan, keep_tags_queryable
 from sightline_datadog.sync.updates import complete
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
 
-    from sightline_datadog.documents import Kind
-    from sightline_datadog.references import Address
-    from sightline_datadog.sync.inventory import Inventory
-    from sightline_datadog.sync.plan import Change, Plan
     from sightline_datadog.sync.remote import RemoteObject
 
 STALE = Code(

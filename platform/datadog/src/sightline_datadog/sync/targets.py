@@ -7,13 +7,12 @@ from fnmatch import fnmatchcase
 from typing import TYPE_CHECKING
 
 from sightline_core.plan.changes import Action
-from sightline_datadog.references import references
+from sightline_datadog.references import Address, references
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
     from sightline_datadog.documents import Document
-    from sightline_datadog.references import Address
     from sightline_datadog.sync.plan import Plan
 
 

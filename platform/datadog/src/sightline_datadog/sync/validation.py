@@ -12,14 +12,13 @@ from sightline_core.parallel import ordered
 from sightline_core.plan.changes import Action
 from sightline_core.progress import Progress
 from sightline_core.quantities import count_of
-from sightline_datadog.documents import Kind
+from sightline_datadog.documents import Document, Kind
 from sightline_datadog.references import references, resolve
 from sightline_datadog.sync.remote import WORKERS
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from sightline_datadog.documents import Document
     from sightline_datadog.session import Session
     from sightline_datadog.sync.plan import Change, Plan
 

@@ -21,11 +21,10 @@ from sightline_datadog.testing.expectations import Problem, check_expectations
 from sightline_datadog.testing.model import CheckSeries, EventSeries, Fixture, TestFile
 from sightline_datadog.testing.notation import format_time
 from sightline_datadog.testing.reader import read
-from sightline_datadog.testing.simulation import MonitorRun, SimulationResult, run_cases
+from sightline_datadog.testing.simulation import MonitorRun, SentNotification, SimulationResult, run_cases
 
 if TYPE_CHECKING:
     from sightline_datadog.evaluate.interface import Group
-    from sightline_datadog.testing.simulation import SentNotification
 
 
 _MAX_TEXT_LENGTH = 100

@@ -13,24 +13,20 @@ from sightline_datadog.evaluate.corrections import matches_slo
 from sightline_datadog.evaluate.downtimes import Downtime, muting, silenced
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.evaluate.group_state import Muting
-from sightline_datadog.evaluate.interface import History, Sources
-from sightline_datadog.evaluate.message import message
+from sightline_datadog.evaluate.interface import Group, History, Sources
+from sightline_datadog.evaluate.message import Message, message
 from sightline_datadog.evaluate.monitor import prepare, slo_id_of
 from sightline_datadog.evaluate.monitor_options import read_options
 from sightline_datadog.evaluate.replay import Segment, replay_monitor, walk
-from sightline_datadog.evaluate.states import State, worst
-from sightline_datadog.testing.model import CheckSeries, EventSeries, MetricSeries
+from sightline_datadog.evaluate.states import Notification, State, worst
+from sightline_datadog.testing.model import Case, CheckSeries, EventSeries, Fixture, MetricSeries
 from sightline_datadog.testing.sources import Checks, Events, Subjects, metrics
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Mapping, Sequence
 
     from sightline_datadog.documents import Document
-    from sightline_datadog.evaluate.interface import Group
-    from sightline_datadog.evaluate.message import Message
     from sightline_datadog.evaluate.state_machine import Muted, StateUpdate
-    from sightline_datadog.evaluate.states import Notification
-    from sightline_datadog.testing.model import Case, Fixture
 
 _REFERENCE = re.compile(r"\$\{(?:monitor|slo):([^}]+)\}")
 

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from sightline_eks.access.declaration import DECLARATION, declare, dump_declaration
 from sightline_eks.access.entries import list_entries
-from sightline_eks.access.matrix import compute_matrix
+from sightline_eks.access.matrix import Column, compute_matrix
 from sightline_eks.access.printer import format_markdown
 from sightline_eks.access.rbac_objects import build_objects, note_waivers
 from sightline_eks.model.component import HEADER, Component
@@ -14,7 +14,6 @@ from sightline_eks.model.component import HEADER, Component
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Mapping
 
-    from sightline_eks.access.matrix import Column
     from sightline_eks.model.fleet import Environment
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
-from sightline_eks.access.entries import CLUSTER_ADMIN, find_persona
+from sightline_eks.access.entries import CLUSTER_ADMIN, Entry, find_persona
 from sightline_eks.access.escalations import ESCALATIONS, find_escalations
 from sightline_eks.access.evaluator import ADMIN_ROLE, Evaluator
 from sightline_eks.access.resources import VERBS, split
@@ -13,7 +13,6 @@ from sightline_eks.access.resources import VERBS, split
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence
 
-    from sightline_eks.access.entries import Entry
     from sightline_eks.access.personas import Right
     from sightline_eks.model.spec import Waiver
 

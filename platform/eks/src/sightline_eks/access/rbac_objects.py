@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from sightline_core import yaml_writer
 from sightline_eks.access.entries import BREAK_GLASS, PREFIX, name_groups
 from sightline_eks.access.evaluator import ADMIN_ROLE, RBAC
-from sightline_eks.access.personas import collect_further_rights, collect_rights, merge_personas
+from sightline_eks.access.personas import Right, collect_further_rights, collect_rights, merge_personas
 from sightline_eks.access.resources import VERBS, split
 from sightline_kube import suppressions
 from sightline_kube.builders import build_object
@@ -19,7 +19,6 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
 
     from sightline_eks.access.declaration import Declaration
-    from sightline_eks.access.personas import Right
     from sightline_eks.model.component import Json
 
 

@@ -4,20 +4,18 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from sightline_core.diagnostics import Severity
+from sightline_core.diagnostics import Severity, Span
 from sightline_core.rules import Finding, rule
 from sightline_eks.access.entries import BREAK_GLASS
 from sightline_eks.access.escalations import ESCALATIONS, find_escalations
-from sightline_eks.access.personas import collect_rights, merge_personas
+from sightline_eks.access.personas import Personas, Right, collect_rights, merge_personas
 
 if TYPE_CHECKING:
     import datetime as dt
     from collections.abc import Callable, Iterable, Iterator
 
-    from sightline_core.diagnostics import Span
     from sightline_core.yaml_document import Path
     from sightline_eks.access.declaration import Declaration
-    from sightline_eks.access.personas import Personas, Right
     from sightline_eks.model.spec import Access, Waiver
 
     Place = Callable[[Path], Span]

@@ -10,13 +10,12 @@ from sightline_core import yaml_writer
 from sightline_core.errors import SightlineError
 from sightline_core.programs import check_output
 from sightline_core.yaml_document import load_all
-from sightline_eks.bootstrap.kubectl import ARGOCD_MANAGER
+from sightline_eks.bootstrap.kubectl import ARGOCD_MANAGER, Cluster
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
     from pathlib import Path
 
-    from sightline_eks.bootstrap.kubectl import Cluster
     from sightline_eks.model.component import Component, Release
     from sightline_eks.model.fleet import Environment
     from sightline_eks.model.versions import Chart

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from sightline_core.diagnostics import Severity
+from sightline_core.diagnostics import Diagnostic, Severity
 from sightline_eks.checks.codes import EDITED, NO_DIGESTS, report
 from sightline_eks.checks.readers.files import find_start
 from sightline_eks.render.digests import hash_file, hash_summary
@@ -13,7 +13,6 @@ from sightline_eks.render.files import SUMMARY
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_core.diagnostics import Diagnostic
     from sightline_eks.checks.readers.environment import Rendered
 
 

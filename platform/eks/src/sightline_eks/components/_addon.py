@@ -5,12 +5,11 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from sightline_aws import iam
-from sightline_eks.model.component import Flow, Pods
+from sightline_eks.model.component import Flow, Json, Pods
 from sightline_eks.model.peers import HTTPS, Peers
 from sightline_kube.builders import HOSTNAME, ZONE, build_spread_constraint
 
 if TYPE_CHECKING:
-    from sightline_eks.model.component import Json
     from sightline_eks.model.fleet import Environment
 
 CRD = "apiextensions.k8s.io/CustomResourceDefinition"

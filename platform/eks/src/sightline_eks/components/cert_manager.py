@@ -15,14 +15,23 @@ from sightline_eks.components._addon import (
     VALIDATING_WEBHOOK,
 )
 from sightline_eks.model.argocd import CERT_MANAGER
-from sightline_eks.model.component import CA_ISSUER, ON_SYSTEM_NODES, Component, Flow, Namespace, Pods, Release, Webhook
+from sightline_eks.model.component import (
+    CA_ISSUER,
+    ON_SYSTEM_NODES,
+    Component,
+    Flow,
+    Json,
+    Namespace,
+    Pods,
+    Release,
+    Webhook,
+)
 from sightline_eks.model.peers import HTTPS, Peers
 from sightline_kube.builders import HOSTNAME, build_spread_constraint
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_eks.model.component import Json
     from sightline_eks.model.fleet import Environment, ImageRef
 
 _WEBHOOK_PORT = 10260

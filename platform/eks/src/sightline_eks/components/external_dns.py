@@ -8,13 +8,12 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from sightline_eks.components import _addon
-from sightline_eks.model.component import ON_SYSTEM_NODES, Component, Flow, Namespace, PodRole, Release
+from sightline_eks.model.component import ON_SYSTEM_NODES, Component, Flow, Json, Namespace, PodRole, Release
 from sightline_eks.model.peers import HTTPS, Peers
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_eks.model.component import Json
     from sightline_eks.model.fleet import Environment, ImageRef
 
 NAME = "external-dns"

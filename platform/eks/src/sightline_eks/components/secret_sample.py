@@ -4,14 +4,13 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from sightline_eks.model.component import Component, Namespace, Pods, Secret, VaultRole
+from sightline_eks.model.component import Component, Json, Namespace, Pods, Secret, VaultRole
 from sightline_eks.model.secret_injection import SECRETS_FOLDER, build_annotations, build_token_volume, secret_path
 from sightline_kube.builders import CONTAINER_SECURITY, build_object, build_pod_security, build_service_account
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_eks.model.component import Json
     from sightline_eks.model.fleet import Environment
 
 NAME = "secret-sample"

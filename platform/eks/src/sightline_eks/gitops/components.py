@@ -16,13 +16,12 @@ from sightline_core.json_output import dumps
 from sightline_eks.gitops.sources import DESCRIPTION, PLATFORM, describe, find_folder, is_installed, name_project
 from sightline_eks.model import fixed_settings
 from sightline_eks.model.argocd import IN_CLUSTER, NAMESPACE, PROJECTS, ROOT, build_object, label_for, name_destination
-from sightline_eks.model.component import Component, Namespace
+from sightline_eks.model.component import Component, Json, Namespace
 from sightline_kube.manifests import CLUSTER_SCOPED
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Mapping, Sequence
 
-    from sightline_eks.model.component import Json
     from sightline_eks.model.fleet import Environment
 
 

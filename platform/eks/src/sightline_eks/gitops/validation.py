@@ -8,14 +8,13 @@ from typing import TYPE_CHECKING
 from zoneinfo import available_timezones
 
 from sightline_core.codes import Code
-from sightline_core.diagnostics import Diagnostic, Severity, page
+from sightline_core.diagnostics import Diagnostic, Severity, Span, page
 from sightline_core.suggestions import suggestion
 from sightline_eks.gitops.sources import PLATFORM
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
 
-    from sightline_core.diagnostics import Span
     from sightline_eks.model.component import Component
     from sightline_eks.model.fleet import Environment, Fleet
 

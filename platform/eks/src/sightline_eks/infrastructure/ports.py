@@ -14,16 +14,14 @@ from typing import TYPE_CHECKING, Literal
 
 from sightline_eks.assembly import components_of
 from sightline_eks.infrastructure.hub_links import list_links, list_spokes
-from sightline_eks.model.component import Addresses
+from sightline_eks.model.component import Addresses, Pods
 from sightline_eks.model.peers import APPLICATION_PORT, HTTPS, HUB_PORTS, KUBELET, Peers
-from sightline_eks.model.subnets import SERVICE_CIDR
+from sightline_eks.model.subnets import SERVICE_CIDR, Subnets
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
 
-    from sightline_eks.model.component import Pods
     from sightline_eks.model.fleet import Environment
-    from sightline_eks.model.subnets import Subnets
 
 Group = Literal[
     "control-plane", "nodes", "endpoints", "access-host", "ingress", "ingress-public", "vault", "argocd-agent"

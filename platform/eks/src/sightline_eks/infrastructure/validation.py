@@ -6,7 +6,7 @@ import re
 from collections import Counter
 from typing import TYPE_CHECKING
 
-from sightline_core.diagnostics import Severity
+from sightline_core.diagnostics import Diagnostic, Severity
 from sightline_core.rules import Finding, rule
 from sightline_core.suggestions import suggestion
 from sightline_eks.assembly import components_of
@@ -22,7 +22,6 @@ from sightline_eks.model.versions import MAX_SKEW
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_core.diagnostics import Diagnostic
     from sightline_core.yaml_document import Path
     from sightline_eks.model.fleet import Environment, Fleet
     from sightline_eks.model.spec import NodeGroup

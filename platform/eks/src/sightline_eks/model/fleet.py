@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
 from sightline_core.suggestions import suggestion
-from sightline_eks.model.subnets import plan_addresses
+from sightline_eks.model.subnets import AddressPlan, HubService, plan_addresses
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -16,7 +16,6 @@ if TYPE_CHECKING:
     from sightline_aws.needs import AwsNeeds
     from sightline_core.yaml_document import Located
     from sightline_eks.model.spec import EnvironmentSpec, Hub
-    from sightline_eks.model.subnets import AddressPlan, HubService
     from sightline_eks.model.versions import Versions
     from sightline_signing.policy.model import Policy
 

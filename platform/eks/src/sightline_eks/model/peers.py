@@ -6,12 +6,11 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from sightline_eks.model.component import Addresses, Pods
-from sightline_eks.model.subnets import API_SERVICE, POD_IDENTITY_AGENT
+from sightline_eks.model.subnets import API_SERVICE, POD_IDENTITY_AGENT, HubService
 from sightline_kube.network_policies import list_public_networks
 
 if TYPE_CHECKING:
     from sightline_eks.model.fleet import Environment
-    from sightline_eks.model.subnets import HubService
 
 HTTPS, KUBELET = 443, 10250
 APPLICATION_PORT = 8080

@@ -8,7 +8,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from sightline_core.indexes import group_by
-from sightline_eks.model.component import Addresses, Flow, Pods
+from sightline_eks.model.component import Addresses, Component, Flow, Json, Pods
 from sightline_eks.model.peers import APPLICATION_PORT, DNS, HTTPS, HUB_PORTS, POD_IDENTITY, Peers
 from sightline_kube.flows.declarations import VERSION
 
@@ -16,7 +16,6 @@ if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Sequence
     from ipaddress import IPv4Network
 
-    from sightline_eks.model.component import Component, Json
     from sightline_eks.model.fleet import Environment
 
 

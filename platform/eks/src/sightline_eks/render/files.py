@@ -15,14 +15,13 @@ from sightline_core import yaml_writer
 from sightline_core.json_output import dumps
 from sightline_eks.assembly import components_of
 from sightline_eks.infrastructure.needs import render_replicas
-from sightline_eks.model.component import HEADER
+from sightline_eks.model.component import HEADER, Component
 from sightline_eks.render.digests import add_digests
 from sightline_eks.render.summary import summarise
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_eks.model.component import Component
     from sightline_eks.model.fleet import Environment
 
 MANIFEST = ".sightline-eks"

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING
 from sightline_core.indexes import group_by
 from sightline_core.json_output import dumps
 from sightline_core.outputs import markdown, shell
-from sightline_eks.model.component import Addresses, Component, Flow, Namespace, Pods, Release
+from sightline_eks.model.component import Addresses, Component, Flow, Json, Namespace, Pods, Release, Secret
 from sightline_eks.model.peers import HTTPS, HUB_PORTS, Peers
 from sightline_eks.model.secret_injection import KV_MOUNT, VAULT, auth_path
 from sightline_eks.vault.derived_spec import list_images, list_roles
@@ -28,7 +28,6 @@ from sightline_vault.render.values import values
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
 
-    from sightline_eks.model.component import Json, Secret
     from sightline_eks.model.fleet import Environment, Fleet
     from sightline_vault.model.cluster import VaultClusterSpec
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import base64
 from typing import TYPE_CHECKING
 
-from sightline_eks.model.component import CA_ISSUER, STORAGE_CLASS
+from sightline_eks.model.component import CA_ISSUER, STORAGE_CLASS, Component, Json, VaultRole
 from sightline_eks.model.peers import Peers
 from sightline_eks.model.secret_injection import KV_MOUNT, VAULT, secret_path
 from sightline_vault.model.cluster import Network
@@ -13,7 +13,6 @@ from sightline_vault.model.cluster import Network
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Mapping, Sequence
 
-    from sightline_eks.model.component import Component, Json, VaultRole
     from sightline_eks.model.fleet import Environment, Fleet, ImageRef
 
 ADMINISTRATORS = "sightline:break-glass"

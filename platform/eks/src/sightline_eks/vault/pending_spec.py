@@ -12,14 +12,13 @@ from typing import TYPE_CHECKING
 from sightline_core.outputs import log
 from sightline_eks.model.secret_injection import auth_path
 from sightline_eks.vault.derived_spec import PENDING, decode_authority, list_images
-from sightline_vault.model.cluster import VERSION
+from sightline_vault.model.cluster import VERSION, VaultClusterSpec
 from sightline_vault.render.documents import plain, yaml_text
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
     from sightline_eks.model.fleet import Environment, Fleet
-    from sightline_vault.model.cluster import VaultClusterSpec
 
 _HEADER = (
     "# Rendered by `sightline eks render`: edit the specs instead. All `sightline vault` commands take this file.\n"

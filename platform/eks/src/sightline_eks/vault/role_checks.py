@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from sightline_core.diagnostics import Diagnostic, Severity, page
+from sightline_core.diagnostics import Diagnostic, Severity, Span, page
 from sightline_core.suggestions import suggestion
 from sightline_eks.model.secret_injection import KV_MOUNT
 from sightline_eks.vault.codes import CROSSING
@@ -15,7 +15,6 @@ from sightline_vault.model.validation import BAD_SPEC
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
 
-    from sightline_core.diagnostics import Span
     from sightline_eks.model.component import Component
     from sightline_eks.model.fleet import Fleet
     from sightline_vault.model.cluster import Policy, VaultClusterSpec

@@ -5,18 +5,16 @@ from __future__ import annotations
 import math
 from typing import TYPE_CHECKING, Any
 
-from sightline_investigation.model import Chart
+from sightline_investigation.model import Chart, Unit
 from sightline_investigation.resource_usage import GAUGES
-from sightline_investigation.spans.database import MS
+from sightline_investigation.spans.database import MS, Database
 from sightline_investigation.spans.periods import MINUTE
 from sightline_investigation.spans.sample import select_period
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
-    from sightline_investigation.model import Unit
     from sightline_investigation.spans.comparison import Comparison
-    from sightline_investigation.spans.database import Database
     from sightline_investigation.spans.findings import Finding
 
 _POINTS = 40

@@ -9,14 +9,13 @@ from typing import TYPE_CHECKING
 
 from sightline_investigation.model import ExampleLog, ExampleSpan, TagValue
 from sightline_investigation.ranking import MIN_SCORE
-from sightline_investigation.spans.database import MS
+from sightline_investigation.spans.database import MS, Database
 from sightline_investigation.spans.findings import score_shares
 from sightline_investigation.spans.sample import select_period
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
-    from sightline_investigation.spans.database import Database
     from sightline_investigation.spans.precedence import Evidence
 
     Tags = dict[str, str]

@@ -12,17 +12,15 @@ import numpy as np
 
 from sightline_core.errors import SightlineError
 from sightline_core.suggestions import did_you_mean
-from sightline_investigation.model import Gap, Window
+from sightline_investigation.model import Gap, Question, Window
 from sightline_investigation.onset import find_split
-from sightline_investigation.spans.database import IN_ENV, MS
+from sightline_investigation.spans.database import IN_ENV, MS, Database
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterator, Sequence
 
     from numpy.typing import NDArray
 
-    from sightline_investigation.model import Question
-    from sightline_investigation.spans.database import Database
 
 MINUTE = 60_000
 BASELINE = 60 * MINUTE

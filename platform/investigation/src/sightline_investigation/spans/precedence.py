@@ -9,14 +9,13 @@ from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 
 from sightline_investigation.ranking import MIN_SCORE, find_paths
-from sightline_investigation.spans.findings import SUPPORTING_SCORE
+from sightline_investigation.spans.findings import SUPPORTING_SCORE, Finding
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Mapping, Sequence
 
     from sightline_investigation.model import Change
     from sightline_investigation.spans.database import Database
-    from sightline_investigation.spans.findings import Finding
 
 _MAX_FINDINGS, _PER_SIGNAL = 40, 3
 _MIN_OVERLAP = 0.6

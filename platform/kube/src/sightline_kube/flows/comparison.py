@@ -13,14 +13,13 @@ from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Related, Severity, Span, page
 from sightline_core.indexes import TermIndex, group_by
 from sightline_kube.flows.ports import NONE, Ports
-from sightline_kube.flows.reachability import EGRESS, INGRESS, Graph
+from sightline_kube.flows.reachability import EGRESS, INGRESS, Graph, Reach, Side
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
 
     from sightline_kube.flows.declarations import Declared, DeclaredFlow
     from sightline_kube.flows.endpoints import Endpoint
-    from sightline_kube.flows.reachability import Reach, Side
 
 MISSING = Code(
     "FLOW001",

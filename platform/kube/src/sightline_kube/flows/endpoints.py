@@ -11,7 +11,7 @@ from sightline_core.indexes import group_by
 from sightline_kube.flows.networks import Network, find_parents, size
 from sightline_kube.flows.policies import Policy, read_policy
 from sightline_kube.label_selectors import PodIndex
-from sightline_kube.pods import templates
+from sightline_kube.pods import PodTemplate, templates
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence
@@ -19,7 +19,6 @@ if TYPE_CHECKING:
     from sightline_core.diagnostics import Diagnostic
     from sightline_kube.flows.declarations import Declared, DeclaredPeer
     from sightline_kube.manifests import Bundle
-    from sightline_kube.pods import PodTemplate
 
 NAME_LABEL = "kubernetes.io/metadata.name"
 ELSEWHERE = "the rest of the network"

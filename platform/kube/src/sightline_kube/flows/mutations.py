@@ -11,14 +11,13 @@ from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Severity, page
 from sightline_core.indexes import TermIndex
 from sightline_kube.flows.comparison import compare, is_checked
-from sightline_kube.flows.policies import Policy, PortEntry
+from sightline_kube.flows.policies import Peer, Policy, PortEntry, Rule
 from sightline_kube.flows.reachability import EGRESS, INGRESS, Graph, Link, Pair, Reach, Side, build_side, orient
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
     from sightline_kube.flows.declarations import Declared
-    from sightline_kube.flows.policies import Peer, Rule
 
 UNNOTICED = Code(
     "FLOW005",

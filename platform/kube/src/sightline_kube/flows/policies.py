@@ -6,8 +6,8 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.codes import Code
-from sightline_core.diagnostics import Diagnostic, Severity, page
-from sightline_kube.flows.networks import inside, network
+from sightline_core.diagnostics import Diagnostic, Severity, Span, page
+from sightline_kube.flows.networks import Network, inside, network
 from sightline_kube.flows.ports import MAX_PORT, PROTOCOLS
 from sightline_kube.label_selectors import OPERATORS
 from sightline_kube.typed_values import Path, dig, items, mapping
@@ -15,8 +15,6 @@ from sightline_kube.typed_values import Path, dig, items, mapping
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_core.diagnostics import Span
-    from sightline_kube.flows.networks import Network
     from sightline_kube.manifests import Manifest
 
 BAD_POLICY = Code(

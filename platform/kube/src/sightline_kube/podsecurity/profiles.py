@@ -7,13 +7,12 @@ from enum import StrEnum
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.codes import Code
-from sightline_core.diagnostics import Severity
+from sightline_core.diagnostics import Severity, Span
 from sightline_core.rules import Finding, Rule
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator
 
-    from sightline_core.diagnostics import Span
     from sightline_kube.pods import Container, PodTemplate
 
 

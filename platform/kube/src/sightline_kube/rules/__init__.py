@@ -26,7 +26,7 @@ def rules() -> Sequence[core.Rule[[Bundle], core.Finding]]:
 def collected(package: str, path: tuple[str, ...]) -> Sequence[core.Rule[[Bundle], core.Finding]]:
     """Return the rules of another package, for `checker.check_manifests(…, further=…)`.
 
-    They use `sightline_core.rules.rule`, or are modules with `CODE`, `SEVERITY` and `check` as in release 0.1.
+    They use `sightline_core.rules.rule`, or are modules with `CODE`, `SEVERITY` and `check`.
     """
     modules = [import_module(f"{package}.{module.name}") for module in iter_modules(path)]
     older: list[core.Rule[..., Any]] = [
@@ -46,5 +46,5 @@ def Finding(  # noqa: N802, PLR0917 - the released name and arguments
     note: str = "",
     related: tuple[Related, ...] = (),
 ) -> core.Finding:
-    """Return a finding about an object, with the arguments of release 0.1."""
+    """Return a finding about an object, for a rule that is a module with `CODE` and `SEVERITY`."""
     return core.Finding(message, span, label, help, note, related, manifest)

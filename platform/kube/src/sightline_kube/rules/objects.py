@@ -6,14 +6,13 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_core.diagnostics import Related
 from sightline_core.rules import Finding, rule
-from sightline_kube.pods import CONTAINER_LISTS, templates
+from sightline_kube.pods import CONTAINER_LISTS, PodTemplate, templates
 from sightline_kube.typed_values import Path, items, mapping
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
     from sightline_kube.manifests import Bundle, Manifest
-    from sightline_kube.pods import PodTemplate
 
 
 @rule(

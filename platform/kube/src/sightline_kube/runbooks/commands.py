@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from sightline_core.codes import Code
-from sightline_core.diagnostics import Diagnostic, Severity, page
+from sightline_core.diagnostics import Diagnostic, Severity, Span, page
 from sightline_core.suggestions import did_you_mean, suggestion
 from sightline_kube.runbooks.allowed_programs import PROGRAMS
 from sightline_kube.runbooks.shell import HIDDEN, Command, Unreadable, read_script
@@ -14,7 +14,6 @@ from sightline_kube.runbooks.sightline_commands import OWN, wrong_call
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_core.diagnostics import Span
     from sightline_kube.runbooks.markdown import Block
 
 UNREADABLE = Code(

@@ -51,7 +51,7 @@ class Corrections(Handlers):
         if slo_id is not None and await run_in_threadpool(self._objects.get, "slo", slo_id) is None:
             raise ApiError(404, f"SLO not found: {slo_id} not found")
         now = self._backend.now_s()
-        correction = {
+        correction: dict[str, Any] = {
             "type": "correction",
             "id": str(uuid.uuid4()),
             "attributes": {
@@ -66,7 +66,7 @@ class Corrections(Handlers):
         without_times = {
             **correction,
             "attributes": {**correction["attributes"], "created_at": None, "modified_at": None},
-        }  # type: ignore[dict-item]  # a mapping of mixed values
+        }
         return respond({"data": without_times})
 
     async def get(self, request: Request) -> Response:

@@ -4,13 +4,12 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from sightline_local.api.downtime_schedules import find_active_period, find_period
+from sightline_local.api.downtime_schedules import Period, find_active_period, find_period
 from sightline_local.tag_index import SelectorIndex
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
-    from sightline_local.api.downtime_schedules import Period
     from sightline_local.config.objects import Objects
 
 KIND = "downtime"

@@ -23,7 +23,7 @@ from sightline_local.api.responses import (
     read_list,
     respond,
 )
-from sightline_local.config.objects import Index
+from sightline_local.config.objects import Body, Index
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -35,7 +35,6 @@ if TYPE_CHECKING:
     from sightline_datadog.evaluate.interface import Group
     from sightline_datadog.evaluate.states import GroupState
     from sightline_local.backend import Backend
-    from sightline_local.config.objects import Body
 
 KIND = "monitor"
 FIRST_ID = 1_000_001

@@ -6,13 +6,11 @@ import math
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.durations import parse_seconds
-from sightline_local.api.search_bodies import DURATION, Compute, invalid
+from sightline_local.api.search_bodies import DURATION, Aggregation, Compute, GroupBy, invalid
 from sightline_local.api.search_records import format_time
-from sightline_local.search.tables import quote
+from sightline_local.search.tables import Table, quote
 
 if TYPE_CHECKING:
-    from sightline_local.api.search_bodies import Aggregation, GroupBy
-    from sightline_local.search.tables import Table
     from sightline_local.store import Store
 
 MAX_BUCKETS = 10_000

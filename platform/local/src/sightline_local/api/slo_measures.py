@@ -11,13 +11,12 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.evaluate.slo import TIMEFRAMES, Count
-from sightline_datadog.evaluate.slos import measure, measure_groups, read_slo
+from sightline_datadog.evaluate.slos import Slo, measure, measure_groups, read_slo
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
 
     from sightline_datadog.evaluate.interface import Group, Sources
-    from sightline_datadog.evaluate.slos import Slo
 
 Window = tuple[int, int]
 _Counts = list[dict["Group", Count]]

@@ -31,7 +31,7 @@ from sightline_local.api.responses import (
 from sightline_local.api.slo_count import format_slo
 from sightline_local.api.slo_history import build_history
 from sightline_local.api.slo_search import list_statuses, result_attributes, result_page
-from sightline_local.config.objects import Index
+from sightline_local.config.objects import Body, Index
 from sightline_local.corrections import CORRECTIONS_BY_SLO
 from sightline_local.sources import open_sources
 
@@ -42,7 +42,6 @@ if TYPE_CHECKING:
     from starlette.responses import Response
 
     from sightline_local.backend import Backend
-    from sightline_local.config.objects import Body
 
 KIND = "slo"
 TYPES = {"metric": 1, "monitor": 0, "time_slice": 2}

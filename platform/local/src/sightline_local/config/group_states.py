@@ -6,17 +6,14 @@ import json
 from dataclasses import dataclass, fields
 from typing import TYPE_CHECKING, Any
 
-from sightline_datadog.evaluate.interface import History
-from sightline_datadog.evaluate.state_machine import worst_group
-from sightline_datadog.evaluate.states import GroupState, State
+from sightline_datadog.evaluate.interface import Group, History
+from sightline_datadog.evaluate.state_machine import StateUpdate, worst_group
+from sightline_datadog.evaluate.states import GroupState, State, Transition
 
 if TYPE_CHECKING:
     import sqlite3
     from collections.abc import Iterable, Mapping, Sequence
 
-    from sightline_datadog.evaluate.interface import Group
-    from sightline_datadog.evaluate.state_machine import StateUpdate
-    from sightline_datadog.evaluate.states import Transition
     from sightline_local.config.database import Database
 
 MAX_TRANSITIONS = 200

@@ -12,12 +12,11 @@ from typing import TYPE_CHECKING
 from sightline_core.errors import SightlineError
 from sightline_core.http_client import HttpClient, is_http_url
 from sightline_core.http_client.retry_policy import RetryPolicy, no_jitter
-from sightline_local.config.group_states import Event
+from sightline_local.config.group_states import Event, GroupStates
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from sightline_local.config.group_states import GroupStates
     from sightline_local.evaluator.webhook_payload import Notification
 
 TIMEOUT_S = 5.0

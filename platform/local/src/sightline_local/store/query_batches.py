@@ -11,7 +11,7 @@ from contextlib import suppress
 from typing import TYPE_CHECKING, TypeVar
 
 from sightline_datadog.evaluate.interface import Sources
-from sightline_local.store.metric_source import StoreSource
+from sightline_local.store.metric_source import SeriesPlan, StoreSource
 from sightline_local.store.metrics import SLICE_S
 from sightline_local.store.retention import Retention
 
@@ -21,7 +21,6 @@ if TYPE_CHECKING:
     from sightline_datadog.evaluate.source import MetricSource, Series, SumRequest
     from sightline_datadog.query.tree import MetricQuery
     from sightline_local.store.metric_scans import Aggregation
-    from sightline_local.store.metric_source import SeriesPlan
 
     SeriesRequest = tuple[MetricQuery, int, int, int]
     Batch = dict[SeriesRequest, SeriesPlan]

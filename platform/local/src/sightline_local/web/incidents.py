@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any, Literal
 
 import duckdb
 
-from sightline_investigation.model import Event, Question
+from sightline_investigation.model import Change, Event, Question, Report
 from sightline_investigation.ranking import rank
 from sightline_investigation.spans.analysis import select_changes, write_report
 from sightline_local.api.dora import DEPLOYMENT
@@ -20,7 +20,6 @@ from sightline_local.reads.investigation import add_links, compare_stored, descr
 if TYPE_CHECKING:
     from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Sequence
 
-    from sightline_investigation.model import Change, Report
     from sightline_local.backend import Backend
     from sightline_local.web.monitor_explanation import Explanation
 

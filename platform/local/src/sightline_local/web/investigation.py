@@ -11,11 +11,11 @@ from sightline_core.errors import SightlineError
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.evaluate.slos import read_slo
 from sightline_datadog.evaluate.tag_filters import by_key
-from sightline_investigation.model import Gap
+from sightline_investigation.model import Gap, Report
 from sightline_investigation.slo_lookup import find_slo
 from sightline_local.api.responses import ApiError, invalid_parameter
 from sightline_local.web import slo_figures
-from sightline_local.web.incidents import Symptom, ask_about
+from sightline_local.web.incidents import Alert, Investigator, Symptom, ask_about
 from sightline_local.web.parameters import read_ms
 
 if TYPE_CHECKING:
@@ -23,9 +23,7 @@ if TYPE_CHECKING:
 
     from starlette.requests import Request
 
-    from sightline_investigation.model import Report
     from sightline_local.backend import Backend
-    from sightline_local.web.incidents import Alert, Investigator
 
 
 def answer_request(

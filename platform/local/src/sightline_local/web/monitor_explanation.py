@@ -14,7 +14,7 @@ from sightline_datadog.evaluate.slo_alert import SloWatch
 from sightline_datadog.evaluate.slos import read_slo
 from sightline_datadog.evaluate.tag_filters import by_key
 from sightline_datadog.query import tree
-from sightline_local.metric_metadata import Unit, read_fixed_tags
+from sightline_local.metric_metadata import Metadata, Unit, read_fixed_tags
 from sightline_local.web import slo_figures
 
 if TYPE_CHECKING:
@@ -23,7 +23,6 @@ if TYPE_CHECKING:
     from sightline_datadog.evaluate.interface import Group, Sources
     from sightline_datadog.evaluate.monitor import Monitor
     from sightline_datadog.evaluate.states import GroupState
-    from sightline_local.metric_metadata import Metadata
 
 FIRING = frozenset({"ALERT", "WARN"})
 _ThresholdWatch = MetricWatch | SearchWatch | FormulaWatch

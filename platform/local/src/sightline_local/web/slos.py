@@ -9,7 +9,7 @@ from starlette.routing import Route
 
 from sightline_datadog.evaluate.formula import NotEvaluatedError
 from sightline_datadog.evaluate.slo import TIMEFRAMES
-from sightline_datadog.evaluate.slos import read_slo
+from sightline_datadog.evaluate.slos import Slo, read_slo
 from sightline_local.api.responses import ApiError, Handlers, read_int, respond
 from sightline_local.config.objects import Index
 from sightline_local.sources import open_sources
@@ -23,7 +23,6 @@ if TYPE_CHECKING:
     from starlette.responses import Response
 
     from sightline_datadog.evaluate.interface import Sources
-    from sightline_datadog.evaluate.slos import Slo
     from sightline_local.backend import Backend
 
 RECENT_S = 3600

@@ -13,7 +13,7 @@ from sightline_core.errors import SightlineError
 from sightline_core.progress import Progress
 from sightline_core.suggestions import did_you_mean, suggestion
 from sightline_datadog.document_fields import monitor_query
-from sightline_datadog.documents import Kind
+from sightline_datadog.documents import Document, Kind
 from sightline_datadog.query import canonical, parse_metric_query, tree
 from sightline_datadog.sync.responses import extract
 from sightline_project.doctor.verdicts import Verdict
@@ -21,7 +21,6 @@ from sightline_project.doctor.verdicts import Verdict
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator, Sequence
 
-    from sightline_datadog.documents import Document
     from sightline_datadog.transport_protocol import Transport
 
 MAX_QUERIES = 500

@@ -24,9 +24,9 @@ from sightline_secops.bench.attacks.basic import slow_poisoning
 from sightline_secops.bench.company.background import Background, Habit, form_habits
 from sightline_secops.bench.company.rare_tasks import PREPARE_ROLL_OUT, RARE_TASKS
 from sightline_secops.bench.company.requests import ROW, Index
-from sightline_secops.bench.company.roster import DAY, HOUR, PEOPLE, PLATFORM, TEAMS, ActorFactory
+from sightline_secops.bench.company.roster import DAY, HOUR, PEOPLE, PLATFORM, TEAMS, Actor, ActorFactory
 from sightline_secops.bench.company.routines import NEW_VERSION
-from sightline_secops.bench.company.script_player import Stage
+from sightline_secops.bench.company.script_player import Script, Stage
 from sightline_secops.bench.ground_truth import LOGS, TRUTH, Episode, format_truth
 from sightline_secops.model.settings import Settings
 
@@ -36,8 +36,6 @@ if TYPE_CHECKING:
 
     from numpy.typing import NDArray
 
-    from sightline_secops.bench.company.roster import Actor
-    from sightline_secops.bench.company.script_player import Script
     from sightline_secops.model.events import Event, Source
 
 Episodes = Literal["development", "unseen", "held-out", "reserve", "none"]

@@ -10,14 +10,13 @@ from typing import TYPE_CHECKING
 from sightline_core.errors import SightlineError
 from sightline_secops.bench.company.roster import DAY
 from sightline_secops.detection.detector import Detector
-from sightline_secops.detection.evidence import remove_signal, score_evidence
+from sightline_secops.detection.evidence import Evidence, remove_signal, score_evidence
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
     from sightline_secops.bench.generator import RollOut
     from sightline_secops.bench.ground_truth import Episode
-    from sightline_secops.detection.evidence import Evidence
     from sightline_secops.model.events import Event
     from sightline_secops.model.incidents import Incident, Step
     from sightline_secops.model.settings import Settings

@@ -11,7 +11,7 @@ from sightline_secops.detection.signal_descriptions import FALLBACK_DESCRIPTIONS
 from sightline_secops.detection.volume import CROWDS
 from sightline_secops.knowledge.actions import describe_action
 from sightline_secops.knowledge.tables import load_techniques
-from sightline_secops.model.incidents import MAX_STEPS, Incident, Reason, Step
+from sightline_secops.model.incidents import MAX_STEPS, Incident, Reason, Status, Step
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -19,7 +19,6 @@ if TYPE_CHECKING:
     from sightline_secops.detection.cases import Case, Entry
     from sightline_secops.detection.clock import Clock
     from sightline_secops.detection.profile_store import ProfileStore
-    from sightline_secops.model.incidents import Status
     from sightline_secops.model.techniques import Technique
 
 _SPRAYING, _STUFFING, _GUESSING, _VALID_ACCOUNTS = (

@@ -26,7 +26,7 @@ from sightline_secops.detection.event_features import (
 )
 from sightline_secops.detection.evidence import find_tactics
 from sightline_secops.detection.novelty import describe_moves
-from sightline_secops.detection.profiles import ACTION, FOLDER, NETWORK, PLACE, ROLE
+from sightline_secops.detection.profiles import ACTION, FOLDER, NETWORK, PLACE, ROLE, Habit, Profile
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
@@ -34,7 +34,6 @@ if TYPE_CHECKING:
     from sightline_secops.detection.cases import Entry
     from sightline_secops.detection.clock import Clock
     from sightline_secops.detection.profile_store import ProfileStore
-    from sightline_secops.detection.profiles import Habit, Profile
     from sightline_secops.model.events import Event
 
 _RISKS = (

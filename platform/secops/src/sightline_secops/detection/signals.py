@@ -5,7 +5,7 @@ from __future__ import annotations
 import math
 from typing import TYPE_CHECKING, NamedTuple
 
-from sightline_secops.detection.clock import HOUR
+from sightline_secops.detection.clock import HOUR, Clock
 from sightline_secops.detection.event_features import (
     is_guess,
     is_sign_in,
@@ -16,8 +16,17 @@ from sightline_secops.detection.event_features import (
 )
 from sightline_secops.detection.evidence import NOTABLE, Evidence, score_event
 from sightline_secops.detection.novelty import MANY_NETWORKS, Novelty
-from sightline_secops.detection.profile_store import MAX_BYTES, NAME_BYTES
-from sightline_secops.detection.profiles import ACTION, MAX_TARGETS, MIN_RISKY_FACTOR, NETWORK, PLACE, ROLE
+from sightline_secops.detection.profile_store import MAX_BYTES, NAME_BYTES, ProfileStore
+from sightline_secops.detection.profiles import (
+    ACTION,
+    MAX_TARGETS,
+    MIN_RISKY_FACTOR,
+    NETWORK,
+    PLACE,
+    ROLE,
+    Habit,
+    Profile,
+)
 from sightline_secops.detection.volume import (
     MAX_TRIAL_CALLS,
     NO_EXCESS,
@@ -32,9 +41,6 @@ from sightline_secops.detection.volume import (
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from sightline_secops.detection.clock import Clock
-    from sightline_secops.detection.profile_store import ProfileStore
-    from sightline_secops.detection.profiles import Habit, Profile
     from sightline_secops.model.events import Event
     from sightline_secops.model.settings import Settings
 

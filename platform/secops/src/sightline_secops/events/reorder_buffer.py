@@ -10,12 +10,11 @@ import msgspec
 from sightline_secops.events.clock_skew import DAY_S
 from sightline_secops.events.lru_table import LruTable, add_flags, digest
 from sightline_secops.events.sessions import CAPACITY, Sessions, identify
-from sightline_secops.events.sources.parse_result import PARTIAL, STARTED, WHOLE
+from sightline_secops.events.sources.parse_result import PARTIAL, STARTED, WHOLE, ParseResult
 from sightline_secops.model.events import Event
 
 if TYPE_CHECKING:
     from sightline_secops.events.counts import Counts
-    from sightline_secops.events.sources.parse_result import ParseResult
 
 BUFFER_BYTES = 26 << 20
 """About 50,000 events."""

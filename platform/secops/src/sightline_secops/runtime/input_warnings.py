@@ -7,12 +7,11 @@ from typing import TYPE_CHECKING
 
 from sightline_core.durations import format_duration
 from sightline_core.outputs.times import format_timestamp
-from sightline_secops.events.stream import HOLD_CLOUDTRAIL_S, HOLD_S
+from sightline_secops.events.stream import HOLD_CLOUDTRAIL_S, HOLD_S, EventStream
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from sightline_secops.events.stream import EventStream
     from sightline_secops.runtime.reader.stream import RemoteStream
 
 _WARNING_FACTOR = 10

@@ -19,7 +19,7 @@ from sightline_core.garbage_collector import collect_rarely
 from sightline_secops.detection.detector import Detector
 from sightline_secops.events.stream import EventStream
 from sightline_secops.runtime.feedback_journal import Journal
-from sightline_secops.runtime.findings import Outbox, delete_oldest, read_finding, save_finding
+from sightline_secops.runtime.findings import Finding, Outbox, delete_oldest, read_finding, save_finding
 from sightline_secops.runtime.health import Health
 from sightline_secops.runtime.input_warnings import InputWarnings, explain_new_budget, explain_widening
 from sightline_secops.runtime.reader.messages import MAX_REJECTED_RECORDS, OpenRequest
@@ -32,7 +32,6 @@ if TYPE_CHECKING:
     from sightline_secops.events.counts import Counts, Rejected
     from sightline_secops.model.events import Event
     from sightline_secops.model.feedback import Feedback
-    from sightline_secops.runtime.findings import Finding
     from sightline_secops.runtime.reader.process import ReadingProcess
     from sightline_secops.runtime.state import State
     from sightline_secops.sigma.matcher import Matcher

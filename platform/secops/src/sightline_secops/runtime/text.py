@@ -12,13 +12,12 @@ from sightline_core.outputs.log import visible
 from sightline_core.outputs.times import format_date, format_timestamp
 from sightline_core.quantities import count_of
 from sightline_secops.detection.incident_budget import MAX_SIMILAR_INCIDENTS
-from sightline_secops.model.incidents import MAX_STEPS, Incident
+from sightline_secops.model.incidents import MAX_STEPS, Incident, Step
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator, Sequence
 
     from sightline_secops.detection.detector import Detector
-    from sightline_secops.model.incidents import Step
     from sightline_secops.runtime.feedback_journal import Entry
     from sightline_secops.runtime.findings import Finding
     from sightline_secops.runtime.state import State

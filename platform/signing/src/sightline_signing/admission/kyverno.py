@@ -7,15 +7,13 @@ from itertools import permutations
 from typing import TYPE_CHECKING, Any
 
 from sightline_signing.admission.images import CONTAINERS, build_extractors, list_in_cel, to_globs, to_inert_regex
-from sightline_signing.admission.requirements import KIND
-from sightline_signing.policy.model import KeySigner
+from sightline_signing.admission.requirements import KIND, Format, Requirement
+from sightline_signing.policy.model import KeySigner, TrustedSigner
 from sightline_signing.predicates import list_result_fields
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from sightline_signing.admission.requirements import Format, Requirement
-    from sightline_signing.policy.model import TrustedSigner
     from sightline_signing.policy.spec import Admission
 
 TIMEOUT_S = 15

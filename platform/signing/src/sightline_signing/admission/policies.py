@@ -6,18 +6,16 @@ import base64
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
-from sightline_core.diagnostics import has_errors, ordered
+from sightline_core.diagnostics import Diagnostic, has_errors, ordered
 from sightline_core.files import read_text
 from sightline_signing.admission import kubernetes, kyverno
-from sightline_signing.admission.requirements import list_requirements
+from sightline_signing.admission.requirements import Requirement, list_requirements
 from sightline_signing.admission.unsupported_fields import find_unsupported_fields
 from sightline_signing.policy.patterns import matches
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
-    from sightline_core.diagnostics import Diagnostic
-    from sightline_signing.admission.requirements import Requirement
     from sightline_signing.policy.model import Policy
     from sightline_signing.policy.spec import Admission, PolicySpec
 

@@ -11,13 +11,12 @@ from functools import cache
 from importlib.resources import files
 from typing import TYPE_CHECKING, Literal
 
-from sightline_signing.policy.model import KeySigner
+from sightline_signing.policy.model import KeySigner, Policy, TrustedSigner
 from sightline_signing.predicates import NAMES, SIGNATURE, name_predicate_type
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
-    from sightline_signing.policy.model import Policy, TrustedSigner
     from sightline_signing.policy.spec import Rule
 
 Format = Literal["bundle", "legacy"]

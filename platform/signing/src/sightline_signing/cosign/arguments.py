@@ -13,14 +13,13 @@ from sightline_core.loopback import is_loopback
 from sightline_core.outputs.times import format_timestamp
 from sightline_signing.canonical import canonical
 from sightline_signing.intoto import STATEMENT
-from sightline_signing.policy.model import KeySigner
+from sightline_signing.policy.model import KeySigner, Trust, TrustedSigner
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
     from pathlib import Path
 
     from sightline_signing.cosign.jobs import Artifact, Job, Predicate
-    from sightline_signing.policy.model import Trust, TrustedSigner
 
 BUNDLE = "bundle.sigstore.json"
 NO_LOG = "--tlog-upload=false"

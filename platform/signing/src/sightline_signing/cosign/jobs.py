@@ -14,7 +14,7 @@ from sightline_signing.cosign import codes
 from sightline_signing.cosign.codes import RefusalError
 from sightline_signing.dsse import VerificationError, strict_json
 from sightline_signing.files import hash_file
-from sightline_signing.policy.model import KeySigner
+from sightline_signing.policy.model import KeySigner, Policy, TrustedSigner
 from sightline_signing.predicates import NAMES, PROVENANCE, SBOM, SIGNATURE, SUMMARY, VEX, name_predicate_type
 from sightline_signing.registry.evidence import resolve_digest
 from sightline_signing.registry.references import parse_image
@@ -24,7 +24,6 @@ from sightline_signing.verification.payloads import MAX_LEGACY_BYTES, is_signed_
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
-    from sightline_signing.policy.model import Policy, TrustedSigner
     from sightline_signing.policy.spec import Rule
     from sightline_signing.verification.results import Claim
 

@@ -8,13 +8,11 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
-from sightline_signing.cosign.program import Credentials
+from sightline_signing.cosign.program import Cosign, Credentials
 from sightline_signing.files import write_file
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
-
-    from sightline_signing.cosign.program import Cosign
 
     AskPassword = Callable[[str], str]
     """Asks for the password of the key that it is given."""

@@ -11,7 +11,7 @@ from sightline_core.suggestions import suggestion
 from sightline_signing.cosign import codes
 from sightline_signing.cosign.codes import RefusalError
 from sightline_signing.cosign.keys import is_file
-from sightline_signing.policy.model import IdentitySigner, KeySigner
+from sightline_signing.policy.model import IdentitySigner, KeySigner, Policy, TrustedSigner
 from sightline_signing.predicates import PROVENANCE, SIGNATURE, SUMMARY, name_predicate_type
 
 if TYPE_CHECKING:
@@ -20,7 +20,6 @@ if TYPE_CHECKING:
 
     from sightline_signing.cosign.jobs import Artifact
     from sightline_signing.cosign.tokens import Token, TokenSource
-    from sightline_signing.policy.model import Policy, TrustedSigner
 
 
 def list_signers(policy: Policy, artifact: Artifact, kind: str, *, name: str, now: datetime) -> list[TrustedSigner]:

@@ -8,10 +8,9 @@ from sightline_aws import cloudformation, iam
 from sightline_aws.names import identifier
 from sightline_aws.needs import AwsNeeds, Bucket, Endpoint, Grant, Key, Role
 from sightline_aws.resources import arn_of
-from sightline_signing.instance.servers import AUTHORITIES, BACKUP, FULCIO, RESTORE
+from sightline_signing.instance.servers import AUTHORITIES, BACKUP, FULCIO, RESTORE, Json
 
 if TYPE_CHECKING:
-    from sightline_signing.instance.servers import Json
     from sightline_signing.policy.spec import Instance
 
 TUF_ROOT_KEY, TUF_ONLINE_KEY = "sigstore-tuf-root", "sigstore-tuf-online"

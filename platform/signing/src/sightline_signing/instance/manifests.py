@@ -23,12 +23,13 @@ from sightline_signing.instance.servers import (
     PUBLISHED,
     RESTORE,
     STORAGE,
+    Json,
+    Server,
     join_node,
     request_resources,
 )
 
 if TYPE_CHECKING:
-    from sightline_signing.instance.servers import Json, Server
     from sightline_signing.policy.spec import Instance
 
 TESSERACT = (

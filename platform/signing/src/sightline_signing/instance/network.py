@@ -13,10 +13,9 @@ from sightline_kube.network_policies import (
     build_ports,
     list_public_networks,
 )
-from sightline_signing.instance.servers import BACKUP, CTLOG, FULCIO, NAME_LABEL, PUBLISHED, RESTORE, TSA
+from sightline_signing.instance.servers import BACKUP, CTLOG, FULCIO, NAME_LABEL, PUBLISHED, RESTORE, TSA, Json
 
 if TYPE_CHECKING:
-    from sightline_signing.instance.servers import Json
     from sightline_signing.policy.spec import Instance
 
 _POD_IDENTITY = "169.254.170.23/32"

@@ -12,13 +12,14 @@ from sightline_signing.instance.servers import (
     REKOR,
     STORAGE,
     TSA,
+    Json,
+    Server,
     join_node,
     request_resources,
 )
 
 if TYPE_CHECKING:
     from sightline_signing.instance.issuers import Issuers
-    from sightline_signing.instance.servers import Json, Server
     from sightline_signing.policy.spec import Instance
 
 

@@ -8,14 +8,13 @@ from typing import TYPE_CHECKING
 from sightline_core.codes import Code
 from sightline_core.quantities import count_of
 from sightline_core.suggestions import suggestion
-from sightline_signing.policy.model import GITHUB_ISSUER, IdentitySigner, identify_signer
+from sightline_signing.policy.model import GITHUB_ISSUER, IdentitySigner, TrustedSigner, identify_signer
 from sightline_signing.predicates import PROVENANCE
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
     from sightline_core.spec import Spec
-    from sightline_signing.policy.model import TrustedSigner
     from sightline_signing.policy.spec import Attestation, Builder, PolicySpec, Rule
 
 _OWNED = re.compile(r"[a-z]+://[^/*]+/[^/*]+/.*|[^/]*@[^/*@]+|[^*]+")

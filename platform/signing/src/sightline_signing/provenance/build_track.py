@@ -8,9 +8,9 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from sightline_signing.policy.model import GITHUB_ISSUER, KeySigner
+from sightline_signing.policy.model import GITHUB_ISSUER, KeySigner, Policy
 from sightline_signing.provenance.platforms import GITHUB_BUILD, GITLAB_BUILD, OTHER_BUILD, UNNAMED_BUILDER
-from sightline_signing.provenance.reader import split_source
+from sightline_signing.provenance.reader import Provenance, split_source
 from sightline_signing.provenance.requirements import (
     BUILDER,
     CONTRADICTED,
@@ -20,6 +20,7 @@ from sightline_signing.provenance.requirements import (
     NOT_ISOLATED,
     UNCHECKED,
     Requirement,
+    RequirementResult,
     Track,
     find_max_level,
     find_named,
@@ -29,9 +30,6 @@ from sightline_signing.verification.refusals import quote
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
-    from sightline_signing.policy.model import Policy
-    from sightline_signing.provenance.reader import Provenance
-    from sightline_signing.provenance.requirements import RequirementResult
     from sightline_signing.verification.results import Claim
 
 _WORKFLOWS = "/.github/workflows/"

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING
 
-from sightline_signing.provenance.reader import split_source
+from sightline_signing.provenance.reader import Provenance, split_source
 from sightline_signing.provenance.requirements import (
     CONTRADICTED,
     NO_REVISION,
@@ -13,6 +13,7 @@ from sightline_signing.provenance.requirements import (
     SOURCE_LEVEL,
     UNCHECKED,
     Requirement,
+    RequirementResult,
     Track,
     find_max_level,
 )
@@ -23,8 +24,6 @@ if TYPE_CHECKING:
     from collections.abc import Sequence
 
     from sightline_signing.policy.model import Policy
-    from sightline_signing.provenance.reader import Provenance
-    from sightline_signing.provenance.requirements import RequirementResult
     from sightline_signing.verification.results import Claim
 
 _LEVELS = {

@@ -7,12 +7,11 @@ from typing import TYPE_CHECKING
 
 from sightline_core.outputs.markdown import code, flat, table
 from sightline_core.outputs.tables import format_table
-from sightline_signing.sbom.diff import KINDS
+from sightline_signing.sbom.diff import KINDS, Change, Comparison
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
-    from sightline_signing.sbom.diff import Change, Comparison
     from sightline_signing.sbom.scanner import Vulnerability
 
 _MAX_HASHES_SHOWN = 2

@@ -14,25 +14,21 @@ from cryptography.hazmat.primitives.serialization import load_pem_public_key
 from sightline_core.outputs.times import format_timestamp
 from sightline_core.quantities import format_size
 from sightline_signing import dsse
-from sightline_signing.policy.model import IdentitySigner, KeySigner
+from sightline_signing.policy.model import IdentitySigner, KeySigner, Policy, TrustedSigner
 from sightline_signing.predicates import SIGNATURE
 from sightline_signing.verification import codes, payloads
-from sightline_signing.verification.certificates import read_certificate
+from sightline_signing.verification.certificates import Certificate, read_certificate
 from sightline_signing.verification.keys import verify_certified, verify_signature
 from sightline_signing.verification.log_entries import check_entry
-from sightline_signing.verification.messages import MAX_IN_MEMORY_BYTES, Content
-from sightline_signing.verification.refusals import RefusalError
+from sightline_signing.verification.messages import MAX_IN_MEMORY_BYTES, Content, Message
+from sightline_signing.verification.refusals import EvidenceProblem, RefusalError
 from sightline_signing.verification.results import Claim
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Sequence
     from datetime import datetime
 
-    from sightline_signing.policy.model import Policy, TrustedSigner
     from sightline_signing.verification.bundles import Bundle
-    from sightline_signing.verification.certificates import Certificate
-    from sightline_signing.verification.messages import Message
-    from sightline_signing.verification.refusals import EvidenceProblem
     from sightline_signing.verification.trusted_root import Root
 
 Kind = Literal["image", "file", "payload", "any"]

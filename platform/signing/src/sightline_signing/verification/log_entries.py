@@ -8,11 +8,10 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
 from sightline_signing.verification import codes
-from sightline_signing.verification.bundles import HASHES, decode, decode_pem
+from sightline_signing.verification.bundles import HASHES, Bundle, LogEntry, decode, decode_pem
 from sightline_signing.verification.refusals import RefusalError, refusing
 
 if TYPE_CHECKING:
-    from sightline_signing.verification.bundles import Bundle, LogEntry
     from sightline_signing.verification.messages import Message
 
 _PROBLEM = "has the log entry of something else"

@@ -10,20 +10,17 @@ from dataclasses import dataclass
 from itertools import chain
 from typing import TYPE_CHECKING
 
-from sightline_core.diagnostics import Severity, has_errors
-from sightline_signing.policy.model import KeySigner, identify_signer
+from sightline_core.diagnostics import Diagnostic, Severity, has_errors
+from sightline_signing.policy.model import KeySigner, Policy, TrustedSigner, identify_signer
 from sightline_signing.predicates import SIGNATURE, name_predicate_type
 from sightline_signing.verification import codes, conditions
-from sightline_signing.verification.refusals import RefusalError, make_finding, name_evidence, quote
+from sightline_signing.verification.refusals import EvidenceProblem, RefusalError, make_finding, name_evidence, quote
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Iterator, Sequence
     from datetime import datetime
 
-    from sightline_core.diagnostics import Diagnostic
-    from sightline_signing.policy.model import Policy, TrustedSigner
     from sightline_signing.policy.spec import Attestation, Rule
-    from sightline_signing.verification.refusals import EvidenceProblem
     from sightline_signing.verification.results import Claim
 
 _LATE = (codes.ALTERED, codes.OTHER_ARTIFACT, codes.CERTIFICATE, codes.NOT_LOGGED, codes.OTHER_SIGNER, codes.UNREADABLE)

@@ -54,9 +54,7 @@ def command(
     import datetime as dt
 
     from sightline_core.shutdown import catch_stop
-    from sightline_vault.dogstatsd import Dogstatsd
-    from sightline_vault.model import Naming
-    from sightline_vault.seal.certificate_reload import (
+    from sightline_vault.certificate_reload import (
         Action,
         CertificateStatus,
         Reloader,
@@ -64,6 +62,8 @@ def command(
         read_pair,
         read_served,
     )
+    from sightline_vault.dogstatsd import Dogstatsd
+    from sightline_vault.model import Naming
     from sightline_vault.seal.processes import find_servers, send_sighup
 
     console = Console.detect()

@@ -5,14 +5,13 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from sightline_core.plan.apply import Outcome, apply_levels
-from sightline_core.plan.changes import Action
+from sightline_core.plan.changes import Action, Plan
 from sightline_vault.client.transport import VaultError
 from sightline_vault.configuration.providers import PROVIDERS
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
 
-    from sightline_core.plan.changes import Plan
     from sightline_vault.client import VaultClient
     from sightline_vault.configuration.objects import Step
     from sightline_vault.configuration.plan import Change

@@ -12,13 +12,12 @@ from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Severity, page
 from sightline_core.plan.changes import Action, Plan
 from sightline_vault.client.transport import VaultError
-from sightline_vault.configuration.objects import Change, differences
+from sightline_vault.configuration.objects import CachedReader, Change, differences
 from sightline_vault.configuration.providers.system import parse_policy
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_vault.configuration.objects import CachedReader
     from sightline_vault.model.cluster import VaultClusterSpec
 
 NOT_CHECKED = Code(

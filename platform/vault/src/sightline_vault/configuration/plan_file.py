@@ -11,13 +11,11 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Severity, page
-from sightline_core.plan.changes import Action
-from sightline_core.plan.diff import ABSENT
+from sightline_core.plan.changes import Action, Plan
+from sightline_core.plan.diff import ABSENT, FieldChange
 from sightline_core.plan.plan_file import find_outdated, parse
 
 if TYPE_CHECKING:
-    from sightline_core.plan.changes import Plan
-    from sightline_core.plan.diff import FieldChange
     from sightline_vault.configuration.plan import Change
 
 STALE = Code(

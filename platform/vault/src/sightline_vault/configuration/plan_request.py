@@ -16,7 +16,7 @@ from sightline_vault.auth.evidence import read_claims
 from sightline_vault.client.health import ALWAYS_200
 from sightline_vault.configuration.grants import find_grants
 from sightline_vault.configuration.objects import CachedReader, DesiredState, ReadClient
-from sightline_vault.configuration.plan import plan
+from sightline_vault.configuration.plan import Change, plan
 from sightline_vault.configuration.plan_file import PlanInputs
 
 if TYPE_CHECKING:
@@ -24,7 +24,6 @@ if TYPE_CHECKING:
 
     from sightline_core.plan.changes import Plan
     from sightline_vault.client.connection import Secret
-    from sightline_vault.configuration.plan import Change
     from sightline_vault.model import VaultClusterSpec
 
 

@@ -11,7 +11,7 @@ from sightline_core.json_output import dumps, envelope
 from sightline_core.loopback import is_loopback
 from sightline_core.outputs import shell
 from sightline_core.plan.apply import Result, apply_and_report
-from sightline_core.plan.changes import Action
+from sightline_core.plan.changes import Action, Plan
 from sightline_core.plan.confirmation import confirm
 from sightline_core.plan.plan_file import save
 from sightline_core.plan.printer import print_plan
@@ -32,7 +32,6 @@ if TYPE_CHECKING:
     from sightline_core.console import Console
     from sightline_core.diagnostics import Diagnostic
     from sightline_core.errors import SightlineError
-    from sightline_core.plan.changes import Plan
     from sightline_vault.client import VaultClient
     from sightline_vault.configuration.plan import Change
     from sightline_vault.configuration.plan_request import PlanRequest

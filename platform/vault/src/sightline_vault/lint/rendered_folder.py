@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Severity, Span, page
-from sightline_core.yaml_document import load_all
+from sightline_core.yaml_document import Located, load_all
 from sightline_kube.manifests import Manifest
 from sightline_kube.typed_values import Path, dig, items, mapping
 from sightline_vault.lint.configurations import Part
@@ -21,7 +21,6 @@ from sightline_vault.render.parts import render_all
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
-    from sightline_core.yaml_document import Located
     from sightline_vault.lint.lint_input import Model
 
 CHANGED = Code(

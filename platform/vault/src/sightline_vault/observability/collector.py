@@ -22,7 +22,7 @@ from urllib.parse import urlsplit
 from sightline_core.errors import SightlineError
 from sightline_core.http_client import Tls
 from sightline_vault.client.client import expected
-from sightline_vault.client.health import health
+from sightline_vault.client.health import Health, health
 from sightline_vault.client.kubernetes_login import login
 from sightline_vault.observability.metric_map import metrics
 
@@ -30,7 +30,6 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Sequence
 
     from sightline_vault.client import Connection, Secret, VaultClient
-    from sightline_vault.client.health import Health
     from sightline_vault.dogstatsd import Dogstatsd
 
 TIMEOUT_S = 5.0

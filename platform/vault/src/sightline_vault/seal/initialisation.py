@@ -18,7 +18,7 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_core.errors import SightlineError
 from sightline_core.http_client import NoAnswerError
-from sightline_vault.client.client import expected
+from sightline_vault.client.client import VaultClient, expected
 from sightline_vault.client.connection import Secret
 from sightline_vault.seal.init_record import ASKED, DONE, INITIALISED, Record, Share, write
 
@@ -26,7 +26,6 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
     from pathlib import Path
 
-    from sightline_vault.client.client import VaultClient
     from sightline_vault.seal.operator_keys import Key
 
 INIT_S = 120.0

@@ -17,16 +17,14 @@ from typing import TYPE_CHECKING, BinaryIO
 from sightline_signing import dsse
 from sightline_vault.snapshots import manifest as manifests
 from sightline_vault.snapshots.errors import MANIFEST_MISMATCH, SnapshotError
-from sightline_vault.snapshots.manifest import SUFFIX
-from sightline_vault.snapshots.store import LockedError, ObjectExistsError
+from sightline_vault.snapshots.manifest import SUFFIX, Manifest
+from sightline_vault.snapshots.store import LockedError, ObjectExistsError, Store
 from sightline_vault.snapshots.verification import check
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator, Sequence
 
     from sightline_signing.signer import Verifier
-    from sightline_vault.snapshots.manifest import Manifest
-    from sightline_vault.snapshots.store import Store
 
 NEWEST = "newest"
 MIN_SNAPSHOTS = 3

@@ -11,14 +11,13 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, BinaryIO
 
 from sightline_core.errors import SightlineError
-from sightline_vault.snapshots.cluster_api import find_leader
+from sightline_vault.snapshots.cluster_api import ServerStatus, VaultTarget, find_leader
 from sightline_vault.snapshots.errors import OTHER_CLUSTER, finding
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
     from sightline_core.diagnostics import Diagnostic
-    from sightline_vault.snapshots.cluster_api import ServerStatus, VaultTarget
     from sightline_vault.snapshots.manifest import Manifest
 
 

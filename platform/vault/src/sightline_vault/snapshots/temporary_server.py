@@ -36,13 +36,12 @@ from sightline_vault.client import Connection, Secret, VaultClient
 from sightline_vault.model.derived_names import AUDIT_FOLDER
 from sightline_vault.render.server import Place, Places, text
 from sightline_vault.snapshots import recovery_key
-from sightline_vault.snapshots.cluster_api import VaultTarget
+from sightline_vault.snapshots.cluster_api import ServerStatus, VaultTarget
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping
 
     from sightline_vault.model import VaultClusterSpec
-    from sightline_vault.snapshots.cluster_api import ServerStatus
 
 T = TypeVar("T")
 START_S = 60.0

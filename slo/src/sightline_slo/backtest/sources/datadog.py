@@ -21,7 +21,7 @@ from sightline_datadog.evaluate.formula import NotEvaluatedError, compute_on_sum
 from sightline_datadog.query import canonical, parse_metric_query, tree
 from sightline_slo.backtest.resolution import spread_rows
 from sightline_slo.evaluate.history import STEP_S, History
-from sightline_slo.model import Backend, Events
+from sightline_slo.model import Backend, Events, Query, Slo
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -30,7 +30,6 @@ if TYPE_CHECKING:
     from numpy.typing import NDArray
 
     from sightline_datadog.transport import Answer, Transport
-    from sightline_slo.model import Query, Slo
 
 SPAN_S = 15 * 3600
 """The time range of one request: 900 points, below Datadog's limit of 1,500."""

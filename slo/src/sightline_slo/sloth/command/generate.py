@@ -9,18 +9,16 @@ from typing import TYPE_CHECKING, TextIO
 from sightline_core import atomic_files
 from sightline_slo.files.staged_files import Staging
 from sightline_slo.sloth.command.settings import Settings, filters, version
-from sightline_slo.sloth.model import Group, SlothError
+from sightline_slo.sloth.model import Group, Result, SlothError, Spec
 from sightline_slo.sloth.output import rule_files
 from sightline_slo.sloth.plugins import PROMETHEUS_RULE
 from sightline_slo.sloth.specs import paths
-from sightline_slo.sloth.specs.sources import Source, is_directory, read_content
+from sightline_slo.sloth.specs.sources import Source, SpecsToCheck, is_directory, read_content
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
     from sightline_slo.sloth.command.flags import Values
-    from sightline_slo.sloth.model import Result, Spec
-    from sightline_slo.sloth.specs.sources import SpecsToCheck
 
 
 def generate(values: Values, out: TextIO, environment: Mapping[str, str], to_check: SpecsToCheck) -> None:

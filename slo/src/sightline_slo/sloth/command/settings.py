@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_slo.sloth.generator import Generator
 from sightline_slo.sloth.go import formats
-from sightline_slo.sloth.model import DEFAULT_PERIOD_MS, PluginUse, SlothError
+from sightline_slo.sloth.model import DEFAULT_PERIOD_MS, PluginUse, SlothError, Windows
 from sightline_slo.sloth.plugins import Repository
 from sightline_slo.sloth.specs import paths, windows
 from sightline_slo.sloth.specs.loader import Loader
@@ -19,7 +19,6 @@ if TYPE_CHECKING:
     from collections.abc import Mapping
 
     from sightline_slo.sloth.command.flags import Values
-    from sightline_slo.sloth.model import Windows
 
 DEFAULT_VERSION = "dev"
 

@@ -12,14 +12,13 @@ from sightline_slo.promql.labels import LabelValues, find_label
 from sightline_slo.promql.ratios import find_ratios, never_zero
 from sightline_slo.promql.templates import find_template_error
 from sightline_slo.promql.tree import find_whole_buckets, parse_query
-from sightline_slo.sloth.model import SlothCrashError, SlothError
+from sightline_slo.sloth.model import Slo, SlothCrashError, SlothError, Spec, Windows
 from sightline_slo.sloth.specs.loader import split
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
 
     from sightline_slo.sloth.command.settings import Settings
-    from sightline_slo.sloth.model import Slo, Spec, Windows
 
 
 _SUM = re.compile(r"\s*sum\s*\(\s*(?:rate|increase)\s*\([^()]*\)\s*\)\s*")

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from sightline_slo.model import Alert, BudgetAlert, Events, Severity, TrafficAlert
+from sightline_slo.model import Alert, BudgetAlert, Events, Severity, Sli, TrafficAlert, Window
 from sightline_slo.specs import codes
 from sightline_slo.windows import catalogues, window
 
@@ -12,7 +12,6 @@ if TYPE_CHECKING:
     from collections.abc import Iterable
 
     from sightline_core.spec import Spec
-    from sightline_slo.model import Sli, Window
     from sightline_slo.specs.native.spec import AlertingSpec, SloSpec, Windows, WindowSpec
     from sightline_slo.windows import Catalogue
 

@@ -6,22 +6,20 @@ from typing import TYPE_CHECKING
 
 from sightline_core.spec import read_spec
 from sightline_core.suggestions import suggestion
-from sightline_slo.model import Guard, Places, Slo, Spec, Suppression
+from sightline_slo.model import Guard, Places, Slo, Spec, Suppression, Window
 from sightline_slo.specs import codes
 from sightline_slo.specs.common import locate_labels, read_tests
 from sightline_slo.specs.native import alerting
 from sightline_slo.specs.native.maintenance import read_maintenance
 from sightline_slo.specs.native.sli import read_requests, read_sli
-from sightline_slo.specs.native.spec import CODES, VERSION, FileSpec
+from sightline_slo.specs.native.spec import CODES, VERSION, FileSpec, SloSpec
 from sightline_slo.specs.variables import fill
 
 if TYPE_CHECKING:
     from sightline_core.diagnostics import Diagnostic
     from sightline_core.spec import Spec as ParsedSpec
     from sightline_core.yaml_document import Located
-    from sightline_slo.model import Window
     from sightline_slo.specs import Context
-    from sightline_slo.specs.native.spec import SloSpec
 
 
 def read(document: Located, context: Context, findings: list[Diagnostic]) -> Spec | None:

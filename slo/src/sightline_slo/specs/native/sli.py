@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.durations import parse_seconds
-from sightline_slo.model import Backend, Events, Monitors, Query, Ratio, Requests, TimeSlice
+from sightline_slo.model import Backend, Events, Monitors, Query, Ratio, Requests, Sli, TimeSlice
 from sightline_slo.specs import codes
 from sightline_slo.specs.native import telemetry
 from sightline_slo.specs.plugins import PluginError, make_query
@@ -14,7 +14,6 @@ if TYPE_CHECKING:
     from collections.abc import Mapping
 
     from sightline_core.spec import Spec
-    from sightline_slo.model import Sli
     from sightline_slo.specs import Context
     from sightline_slo.specs.native.spec import CountsSpec, PluginSpec, SliSpec, SloSpec, TimeSliceSpec
 

@@ -6,9 +6,9 @@ import re
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.suggestions import suggestion
-from sightline_slo.model import Backend, Events, Query
+from sightline_slo.model import Backend, Events, Query, Sli
 from sightline_slo.specs import codes
-from sightline_slo.telemetry.metrics import METRICS, PROCESS_TAGS
+from sightline_slo.telemetry.metrics import METRICS, PROCESS_TAGS, Metric
 from sightline_slo.telemetry.queries import Selection, events
 from sightline_slo.telemetry.traces import Spans, build_resource_tag
 
@@ -16,9 +16,7 @@ if TYPE_CHECKING:
     from collections.abc import Mapping
 
     from sightline_core.spec import Spec
-    from sightline_slo.model import Sli
     from sightline_slo.specs.native.spec import ApmSpec, HttpSpec, JourneySpec, KpiSpec, MetricSpec
-    from sightline_slo.telemetry.metrics import Metric
 
 
 _METRIC = re.compile(r"trace\.(.+?)(?:\.hits|\.errors)?")

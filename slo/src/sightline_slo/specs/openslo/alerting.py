@@ -5,13 +5,12 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Any
 
-from sightline_slo.model import Alert, Severity
+from sightline_slo.model import Alert, Severity, Window
 from sightline_slo.specs import codes
 from sightline_slo.windows import window as make_window
 
 if TYPE_CHECKING:
     from sightline_core.spec import Spec
-    from sightline_slo.model import Window
     from sightline_slo.specs.openslo.objects import Objects
     from sightline_slo.specs.openslo.spec import (
         ConditionEntrySpec,

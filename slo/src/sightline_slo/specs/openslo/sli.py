@@ -4,17 +4,15 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from sightline_slo.model import Backend, Events, Query, Ratio, TimeSlice
+from sightline_slo.model import Backend, Events, Query, Ratio, Sli, TimeSlice
 from sightline_slo.specs import codes
-from sightline_slo.specs.openslo.spec import OPERATORS
+from sightline_slo.specs.openslo.spec import OPERATORS, IndicatorSpec, MetricSpec, ObjectiveSpec, RatioSpec, SloObject
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
     from sightline_core.spec import Spec
-    from sightline_slo.model import Sli
     from sightline_slo.specs.openslo.objects import Objects
-    from sightline_slo.specs.openslo.spec import IndicatorSpec, MetricSpec, ObjectiveSpec, RatioSpec, SloObject
 
     Measured = tuple[str, Mapping[Backend, Sli]]
 

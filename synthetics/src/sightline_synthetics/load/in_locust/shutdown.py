@@ -20,7 +20,7 @@ from sightline_core.console import Console
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 from sightline_synthetics.load import report, report_files
-from sightline_synthetics.load.in_locust.generator import ON_STOP_S
+from sightline_synthetics.load.in_locust.generator import ON_STOP_S, Generator
 from sightline_synthetics.load.verdict import Run, evaluate
 
 if TYPE_CHECKING:
@@ -30,7 +30,6 @@ if TYPE_CHECKING:
 
     from sightline_synthetics.load.channel import Channel
     from sightline_synthetics.load.in_locust.controller import Controller
-    from sightline_synthetics.load.in_locust.generator import Generator
     from sightline_synthetics.load.ledger import Ledger
 
 

@@ -14,7 +14,7 @@ from sightline_compliance.collectors.development.inputs import (
 )
 from sightline_compliance.collectors.development.locks import is_lock, read_packages
 from sightline_compliance.collectors.development.problems import Problem, conclude
-from sightline_compliance.project.model import require
+from sightline_compliance.project.model import Project, require
 from sightline_core.errors import SightlineError
 from sightline_core.quantities import count_of
 from sightline_signing.unverified_json import pick_list, pick_text
@@ -22,7 +22,6 @@ from sightline_signing.unverified_json import pick_list, pick_text
 if TYPE_CHECKING:
     from license_expression import Licensing
 
-    from sightline_compliance.project.model import Project
     from sightline_signing.sbom.reader import Component, Sbom
 
 _NO_PACKAGES = frozenset({"file", "operating-system", "FILE", "OPERATING-SYSTEM"})

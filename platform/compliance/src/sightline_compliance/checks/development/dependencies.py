@@ -11,10 +11,10 @@ from sightline_compliance.collectors.development.inputs import (
     count_days,
     read_text,
 )
-from sightline_compliance.collectors.development.package_indexes import fetch_releases, parse_version
+from sightline_compliance.collectors.development.package_indexes import Release, fetch_releases, parse_version
 from sightline_compliance.collectors.development.problems import Problem, conclude, find_acceptance, match, shorten
 from sightline_compliance.collectors.development.source import find_source
-from sightline_compliance.project.model import require
+from sightline_compliance.project.model import Project, require
 from sightline_compliance.project.values import DAY
 from sightline_core.durations import format_duration
 from sightline_core.quantities import count_of
@@ -25,8 +25,6 @@ if TYPE_CHECKING:
     from packaging.version import Version
 
     from sightline_compliance.collectors.development.locks import Package
-    from sightline_compliance.collectors.development.package_indexes import Release
-    from sightline_compliance.project.model import Project
 
 _DOCKERFILE = re.compile(r"(.*[/.])?(Dockerfile|Containerfile)([._-][^/]+)?|.*\.dockerfile")
 _NO_DOCKERFILE = (".dockerignore", ".md", ".rst", ".txt", ".go", ".py", ".js", ".ts", ".rb", ".java", ".json", ".yaml")

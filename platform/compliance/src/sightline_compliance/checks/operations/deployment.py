@@ -16,13 +16,12 @@ from sightline_compliance.collectors.operations.clusters import (
 )
 from sightline_compliance.collectors.operations.datadog import connect, find_settings
 from sightline_compliance.collectors.operations.services import list_critical
-from sightline_compliance.project.model import require
+from sightline_compliance.project.model import Project, require
 from sightline_core.quantities import count_of
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_compliance.project.model import Project
     from sightline_eks.checks.readers.environment import Rendered
     from sightline_kube.manifests import Bundle
 

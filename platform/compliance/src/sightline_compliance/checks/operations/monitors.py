@@ -16,7 +16,7 @@ from sightline_compliance.collectors.operations.datadog import (
 )
 from sightline_compliance.collectors.operations.files import read_files
 from sightline_compliance.collectors.operations.findings import describe
-from sightline_compliance.project.model import require
+from sightline_compliance.project.model import Project, require
 from sightline_compliance.project.values import parse_time
 from sightline_core.durations import format_duration
 from sightline_core.errors import SightlineError
@@ -26,8 +26,6 @@ from sightline_core.spec import ParseError
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
-
-    from sightline_compliance.project.model import Project
 
     Monitor = Mapping[str, Any]
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from sightline_compliance.checking import check
+from sightline_compliance.checking import Result, check
 from sightline_compliance.collectors.operations.clusters import (
     list_clusters,
     list_eks_clusters,
@@ -16,7 +16,6 @@ from sightline_signing.unverified_json import pick, pick_text
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
-    from sightline_compliance.checking import Result
     from sightline_compliance.project.model import Project
     from sightline_eks.checks.readers.summary import Summary
     from sightline_kube.manifests import Bundle

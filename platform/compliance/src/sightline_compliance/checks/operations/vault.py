@@ -8,12 +8,11 @@ from typing import TYPE_CHECKING
 from sightline_compliance.checking import Result, check
 from sightline_compliance.collectors.operations.findings import describe
 from sightline_compliance.collectors.operations.vault import list_specs, report_findings
-from sightline_compliance.project.model import require
+from sightline_compliance.project.model import Project, require
 from sightline_core.errors import SightlineError
 from sightline_core.quantities import count_of
 
 if TYPE_CHECKING:
-    from sightline_compliance.project.model import Project
     from sightline_vault.client import VaultClient
 
 _LINT = "`sightline vault lint` shows each finding with its fix."

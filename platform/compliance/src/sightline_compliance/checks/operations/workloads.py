@@ -8,13 +8,14 @@ from sightline_compliance.checking import Result, check
 from sightline_compliance.collectors.operations.access import read_declaration
 from sightline_compliance.collectors.operations.clusters import (
     BASELINE_CHECK,
+    CheckedCluster,
     list_clusters,
     list_eks_clusters,
     list_environments,
     report_findings,
 )
 from sightline_compliance.collectors.operations.findings import describe
-from sightline_compliance.project.model import require
+from sightline_compliance.project.model import Project, require
 from sightline_core.errors import SightlineError
 from sightline_core.quantities import count_of
 from sightline_core.spec import Codes, read_spec_text
@@ -22,8 +23,6 @@ from sightline_core.spec import Codes, read_spec_text
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
-    from sightline_compliance.collectors.operations.clusters import CheckedCluster
-    from sightline_compliance.project.model import Project
     from sightline_compliance.project.operations import Service
     from sightline_eks.model.versions import Versions
     from sightline_kube.manifests import Manifest

@@ -8,14 +8,13 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from sightline_compliance.collectors.development.inputs import expand, read_content
-from sightline_compliance.project.model import require
+from sightline_compliance.project.model import Project, require
 from sightline_core.errors import SightlineError
 from sightline_core.installation import require_extra
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
 
-    from sightline_compliance.project.model import Project
     from sightline_core.diagnostics import Diagnostic
     from sightline_signing.policy.model import Policy
     from sightline_signing.provenance.requirements import Track

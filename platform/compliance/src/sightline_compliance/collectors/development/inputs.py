@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any
 from sightline_compliance.project import values
 from sightline_core.errors import SightlineError
 from sightline_core.spec import ParseError
-from sightline_core.yaml_document import load_all
+from sightline_core.yaml_document import Located, load_all
 from sightline_signing.unverified_json import parse_json
 
 if TYPE_CHECKING:
@@ -20,7 +20,6 @@ if TYPE_CHECKING:
     from xml.etree.ElementTree import Element
 
     from sightline_compliance.project.model import Project
-    from sightline_core.yaml_document import Located
 
 
 def expand(project: Project, patterns: Sequence[str], *, folders: bool = False) -> list[str]:

@@ -8,14 +8,13 @@ from typing import TYPE_CHECKING, Literal
 
 from sightline_compliance.collectors.development.freshness import check_report
 from sightline_compliance.collectors.development.inputs import expand, parse_time, parse_xml, read_content
-from sightline_compliance.project.model import require
+from sightline_compliance.project.model import Project, require
 from sightline_core.errors import SightlineError
 
 if TYPE_CHECKING:
     from datetime import datetime
     from xml.etree.ElementTree import Element
 
-    from sightline_compliance.project.model import Project
 
 _COMMIT = re.compile(r"(env\.)?(git[._-]?)?(commit([._-]?(id|sha))?|sha)|(env\.)?(github_sha|ci_commit_sha)")
 _ZONE = re.compile(r":[0-9.]+(Z|[+-][0-9:]+)$")

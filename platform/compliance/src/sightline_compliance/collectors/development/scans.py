@@ -8,14 +8,13 @@ from datetime import UTC, datetime
 from typing import TYPE_CHECKING, Any
 
 from sightline_compliance.collectors.development.inputs import expand, parse_time, read_content, read_json
-from sightline_compliance.project.model import require
+from sightline_compliance.project.model import Project, require
 from sightline_core.errors import SightlineError
 from sightline_signing.unverified_json import pick, pick_list, pick_text, unwrap
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from sightline_compliance.project.model import Project
     from sightline_signing.sbom.vex import VexStatement
 
 _SEVERITIES = frozenset({"critical", "high", "medium", "low", "negligible"})

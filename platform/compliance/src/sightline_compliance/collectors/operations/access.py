@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 from sightline_compliance.collectors.operations.files import read_files
 from sightline_compliance.collectors.operations.findings import describe
 from sightline_compliance.project.codes import INVALID
-from sightline_compliance.project.model import require
+from sightline_compliance.project.model import Project, require
 from sightline_compliance.project.spec import Day, Words
 from sightline_core.errors import SightlineError
 from sightline_core.spec import Codes, read_spec, read_spec_text, spec_class
@@ -16,7 +16,6 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
 
     from sightline_compliance.collectors.operations.clusters import CheckedCluster
-    from sightline_compliance.project.model import Project
     from sightline_core.diagnostics import Diagnostic
     from sightline_eks.access.declaration import Declaration
     from sightline_eks.access.entries import Entry

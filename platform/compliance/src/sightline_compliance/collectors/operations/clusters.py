@@ -11,10 +11,10 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from sightline_compliance.checking import NotConfiguredError, Result
-from sightline_compliance.collectors.operations.files import read_files
+from sightline_compliance.collectors.operations.files import Texts, read_files
 from sightline_compliance.collectors.operations.findings import describe, find_code, list_suppressions, require_readable
-from sightline_compliance.project.model import require
-from sightline_core.diagnostics import ordered
+from sightline_compliance.project.model import Project, require
+from sightline_core.diagnostics import Diagnostic, ordered
 from sightline_core.errors import SightlineError
 from sightline_core.quantities import count_of
 
@@ -22,9 +22,6 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
     from datetime import date
 
-    from sightline_compliance.collectors.operations.files import Texts
-    from sightline_compliance.project.model import Project
-    from sightline_core.diagnostics import Diagnostic
     from sightline_eks.checks.readers.environment import Rendered
     from sightline_kube.manifests import Bundle
 

@@ -9,7 +9,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
-from sightline_compliance.project.model import require
+from sightline_compliance.project.model import Project, require
 from sightline_core.errors import SightlineError
 from sightline_core.installation import require_extra
 from sightline_signing.unverified_json import pick, pick_list
@@ -17,7 +17,6 @@ from sightline_signing.unverified_json import pick, pick_list
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
-    from sightline_compliance.project.model import Project
     from sightline_compliance.project.operations import Datadog
     from sightline_datadog.transport_protocol import Answer, Transport
 

@@ -7,17 +7,15 @@ from pathlib import PurePath
 from typing import TYPE_CHECKING
 
 from sightline_compliance.checking import NotConfiguredError
-from sightline_compliance.collectors.operations.files import read_files
+from sightline_compliance.collectors.operations.files import Texts, read_files
 from sightline_compliance.collectors.operations.findings import describe
-from sightline_compliance.project.model import require
+from sightline_compliance.project.model import Project, require
 from sightline_core.errors import SightlineError
 from sightline_core.files import YAML
 
 if TYPE_CHECKING:
     from datetime import date
 
-    from sightline_compliance.collectors.operations.files import Texts
-    from sightline_compliance.project.model import Project
     from sightline_slo.model import Slo
 
 

@@ -8,13 +8,12 @@ from contextlib import suppress
 from typing import TYPE_CHECKING
 
 from sightline_compliance.collectors.operations.files import read_files
-from sightline_compliance.project.model import require
+from sightline_compliance.project.model import Project, require
 from sightline_core.errors import SightlineError
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
-    from sightline_compliance.project.model import Project
     from sightline_signing.signer import Verifier
 
 _SUFFIXES = frozenset({".json", ".log", ".txt"})

@@ -6,9 +6,9 @@ from functools import lru_cache
 from typing import TYPE_CHECKING, Any
 
 from sightline_compliance.checking import NotConfiguredError, Result
-from sightline_compliance.collectors.operations.files import read_files
+from sightline_compliance.collectors.operations.files import Texts, read_files
 from sightline_compliance.collectors.operations.findings import describe, find_code, list_suppressions, require_readable
-from sightline_compliance.project.model import require
+from sightline_compliance.project.model import Project, require
 from sightline_core.errors import SightlineError
 from sightline_core.quantities import count_of
 
@@ -16,8 +16,6 @@ if TYPE_CHECKING:
     from collections.abc import Iterable
     from datetime import date
 
-    from sightline_compliance.collectors.operations.files import Texts
-    from sightline_compliance.project.model import Project
     from sightline_core.diagnostics import Diagnostic
     from sightline_vault.lint import Judgement
     from sightline_vault.model import VaultClusterSpec

@@ -4,16 +4,14 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from sightline_compliance.assessment.model import Status
+from sightline_compliance.assessment.model import Assessment, Status, Verdict
 from sightline_compliance.reports.oscal import common
-from sightline_compliance.reports.oscal.common import escape, identify, list_properties, name_control, refer
+from sightline_compliance.reports.oscal.common import Json, escape, identify, list_properties, name_control, refer
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
 
-    from sightline_compliance.assessment.model import Assessment, Verdict
     from sightline_compliance.frameworks import Control, Framework
-    from sightline_compliance.reports.oscal.common import Json
 
 _UNKNOWN = "Not described here: this plan only says which controls apply."
 

@@ -6,17 +6,15 @@ import hashlib
 from datetime import UTC, datetime, time
 from typing import TYPE_CHECKING
 
-from sightline_compliance.assessment.model import State, Status, list_notices, spell
+from sightline_compliance.assessment.model import Assessment, Evidence, State, Status, Verdict, list_notices, spell
 from sightline_compliance.reports.oscal import common
 from sightline_compliance.reports.oscal.base_documents import select_controls
-from sightline_compliance.reports.oscal.common import escape, identify, list_properties, refer
+from sightline_compliance.reports.oscal.common import Json, escape, identify, list_properties, refer
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from sightline_compliance.assessment.model import Assessment, Evidence, Verdict
     from sightline_compliance.evidence.model import Declared, SignedFile
-    from sightline_compliance.reports.oscal.common import Json
 
 _OPEN = (Status.NOT_SATISFIED, Status.PARTLY_PROVEN, Status.NO_EVIDENCE)
 _TO_DO = {

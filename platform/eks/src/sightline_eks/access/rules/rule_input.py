@@ -7,8 +7,8 @@ from functools import cached_property
 from typing import TYPE_CHECKING
 
 from sightline_core.codes import Code
-from sightline_eks.access.entries import BREAK_GLASS, PREFIX, make_entries
-from sightline_eks.access.evaluator import Evaluator
+from sightline_eks.access.entries import BREAK_GLASS, PREFIX, Entry, make_entries
+from sightline_eks.access.evaluator import Binding, Evaluator, Rule
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -16,8 +16,6 @@ if TYPE_CHECKING:
     from sightline_core.diagnostics import Span
     from sightline_core.yaml_document import Located
     from sightline_eks.access.declaration import Declaration
-    from sightline_eks.access.entries import Entry
-    from sightline_eks.access.evaluator import Binding, Rule
     from sightline_kube.manifests import Bundle, Manifest
 
 NO_DECLARATION = Code(

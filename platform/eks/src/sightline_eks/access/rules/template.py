@@ -6,14 +6,13 @@ import json
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.rules import Finding, rule
-from sightline_eks.access.entries import POLICY_ARN
+from sightline_eks.access.entries import POLICY_ARN, Entry
 from sightline_kube.typed_values import dig, items, mapping
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
     from sightline_core.yaml_document import Located, Path
-    from sightline_eks.access.entries import Entry
     from sightline_eks.access.rules.rule_input import AccessInput
 
 _ENTRY = "AWS::EKS::AccessEntry"

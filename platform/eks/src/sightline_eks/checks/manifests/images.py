@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from sightline_core.codes import Code
-from sightline_core.diagnostics import Severity
+from sightline_core.diagnostics import Diagnostic, Severity
 from sightline_core.quantities import count_of
 from sightline_core.rules import Finding, rule
 from sightline_eks.checks.codes import report
@@ -16,7 +16,6 @@ from sightline_eks.checks.readers.summary import UNRESOLVED
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_core.diagnostics import Diagnostic
     from sightline_eks.checks.readers.environment import Rendered
     from sightline_eks.checks.readers.node import Node
 

@@ -9,13 +9,12 @@ from sightline_eks.checks.expectations import EMPTY, NOT_OFF, SET, between, expe
 from sightline_eks.checks.readers.node import Node
 from sightline_eks.model.component import SYSTEM_NODES, SYSTEM_TOLERATION
 from sightline_kube.label_selectors import matches
-from sightline_kube.pods import templates
+from sightline_kube.pods import PodTemplate, templates
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
     from sightline_eks.checks.readers.environment import Rendered
-    from sightline_kube.pods import PodTemplate
 
 _REPLICAS = {
     "aws-load-balancer-controller": {"replicaCount": unless_unset(between(2))},

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from sightline_core.rules import Finding, rule
 from sightline_eks.checks.expectations import flag
-from sightline_eks.checks.readers.template import is_function
+from sightline_eks.checks.readers.template import Template, is_function
 from sightline_eks.checks.templates.cluster import ADDONS
 from sightline_eks.infrastructure.regions import WITHOUT_BUDGETS
 from sightline_eks.model import fixed_settings
@@ -16,7 +16,6 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
 
     from sightline_eks.checks.readers.environment import Rendered
-    from sightline_eks.checks.readers.template import Template
 
 RENDER = "run `sightline eks render`"
 _TYPES = {

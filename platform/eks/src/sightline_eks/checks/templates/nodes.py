@@ -20,7 +20,7 @@ from sightline_eks.checks.expectations import (
     require,
     unless_unset,
 )
-from sightline_eks.checks.readers.template import refers_to
+from sightline_eks.checks.readers.template import Template, refers_to
 from sightline_eks.infrastructure.instance_types import find_ami_type
 from sightline_eks.infrastructure.names import DISCOVERY
 from sightline_eks.model import fixed_settings
@@ -31,7 +31,6 @@ if TYPE_CHECKING:
 
     from sightline_eks.checks.readers.environment import Rendered
     from sightline_eks.checks.readers.node import Node
-    from sightline_eks.checks.readers.template import Template
 
 _ZONES = 3
 

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from sightline_core.rules import Finding, rule
 from sightline_eks.checks.expectations import flag
-from sightline_eks.checks.readers.template import refers_to
+from sightline_eks.checks.readers.template import Template, refers_to
 from sightline_eks.checks.templates.statements import has_wildcard, list_grants, list_permissions, read_bindings
 from sightline_eks.model import fixed_settings
 
@@ -16,7 +16,6 @@ if TYPE_CHECKING:
 
     from sightline_eks.checks.readers.environment import Rendered
     from sightline_eks.checks.readers.node import Node
-    from sightline_eks.checks.readers.template import Template
 
 # https://docs.aws.amazon.com/service-authorization/latest/reference/reference.html lists the resources of each action.
 _WITHOUT_RESOURCE = re.compile(

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from sightline_core.indexes import group_by
 from sightline_core.rules import Finding, rule
 from sightline_eks.checks.expectations import EMPTY, OFF, flag, require
-from sightline_eks.checks.readers.template import refers_to
+from sightline_eks.checks.readers.template import Template, refers_to
 from sightline_eks.checks.templates.statements import has_wildcard, list_allowing, list_grants, read_bindings
 
 if TYPE_CHECKING:
@@ -17,7 +17,6 @@ if TYPE_CHECKING:
     from sightline_eks.checks.readers.environment import Rendered
     from sightline_eks.checks.readers.node import Node
     from sightline_eks.checks.readers.summary import Summary
-    from sightline_eks.checks.readers.template import Template
 
 _PODS = "pods.eks.amazonaws.com"
 _OWN_SERVICES = {"ec2.amazonaws.com", "eks.amazonaws.com", "s3.amazonaws.com"}

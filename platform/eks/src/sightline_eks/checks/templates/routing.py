@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from sightline_core.rules import Finding, rule
 from sightline_eks.checks.expectations import EMPTY, Want, expect, flag, one_of, require
-from sightline_eks.checks.readers.template import refers_to
+from sightline_eks.checks.readers.template import Template, refers_to
 from sightline_eks.model.peers import HUB_PORTS
 from sightline_eks.model.subnets import plan_addresses
 
@@ -17,7 +17,6 @@ if TYPE_CHECKING:
     from sightline_eks.checks.readers.environment import Rendered
     from sightline_eks.checks.readers.node import Node
     from sightline_eks.checks.readers.summary import Summary
-    from sightline_eks.checks.readers.template import Template
 
 _ANYWHERE = "0.0.0.0/0"
 _PEERING = "VpcPeeringConnectionId"

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 from sightline_core.rules import Finding, rule
 from sightline_eks.checks.expectations import EMPTY, expect, flag
-from sightline_eks.checks.readers.template import refers_to
+from sightline_eks.checks.readers.template import Template, refers_to
 from sightline_eks.infrastructure.names import DISCOVERY
 
 if TYPE_CHECKING:
@@ -16,7 +16,6 @@ if TYPE_CHECKING:
 
     from sightline_eks.checks.readers.environment import Rendered
     from sightline_eks.checks.readers.node import Node
-    from sightline_eks.checks.readers.template import Template
 
 _PEERS = ("CidrIp", "CidrIpv6", "SourceSecurityGroupId", "DestinationSecurityGroupId")
 _PROTOCOLS = {"6": "tcp", "17": "udp", "all": "-1"}

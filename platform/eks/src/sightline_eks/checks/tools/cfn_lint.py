@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 from typing import TYPE_CHECKING
 
-from sightline_core.diagnostics import Severity
+from sightline_core.diagnostics import Diagnostic, Severity
 from sightline_eks.checks.codes import CFN_LINT, report
 from sightline_eks.checks.programs import ToolError, ToolResult, describe_failure, make_workspace, run_tool
 from sightline_eks.checks.readers.node import Node
@@ -14,7 +14,6 @@ from sightline_eks.checks.tools.input_copies import Copies, copy_template
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from sightline_core.diagnostics import Diagnostic
     from sightline_eks.checks.readers.environment import Rendered
     from sightline_eks.checks.readers.template import Template
 

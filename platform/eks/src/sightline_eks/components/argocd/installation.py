@@ -17,13 +17,12 @@ from sightline_eks.components.argocd.objects import (
     select,
 )
 from sightline_eks.model.argocd import ARGOCD, NAMESPACE, REDIS, REDIS_PROXY, REDIS_TLS, build_object
-from sightline_eks.model.component import ON_SYSTEM_NODES, Component, Flow, Namespace, Release
+from sightline_eks.model.component import ON_SYSTEM_NODES, Component, Flow, Json, Namespace, Release
 from sightline_eks.model.peers import HTTPS, Peers
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_eks.model.component import Json
     from sightline_eks.model.fleet import Environment
 
 SERVER = select("argocd-server")

@@ -10,13 +10,12 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from sightline_eks.model.argocd import NAMESPACE, REDIS, REDIS_KEY, build_object
-from sightline_eks.model.component import CA_ISSUER, ON_SYSTEM_NODES, Pods
+from sightline_eks.model.component import CA_ISSUER, ON_SYSTEM_NODES, Json, Pods
 from sightline_kube import builders
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
 
-    from sightline_eks.model.component import Json
     from sightline_eks.model.fleet import ImageRef
 
 REDIS_PORT = 6379

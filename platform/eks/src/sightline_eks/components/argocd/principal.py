@@ -18,13 +18,12 @@ from sightline_eks.components.argocd.objects import (
 )
 from sightline_eks.model import argocd, fixed_settings
 from sightline_eks.model.argocd import NAMESPACE, PRINCIPAL, REDIS, REDIS_PROXY, RESOURCE_PROXY
-from sightline_eks.model.component import Component, Flow, Namespace
+from sightline_eks.model.component import Component, Flow, Json, Namespace
 from sightline_eks.model.peers import HTTPS, HUB_PORTS, Peers
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_eks.model.component import Json
     from sightline_eks.model.fleet import Environment
 
 _PORTS = {

@@ -15,7 +15,7 @@ from sightline_eks.components.datadog import checks
 from sightline_eks.components.datadog.pods import AGENTS, ALL_AGENTS, CLUSTER_AGENTS, NAME, OTLP_PORTS, RUNNERS
 from sightline_eks.components.datadog.sockets import APM_SOCKET, DOGSTATSD_SOCKET
 from sightline_eks.model import fixed_settings
-from sightline_eks.model.component import ON_SYSTEM_NODES, Secret, VaultRole
+from sightline_eks.model.component import ON_SYSTEM_NODES, Json, Pods, Secret, VaultRole
 from sightline_eks.model.secret_injection import (
     TOKEN_FILE,
     TOKEN_VOLUME,
@@ -27,7 +27,6 @@ from sightline_eks.model.secret_injection import (
 from sightline_kube.builders import build_object
 
 if TYPE_CHECKING:
-    from sightline_eks.model.component import Json, Pods
     from sightline_eks.model.fleet import Environment, ImageRef
 
 AGENT_IMAGE, CLUSTER_AGENT_IMAGE = "datadog-agent", "datadog-cluster-agent"

@@ -12,14 +12,13 @@ from sightline_core import yaml_writer
 from sightline_eks.components.datadog.pods import AGENTS
 from sightline_eks.components.kyverno import values as kyverno
 from sightline_eks.model import argocd
-from sightline_eks.model.component import Flow, Pods
+from sightline_eks.model.component import Flow, Json, Pods
 from sightline_eks.model.peers import Peers
 from sightline_signing.monitoring.metrics import API_SERVER_OPTIONS
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_eks.model.component import Json
     from sightline_eks.model.fleet import Environment
 
 _METRICS = "http://%%host%%:{port}/metrics"

@@ -19,7 +19,7 @@ from sightline_signing.monitoring.files import AGENT, SLOS, render_monitoring
 from sightline_signing.monitoring.monitors import Routing
 from sightline_slo.backends.datadog.documents import documents
 from sightline_slo.compiler import compile_builtin_specs
-from sightline_slo.model import Backend, Events
+from sightline_slo.model import Backend, Events, Query, Slo
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -27,7 +27,6 @@ if TYPE_CHECKING:
     from sightline_datadog.documents import Document
     from sightline_eks.model.component import Json
     from sightline_eks.model.fleet import Environment
-    from sightline_slo.model import Query, Slo
 
 _REQUESTS = "kube_apiserver.apiserver_request_total.count"
 _DURATIONS = "kube_apiserver.request_duration_seconds.count"

@@ -6,7 +6,7 @@ import re
 from typing import TYPE_CHECKING
 
 from sightline_core.codes import Code
-from sightline_core.diagnostics import Diagnostic, Severity, page
+from sightline_core.diagnostics import Diagnostic, Severity, Span, page
 from sightline_core.suggestions import suggestion
 from sightline_eks.components.kyverno.values import NAME
 from sightline_eks.model.secret_injection import VAULT
@@ -18,7 +18,6 @@ from sightline_signing.registry.references import parse_image
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
 
-    from sightline_core.diagnostics import Span
     from sightline_eks.model.component import Component
     from sightline_eks.model.fleet import Environment, Fleet, ImageRef
     from sightline_signing.policy.model import Policy

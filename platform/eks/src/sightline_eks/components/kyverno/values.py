@@ -8,13 +8,12 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from sightline_eks.components._addon import reserve, spread
-from sightline_eks.model.component import ON_SYSTEM_NODES, Pods
+from sightline_eks.model.component import ON_SYSTEM_NODES, Json, Pods
 from sightline_signing.admission.policies import render_values
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
 
-    from sightline_eks.model.component import Json
     from sightline_eks.model.fleet import Environment, ImageRef
     from sightline_signing.policy.model import Policy
 

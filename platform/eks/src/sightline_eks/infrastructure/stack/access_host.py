@@ -13,13 +13,12 @@ from aws_cdk import aws_iam
 
 from sightline_aws import iam
 from sightline_eks.infrastructure.names import format_arn
-from sightline_eks.infrastructure.stack.base import as_arguments, name_role, trust_service, wait_for
+from sightline_eks.infrastructure.stack.base import Stack, as_arguments, name_role, trust_service, wait_for
 from sightline_eks.model import fixed_settings
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from sightline_eks.infrastructure.stack.base import Stack
     from sightline_eks.infrastructure.stack.network import Network
 
 _CHANNELS = [f"ssmmessages:{verb}{kind}Channel" for verb in ("Create", "Open") for kind in ("Control", "Data")]

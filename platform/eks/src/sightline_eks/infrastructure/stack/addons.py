@@ -10,16 +10,14 @@ from aws_cdk import aws_eks_v2 as eks
 from sightline_aws import iam
 from sightline_eks.infrastructure.names import CNI_PODS, EBS_PODS, list_tags, name_resource
 from sightline_eks.infrastructure.needs import describe_host, name_account
-from sightline_eks.infrastructure.stack.base import name_role, wait_for
+from sightline_eks.infrastructure.stack.base import Stack, name_role, wait_for
 from sightline_eks.model import fixed_settings
-from sightline_eks.model.component import ON_SYSTEM_NODES
+from sightline_eks.model.component import ON_SYSTEM_NODES, Json, PodRole
 from sightline_kube.builders import ZONE, build_spread_constraint
 
 if TYPE_CHECKING:
     from aws_cdk import CfnResource
 
-    from sightline_eks.infrastructure.stack.base import Stack
-    from sightline_eks.model.component import Json, PodRole
 
 _CNI = {
     # In the standard mode, because kube-system has no policies: the strict one would cut CoreDNS off.

@@ -9,7 +9,7 @@ from aws_cdk import aws_eks_v2 as eks
 from sightline_aws.names import identifier
 from sightline_eks.access.entries import POLICY_ARN, list_entries
 from sightline_eks.infrastructure.names import CLUSTER, format_arn
-from sightline_eks.infrastructure.stack.base import as_arguments, name_role, trust_service, wait_for
+from sightline_eks.infrastructure.stack.base import Stack, as_arguments, name_role, trust_service, wait_for
 from sightline_eks.infrastructure.stack.keys import add_log_group, add_secrets_key
 from sightline_eks.model import fixed_settings
 from sightline_eks.model.subnets import SERVICE_CIDR
@@ -17,7 +17,6 @@ from sightline_eks.model.subnets import SERVICE_CIDR
 if TYPE_CHECKING:
     from aws_cdk.aws_kms import CfnKey
 
-    from sightline_eks.infrastructure.stack.base import Stack
     from sightline_eks.infrastructure.stack.network import Network
 
 

@@ -10,11 +10,10 @@ from aws_cdk import aws_route53 as route53
 
 from sightline_eks.infrastructure.names import name_resource
 from sightline_eks.infrastructure.parameters import DELEGATED, NAME_SERVERS
-from sightline_eks.infrastructure.stack.base import retain
+from sightline_eks.infrastructure.stack.base import Stack, retain
 from sightline_eks.model.peers import HUB_PORTS
 
 if TYPE_CHECKING:
-    from sightline_eks.infrastructure.stack.base import Stack
     from sightline_eks.infrastructure.stack.network import Network
 
 

@@ -13,14 +13,13 @@ from sightline_eks.infrastructure.hub_links import Purpose
 from sightline_eks.infrastructure.names import DISCOVERY, format_arn, name_resource
 from sightline_eks.infrastructure.needs import list_endpoints
 from sightline_eks.infrastructure.ports import ANYWHERE
-from sightline_eks.infrastructure.stack.base import make_tags, name_role, trust_service, wait_for
+from sightline_eks.infrastructure.stack.base import Stack, make_tags, name_role, trust_service, wait_for
 from sightline_eks.infrastructure.stack.keys import add_log_group, allow_logging
 
 if TYPE_CHECKING:
     from aws_cdk import CfnResource
     from aws_cdk.aws_kms import CfnKey
 
-    from sightline_eks.infrastructure.stack.base import Stack
 
 # `pkt-srcaddr` and `pkt-dstaddr` are the pods' addresses; the others can be those of their nodes or of a NAT gateway.
 _FLOW_FIELDS = (

@@ -8,14 +8,12 @@ from typing import TYPE_CHECKING, Any
 from aws_cdk import aws_ec2 as ec2
 
 from sightline_eks.infrastructure.names import DISCOVERY, name_resource
-from sightline_eks.infrastructure.ports import ALL, GROUPS, list_rules
-from sightline_eks.infrastructure.stack.base import make_tags
+from sightline_eks.infrastructure.ports import ALL, GROUPS, Group, Rule, list_rules
+from sightline_eks.infrastructure.stack.base import Stack, make_tags
 
 if TYPE_CHECKING:
     from aws_cdk import CfnResource
 
-    from sightline_eks.infrastructure.ports import Group, Rule
-    from sightline_eks.infrastructure.stack.base import Stack
     from sightline_eks.infrastructure.stack.network import Network
 
 # A group without an egress rule of its own gets one that allows everything. This one matches no packet.

@@ -12,7 +12,7 @@ from sightline_core.plan.changes import Action, Plan
 from sightline_core.rendered_folder import compare
 from sightline_eks.infrastructure.needs import render_replicas
 from sightline_eks.infrastructure.parameters import DELEGATED, HUB_VPC, NAME_SERVERS, list_parameters
-from sightline_eks.operations.changes.template_diff import compare_templates
+from sightline_eks.operations.changes.template_diff import ObjectChange, compare_templates
 from sightline_eks.render.files import MANIFEST, TEMPLATE
 
 if TYPE_CHECKING:
@@ -22,7 +22,6 @@ if TYPE_CHECKING:
     from sightline_eks.model.component import Json
     from sightline_eks.model.fleet import Environment
     from sightline_eks.operations.changes.deployed_stack import Stack
-    from sightline_eks.operations.changes.template_diff import ObjectChange
 
 _NO_VALUE = {"Ref": "AWS::NoValue"}
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from sightline_core.plan.changes import Action
+from sightline_core.plan.changes import Action, Plan
 from sightline_core.plan.diff import to_data
 from sightline_core.plan.printer import print_plan
 from sightline_core.quantities import count_of
@@ -13,7 +13,6 @@ if TYPE_CHECKING:
     from collections.abc import Mapping
 
     from sightline_core.console import Console
-    from sightline_core.plan.changes import Plan
     from sightline_eks.model.component import Json
     from sightline_eks.operations.changes.template_diff import ObjectChange
 

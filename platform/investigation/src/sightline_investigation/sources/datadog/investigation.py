@@ -12,7 +12,7 @@ from sightline_datadog.settings import resolve
 from sightline_datadog.transport import ClientTransport
 from sightline_investigation.metrics.analysis import BASELINE_MS, abridge, add_events, analyse
 from sightline_investigation.metrics.series import Metrics
-from sightline_investigation.model import Window
+from sightline_investigation.model import Question, Report, Window
 from sightline_investigation.ranking import find_paths
 from sightline_investigation.sources.datadog import examples
 from sightline_investigation.sources.datadog.alerts import resolve_alerts
@@ -29,8 +29,6 @@ from sightline_slo.suggestions.discovery import is_production
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Mapping
-
-    from sightline_investigation.model import Question, Report
 
     _Hits = Mapping[str, Mapping[str, Mapping[str, float]]]
 

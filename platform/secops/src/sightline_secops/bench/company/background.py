@@ -6,10 +6,10 @@ from typing import TYPE_CHECKING, NamedTuple
 
 import numpy as np
 
-from sightline_secops.bench.company.requests import ID_BYTES, ROW, round_time
+from sightline_secops.bench.company.requests import ID_BYTES, ROW, Index, round_time
 from sightline_secops.bench.company.resources import POOLS
-from sightline_secops.bench.company.roster import HOUR, PEOPLE, PLATFORM, TEAMS
-from sightline_secops.bench.company.routines import ROUTINES
+from sightline_secops.bench.company.roster import HOUR, PEOPLE, PLATFORM, TEAMS, Actor
+from sightline_secops.bench.company.routines import ROUTINES, Routine
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
@@ -17,9 +17,6 @@ if TYPE_CHECKING:
 
     from numpy.typing import NDArray
 
-    from sightline_secops.bench.company.requests import Index
-    from sightline_secops.bench.company.roster import Actor
-    from sightline_secops.bench.company.routines import Routine
 
 _SCHEDULED = ("job", "scanner")
 _DRIFT = 0.1

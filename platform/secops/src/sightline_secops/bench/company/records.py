@@ -7,10 +7,9 @@ import json
 from typing import TYPE_CHECKING, Any
 
 from sightline_secops.bench.company.resources import DETAILS, POOLS
-from sightline_secops.bench.company.roster import PEOPLE, TEAMS
+from sightline_secops.bench.company.roster import PEOPLE, TEAMS, Actor
 
 if TYPE_CHECKING:
-    from sightline_secops.bench.company.roster import Actor
     from sightline_secops.bench.company.steps import Call, Step
 
 _ACCOUNTS = {team: f"1111222200{number:02}" for number, team in enumerate(TEAMS)}

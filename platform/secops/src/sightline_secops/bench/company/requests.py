@@ -9,19 +9,16 @@ import numpy as np
 
 from sightline_secops.bench.company.records import build_record
 from sightline_secops.bench.company.resources import MAX_POOL, name_target
-from sightline_secops.bench.company.roster import REGIONS, TEAMS
-from sightline_secops.bench.company.steps import Call
+from sightline_secops.bench.company.roster import REGIONS, TEAMS, Actor
+from sightline_secops.bench.company.steps import Call, Step
 from sightline_secops.events.parser import parse_record
-from sightline_secops.model.events import Event
+from sightline_secops.model.events import Event, Source
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
     from numpy.typing import NDArray
 
-    from sightline_secops.bench.company.roster import Actor
-    from sightline_secops.bench.company.steps import Step
-    from sightline_secops.model.events import Source
 
 ID_BYTES = 12
 ROW = np.dtype(

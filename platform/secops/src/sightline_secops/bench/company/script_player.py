@@ -8,17 +8,15 @@ from typing import TYPE_CHECKING, Any, Literal
 import numpy as np
 
 from sightline_secops.bench.company.background import find_region
-from sightline_secops.bench.company.requests import ID_BYTES, ROW, round_time
+from sightline_secops.bench.company.requests import ID_BYTES, ROW, Index, round_time
 from sightline_secops.bench.company.resources import MAX_POOL, POOLS
-from sightline_secops.bench.company.roster import HOUR, REGIONS, TEAMS, draw_address, draw_pod_address
+from sightline_secops.bench.company.roster import HOUR, REGIONS, TEAMS, Actor, draw_address, draw_pod_address
 
 if TYPE_CHECKING:
     from random import Random
 
     from numpy.typing import NDArray
 
-    from sightline_secops.bench.company.requests import Index
-    from sightline_secops.bench.company.roster import Actor
     from sightline_secops.bench.company.steps import Step
 
 _WORKING = 0.15

@@ -9,11 +9,10 @@ from typing import TYPE_CHECKING
 from sightline_secops.events.counts import Rejected
 from sightline_secops.events.formats.read_buffer import Position
 from sightline_secops.events.formats.reader import Chunk, Reader
-from sightline_secops.events.inputs.log_positions import sum_head
+from sightline_secops.events.inputs.log_positions import Track, sum_head
 
 if TYPE_CHECKING:
     from sightline_secops.events.inputs.files import File, Pipe
-    from sightline_secops.events.inputs.log_positions import Track
 
 CHUNK = 1 << 17
 

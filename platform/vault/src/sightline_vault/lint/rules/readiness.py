@@ -12,16 +12,14 @@ from urllib.parse import parse_qsl
 
 from sightline_core.rules import Finding, rule
 from sightline_kube.typed_values import items
-from sightline_vault.lint.configurations import is_true
-from sightline_vault.lint.servers import find_services, is_headless
+from sightline_vault.lint.configurations import Block, is_true
+from sightline_vault.lint.servers import Server, find_services, is_headless
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
     from sightline_kube.pods import Container
-    from sightline_vault.lint.configurations import Block
     from sightline_vault.lint.lint_input import LintInput
-    from sightline_vault.lint.servers import Server
 
 _HEALTH = re.compile(r"v1/sys/health\b/?(?:\?(?P<query>[^\s\"']*))?")
 _FAILS_ON_STATUS = re.compile(r"\bwget\b|\s(-[a-zA-Z]*f[a-zA-Z]*|--fail[\w-]*)\b")

@@ -10,11 +10,11 @@ from typing import TYPE_CHECKING
 
 from sightline_compliance.discovery import find_checks
 from sightline_compliance.frameworks import select_controls, suggest_control
+from sightline_compliance.plugins import CHECK_ID, add_plugins
 from sightline_compliance.project import codes
-from sightline_compliance.project.declarations import check_dates, read_documents
-from sightline_compliance.project.plugins import CHECK_ID, add_plugins
-from sightline_compliance.project.spec import VERSION, ComplianceSpec
-from sightline_core.diagnostics import has_errors, ordered
+from sightline_compliance.project.declarations import Document, check_dates, read_documents
+from sightline_compliance.project.spec import VERSION, ComplianceSpec, Declaration, Justification, Key
+from sightline_core.diagnostics import Diagnostic, has_errors, ordered
 from sightline_core.errors import SightlineError
 from sightline_core.files import read_text
 from sightline_core.spec import Codes, read_spec_text
@@ -28,9 +28,6 @@ if TYPE_CHECKING:
     from pathlib import Path
 
     from sightline_compliance.checking import Check
-    from sightline_compliance.project.declarations import Document
-    from sightline_compliance.project.spec import Declaration, Justification, Key
-    from sightline_core.diagnostics import Diagnostic
     from sightline_core.spec import Spec
     from sightline_signing.signer import Verifier
 
