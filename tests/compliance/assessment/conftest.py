@@ -5,9 +5,9 @@ from datetime import timedelta
 
 import pytest
 
+from sightline_compliance import project_loader
 from sightline_compliance.assessment import assessor
 from sightline_compliance.commands import _options
-from sightline_compliance.project import loader
 from sightline_core import cli
 from sightline_core.yaml_writer import dump
 from sightline_signing.key_files import generate
@@ -71,7 +71,7 @@ class Small:
 def small(tmp_path, monkeypatch, capsys):
     monkeypatch.chdir(tmp_path)
     monkeypatch.setenv("SIGHTLINE_DEBUG", "1")
-    for module in (loader, assessor):
+    for module in (project_loader, assessor):
         monkeypatch.setattr(module, "find_checks", dict)
     project = Small(tmp_path, capsys)
     monkeypatch.setattr(_options, "read_clock", lambda: project.now)

@@ -11,14 +11,12 @@ Built-in checks and plug-ins are declared alike.
 
 from __future__ import annotations
 
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_compliance.project.model import NotConfiguredError, Project
 from sightline_core.errors import SightlineError
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
 
 __all__ = ["Check", "NotConfiguredError", "Project", "Result", "SightlineError", "check"]
 

@@ -7,7 +7,8 @@ from __future__ import annotations
 
 import datetime as dt
 import re
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterator
+from typing import Any
 
 import yaml
 
@@ -23,10 +24,6 @@ from sightline_core.yaml_errors import (
     explain_syntax_error,
     locate_syntax_error,
 )
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
 
 Path = tuple[str | int, ...]
 Parts = tuple[Any, Span, dict[Path, Span], dict[Path, Span], dict[Path, str | None]]

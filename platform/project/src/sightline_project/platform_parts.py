@@ -7,7 +7,6 @@ import io
 import json
 from contextlib import redirect_stderr, redirect_stdout, suppress
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from sightline_core.cli import run
 from sightline_core.diagnostics import Severity, has_errors
@@ -16,10 +15,8 @@ from sightline_core.files import read_text
 from sightline_core.installation import EXTRAS, require_extra
 from sightline_core.json_output import from_json
 from sightline_core.project import codes
+from sightline_core.project.model import Part
 from sightline_project.parts import PartResult
-
-if TYPE_CHECKING:
-    from sightline_core.project.model import Part
 
 
 def check_platform(part: Part) -> PartResult:

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 import click
 
@@ -12,12 +13,8 @@ from sightline_core.durations import format_duration
 from sightline_core.exit_codes import ExitCode
 from sightline_core.json_output import dumps, envelope
 from sightline_core.outputs.tables import format_table
+from sightline_synthetics.checks import Check
 from sightline_synthetics.commands import options
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from sightline_synthetics.checks import Check
 
 _FIELDS = ("name", "summary", "budget_s", "kind", "every_s", "target", "tags", "locations", "owner", "runbook")
 

@@ -6,17 +6,14 @@ import os
 import re
 from collections.abc import Callable
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 import click
 
 from sightline_core.installation import require_extra
 from sightline_core.option_types import DurationOption
 from sightline_synthetics import checks
+from sightline_synthetics.checks import Catalog
 from sightline_synthetics.settings import DATABASE_VARIABLE
-
-if TYPE_CHECKING:
-    from sightline_synthetics.checks import Catalog
 
 directory_option = click.option(
     "--dir", "directory", type=click.Path(path_type=Path), help="Directory of the journeys and probes."

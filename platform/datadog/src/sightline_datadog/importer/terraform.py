@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Callable, Mapping
 from copy import deepcopy
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
+from sightline_core.yaml_document import Path
 from sightline_datadog.documents import Kind
 from sightline_datadog.external_tools import MARKER
 from sightline_datadog.importer.documents import ImportedObject, slug
@@ -15,12 +17,6 @@ from sightline_datadog.importer.terraform_blocks import Block, blocks, first_blo
 from sightline_datadog.importer.terraform_files import MODULE, find_resources
 from sightline_datadog.normalise.common import without
 from sightline_datadog.schema.problems import ProblemType, SchemaProblem
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
-    from sightline_core.yaml_document import Path
-
 
 _VARIABLES = {
     "event_query": "Event",

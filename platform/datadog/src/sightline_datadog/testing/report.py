@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from fnmatch import fnmatchcase
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_core.diagnostics import Diagnostic, Severity, has_errors, ordered, page
 from sightline_core.formats.report import Case as ReportCase
@@ -15,6 +15,7 @@ from sightline_core.indexes import group_by
 from sightline_core.quantities import count_of
 from sightline_core.suggestions import did_you_mean
 from sightline_datadog.documents import Document, Kind
+from sightline_datadog.evaluate.interface import Group
 from sightline_datadog.evaluate.states import Occasion
 from sightline_datadog.testing import codes
 from sightline_datadog.testing.expectations import Problem, check_expectations
@@ -22,10 +23,6 @@ from sightline_datadog.testing.model import CheckSeries, EventSeries, Fixture, T
 from sightline_datadog.testing.notation import format_time
 from sightline_datadog.testing.reader import read
 from sightline_datadog.testing.simulation import MonitorRun, SentNotification, SimulationResult, run_cases
-
-if TYPE_CHECKING:
-    from sightline_datadog.evaluate.interface import Group
-
 
 _MAX_TEXT_LENGTH = 100
 

@@ -7,9 +7,9 @@ next.
 from __future__ import annotations
 
 import json
+from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from sightline_core import atomic_files
 from sightline_core.errors import SightlineError
@@ -22,13 +22,9 @@ from sightline_eks.bootstrap.installer import Installer, render_chart
 from sightline_eks.bootstrap.kubectl import OWN_MANAGER, Cluster
 from sightline_eks.bootstrap.preconditions import build_mark, is_managed, verify_cluster
 from sightline_eks.model import argocd
+from sightline_eks.model.component import Component
 from sightline_eks.model.fleet import Environment
 from sightline_eks.model.reader import CA
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping
-
-    from sightline_eks.model.component import Component
 
 
 @dataclass(frozen=True, slots=True)

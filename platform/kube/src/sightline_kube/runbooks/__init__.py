@@ -2,21 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from pathlib import PurePath
-from typing import TYPE_CHECKING
 
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Severity, Span, ordered, page
 from sightline_kube.runbooks import links
 from sightline_kube.runbooks.commands import check_script
 from sightline_kube.runbooks.links import LinkTargets
-from sightline_kube.runbooks.markdown import read_page
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sightline_kube.runbooks.markdown import Page
+from sightline_kube.runbooks.markdown import Page, read_page
 
 NO_LANGUAGE = Code(
     "RUN006",

@@ -10,10 +10,10 @@ from __future__ import annotations
 import re
 import tempfile
 from collections import Counter
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Literal
+from typing import Any, Literal
 
 import orjson
 
@@ -21,9 +21,6 @@ from sightline_core.errors import SightlineError
 from sightline_secops.events.records import read_records
 from sightline_secops.events.stream import EventStream
 from sightline_secops.model.events import Event
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
 
 Half = Literal["first", "second", "whole"]
 Record = Mapping[str, Any]

@@ -22,11 +22,11 @@ with warnings.catch_warnings():
     from sigma.exceptions import SigmaError
     from sigma.rule import SigmaDetections
 
-from sightline_secops.model.events import Source
-
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Mapping, Sequence
     from pathlib import Path
+
+    from sightline_secops.model.events import Source
 
 
 @dataclass(frozen=True, slots=True)

@@ -3,17 +3,14 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Sequence
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_core.errors import SightlineError
 from sightline_signing.files import hash_file
 from sightline_signing.provenance.platforms import Build, Checkout, name_repository
 from sightline_signing.registry.references import parse_image
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
 
 COMMIT = re.compile(r"[0-9a-f]{40}|[0-9a-f]{64}")
 _PINNED = re.compile(r"(.+)@sha256:([0-9a-f]{64})")

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_core.diagnostics import Span
 from sightline_core.indexes import group_by
@@ -16,9 +16,6 @@ from sightline_kube.typed_values import Path, dig, items, mapping
 from sightline_vault.lint.configurations import Configuration, Part, combine, locate_lines, read_part
 from sightline_vault.model.cluster import Software
 from sightline_vault.model.releases import needs_ipc_lock
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
 
 _IMAGE = re.compile(r"(?:.*/)?(?P<name>(vault|openbao)(-enterprise|-ubi|-hsm|-hsm-ubi|-fips)?)(?:[:@].*)?")
 _RUN = re.compile(r"(?:^|[\s/;&|(])(?P<program>vault|bao)\s+server(?:\s+-|\s*$)")

@@ -1,1 +1,1 @@
-"""Monitoring of the seal's KMS key, initialisation, recovery keys, and certificate reload."""
+"""Monitoring of the seal's KMS key, initialisation, and recovery keys."""

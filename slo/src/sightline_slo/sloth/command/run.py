@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import os
 import sys
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from pathlib import Path
-from typing import TYPE_CHECKING, TextIO
+from typing import TextIO
 
 from sightline_core.outputs import log
 from sightline_slo.sloth.command.flags import UsageError, Values, parse, usage
@@ -14,9 +14,6 @@ from sightline_slo.sloth.command.settings import Settings, filters, version
 from sightline_slo.sloth.model import SlothCrashError, SlothError
 from sightline_slo.sloth.specs import paths
 from sightline_slo.sloth.specs.sources import Source, SpecsToCheck, read_content
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 OK, FAILED, CRASHED = 0, 1, 2
 

@@ -3,18 +3,14 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_slo.sloth import templates
 from sightline_slo.sloth.go import formats
-from sightline_slo.sloth.model import INFO_METRIC, WINDOW, Rule, SlothError
+from sightline_slo.sloth.model import INFO_METRIC, WINDOW, Process, Request, Rule, Rules, Slo, SlothError, Windows
 from sightline_slo.sloth.plugins.validation import build_validator
 from sightline_slo.sloth.rules import identity, selector, sli_metric
 from sightline_slo.sloth.specs.decoder import Config
-
-if TYPE_CHECKING:
-    from sightline_slo.sloth.model import Process, Request, Rules, Slo, Windows
-
 
 _ALERT_KEYS = frozenset({"threshold", "for", "annotations", "alert_name", "selector_labels", "alert_labels"})
 _ALERT_FOR_MS = 5 * 60_000

@@ -2,14 +2,12 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
+from sightline_slo.sloth.model import Process, Request, Rules
 from sightline_slo.sloth.plugins.validation import build_validator
 from sightline_slo.sloth.rules import build_alert_rules, build_metadata_rules, build_sli_rules
 from sightline_slo.sloth.specs.decoder import Config
-
-if TYPE_CHECKING:
-    from sightline_slo.sloth.model import Process, Request, Rules
 
 
 def validate(_config: Any) -> Process:

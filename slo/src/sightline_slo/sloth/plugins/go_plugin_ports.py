@@ -6,14 +6,11 @@ They are used if the Go source is found in a plugin directory.
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
-from sightline_slo.sloth.model import INFO_METRIC
+from sightline_slo.sloth.model import INFO_METRIC, Process, SliPlugin
 from sightline_slo.sloth.plugins.contrib import add_metadata_labels
 from sightline_slo.sloth.specs.decoder import Config
-
-if TYPE_CHECKING:
-    from sightline_slo.sloth.model import Process, SliPlugin
 
 _FILTER = re.compile(r'([^=]+="[^=,"]+",)+')
 

@@ -3,18 +3,15 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable
 from dataclasses import dataclass
 from fnmatch import fnmatchcase
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_compliance.checking import Result
+from sightline_compliance.project.development import Accepted
+from sightline_compliance.project.model import Project
 from sightline_core.quantities import count_of
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from sightline_compliance.project.development import Accepted
-    from sightline_compliance.project.model import Project
 
 _MAX_LINES = 100
 _LINE = re.compile(r":[0-9]+$")
