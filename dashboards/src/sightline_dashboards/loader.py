@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 from sightline_core.codes import Code
-from sightline_core.diagnostics import Diagnostic, Severity, Span, page
+from sightline_core.diagnostics import Diagnostic, Span
 from sightline_core.python_files import PythonFiles
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.ownership import KEY
@@ -57,7 +57,9 @@ class Loader(PythonFiles):
                 findings.append(imported)
         for key, (first, *others) in by_key.items():
             message = f"duplicate dashboard key `{key}`, also in {first.span.file}"
-            findings += [_report(message, board.span, "give each file its own `KEY`") for board in others]
+            findings += [
+                Diagnostic.error(UNUSABLE, message, board.span, "give each file its own `KEY`") for board in others
+            ]
         return [boards[0] for boards in by_key.values() if len(boards) == 1], findings
 
     def build(self, board: Board) -> Document | Diagnostic:
@@ -69,13 +71,15 @@ class Loader(PythonFiles):
             return self._report_exception(f"{subject} failed", error, board.span)
         if not isinstance(body, Mapping):
             message = f"{subject} returned {type(body).__name__}, not a dict"
-            return _report(message, board.span, "return the dashboard's body, with `title` and `widgets`")
+            return Diagnostic.error(
+                UNUSABLE, message, board.span, "return the dashboard's body, with `title` and `widgets`"
+            )
         try:
             # Also turns tuples into lists, and copies what the next `build()` might change.
             plain = json.loads(json.dumps(dict(body), allow_nan=False, ensure_ascii=False).encode())
         except (TypeError, ValueError, RecursionError) as error:
             help_text = "use dicts, lists, strings and finite numbers; pass groups of widgets to `place`"
-            return _report(f"{subject} did not return JSON: {error}", board.span, help_text)
+            return Diagnostic.error(UNUSABLE, f"{subject} did not return JSON: {error}", board.span, help_text)
         return Document(Kind.DASHBOARD, board.key, plain, board.span)
 
     def _import_board(self, name: str, file: Path) -> Board | Diagnostic | None:
@@ -89,17 +93,19 @@ class Loader(PythonFiles):
             return None
         if key is None or not callable(build):
             message = f"{start.file} has no {'`KEY`' if key is None else 'function `build`'}"
-            return _report(message, start, "add it; if the file is not a dashboard, start its name with `_`")
+            return Diagnostic.error(
+                UNUSABLE, message, start, "add it; if the file is not a dashboard, start its name with `_`"
+            )
         if not isinstance(key, str) or not re.fullmatch(KEY, key) or not key.isprintable():
-            return _report(f"invalid dashboard key {key!r}", start, "set `KEY` to a string without spaces")
+            return Diagnostic.error(
+                UNUSABLE, f"invalid dashboard key {key!r}", start, "set `KEY` to a string without spaces"
+            )
         code = getattr(build, "__code__", None)
         span = self.locate(file, code.co_firstlineno) if code and code.co_filename == str(file) else start
         return Board(key, build, span)
 
     def _report_exception(self, what: str, error: BaseException, fallback: Span) -> Diagnostic:
         """Return an exception as a finding at the innermost line of the user's code."""
-        return _report(f"{what}: {type(error).__name__}: {error}", self.locate_exception(error) or fallback)
-
-
-def _report(message: str, span: Span, help_text: str = "") -> Diagnostic:
-    return Diagnostic(UNUSABLE, Severity.ERROR, message, span, help=help_text, url=page(UNUSABLE))
+        return Diagnostic.error(
+            UNUSABLE, f"{what}: {type(error).__name__}: {error}", self.locate_exception(error) or fallback
+        )

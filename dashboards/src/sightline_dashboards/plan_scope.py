@@ -6,7 +6,7 @@ from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from sightline_core.codes import Code
-from sightline_core.diagnostics import Diagnostic, Severity, has_errors, page
+from sightline_core.diagnostics import Diagnostic, has_errors
 from sightline_dashboards.source_marks import read_source
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.ownership import Mark
@@ -82,11 +82,9 @@ def _read_key(existing: RemoteObject, project: str) -> str:
 
 def _report_conflict(document: Document, owner: str, source: str) -> Diagnostic:
     origin = f"`{owner}`" if owner else "another directory"
-    return Diagnostic(
+    return Diagnostic.error(
         OTHER_SOURCE,
-        Severity.ERROR,
         f"{document.name} was pushed from {origin}" + (f", not from `{source}`" if source else ""),
         document.span,
-        help="use another `KEY` or --project; if the file has moved, take the dashboard over with --adopt",
-        url=page(OTHER_SOURCE),
+        "use another `KEY` or --project; if the file has moved, take the dashboard over with --adopt",
     )

@@ -72,6 +72,16 @@ class Diagnostic:
     url: str = ""
     related: tuple[Related, ...] = field(default=())
 
+    @staticmethod
+    def error(code: str, message: str, span: Span | None = None, fix: str = "", *, note: str = "") -> Diagnostic:
+        """Return an error that links to the page of its code."""
+        return Diagnostic(code, Severity.ERROR, message, span, help=fix, note=note, url=page(code))
+
+    @staticmethod
+    def warning(code: str, message: str, span: Span | None = None, fix: str = "", *, note: str = "") -> Diagnostic:
+        """Return a warning that links to the page of its code."""
+        return Diagnostic(code, Severity.WARNING, message, span, help=fix, note=note, url=page(code))
+
     @property
     def is_error(self) -> bool:
         """Whether the severity is error."""

@@ -47,11 +47,9 @@ def compose_all(text: str, file: str) -> tuple[list[Parts], list[Diagnostic]]:
     except yaml.MarkedYAMLError as error:
         builder.findings.append(_syntax_error(error, text, file, lines))
     except (yaml.YAMLError, RecursionError) as error:
-        builder.findings.append(
-            Diagnostic(SYNTAX, Severity.ERROR, f"invalid YAML: {error}", Span(file, 1, 1, 1, 1), url=page(SYNTAX))
-        )
+        builder.findings.append(Diagnostic.error(SYNTAX, f"invalid YAML: {error}", Span(file, 1, 1, 1, 1)))
     except _TooLargeError as error:
-        builder.findings.append(Diagnostic(BAD_VALUE, Severity.ERROR, str(error), error.span, url=page(BAD_VALUE)))
+        builder.findings.append(Diagnostic.error(BAD_VALUE, str(error), error.span))
     finally:
         loader.dispose()
     return documents, builder.findings

@@ -93,7 +93,7 @@ def _refuse_foreign(file: str, what: str) -> Diagnostic:
     message = f"{file} is {what}: its objects belong to that tool, and are never pushed"
     fix = "use `sightline datadog check` or `test`; to move the objects, `sightline datadog import`"
     # Without a place, because the lines around it may have secrets.
-    return Diagnostic(FOREIGN, Severity.ERROR, message, help=fix, url=page(FOREIGN))
+    return Diagnostic.error(FOREIGN, message, fix=fix)
 
 
 def _bodies(text: str, file: str) -> tuple[list[tuple[Any, Places]], list[Diagnostic]]:
@@ -210,4 +210,4 @@ def _bad_name(body: dict[str, Any], name: str, place: Span) -> Diagnostic:
         help_text = SPLIT
     elif near and near != given:
         help_text = f"did you mean `{near}`? {help_text}"
-    return Diagnostic(BAD_NAME, Severity.ERROR, message, place, help=help_text, url=page(BAD_NAME))
+    return Diagnostic.error(BAD_NAME, message, place, help_text)

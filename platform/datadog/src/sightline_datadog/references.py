@@ -92,13 +92,11 @@ def check_references(
         for (kind, key), (path, at) in _locate_references(document).items():
             if (kind, key) not in known and not elsewhere((kind, key)):
                 findings.append(
-                    Diagnostic(
+                    Diagnostic.error(
                         UNKNOWN_REFERENCE,
-                        Severity.ERROR,
                         f"{document.name} references the {kind} `{key}`, which does not exist",
                         document.place(path, at),
-                        help=suggestion(key, keys[kind], f"push the {kind} together with it, or earlier"),
-                        url=page(UNKNOWN_REFERENCE),
+                        suggestion(key, keys[kind], f"push the {kind} together with it, or earlier"),
                     )
                 )
     return findings

@@ -42,7 +42,7 @@ def check_backends(slos: Sequence[Slo], backends: Sequence[Backend], *, rewrites
                 span = (slo.places.windows if reason.in_windows else slo.places.sli) or slo.places.name
                 if not reason.equivalence:
                     message = f"`{slo.key}` is not supported by {backend}: {reason.what}"
-                    yield Diagnostic(UNSUPPORTED, Severity.ERROR, message, span, help=reason.fix, url=page(UNSUPPORTED))
+                    yield Diagnostic.error(UNSUPPORTED, message, span, reason.fix)
                     continue
                 message = f"`{slo.key}` is converted for {backend}: {reason.what}"
                 severity = Severity.WARNING if reason.alerts_change else Severity.INFO
@@ -71,7 +71,7 @@ def check_output(slos: Sequence[Slo], name: str, *, rewrites: bool) -> Iterator[
             span = slo.places.sli or slo.places.name
             if loss.whole:
                 message = f"`{slo.key}` cannot be written: {name} does not support {loss.what}"
-                yield Diagnostic(UNSUPPORTED, Severity.ERROR, message, span, help="remove it", url=page(UNSUPPORTED))
+                yield Diagnostic.error(UNSUPPORTED, message, span, "remove it")
                 continue
             message = f"`{slo.key}` is incomplete: {name} does not support {loss.what}"
             severity = Severity.INFO if rewrites else Severity.ERROR

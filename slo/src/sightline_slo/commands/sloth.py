@@ -74,7 +74,7 @@ def findings(texts: Mapping[str, str], period_s: int) -> tuple[Diagnostic, ...]:
 
 def _unrecognized(text: str, document: Located) -> Diagnostic:
     """Explain why Sloth does not recognise a document that Sightline reads."""
-    from sightline_core.diagnostics import Diagnostic, Severity, page
+    from sightline_core.diagnostics import Diagnostic
     from sightline_slo.files.kubernetes import is_list
     from sightline_slo.specs import codes
 
@@ -91,11 +91,9 @@ def _unrecognized(text: str, document: Located) -> Diagnostic:
             "this form of `version:`, `apiVersion:` or `kind:`",
             "write only the value on the line, after a space",
         )
-    return Diagnostic(
+    return Diagnostic.warning(
         codes.UNKNOWN_VERSION,
-        Severity.WARNING,
         f"Sloth does not read {why}",
         document.span.narrowed(0, 1),
-        help=f"{fix}, or use `sightline slo compile`",
-        url=page(codes.UNKNOWN_VERSION),
+        f"{fix}, or use `sightline slo compile`",
     )

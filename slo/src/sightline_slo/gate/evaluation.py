@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
-from sightline_core.diagnostics import Diagnostic, Severity, page
+from sightline_core.diagnostics import Diagnostic
 from sightline_core.indexes import TermIndex
 from sightline_core.suggestions import KnownNames, suggestion
 from sightline_slo.gate.policy import EXPIRED, FREEZE, USELESS, Exemption, Match, Policy, Rule
@@ -86,7 +86,7 @@ def find_unused_exceptions(policy: Policy, statuses: Sequence[SloStatus], today:
             message, code, fix = "exception does not match any SLO", USELESS, index.suggest(exemption.match)
         else:
             continue
-        findings.append(Diagnostic(code, Severity.WARNING, message, exemption.span, help=fix, url=page(code)))
+        findings.append(Diagnostic.warning(code, message, exemption.span, fix))
     return findings
 
 

@@ -7,7 +7,7 @@ from functools import cached_property
 from importlib import import_module
 from typing import TYPE_CHECKING, Protocol, cast
 
-from sightline_core.diagnostics import Diagnostic, Severity, page
+from sightline_core.diagnostics import Diagnostic
 from sightline_core.suggestions import KnownNames, did_you_mean
 from sightline_slo.specs import codes
 
@@ -88,7 +88,7 @@ def read(document: Located, context: Context, findings: list[Diagnostic]) -> Spe
         message, fix = _explain_header(document.value) or (message, fix)
     span = document.span_of((key,)) if value else document.span.narrowed(0, 1)
     code = codes.UNKNOWN_VERSION
-    findings.append(Diagnostic(code, Severity.ERROR, message, span, help=fix, url=page(code)))
+    findings.append(Diagnostic.error(code, message, span, fix))
     return None
 
 

@@ -5,8 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import TYPE_CHECKING, Annotated, Any
 
-from sightline_core.diagnostics import Diagnostic, Related, page
-from sightline_core.diagnostics import Severity as FindingSeverity
+from sightline_core.diagnostics import Diagnostic, Related
 from sightline_core.durations import format_duration
 from sightline_core.spec import Parsed, ParseError, read_spec, spec_class
 from sightline_core.yaml_document import Located, load_all
@@ -139,4 +138,4 @@ def _is_table(document: Located) -> bool:
 
 def _form_error(document: Located, message: str, fix: str) -> Diagnostic:
     place = document.span.narrowed(0, 1)
-    return Diagnostic(codes.BAD_FORM, FindingSeverity.ERROR, message, place, help=fix, url=page(codes.BAD_FORM))
+    return Diagnostic.error(codes.BAD_FORM, message, place, fix)

@@ -60,7 +60,7 @@ def apply(
         if index not in used and (index in errors or suppression.code not in possible_codes(slo)):
             why = "errors cannot be suppressed" if index in errors else f"`{slo.name}` has no such finding"
             message = f"unused suppression of {suppression.code}: {why}"
-            yield Diagnostic(UNUSED, Severity.WARNING, message, suppression.span, help="remove it", url=page(UNUSED))
+            yield Diagnostic.warning(UNUSED, message, suppression.span, "remove it")
 
 
 def _report_expired(finding: Diagnostic, suppression: Suppression) -> Diagnostic:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from sightline_core.diagnostics import Diagnostic, Severity, page
+from sightline_core.diagnostics import Diagnostic
 from sightline_core.project.codes import INVALID, report
 from sightline_core.suggestions import KnownNames, suggestion
 from sightline_core.variables import VARIABLE
@@ -69,7 +69,7 @@ def fill(
                 fix = suggestion(match[1], names, f"set it under `vars:`, or with --var {match[1]}=…")
                 span, code = document.inside(path, *match.span()), codes.UNKNOWN_VARIABLE
                 message = f"undefined variable `{match[1]}`"
-                findings.append(Diagnostic(code, Severity.ERROR, message, span, help=fix, url=page(code)))
+                findings.append(Diagnostic.error(code, message, span, fix))
         text = VARIABLE.sub(lambda match: str(known.get(match[1], "unset")), value)
         if text != value:
             changed.append(path)

@@ -10,7 +10,7 @@ from contextlib import contextmanager
 from dataclasses import replace
 from pathlib import Path
 
-from sightline_core.diagnostics import Diagnostic, Severity, Span, page
+from sightline_core.diagnostics import Diagnostic, Span
 from sightline_core.python_files import PythonFiles
 from sightline_core.shutdown import handle_signals
 from sightline_synthetics.codes import UNUSABLE
@@ -89,4 +89,4 @@ def limit_time(seconds: int) -> Iterator[None]:
 
 def report_unusable(message: str, span: Span | None, fix: str = "") -> Diagnostic:
     """Return the error of something that cannot be loaded."""
-    return Diagnostic(UNUSABLE, Severity.ERROR, message, span, help=fix, url=page(UNUSABLE))
+    return Diagnostic.error(UNUSABLE, message, span, fix)

@@ -11,7 +11,7 @@ from typing import Any, TypeVar
 
 from sightline_core import files
 from sightline_core.codes import Code
-from sightline_core.diagnostics import Diagnostic, Severity, Span, page
+from sightline_core.diagnostics import Diagnostic, Span
 from sightline_core.errors import SightlineError
 from sightline_core.spec import Codes, Spec, read_spec
 from sightline_core.yaml_document import load_all
@@ -52,7 +52,7 @@ def load_probes(directory: Path) -> ProbeFiles:
             loaded.sources[name] = files.read_text(file)
         except SightlineError as error:
             message = f"{error.message}: {name}: {error.why}"
-            loaded.findings.append(Diagnostic(INVALID, Severity.ERROR, message, help=error.help, url=page(INVALID)))
+            loaded.findings.append(Diagnostic.error(INVALID, message, fix=error.help))
             continue
         probes, findings = read_probes(loaded.sources[name], name, directory.absolute())
         loaded.probes += probes
@@ -66,7 +66,7 @@ def read_probes(text: str, file: str, directory: Path) -> tuple[list[Probe], lis
     if not documents and not findings:
         fix = f"begin with `version: {spec.VERSION}`, or start its name with `_`"
         start = Span(file, 1, 1, 1, 1)
-        findings.append(Diagnostic(INVALID, Severity.ERROR, "the file is empty", start, help=fix, url=page(INVALID)))
+        findings.append(Diagnostic.error(INVALID, "the file is empty", start, fix))
     probes: list[Probe] = []
     for document in documents:
         read = read_spec(spec.ProbeFile, document, findings, Codes(INVALID), version=spec.VERSION)

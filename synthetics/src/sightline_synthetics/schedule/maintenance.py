@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import Annotated, ClassVar
 
 from sightline_core.codes import Code
-from sightline_core.diagnostics import Diagnostic, Severity, Span, has_errors, ordered, page
+from sightline_core.diagnostics import Diagnostic, Span, has_errors, ordered
 from sightline_core.durations import Form, parse_seconds
 from sightline_core.files import read_text
 from sightline_core.spec import Codes, Doc, Parsed, ParseError, Pattern, Range, Spec, read_spec_text, spec_class
@@ -202,7 +202,7 @@ def _find_unused(spec: Spec[MaintenanceSpec], known: Collection[checks.Check]) -
                     message = f"unknown {name.removesuffix('s')} `{value}`"
                     fix = suggestion(value, values, "`sightline journeys list --json` shows names and tags")
                     span = spec.span(window, name, index)
-                    yield Diagnostic(UNUSED_NAME, Severity.WARNING, message, span, help=fix, url=page(UNUSED_NAME))
+                    yield Diagnostic.warning(UNUSED_NAME, message, span, fix)
 
 
 def _convert(window: WindowSpec) -> Window:

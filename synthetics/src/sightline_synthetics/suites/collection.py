@@ -19,7 +19,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 from _pytest.skipping import evaluate_skip_marks, evaluate_xfail_marks
 
-from sightline_core.diagnostics import Diagnostic, Severity, Span, page
+from sightline_core.diagnostics import Diagnostic, Span
 from sightline_core.quantities import count_of
 from sightline_synthetics.codes import COLLECTED, LEFT_OUT
 from sightline_synthetics.journeys.discovery import report_unusable
@@ -60,7 +60,7 @@ class Collection:
             self._findings.append(report_unusable("pytest stopped before it collected the tests", None))
         for (_, reason), tests in self._left_out.items():
             message = f"left out {', '.join(f'`{name}`' for name, _ in tests)}: {reason}"
-            self._findings.append(Diagnostic(LEFT_OUT, Severity.WARNING, message, tests[0][1], url=page(LEFT_OUT)))
+            self._findings.append(Diagnostic.warning(LEFT_OUT, message, tests[0][1]))
         findings = tuple(replace(finding, message=self._redactor.text(finding.message)) for finding in self._findings)
         return Collected(self._journeys, findings, self._files.sources, self._imported)
 
@@ -112,7 +112,7 @@ class Collection:
         if new := [journeys[item].name for item in journeys if not (self._is_plain(item) or _is_marked(item))]:
             message = f"pytest adds {count_of(len(new), 'journey')}: {', '.join(new)}"
             fix = "confirm a test with `@pytest.mark.journey`, or leave it out with `@pytest.mark.no_journey`"
-            self._findings.append(Diagnostic(COLLECTED, Severity.WARNING, message, None, help=fix, url=page(COLLECTED)))
+            self._findings.append(Diagnostic.warning(COLLECTED, message, None, fix))
         return True
 
     def _describe(self, item: pytest.Function) -> Journey:

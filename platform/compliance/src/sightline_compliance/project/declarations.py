@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from sightline_compliance.project import codes
-from sightline_core.diagnostics import Diagnostic, Severity, Span, page
+from sightline_core.diagnostics import Diagnostic, Span
 from sightline_core.errors import SightlineError
 from sightline_signing.files import hash_file
 
@@ -87,4 +87,4 @@ def _hash_document(path: Path) -> str:
 
 
 def _warn(spec: Spec[ComplianceSpec], code: str, message: str, span: Span, fix: str) -> None:
-    spec.findings.append(Diagnostic(code, Severity.WARNING, message, span, help=fix, url=page(code)))
+    spec.findings.append(Diagnostic.warning(code, message, span, fix))

@@ -15,7 +15,7 @@ from typing import Any
 
 from sightline_core import atomic_files
 from sightline_core.codes import Code
-from sightline_core.diagnostics import Diagnostic, Severity, page
+from sightline_core.diagnostics import Diagnostic
 from sightline_core.errors import SightlineError
 from sightline_core.plan.diff import canonical
 
@@ -66,7 +66,7 @@ class PlanFormat:
         return self._refuse(f"`{file}` is not a saved plan", f"create one with `{self.command}`")
 
     def _refuse(self, message: str, help_text: str) -> Diagnostic:
-        return Diagnostic(self.code, Severity.ERROR, message, help=help_text, url=page(self.code))
+        return Diagnostic.error(self.code, message, fix=help_text)
 
 
 def find_outdated(recorded: Mapping[str, Any], current: Mapping[str, Any], reasons: Mapping[str, str]) -> str:

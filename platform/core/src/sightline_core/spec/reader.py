@@ -68,7 +68,7 @@ def read_spec_text(
             message = "only one document is allowed" if documents else "the file is empty"
             fix = "remove the others" if documents else f"begin with `version: {version}`"
             code = codes.version or codes.value
-            findings.append(Diagnostic(code, Severity.ERROR, message, span, help=fix, url=page(code)))
+            findings.append(Diagnostic.error(code, message, span, fix))
         return None, findings
     spec = read_spec(kind, documents[0], findings, codes, version=version, nulls=nulls)
     return (None if has_errors(findings) else spec), findings

@@ -11,7 +11,7 @@ from collections import defaultdict
 from typing import TYPE_CHECKING
 
 from sightline_core.codes import Code
-from sightline_core.diagnostics import Diagnostic, Severity, page
+from sightline_core.diagnostics import Diagnostic
 from sightline_datadog.documents import NATURAL, Document, Kind
 from sightline_datadog.references import Address, references, resolve
 from sightline_datadog.sync.comparison import compare
@@ -180,4 +180,4 @@ def _list_ids(objects: Sequence[RemoteObject]) -> str:
 
 
 def _finding(document: Document, message: str, fix: str) -> Diagnostic:
-    return Diagnostic(FOREIGN, Severity.ERROR, message, document.span, help=fix, url=page(FOREIGN))
+    return Diagnostic.error(FOREIGN, message, document.span, fix)

@@ -9,7 +9,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from sightline_core.codes import Code
-from sightline_core.diagnostics import Diagnostic, Severity, page
+from sightline_core.diagnostics import Diagnostic
 from sightline_core.plan.changes import Action
 from sightline_core.quantities import count_of
 from sightline_datadog.references import references
@@ -73,13 +73,11 @@ def check_deletions(plan: Plan, allowed: int | None) -> list[Diagnostic]:
         return []
     some = _name_few([change.name for change in lost])
     return [
-        Diagnostic(
+        Diagnostic.error(
             TOO_MANY,
-            Severity.ERROR,
             f"{len(lost)} of {total} objects of `{plan.project}` would be deleted: {some}",
-            help=f"review the plan; to allow it, use --allow-deletes {len(lost)}, or --allow-deletes all",
+            fix=f"review the plan; to allow it, use --allow-deletes {len(lost)}, or --allow-deletes all",
             note=f"{limit} are allowed by default" if allowed is None else f"--allow-deletes {allowed} is set",
-            url=page(TOO_MANY),
         )
     ]
 
@@ -111,13 +109,11 @@ def check_empty_lists(
         if count and kind in ENDPOINTS and kind not in seen and any(address[0] is kind for address in created):
             reasons.setdefault(kind, f"{count} managed ones existed at the last run on this machine")
     return [
-        Diagnostic(
+        Diagnostic.error(
             NOTHING_LISTED,
-            Severity.ERROR,
             f"the target lists no {kind} at all; {sum(address[0] is kind for address in created)} would be recreated",
-            help="plan again later; if they were really deleted, use --allow-recreate",
+            fix="plan again later; if they were really deleted, use --allow-recreate",
             note=reason,
-            url=page(NOTHING_LISTED),
         )
         for kind, reason in reasons.items()
     ]
@@ -130,13 +126,11 @@ def find_left(remote: Iterable[RemoteObject], project: str, kinds: Collection[Ki
         if existing.kind in kinds and existing.mark is not None and existing.mark.project == project:
             keys_by_kind.setdefault(existing.kind, []).append(existing.mark.key)
     return [
-        Diagnostic(
+        Diagnostic.warning(
             LEFT,
-            Severity.WARNING,
             f"no {kind} is in these files; {count_of(len(keys), _NOUNS.get(kind, kind))} of `{project}` left alone: "
             + _name_few(sorted(keys)),
-            help=f"to delete them, use `sightline datadog destroy --project {project} --kind {kind}`",
-            url=page(LEFT),
+            fix=f"to delete them, use `sightline datadog destroy --project {project} --kind {kind}`",
         )
         for kind, keys in keys_by_kind.items()
     ]

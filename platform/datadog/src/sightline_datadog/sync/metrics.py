@@ -9,7 +9,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.codes import Code
-from sightline_core.diagnostics import Diagnostic, Severity, page
+from sightline_core.diagnostics import Diagnostic
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
@@ -58,7 +58,7 @@ def find_unapplied(document: Document, remote: Mapping[str, Any] | None) -> Iter
     """Warn of what a document asks for and a push will not do; `remote` is None without a configuration."""
     for reason in _list_unapplied(document.key, document.body, remote or {}):
         message, fix = f"{document.name}: {reason}", "review the metric on Datadog's Metrics Summary page"
-        yield Diagnostic(NOT_APPLIED, Severity.WARNING, message, document.span, help=fix, url=page(NOT_APPLIED))
+        yield Diagnostic.warning(NOT_APPLIED, message, document.span, fix)
 
 
 def _list_unapplied(name: str, body: Mapping[str, Any], remote: Mapping[str, Any]) -> Iterator[str]:

@@ -6,7 +6,7 @@ from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from sightline_core.codes import Code
-from sightline_core.diagnostics import Diagnostic, Severity, page
+from sightline_core.diagnostics import Diagnostic
 from sightline_core.plan.changes import Action
 from sightline_datadog.documents import NATURAL, Document, Kind
 from sightline_datadog.references import Address, references, resolve
@@ -57,7 +57,7 @@ def refresh(plan: Plan, remote: Iterable[RemoteObject]) -> Plan:
         # Fingerprints of earlier releases lack the mode of a deny list, so they differ although nobody changed it.
         if unplanned and (not conflict or "exclude_tags_mode" in unplanned):
             message = f"the plan does not show that it changes {', '.join(unplanned)} of {change.name}"
-            problems.append(Diagnostic(STALE, Severity.ERROR, message, help="plan again", url=page(STALE)))
+            problems.append(Diagnostic.error(STALE, message, fix="plan again"))
         elif conflict:
             problems.append(_stale(change, conflict))
     problems += current.find_lost_references(plan, ids)
@@ -154,10 +154,4 @@ class _Current:
 
 
 def _stale(change: Change, conflict: str) -> Diagnostic:
-    return Diagnostic(
-        STALE,
-        Severity.ERROR,
-        f"the plan is stale: {change.name} {conflict} since it was made",
-        help="plan again",
-        url=page(STALE),
-    )
+    return Diagnostic.error(STALE, f"the plan is stale: {change.name} {conflict} since it was made", fix="plan again")

@@ -53,9 +53,7 @@ def validate_monitors(plan: Plan, documents: Sequence[Document], session: Sessio
     refusals, failures = _request_validation(ready, session)
     places = {document.key: document for document in documents if document.kind is Kind.MONITOR}
     problems = [
-        Diagnostic(
-            REFUSED, Severity.ERROR, f"Datadog refuses monitor {key}: {why}", places[key].span, url=page(REFUSED)
-        )
+        Diagnostic.error(REFUSED, f"Datadog refuses monitor {key}: {why}", places[key].span)
         for key, why in refusals.items()
     ]
     url = page(NOT_VALIDATED)

@@ -8,7 +8,7 @@ from dataclasses import dataclass, field, fields, replace
 from pathlib import Path
 from typing import assert_never
 
-from sightline_core.diagnostics import Diagnostic, Severity, page
+from sightline_core.diagnostics import Diagnostic
 from sightline_core.files import read_text
 from sightline_core.indexes import group_by
 from sightline_core.project.discovery import find_part
@@ -70,13 +70,11 @@ def read(path: Path, variables: Mapping[str, str] | None = None) -> tuple[TestFi
     bodies, findings = load_all(text, str(path))
     if bodies and (is_terraform(bodies[0].value) or is_manifest(bodies[0].value)):
         message, help_text = f"{path} is not a test file", "list it under `documents:` in one"
-        finding = Diagnostic(codes.BAD_FORM, Severity.ERROR, message, help=help_text, url=page(codes.BAD_FORM))
+        finding = Diagnostic.error(codes.BAD_FORM, message, fix=help_text)
         return TestFile(str(path), (), ()), [finding], {}
     if bodies and (other := _find_document(text, path, bodies[0].value)) is not None:
         message, help_text = f"this is a {other.kind}, not a test file", "use `sightline datadog check`"
-        finding = Diagnostic(
-            codes.BAD_FORM, Severity.ERROR, message, other.span, help=help_text, url=page(codes.BAD_FORM)
-        )
+        finding = Diagnostic.error(codes.BAD_FORM, message, other.span, help_text)
         return TestFile(str(path), (), ()), [finding], sources
     variables = find_part([path], any_env=True)[1].variables if variables is None else variables
     bodies = [body.changed(substitute(body.value, variables), ()) for body in bodies] if variables else bodies
@@ -108,7 +106,7 @@ def _find_duplicates(documents: Sequence[Document]) -> Iterator[Diagnostic]:
         if len({one.span for one in same}) > 1 and any(isinstance(one, ExternalDocument) for one in same):
             message = f"{same[-1].name} has the same key as {same[0].name} at {same[0].span}"
             fix = "list only one of the files under `documents`"
-            yield Diagnostic(DUPLICATE_KEY, Severity.ERROR, message, same[-1].span, help=fix, url=page(DUPLICATE_KEY))
+            yield Diagnostic.error(DUPLICATE_KEY, message, same[-1].span, fix)
 
 
 def _find_document(text: str, path: Path, body: object) -> Document | None:
@@ -126,7 +124,7 @@ def _find_wrong_types(documents: Sequence[Document]) -> Iterator[Diagnostic]:
             problems = find_schema_problems(document)
         except RecursionError:
             message = f"{document.name} has too many nested levels"
-            yield Diagnostic(codes.BAD_FORM, Severity.ERROR, message, document.span, url=page(codes.BAD_FORM))
+            yield Diagnostic.error(codes.BAD_FORM, message, document.span)
             continue
         yield from (
             to_finding(document, problem)

@@ -143,9 +143,7 @@ def _unused_series(fixture: Fixture, outcome: SimulationResult) -> Diagnostic:
                 did_you_mean(fixture.metric, outcome.asked),
             )
     help_text = f"did you mean `{near}`?" if near else "remove it, or fix the monitor's query"
-    return Diagnostic(
-        codes.UNUSED_SERIES, Severity.WARNING, what, fixture.span, help=help_text, url=page(codes.UNUSED_SERIES)
-    )
+    return Diagnostic.warning(codes.UNUSED_SERIES, what, fixture.span, help_text)
 
 
 def _check_messages(document: Document, run: MonitorRun) -> Iterator[Diagnostic]:
@@ -154,7 +152,7 @@ def _check_messages(document: Document, run: MonitorRun) -> Iterator[Diagnostic]
             message = f"monitor {document.key}: {problem.message}"
             written = str(document.body.get("message", ""))[slice(*problem.at)].startswith("{{")
             span = document.place(("message",), problem.at if written else None)
-            yield Diagnostic(codes.BAD_MESSAGE, Severity.WARNING, message, span, url=page(codes.BAD_MESSAGE))
+            yield Diagnostic.warning(codes.BAD_MESSAGE, message, span)
 
 
 def _draw_timeline(run: MonitorRun, begins: int, unmet: Sequence[Problem]) -> list[str]:

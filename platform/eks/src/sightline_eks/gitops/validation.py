@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from zoneinfo import available_timezones
 
 from sightline_core.codes import Code
-from sightline_core.diagnostics import Diagnostic, Severity, Span, page
+from sightline_core.diagnostics import Diagnostic
 from sightline_core.suggestions import suggestion
 from sightline_eks.gitops.sources import PLATFORM
 
@@ -65,11 +65,7 @@ def validate(fleet: Fleet, components: Mapping[str, Sequence[Component]]) -> Ite
             if owner is not env:
                 message = f"`{owner.name}` and `{env.name}` would both have `{env.name}-{name}` in Argo CD"
                 fix = "rename an environment or an application"
-                yield _report(TAKEN_NAME, message, env.document.span_of(("name",)), fix)
-
-
-def _report(code: Code, message: str, span: Span, fix: str) -> Diagnostic:
-    return Diagnostic(code, Severity.ERROR, message, span, help=fix, url=page(code))
+                yield Diagnostic.error(TAKEN_NAME, message, env.document.span_of(("name",)), fix)
 
 
 def validate_repository(hub: Environment) -> Iterator[Diagnostic]:
@@ -80,10 +76,10 @@ def validate_repository(hub: Environment) -> Iterator[Diagnostic]:
     # Azure DevOps puts the organisation where HTTPS has the user.
     if ":" in user or (user and scheme == "https" and host != "dev.azure.com"):
         fix = "remove them, and give them to `sightline eks bootstrap --repository-credentials`"
-        yield _report(INVALID_REPOSITORY, "the URL has credentials", span, fix)
+        yield Diagnostic.error(INVALID_REPOSITORY, "the URL has credentials", span, fix)
     elif ":" in host and not (re.fullmatch("[0-9]{1,5}", port) and 0 < int(port) < 65536):
         fix = "write ssh://git@HOST/PATH, or git@HOST:PATH without a scheme"
-        yield _report(INVALID_REPOSITORY, f"invalid port `{port}`", span, fix)
+        yield Diagnostic.error(INVALID_REPOSITORY, f"invalid port `{port}`", span, fix)
 
 
 def _check_applications(env: Environment, components: Mapping[str, Sequence[Component]]) -> Iterator[Diagnostic]:
@@ -102,7 +98,7 @@ def _check_applications(env: Environment, components: Mapping[str, Sequence[Comp
         owner = owner or ("a namespace of Kubernetes" if name.startswith("kube-") else "")
         if owner:
             span = env.document.span_of(("applications", index, "name"))
-            yield _report(TAKEN_NAME, f"`{name}` is the name of {owner}", span, "choose another name")
+            yield Diagnostic.error(TAKEN_NAME, f"`{name}` is the name of {owner}", span, "choose another name")
 
 
 def _check_values(env: Environment, components: Sequence[Component]) -> Iterator[Diagnostic]:
@@ -113,7 +109,7 @@ def _check_values(env: Environment, components: Sequence[Component]) -> Iterator
             listing = f"use one of {', '.join(charts)}"
             message = f"`{name}` has no Helm chart" if name in parts else f"`{env.name}` has no component `{name}`"
             fix = listing if name in parts else suggestion(name, charts, listing)
-            yield _report(UNUSED_VALUES, message, env.document.key_span(("addons", "values", name)), fix)
+            yield Diagnostic.error(UNUSED_VALUES, message, env.document.key_span(("addons", "values", name)), fix)
 
 
 def _check_windows(env: Environment) -> Iterator[Diagnostic]:
@@ -124,13 +120,13 @@ def _check_windows(env: Environment) -> Iterator[Diagnostic]:
         for text, (name, numbers, words) in zip(window.schedule.split(), _FIELDS, strict=True):
             if not all(_is_range(part, numbers, words.split()) for part in text.lower().split(",")):
                 fix = f"use {numbers[0]} to {numbers[-1]}, a range, a list or *"
-                yield _report(INVALID_WINDOW, f"invalid {name} `{text}`", schedule, fix)
+                yield Diagnostic.error(INVALID_WINDOW, f"invalid {name} `{text}`", schedule, fix)
         if not window.duration.strip("0hm"):
-            yield _report(INVALID_WINDOW, "the window has no length", duration, "write 8h or 30m")
+            yield Diagnostic.error(INVALID_WINDOW, "the window has no length", duration, "write 8h or 30m")
         # A system may have no table of zones.
         if window.time_zone != "UTC" and (zones := available_timezones()) and window.time_zone not in zones:
             fix = suggestion(window.time_zone, sorted(zones), "write a zone such as Europe/Berlin")
-            yield _report(INVALID_WINDOW, f"unknown time zone `{window.time_zone}`", zone, fix)
+            yield Diagnostic.error(INVALID_WINDOW, f"unknown time zone `{window.time_zone}`", zone, fix)
 
 
 def _is_range(text: str, numbers: range, words: list[str]) -> bool:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from sightline_core.diagnostics import Diagnostic, Severity, Span, page
+from sightline_core.diagnostics import Diagnostic, Severity, page
 from sightline_core.suggestions import suggestion
 from sightline_eks.model.secret_injection import KV_MOUNT
 from sightline_eks.vault.codes import CROSSING
@@ -66,19 +66,15 @@ def find_ineffective(
             if role.cluster in parts and name not in known and "*" not in name:
                 span = fleet.vault.span_of(("roles", index, "namespaces", place))
                 fix = suggestion(name, sorted(known), "add it to `applications`")
-                yield _warn(f"{role.cluster} has no namespace `{name}`", span, fix)
+                yield Diagnostic.warning(BAD_SPEC, f"{role.cluster} has no namespace `{name}`", span, fix)
     for index, policy in enumerate(spec.policies):
         for path in policy.paths:
             mount, _, rest = path.partition("/")
             if mount == KV_MOUNT and rest.partition("/")[0] in parts:
                 span = fleet.vault.span_of(("policies", index, "paths", path))
-                yield _warn(f"`{path}` matches no secret", span, f"write {mount}/data/{rest}")
+                yield Diagnostic.warning(BAD_SPEC, f"`{path}` matches no secret", span, f"write {mount}/data/{rest}")
     for env in fleet.environments:
         if env.outputs and not is_deployed(env):
             message = f"outputs/{env.name}.json lacks a valid ClusterEndpoint, CertificateAuthorityData or OidcIssuer"
             fix = f"save the outputs of {env.prefix} again: until then, Vault does not know this cluster"
-            yield _warn(message, env.document.span_of(("name",)), fix)
-
-
-def _warn(message: str, span: Span, fix: str) -> Diagnostic:
-    return Diagnostic(BAD_SPEC, Severity.WARNING, message, span, help=fix, url=page(BAD_SPEC))
+            yield Diagnostic.warning(BAD_SPEC, message, env.document.span_of(("name",)), fix)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from sightline_core.diagnostics import Diagnostic, Severity, page
+from sightline_core.diagnostics import Diagnostic
 from sightline_eks.vault.codes import DETERMINED
 from sightline_eks.vault.derived_spec import SHARED, derive_defaults, derive_entries, derive_fields
 from sightline_vault.model.derived_names import AGENT_ROLE
@@ -73,7 +73,7 @@ def _merge_field(document: Located, name: str, ours: Any, findings: list[Diagnos
 
 def _refuse(document: Located, path: Path, fix: str) -> Diagnostic:
     message = f"the platform determines `{'.'.join(map(str, path))}`"
-    return Diagnostic(DETERMINED, Severity.ERROR, message, document.key_span(path), help=fix, url=page(DETERMINED))
+    return Diagnostic.error(DETERMINED, message, document.key_span(path), fix)
 
 
 def _find_taken(document: Located, name: str, ours: Sequence[Json]) -> list[Diagnostic]:
@@ -86,13 +86,11 @@ def _find_taken(document: Located, name: str, ours: Sequence[Json]) -> list[Diag
 
     taken = set(map(identify, ours))
     return [
-        Diagnostic(
+        Diagnostic.error(
             DETERMINED,
-            Severity.ERROR,
             f"`{entry[fields[0]]}` is one of the platform's {name}",
             document.span_of((name, index, fields[0])),
-            help=f"remove the entry, or choose another {fields[0]}",
-            url=page(DETERMINED),
+            f"remove the entry, or choose another {fields[0]}",
         )
         for index, entry in enumerate(document.value.get(name, ()))
         if isinstance(entry, dict) and identify(entry) in taken

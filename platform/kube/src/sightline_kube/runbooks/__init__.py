@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping
 from pathlib import PurePath
 
 from sightline_core.codes import Code
-from sightline_core.diagnostics import Diagnostic, Severity, Span, ordered, page
+from sightline_core.diagnostics import Diagnostic, Span, ordered
 from sightline_kube.runbooks import links
 from sightline_kube.runbooks.commands import check_script
 from sightline_kube.runbooks.links import LinkTargets
@@ -46,9 +46,7 @@ def check(texts: Mapping[str, str], targets: LinkTargets) -> list[Diagnostic]:
         for block in read.blocks:
             if not block.language:
                 message, hint = "this block has no language", "add it after the fence: console, yaml or text"
-                findings.append(
-                    Diagnostic(NO_LANGUAGE, Severity.WARNING, message, block.span, help=hint, url=page(NO_LANGUAGE))
-                )
+                findings.append(Diagnostic.warning(NO_LANGUAGE, message, block.span, hint))
             findings += check_script(block)
     return ordered(findings)
 
@@ -60,14 +58,10 @@ def _check_sections(read: Page) -> Iterator[Diagnostic]:
     missing = [title for title in REQUIRED_SECTIONS if title.casefold() not in there]
     if missing:
         words = " and no ".join(missing)
-        yield _report_section(f"this runbook has no section {words}", first, f"add `## {missing[0]}`")
+        yield Diagnostic.error(NO_SECTION, f"this runbook has no section {words}", first, f"add `## {missing[0]}`")
     for title in REQUIRED_SECTIONS:
         heading = there.get(title.casefold())
         if heading is not None and not heading.filled:
-            yield _report_section(
-                f"the section {title} is empty", heading.span, "fill it in, or write that it does not apply"
+            yield Diagnostic.error(
+                NO_SECTION, f"the section {title} is empty", heading.span, "fill it in, or write that it does not apply"
             )
-
-
-def _report_section(message: str, span: Span, help_text: str) -> Diagnostic:
-    return Diagnostic(NO_SECTION, Severity.ERROR, message, span, help=help_text, url=page(NO_SECTION))

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from sightline_core.codes import Code
-from sightline_core.diagnostics import Diagnostic, Severity, Span, page
+from sightline_core.diagnostics import Diagnostic, Span
 from sightline_core.suggestions import did_you_mean, suggestion
 from sightline_kube.runbooks.allowed_programs import PROGRAMS
 from sightline_kube.runbooks.shell import HIDDEN, Command, Unreadable, read_script
@@ -44,7 +44,7 @@ def check_script(block: Block) -> Iterator[Diagnostic]:
     """Yield the findings of a code block; only scripts have any."""
     for parsed in read_script(block):
         if isinstance(parsed, Unreadable):
-            yield _finding(
+            yield Diagnostic.error(
                 UNREADABLE, f"invalid shell command: {parsed.why}", parsed.span, "close the quotes or brackets"
             )
         else:
@@ -57,14 +57,14 @@ def _check(call: Command) -> Iterator[Diagnostic]:
         return
     if name == OWN:
         if wrong := wrong_call(words):
-            yield _finding(NO_VERB, wrong.message, call.span, wrong.help)
+            yield Diagnostic.error(NO_VERB, wrong.message, call.span, wrong.help)
         return
     program = PROGRAMS.get(name)
     if program is None:
         hint = suggestion(
             name, (*PROGRAMS, OWN), "use a program of sightline_kube.runbooks.allowed_programs, or add it there"
         )
-        yield _finding(NO_PROGRAM, f"unknown program {name}", call.span, hint)
+        yield Diagnostic.error(NO_PROGRAM, f"unknown program {name}", call.span, hint)
         return
     if program.verbs:
         yield from _verb(name, words, call.span)
@@ -85,13 +85,15 @@ def _verb(name: str, words: tuple[str, ...], span: Span) -> Iterator[Diagnostic]
         if word not in verbs:
             near = did_you_mean(word, verbs)
             hint = f"did you mean `{path} {near}`?" if near else f"available: {', '.join(sorted(verbs))}"
-            yield _finding(NO_VERB, f"unknown sub-command `{path} {word}`", span, hint)
+            yield Diagnostic.error(NO_VERB, f"unknown sub-command `{path} {word}`", span, hint)
             return
         verbs, path = verbs[word], f"{path} {word}"
         if not verbs:
             return
     if not any(word in {"-h", "-help", "--help", "-version", "--version"} for word in words):
-        yield _finding(NO_VERB, f"`{path}` requires a sub-command", span, f"available: {', '.join(sorted(verbs))}")
+        yield Diagnostic.error(
+            NO_VERB, f"`{path}` requires a sub-command", span, f"available: {', '.join(sorted(verbs))}"
+        )
 
 
 def _inner(name: str, words: tuple[str, ...]) -> tuple[str, ...]:
@@ -107,7 +109,3 @@ def _inner(name: str, words: tuple[str, ...]) -> tuple[str, ...]:
         else:
             return words[index:] if " " not in word else tuple(word.split())
     return ()
-
-
-def _finding(code: str, message: str, span: Span, help_text: str) -> Diagnostic:
-    return Diagnostic(code, Severity.ERROR, message, span, help=help_text, url=page(code))

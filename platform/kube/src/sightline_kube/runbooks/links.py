@@ -10,7 +10,7 @@ from typing import Protocol
 from urllib.parse import unquote
 
 from sightline_core.codes import Code
-from sightline_core.diagnostics import Diagnostic, Severity, Span, page
+from sightline_core.diagnostics import Diagnostic
 from sightline_core.files import read_bytes
 from sightline_core.suggestions import KnownNames, did_you_mean
 from sightline_kube.runbooks.markdown import Page, read_page
@@ -65,17 +65,13 @@ def check(read: Page, targets: LinkTargets) -> Iterator[Diagnostic]:
         file = os.path.normpath(os.path.join(os.path.dirname(read.file), name))  # noqa: PTH118, PTH120 - lexical, as a browser does it
         there = targets.anchors(file) if name else own
         if there is None:
-            yield _finding(f"file {name} not found", link.span, "use an existing file")
+            yield Diagnostic.error(BROKEN_LINK, f"file {name} not found", link.span, "use an existing file")
         elif anchor and anchor not in there:
             near = did_you_mean(anchor, _index_anchors(there))
             hint = f"did you mean `#{near}`?" if near else "use a heading of that page"
-            yield _finding(f"{name or 'this page'} has no heading #{anchor}", link.span, hint)
+            yield Diagnostic.error(BROKEN_LINK, f"{name or 'this page'} has no heading #{anchor}", link.span, hint)
 
 
 @lru_cache(maxsize=64)
 def _index_anchors(anchors: frozenset[str]) -> KnownNames:
     return KnownNames(anchors)
-
-
-def _finding(message: str, span: Span, help_text: str) -> Diagnostic:
-    return Diagnostic(BROKEN_LINK, Severity.ERROR, message, span, help=help_text, url=page(BROKEN_LINK))

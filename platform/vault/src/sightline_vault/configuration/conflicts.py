@@ -13,7 +13,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
 from sightline_core.codes import Code
-from sightline_core.diagnostics import Diagnostic, Severity, Span, page
+from sightline_core.diagnostics import Diagnostic
 from sightline_core.outputs import shell
 from sightline_core.plan.changes import Action
 from sightline_core.yaml_document import Path
@@ -71,7 +71,7 @@ def find_mount_conflicts(state: DesiredState, reader: CachedReader | None = None
                 if other in existing and existing[other]["type"] == "kubernetes":
                     help_text += f", or to `{other}` to adopt that auth method"
             text = f"cannot create {kind} {new[index].key}: the path is already in use at {other}/"
-            yield _refuse(text, state.span_of(new[index].path), help_text)
+            yield Diagnostic.error(PATH_IN_USE, text, state.span_of(new[index].path), help_text)
 
 
 def find_quota_rivals(wanted: Iterable[Change], unmanaged: Iterable[Change]) -> Iterator[tuple[Change, Change]]:
@@ -89,11 +89,9 @@ def find_quota_rivals(wanted: Iterable[Change], unmanaged: Iterable[Change]) -> 
 def refuse_quota(state: DesiredState, quota: Change, rival: Change) -> Diagnostic:
     """Return the error for a quota whose path another one keeps."""
     text = f"cannot write {quota.name}: {rival.name} has the same path"
-    return _refuse(text, state.span_of(("quotas",)), f"name it `{rival.key}` to adopt that quota, or delete that one")
-
-
-def _refuse(text: str, span: Span | None, help_text: str) -> Diagnostic:
-    return Diagnostic(PATH_IN_USE, Severity.ERROR, text, span, help=help_text, url=page(PATH_IN_USE))
+    return Diagnostic.error(
+        PATH_IN_USE, text, state.span_of(("quotas",)), f"name it `{rival.key}` to adopt that quota, or delete that one"
+    )
 
 
 def find_foreign(state: DesiredState, planned: Iterable[Change], reader: CachedReader) -> Iterator[Diagnostic]:
@@ -107,7 +105,7 @@ def find_foreign(state: DesiredState, planned: Iterable[Change], reader: CachedR
     for name, path, help_text in foreign:
         text = f"{name} exists, but the spec does not name it, and it is not as Sightline writes it"
         span = state.span_of(path) if path else None
-        yield Diagnostic(FOREIGN, Severity.ERROR, text, span, help=help_text, url=page(FOREIGN))
+        yield Diagnostic.error(FOREIGN, text, span, help_text)
 
 
 def _check_auth_methods(state: DesiredState, changes: _Changes) -> _ForeignObjects:

@@ -9,7 +9,7 @@ import re
 from typing import TYPE_CHECKING
 
 from sightline_core.codes import Code
-from sightline_core.diagnostics import Diagnostic, Severity, page
+from sightline_core.diagnostics import Diagnostic
 from sightline_core.plan.changes import Action, Plan
 from sightline_vault.client.transport import VaultError
 from sightline_vault.configuration.objects import CachedReader, Change, differences
@@ -81,7 +81,7 @@ def find_grants(spec: VaultClusterSpec, reader: CachedReader) -> Plan[Change]:
                 raise
             text = f"{subject} not checked: {error.message}"
             help_text = "give the token the policy that `sightline vault drift SPEC --rights` prints"
-            problems.append(Diagnostic(NOT_CHECKED, Severity.WARNING, text, help=help_text, url=page(NOT_CHECKED)))
+            problems.append(Diagnostic.warning(NOT_CHECKED, text, fix=help_text))
     return Plan(tuple(changes), problems=tuple(problems))
 
 

@@ -7,7 +7,7 @@ from dataclasses import replace
 from typing import Any
 
 from sightline_core.codes import Code
-from sightline_core.diagnostics import Diagnostic, Severity, page
+from sightline_core.diagnostics import Diagnostic
 from sightline_core.outputs import shell
 from sightline_core.plan.changes import Action, Plan
 from sightline_core.plan.diff import FieldChange
@@ -132,18 +132,18 @@ def _find_problems(
         help_text = (
             f"set its token by `{shell.command('sightline', 'vault', 'apply', '--reviewer', f'{cluster}=FILE')}`"
         )
-        yield Diagnostic(REVIEWER_MISSING, Severity.WARNING, text, span, help=help_text, url=page(REVIEWER_MISSING))
+        yield Diagnostic.warning(REVIEWER_MISSING, text, span, help_text)
     if change.action is not Action.UPDATE or change.before is None:
         return
     for field in change.fields:
         if field.path.partition(".")[0] in provider.FIXED or _is_downgrade(field):
             text = f"{change.name} exists, and Vault cannot change {field}"
             help_text = "use the existing value, or create another one and move to it"
-            yield Diagnostic(FIXED, Severity.ERROR, text, span, help=help_text, url=page(FIXED))
+            yield Diagnostic.error(FIXED, text, span, help_text)
     if isinstance(provider, AuthConfigs) and change.before.get(REVIEWED) and REVIEWER not in wanted.body:
         text = f"changing {change.name} removes the reviewer's token"
         help_text = f"use --reviewer {cluster}=FILE"
-        yield Diagnostic(REVIEWER_LOST, Severity.ERROR, text, span, help=help_text, url=page(REVIEWER_LOST))
+        yield Diagnostic.error(REVIEWER_LOST, text, span, help_text)
 
 
 def _lacks_reviewer(wanted: DesiredObject, change: Change) -> bool:
@@ -165,4 +165,4 @@ def _find_unknown(unmanaged: list[Change], destroy: Collection[str]) -> Iterator
         if key not in known:
             hint = suggestion(key, known, "no unmanaged object has this name")
             message = f"--allow-destroy {key}: nothing to delete"
-            yield Diagnostic(NOT_TO_DESTROY, Severity.ERROR, message, help=hint, url=page(NOT_TO_DESTROY))
+            yield Diagnostic.error(NOT_TO_DESTROY, message, fix=hint)

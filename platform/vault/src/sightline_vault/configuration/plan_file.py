@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.codes import Code
-from sightline_core.diagnostics import Diagnostic, Severity, page
+from sightline_core.diagnostics import Diagnostic
 from sightline_core.plan.changes import Action, Plan
 from sightline_core.plan.diff import ABSENT, FieldChange
 from sightline_core.plan.plan_file import find_outdated, parse
@@ -85,7 +85,7 @@ def find_stale(saved: str, inputs: PlanInputs, plan: Plan[Change]) -> list[Diagn
 
 
 def _refuse(message: str, help_text: str) -> Diagnostic:
-    return Diagnostic(STALE, Severity.ERROR, message, help=help_text, url=page(STALE))
+    return Diagnostic.error(STALE, message, fix=help_text)
 
 
 def as_data(plan: Plan[Change]) -> dict[str, Any]:

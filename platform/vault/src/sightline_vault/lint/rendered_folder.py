@@ -10,7 +10,7 @@ from pathlib import PurePath
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.codes import Code
-from sightline_core.diagnostics import Diagnostic, Severity, Span, page
+from sightline_core.diagnostics import Diagnostic, Span
 from sightline_core.yaml_document import Located, load_all
 from sightline_kube.manifests import Manifest
 from sightline_kube.typed_values import Path, dig, items, mapping
@@ -76,8 +76,8 @@ def find_changes(expected: Mapping[str, str], model: Model, texts: Mapping[str, 
     if changes and not fields <= model.document.value.keys():
         text = f"the files of {model.spec.name} were rendered by an older version"
         help_text = "run `sightline vault render` again"
-        return [Diagnostic(CHANGED, Severity.WARNING, text, changes[0][1], help=help_text, url=page(CHANGED))]
-    return [Diagnostic(CHANGED, Severity.ERROR, text, span, help=_HELP, url=page(CHANGED)) for text, span in changes]
+        return [Diagnostic.warning(CHANGED, text, changes[0][1], help_text)]
+    return [Diagnostic.error(CHANGED, text, span, _HELP) for text, span in changes]
 
 
 def _compare(file: str, text: str, expected: str) -> tuple[str, Span] | None:

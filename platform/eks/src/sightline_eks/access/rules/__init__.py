@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from sightline_core.diagnostics import Diagnostic, Severity, has_errors, page
+from sightline_core.diagnostics import Diagnostic, has_errors
 from sightline_core.rules import rules_in
 from sightline_core.spec import Codes, read_spec
 from sightline_eks.access.declaration import DECLARATION, VERSION, Declaration
@@ -37,7 +37,7 @@ def check_access(
     if declaration is None:
         message, fix = f"{DECLARATION} is missing, so access was not checked", "run `sightline eks render`"
         span = template.span if template else None
-        return [Diagnostic(NO_DECLARATION, Severity.ERROR, message, span, help=fix, url=page(NO_DECLARATION))]
+        return [Diagnostic.error(NO_DECLARATION, message, span, fix)]
     findings: list[Diagnostic] = []
     spec = read_spec(Declaration, declaration, findings, Codes(NO_DECLARATION), version=VERSION)
     if spec is None or has_errors(findings):

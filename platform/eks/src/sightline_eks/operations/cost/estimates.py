@@ -7,7 +7,7 @@ from collections import defaultdict
 from dataclasses import dataclass
 
 from sightline_core.codes import Code
-from sightline_core.diagnostics import Diagnostic, Severity, Span, page
+from sightline_core.diagnostics import Diagnostic, Span
 from sightline_eks.model.versions import Versions
 from sightline_eks.operations.cost.prices import PRICES, Prices
 from sightline_eks.operations.cost.usage import Usage, count_usage, to_number
@@ -71,15 +71,13 @@ class Estimate:
         if self.total > self.budget:
             message = f"`{self.name}` costs {self.total:,.2f} USD a month, and its budget is {self.budget:,.0f}"
             fix = f"raise `budget.monthly_usd`, or use less; the largest line is: {self.lines[0].item}"
-            findings.append(
-                Diagnostic(OVER_BUDGET, Severity.ERROR, message, self.span, help=fix, url=page(OVER_BUDGET))
-            )
+            findings.append(Diagnostic.error(OVER_BUDGET, message, self.span, fix))
         if self.unknown:
             names = ", ".join(self.unknown)
             lack = f"no price of {names} in {self.region}" if self.covered else f"no prices for {self.region}"
             message = f"the cost of `{self.name}` is unknown: the table has {lack}"
             fix = f"add {names} to {PRICES} beside the specs; `sightline eks cost --help` has an example"
-            findings.append(Diagnostic(UNKNOWN_PRICE, Severity.WARNING, message, help=fix, url=page(UNKNOWN_PRICE)))
+            findings.append(Diagnostic.warning(UNKNOWN_PRICE, message, fix=fix))
         return findings
 
 

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from sightline_core.codes import Code
-from sightline_core.diagnostics import Diagnostic, Severity, page
+from sightline_core.diagnostics import Diagnostic
 from sightline_core.outputs import shell
 from sightline_eks.operations.readiness import objects, versions
 from sightline_eks.operations.readiness.model import Reason, VersionChange
@@ -53,7 +53,7 @@ class Verdict:
         """An error for each reason that blocks the step."""
         failed = [(SUPPORT_ENDS if reason.topic == versions.SUPPORT else NOT_READY, reason) for reason in self.reasons]
         return [
-            Diagnostic(code, Severity.ERROR, reason.text, reason.span, help=reason.help, url=page(code))
+            Diagnostic.error(code, reason.text, reason.span, reason.help)
             for code, reason in failed
             if reason.status == "fail"
         ]
