@@ -186,10 +186,12 @@ def test_synthetics_tests_of_each_kind(vendor: Client, kind: str) -> None:
 
 
 def test_an_invalid_patch_changes_nothing(backend: Running, vendor: Client) -> None:
-    """A missing path, a failed test and a move into itself each get 400."""
+    """An unusable path, a failed test and a move into itself each get 400."""
     made = backend.api("POST", "/api/v1/synthetics/tests/api", examples.synthetics_test("api"))["public_id"]
     for operation in (
         {"op": "remove", "path": "/config/nothing/0"},
+        {"op": "add", "path": "/name/0", "value": 1},
+        {"op": "replace", "path": "", "value": 1},
         {"op": "test", "path": "/name", "value": "another"},
         {"op": "move", "from": "/config", "path": "/config/request"},
     ):
