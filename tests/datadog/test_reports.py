@@ -20,8 +20,7 @@ from sightline_core.plan.changes import Action
 from sightline_core.plan.diff import ABSENT, FieldChange
 from sightline_datadog.documents import Kind
 from sightline_datadog.reports.comment import MAX_DIFF_LINES, comment
-from sightline_datadog.reports.formats import describe_report
-from sightline_datadog.reports.junit import junit
+from sightline_datadog.reports.formats import describe_report, junit
 from sightline_datadog.reports.titles import DRIFT
 from sightline_datadog.reports.truncation import GITHUB, Size
 from sightline_datadog.sync.plan import Change, Plan

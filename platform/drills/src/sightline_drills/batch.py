@@ -13,9 +13,9 @@ from sightline_core.errors import SightlineError
 from sightline_core.quantities import count_of
 from sightline_datadog import settings
 from sightline_demo import launcher, ports
-from sightline_demo.interrupt import DemoInterruptedError, Interrupt
+from sightline_demo.interrupt import DemoInterruptedError
 from sightline_drills.codes import INVALID
-from sightline_drills.monitors import Selection, select_monitors
+from sightline_drills.monitors import select_monitors
 from sightline_drills.report import describe_duration
 from sightline_drills.runner import Runner
 from sightline_drills.shop import faults
@@ -26,7 +26,9 @@ if TYPE_CHECKING:
 
     from sightline_core.console import Console
     from sightline_core.spec import Spec
+    from sightline_demo.interrupt import Interrupt
     from sightline_drills.actions import ActionRunner
+    from sightline_drills.monitors import Selection
     from sightline_drills.shop.options import ShopOptions
     from sightline_drills.spec import Drill, DrillFile
 

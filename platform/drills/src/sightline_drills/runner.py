@@ -8,16 +8,18 @@ from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
 from sightline_demo.interrupt import DemoInterruptedError, Interrupt
-from sightline_drills.monitors import Selection, list_ids, list_states
+from sightline_drills.monitors import list_ids, list_states
 from sightline_drills.report import describe_duration
-from sightline_drills.verdicts import DrillResult, States
+from sightline_drills.verdicts import DrillResult
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
     from sightline_drills.actions import ActionRunner
     from sightline_drills.monitor_source import MonitorSource
+    from sightline_drills.monitors import Selection
     from sightline_drills.spec import Action, Drill
+    from sightline_drills.verdicts import States
 
 STOP_PAUSES_S = (0.0, 1.0, 4.0)
 """The pause before each attempt of an action that ends a fault."""

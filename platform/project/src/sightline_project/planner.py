@@ -6,7 +6,7 @@ from dataclasses import replace
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
-from sightline_core.diagnostics import Diagnostic, Severity
+from sightline_core.diagnostics import Severity
 from sightline_core.errors import SightlineError
 from sightline_core.indexes import group_by
 from sightline_core.plan.changes import Action
@@ -14,13 +14,15 @@ from sightline_core.project import codes
 from sightline_core.quantities import count_of
 from sightline_dashboards.plan_scope import find_conflicts, protect_others
 from sightline_datadog.documents import NATURAL, Kind
-from sightline_datadog.push_request import Compare, PushRequest
+from sightline_datadog.push_request import PushRequest
 from sightline_datadog.sync.inventory import bare_title
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterator, Mapping, Sequence
 
+    from sightline_core.diagnostics import Diagnostic
     from sightline_core.project.model import Project
+    from sightline_datadog.push_request import Compare
     from sightline_datadog.sync.plan import Plan
     from sightline_datadog.sync.remote import RemoteObject
     from sightline_project.compiler import CompiledEnvironment

@@ -1,4 +1,10 @@
-"""Prints the result of `plan`, `drift` and `push` in the format of `--format`."""
+"""Prints the result of `plan`, `drift` and `push` in the format of `--format`.
+
+JUnit XML has one suite for each kind, one case for each object, and one case for each finding.
+
+Changes, drift and errors are failures, unless the command exits with 0. Unchanged objects pass. If Datadog did not
+answer (exit 2), the case has an error instead of a failure.
+"""
 
 from __future__ import annotations
 
@@ -8,11 +14,14 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
+from sightline_core.diagnostic_printer import render as frames
 from sightline_core.diagnostics import Diagnostic, Severity
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 from sightline_core.formats.option import resolve_format
 from sightline_core.json_output import dumps, envelope
+from sightline_core.outputs.junit import JunitCase, JunitProblem, dump_junit
+from sightline_core.outputs.log import visible
 from sightline_core.outputs.markdown import code, flat
 from sightline_core.plan.changes import Action
 from sightline_core.plan.printer import print_plan
@@ -27,8 +36,11 @@ if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
 
     from sightline_core.console import Console
+    from sightline_datadog.sync.plan import Change
 
 _RUN = re.compile(r"https?://[\w.:-]+/[\w./-]+")
+
+_PROBLEMS = "problems"
 
 
 def describe_report(
@@ -150,7 +162,44 @@ def _render(form: str, about: ReportHeader, report: PlanReport) -> str | None:
 
         return comment(report.plan, about, report.findings)
     if form == "junit":
-        from sightline_datadog.reports.junit import junit
+        from sightline_datadog.reports.formats import junit
 
         return junit(report.plan, about, report.findings, report.sources, report.exit_code)
     return None
+
+
+def junit(
+    plan: Plan | None,
+    about: ReportHeader,
+    findings: Sequence[Diagnostic] = (),
+    sources: Mapping[str, str] | None = None,
+    code: int = ExitCode.FAILED,
+) -> str:
+    """Return the XML; `code` is the exit code of the command."""
+    suites: dict[str, list[JunitCase]] = {}
+    for change in plan.changes if plan else ():
+        suites.setdefault(change.kind, []).append(_describe_change(change, about, code))
+    if findings:
+        suites[_PROBLEMS] = [_describe_finding(finding, sources or {}, code) for finding in findings]
+    return dump_junit(about.command, suites.items())
+
+
+def _describe_change(change: Change, about: ReportHeader, code: int) -> JunitCase:
+    name = visible(f"{change.key}: {change.title}")
+    if not change.action.modifies:
+        return JunitCase(change.kind, name)
+    reason = f" ({change.reason})" if change.reason else ""
+    message = visible(f"{about.wording.verbs[change.action]} {change.name}{reason}")
+    fields = "".join(f"{visible(str(field))}\n" for field in change.fields)
+    if code == ExitCode.OK:
+        return JunitCase(change.kind, name, output=f"{message}\n{fields}")
+    return JunitCase(change.kind, name, JunitProblem("failure", change.action, message, fields or message))
+
+
+def _describe_finding(finding: Diagnostic, sources: Mapping[str, str], code: int) -> JunitCase:
+    name = visible(f"{finding.code} {finding.span}" if finding.span else finding.code)
+    text = "\n".join(visible(line) for line in frames([finding], sources).split("\n"))
+    if not finding.is_error:
+        return JunitCase(_PROBLEMS, name, output=text)
+    element = "error" if code == ExitCode.ERROR else "failure"
+    return JunitCase(_PROBLEMS, name, JunitProblem(element, finding.code, visible(finding.message), text))

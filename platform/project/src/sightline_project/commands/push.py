@@ -11,12 +11,13 @@ from sightline_core.console import Console
 from sightline_core.diagnostics import has_errors
 from sightline_core.errors import SightlineError
 from sightline_core.suggestions import suggestion
-from sightline_datadog.options import Command, drift_options, hide_options, plan_options, push_options
+from sightline_datadog.options import drift_options, hide_options, plan_options, push_options
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
     from sightline_core.project.model import Environment, Project
+    from sightline_datadog.options import Command
     from sightline_datadog.push_request import PushRequest
 
 

@@ -19,13 +19,13 @@ from sightline_core.files import read_bytes
 from sightline_signing.cosign import codes
 from sightline_signing.cosign.arguments import BUNDLE, NO_LOG, plan_bundle, plan_legacy
 from sightline_signing.cosign.codes import RefusalError
-from sightline_signing.cosign.jobs import Artifact, Job, Predicate, Signed, require_plain_file
-from sightline_signing.cosign.keys import AskPassword, export_public_key, require_name, unlock_key
-from sightline_signing.cosign.program import Cosign, Credentials
+from sightline_signing.cosign.jobs import Job, Signed, require_plain_file
+from sightline_signing.cosign.keys import export_public_key, require_name, unlock_key
+from sightline_signing.cosign.program import Credentials
 from sightline_signing.cosign.self_check import find_upload, list_missing, verify_bundle
 from sightline_signing.cosign.signer_selection import choose_signer, list_signers
 from sightline_signing.files import write_file
-from sightline_signing.policy.model import KeySigner, Policy, TrustedSigner
+from sightline_signing.policy.model import KeySigner
 from sightline_signing.policy.public_keys import read_public_key
 from sightline_signing.predicates import SIGNATURE, name_predicate_type
 from sightline_signing.registry.evidence import list_platforms
@@ -37,7 +37,11 @@ if TYPE_CHECKING:
     from collections.abc import Callable
     from datetime import datetime
 
+    from sightline_signing.cosign.jobs import Artifact, Predicate
+    from sightline_signing.cosign.keys import AskPassword
+    from sightline_signing.cosign.program import Cosign
     from sightline_signing.cosign.tokens import TokenSource
+    from sightline_signing.policy.model import Policy, TrustedSigner
 
 
 @dataclass(frozen=True, slots=True)
