@@ -7,9 +7,9 @@ from pathlib import Path
 
 import yaml
 
+from sightline_core.typed_values import dig
 from sightline_eks.assembly import components_of
 from sightline_kube.pods import GROUPS, TEMPLATES
-from sightline_kube.typed_values import dig
 
 _LOADER = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
 _GENERATOR = {

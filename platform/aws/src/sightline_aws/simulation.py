@@ -14,6 +14,8 @@ from enum import StrEnum
 from fnmatch import fnmatchcase
 from typing import Any
 
+from sightline_core.typed_values import mapping
+
 
 class Verdict(StrEnum):
     """The result for one document; `SILENT` if no statement matches."""
@@ -41,7 +43,7 @@ def verdict(document: Any, request: Request) -> Verdict:
 
 def statements(document: Any) -> Iterator[Mapping[str, Any]]:
     """Yield the statements of a policy, which may be a list or a single one."""
-    for statement in _listed(_mapping(document).get("Statement")):
+    for statement in _listed(mapping(document).get("Statement")):
         if isinstance(statement, dict):
             yield statement
 
@@ -53,10 +55,6 @@ def texts(value: Any) -> list[str]:
 
 def _listed(value: Any) -> list[Any]:
     return value if isinstance(value, list) else [value]
-
-
-def _mapping(value: Any) -> Mapping[str, Any]:
-    return value if isinstance(value, dict) else {}
 
 
 def _matches(statement: Mapping[str, Any], request: Request) -> bool:
@@ -76,7 +74,7 @@ def _matches_principal(statement: Mapping[str, Any], arn: str) -> bool:
 
 
 def _principals(value: Any) -> list[str]:
-    return texts(value) + [principal for kind in _mapping(value).values() for principal in texts(kind)]
+    return texts(value) + [principal for kind in mapping(value).values() for principal in texts(kind)]
 
 
 def _matches_key(statement: Mapping[str, Any], key: str, wanted: str, fold: Callable[[str], str]) -> bool:
@@ -93,8 +91,8 @@ def _matches_any(patterns: Iterable[str], wanted: str, fold: Callable[[str], str
 def _are_conditions_met(statement: Mapping[str, Any], request: Request) -> bool:
     denies = statement.get("Effect") == "Deny"
     context = {key.lower(): value for key, value in {"aws:PrincipalArn": request.principal, **request.context}.items()}
-    for operator, wanted in _mapping(statement.get("Condition")).items():
-        for key, values in _mapping(wanted).items():
+    for operator, wanted in mapping(statement.get("Condition")).items():
+        for key, values in mapping(wanted).items():
             if not _is_met(operator, context.get(key.lower()), texts(values), unknown=not denies):
                 return False
     return True

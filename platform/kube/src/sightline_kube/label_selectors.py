@@ -8,7 +8,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any, Generic, Protocol, TypeVar
 
 from sightline_core.indexes import TermIndex
-from sightline_kube.typed_values import items, mapping, words
+from sightline_core.typed_values import items, mapping, words
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Mapping

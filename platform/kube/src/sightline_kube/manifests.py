@@ -7,7 +7,7 @@ from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.indexes import TermIndex
-from sightline_kube.typed_values import Path, dig, items, mapping, words
+from sightline_core.typed_values import Path, dig, items, mapping, words
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
-from sightline_kube.typed_values import Path, dig, items, mapping, words
+from sightline_core.typed_values import Path, dig, items, mapping, words
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping

@@ -8,9 +8,9 @@ from collections.abc import Iterator, Mapping
 
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Severity, page
+from sightline_core.typed_values import Path, dig
 from sightline_core.yaml_document import Located, load_all
 from sightline_kube.manifests import Bundle, Manifest
-from sightline_kube.typed_values import Path, dig
 
 NO_OBJECT = Code(
     "KUBE001",

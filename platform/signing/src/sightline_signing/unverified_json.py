@@ -8,6 +8,7 @@ from typing import Any
 
 from sightline_core.errors import SightlineError
 from sightline_core.files import read_text
+from sightline_core.typed_values import pick, pick_text
 from sightline_signing import dsse
 
 _MAX_CONTAINERS = 1_000_000
@@ -59,22 +60,3 @@ def unwrap(value: Any, where: str) -> Any:
     except ValueError as error:
         raise SightlineError("invalid envelope", where=where, why="its payload is not a text in base64") from error
     return parse_json(payload, f"{where}, payload")
-
-
-def pick(value: Any, *path: str) -> Any:
-    """Return the value at a path of keys; None if something on the way is missing or is not an object."""
-    for key in path:
-        value = value.get(key) if isinstance(value, dict) else None
-    return value
-
-
-def pick_text(value: Any, *path: str) -> str:
-    """Return the string at a path; empty if there is none."""
-    text = pick(value, *path)
-    return text if isinstance(text, str) else ""
-
-
-def pick_list(value: Any, *path: str) -> list[Any]:
-    """Return the list at a path; empty if there is none."""
-    items = pick(value, *path)
-    return items if isinstance(items, list) else []

@@ -10,8 +10,8 @@ from functools import cached_property
 from itertools import product
 from typing import TYPE_CHECKING, Any
 
+from sightline_core.typed_values import dig, items, mapping
 from sightline_eks.access.resources import KNOWN, VERBS, join, split
-from sightline_kube.typed_values import dig, items, mapping
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Mapping, Sequence

@@ -12,13 +12,13 @@ from typing import Any
 
 from sightline_core.errors import SightlineError
 from sightline_core.files import YAML_AND_JSON, read_text
+from sightline_core.typed_values import Path as Place
+from sightline_core.typed_values import items, mapping
 from sightline_core.yaml_document import Located, load_all
 from sightline_eks.model.component import Json
 from sightline_eks.render.files import SUMMARY, TEMPLATE
 from sightline_kube.manifests import Bundle
 from sightline_kube.reader import read_bundle
-from sightline_kube.typed_values import Path as Place
-from sightline_kube.typed_values import items, mapping
 
 RENDER_AGAIN = "run `sightline eks render`"
 

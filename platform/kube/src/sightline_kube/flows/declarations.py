@@ -25,11 +25,11 @@ from sightline_core.codes import Code
 from sightline_core.indexes import group_by
 from sightline_core.spec import Codes, Each, Named, Parsed, ParseError, Range, Spec, read_spec_text, spec_class
 from sightline_core.suggestions import KnownNames, suggestion
+from sightline_core.typed_values import dig, words
 from sightline_kube.flows.networks import Network, network
 from sightline_kube.flows.ports import NONE, Ports, parse
 from sightline_kube.label_selectors import PodIndex
 from sightline_kube.pods import PodTemplate, templates
-from sightline_kube.typed_values import dig, words
 
 if TYPE_CHECKING:
     from collections.abc import Sequence

@@ -7,10 +7,10 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Severity, Span, page
+from sightline_core.typed_values import Path, dig, items, mapping
 from sightline_kube.flows.networks import Network, inside, network
 from sightline_kube.flows.ports import MAX_PORT, PROTOCOLS
 from sightline_kube.label_selectors import OPERATORS
-from sightline_kube.typed_values import Path, dig, items, mapping
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

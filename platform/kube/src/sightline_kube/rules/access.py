@@ -6,10 +6,10 @@ from typing import TYPE_CHECKING
 
 from sightline_core.diagnostics import Severity
 from sightline_core.rules import Finding, rule
+from sightline_core.typed_values import items, mapping
 from sightline_kube.flows.policies import directions
 from sightline_kube.label_selectors import PodIndex
 from sightline_kube.pods import templates
-from sightline_kube.typed_values import items, mapping
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

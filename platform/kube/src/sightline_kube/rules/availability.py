@@ -6,9 +6,9 @@ from typing import TYPE_CHECKING
 
 from sightline_core.diagnostics import Severity
 from sightline_core.rules import Finding, rule
+from sightline_core.typed_values import items
 from sightline_kube.label_selectors import PodIndex
 from sightline_kube.pods import PodTemplate, templates
-from sightline_kube.typed_values import items
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

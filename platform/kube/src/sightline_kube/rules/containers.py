@@ -7,10 +7,10 @@ from typing import TYPE_CHECKING
 from sightline_core.diagnostics import Severity
 from sightline_core.rules import Finding, rule
 from sightline_core.suggestions import suggestion
+from sightline_core.typed_values import dig, items
 from sightline_kube.label_selectors import PodIndex
 from sightline_kube.pods import templates
 from sightline_kube.podsecurity.profiles import is_windows
-from sightline_kube.typed_values import dig, items
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -6,8 +6,8 @@ import re
 from typing import TYPE_CHECKING
 
 from sightline_core.rules import Finding, rule
+from sightline_core.typed_values import Path, items, mapping
 from sightline_kube.pods import CONTAINER_LISTS, templates
-from sightline_kube.typed_values import Path, items, mapping
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -8,9 +8,9 @@ from sightline_core.diagnostics import Related
 from sightline_core.indexes import group_by
 from sightline_core.rules import Finding, rule
 from sightline_core.suggestions import KnownNames, did_you_mean, suggestion
+from sightline_core.typed_values import Path, dig, mapping
 from sightline_kube.label_selectors import PodIndex, equals, matches
 from sightline_kube.pods import templates
-from sightline_kube.typed_values import Path, dig, mapping
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 import orjson
 
+from sightline_core.typed_values import items, mapping
 from sightline_local.reads.run_causes import find_run_cause
 from sightline_local.reads.sql_conditions import Where
 from sightline_local.store.journey_runs import IS_RECORD
@@ -113,12 +114,12 @@ def _describe_file(store: Store, run_id: str, name: str, size: int) -> dict[str,
 def read_check(text: str | None) -> dict[str, Any]:
     """Return the definition of a journey or probe from its JSON. `runbook` is any text, not yet a safe link."""
     try:
-        check = _object(orjson.loads(text or "{}"))
+        check = mapping(orjson.loads(text or "{}"))
     except orjson.JSONDecodeError:
         check = {}
     return {
         **{name: _text(check.get(name)) or "" for name in ("summary", "owner", "runbook")},
-        **{name: [item for item in _list(check.get(name)) if _text(item)] for name in ("tags", "locations")},
+        **{name: [item for item in items(check.get(name)) if _text(item)] for name in ("tags", "locations")},
         "kind": _text(check.get("kind")) or "journey",
         "every_s": _number(check.get("every_s")) or 60,
         "budget_s": _number(check.get("budget_s")) or 30,
@@ -127,12 +128,12 @@ def read_check(text: str | None) -> dict[str, Any]:
 
 def _read_details(attributes: str) -> dict[str, Any]:
     """Return what the attributes of a record say beyond the table `runs`. `evidence` has the paths at the runner."""
-    run = _object(_object(orjson.loads(attributes)).get("run"))
+    run = mapping(mapping(orjson.loads(attributes)).get("run"))
     return {
         **{name: _text(run.get(name)) for name in _TEXTS},
         **{name: _number(run.get(name)) for name in _NUMBERS},
-        "steps": [_read_step(_object(step)) for step in _list(run.get("steps"))[:MAX_STEPS]],
-        "evidence": {name: path for name, path in _object(run.get("evidence")).items() if _text(path)},
+        "steps": [_read_step(mapping(step)) for step in items(run.get("steps"))[:MAX_STEPS]],
+        "evidence": {name: path for name, path in mapping(run.get("evidence")).items() if _text(path)},
     }
 
 
@@ -150,11 +151,3 @@ def _text(value: object) -> str | None:
 
 def _number(value: object) -> float | None:
     return value if isinstance(value, int | float) and not isinstance(value, bool) and 0 <= value < 1e10 else None
-
-
-def _list(value: object) -> list[Any]:
-    return value if isinstance(value, list) else []
-
-
-def _object(value: object) -> dict[str, Any]:
-    return value if isinstance(value, dict) else {}

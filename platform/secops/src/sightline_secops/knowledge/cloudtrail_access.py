@@ -6,9 +6,10 @@ import ipaddress
 import re
 from collections.abc import Iterator
 
+from sightline_core.typed_values import pick, pick_text
 from sightline_secops.knowledge.cloudtrail_rules import Call, Rules
 from sightline_secops.knowledge.policies import find_policy_marks, is_foreign
-from sightline_secops.knowledge.typed_values import as_list, find, find_numbers, find_texts, get, get_text, is_on
+from sightline_secops.knowledge.typed_values import as_list, find, find_numbers, find_texts, is_on
 
 RULES = Rules()
 
@@ -45,10 +46,10 @@ def _mark_managed_policies(call: Call) -> Iterator[str]:
 @RULES.apply_to(r"iam:((Attach|Put)(User|Role)Policy|AddUserToGroup|(Put|Delete)(User|Role)PermissionsBoundary)")
 def _mark_own_permissions(call: Call) -> Iterator[str]:
     own = {
-        "userName": get_text(call.identity, "userName"),
-        "roleName": get_text(call.identity, "sessionContext", "sessionIssuer", "userName"),
+        "userName": pick_text(call.identity, "userName"),
+        "roleName": pick_text(call.identity, "sessionContext", "sessionIssuer", "userName"),
     }
-    if any(name and name.lower() == get_text(call.parameters, key).lower() for key, name in own.items()):
+    if any(name and name.lower() == pick_text(call.parameters, key).lower() for key, name in own.items()):
         yield "own-permissions"
 
 
@@ -57,7 +58,7 @@ def _mark_own_permissions(call: Call) -> Iterator[str]:
     r"|Upload(SSHPublicKey|SigningCertificate)|(Enable|Deactivate)MFADevice)"
 )
 def _mark_other_user(call: Call) -> Iterator[str]:
-    if get_text(call.parameters, "userName").lower() not in {"", get_text(call.identity, "userName").lower()}:
+    if pick_text(call.parameters, "userName").lower() not in {"", pick_text(call.identity, "userName").lower()}:
         yield "other-user"
 
 
@@ -91,7 +92,7 @@ def _mark_recipients(call: Call) -> Iterator[str]:
 @RULES.apply_to(r"kms:CreateGrant")
 def _mark_grant(call: Call) -> Iterator[str]:
     # A service that encrypts a resource may grant the key to an account of AWS.
-    if not get(call.identity, "invokedBy"):
+    if not pick(call.identity, "invokedBy"):
         yield from _mark_grantees(find_texts(call.parameters, "granteeprincipal"), call.account)
 
 
@@ -120,7 +121,7 @@ def _mark_function_url(call: Call) -> Iterator[str]:
 @RULES.apply_to(r"ec2:(AuthorizeSecurityGroupIngress|ModifySecurityGroupRules)|lightsail:\w+InstancePublicPorts")
 def _mark_ingress(call: Call) -> Iterator[str]:
     nested = find(call.parameters, "ippermissions", "securitygrouprule", "portinfo", "portinfos")
-    rules = [rule for item in nested for rule in as_list(get(item, "items") or item) if rule] or [call.parameters]
+    rules = [rule for item in nested for rule in as_list(pick(item, "items") or item) if rule] or [call.parameters]
     for rule in rules:
         ports = set(find_numbers(rule, "fromport", "toport"))
         protocols = set(find_texts(rule, "ipprotocol", "protocol"))

@@ -5,10 +5,10 @@ from __future__ import annotations
 from functools import lru_cache
 from typing import Any
 
+from sightline_core.typed_values import pick, pick_text
 from sightline_secops.knowledge import cloudtrail_access, cloudtrail_settings
 from sightline_secops.knowledge.actions import find_key
 from sightline_secops.knowledge.cloudtrail_rules import Call, Rule
-from sightline_secops.knowledge.typed_values import get, get_text
 from sightline_secops.model.events import MAX_TEXT
 
 
@@ -17,11 +17,11 @@ def find_marks(action: str, record: dict[str, Any]) -> list[str]:
     identity = record.get("userIdentity")
     # AWS logs some of its own work for an account as the root user. Older records name the console in that way, too.
     is_root = isinstance(identity, dict) and identity.get("type") == "Root"
-    marks = ["root-user"] if is_root and get_text(identity, "invokedBy") in {"", "signin.amazonaws.com"} else []
+    marks = ["root-user"] if is_root and pick_text(identity, "invokedBy") in {"", "signin.amazonaws.com"} else []
     if action == "signin:ConsoleLogin" and _lacks_mfa(record):
         marks.append("no-mfa")
     if rules := _choose_rules(action):
-        account = get_text(record, "recipientAccountId") or get_text(identity, "accountId")
+        account = pick_text(record, "recipientAccountId") or pick_text(identity, "accountId")
         call = Call(record.get("requestParameters"), identity, account)
         marks.extend(mark for rule in rules for mark in rule(call))
     return marks
@@ -30,9 +30,9 @@ def find_marks(action: str, record: dict[str, Any]) -> list[str]:
 def _lacks_mfa(record: dict[str, Any]) -> bool:
     # A federated sign-in always says "No", since MFA is the identity provider's job. A failed one may not get that far.
     return (
-        get_text(record, "userIdentity", "type") in {"IAMUser", "Root"}
-        and get(record, "additionalEventData", "MFAUsed") == "No"
-        and get(record, "responseElements", "ConsoleLogin") == "Success"
+        pick_text(record, "userIdentity", "type") in {"IAMUser", "Root"}
+        and pick(record, "additionalEventData", "MFAUsed") == "No"
+        and pick(record, "responseElements", "ConsoleLogin") == "Success"
     )
 
 

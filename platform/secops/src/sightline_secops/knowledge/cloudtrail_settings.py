@@ -5,18 +5,10 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
+from sightline_core.typed_values import pick, pick_text
 from sightline_secops.knowledge.cloudtrail_rules import Call, Rules
 from sightline_secops.knowledge.policies import is_foreign
-from sightline_secops.knowledge.typed_values import (
-    as_list,
-    find,
-    find_numbers,
-    find_texts,
-    get,
-    get_text,
-    is_off,
-    is_on,
-)
+from sightline_secops.knowledge.typed_values import as_list, find, find_numbers, find_texts, is_off, is_on
 
 RULES = Rules()
 
@@ -68,10 +60,10 @@ def _mark_database(call: Call) -> Iterator[str]:
 
 @RULES.apply_to(r"cloudtrail:PutEventSelectors")
 def _mark_selectors(call: Call) -> Iterator[str]:
-    selectors = as_list(get(call.parameters, "eventSelectors"))
-    advanced = as_list(get(call.parameters, "advancedEventSelectors"))
+    selectors = as_list(pick(call.parameters, "eventSelectors"))
+    advanced = as_list(pick(call.parameters, "advancedEventSelectors"))
     logs_changes = "Management" in find_texts(advanced, "equals") or any(
-        not is_off(selector, "includemanagementevents") and get(selector, "readWriteType") != "ReadOnly"
+        not is_off(selector, "includemanagementevents") and pick(selector, "readWriteType") != "ReadOnly"
         for selector in selectors
     )
     if (selectors or advanced) and not logs_changes:
@@ -80,7 +72,7 @@ def _mark_selectors(call: Call) -> Iterator[str]:
 
 @RULES.apply_to(r"eks:UpdateClusterConfig")
 def _mark_cluster_logging(call: Call) -> Iterator[str]:
-    setups = as_list(get(call.parameters, "logging", "clusterLogging"))
+    setups = as_list(pick(call.parameters, "logging", "clusterLogging"))
     if any(is_off(setup, "enabled") and "audit" in find_texts(setup, "types") for setup in setups):
         yield "logging-off"
 
@@ -101,7 +93,7 @@ def _mark_status(call: Call) -> Iterator[str]:
 @RULES.apply_to(r"s3:PutBucketLifecycle(Configuration)?|logs:PutRetentionPolicy|backup:UpdateRecoveryPointLifecycle")
 def _mark_retention(call: Call) -> Iterator[str]:
     rules = [rule for item in find(call.parameters, "rule", "rules") for rule in as_list(item)]
-    expiries = [expiry for rule in rules if get(rule, "Status") != "Disabled" for expiry in find(rule, "expiration")]
+    expiries = [expiry for rule in rules if pick(rule, "Status") != "Disabled" for expiry in find(rule, "expiration")]
     days = find_numbers(expiries, "days") + find_numbers(call.parameters, "retentionindays", "deleteafterdays")
     if any(0 <= day <= _SHORT_DAYS for day in days):
         yield "short-retention"
@@ -114,8 +106,8 @@ def _mark_key(call: Call) -> Iterator[str]:
     keys = find_texts(call.parameters, "kmsmasterkeyid", "kmskeyid", "x-amz-server-side-encryption-aws-kms-key-id")
     if (
         any(is_foreign(key, call.account) for key in keys)
-        or get(call.parameters, "x-amz-server-side-encryption-customer-algorithm")
-        or get_text(call.parameters, "origin").startswith("EXTERNAL")
+        or pick(call.parameters, "x-amz-server-side-encryption-customer-algorithm")
+        or pick_text(call.parameters, "origin").startswith("EXTERNAL")
     ):
         yield "foreign-key"
 
@@ -138,13 +130,13 @@ def _mark_capacity(call: Call) -> Iterator[str]:
 
 @RULES.apply_to(r"ec2:DescribeInstanceAttribute")
 def _mark_user_data_read(call: Call) -> Iterator[str]:
-    if get(call.parameters, "attribute") == "userData":
+    if pick(call.parameters, "attribute") == "userData":
         yield "user-data-read"
 
 
 @RULES.apply_to(r"ec2:ModifyInstanceAttribute")
 def _mark_user_data_change(call: Call) -> Iterator[str]:
-    if get(call.parameters, "userData") is not None or get(call.parameters, "attribute") == "userData":
+    if pick(call.parameters, "userData") is not None or pick(call.parameters, "attribute") == "userData":
         yield "user-data-changed"
 
 
@@ -158,5 +150,5 @@ def _mark_decryption(call: Call) -> Iterator[str]:
 
 @RULES.apply_to(r"secretsmanager:BatchGetSecretValue")
 def _mark_batch(call: Call) -> Iterator[str]:
-    if get(call.parameters, "filters") or len(find_texts(call.parameters, "secretidlist")) >= _MANY_SECRETS:
+    if pick(call.parameters, "filters") or len(find_texts(call.parameters, "secretidlist")) >= _MANY_SECRETS:
         yield "bulk-secrets"

@@ -6,7 +6,8 @@ import posixpath
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any
 
-from sightline_secops.knowledge.typed_values import as_list, as_number, as_texts, find, find_texts, get, get_text, is_on
+from sightline_core.typed_values import pick, pick_text
+from sightline_secops.knowledge.typed_values import as_list, as_number, as_texts, find, find_texts, is_on
 
 _WORKLOADS = (
     "pods",
@@ -44,12 +45,12 @@ _MAX_OPERATIONS = 200
 
 def find_marks(_action: str, record: dict[str, Any]) -> list[str]:
     """Return the marks of an event, possibly with repeats."""
-    marks = ["impersonation"] if "impersonatedUser" in record and get(record, "impersonatedUser", "username") else []
+    marks = ["impersonation"] if "impersonatedUser" in record and pick(record, "impersonatedUser", "username") else []
     verb, target = record.get("verb"), record.get("objectRef")
     if not isinstance(target, dict) or not isinstance(resource := target.get("resource"), str):
         return marks
     verb = verb if isinstance(verb, str) else ""
-    if resource and get(record, "user", "username") == "system:anonymous" and _is_unexpectedly_allowed(record):
+    if resource and pick(record, "user", "username") == "system:anonymous" and _is_unexpectedly_allowed(record):
         marks.append("anonymous")
     if resource == "secrets" and verb in {"list", "watch"} and not target.get("namespace") and not target.get("name"):
         marks.append("all-secrets")
@@ -65,19 +66,19 @@ def find_marks(_action: str, record: dict[str, Any]) -> list[str]:
 
 def _is_unexpectedly_allowed(record: dict[str, Any]) -> bool:
     # kubeadm publishes the config map cluster-info in kube-public.
-    code = as_number(get(record, "responseStatus", "code"))
-    return code is not None and code < _FIRST_ERROR and get(record, "objectRef", "namespace") != "kube-public"
+    code = as_number(pick(record, "responseStatus", "code"))
+    return code is not None and code < _FIRST_ERROR and pick(record, "objectRef", "namespace") != "kube-public"
 
 
 def _starts_or_enters(record: dict[str, Any]) -> bool:
-    part = get_text(record, "objectRef", "subresource")
+    part = pick_text(record, "objectRef", "subresource")
     if part:
         return part in {"exec", "attach", "ephemeralcontainers"}
     return record.get("verb") == "create" and not _is_own(record)
 
 
 def _is_own(record: dict[str, Any]) -> bool:
-    return get_text(record, "user", "username").startswith(_OWN_USERS)
+    return pick_text(record, "user", "username").startswith(_OWN_USERS)
 
 
 def _read_body(body: object) -> object:
@@ -86,8 +87,8 @@ def _read_body(body: object) -> object:
         return body
     objects = []
     for operation in body[:_MAX_OPERATIONS]:
-        value = get(operation, "value") if get(operation, "op") != "test" else None
-        for key in reversed(get_text(operation, "path").split("/", 20)[1:]):
+        value = pick(operation, "value") if pick(operation, "op") != "test" else None
+        for key in reversed(pick_text(operation, "path").split("/", 20)[1:]):
             value = [value] if key == "-" or key.isdigit() else {key.replace("~1", "/"): value}
         objects.append(value)
     return objects
@@ -100,7 +101,7 @@ def _mark_workload(body: object) -> Iterator[str]:
         yield "privileged-pod"
     if is_on(specs, "hostpid", "hostipc", "hostnetwork"):
         yield "host-namespace"
-    if any(_is_sensitive(get_text(volume, "path")) for volume in find(specs, "hostpath")):
+    if any(_is_sensitive(pick_text(volume, "path")) for volume in find(specs, "hostpath")):
         yield "host-path"
 
 
@@ -112,7 +113,7 @@ def _is_sensitive(path: str) -> bool:
 
 def _mark_binding(body: object) -> Iterator[str]:
     # These names are Kubernetes' own.
-    if any(get(role, "name") == "cluster-admin" for role in find(body, "roleref")):
+    if any(pick(role, "name") == "cluster-admin" for role in find(body, "roleref")):
         yield "cluster-admin"
     if not _EVERYBODY.isdisjoint(find_texts(list(find(body, "subjects")), "name")):
         yield "public-role"
@@ -120,23 +121,23 @@ def _mark_binding(body: object) -> Iterator[str]:
 
 def _mark_role(body: object) -> Iterator[str]:
     for rule in (rule for rules in find(body, "rules") for rule in as_list(rules)):
-        verbs, resources = set(as_texts(get(rule, "verbs"))), as_texts(get(rule, "resources"))
-        built_in = {"*", "", "rbac.authorization.k8s.io"}.intersection(as_texts(get(rule, "apiGroups")) or [""])
+        verbs, resources = set(as_texts(pick(rule, "verbs"))), as_texts(pick(rule, "resources"))
+        built_in = {"*", "", "rbac.authorization.k8s.io"}.intersection(as_texts(pick(rule, "apiGroups")) or [""])
         if verbs & {"escalate", "bind", "impersonate"} or ("*" in verbs and "*" in resources and built_in):
             yield "wildcard-role"
 
 
 def _mark_token(body: object) -> Iterator[str]:
     # A kubelet asks for an hour, and the API server may extend that by itself.
-    lifetime = as_number(get(body, "spec", "expirationSeconds")) or 0
-    if lifetime > _MONTH_S or get(body, "type") == "kubernetes.io/service-account-token":
+    lifetime = as_number(pick(body, "spec", "expirationSeconds")) or 0
+    if lifetime > _MONTH_S or pick(body, "type") == "kubernetes.io/service-account-token":
         yield "long-lived-token"
 
 
 def _mark_service(body: object) -> Iterator[str]:
-    if any(get(spec, "type") == "NodePort" for spec in find(body, "spec")):
+    if any(pick(spec, "type") == "NodePort" for spec in find(body, "spec")):
         yield "node-port"
-    if any(get(spec, "externalIPs") for spec in find(body, "spec")):
+    if any(pick(spec, "externalIPs") for spec in find(body, "spec")):
         yield "external-ip"
 
 
@@ -147,7 +148,7 @@ def _mark_webhooks(body: object) -> Iterator[str]:
 
 
 def _mark_certificate_request(body: object) -> Iterator[str]:
-    if get(body, "spec", "signerName") == "kubernetes.io/kube-apiserver-client":
+    if pick(body, "spec", "signerName") == "kubernetes.io/kube-apiserver-client":
         yield "client-certificate"
 
 

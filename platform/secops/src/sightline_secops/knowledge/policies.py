@@ -8,7 +8,8 @@ from collections.abc import Iterator
 from typing import Any
 from urllib.parse import unquote
 
-from sightline_secops.knowledge.typed_values import as_list, as_texts, get
+from sightline_core.typed_values import pick
+from sightline_secops.knowledge.typed_values import as_list, as_texts
 
 _ACCOUNT = re.compile(r"(?:arn:[a-z-]+:[a-z0-9-]+:[a-z0-9-]*:)?([0-9]{12})(?::|\Z)")
 _MAX_DOCUMENT = 200_000
@@ -29,8 +30,8 @@ def is_foreign(name: str, account: str) -> bool:
 
 def find_policy_marks(document: object, account: str) -> Iterator[str]:
     """Yield the marks of a policy that is written in `account`."""
-    for statement in as_list(get(parse_policy(document), "Statement")):
-        if get(statement, "Effect") != "Allow":
+    for statement in as_list(pick(parse_policy(document), "Statement")):
+        if pick(statement, "Effect") != "Allow":
             continue
         if "Principal" in statement or "NotPrincipal" in statement:
             yield from _mark_principals(statement, account)

@@ -8,21 +8,6 @@ from typing import Any
 _MAX_VALUES = 20_000
 
 
-def get(value: object, *keys: str) -> Any:
-    """Return the value at a path of keys, or None."""
-    for key in keys:
-        if not isinstance(value, dict):
-            return None
-        value = value.get(key)
-    return value
-
-
-def get_text(value: object, *keys: str) -> str:
-    """Return the text at a path of keys."""
-    leaf = get(value, *keys)
-    return leaf if isinstance(leaf, str) else ""
-
-
 def as_list(value: object) -> list[Any]:
     """Return a list as it is, and a single value as a list of one: policies and XML have both forms."""
     if isinstance(value, list):

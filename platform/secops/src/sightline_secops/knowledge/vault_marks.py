@@ -10,7 +10,8 @@ import re
 from collections.abc import Iterator
 from typing import Any
 
-from sightline_secops.knowledge.typed_values import as_list, as_number, as_texts, get, get_text, is_on
+from sightline_core.typed_values import pick, pick_text
+from sightline_secops.knowledge.typed_values import as_list, as_number, as_texts, is_on
 
 _MONTH_S = 32 * 86400  # Vault's default and longest lifetime of a token, unless it is configured.
 _WRITES = ("create ", "update ", "patch ")
@@ -29,8 +30,8 @@ _OWNED = {
 
 def find_marks(action: str, record: dict[str, Any]) -> list[str]:
     """Return the marks of an entry, possibly with repeats."""
-    marks = ["root-token"] if "root" in as_list(get(record, "auth", "policies")) else []
-    if "error" in record and "invalid token" in get_text(record, "error")[:400]:
+    marks = ["root-token"] if "root" in as_list(pick(record, "auth", "policies")) else []
+    if "error" in record and "invalid token" in pick_text(record, "error")[:400]:
         marks.append("invalid-token")
     if action.startswith(_WRITES):
         template = action.partition(" ")[2]
@@ -43,30 +44,30 @@ def find_marks(action: str, record: dict[str, Any]) -> list[str]:
 
 def _mark_new_token(template: str, record: dict[str, Any]) -> Iterator[str]:
     by_role = template.endswith("*")
-    token = get(record, "response", "auth")
-    policies = set(as_texts(get(token, "policies")))
-    own = {*as_texts(get(record, "auth", "policies")), "default"}
+    token = pick(record, "response", "auth")
+    policies = set(as_texts(pick(token, "policies")))
+    own = {*as_texts(pick(record, "auth", "policies")), "default"}
     if "root" in policies:
         yield "new-root-token"
     elif policies - own and "root" not in own and not by_role:
         yield "more-policies"
-    if template.endswith("-orphan") or get(record, "request", "data", "no_parent") is True:
+    if template.endswith("-orphan") or pick(record, "request", "data", "no_parent") is True:
         yield "orphan-token"
     # The request's `period` shows nothing: it is hashed, and the CLI always sends one.
-    if (as_number(get(token, "token_ttl")) or 0) >= _MONTH_S:
+    if (as_number(pick(token, "token_ttl")) or 0) >= _MONTH_S:
         yield "long-lived-token"
 
 
 def _mark_change(template: str, record: dict[str, Any]) -> Iterator[str]:
-    data = get(record, "request", "data")
+    data = pick(record, "request", "data")
     kind = _OWNED.get(template, "")
     only_password = kind == "user" and isinstance(data, dict) and data.keys() <= {"password"}
     if kind and not only_password and _find_name(template, record) in _find_own_names(kind, record):
         yield "own-permissions"
-    if kind == "policy" and _BROAD_POLICY.search(get_text(data, "policy")[:_MAX_POLICY]):
+    if kind == "policy" and _BROAD_POLICY.search(pick_text(data, "policy")[:_MAX_POLICY]):
         yield "wildcard-policy"
     sets_password = template == "auth/userpass/users/*/password" or (
-        kind == "user" and get(record, "request", "operation") == "update" and get(data, "password")
+        kind == "user" and pick(record, "request", "operation") == "update" and pick(data, "password")
     )
     if sets_password and _find_name(template, record) not in _find_own_names("user", record):
         yield "other-user"
@@ -74,22 +75,22 @@ def _mark_change(template: str, record: dict[str, Any]) -> Iterator[str]:
         yield "exportable-key"
     if (template.startswith("transit/") and is_on(data, "deletion_allowed")) or is_on(data, "lockout_disable"):
         yield "protection-off"
-    if template == "sys/audit/*" and get(data, "options", "log_raw") is not None:
+    if template == "sys/audit/*" and pick(data, "options", "log_raw") is not None:
         yield "protection-off"
 
 
 def _find_name(template: str, record: dict[str, Any]) -> str:
     """Return the name that the `*` of a template stands for; Vault keeps these names in lower case."""
-    path = get_text(record, "request", "path").removesuffix(template.rpartition("*")[2])
+    path = pick_text(record, "request", "path").removesuffix(template.rpartition("*")[2])
     return path.rstrip("/").rpartition("/")[2].lower()
 
 
 def _find_own_names(kind: str, record: dict[str, Any]) -> set[str]:
     auth = record.get("auth")
     names = {
-        "policy": get(auth, "policies"),
-        "user": get(auth, "metadata", "username"),
-        "role": get(auth, "metadata", "role_name"),
-        "entity": get(auth, "entity_id"),
+        "policy": pick(auth, "policies"),
+        "user": pick(auth, "metadata", "username"),
+        "role": pick(auth, "metadata", "role_name"),
+        "entity": pick(auth, "entity_id"),
     }
     return {name.lower() for name in as_texts(names[kind]) if name}

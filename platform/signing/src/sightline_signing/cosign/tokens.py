@@ -18,9 +18,9 @@ from sightline_core.errors import SightlineError
 from sightline_core.files import read_text
 from sightline_core.http_client import HttpClient, RetryPolicy, require_encryption, secret_text, secret_variable
 from sightline_core.outputs.times import format_timestamp
+from sightline_core.typed_values import pick_text
 from sightline_signing.policy.model import GITHUB_ISSUER, IdentitySigner
 from sightline_signing.policy.patterns import matches
-from sightline_signing.unverified_json import pick_text
 
 AUDIENCE = "sigstore"
 _VARIABLE = "SIGSTORE_ID_TOKEN"

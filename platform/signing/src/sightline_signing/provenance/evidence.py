@@ -12,11 +12,12 @@ from typing import Any
 
 from sightline_core.errors import SightlineError
 from sightline_core.files import read_text
+from sightline_core.typed_values import pick, pick_list, pick_text
 from sightline_signing.policy.model import Policy
 from sightline_signing.policy.spec import Rule
 from sightline_signing.predicates import SUMMARY
 from sightline_signing.provenance.reader import TYPES, Provenance, read_provenance
-from sightline_signing.unverified_json import parse_json, pick, pick_list, pick_text, split_documents, unwrap
+from sightline_signing.unverified_json import parse_json, split_documents, unwrap
 from sightline_signing.verification.bundles import read_bundle
 from sightline_signing.verification.claims import ClaimCollector
 from sightline_signing.verification.conditions import check_repository

@@ -6,9 +6,9 @@ import re
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
+from sightline_core.typed_values import pick, pick_list, pick_text
 from sightline_signing.predicates import PROVENANCE
 from sightline_signing.provenance.writer import COMMIT
-from sightline_signing.unverified_json import pick, pick_list, pick_text
 
 if TYPE_CHECKING:
     from sightline_signing.verification.results import Claim

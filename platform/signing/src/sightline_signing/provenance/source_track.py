@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING
 
+from sightline_core.typed_values import pick_list, pick_text
 from sightline_signing.provenance.reader import Provenance, split_source
 from sightline_signing.provenance.requirements import (
     CONTRADICTED,
@@ -17,7 +18,6 @@ from sightline_signing.provenance.requirements import (
     Track,
     find_max_level,
 )
-from sightline_signing.unverified_json import pick_list, pick_text
 from sightline_signing.verification.refusals import quote
 
 if TYPE_CHECKING:

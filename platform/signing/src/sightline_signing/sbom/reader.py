@@ -12,7 +12,8 @@ from packageurl import PackageURL
 from packaging.utils import canonicalize_name
 
 from sightline_core.errors import SightlineError
-from sightline_signing.unverified_json import pick, pick_list, pick_text, read_documents
+from sightline_core.typed_values import pick, pick_list, pick_text
+from sightline_signing.unverified_json import read_documents
 
 _FORMATS = "use the JSON of CycloneDX or SPDX 2, or a Sigstore bundle with it; `syft convert` reads other formats"
 _NAMED_SBOM = re.compile(r"bom|cdx|spdx", re.IGNORECASE)

@@ -13,9 +13,10 @@ from pathlib import Path
 from typing import Any
 
 from sightline_core.errors import SightlineError
+from sightline_core.typed_values import pick, pick_list, pick_text
 from sightline_signing.predicates import VEX
 from sightline_signing.sbom.reader import Component, parse_purl
-from sightline_signing.unverified_json import pick, pick_list, pick_text, read_documents
+from sightline_signing.unverified_json import read_documents
 
 SUPPRESSING = ("not_affected", "fixed")
 _STATUSES = (*SUPPRESSING, "affected", "under_investigation")

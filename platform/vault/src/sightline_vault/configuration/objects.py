@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any, ClassVar, Protocol
 from sightline_core.outputs.log import visible
 from sightline_core.plan import changes
 from sightline_core.plan.diff import ABSENT, HIDDEN, MAX_TEXT_WIDTH, Differ, FieldChange, shorten_pair
-from sightline_kube.typed_values import dig
+from sightline_core.typed_values import dig
 from sightline_vault.client.connection import Secret
 
 if TYPE_CHECKING:

@@ -8,9 +8,9 @@ from pathlib import PurePath
 from typing import Any
 
 from sightline_core.diagnostics import Span, split_lines
+from sightline_core.typed_values import Path, dig, items, mapping
 from sightline_core.yaml_document import Located, load_all
 from sightline_kube.manifests import Manifest
-from sightline_kube.typed_values import Path, dig, items, mapping
 from sightline_vault.lint.hcl import HclSyntaxError, parse
 
 SECTIONS = frozenset({"listener", "storage", "ha_storage", "backend", "seal", "telemetry", "service_registration"})

@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Any
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_kube.typed_values import Path
+    from sightline_core.typed_values import Path
 
 _TOKEN = re.compile(
     r"""(?P<blank>[\s]+|\#[^\n]*|//[^\n]*|/\*.*?\*/)

@@ -10,9 +10,9 @@ from pathlib import PurePath
 from sightline_aws.reader import read_needs
 from sightline_core.diagnostics import Diagnostic, Severity
 from sightline_core.json_output import dumps
+from sightline_core.typed_values import dig
 from sightline_core.yaml_document import Located, load_all
 from sightline_kube.manifests import Bundle, Manifest
-from sightline_kube.typed_values import dig
 from sightline_vault.lint import rendered_folder
 from sightline_vault.lint.configurations import Part, read_file
 from sightline_vault.lint.lint_input import AwsRequirement, Model

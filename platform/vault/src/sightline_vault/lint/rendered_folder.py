@@ -11,9 +11,9 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Span
+from sightline_core.typed_values import Path, dig, items, mapping
 from sightline_core.yaml_document import Located, load_all
 from sightline_kube.manifests import Manifest
-from sightline_kube.typed_values import Path, dig, items, mapping
 from sightline_vault.lint.configurations import Part
 from sightline_vault.render.documents import plain
 from sightline_vault.render.parts import render_all

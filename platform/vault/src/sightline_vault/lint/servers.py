@@ -9,10 +9,10 @@ from typing import Any
 
 from sightline_core.diagnostics import Span
 from sightline_core.indexes import group_by
+from sightline_core.typed_values import Path, dig, items, mapping
 from sightline_kube.label_selectors import equals
 from sightline_kube.manifests import Bundle, Manifest
 from sightline_kube.pods import Container, PodTemplate, templates
-from sightline_kube.typed_values import Path, dig, items, mapping
 from sightline_vault.lint.configurations import Configuration, Part, combine, locate_lines, read_part
 from sightline_vault.model.cluster import Software
 from sightline_vault.model.releases import needs_ipc_lock

@@ -12,7 +12,7 @@ from sightline_compliance.collectors.development.github import Repository
 from sightline_compliance.collectors.development.problems import shorten
 from sightline_compliance.project.model import Project, require
 from sightline_core.quantities import count_of
-from sightline_signing.unverified_json import pick, pick_list, pick_text
+from sightline_core.typed_values import pick, pick_list, pick_text
 
 _WILDCARD = re.compile(r"[*?/]|\[[!^][^\]]*\]|\[[^\]]*a-z[^\]]*\]")
 """A part of a pattern that an ordinary name matches: also a set of all letters, or of all but some characters."""

@@ -20,7 +20,7 @@ from sightline_compliance.project.values import DAY
 from sightline_core.durations import format_duration
 from sightline_core.outputs.times import format_elapsed
 from sightline_core.quantities import count_of
-from sightline_signing.unverified_json import pick, pick_text
+from sightline_core.typed_values import pick, pick_text
 
 
 def _open_repository(project: Project, scanner: str) -> Repository:

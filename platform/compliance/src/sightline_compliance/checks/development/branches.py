@@ -19,7 +19,7 @@ from sightline_compliance.collectors.development.problems import Problem, conclu
 from sightline_compliance.project.model import Project, require
 from sightline_core.durations import format_duration
 from sightline_core.quantities import count_of
-from sightline_signing.unverified_json import pick, pick_text
+from sightline_core.typed_values import pick, pick_text
 
 _RULES = {
     "pull_request": "changes can be pushed without a pull request",

@@ -17,7 +17,7 @@ from sightline_compliance.collectors.development.problems import Problem, conclu
 from sightline_compliance.project.model import Project, require
 from sightline_core.errors import SightlineError
 from sightline_core.quantities import count_of
-from sightline_signing.unverified_json import pick_list, pick_text
+from sightline_core.typed_values import pick_list, pick_text
 
 if TYPE_CHECKING:
     from license_expression import Licensing

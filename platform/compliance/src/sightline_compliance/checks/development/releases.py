@@ -13,8 +13,8 @@ from sightline_compliance.collectors.development.inputs import (
 from sightline_compliance.collectors.development.problems import shorten
 from sightline_compliance.project.model import Project, require
 from sightline_core.quantities import count_of
+from sightline_core.typed_values import pick_list
 from sightline_signing.predicates import NAMES, SIGNATURE
-from sightline_signing.unverified_json import pick_list
 
 
 @check(

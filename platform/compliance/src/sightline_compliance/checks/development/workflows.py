@@ -10,7 +10,7 @@ from sightline_compliance.collectors.development.problems import Problem, conclu
 from sightline_compliance.collectors.development.workflows import Workflow, read_workflows
 from sightline_compliance.project.model import Project
 from sightline_core.quantities import count_of
-from sightline_signing.unverified_json import pick, pick_text
+from sightline_core.typed_values import pick, pick_text
 
 _PINNED = re.compile(r"[^@]+@(?:[0-9a-f]{40}|sha256:[0-9a-f]{64})")
 _BY_TAG = re.compile(r"slsa-framework/slsa-github-generator/\.github/workflows/[^@]+@v[0-9]+\.[0-9]+\.[0-9]+")

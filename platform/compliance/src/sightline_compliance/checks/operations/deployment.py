@@ -157,8 +157,8 @@ def _list_production(project: Project) -> list[Rendered]:
 
 
 def _find_literals(bundle: Bundle) -> Iterator[str]:
+    from sightline_core.typed_values import items, mapping
     from sightline_kube.pods import templates
-    from sightline_kube.typed_values import items, mapping
 
     for pod in templates(bundle):
         for container in pod.containers():

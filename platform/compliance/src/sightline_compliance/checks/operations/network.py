@@ -11,7 +11,7 @@ from sightline_compliance.collectors.operations.clusters import (
     list_environments,
     report_findings,
 )
-from sightline_signing.unverified_json import pick, pick_text
+from sightline_core.typed_values import pick, pick_text
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence

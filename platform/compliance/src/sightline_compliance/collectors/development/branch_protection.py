@@ -9,7 +9,7 @@ from urllib.parse import quote
 
 from sightline_compliance.collectors.development.github import RefusedError, Repository
 from sightline_compliance.collectors.development.problems import Problem
-from sightline_signing.unverified_json import pick, pick_list, pick_text
+from sightline_core.typed_values import pick, pick_list, pick_text
 
 
 @dataclass(frozen=True, slots=True)

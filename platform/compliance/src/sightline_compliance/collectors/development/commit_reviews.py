@@ -10,7 +10,7 @@ from urllib.parse import quote
 from sightline_compliance.collectors.development.inputs import parse_time
 from sightline_compliance.project.values import DAY
 from sightline_core.errors import SightlineError
-from sightline_signing.unverified_json import pick, pick_list, pick_text
+from sightline_core.typed_values import pick, pick_list, pick_text
 
 if TYPE_CHECKING:
     from datetime import datetime

@@ -13,8 +13,8 @@ from sightline_compliance.collectors.development.freshness import check_time
 from sightline_compliance.collectors.development.inputs import parse_time, read_json
 from sightline_compliance.project.model import Project, require
 from sightline_core.errors import SightlineError
+from sightline_core.typed_values import pick, pick_text
 from sightline_datadog.forge.github import PAGE, GitHub, resolve
-from sightline_signing.unverified_json import pick, pick_text
 
 VERSION = "sightline/github-responses/v1"
 _MAX_PAGES = 100

@@ -13,8 +13,9 @@ from packaging.utils import canonicalize_name
 
 from sightline_compliance.collectors.development.inputs import parse_yaml, read_text
 from sightline_core.errors import SightlineError
+from sightline_core.typed_values import pick, pick_list, pick_text
 from sightline_signing.sbom.locks import read_lock
-from sightline_signing.unverified_json import parse_json, pick, pick_list, pick_text
+from sightline_signing.unverified_json import parse_json
 
 if TYPE_CHECKING:
     from collections.abc import Callable

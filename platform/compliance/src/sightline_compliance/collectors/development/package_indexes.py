@@ -18,7 +18,7 @@ from sightline_core.errors import SightlineError
 from sightline_core.files import read_text
 from sightline_core.http_client import HttpClient, RetryPolicy, is_http_url, without_credentials
 from sightline_core.parallel import ordered
-from sightline_signing.unverified_json import pick, pick_list, pick_text
+from sightline_core.typed_values import pick, pick_list, pick_text
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Mapping

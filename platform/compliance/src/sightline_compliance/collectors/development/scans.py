@@ -10,7 +10,8 @@ from typing import TYPE_CHECKING, Any
 from sightline_compliance.collectors.development.inputs import expand, parse_time, read_content, read_json
 from sightline_compliance.project.model import Project, require
 from sightline_core.errors import SightlineError
-from sightline_signing.unverified_json import pick, pick_list, pick_text, unwrap
+from sightline_core.typed_values import pick, pick_list, pick_text
+from sightline_signing.unverified_json import unwrap
 
 if TYPE_CHECKING:
     from collections.abc import Sequence

@@ -13,8 +13,8 @@ from sightline_compliance.collectors.development.problems import Problem
 from sightline_compliance.collectors.development.source import find_source
 from sightline_compliance.project.model import Project
 from sightline_core.errors import SightlineError
+from sightline_core.typed_values import pick, pick_list
 from sightline_core.yaml_document import Located, Path
-from sightline_signing.unverified_json import pick, pick_list
 
 _WORKFLOW = re.compile(r"\.github/workflows/[^/]+\.ya?ml")
 _ACTION = re.compile(r"(.*/)?action\.ya?ml")

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any
 from sightline_compliance.project.model import Project, require
 from sightline_core.errors import SightlineError
 from sightline_core.installation import require_extra
-from sightline_signing.unverified_json import pick, pick_list
+from sightline_core.typed_values import pick, pick_list
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence

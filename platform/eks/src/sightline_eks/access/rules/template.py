@@ -6,8 +6,8 @@ import json
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.rules import Finding, rule
+from sightline_core.typed_values import dig, items, mapping
 from sightline_eks.access.entries import POLICY_ARN, Entry
-from sightline_kube.typed_values import dig, items, mapping
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping

@@ -15,12 +15,12 @@ from pathlib import Path
 from sightline_core.diagnostics import Diagnostic, Span, has_errors
 from sightline_core.errors import SightlineError
 from sightline_core.files import read_text
+from sightline_core.typed_values import dig, items, mapping
 from sightline_core.yaml_document import Located, load_all
 from sightline_eks.checks.codes import BROKEN, report
 from sightline_eks.render.files import MANIFEST, SUMMARY, TEMPLATE
 from sightline_kube.manifests import Manifest
 from sightline_kube.reader import read_bundle
-from sightline_kube.typed_values import dig, items, mapping
 
 
 @dataclass(frozen=True, slots=True)

@@ -13,6 +13,7 @@ from functools import lru_cache
 from typing import Any
 
 from sightline_core.diagnostics import Diagnostic, Span
+from sightline_core.typed_values import dig, items, mapping
 from sightline_core.yaml_document import Located, Path
 from sightline_eks.checks.codes import BROKEN, report
 from sightline_eks.checks.programs import ToolError, describe_failure, make_workspace, run_tool
@@ -20,7 +21,6 @@ from sightline_eks.checks.readers.files import Files, parse_document, parse_obje
 from sightline_eks.checks.readers.node import Node
 from sightline_kube.manifests import CLUSTER_SCOPED, Manifest
 from sightline_kube.pods import TEMPLATES
-from sightline_kube.typed_values import dig, items, mapping
 
 KUSTOMIZATION = "kustomization.yaml"
 _FIELDS = frozenset(

@@ -6,7 +6,7 @@ import json
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, Generic, TypeVar
 
-from sightline_kube.typed_values import mapping
+from sightline_core.typed_values import mapping
 
 if TYPE_CHECKING:
     from sightline_eks.checks.readers.template import Template

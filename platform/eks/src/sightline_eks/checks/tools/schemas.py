@@ -15,7 +15,7 @@ import yaml
 
 from sightline_core.errors import SightlineError
 from sightline_core.files import read_texts
-from sightline_kube.typed_values import dig, items, mapping
+from sightline_core.typed_values import dig, items, mapping
 
 Kind = tuple[str, str]
 """An `apiVersion` and a `kind`."""

@@ -18,6 +18,7 @@ from sightline_core.diagnostics import has_errors
 from sightline_core.files import YAML_AND_JSON
 from sightline_core.plan.changes import Action, Plan
 from sightline_core.plan.diff import ABSENT, FieldChange
+from sightline_core.typed_values import dig, mapping
 from sightline_core.yaml_document import load_all
 from sightline_eks.infrastructure.names import name_resource
 from sightline_eks.model.component import Json
@@ -25,7 +26,6 @@ from sightline_eks.operations.changes.template_diff import ObjectChange, compare
 from sightline_eks.operations.renderings import parse_json
 from sightline_eks.render.digests import strip_digests
 from sightline_eks.render.files import SUMMARY
-from sightline_kube.typed_values import dig, mapping
 
 if TYPE_CHECKING:
     from sightline_eks.model.fleet import Environment

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING
 
 from sightline_core.files import read_texts
 from sightline_core.quantities import count_of
+from sightline_core.typed_values import dig
 from sightline_core.yaml_document import Located
 from sightline_eks.model.component import Json
 from sightline_eks.operations.readiness.model import Reason, VersionChange, number_of
@@ -17,7 +18,6 @@ from sightline_eks.operations.renderings import walk
 from sightline_kube.manifests import Bundle
 from sightline_kube.reader import read_bundle
 from sightline_kube.rules.availability import check_budget_allows
-from sightline_kube.typed_values import dig
 
 if TYPE_CHECKING:
     from sightline_eks.model.fleet import Environment

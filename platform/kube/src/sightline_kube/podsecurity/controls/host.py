@@ -5,8 +5,8 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from sightline_core.rules import Finding
+from sightline_core.typed_values import dig, items, mapping
 from sightline_kube.podsecurity.profiles import Profile, contexts, control
-from sightline_kube.typed_values import dig, items, mapping
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from sightline_core.rules import Finding
+from sightline_core.typed_values import dig, items
 from sightline_kube.podsecurity.profiles import (
     Profile,
     contexts,
@@ -13,7 +14,6 @@ from sightline_kube.podsecurity.profiles import (
     is_windows,
     own_contexts,
 )
-from sightline_kube.typed_values import dig, items
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -11,6 +11,7 @@ from typing import Any
 
 import msgspec
 
+from sightline_core.typed_values import pick
 from sightline_secops.events.sources.actors import (
     SERVICE_ACCOUNT,
     Actor,
@@ -20,7 +21,6 @@ from sightline_secops.events.sources.actors import (
     name_workload,
 )
 from sightline_secops.events.sources.fields import find_text
-from sightline_secops.knowledge.typed_values import get
 from sightline_secops.model.events import MAX_TEXT
 
 ISSUERS = frozenset({"AssumeRole", "AssumeRoleWithSAML", "AssumeRoleWithWebIdentity", "AssumeRoot"})
@@ -88,7 +88,7 @@ def _identify_without_arn(who: Identity, record: Mapping[str, Any], address: str
 def _identify_in_identity_center(who: Identity, record: Mapping[str, Any], address: str) -> Actor | None:
     if user := _find_user_name(who, record) or find_text(who.on_behalf_of, "userId"):
         return Actor(name_person(user), "person", "identity-center")
-    return name_anonymous(address) if get(record, "additionalEventData", "AuthWorkflowID") else None
+    return name_anonymous(address) if pick(record, "additionalEventData", "AuthWorkflowID") else None
 
 
 def _find_user_name(who: Identity, record: Mapping[str, Any]) -> str:
@@ -156,8 +156,8 @@ def link_identity_center_user(who: Identity, record: Mapping[str, Any]) -> tuple
 
 def name_pod(record: Mapping[str, Any]) -> str:
     """Return the service account for which EKS Pod Identity assumes a role; empty for another call."""
-    tags = get(record, "requestParameters", "tags")
-    if get(record, "userIdentity", "invokedBy") != "pods.eks.amazonaws.com" or not isinstance(tags, list):
+    tags = pick(record, "requestParameters", "tags")
+    if pick(record, "userIdentity", "invokedBy") != "pods.eks.amazonaws.com" or not isinstance(tags, list):
         return ""
     values = {find_text(tag, "key"): find_text(tag, "value") for tag in tags}
     namespace, account = values.get("kubernetes-namespace"), values.get("kubernetes-service-account")

@@ -12,6 +12,7 @@ from typing import Any
 
 import msgspec
 
+from sightline_core.typed_values import pick
 from sightline_secops.events.sources import aws_identity
 from sightline_secops.events.sources.aws_identity import Identity
 from sightline_secops.events.sources.fields import convert, derive_id, find_text, read_time
@@ -19,7 +20,6 @@ from sightline_secops.events.sources.parameters import list_parameters
 from sightline_secops.events.sources.parse_result import PARTIAL, WHOLE, ParseResult, make_event
 from sightline_secops.knowledge.actions import name_cloudtrail_action
 from sightline_secops.knowledge.marks import find_marks
-from sightline_secops.knowledge.typed_values import get
 from sightline_secops.model.events import MAX_TEXT, Outcome
 
 _READS = re.compile(r"(?:Batch|Admin)?(?:Get|List|Describe|Head|Lookup|Search|Query|Scan|Select|Check|Decrypt|View)")
@@ -76,8 +76,8 @@ def parse(record: Mapping[str, Any], origin: str) -> ParseResult:
     if call.error_code:
         outcome = _classify(call.error_code[:MAX_TEXT])
     elif call.event_source == "signin.amazonaws.com" and "Failure" in (
-        get(record, "responseElements", name),
-        get(record, "serviceEventDetails", name),
+        pick(record, "responseElements", name),
+        pick(record, "serviceEventDetails", name),
     ):
         outcome = "denied"
     event_id = (call.id or derive_id(record))[:MAX_TEXT]
@@ -138,8 +138,8 @@ def _find_target(call: _Record) -> str:
         for key in _rank_cached(keys) if few else _rank(keys):
             value = parameters[key]
             if key in _LISTS:
-                items = get(value, "items")
-                value = get(items[0], _LISTS[key]) if isinstance(items, list) and items else None
+                items = pick(value, "items")
+                value = pick(items[0], _LISTS[key]) if isinstance(items, list) and items else None
             if value and isinstance(value, str):
                 return value[:MAX_TEXT]
     return find_text(call.resources[0], "ARN") if call.resources and isinstance(call.resources, list) else ""

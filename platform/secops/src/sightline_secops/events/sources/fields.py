@@ -10,7 +10,7 @@ from typing import Any, TypeVar
 
 import msgspec
 
-from sightline_secops.knowledge.typed_values import get
+from sightline_core.typed_values import pick
 from sightline_secops.model.events import MAX_TEXT
 
 _T = TypeVar("_T")
@@ -59,7 +59,7 @@ def _read_number(text: str) -> float:
 
 def find_text(record: object, *path: str) -> str:
     """Return the text at a path of keys, cut to the length that an event allows; empty if there is none."""
-    value = get(record, *path)
+    value = pick(record, *path)
     return value[:MAX_TEXT] if isinstance(value, str) else ""
 
 

@@ -9,9 +9,9 @@ from collections.abc import Iterator
 from functools import lru_cache
 from itertools import islice
 
+from sightline_core.typed_values import pick
 from sightline_secops.knowledge.actions import describe_action
 from sightline_secops.knowledge.policies import parse_policy
-from sightline_secops.knowledge.typed_values import get
 from sightline_secops.model.events import MAX_TEXT, Source
 
 _MIN_RISK = 0.2
@@ -53,7 +53,7 @@ def list_parameters(source: Source, action: str, marks: tuple[str, ...], record:
     """Return `name: value, value; name: value`; empty for a request that is neither marked nor risky."""
     if not (marks or _is_risky(source, action)):
         return ""
-    values = _walk(get(record, *_PATHS[source]), _SHOWN[source], "", _MAX_DEPTH)
+    values = _walk(pick(record, *_PATHS[source]), _SHOWN[source], "", _MAX_DEPTH)
     by_name: dict[str, dict[str, None]] = {}
     for name, value in islice(values, _MAX_VALUES):
         by_name.setdefault(name, {})[value] = None

@@ -11,6 +11,7 @@ from typing import Any
 
 import msgspec
 
+from sightline_core.typed_values import pick
 from sightline_secops.events.sources.actors import (
     SERVICE_ACCOUNT,
     Actor,
@@ -23,7 +24,6 @@ from sightline_secops.events.sources.fields import convert, derive_id, find_text
 from sightline_secops.events.sources.parameters import list_parameters
 from sightline_secops.events.sources.parse_result import PARTIAL, STARTED, WHOLE, ParseResult, make_event
 from sightline_secops.knowledge.marks import find_marks
-from sightline_secops.knowledge.typed_values import get
 from sightline_secops.knowledge.vault_paths import name_action
 from sightline_secops.model.events import MAX_TEXT, Outcome
 
@@ -92,7 +92,7 @@ def parse(record: Mapping[str, Any], origin: str) -> ParseResult | None:
     login = path.startswith("auth/") and bool(_LOGIN.match(path))
     auth = (response.auth if login else None) or entry.auth or _Auth()
     actor, proven = _identify(auth, address)
-    agents = get(request.headers, "user-agent") if request.headers else None
+    agents = pick(request.headers, "user-agent") if request.headers else None
     event_id = (request.id or derive_id(record))[:MAX_TEXT]
     marks = find_marks("vault", action, record)
     fields = (
@@ -141,7 +141,7 @@ def _find_outcome(entry: _Record, record: Mapping[str, Any], *, login: bool, kno
 
 def _is_pending(record: Mapping[str, Any]) -> bool:
     """Return whether a login succeeded without showing for whom: it is wrapped, or waits for a second factor."""
-    return any(get(record, "response", key) for key in ("wrap_info", "wrap", "auth"))
+    return any(pick(record, "response", key) for key in ("wrap_info", "wrap", "auth"))
 
 
 def _identify(auth: _Auth, address: str) -> tuple[Actor, bool]:

@@ -9,8 +9,8 @@ from sightline_core.diagnostics import Severity
 from sightline_core.durations import VAULT, parse_seconds
 from sightline_core.indexes import TermIndex
 from sightline_core.rules import Finding, rule
+from sightline_core.typed_values import dig, items, words
 from sightline_kube.manifests import Bundle, Manifest
-from sightline_kube.typed_values import dig, items, words
 from sightline_vault.lint.lint_input import Accepted, LintInput
 from sightline_vault.lint.servers import Server, commands, containers, variables
 from sightline_vault.model.derived_names import ADMIN_ROLE, Naming

@@ -6,9 +6,9 @@ from typing import TYPE_CHECKING
 
 from sightline_core.quantities import count_of
 from sightline_core.rules import Finding, rule
+from sightline_core.typed_values import dig, items
 from sightline_kube.label_selectors import matches
 from sightline_kube.rules.availability import count_pods
-from sightline_kube.typed_values import dig, items
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 
 from sightline_core.diagnostics import Span
 from sightline_core.rules import Finding, rule
-from sightline_kube.typed_values import items, mapping
+from sightline_core.typed_values import items, mapping
 from sightline_vault.lint.configurations import Configuration, is_true
 from sightline_vault.lint.lint_input import Accepted, LintInput
 from sightline_vault.lint.servers import commands

@@ -6,7 +6,7 @@ import re
 from typing import TYPE_CHECKING
 
 from sightline_core.rules import Finding, rule
-from sightline_kube.typed_values import items
+from sightline_core.typed_values import items
 from sightline_vault.lint.servers import commands, containers, find_release, parse_release, variables
 
 if TYPE_CHECKING:

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 from urllib.parse import parse_qsl
 
 from sightline_core.rules import Finding, rule
-from sightline_kube.typed_values import items
+from sightline_core.typed_values import items
 from sightline_vault.lint.configurations import Block, is_true
 from sightline_vault.lint.servers import Server, find_services, is_headless
 

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from sightline_aws.simulation import Request, Verdict, statements, texts, verdict
 from sightline_core.diagnostics import Related
 from sightline_core.rules import Finding, rule
-from sightline_kube.typed_values import mapping
+from sightline_core.typed_values import mapping
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from sightline_core.quantities import count_of
 from sightline_core.rules import Finding, rule
-from sightline_kube.typed_values import dig
+from sightline_core.typed_values import dig
 from sightline_vault.lint.configurations import is_true
 
 if TYPE_CHECKING:

@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING
 from sightline_aws.simulation import texts
 from sightline_core.diagnostics import Severity
 from sightline_core.rules import Finding, rule
+from sightline_core.typed_values import Path, dig, items, mapping
 from sightline_kube.flows.networks import network
-from sightline_kube.typed_values import Path, dig, items, mapping
 from sightline_vault.lint.configurations import is_true
 from sightline_vault.lint.servers import commands, containers, variables
 

@@ -1,4 +1,4 @@
-"""Reads values of the expected type. Others count as missing here; KUBE004 reports them."""
+"""Reads values out of JSON or YAML of any shape. A value of another type counts as missing."""
 
 from __future__ import annotations
 
@@ -33,3 +33,22 @@ def dig(value: Any, path: Path) -> Any:
         if value is None:
             return None
     return value
+
+
+def pick(value: Any, *path: str) -> Any:
+    """Return the value at a path of keys; None if something on the way is missing or is not an object."""
+    for key in path:
+        value = value.get(key) if isinstance(value, dict) else None
+    return value
+
+
+def pick_text(value: Any, *path: str) -> str:
+    """Return the string at a path; empty if there is none."""
+    text = pick(value, *path)
+    return text if isinstance(text, str) else ""
+
+
+def pick_list(value: Any, *path: str) -> list[Any]:
+    """Return the list at a path; empty if there is none."""
+    items = pick(value, *path)
+    return items if isinstance(items, list) else []
