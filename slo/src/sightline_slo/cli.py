@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import click
 
-from sightline_slo.commands import Commands
+from sightline_core.command_files import FileCommands
 
 
-@click.group(cls=Commands, context_settings={"help_option_names": ["-h", "--help"]})
+@click.group(cls=FileCommands, package="sightline_slo.commands", aliases={"check": "validate"}, unlisted=("generate",))
 def main() -> None:
     """Compile, test, plan and push SLOs.
 

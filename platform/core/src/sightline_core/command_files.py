@@ -9,23 +9,30 @@ from __future__ import annotations
 from importlib import import_module
 from importlib.util import find_spec
 from pathlib import Path
-from typing import ClassVar
+from typing import Any
 
 import click
 
 from sightline_core.suggestions import did_you_mean
 
+_KEYWORDS = {"importing": "import"}
+"""The modules of commands whose names are keywords of Python."""
+
 
 class FileCommands(click.Group):
-    """The group; a subclass sets the package of the modules. Modules that begin with `_` are not commands."""
+    """A group, declared by `@click.group(cls=FileCommands, package=…)`.
 
-    package: ClassVar[str]
-    renamed: ClassVar[dict[str, str]] = {}
-    """Command names that differ from the module, such as `import`, a keyword of Python."""
-    aliases: ClassVar[dict[str, str]] = {}
-    """Further names of commands."""
-    unlisted: ClassVar[tuple[str, ...]] = ()
-    """Commands that the help leaves out, such as those that only run as sidecars."""
+    Args:
+        package: Its modules are the commands, except those that begin with `_`.
+        aliases: Further names of commands.
+        unlisted: Commands that the help leaves out, such as those that only run as sidecars.
+    """
+
+    def __init__(
+        self, *, package: str, aliases: dict[str, str] | None = None, unlisted: tuple[str, ...] = (), **options: Any
+    ) -> None:
+        super().__init__(context_settings={"help_option_names": ["-h", "--help"]}, **options)
+        self.package, self.aliases, self.unlisted = package, aliases or {}, unlisted
 
     def list_commands(self, ctx: click.Context) -> list[str]:
         """List all commands."""
@@ -60,13 +67,12 @@ class FileCommands(click.Group):
         with formatter.section("Commands"):
             formatter.write_dl(sorted(rows.items()))
 
-    @classmethod
-    def files(cls) -> dict[str, Path]:
+    def files(self) -> dict[str, Path]:
         """Return the files by command name."""
-        spec = find_spec(cls.package)
+        spec = find_spec(self.package)
         folders = list(spec.submodule_search_locations or ()) if spec else []
         return {
-            cls.renamed.get(file.stem, file.stem.replace("_", "-")): file
+            _KEYWORDS.get(file.stem, file.stem.replace("_", "-")): file
             for folder in folders
             for file in Path(folder).glob("*.py")
             if not file.stem.startswith("_")

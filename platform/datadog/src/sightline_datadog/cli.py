@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import click
 
-from sightline_datadog.commands import Commands
+from sightline_core.command_files import FileCommands
 
 
-@click.group(cls=Commands, context_settings={"help_option_names": ["-h", "--help"]})
+@click.group(cls=FileCommands, package="sightline_datadog.commands")
 def main() -> None:
     """Manage Datadog objects as files: check, plan, apply, import.
 

@@ -7,11 +7,7 @@ import click
 from sightline_core.command_files import FileCommands
 
 
-class _Commands(FileCommands):
-    package = "sightline_eks.commands"
-
-
-@click.group(cls=_Commands, context_settings={"help_option_names": ["-h", "--help"]})
+@click.group(cls=FileCommands, package="sightline_eks.commands")
 def main() -> None:
     """Render, check and bootstrap EKS clusters.
 

@@ -132,7 +132,7 @@ def _read_details(attributes: str) -> dict[str, Any]:
     return {
         **{name: _text(run.get(name)) for name in _TEXTS},
         **{name: _number(run.get(name)) for name in _NUMBERS},
-        "steps": [_read_step(mapping(step)) for step in items(run.get("steps"))[:MAX_STEPS]],
+        "steps": [_read_step(dict(mapping(step))) for step in items(run.get("steps"))[:MAX_STEPS]],
         "evidence": {name: path for name, path in mapping(run.get("evidence")).items() if _text(path)},
     }
 

@@ -2,24 +2,31 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+import datetime as dt
+import zoneinfo
+from typing import TYPE_CHECKING, Any
 
 from sightline_core.spec import read_spec
 from sightline_core.suggestions import suggestion
-from sightline_slo.model import Guard, Places, Slo, Spec, Suppression, Window
+from sightline_slo.model import Guard, Maintenance, Places, Slo, Spec, Suppression, Window
 from sightline_slo.specs import codes
 from sightline_slo.specs.common import locate_labels, read_tests
 from sightline_slo.specs.native import alerting
-from sightline_slo.specs.native.maintenance import read_maintenance
 from sightline_slo.specs.native.sli import read_requests, read_sli
 from sightline_slo.specs.native.spec import CODES, VERSION, FileSpec, SloSpec
 from sightline_slo.specs.variables import fill
 
 if TYPE_CHECKING:
+    from collections.abc import Iterable
+
     from sightline_core.diagnostics import Diagnostic
     from sightline_core.spec import Spec as ParsedSpec
     from sightline_core.yaml_document import Located
     from sightline_slo.specs import Context
+    from sightline_slo.specs.native.spec import MaintenanceSpec
+
+
+_CHECKED_S = 366 * 86_400
 
 
 def read(document: Located, context: Context, findings: list[Diagnostic]) -> Spec | None:
@@ -95,3 +102,45 @@ def _places(spec: ParsedSpec[FileSpec], slo: SloSpec, kind: str) -> Places:
         spec.key_span(slo, "sli", kind),
         spec.span(slo, "windows") if slo.windows is not None else None,
     )
+
+
+def read_maintenance(spec: ParsedSpec[Any], parts: Iterable[MaintenanceSpec]) -> tuple[Maintenance, ...]:
+    """Return the valid maintenance windows, and report errors in the others."""
+    windows = [_read_window(spec, part) for part in parts]
+    return tuple(window for window in windows if window is not None)
+
+
+def _read_window(spec: ParsedSpec[Any], part: MaintenanceSpec) -> Maintenance | None:
+    try:
+        zone = zoneinfo.ZoneInfo(part.timezone)
+    except (ValueError, OSError, zoneinfo.ZoneInfoNotFoundError):
+        _report(spec, part, "timezone", f"unknown time zone `{part.timezone}`", "use a name such as Europe/Rome")
+        return None
+    try:
+        start = dt.datetime.fromisoformat(part.start)
+    except ValueError:
+        _report(spec, part, "start", f"invalid start time `{part.start}`", "use a local time such as 2026-01-31T02:00")
+        return None
+    begins = int((start if start.tzinfo else start.replace(tzinfo=zone)).timestamp())
+    if part.rrule is not None and (why := _find_rule_error(part.rrule, begins, part.timezone)):
+        _report(spec, part, "rrule", f"invalid recurrence: {why}", "use a rule such as FREQ=WEEKLY;BYDAY=SU")
+        return None
+    return Maintenance(
+        part.rrule, begins, part.duration, part.timezone, part.category, part.description, spec.key_span(part)
+    )
+
+
+def _report(spec: ParsedSpec[Any], part: MaintenanceSpec, name: str, message: str, fix: str) -> None:
+    spec.report(codes.BAD_CALENDAR, message, spec.span(part, name), help=fix)
+
+
+def _find_rule_error(rule: str, start: int, zone: str) -> str:
+    from sightline_datadog.evaluate.errors import NotEvaluatedError
+    from sightline_datadog.evaluate.recurrence import occurrences
+
+    try:
+        # Errors such as too many occurrences only appear when the rule is evaluated.
+        next(occurrences(rule, start, zone, start, start + _CHECKED_S), None)
+    except NotEvaluatedError as error:
+        return str(error)
+    return ""
