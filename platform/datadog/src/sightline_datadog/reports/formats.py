@@ -162,8 +162,6 @@ def _render(form: str, about: ReportHeader, report: PlanReport) -> str | None:
 
         return comment(report.plan, about, report.findings)
     if form == "junit":
-        from sightline_datadog.reports.formats import junit
-
         return junit(report.plan, about, report.findings, report.sources, report.exit_code)
     return None
 
