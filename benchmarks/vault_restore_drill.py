@@ -22,7 +22,7 @@ from tests.support.servers import program
 from tests.support.servers.moto import moto
 from tests.vault.snapshots.estates import Estate, estate
 
-from sightline_vault.render.documents import spec_text
+from sightline_vault.render.yaml_format import spec_text
 
 CHUNK = 300_000
 

@@ -10,7 +10,7 @@ from sightline_core.diagnostic_printer import render
 from sightline_core.diagnostics import Diagnostic, Severity, Span, split_lines
 from sightline_core.formats import formats
 from sightline_core.formats.report import Report
-from sightline_core.indexes import RangeIndex, TermIndex, UniqueNames
+from sightline_core.lookup_indexes import RangeIndex, TermIndex, UniqueNames
 from sightline_core.suggestions import KnownNames, did_you_mean
 
 

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import yaml
 
-from sightline_eks.assembly import components_of
+from sightline_eks.component_registry import components_of
 from sightline_eks.loader import load
 
 SPECS = Path(__file__).resolve().parents[2] / "platform/eks"

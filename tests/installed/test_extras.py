@@ -15,7 +15,7 @@ from pathlib import Path
 import pytest
 
 from sightline_core.installation import EXTRAS
-from sightline_core.shop import shop_path
+from sightline_core.shop_files import shop_path
 from tests.support.paths import SIGHTLINE
 
 pytestmark = pytest.mark.isolated

@@ -7,7 +7,7 @@ import duckdb
 
 from sightline_investigation.model import Question
 from sightline_investigation.spans.analysis import investigate
-from sightline_investigation.spans.database import TABLES
+from sightline_investigation.spans.duckdb_tables import TABLES
 
 ONSET = 1_800_000_000
 END = ONSET + 120

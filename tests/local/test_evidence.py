@@ -7,7 +7,7 @@ import time
 import pytest
 
 from sightline_local.store import Store
-from sightline_local.store.evidence import FILES
+from sightline_local.store.journey_evidence import FILES
 from sightline_local.store.retention import Retention
 from tests.local.kit import running
 from tests.local.run_records import record

@@ -15,7 +15,7 @@ import sightline_core
 from sightline_core import codes
 from sightline_core.cli import sightline
 from sightline_core.exit_codes import ExitCode
-from sightline_synthetics.schedule.listener import listening
+from sightline_synthetics.schedule.health_server import listening
 from tests.local import kit, world
 from tests.released.record_commands import below, commands
 from tests.released.record_python import parse_modules

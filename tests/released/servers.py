@@ -5,7 +5,7 @@ from unittest import mock
 
 from sightline_compliance.commands import _options
 from sightline_compliance.project.values import parse_time
-from sightline_vault.render.documents import spec_text
+from sightline_vault.render.yaml_format import spec_text
 from tests.datadog.github_server import GitHubServer
 from tests.local import kit
 from tests.released.read_stored import AT, NOW

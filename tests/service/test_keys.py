@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from sightline_core.errors import SightlineError
-from sightline_service.keys import load_secret_key
+from sightline_service.secret_key import load_secret_key
 from sightline_service.settings import from_env
 
 

@@ -13,7 +13,7 @@ from sightline_core.diagnostics import ordered
 from sightline_core.errors import SightlineError
 from sightline_core.installation import require_extra
 from sightline_core.project.discovery import find_folder
-from sightline_core.shop import shop_path
+from sightline_core.shop_files import shop_path
 from sightline_core.suggestions import suggestion
 from sightline_synthetics.checks import Catalog, Check
 from sightline_synthetics.journeys.discovery import JourneyFiles, report_unusable

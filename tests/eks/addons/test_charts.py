@@ -8,7 +8,7 @@ from contextlib import closing
 import pytest
 import yaml
 
-from sightline_eks.assembly import components_of
+from sightline_eks.component_registry import components_of
 from sightline_eks.model.component import SYSTEM_NODES, Pods
 from sightline_kube.label_selectors import equals, matches
 from sightline_kube.podsecurity import violations

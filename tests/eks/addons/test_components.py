@@ -2,7 +2,7 @@
 
 import pytest
 
-from sightline_eks.assembly import components_of
+from sightline_eks.component_registry import components_of
 from tests.eks.fleets import component, copy_specs, environment, fleet_of
 
 

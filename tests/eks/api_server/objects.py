@@ -8,7 +8,7 @@ from pathlib import Path
 import yaml
 
 from sightline_core.typed_values import dig
-from sightline_eks.assembly import components_of
+from sightline_eks.component_registry import components_of
 from sightline_kube.pods import GROUPS, TEMPLATES
 
 _LOADER = getattr(yaml, "CSafeLoader", yaml.SafeLoader)

@@ -20,7 +20,7 @@ from sightline_eks.access.resources import (
     join,
     split,
 )
-from sightline_eks.assembly import components_of
+from sightline_eks.component_registry import components_of
 from tests.eks.access.rbac import bind, give, make_role, rule
 from tests.eks.access.specs import DEBUGGER, WAIVER, grant, read_nonprod, render_access
 from tests.eks.api_server.client import Client, wait_until

@@ -4,7 +4,7 @@ import copy
 
 import pytest
 
-from sightline_eks.assembly import components_of
+from sightline_eks.component_registry import components_of
 from tests.eks.api_server.client import wait_until
 from tests.eks.api_server.objects import make_pod, name_of
 

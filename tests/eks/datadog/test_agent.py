@@ -6,13 +6,13 @@ import re
 import pytest
 import yaml
 
-from sightline_eks.assembly import components_of, declared_parts
+from sightline_eks.component_registry import components_of, declared_parts
 from sightline_eks.components import datadog
 from sightline_eks.components.datadog.checks import list_checks
 from sightline_eks.components.datadog.monitors import list_monitors
 from sightline_eks.model.component import Pods
 from sightline_eks.vault.full_spec import complete
-from sightline_vault.observability.agent import operator_patch
+from sightline_vault.observability.datadog_agent import operator_patch
 from tests.eks.addons.charts import find_charts, list_unknown_values, render
 from tests.eks.fleets import ENVIRONMENTS, copy_specs, environment, fleet_of, sample, write_test_lock
 

@@ -5,7 +5,7 @@ from datetime import timedelta
 
 import pytest
 
-from sightline_eks.assembly import components_of
+from sightline_eks.component_registry import components_of
 from sightline_eks.render.files import render_kubernetes
 from tests.eks.fleets import ENVIRONMENTS, component, copy_specs, environment, fleet_of
 from tests.eks.gitops.helpers import descriptions_of, named, objects_of

@@ -6,7 +6,7 @@ import pytest
 import yaml
 
 from sightline_core import rendered_folder, yaml_writer
-from sightline_eks.assembly import components_of
+from sightline_eks.component_registry import components_of
 from sightline_eks.model.component import SYSTEM_NODES
 from sightline_eks.render.files import MANIFEST, render_kubernetes
 from sightline_kube.manifests import CLUSTER_SCOPED

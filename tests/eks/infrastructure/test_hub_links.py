@@ -6,7 +6,7 @@ from ipaddress import IPv4Network
 
 import pytest
 
-from sightline_eks.assembly import components_of
+from sightline_eks.component_registry import components_of
 from sightline_eks.infrastructure.parameters import name_peering_parameter
 from tests.eks.infrastructure.reachability import (
     INTERNET,

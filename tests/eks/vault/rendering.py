@@ -7,7 +7,7 @@ from dataclasses import replace
 import yaml
 
 from sightline_core.yaml_document import load_all
-from sightline_eks.assembly import components_of, declared_parts
+from sightline_eks.component_registry import components_of, declared_parts
 from sightline_eks.render.files import render_kubernetes
 from sightline_eks.vault.full_spec import complete
 from tests.eks.fleets import SPECS, sample

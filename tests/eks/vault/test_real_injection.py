@@ -6,7 +6,7 @@ import time
 
 import pytest
 
-from sightline_eks.assembly import components_of
+from sightline_eks.component_registry import components_of
 from tests.eks.fleets import environment
 from tests.eks.vault import injector
 from tests.support.servers.fixtures import require

@@ -11,7 +11,7 @@ from urllib.parse import urlsplit
 import pytest
 import yaml
 
-from sightline_eks.assembly import declared_parts
+from sightline_eks.component_registry import declared_parts
 from sightline_eks.components import vault_injector
 from sightline_eks.model.component import INJECTION, Component, Pods, Secret, VaultRole
 from sightline_eks.model.secret_injection import vault_address

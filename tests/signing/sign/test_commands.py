@@ -13,7 +13,7 @@ from sightline_signing.cosign.arguments import plan_legacy
 from sightline_signing.cosign.jobs import Artifact, Job
 from sightline_signing.cosign.program import explain_failure
 from sightline_signing.cosign.self_check import find_upload
-from sightline_signing.cosign.workflow import name_bundle
+from sightline_signing.cosign.sign_and_verify import name_bundle
 from sightline_signing.policy.model import IdentitySigner, Trust
 from tests.signing.policies import write_public_key
 from tests.signing.sign.conftest import SBOM

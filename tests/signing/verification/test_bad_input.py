@@ -15,7 +15,7 @@ from sightline_core.errors import SightlineError
 from sightline_core.files import MAX_FILE_BYTES
 from sightline_signing.registry.evidence import LegacySignature
 from sightline_signing.verification.files import MAX_BUNDLES, MAX_FILES, MAX_LINES, read_claims, verify_file
-from sightline_signing.verification.messages import File
+from sightline_signing.verification.signed_bytes import File
 from tests.signing.verification.authorities import NOW, encode
 from tests.signing.verification.world import CI, CONTENT, DIGEST, list_errors, make_statement
 

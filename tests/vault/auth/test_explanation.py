@@ -13,8 +13,8 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from sightline_core.cli import run
-from sightline_vault.auth.collector import review
 from sightline_vault.auth.evidence import Evidence, Login, Mount, Role, Token, read_claims
+from sightline_vault.auth.evidence_collector import review
 from sightline_vault.auth.explanation import findings, read_evidence, verdict
 from sightline_vault.cli import main
 from sightline_vault.client import Secret

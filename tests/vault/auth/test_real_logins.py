@@ -12,8 +12,8 @@ from typing import TYPE_CHECKING, Any
 import pytest
 
 from sightline_core.plan.changes import Action
-from sightline_vault.auth.collector import Question, gather
 from sightline_vault.auth.evidence import read_claims
+from sightline_vault.auth.evidence_collector import Question, gather
 from sightline_vault.auth.explanation import findings, verdict
 from sightline_vault.client import Secret, VaultClient
 from sightline_vault.client.kubernetes_login import login

@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING, Any
 import pytest
 import yaml
 
-from sightline_vault.render.documents import yaml_text
 from sightline_vault.render.values import values
+from sightline_vault.render.yaml_format import yaml_text
 from tests.vault.chart.clusters import CHART, hub, openbao, vault_2
 
 if TYPE_CHECKING:

@@ -16,10 +16,10 @@ from sightline_vault.cli import main
 from sightline_vault.client.kubernetes_login import TOKEN_FILE
 from sightline_vault.model import Naming, read_spec
 from sightline_vault.render import parts
-from sightline_vault.render.documents import spec_text
 from sightline_vault.render.parts import MANIFEST
 from sightline_vault.render.server import configuration
 from sightline_vault.render.values import values
+from sightline_vault.render.yaml_format import spec_text
 from tests.support.golden import UPDATE
 from tests.vault.chart.clusters import CHART, HUB, ROOT, hub, openbao
 

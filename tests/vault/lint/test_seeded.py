@@ -17,8 +17,8 @@ from sightline_vault.lint.checklist import State
 from sightline_vault.lint.runner import RULES
 from sightline_vault.model import read_spec, read_spec_file
 from sightline_vault.network import declaration
-from sightline_vault.render.documents import yaml_text
 from sightline_vault.render.values import values
+from sightline_vault.render.yaml_format import yaml_text
 from tests.vault.lint.rendered_cluster import SPECS, TODAY, World
 from tests.vault.lint.seeded import SEEDS
 

@@ -7,8 +7,8 @@ import yaml
 
 from sightline_vault.model import Naming, read_spec
 from sightline_vault.model.paths import granting
-from sightline_vault.render.documents import spec_text
 from sightline_vault.render.parts import render_all
+from sightline_vault.render.yaml_format import spec_text
 from tests.vault.model.test_cluster import changed, hub
 
 DIGEST = "sha256:" + "ab" * 32

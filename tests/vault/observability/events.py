@@ -19,9 +19,9 @@ import yaml
 
 from sightline_vault.model.derived_names import Naming
 from sightline_vault.model.reader import read_spec, read_spec_file
-from sightline_vault.observability.agent import RULES
 from sightline_vault.observability.audit.scrubber import Scrubber
 from sightline_vault.observability.audit.vocabulary import vocabulary
+from sightline_vault.observability.datadog_agent import RULES
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

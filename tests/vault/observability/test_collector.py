@@ -8,8 +8,8 @@ from typing import Any
 import pytest
 
 from sightline_vault.client.health import Health
-from sightline_vault.observability.collector import Collector, ServerStatus, parse_samples
 from sightline_vault.observability.metric_map import metrics
+from sightline_vault.observability.metrics_collector import Collector, ServerStatus, parse_samples
 
 TEXT = """\
 # HELP vault_core_response_status_code vault_core_response_status_code

@@ -18,7 +18,7 @@ from sightline_datadog.testing.report import run_files
 from sightline_slo.compiler import compile_specs
 from sightline_vault.model.derived_names import Naming
 from sightline_vault.observability import monitors, slos
-from sightline_vault.observability.agent import (
+from sightline_vault.observability.datadog_agent import (
     RULES,
     helm_values,
     operator_patch,

@@ -15,7 +15,7 @@ from werkzeug import Response
 from sightline_vault import dogstatsd
 from sightline_vault.client import Connection, Secret, VaultClient
 from sightline_vault.commands.metrics import command
-from sightline_vault.observability.collector import Session
+from sightline_vault.observability.metrics_collector import Session
 from tests.support.mock_server import MockServer, raw_path
 from tests.vault.observability.events import HUB
 

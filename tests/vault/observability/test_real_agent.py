@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 import pytest
 
 from sightline_vault.model.derived_names import AGENT_ROLE, Naming
-from sightline_vault.observability.agent import token_agent
+from sightline_vault.observability.datadog_agent import token_agent
 from tests.support.servers.fixtures import require
 from tests.vault.observability.events import hub
 

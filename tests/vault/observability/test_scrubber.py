@@ -8,8 +8,8 @@ from typing import Any
 
 import pytest
 
-from sightline_vault.observability.agent import RULES
 from sightline_vault.observability.audit.shipper import DENIED, EVENTS, RAW, count_events
+from sightline_vault.observability.datadog_agent import RULES
 from tests.vault.observability.events import CANARY, apply_rules, events, planted, scrubber, secrets
 
 EVENT: dict[str, Any] = {

@@ -12,7 +12,7 @@ import yaml
 from sightline_core.cli import run
 from sightline_vault.commands import rollout
 from sightline_vault.model import Naming
-from sightline_vault.render.documents import spec_text
+from sightline_vault.render.yaml_format import spec_text
 from sightline_vault.rollout.kubectl import Kubectl
 from tests.support.servers.fixtures import require
 from tests.support.servers.program import need

@@ -22,7 +22,7 @@ from sightline_vault.certificate_reload import (
     read_served,
 )
 from sightline_vault.dogstatsd import Dogstatsd
-from sightline_vault.seal.processes import find_servers, send_sighup
+from sightline_vault.seal.sighup import find_servers, send_sighup
 from tests.support.mock_server import MockServer
 from tests.support.servers.tls import Authority
 from tests.support.socket_server import create_tls

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 from sightline_signing.key_files import FileSigner, generate
 from sightline_vault.client import Connection, Secret, VaultClient
 from sightline_vault.model import Naming
-from sightline_vault.render.documents import spec_text
+from sightline_vault.render.yaml_format import spec_text
 from tests.vault.configuration.canned import hub
 
 if TYPE_CHECKING:

@@ -12,8 +12,8 @@ from typing import TYPE_CHECKING
 
 from cryptography.hazmat.primitives.ciphers.aead import AESGCM
 
+from sightline_vault.snapshots.raft_archive import MEMBERS, META, SEALED, STATE, SUMS
 from sightline_vault.snapshots.sealed_data import KmsDecryptError
-from sightline_vault.snapshots.structure import MEMBERS, META, SEALED, STATE, SUMS
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping

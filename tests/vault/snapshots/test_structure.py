@@ -12,7 +12,7 @@ import pytest
 
 from sightline_vault.snapshots.archive import Member, read_members
 from sightline_vault.snapshots.errors import CORRUPT, MANIFEST_MISMATCH, SEALED_CHECKSUM
-from sightline_vault.snapshots.structure import META, SEALED, STATE, SUMS, read
+from sightline_vault.snapshots.raft_archive import META, SEALED, STATE, SUMS, read
 from sightline_vault.snapshots.verification import check
 from tests.vault.snapshots.files import (
     ARN,

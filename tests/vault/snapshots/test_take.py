@@ -9,7 +9,7 @@ import pytest
 from sightline_core.errors import SightlineError
 from sightline_core.http_client import RetryPolicy
 from sightline_vault.snapshots.cluster_api import InterruptedStreamError, ServerStatus, VaultSource
-from sightline_vault.snapshots.structure import SEALED
+from sightline_vault.snapshots.raft_archive import SEALED
 from sightline_vault.snapshots.take import Job, hash_canary, link_file, take
 from sightline_vault.snapshots.verification import check, read_pieces
 from tests.vault.snapshots.files import FakeKms, packed, snapshot, unpacked

@@ -11,7 +11,7 @@ from typing import Any
 from sightline_core.diagnostics import Diagnostic, Severity, ordered
 from sightline_core.errors import SightlineError
 from sightline_core.files import list_below, read_text
-from sightline_core.indexes import group_by
+from sightline_core.lookup_indexes import group_by
 from sightline_core.project.discovery import find_part
 from sightline_datadog import external_tools
 from sightline_datadog.checks import check

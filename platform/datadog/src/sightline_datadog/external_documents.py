@@ -10,7 +10,7 @@ from typing import Any
 
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Severity, Span, page
-from sightline_core.indexes import group_by
+from sightline_core.lookup_indexes import group_by
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.external_tools import SHOW_PLAN, is_terraform
 from sightline_datadog.importer.documents import insert_references

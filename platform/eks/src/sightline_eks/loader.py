@@ -6,7 +6,7 @@ from pathlib import Path
 
 from sightline_core.diagnostics import has_errors, ordered
 from sightline_eks.access import validation as access
-from sightline_eks.assembly import assemble
+from sightline_eks.component_registry import assemble
 from sightline_eks.components.kyverno import validation as kyverno
 from sightline_eks.gitops import validation as gitops
 from sightline_eks.infrastructure import validation as infrastructure

@@ -6,7 +6,7 @@ from dataclasses import dataclass, field
 from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
-from sightline_core.indexes import TermIndex
+from sightline_core.lookup_indexes import TermIndex
 from sightline_core.typed_values import Path, dig, items, mapping, words
 
 if TYPE_CHECKING:

@@ -12,7 +12,7 @@ from collections.abc import Callable, Collection, Hashable, Iterable
 from itertools import chain
 from typing import Generic, TypeVar
 
-from sightline_core.indexes import TermIndex
+from sightline_core.lookup_indexes import TermIndex
 from sightline_datadog.query import tree
 
 Item = TypeVar("Item")

@@ -14,7 +14,14 @@ from sightline_core.project.model import Environment, Part, Project
 from sightline_core.quantities import count_of
 from sightline_datadog.documents import Document
 from sightline_project.compiler import compile_environment
-from sightline_project.parts import CompiledPart, PartResult, list_files, read_external, report_failure, require_path
+from sightline_project.part_compiler import (
+    CompiledPart,
+    PartResult,
+    list_files,
+    read_external,
+    report_failure,
+    require_path,
+)
 from sightline_project.platform_parts import check_platform
 from sightline_slo.evaluate.alert import burn_rate_alerts
 from sightline_slo.model import Slo

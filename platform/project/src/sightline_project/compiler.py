@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 
 from sightline_core.diagnostics import Diagnostic, Severity, has_errors, ordered
-from sightline_core.indexes import group_by
+from sightline_core.lookup_indexes import group_by
 from sightline_core.project import codes
 from sightline_core.project.model import Environment, Project
 from sightline_core.suggestions import suggestion
@@ -14,7 +14,7 @@ from sightline_core.variables import VARIABLE
 from sightline_datadog.checks import check
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.references import UNKNOWN_REFERENCE, check_references
-from sightline_project.parts import CompiledPart, compile_part
+from sightline_project.part_compiler import CompiledPart, compile_part
 from sightline_slo import model
 from sightline_slo.backends.datadog.gates import GateOptions, gates
 from sightline_slo.commands.gates import MAX_DURATION_S

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_core.diagnostics import Severity
 from sightline_core.errors import SightlineError
-from sightline_core.indexes import group_by
+from sightline_core.lookup_indexes import group_by
 from sightline_core.plan.changes import Action
 from sightline_core.project import codes
 from sightline_core.quantities import count_of

@@ -16,7 +16,7 @@ from sightline_core.installation import EXTRAS, require_extra
 from sightline_core.json_output import from_json
 from sightline_core.project import codes
 from sightline_core.project.model import Part
-from sightline_project.parts import PartResult
+from sightline_project.part_compiler import PartResult
 
 
 def check_platform(part: Part) -> PartResult:

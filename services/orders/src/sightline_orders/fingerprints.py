@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 from sqlalchemy import bindparam, select, update
 
 from sightline_orders.store import ORDER
-from sightline_service.keys import load_secret_key, sign
+from sightline_service.secret_key import load_secret_key, sign
 
 if TYPE_CHECKING:
     from collections.abc import Callable

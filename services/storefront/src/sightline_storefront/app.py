@@ -9,7 +9,7 @@ from flask import Response, request
 
 from sightline_service.app import make_app
 from sightline_service.faults import Faults
-from sightline_service.keys import load_secret_key
+from sightline_service.secret_key import load_secret_key
 from sightline_service.settings import ServiceSettings, number
 from sightline_storefront import account, api, pages
 from sightline_storefront.forms import Forms

@@ -8,8 +8,8 @@ import secrets
 from flask import Response, g, request
 
 from sightline_service.body import is_id
-from sightline_service.keys import sign
 from sightline_service.problems import Problem
+from sightline_service.secret_key import sign
 
 COOKIE = "shop_form"
 CART_COOKIE = "shop_cart"

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 import numpy as np
 
-from sightline_core.indexes import RangeIndex
+from sightline_core.lookup_indexes import RangeIndex
 from sightline_slo.evaluate.alert import burn_rate_alerts
 from sightline_slo.evaluate.engine import Engine, intervals
 from sightline_slo.model import Backend, Maintenance, Severity, Slo, TimeSlice

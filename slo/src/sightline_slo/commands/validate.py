@@ -11,7 +11,7 @@ import click
 
 from sightline_core.console import Console
 from sightline_core.formats.option import format_option, resolve_format
-from sightline_core.indexes import group_by
+from sightline_core.lookup_indexes import group_by
 from sightline_slo.commands._options import exit_code, read_and_compile, specs_options, summarize
 from sightline_slo.model import Backend
 

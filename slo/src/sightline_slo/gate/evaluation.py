@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.diagnostics import Diagnostic
-from sightline_core.indexes import TermIndex
+from sightline_core.lookup_indexes import TermIndex
 from sightline_core.suggestions import KnownNames, suggestion
 from sightline_slo.gate.policy import EXPIRED, FREEZE, USELESS, Exemption, Match, Policy, Rule
 

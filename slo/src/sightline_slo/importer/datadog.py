@@ -10,7 +10,7 @@ import re
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
-from sightline_core.indexes import TermIndex, UniqueNames, group_by
+from sightline_core.lookup_indexes import TermIndex, UniqueNames, group_by
 from sightline_core.plan.diff import ABSENT
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.importer.omissions import find_omitted

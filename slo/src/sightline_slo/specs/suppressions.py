@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Severity, page
-from sightline_core.indexes import SpanIndex
+from sightline_core.lookup_indexes import SpanIndex
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Container, Iterable, Iterator, Sequence

@@ -72,7 +72,7 @@ def serve(
     require_extra("browser", "playwright", "apscheduler", "sqlalchemy", what="a schedule")
     from sightline_synthetics.catalog import find_directory
     from sightline_synthetics.schedule import process
-    from sightline_synthetics.schedule.listener import parse_address
+    from sightline_synthetics.schedule.health_server import parse_address
     from sightline_synthetics.schedule.selection import Selection
     from sightline_synthetics.settings import RunSettings
 

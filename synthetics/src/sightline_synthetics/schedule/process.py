@@ -18,9 +18,9 @@ from sightline_synthetics.delivery import Outbox
 from sightline_synthetics.directory import Watcher
 from sightline_synthetics.runner import Runner
 from sightline_synthetics.schedule import state
+from sightline_synthetics.schedule.health_server import listening
 from sightline_synthetics.schedule.heartbeats import StoredHeartbeats
 from sightline_synthetics.schedule.ledger import Ledger
-from sightline_synthetics.schedule.listener import listening
 from sightline_synthetics.schedule.reporter import Reporter, describe_error
 from sightline_synthetics.schedule.scheduler import Scheduler
 from sightline_synthetics.schedule.service import Service

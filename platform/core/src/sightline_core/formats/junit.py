@@ -8,7 +8,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from sightline_core.diagnostic_printer import render as frames
-from sightline_core.indexes import SpanIndex, group_by
+from sightline_core.lookup_indexes import SpanIndex, group_by
 from sightline_core.outputs.junit import JunitCase, JunitProblem, dump_junit
 
 if TYPE_CHECKING:

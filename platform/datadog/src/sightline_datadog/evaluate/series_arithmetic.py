@@ -10,7 +10,7 @@ import math
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
-from sightline_core.indexes import TermIndex
+from sightline_core.lookup_indexes import TermIndex
 from sightline_datadog.query import tree
 
 if TYPE_CHECKING:

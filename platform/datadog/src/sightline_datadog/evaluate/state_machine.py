@@ -8,7 +8,7 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 
-from sightline_core.indexes import group_by
+from sightline_core.lookup_indexes import group_by
 from sightline_datadog.evaluate.group_state import Muting, Step, is_unchanged, update_group
 from sightline_datadog.evaluate.states import (
     Evaluation,

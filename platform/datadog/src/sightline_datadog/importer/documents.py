@@ -10,7 +10,7 @@ import unicodedata
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any
 
-from sightline_core.indexes import UniqueNames
+from sightline_core.lookup_indexes import UniqueNames
 from sightline_datadog.checks import find_schema_problems
 from sightline_datadog.documents import ID_FIELDS, NATURAL, Document, Kind
 from sightline_datadog.importer.known_fields import convert_types, drop_read_only

@@ -6,7 +6,7 @@ import re
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any
 
-from sightline_core.indexes import group_by
+from sightline_core.lookup_indexes import group_by
 from sightline_core.plan import changes as core
 from sightline_core.plan.changes import Action
 from sightline_datadog.documents import Document, Kind

@@ -10,7 +10,7 @@ from typing import assert_never
 
 from sightline_core.diagnostics import Diagnostic
 from sightline_core.files import read_text
-from sightline_core.indexes import group_by
+from sightline_core.lookup_indexes import group_by
 from sightline_core.project.discovery import find_part
 from sightline_core.spec import ParseError, Spec, read_spec
 from sightline_core.suggestions import KnownNames, suggestion

@@ -11,7 +11,7 @@ from typing import Any
 from sightline_core.diagnostics import Diagnostic, Severity, has_errors, ordered, page
 from sightline_core.formats.report import Case as ReportCase
 from sightline_core.formats.report import Report as Formatted
-from sightline_core.indexes import group_by
+from sightline_core.lookup_indexes import group_by
 from sightline_core.quantities import count_of
 from sightline_core.suggestions import did_you_mean
 from sightline_datadog.documents import Document, Kind

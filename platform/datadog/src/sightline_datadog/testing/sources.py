@@ -6,7 +6,7 @@ from collections import defaultdict
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
-from sightline_core.indexes import TermIndex
+from sightline_core.lookup_indexes import TermIndex
 from sightline_datadog.document_fields import monitor_query
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.evaluate.aggregation import aggregate

@@ -10,7 +10,7 @@ from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 from sightline_core.outputs import shell
 from sightline_core.quantities import count_of
-from sightline_core.shop import shop_path
+from sightline_core.shop_files import shop_path
 from sightline_demo.step_result import Check, StepResult
 
 if TYPE_CHECKING:

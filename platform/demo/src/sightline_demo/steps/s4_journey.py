@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 from typing import Any
 
-from sightline_core.shop import shop_path
+from sightline_core.shop_files import shop_path
 from sightline_demo import stack
 from sightline_demo.context import RunContext
 from sightline_demo.step_result import Check, StepResult

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from sightline_core.indexes import group_by
+from sightline_core.lookup_indexes import group_by
 
 if TYPE_CHECKING:
     from collections.abc import Iterable

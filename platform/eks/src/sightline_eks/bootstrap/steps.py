@@ -15,12 +15,12 @@ from sightline_core import atomic_files
 from sightline_core.errors import SightlineError
 from sightline_core.plan.changes import Action, Change, Plan
 from sightline_core.programs import require_program
-from sightline_eks.assembly import components_of
 from sightline_eks.bootstrap import credentials
 from sightline_eks.bootstrap.credentials import read_issued, read_repository_credentials
 from sightline_eks.bootstrap.installer import Installer, render_chart
 from sightline_eks.bootstrap.kubectl import OWN_MANAGER, Cluster
 from sightline_eks.bootstrap.preconditions import build_mark, is_managed, verify_cluster
+from sightline_eks.component_registry import components_of
 from sightline_eks.model import argocd
 from sightline_eks.model.component import Component
 from sightline_eks.model.fleet import Environment

@@ -10,7 +10,7 @@ from typing import Literal
 
 from sightline_core import atomic_files, parallel, yaml_writer
 from sightline_core.errors import SightlineError
-from sightline_eks.assembly import components_of
+from sightline_eks.component_registry import components_of
 from sightline_eks.model.fleet import Environment
 from sightline_eks.model.reader import LOCK_VERSION
 from sightline_signing.registry.client import Registry

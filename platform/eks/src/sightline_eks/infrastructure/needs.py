@@ -12,7 +12,7 @@ from sightline_aws import iam
 from sightline_aws.cloudformation import format_template, make_replica_output, replica_template
 from sightline_aws.names import identifier
 from sightline_aws.resources import Host, Stack, make_pod_role
-from sightline_eks.assembly import components_of
+from sightline_eks.component_registry import components_of
 from sightline_eks.infrastructure.names import CLUSTER, format_arn, list_tags
 
 if TYPE_CHECKING:

@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from ipaddress import IPv4Network, collapse_addresses
 from typing import TYPE_CHECKING, Literal
 
-from sightline_eks.assembly import components_of
+from sightline_eks.component_registry import components_of
 from sightline_eks.infrastructure.hub_links import list_links, list_spokes
 from sightline_eks.model.component import Addresses, Pods
 from sightline_eks.model.peers import APPLICATION_PORT, HTTPS, HUB_PORTS, KUBELET, Peers

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 from sightline_core.diagnostics import Diagnostic, Severity
 from sightline_core.rules import Finding, rule
 from sightline_core.suggestions import suggestion
-from sightline_eks.assembly import components_of
+from sightline_eks.component_registry import components_of
 from sightline_eks.infrastructure import name_collisions
 from sightline_eks.infrastructure.instance_types import find_ami_type, find_architecture, find_obstacle
 from sightline_eks.infrastructure.names import format_arn, name_resource

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from sightline_core.indexes import group_by
+from sightline_core.lookup_indexes import group_by
 from sightline_eks.model.component import Addresses, Component, Flow, Json, Pods
 from sightline_eks.model.peers import APPLICATION_PORT, DNS, HTTPS, HUB_PORTS, POD_IDENTITY, Peers
 from sightline_kube.flows.declarations import VERSION

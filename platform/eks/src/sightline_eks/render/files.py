@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING
 
 from sightline_core import yaml_writer
 from sightline_core.json_output import dumps
-from sightline_eks.assembly import components_of
+from sightline_eks.component_registry import components_of
 from sightline_eks.infrastructure.needs import render_replicas
 from sightline_eks.model.component import HEADER, Component
 from sightline_eks.render.digests import add_digests

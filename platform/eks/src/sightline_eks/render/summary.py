@@ -7,7 +7,7 @@ import json
 from dataclasses import asdict
 from typing import TYPE_CHECKING
 
-from sightline_eks.assembly import components_of
+from sightline_eks.component_registry import components_of
 from sightline_eks.components.kyverno import POLICIES
 from sightline_eks.infrastructure.needs import list_endpoints, list_needs
 from sightline_eks.infrastructure.ports import list_rules

@@ -9,8 +9,8 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
-from sightline_core.indexes import group_by
 from sightline_core.json_output import dumps
+from sightline_core.lookup_indexes import group_by
 from sightline_core.outputs import markdown, shell
 from sightline_eks.model.component import Addresses, Component, Flow, Json, Namespace, Pods, Release, Secret
 from sightline_eks.model.peers import HTTPS, HUB_PORTS, Peers
@@ -21,9 +21,9 @@ from sightline_eks.vault.pending_spec import drop_undeployed, format_spec, is_de
 from sightline_vault.aws import needs
 from sightline_vault.model.derived_names import CLUSTER_PORT, STATSD_PORT, Naming
 from sightline_vault.network import declaration
-from sightline_vault.render.documents import plain, spec_text
 from sightline_vault.render.parts import build_reviewer, read_chart, render_observability
 from sightline_vault.render.values import values
+from sightline_vault.render.yaml_format import plain, spec_text
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence

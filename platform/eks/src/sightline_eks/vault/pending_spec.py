@@ -13,7 +13,7 @@ from sightline_core.outputs import log
 from sightline_eks.model.secret_injection import auth_path
 from sightline_eks.vault.derived_spec import PENDING, decode_authority, list_images
 from sightline_vault.model.cluster import VERSION, VaultClusterSpec
-from sightline_vault.render.documents import plain, yaml_text
+from sightline_vault.render.yaml_format import plain, yaml_text
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -7,7 +7,7 @@ from dataclasses import replace
 
 import numpy as np
 
-from sightline_investigation.metrics import details
+from sightline_investigation.metrics import service_details
 from sightline_investigation.metrics.degradation import count_refusals, find_degradations, find_inner_changes
 from sightline_investigation.metrics.series import ENTRIES, RESOURCE, Metrics, Split, divide
 from sightline_investigation.metrics.shifts import MIN_REQUESTS, compare_errors, compare_latency
@@ -120,7 +120,7 @@ def _compare(metrics: Metrics, question: Question, split: Split, end: int) -> Re
     changes += compare_usage(_list_usages(metrics, split, scope))
     for service in {change.service for change in changes}:
         changes += [*find_inner_changes(metrics, split, service), *volumes.compare_operations(service)]
-    versions = [version for service in scope for version in details.find_versions(metrics, split, service)]
+    versions = [version for service in scope for version in service_details.find_versions(metrics, split, service)]
     causes, affected = rank([*changes, *(change for change, _ in versions)], metrics.calls, asked)
     called = {callee for _, callee in metrics.calls}
     edge = sorted(scope, key=lambda name: (name in called, name not in affected, -metrics.requests[name].hits.sum()))
@@ -131,12 +131,12 @@ def _compare(metrics: Metrics, question: Question, split: Split, end: int) -> Re
         question.env,
         Window(metrics.time_at(split.after.start), min(metrics.time_at(split.after.stop), end)),
         Window(metrics.time_at(split.before.start), metrics.time_at(split.before.stop)),
-        impact=tuple(details.measure_impact(metrics, split, name) for name in asked[:_MAX_NAMED] or edge[:1]),
+        impact=tuple(service_details.measure_impact(metrics, split, name) for name in asked[:_MAX_NAMED] or edge[:1]),
         causes=tuple(
             replace(
                 cause,
-                tags=tuple(details.find_tags(metrics, split, cause.changes[0])),
-                charts=(details.draw_change(metrics, split, cause.changes[0]),),
+                tags=tuple(service_details.find_tags(metrics, split, cause.changes[0])),
+                charts=(service_details.draw_change(metrics, split, cause.changes[0]),),
             )
             for cause in causes
         ),

@@ -12,7 +12,7 @@ from sightline_investigation.onset import find_split
 from sightline_investigation.ranking import find_paths, list_roots, rank
 from sightline_investigation.spans.charts import chart_finding, chart_requests
 from sightline_investigation.spans.comparison import Comparison, compare_periods
-from sightline_investigation.spans.database import MS, Database, open_scratch
+from sightline_investigation.spans.duckdb_tables import MS, Database, open_scratch
 from sightline_investigation.spans.examples import find_log, find_request, find_span, find_tags
 from sightline_investigation.spans.findings import score_rates, score_shares
 from sightline_investigation.spans.periods import Periods, choose_env, propose_periods

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_investigation.model import Chart, Unit
 from sightline_investigation.resource_usage import GAUGES
-from sightline_investigation.spans.database import MS, Database
+from sightline_investigation.spans.duckdb_tables import MS, Database
 from sightline_investigation.spans.periods import MINUTE
 from sightline_investigation.spans.sample import select_period
 

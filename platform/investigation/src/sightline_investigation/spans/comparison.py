@@ -9,7 +9,8 @@ from sightline_investigation.model import Change, Event, Gap, Question
 from sightline_investigation.ranking import MIN_SCORE
 from sightline_investigation.resource_usage import compare_usage
 from sightline_investigation.spans import services
-from sightline_investigation.spans.database import MS, Database
+from sightline_investigation.spans.behaviour_changes import compare_steps
+from sightline_investigation.spans.duckdb_tables import MS, Database
 from sightline_investigation.spans.durations import compare_durations
 from sightline_investigation.spans.errors import compare_errors, find_origins
 from sightline_investigation.spans.findings import MAX_SCORE, Finding
@@ -17,7 +18,6 @@ from sightline_investigation.spans.logs import compare_untraced_logs, load_logs
 from sightline_investigation.spans.periods import Periods
 from sightline_investigation.spans.precedence import Evidence, weigh
 from sightline_investigation.spans.sample import Totals, list_calls, load_sample
-from sightline_investigation.spans.steps import compare_steps
 
 COMMON_SLOWDOWN = 2
 _MIN_COVERAGE_S = 5

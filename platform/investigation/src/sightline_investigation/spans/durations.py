@@ -13,7 +13,7 @@ import numpy as np
 
 from sightline_investigation.model import Change, Signal
 from sightline_investigation.ranking import MIN_SCORE
-from sightline_investigation.spans.database import MS, Database
+from sightline_investigation.spans.duckdb_tables import MS, Database
 from sightline_investigation.spans.findings import SUPPORTING_SCORE, Finding, score_shares
 
 _QUANTILES = {0.5: "median", 0.75: "p75", 0.9: "p90", 0.95: "p95", 0.98: "p98", 0.995: "p99.5"}

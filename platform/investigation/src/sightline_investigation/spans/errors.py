@@ -10,7 +10,7 @@ from sightline_investigation.spans.findings import MAX_SCORE, Finding, score_sha
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
-    from sightline_investigation.spans.database import Database
+    from sightline_investigation.spans.duckdb_tables import Database
 
 _HANDLED_WEIGHT = 0.2
 """The weight of errors that a caller has survived."""

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 from sightline_investigation.model import ExampleLog, ExampleSpan, TagValue
 from sightline_investigation.ranking import MIN_SCORE
-from sightline_investigation.spans.database import MS, Database
+from sightline_investigation.spans.duckdb_tables import MS, Database
 from sightline_investigation.spans.findings import score_shares
 from sightline_investigation.spans.sample import select_period
 

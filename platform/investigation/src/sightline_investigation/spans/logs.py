@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from sightline_investigation.model import Change
-from sightline_investigation.spans.database import Database
+from sightline_investigation.spans.duckdb_tables import Database
 from sightline_investigation.spans.findings import Finding, score_rates
 from sightline_investigation.spans.sample import select_period, select_window
 

@@ -14,7 +14,7 @@ from sightline_core.errors import SightlineError
 from sightline_core.suggestions import did_you_mean
 from sightline_investigation.model import Gap, Question, Window
 from sightline_investigation.onset import find_split
-from sightline_investigation.spans.database import IN_ENV, MS, Database
+from sightline_investigation.spans.duckdb_tables import IN_ENV, MS, Database
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterator, Sequence

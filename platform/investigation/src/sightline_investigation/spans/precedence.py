@@ -15,7 +15,7 @@ if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Mapping, Sequence
 
     from sightline_investigation.model import Change
-    from sightline_investigation.spans.database import Database
+    from sightline_investigation.spans.duckdb_tables import Database
 
 _MAX_FINDINGS, _PER_SIGNAL = 40, 3
 _MIN_OVERLAP = 0.6

@@ -17,7 +17,7 @@ from __future__ import annotations
 from typing import NamedTuple
 
 from sightline_investigation.spans import peers
-from sightline_investigation.spans.database import IN_ENV, MS, Database
+from sightline_investigation.spans.duckdb_tables import IN_ENV, MS, Database
 
 MAX_SPANS = 40_000
 """Of the window, and of the baseline. Quiet services and failed spans add up to `_EXTRA_TRACES` each."""

@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 from sightline_investigation.model import Change, Event, Window
 from sightline_investigation.resource_usage import Usage
-from sightline_investigation.spans.database import MS, Database
+from sightline_investigation.spans.duckdb_tables import MS, Database
 from sightline_investigation.spans.findings import Finding, score_rates
 from sightline_investigation.spans.periods import EXPORT_DELAY, MINUTE
 from sightline_investigation.spans.sample import Totals, select_period, select_window

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Related, Severity, Span, page
-from sightline_core.indexes import TermIndex, group_by
+from sightline_core.lookup_indexes import TermIndex, group_by
 from sightline_kube.flows.ports import NONE, Ports
 from sightline_kube.flows.reachability import EGRESS, INGRESS, Graph, Reach, Side
 

@@ -22,7 +22,7 @@ from itertools import product
 from typing import TYPE_CHECKING, Annotated, TypeVar
 
 from sightline_core.codes import Code
-from sightline_core.indexes import group_by
+from sightline_core.lookup_indexes import group_by
 from sightline_core.spec import Codes, Each, Named, Parsed, ParseError, Range, Spec, read_spec_text, spec_class
 from sightline_core.suggestions import KnownNames, suggestion
 from sightline_core.typed_values import dig, words

@@ -7,7 +7,7 @@ from collections import defaultdict
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
-from sightline_core.indexes import group_by
+from sightline_core.lookup_indexes import group_by
 from sightline_kube.flows.networks import Network, find_parents, size
 from sightline_kube.flows.policies import Policy, read_policy
 from sightline_kube.label_selectors import PodIndex

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Severity, page
-from sightline_core.indexes import TermIndex
+from sightline_core.lookup_indexes import TermIndex
 from sightline_kube.flows.comparison import compare, is_checked
 from sightline_kube.flows.policies import Peer, Policy, PortEntry, Rule
 from sightline_kube.flows.reachability import EGRESS, INGRESS, Graph, Link, Pair, Reach, Side, build_side, orient

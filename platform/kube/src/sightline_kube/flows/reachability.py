@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from typing import NamedTuple
 
-from sightline_core.indexes import RangeIndex
+from sightline_core.lookup_indexes import RangeIndex
 from sightline_kube.flows.endpoints import Addresses, Endpoint, Pod, Topology
 from sightline_kube.flows.networks import Network, inside, size, to_range
 from sightline_kube.flows.policies import DIRECTIONS, Peer, Policy, PortEntry, Rule

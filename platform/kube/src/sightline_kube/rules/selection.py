@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from sightline_core.diagnostics import Related
-from sightline_core.indexes import group_by
+from sightline_core.lookup_indexes import group_by
 from sightline_core.rules import Finding, rule
 from sightline_core.suggestions import KnownNames, did_you_mean, suggestion
 from sightline_core.typed_values import Path, dig, mapping

@@ -1,6 +1,6 @@
 """Queries for the pages of the console, returned in the format of its API."""
 
-from sightline_local.reads.contents import find_active_metrics, find_active_tags, find_contents, find_metric_tags
+from sightline_local.reads.inventory import find_active_metrics, find_active_tags, find_contents, find_metric_tags
 from sightline_local.reads.journeys import Period, find_journey, find_journeys
 from sightline_local.reads.logs import LogFilter, find_logs
 from sightline_local.reads.overview import find_overview

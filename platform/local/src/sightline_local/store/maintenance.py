@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any
 from sightline_local.store.columns import build_table_sql
 
 if TYPE_CHECKING:
-    from sightline_local.store.evidence import Evidence
+    from sightline_local.store.journey_evidence import Evidence
     from sightline_local.store.retention import Retention
     from sightline_local.store.series import SeriesIndex
 

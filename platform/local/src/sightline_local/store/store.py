@@ -16,7 +16,7 @@ from sightline_core.errors import SightlineError
 from sightline_local.store import maintenance, schema
 from sightline_local.store.columns import LogColumns, SpanColumns
 from sightline_local.store.events import StoreEvents
-from sightline_local.store.evidence import Evidence
+from sightline_local.store.journey_evidence import Evidence
 from sightline_local.store.lock import DirectoryLock
 from sightline_local.store.metric_source import StoreSource
 from sightline_local.store.metric_writer import SliceWriter

@@ -11,7 +11,7 @@ from starlette.routing import Route
 from sightline_local import reads
 from sightline_local.api.responses import ApiError, invalid_parameter, read_int, read_list, respond
 from sightline_local.intake.bodies import IntakeError, read_body
-from sightline_local.store import evidence
+from sightline_local.store import journey_evidence
 from sightline_local.store.journey_runs import CAUSES
 from sightline_local.web import PREFIX
 from sightline_local.web.parameters import match_cursor, read_end_s, read_ms, read_window
@@ -85,7 +85,7 @@ class JourneyPages:
     def show_run(self, request: Request) -> Response:
         """Return one run with its steps, its evidence and the service in which it failed."""
         run_id = request.path_params["id"]
-        page = reads.find_run(self._store, run_id) if evidence.RUN_ID.fullmatch(run_id) else None
+        page = reads.find_run(self._store, run_id) if journey_evidence.RUN_ID.fullmatch(run_id) else None
         if page is None:
             raise ApiError(404, f"Run not found: {run_id[:64]}")
         return respond(page)
@@ -122,10 +122,12 @@ class JourneyPages:
 
 def _read_file_name(request: Request) -> tuple[str, str]:
     run_id, name = request.path_params["id"], request.path_params["name"]
-    if not evidence.RUN_ID.fullmatch(run_id):
+    if not journey_evidence.RUN_ID.fullmatch(run_id):
         raise ApiError(400, "Invalid run ID: use 32 lower-case hexadecimal digits")
-    if not evidence.NAME.fullmatch(name):
-        raise ApiError(400, f"Invalid name of evidence: use try-1/ to try-9/ and one of {', '.join(evidence.FILES)}")
+    if not journey_evidence.NAME.fullmatch(name):
+        raise ApiError(
+            400, f"Invalid name of evidence: use try-1/ to try-9/ and one of {', '.join(journey_evidence.FILES)}"
+        )
     return run_id, name
 
 

@@ -14,7 +14,7 @@ from sightline_project.doctor.installation import check_installation, has_extra
 from sightline_project.doctor.missing_data import DataCheck
 from sightline_project.doctor.verdicts import Verdict
 from sightline_project.loader import find_file, load_project
-from sightline_project.parts import read_external, report_failure
+from sightline_project.part_compiler import read_external, report_failure
 
 _NOT_CHECKED = Verdict("unknown", "data", "no permission and no query was checked")
 

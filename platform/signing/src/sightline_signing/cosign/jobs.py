@@ -18,8 +18,8 @@ from sightline_signing.policy.model import KeySigner, Policy, TrustedSigner
 from sightline_signing.predicates import NAMES, PROVENANCE, SBOM, SIGNATURE, SUMMARY, VEX, name_predicate_type
 from sightline_signing.registry.evidence import resolve_digest
 from sightline_signing.registry.references import parse_image
-from sightline_signing.verification.messages import open_regular
 from sightline_signing.verification.payloads import MAX_LEGACY_BYTES, is_signed_payload
+from sightline_signing.verification.signed_bytes import open_regular
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence

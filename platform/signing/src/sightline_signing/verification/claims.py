@@ -20,9 +20,9 @@ from sightline_signing.verification import codes, payloads
 from sightline_signing.verification.certificates import Certificate, read_certificate
 from sightline_signing.verification.keys import verify_certified, verify_signature
 from sightline_signing.verification.log_entries import check_entry
-from sightline_signing.verification.messages import MAX_IN_MEMORY_BYTES, Content, Message
 from sightline_signing.verification.refusals import EvidenceProblem, RefusalError
 from sightline_signing.verification.results import Claim
+from sightline_signing.verification.signed_bytes import MAX_IN_MEMORY_BYTES, Content, Message
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Sequence

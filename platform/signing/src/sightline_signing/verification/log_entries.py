@@ -12,7 +12,7 @@ from sightline_signing.verification.bundles import HASHES, Bundle, LogEntry, dec
 from sightline_signing.verification.refusals import RefusalError, refusing
 
 if TYPE_CHECKING:
-    from sightline_signing.verification.messages import Message
+    from sightline_signing.verification.signed_bytes import Message
 
 _PROBLEM = "has the log entry of something else"
 

@@ -98,7 +98,7 @@ def _build_rotation(shipper: Shipper, max_mib: int, keep: int, pid: int | None) 
     from datetime import UTC, datetime
 
     from sightline_vault.observability.audit import rotation
-    from sightline_vault.seal.processes import find_servers
+    from sightline_vault.seal.sighup import find_servers
 
     def rotate() -> None:
         stamp = f"{datetime.now(UTC):%Y%m%dT%H%M%S.%fZ}"

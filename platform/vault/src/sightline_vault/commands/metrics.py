@@ -69,7 +69,7 @@ def command(
     from sightline_vault.client.kubernetes_login import TOKEN_FILE
     from sightline_vault.client.options import secret_file, secret_variable
     from sightline_vault.model import Naming
-    from sightline_vault.observability.collector import Collector, Session, read_status
+    from sightline_vault.observability.metrics_collector import Collector, Session, read_status
 
     console = Console.detect()
     cluster = load_spec(spec, console)
@@ -145,7 +145,7 @@ def _open_sender(to: str | None, statsd: str | None) -> Callable[[list[Any], lis
 
     from sightline_datadog.intake import Poster
     from sightline_vault.dogstatsd import Dogstatsd
-    from sightline_vault.observability.collector import send_to_agent, send_to_intake
+    from sightline_vault.observability.metrics_collector import send_to_agent, send_to_intake
 
     if statsd is None:
         return partial(send_to_intake, Poster(_INTAKE if to is None else to, os.environ))

@@ -64,7 +64,7 @@ def command(
     )
     from sightline_vault.dogstatsd import Dogstatsd
     from sightline_vault.model import Naming
-    from sightline_vault.seal.processes import find_servers, send_sighup
+    from sightline_vault.seal.sighup import find_servers, send_sighup
 
     console = Console.detect()
     where, service = "", "vault"

@@ -24,8 +24,8 @@ from sightline_vault.commands._options import json_option, load_spec_with_findin
 
 if TYPE_CHECKING:
     from sightline_core.diagnostics import Diagnostic
-    from sightline_vault.auth.collector import Question
     from sightline_vault.auth.evidence import Evidence
+    from sightline_vault.auth.evidence_collector import Question
     from sightline_vault.model import VaultClusterSpec
 
 _FILE = click.Path(exists=True, dir_okay=False, path_type=Path)
@@ -85,7 +85,7 @@ def _print_invalid(wrong: list[Diagnostic], sources: dict[str, str], console: Co
 def _gather(flags: dict[str, Any], model: VaultClusterSpec) -> Evidence:
     import time
 
-    from sightline_vault.auth.collector import gather
+    from sightline_vault.auth.evidence_collector import gather
     from sightline_vault.client.options import open_client
     from sightline_vault.model import Naming
 
@@ -95,8 +95,8 @@ def _gather(flags: dict[str, Any], model: VaultClusterSpec) -> Evidence:
 
 
 def _read_question(flags: dict[str, Any], model: VaultClusterSpec) -> Question:
-    from sightline_vault.auth.collector import Question
     from sightline_vault.auth.evidence import Token, read_claims
+    from sightline_vault.auth.evidence_collector import Question
     from sightline_vault.client.connection import Secret
     from sightline_vault.client.options import secret_file
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from sightline_core.indexes import TermIndex
+from sightline_core.lookup_indexes import TermIndex
 from sightline_vault.configuration.grants import find_grants
 from sightline_vault.configuration.objects import CachedReader, DesiredState
 from sightline_vault.configuration.providers import PROVIDERS

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from sightline_core.diagnostics import Span
-from sightline_core.indexes import group_by
+from sightline_core.lookup_indexes import group_by
 from sightline_core.typed_values import Path, dig, items, mapping
 from sightline_kube.label_selectors import equals
 from sightline_kube.manifests import Bundle, Manifest

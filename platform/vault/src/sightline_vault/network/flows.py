@@ -5,7 +5,7 @@ from __future__ import annotations
 from ipaddress import ip_network
 from typing import TYPE_CHECKING, Any
 
-from sightline_core.indexes import group_by
+from sightline_core.lookup_indexes import group_by
 from sightline_kube.flows.declarations import VERSION
 from sightline_kube.flows.networks import inside
 from sightline_vault.model.derived_names import (

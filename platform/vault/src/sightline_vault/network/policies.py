@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from sightline_core.indexes import group_by
+from sightline_core.lookup_indexes import group_by
 from sightline_kube.network_policies import build_cidr_peers, build_network_policy, build_pod_peer, build_ports
 from sightline_vault.model.derived_names import (
     API_PORT,

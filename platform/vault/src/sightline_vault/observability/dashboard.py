@@ -9,8 +9,8 @@ from sightline_datadog.documents import Document, Kind
 from sightline_vault.model.derived_names import Naming
 from sightline_vault.observability import slos
 from sightline_vault.observability.audit.shipper import BEHIND, DENIED, EVENTS, USED
-from sightline_vault.observability.collector import CERTIFICATE, IS_LEADER
 from sightline_vault.observability.metric_map import DRILL_FAILED, DRILL_PASSED, DRILL_SECONDS, SNAPSHOT_TAKEN, metrics
+from sightline_vault.observability.metrics_collector import CERTIFICATE, IS_LEADER
 from sightline_vault.observability.monitors.servers import count_elections
 from sightline_vault.seal.probe import LATENCY, OK
 

@@ -17,8 +17,8 @@ from sightline_vault.model.cluster import VaultClusterSpec
 from sightline_vault.model.derived_names import Naming
 from sightline_vault.network import declaration, network_policies
 from sightline_vault.render import server
-from sightline_vault.render.documents import yaml_text
 from sightline_vault.render.values import values
+from sightline_vault.render.yaml_format import yaml_text
 
 MANIFEST = ".sightline-vault"
 """The list of the written files."""
@@ -95,8 +95,8 @@ def render_observability(spec: VaultClusterSpec) -> dict[str, str]:
     # Imported here, as they are slow to import and `lint` needs them only for a rendered folder.
     from sightline_datadog.document_files import file_name, to_json
     from sightline_slo.compiler import compile_builtin_specs
-    from sightline_vault.observability import agent, dashboard, monitors, slos
-    from sightline_vault.observability.agent import pipeline
+    from sightline_vault.observability import dashboard, datadog_agent, monitors, slos
+    from sightline_vault.observability.datadog_agent import pipeline
 
     slo_specs = yaml_text(slos.slos(spec))
     compiled = compile_builtin_specs({"slos.yaml": slo_specs})
@@ -105,10 +105,10 @@ def render_observability(spec: VaultClusterSpec) -> dict[str, str]:
         **{f"observability/datadog/{file_name(document)}": to_json(document) for document in documents},
         "observability/slos.yaml": slo_specs,
         "observability/logs/pipeline.json": dumps(pipeline(spec)),
-        "observability/agent/helm-values.json": dumps(agent.helm_values(spec)),
-        "observability/agent/operator-patch.json": dumps(agent.operator_patch(spec)),
-        "observability/agent/annotations.json": dumps(agent.pod_annotations(spec)),
-        "observability/agent/token-agent.json": dumps(agent.token_agent(spec)),
+        "observability/agent/helm-values.json": dumps(datadog_agent.helm_values(spec)),
+        "observability/agent/operator-patch.json": dumps(datadog_agent.operator_patch(spec)),
+        "observability/agent/annotations.json": dumps(datadog_agent.pod_annotations(spec)),
+        "observability/agent/token-agent.json": dumps(datadog_agent.token_agent(spec)),
     }
 
 

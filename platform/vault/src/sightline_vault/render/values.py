@@ -24,9 +24,9 @@ from sightline_vault.model.derived_names import (
 )
 from sightline_vault.model.releases import needs_ipc_lock
 from sightline_vault.network import network_policies
-from sightline_vault.observability.agent import pod_annotations
-from sightline_vault.render.documents import plain, spec_text
+from sightline_vault.observability.datadog_agent import pod_annotations
 from sightline_vault.render.server import configuration
+from sightline_vault.render.yaml_format import plain, spec_text
 
 ALIVE_FILE = "/tmp/alive"  # noqa: S108 - in a pod, whose /tmp is its own
 """The file that the KMS probe touches after each check."""

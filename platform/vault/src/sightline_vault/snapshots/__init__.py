@@ -2,7 +2,7 @@
 
 | module | what it does |
 |---|---|
-| `archive`, `structure` | read a complete snapshot in constant memory |
+| `archive`, `raft_archive` | read a complete snapshot in constant memory |
 | `sealed_data` | decrypt the sealed checksums with KMS, without Vault |
 | `manifest` | the signed metadata of a snapshot |
 | `verification` | all checks together, as findings |

@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, BinaryIO
 
 from sightline_core.errors import SightlineError
-from sightline_vault.snapshots import structure
+from sightline_vault.snapshots import raft_archive
 from sightline_vault.snapshots.errors import NOT_RESTORED, OBJECTIVE_MISSED, OTHER_CLUSTER, SnapshotError, finding
 from sightline_vault.snapshots.recovery_key import RecoveryKey
 from sightline_vault.snapshots.take import hash_canary, open_unnamed_file
@@ -88,7 +88,7 @@ def drill(store: Store, entry: Entry, manifest: Manifest, spec: VaultClusterSpec
     with open_unnamed_file(context.folder) as file:
         recovery = RecoveryKey()
         context.tell(f"fetching {where}, {manifest.size} bytes")
-        reading = structure.read(store.get(entry.key), recovery.find, copy=file)
+        reading = raft_archive.read(store.get(entry.key), recovery.find, copy=file)
         findings = list(check_reading(reading, where, manifest, context.kms).findings)
         restored, rto = None, None
         if not findings:

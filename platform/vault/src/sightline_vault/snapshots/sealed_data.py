@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from typing import Protocol
 
 from sightline_vault.snapshots.errors import SEALED_CHECKSUM, SnapshotError
-from sightline_vault.snapshots.structure import SEALED, ValidSnapshot, parse_checksums
+from sightline_vault.snapshots.raft_archive import SEALED, ValidSnapshot, parse_checksums
 
 ENVELOPE = 1
 """`AwsKmsEnvelopeAesGcmEncrypt`."""

@@ -22,8 +22,8 @@ from sightline_core.http_client.retry_policy import RetryPolicy, no_jitter
 from sightline_signing.canonical import canonical
 from sightline_vault.snapshots.cluster_api import InterruptedStreamError, ServerStatus, VaultSource, find_leader
 from sightline_vault.snapshots.manifest import Canary, Manifest
+from sightline_vault.snapshots.raft_archive import read
 from sightline_vault.snapshots.sealed_data import Kms
-from sightline_vault.snapshots.structure import read
 from sightline_vault.snapshots.verification import check_reading
 
 EVERY_SECOND = RetryPolicy(attempts=30, first_s=1.0, longest_s=1.0, random=no_jitter)

@@ -10,8 +10,8 @@ from sightline_core.diagnostics import Diagnostic
 from sightline_vault.snapshots.archive import PIECE
 from sightline_vault.snapshots.errors import SnapshotError
 from sightline_vault.snapshots.manifest import Manifest, compare
+from sightline_vault.snapshots.raft_archive import ReadResult, read
 from sightline_vault.snapshots.sealed_data import Kms, check_sealed
-from sightline_vault.snapshots.structure import ReadResult, read
 
 
 @dataclass(frozen=True, slots=True)

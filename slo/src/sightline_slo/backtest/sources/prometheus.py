@@ -16,7 +16,7 @@ import numpy as np
 
 from sightline_core.errors import SightlineError
 from sightline_core.files import read_text
-from sightline_core.indexes import TermIndex
+from sightline_core.lookup_indexes import TermIndex
 from sightline_slo.backtest.resolution import spread_rows
 from sightline_slo.evaluate.history import STEP_S, History, from_rows
 from sightline_slo.model import Backend, Events, Slo

@@ -8,8 +8,8 @@ from typing import Any
 from urllib.parse import quote
 
 from sightline_compliance.checking import Result, check
+from sightline_compliance.collectors.development.accepted_problems import shorten
 from sightline_compliance.collectors.development.github import Repository
-from sightline_compliance.collectors.development.problems import shorten
 from sightline_compliance.project.model import Project, require
 from sightline_core.quantities import count_of
 from sightline_core.typed_values import pick, pick_list, pick_text

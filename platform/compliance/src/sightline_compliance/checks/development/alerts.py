@@ -8,13 +8,13 @@ from typing import Any
 from urllib.parse import quote
 
 from sightline_compliance.checking import NotConfiguredError, Result, check
-from sightline_compliance.collectors.development.freshness import check_time
+from sightline_compliance.collectors.development.accepted_problems import shorten
 from sightline_compliance.collectors.development.github import Repository
 from sightline_compliance.collectors.development.inputs import (
     count_days,
     parse_time,
 )
-from sightline_compliance.collectors.development.problems import shorten
+from sightline_compliance.collectors.development.report_age import check_time
 from sightline_compliance.project.model import Project, require
 from sightline_compliance.project.values import DAY
 from sightline_core.durations import format_duration

@@ -6,11 +6,11 @@ from collections import Counter
 from collections.abc import Sequence
 
 from sightline_compliance.checking import Result, check
-from sightline_compliance.collectors.development.freshness import check_report, describe_time, describe_version
+from sightline_compliance.collectors.development.accepted_problems import Problem, conclude
 from sightline_compliance.collectors.development.inputs import (
     expand,
 )
-from sightline_compliance.collectors.development.problems import Problem, conclude
+from sightline_compliance.collectors.development.report_age import check_report, describe_time, describe_version
 from sightline_compliance.collectors.development.sarif import SEVERITIES, read_sarif
 from sightline_compliance.project.model import Project, require
 from sightline_core.quantities import count_of

@@ -9,13 +9,13 @@ from typing import Any
 from urllib.parse import quote
 
 from sightline_compliance.checking import Result, check
+from sightline_compliance.collectors.development.accepted_problems import Problem, conclude, shorten
 from sightline_compliance.collectors.development.branch_protection import read_protection
 from sightline_compliance.collectors.development.commit_reviews import Pull, read_changes
 from sightline_compliance.collectors.development.github import Repository
 from sightline_compliance.collectors.development.inputs import (
     parse_time,
 )
-from sightline_compliance.collectors.development.problems import Problem, conclude, shorten
 from sightline_compliance.project.model import Project, require
 from sightline_core.durations import format_duration
 from sightline_core.quantities import count_of

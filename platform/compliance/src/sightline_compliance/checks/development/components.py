@@ -8,12 +8,12 @@ from typing import TYPE_CHECKING, Any
 from urllib.parse import unquote
 
 from sightline_compliance.checking import Result, check
+from sightline_compliance.collectors.development.accepted_problems import Problem, conclude
 from sightline_compliance.collectors.development.inputs import (
     expand,
     read_content,
 )
 from sightline_compliance.collectors.development.locks import is_lock, read_packages
-from sightline_compliance.collectors.development.problems import Problem, conclude
 from sightline_compliance.project.model import Project, require
 from sightline_core.errors import SightlineError
 from sightline_core.quantities import count_of

@@ -6,13 +6,19 @@ import re
 from typing import TYPE_CHECKING
 
 from sightline_compliance.checking import NotConfiguredError, Result, check
+from sightline_compliance.collectors.development.accepted_problems import (
+    Problem,
+    conclude,
+    find_acceptance,
+    match,
+    shorten,
+)
 from sightline_compliance.collectors.development.dependencies import find_locked
 from sightline_compliance.collectors.development.inputs import (
     count_days,
     read_text,
 )
 from sightline_compliance.collectors.development.package_indexes import Release, fetch_releases, parse_version
-from sightline_compliance.collectors.development.problems import Problem, conclude, find_acceptance, match, shorten
 from sightline_compliance.collectors.development.source import find_source
 from sightline_compliance.project.model import Project, require
 from sightline_compliance.project.values import DAY

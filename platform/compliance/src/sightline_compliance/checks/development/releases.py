@@ -6,11 +6,11 @@ from dataclasses import replace
 from pathlib import Path
 
 from sightline_compliance.checking import Result, check
+from sightline_compliance.collectors.development.accepted_problems import shorten
 from sightline_compliance.collectors.development.artifacts import list_errors, list_files, read_policy, verify_artifacts
 from sightline_compliance.collectors.development.inputs import (
     expand,
 )
-from sightline_compliance.collectors.development.problems import shorten
 from sightline_compliance.project.model import Project, require
 from sightline_core.quantities import count_of
 from sightline_core.typed_values import pick_list

@@ -7,13 +7,13 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from sightline_compliance.checking import Check, Result, check
+from sightline_compliance.collectors.development.accepted_problems import match, shorten
 from sightline_compliance.collectors.development.coverage import read_coverage
-from sightline_compliance.collectors.development.freshness import check_report, describe_time, describe_version
 from sightline_compliance.collectors.development.inputs import (
     expand,
 )
 from sightline_compliance.collectors.development.junit import read_reports
-from sightline_compliance.collectors.development.problems import match, shorten
+from sightline_compliance.collectors.development.report_age import check_report, describe_time, describe_version
 from sightline_compliance.project.model import Project, require
 from sightline_core.quantities import count_of
 

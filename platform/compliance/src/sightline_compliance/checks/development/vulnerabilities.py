@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections import Counter
 
 from sightline_compliance.checking import Result, check
-from sightline_compliance.collectors.development.freshness import check_time, describe_time
+from sightline_compliance.collectors.development.accepted_problems import Problem, conclude, shorten
 from sightline_compliance.collectors.development.inputs import (
     count_days,
 )
-from sightline_compliance.collectors.development.problems import Problem, conclude, shorten
+from sightline_compliance.collectors.development.report_age import check_time, describe_time
 from sightline_compliance.collectors.development.sarif import SEVERITIES
 from sightline_compliance.collectors.development.scans import Match, read_scans
 from sightline_compliance.project.model import Project

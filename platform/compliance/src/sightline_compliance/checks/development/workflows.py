@@ -6,7 +6,7 @@ import re
 from collections.abc import Sequence
 
 from sightline_compliance.checking import Result, check
-from sightline_compliance.collectors.development.problems import Problem, conclude
+from sightline_compliance.collectors.development.accepted_problems import Problem, conclude
 from sightline_compliance.collectors.development.workflows import Workflow, read_workflows
 from sightline_compliance.project.model import Project
 from sightline_core.quantities import count_of

@@ -6,7 +6,7 @@ import re
 from typing import TYPE_CHECKING
 
 from sightline_compliance.checking import Result, check
-from sightline_compliance.collectors.development.credentials import find_secrets
+from sightline_compliance.collectors.development.secret_scanner import find_secrets
 from sightline_compliance.collectors.operations.access import read_declaration
 from sightline_compliance.collectors.operations.clusters import (
     list_clusters,

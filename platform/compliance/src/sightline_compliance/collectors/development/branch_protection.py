@@ -7,8 +7,8 @@ from dataclasses import dataclass
 from typing import Any
 from urllib.parse import quote
 
+from sightline_compliance.collectors.development.accepted_problems import Problem
 from sightline_compliance.collectors.development.github import RefusedError, Repository
-from sightline_compliance.collectors.development.problems import Problem
 from sightline_core.typed_values import pick, pick_list, pick_text
 
 

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
-from sightline_core.indexes import group_by
+from sightline_core.lookup_indexes import group_by
 from sightline_eks.checks.readers.node import Node
 
 if TYPE_CHECKING:

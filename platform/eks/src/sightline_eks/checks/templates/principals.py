@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING
 
-from sightline_core.indexes import group_by
+from sightline_core.lookup_indexes import group_by
 from sightline_core.rules import Finding, rule
 from sightline_eks.checks.expectations import EMPTY, OFF, flag, require
 from sightline_eks.checks.readers.template import Template, refers_to

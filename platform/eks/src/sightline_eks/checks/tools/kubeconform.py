@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 from typing import TYPE_CHECKING, Any
 
-from sightline_core.indexes import group_by
+from sightline_core.lookup_indexes import group_by
 from sightline_eks.checks.codes import KUBECONFORM, report
 from sightline_eks.checks.programs import ToolError, ToolResult, describe_failure, make_workspace, run_tool
 from sightline_eks.checks.readers.node import Node

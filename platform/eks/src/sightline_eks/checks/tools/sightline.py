@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
 from sightline_core.diagnostics import Diagnostic, Severity
-from sightline_core.indexes import group_by
+from sightline_core.lookup_indexes import group_by
 from sightline_eks.checks.codes import STALE, report
 from sightline_eks.checks.readers.environment import FLOWS, Rendered
 from sightline_eks.checks.readers.files import find_start

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING
 
 from sightline_core import yaml_writer
 from sightline_core.files import read_texts
-from sightline_core.shop import shop_path
+from sightline_core.shop_files import shop_path
 from sightline_datadog.document_files import file_name, to_json
 from sightline_eks.components.datadog.monitors import link_runbook, link_runbooks
 from sightline_signing.monitoring.files import AGENT, SLOS, render_monitoring

@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterator
 
 from sightline_core.quantities import count_of
-from sightline_eks.assembly import components_of
+from sightline_eks.component_registry import components_of
 from sightline_eks.model.subnets import RESERVED_ADDRESSES
 from sightline_eks.model.versions import MAX_SKEW, read_builtin_versions
 from sightline_eks.operations.readiness.model import Reason, VersionChange, number_of

@@ -11,7 +11,7 @@ from sightline_core.errors import SightlineError
 from sightline_investigation.model import Question, Report
 from sightline_investigation.sources.files.loader import load
 from sightline_investigation.spans import analysis
-from sightline_investigation.spans.database import open_scratch
+from sightline_investigation.spans.duckdb_tables import open_scratch
 
 _MARK_ENTRIES = """
 UPDATE input_spans s SET entry = true FROM input_spans p

@@ -17,7 +17,7 @@ from sightline_investigation.model import Gap
 from sightline_investigation.sources.files.messages import UnreadableError, read_messages
 from sightline_investigation.sources.files.otlp import decode
 from sightline_investigation.sources.files.rows import Row, convert
-from sightline_investigation.spans.database import TABLES
+from sightline_investigation.spans.duckdb_tables import TABLES
 
 _BATCH_BYTES = 16 * 2**20
 _ROW_BYTES = 400

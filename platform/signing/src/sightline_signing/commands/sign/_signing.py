@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Sequence
 
     from sightline_signing.cosign.jobs import Artifact, Job, Predicate, Signed
-    from sightline_signing.cosign.workflow import Signing
+    from sightline_signing.cosign.sign_and_verify import Signing
     from sightline_signing.policy.model import Policy
 
 F = TypeVar("F", bound="Callable[..., Any]")
@@ -68,8 +68,8 @@ def sign_artifacts(
     """Check all artifacts, then sign each; print the results, and return the exit code."""
     from sightline_signing.cosign.codes import RefusalError
     from sightline_signing.cosign.program import find_cosign
+    from sightline_signing.cosign.sign_and_verify import Signing
     from sightline_signing.cosign.tokens import TokenSource
-    from sightline_signing.cosign.workflow import Signing
 
     console = Console.detect()
     policy = require_policy(options.policy_file, console, as_json=options.as_json)

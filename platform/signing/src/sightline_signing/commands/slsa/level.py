@@ -88,7 +88,7 @@ def _is_file(artifact: str) -> bool:
 
 def _add_file(file: Path, slsa: SlsaEvidence, *, beside: bool) -> str:
     from sightline_signing.verification.files import find_bundles
-    from sightline_signing.verification.messages import File
+    from sightline_signing.verification.signed_bytes import File
 
     if not file.exists():
         raise SightlineError("no such file", where=str(file), help="name a file, IMAGE:TAG or IMAGE@DIGEST")

@@ -50,7 +50,7 @@ def command(
     **flags: Any,
 ) -> int:
     """Verify the snapshot, print what would change, and restore it if confirmed."""
-    from sightline_vault.snapshots import restore, structure
+    from sightline_vault.snapshots import raft_archive, restore
     from sightline_vault.snapshots.catalogue import find_entry
     from sightline_vault.snapshots.cluster_api import VaultTarget, require_initialised
     from sightline_vault.snapshots.take import open_unnamed_file
@@ -71,7 +71,7 @@ def command(
     with open_unnamed_file(folder) as file:
         console.step(f"fetching {entry.key}")
         kms = None if force else access.open_kms()
-        reading = structure.read(store.get(entry.key), copy=file)
+        reading = raft_archive.read(store.get(entry.key), copy=file)
         findings = list(check_reading(reading, entry.key, entry.manifest, kms).findings)
         servers = reading.whole.meta.servers if reading.whole else ()
         planned = restore.plan(target, entry.manifest, servers, force=force)

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator
 
 from sightline_core.diagnostics import Severity
 from sightline_core.durations import VAULT, parse_seconds
-from sightline_core.indexes import TermIndex
+from sightline_core.lookup_indexes import TermIndex
 from sightline_core.rules import Finding, rule
 from sightline_core.typed_values import dig, items, words
 from sightline_kube.manifests import Bundle, Manifest

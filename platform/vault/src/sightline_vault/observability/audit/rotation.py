@@ -11,7 +11,7 @@ from collections.abc import Iterable
 from pathlib import Path
 
 from sightline_core.errors import SightlineError
-from sightline_vault.seal.processes import PROGRAMS, send_sighup
+from sightline_vault.seal.sighup import PROGRAMS, send_sighup
 
 
 def rotate(path: Path, max_bytes: int, stamp: str) -> Path | None:

@@ -6,7 +6,6 @@ from typing import TYPE_CHECKING
 
 from sightline_datadog.monitors import RunbookMonitor, build_check_query
 from sightline_vault.observability.audit.shipper import BEHIND, DENIED, RAW, USED
-from sightline_vault.observability.collector import METRICS
 from sightline_vault.observability.metric_map import (
     DRILL_FAILED,
     DRILL_PASSED,
@@ -15,6 +14,7 @@ from sightline_vault.observability.metric_map import (
     SNAPSHOT_TAKEN,
     datadog_name,
 )
+from sightline_vault.observability.metrics_collector import METRICS
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

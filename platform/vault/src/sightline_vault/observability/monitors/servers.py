@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING
 from sightline_core.durations import VAULT, parse_seconds
 from sightline_datadog.monitors import RunbookMonitor, build_check_query
 from sightline_vault.model.derived_names import Naming
-from sightline_vault.observability.collector import CAN_CONNECT, CERTIFICATE, IN_CLUSTER, IS_LEADER, UNSEALED
 from sightline_vault.observability.metric_map import CERTIFICATE_STALE, datadog_name
+from sightline_vault.observability.metrics_collector import CAN_CONNECT, CERTIFICATE, IN_CLUSTER, IS_LEADER, UNSEALED
 from sightline_vault.seal.probe import OK
 
 if TYPE_CHECKING:

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from sightline_investigation.model import Change, Signal
-from sightline_investigation.spans.database import MS, Database
+from sightline_investigation.spans.duckdb_tables import MS, Database
 from sightline_investigation.spans.findings import Finding, score_evidence, weigh_shares
 from sightline_investigation.spans.periods import EXPORT_DELAY, MINUTE
 

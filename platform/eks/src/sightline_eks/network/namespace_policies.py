@@ -10,7 +10,7 @@ from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
 from sightline_core import yaml_writer
-from sightline_core.indexes import group_by
+from sightline_core.lookup_indexes import group_by
 from sightline_eks.model.component import HEADER, INJECTION, Addresses, Component, Flow, Json, Namespace, Pods
 from sightline_eks.network.flows import declare, list_flows
 from sightline_kube.builders import build_object
