@@ -17,9 +17,9 @@ from typing import TYPE_CHECKING
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
 from tests.support.servers import program
+from tests.support.servers.background_writers import Writers, lost, writing
 from tests.support.servers.moto import moto
 from tests.support.servers.vault_cluster import VaultCluster, plain, vault_cluster
-from tests.support.servers.writing import Writers, lost, writing
 
 from sightline_vault.model import read_spec_file
 from sightline_vault.testing import KmsSeal, by_model

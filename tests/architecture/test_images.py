@@ -15,7 +15,7 @@ import yaml
 
 from tests.support.scripts import run_with_cleanup
 from tests.support.servers import ports
-from tests.support.servers.asking import ask
+from tests.support.servers.json_requests import ask
 from tests.support.servers.process import Server
 
 if TYPE_CHECKING:

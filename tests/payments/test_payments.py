@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from sightline_payments.cards import DECLINES
+from sightline_payments.app import DECLINES
 from tests.support.service import require_problem
 
 if TYPE_CHECKING:

@@ -8,7 +8,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from sightline_payments.cards import is_card
+from sightline_payments.app import is_card
 from tests.support.service import BAD_BODIES, BAD_TEXTS, TOKEN, require_problem
 
 if TYPE_CHECKING:

@@ -9,8 +9,8 @@ from sightline_eks.components import shop
 from tests.eks.fleets import environment
 from tests.eks.shop.rendering import fill, invent_secret, list_secrets, list_templates
 from tests.support.servers import ports
-from tests.support.servers.asking import ask
 from tests.support.servers.fixtures import require
+from tests.support.servers.json_requests import ask
 from tests.support.servers.process import Server
 from tests.support.servers.program import need
 

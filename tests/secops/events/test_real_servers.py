@@ -9,7 +9,7 @@ from sightline_vault.observability.audit.vocabulary import Vocabulary, words
 from tests.secops.events.kit import Run, lines
 from tests.secops.vault_set.server import start_vault
 from tests.support.servers import program
-from tests.support.servers.asking import ask
+from tests.support.servers.json_requests import ask
 from tests.support.servers.kube_apiserver import kube_apiserver
 
 pytestmark = pytest.mark.real_servers

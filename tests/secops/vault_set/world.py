@@ -16,7 +16,7 @@ from tests.secops.vault_set.recording import Recording
 
 if TYPE_CHECKING:
     from tests.secops.vault_set.server import Vault
-    from tests.support.servers.asking import Answer
+    from tests.support.servers.json_requests import Answer
 
 MINUTE, HOUR, DAY = 60, 3600, 86400
 DAYS = 10

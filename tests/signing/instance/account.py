@@ -4,7 +4,7 @@ import sys
 from contextlib import contextmanager
 
 from tests.support.servers import cloudformation, moto_digests, ports, program
-from tests.support.servers.asking import ask
+from tests.support.servers.json_requests import ask
 from tests.support.servers.moto import CREDENTIALS
 from tests.support.servers.process import Server
 

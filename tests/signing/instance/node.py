@@ -13,7 +13,7 @@ import tempfile
 from pathlib import Path
 
 from tests.support.servers import ports, program
-from tests.support.servers.asking import ask
+from tests.support.servers.json_requests import ask
 from tests.support.servers.process import Server
 
 _HOST = "127.0.0.1"

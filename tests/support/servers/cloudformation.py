@@ -34,10 +34,10 @@ from unittest.mock import patch
 import yaml
 
 from tests.support.servers import ports
-from tests.support.servers.asking import ask
 from tests.support.servers.cloudformation_calls import Call, Json, Made
 from tests.support.servers.cloudformation_eks import list_patches
 from tests.support.servers.cloudformation_types import FIXED, HANDLERS
+from tests.support.servers.json_requests import ask
 from tests.support.servers.moto import CREDENTIALS, Moto
 from tests.support.servers.process import Server
 

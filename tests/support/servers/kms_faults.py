@@ -13,7 +13,7 @@ import socket
 from contextlib import contextmanager
 from typing import TYPE_CHECKING
 
-from tests.support.servers.asking import Answer, ask
+from tests.support.servers.json_requests import Answer, ask
 from tests.support.socket_server import RawHandler, serve_handler
 
 if TYPE_CHECKING:

@@ -14,8 +14,8 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
 from tests.support.servers import ports
-from tests.support.servers.asking import Answer, ask
 from tests.support.servers.etcd import etcd
+from tests.support.servers.json_requests import Answer, ask
 from tests.support.servers.process import Server
 from tests.support.servers.program import need
 from tests.support.servers.tls import Authority, service_account_keys

@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from tests.support.servers import ports
-from tests.support.servers.asking import Answer, ask
+from tests.support.servers.json_requests import Answer, ask
 from tests.support.servers.process import Server
 
 if TYPE_CHECKING:

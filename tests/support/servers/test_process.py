@@ -15,7 +15,7 @@ import pytest
 
 from sightline_core.errors import SightlineError
 from tests.support.servers import ports, program
-from tests.support.servers.asking import ask
+from tests.support.servers.json_requests import ask
 from tests.support.servers.process import Server, open_servers
 
 if TYPE_CHECKING:

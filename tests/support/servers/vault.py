@@ -5,7 +5,7 @@ from __future__ import annotations
 import signal
 from typing import TYPE_CHECKING, Any
 
-from tests.support.servers.asking import Answer, ask
+from tests.support.servers.json_requests import Answer, ask
 from tests.support.servers.process import Server
 from tests.support.servers.program import need
 

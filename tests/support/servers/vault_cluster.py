@@ -25,7 +25,7 @@ if TYPE_CHECKING:
     from pathlib import Path
 
     from sightline_vault.testing import KmsSeal, Render
-    from tests.support.servers.asking import Answer
+    from tests.support.servers.json_requests import Answer
 
 T = TypeVar("T")
 

@@ -23,8 +23,8 @@ from tests.vault.chart.clusters import CHART, hub
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
 
-    from tests.support.servers.asking import Answer
     from tests.support.servers.commands import Command
+    from tests.support.servers.json_requests import Answer
     from tests.support.servers.kube_apiserver import KubeApiServer
     from tests.vault.chart.conftest import Rendered
 

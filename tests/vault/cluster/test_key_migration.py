@@ -15,8 +15,8 @@ import pytest
 from sightline_vault.testing import KmsSeal, by_model
 from tests.support.servers import kms_faults
 from tests.support.servers import vault_cluster as servers
-from tests.support.servers.asking import Answer
 from tests.support.servers.fixtures import require
+from tests.support.servers.json_requests import Answer
 from tests.support.servers.moto import CREDENTIALS
 from tests.support.servers.vault import VaultNode
 from tests.vault.cluster.recovery import new_root, open_hub

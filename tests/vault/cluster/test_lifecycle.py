@@ -21,8 +21,8 @@ from sightline_vault.certificate_reload import check_certificate, read_pair, rea
 from sightline_vault.testing import KmsSeal, Site, by_model
 from tests.support.paths import SIGHTLINE
 from tests.support.servers import vault_cluster as servers
+from tests.support.servers.background_writers import lost, writing
 from tests.support.servers.fixtures import require
-from tests.support.servers.writing import lost, writing
 from tests.vault.chart.clusters import hub
 from tests.vault.seal.mounted import swap
 

@@ -8,7 +8,7 @@ from contextlib import contextmanager
 from socketserver import BaseRequestHandler, ThreadingTCPServer
 from typing import TYPE_CHECKING, Any
 
-from tests.support.servers.asking import ask
+from tests.support.servers.json_requests import ask
 from tests.support.socket_server import RawHandler, run_server, serve_handler
 
 if TYPE_CHECKING:

@@ -1,4 +1,4 @@
-"""The routes of the payments service."""
+"""The routes of the payments service. The number of a test card determines whether the bank declines."""
 
 from __future__ import annotations
 
@@ -6,7 +6,6 @@ import re
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
-from sightline_payments import cards
 from sightline_payments.store import CANCELLED, Payment, Store
 from sightline_service import body, upkeep
 from sightline_service.app import make_app
@@ -26,6 +25,13 @@ if TYPE_CHECKING:
 FAILING, SLOW = "failing_payment", "slow_payment"
 MAX_AMOUNT = 100_000_000
 _log = get_logger(__name__)
+
+DECLINES = {
+    "4000000000009995": "insufficient_funds",
+    "4000000000000069": "expired_card",
+    "4100000000000019": "suspected_fraud",
+}
+"""Numbers and reasons as in https://docs.stripe.com/testing"""
 
 
 def create(settings: ServiceSettings) -> Flask:
@@ -50,13 +56,13 @@ def create(settings: ServiceSettings) -> Flask:
         return _respond(old)
 
     def _authorise(request_body: PaymentRequest) -> Payment:
-        number, provider = request_body.number, cards.provider(request_body.number)
+        number, provider = request_body.number, find_provider(request_body.number)
         with span("authorise", attributes={"payment.provider": provider, "payment.amount": request_body.amount}):
             faults.delay(SLOW, request_body.key)
             if faults.check(FAILING, request_body.key):
                 status, reason = "failed", "processor_error"
             else:
-                reason = cards.DECLINES.get(number, "")
+                reason = DECLINES.get(number, "")
                 status = "declined" if reason else "authorised"
             set_attribute("payment.status", status)
         return Payment(
@@ -96,7 +102,7 @@ def _parse_request(given: dict[str, Any]) -> PaymentRequest:
     number = re.sub(r"[ -]", "", body.text(given, "card", longest=40))
     if currency not in CURRENCIES:
         raise invalid(f"`currency` must be one of {', '.join(sorted(CURRENCIES))}.", member="currency")
-    if not cards.is_card(number):
+    if not is_card(number):
         raise invalid("`card` is not a card's number.", member="card")
     amount = body.integer(given, "amount", lowest=1, highest=MAX_AMOUNT)
     return PaymentRequest(body.identifier(given, "key"), amount, currency, number)
@@ -122,3 +128,16 @@ def _to_json(payment: Payment) -> dict[str, object]:
         "last4": payment.last4,
         "provider": payment.provider,
     }
+
+
+def is_card(number: str) -> bool:
+    """Whether this is a card number: 12 to 19 digits that pass the Luhn check."""
+    if not (number.isascii() and number.isdigit() and 12 <= len(number) <= 19):
+        return False
+    doubled = [int(digit) * (2 if place % 2 else 1) for place, digit in enumerate(reversed(number))]
+    return sum(value - 9 if value > 9 else value for value in doubled) % 10 == 0
+
+
+def find_provider(number: str) -> str:
+    """Return the payment provider of a card."""
+    return "paylink" if number.startswith("5") else "cardnet"

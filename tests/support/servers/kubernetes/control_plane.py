@@ -15,7 +15,7 @@ from contextlib import ExitStack, suppress
 from pathlib import Path
 
 from tests.support.servers import cloudformation, commands
-from tests.support.servers.asking import ask
+from tests.support.servers.json_requests import ask
 from tests.support.servers.kube_apiserver import KubeApiServer, controller_manager, kube_apiserver
 from tests.support.servers.kubernetes import addons, cgroups, facts, images, issuer, network
 from tests.support.servers.kubernetes.programs import locate

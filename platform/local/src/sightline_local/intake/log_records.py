@@ -1,14 +1,18 @@
-"""Convert JSON log records of Datadog, Sightline and common logging libraries."""
+"""Convert JSON log records of Datadog, Sightline and common logging libraries, and text lines with trace IDs.
+
+ddtrace documents `… [dd.service=… dd.env=… dd.version=… dd.trace_id=… dd.span_id=…] - message` for Python's `logging`,
+and OpenTelemetry's instrumentation writes `… [trace_id=… span_id=… resource.service.name=… trace_sampled=…] - message`.
+"""
 
 from __future__ import annotations
 
 import re
+from contextlib import suppress
 from datetime import UTC, datetime
 from typing import TYPE_CHECKING, Any
 
 import orjson
 
-from sightline_local.intake import log_text
 from sightline_local.intake.ids import MAX_TIME_NS, parse_decimal_id, parse_span_id, parse_trace_id
 from sightline_local.store.schema import LOG_COLUMNS
 
@@ -32,6 +36,14 @@ _LEVELS = {
 _MAX_MESSAGE = 256 * 1024
 _DECIMAL = re.compile(r"[0-9]{1,30}(?:\.[0-9]{0,30})?")
 _TOO_NESTED = '{"sightline.left_out":"attributes nested too deep"}'
+
+_IDS = re.compile(r"\[((?:dd\.[a-z_]+=|trace_id=)[^\]]*)\]\s*(?:-\s+)?")
+_PAIR = re.compile(r"([A-Za-z_.]+)=([^\s,]+)")
+_LOOSE = re.compile(r"\b(dd\.(?:service|env|version|trace_id|span_id))=([^\s,;\])]+)")
+_TIME_PATTERN = re.compile(r"\d{4}-\d\d-\d\d[ T]\d\d:\d\d:\d\d(?:[.,]\d{1,6})?(?:Z|[+-]\d\d:?\d\d)?")
+_LEVEL_PATTERN = re.compile(r"\b(TRACE|DEBUG|INFO|NOTICE|WARN|WARNING|ERROR|CRITICAL|FATAL)\b")
+_LOGGER = re.compile(r"\[([^\]\s]+)\]")
+_NAMES = {"resource.service.name": "service"}
 
 
 def append(columns: LogColumns, record: dict[str, Any], *, service: str, now_ns: int) -> None:
@@ -71,7 +83,7 @@ def _with_fields_of_text(record: dict[str, Any]) -> dict[str, Any]:
     """Add the fields that a tracer wrote into the text of the message; the record's own are kept."""
     name = next((field for field in _MESSAGE if record.get(field) is not None), "")
     text = record.get(name)
-    fields = log_text.read_fields(text) if isinstance(text, str) else None
+    fields = read_fields(text) if isinstance(text, str) else None
     if not fields:
         return record
     own = {key: value for key, value in record.items() if key != name}
@@ -122,3 +134,26 @@ def _json(value: Any) -> str:
         return orjson.dumps(value).decode()
     except TypeError:
         return ""  # orjson parses deeper nesting than it can write
+
+
+def read_fields(text: str) -> dict[str, str]:
+    """Return the fields of a line in such a format, as a JSON line would have them; nothing for other text.
+
+    The message is what follows the IDs. A time without a zone is local, as `logging` writes it.
+    """
+    if "trace_id=" not in text:
+        return {}
+    ids = _IDS.search(text)
+    if ids is None:
+        return dict(_LOOSE.findall(text))
+    fields = {_NAMES.get(key, key): value for key, value in _PAIR.findall(ids[1])}
+    head = text[: ids.start()]
+    if match := _TIME_PATTERN.search(head):
+        with suppress(ValueError, OverflowError):  # 30 February
+            moment = datetime.fromisoformat(match[0].replace(",", "."))
+            fields["timestamp"] = (moment if moment.tzinfo else moment.astimezone()).isoformat()
+    if match := _LEVEL_PATTERN.search(head):
+        fields["level"] = match[0].lower()
+    if match := _LOGGER.search(head):
+        fields["logger"] = match[1]
+    return {**fields, "message": text[ids.end() :]}
