@@ -50,7 +50,7 @@ FOUNDATIONS = {
         {
             "sightline_core.programs",
             "sightline_eks.commands.connect",  # runs in the terminal until Ctrl-C
-            "sightline_synthetics.probes.content",  # Python itself, in a session that Ctrl-C does not reach
+            "sightline_synthetics.probes.response_checks",  # Python itself, in a session that Ctrl-C does not reach
         },
     ),
     "find_program": (

@@ -6,7 +6,7 @@ import re
 import pytest
 from playwright.sync_api import expect
 
-from sightline_local.store.columns import LogColumns
+from sightline_local.store.arrow_batches import LogColumns
 from tests.local.kit import add_log, running
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow]

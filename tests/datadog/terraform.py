@@ -1,6 +1,6 @@
 """Reads Terraform plans and states as `datadog import` does."""
 
-from sightline_datadog.importer.resources import select_importable, with_distinct_keys
+from sightline_datadog.importer.resource_model import select_importable, with_distinct_keys
 from sightline_datadog.importer.terraform import read_resources
 
 

@@ -8,8 +8,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from sightline_datadog.evaluate.metric_slo import parse_slo, statuses
 from sightline_datadog.evaluate.monitor import cadence_s, evaluate_monitor
-from sightline_datadog.evaluate.slo import parse_slo, statuses
 from sightline_datadog.evaluate.states import Evaluation, State
 from tests.datadog.in_memory import Numbers
 

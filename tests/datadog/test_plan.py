@@ -14,13 +14,13 @@ from sightline_core.plan.diff import canonical
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.normalise.comparison import diff
 from sightline_datadog.sync.apply import apply
-from sightline_datadog.sync.guard import check_deletions, check_empty_lists
+from sightline_datadog.sync.deletion_guard import check_deletions, check_empty_lists
 from sightline_datadog.sync.plan import Plan, plan
 from sightline_datadog.sync.plan_file import Saved, from_text, to_text
 from sightline_datadog.sync.remote import read_remote
 from sightline_datadog.sync.risk import Risk, risk
 from sightline_datadog.sync.stale_plans import documents_of, refresh
-from sightline_datadog.sync.targets import drop_other_deletions, select_targets
+from sightline_datadog.sync.target_filter import drop_other_deletions, select_targets
 from tests.datadog import mixed
 from tests.datadog.organisation import Organisation
 from tests.datadog.test_sync import board, monitor, slo

@@ -19,7 +19,7 @@ from sightline_datadog.sync import plan_file
 from sightline_datadog.sync.cache import Cache
 from sightline_datadog.sync.comparison import fingerprint
 from sightline_datadog.sync.endpoints import metric_path
-from sightline_datadog.sync.metrics import UNUSED_TAG
+from sightline_datadog.sync.metric_tags import UNUSED_TAG
 from sightline_datadog.sync.plan import Change, Plan, plan
 from sightline_datadog.sync.remote import read_remote
 from sightline_datadog.transport import ClientTransport

@@ -8,8 +8,8 @@ import pytest
 
 from sightline_core.errors import SightlineError
 from sightline_demo import ports
-from sightline_demo.api import Api
 from sightline_demo.environment import RUN_MARK, build_environment, require_loopback_addresses
+from sightline_demo.json_client import Api
 
 PLANTED = {
     "DD_API_KEY": "0123456789abcdef0123456789abcdef",

@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from sightline_core.errors import SightlineError
-from sightline_demo import api, traffic
+from sightline_demo import json_client, traffic
 from sightline_demo.context import RunContext
 from sightline_demo.interrupt import DemoInterruptedError
 from sightline_demo.steps import s3_shop, s5_fault
@@ -16,7 +16,7 @@ from tests.demo.stage import Backend, Clock, stage
 
 def test_a_slow_answer_does_not_end_a_step(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """A read that times out, and then finds the backend busy, is sent again."""
-    monkeypatch.setattr(api, "READ_TIMEOUTS_S", (0.05, 15.0))
+    monkeypatch.setattr(json_client, "READ_TIMEOUTS_S", (0.05, 15.0))
     backend = Backend(Clock(), pages_after_s=0, recovers_after_s=0, trouble=["slow", "busy"])
     with stage(backend, tmp_path) as (context, output):
         assert s5_fault.run(context).held

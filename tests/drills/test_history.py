@@ -3,7 +3,7 @@
 import duckdb
 import pytest
 
-from sightline_drills.shop.history import Sample
+from sightline_drills.shop.metric_backfill import Sample
 from sightline_local.store.schema import TABLES
 
 NOW = 1_800_000_000

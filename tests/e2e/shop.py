@@ -13,10 +13,10 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_core.console import Console
 from sightline_demo import orphan_cleanup, ports, stack, traffic
-from sightline_demo.api import Api
 from sightline_demo.context import RunContext, command
 from sightline_demo.environment import build_environment
 from sightline_demo.interrupt import Interrupt
+from sightline_demo.json_client import Api
 from sightline_demo.options import Options
 from sightline_demo.supervisor import ProcessSpec, Supervisor
 

@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING
 import click
 import pytest
 
-from sightline_demo.api import Api
+from sightline_demo.json_client import Api
 from sightline_demo.summary import REOPEN
 from tests.support.demo import ROOT, check_demo, demo, left, narrated
 

@@ -20,7 +20,7 @@ from sightline_eks.model.reader import read_fleet
 from sightline_eks.model.versions import Image, Versions
 from sightline_eks.operations.cost import estimate, read_prices
 from sightline_eks.operations.readiness.verdict import check_readiness
-from sightline_eks.operations.renderings import Rendering
+from sightline_eks.operations.rendered_files import Rendering
 from sightline_eks.render.files import render_environment
 from sightline_kube.reader import read_bundle
 from tests.eks.access.specs import TODAY, Files, grant, parse, read_nonprod

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from sightline_telemetry import scope, traffic_tokens
+from sightline_telemetry import request_scope, traffic_tokens
 from sightline_telemetry.metrics import Metrics
 from sightline_telemetry.signals import FULFILMENT_DURATION
 from tests.support.service import TRAFFIC_KEY, require_problem, wait_for
@@ -37,7 +37,7 @@ def test_the_time_from_order_to_shipment_is_measured(worker: Worker, monkeypatch
 
     def take(_self: Metrics, name: str, value: float, attributes: Mapping[str, str] | None = None) -> None:
         if name == FULFILMENT_DURATION.name:
-            seen.append((scope.traffic(), value))
+            seen.append((request_scope.traffic(), value))
         assert attributes is None or name != FULFILMENT_DURATION.name
 
     monkeypatch.setattr(Metrics, "distribution", take)

@@ -11,9 +11,9 @@ from sightline_fulfilment.app import create
 from sightline_orders.queue_age import GROUP, QueueAge, peek_outbox
 from sightline_orders.store import METADATA, SHARED_TABLES, STREAM
 from sightline_service import outbox
-from sightline_service.broker import is_available
 from sightline_service.database import Database
 from sightline_service.redis import arguments
+from sightline_service.redis_client import is_available
 from sightline_telemetry.broker import Broker
 from sightline_telemetry.metric_checks import Checker
 from sightline_telemetry.metrics import Metrics

@@ -12,7 +12,7 @@ from sightline_investigation.model import Question
 from sightline_investigation.sources.datadog import investigate
 from sightline_investigation.sources.datadog.alerts import find_values
 from sightline_investigation.sources.datadog.examples import find_app
-from sightline_local.store.columns import LogColumns, SpanColumns
+from sightline_local.store.arrow_batches import LogColumns, SpanColumns
 from tests.local.kit import add_log, add_span, running, until
 from tests.slo.backend import Proxy, Said
 

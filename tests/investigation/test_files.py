@@ -14,7 +14,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from sightline_core.errors import SightlineError
-from sightline_investigation.sources.files import loader, messages, otlp, rows
+from sightline_investigation.sources.files import json_splitter, loader, otlp, rows
 from tests.investigation.otlp_json import START_NS, attributes, message, span
 
 EXPORTED = Path(__file__).parent / "exported"
@@ -100,7 +100,7 @@ def test_what_is_skipped_is_counted_and_named(db, tmp_path):
     ids=["proto", "empty", "other JSON", "UTF-16", "too large"],
 )
 def test_a_baseline_that_cannot_be_read_is_an_error(db, tmp_path, monkeypatch, content, expected):
-    monkeypatch.setattr(messages, "MAX_BYTES", 2**20)
+    monkeypatch.setattr(json_splitter, "MAX_BYTES", 2**20)
     with pytest.raises(SightlineError) as raised:
         loader.load(db, EXPORTED / "plain.jsonl", write(tmp_path, {"data": content}))
     assert expected in raised.value.frame()

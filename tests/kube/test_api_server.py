@@ -11,7 +11,7 @@ import yaml
 from sightline_kube.flows.policies import directions, read_policy
 from sightline_kube.pods import templates
 from sightline_kube.podsecurity import VERSION, violations
-from sightline_kube.podsecurity.profiles import Profile
+from sightline_kube.podsecurity.control_model import Profile
 from sightline_kube.reader import read_bundle
 from tests.kube.flows.test_comparison import REFUSED
 from tests.kube.flows.test_reachability import DIRECTIONS_OF, ENTRIES_OF, PEERS_OF

@@ -8,7 +8,7 @@ from sightline_core import yaml_writer
 from sightline_kube import builders, network_policies
 from sightline_kube.pods import templates
 from sightline_kube.podsecurity import violations
-from sightline_kube.podsecurity.profiles import Profile
+from sightline_kube.podsecurity.control_model import Profile
 from sightline_kube.reader import read_bundle
 
 

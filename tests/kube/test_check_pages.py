@@ -10,7 +10,7 @@ import pytest
 from sightline_core.diagnostics import Diagnostic, ordered
 from sightline_kube.checker import check_manifests
 from sightline_kube.flows.checker import prove
-from sightline_kube.podsecurity.profiles import Profile
+from sightline_kube.podsecurity.control_model import Profile
 from sightline_kube.runbooks import check
 from sightline_kube.runbooks.links import Folder
 from tests.support.check_pages import EXAMPLES, assert_finding, examples, good

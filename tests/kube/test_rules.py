@@ -9,7 +9,7 @@ import pytest
 
 from sightline_core.rules import Finding, rule
 from sightline_kube.checker import check_manifests
-from sightline_kube.podsecurity.profiles import Profile
+from sightline_kube.podsecurity.control_model import Profile
 from sightline_kube.rules import collected, rules
 from tests.kube.objects import pod, policy, text
 

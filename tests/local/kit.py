@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 
     from sightline_local.backend import Backend
     from sightline_local.store import Store
-    from sightline_local.store.columns import LogColumns, SpanColumns
+    from sightline_local.store.arrow_batches import LogColumns, SpanColumns
 
 NOW = 1_800_000_000
 

@@ -8,7 +8,7 @@ from urllib.parse import quote
 import pytest
 
 from sightline_local.metric_metadata import guess_unit
-from sightline_local.store.columns import SpanColumns
+from sightline_local.store.arrow_batches import SpanColumns
 from tests.local.datadog_client import Client
 from tests.local.kit import add_span, running, until
 

@@ -32,7 +32,7 @@ NOW = int(time.time()) // 3600 * 3600
 @pytest.fixture(scope="module")
 def world(tmp_path_factory: pytest.TempPathFactory) -> Iterator[tuple[Running, Client]]:
     """An hour up to NOW: 10 hits a minute on `a`, 20 on `b`, a gauge at 1 and 3, and logs of two services."""
-    from sightline_local.store.columns import LogColumns
+    from sightline_local.store.arrow_batches import LogColumns
 
     with _running(tmp_path_factory.mktemp("queries")) as found:
         for host, hits in (("a", 10.0), ("b", 20.0)):

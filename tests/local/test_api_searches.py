@@ -12,7 +12,7 @@ from starlette.responses import Response
 
 from sightline_local.api.faults import Faults
 from sightline_local.api.rate_limits import RateLimits
-from sightline_local.store.columns import LogColumns, SpanColumns
+from sightline_local.store.arrow_batches import LogColumns, SpanColumns
 from tests.local.datadog_client import Client
 from tests.local.kit import Clock, add_log, add_span
 from tests.local.test_api import refused

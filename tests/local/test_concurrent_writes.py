@@ -8,7 +8,7 @@ import duckdb
 import pytest
 
 from sightline_local.evaluator.loop import Evaluator, Runs
-from sightline_local.store import readers
+from sightline_local.store import read_connections
 from tests.local import examples
 from tests.local.kit import NOW
 
@@ -24,7 +24,7 @@ def add_fast_request(store, at=NOW):
 @pytest.fixture
 def slo_id(backend, monkeypatch):
     """A latency SLO that gets a fast request after each query of the database."""
-    fetch = readers._fetch
+    fetch = read_connections._fetch
 
     def fetch_and_write(*arguments):
         found = fetch(*arguments)
@@ -33,7 +33,7 @@ def slo_id(backend, monkeypatch):
 
     add_fast_request(backend.store, time.time() - 60)
     created = backend.api("POST", "/api/v1/slo", examples.slo(query={"numerator": GOOD, "denominator": TOTAL}))
-    monkeypatch.setattr(readers, "_fetch", fetch_and_write)
+    monkeypatch.setattr(read_connections, "_fetch", fetch_and_write)
     return created["data"][0]["id"]
 
 

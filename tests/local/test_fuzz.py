@@ -26,8 +26,8 @@ from sightline_local.intake.otlp_logs import decode_logs
 from sightline_local.intake.otlp_metrics import MetricIntake
 from sightline_local.intake.otlp_traces import decode_traces
 from sightline_local.intake.sketch import decode_sketch
-from sightline_local.intake.stats import decode_stats
-from sightline_local.store.columns import LogColumns, SpanColumns
+from sightline_local.intake.trace_stats import decode_stats
+from sightline_local.store.arrow_batches import LogColumns, SpanColumns
 from tests.local import examples, garbage
 from tests.local.kit import NOW
 

@@ -26,7 +26,7 @@ from opentelemetry.sdk.trace.export import SimpleSpanProcessor
 
 from sightline_local.intake import bodies
 from sightline_local.intake.otlp_traces import decode_traces
-from sightline_local.store.metrics import MetricBuffer
+from sightline_local.store.metric_buffer import MetricBuffer
 from sightline_local.store.writer import Writer
 from tests.local import examples
 from tests.local.kit import total

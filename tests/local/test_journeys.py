@@ -7,7 +7,7 @@ import time
 
 import pytest
 
-from sightline_local.store.columns import LogColumns, SpanColumns
+from sightline_local.store.arrow_batches import LogColumns, SpanColumns
 from tests.local.kit import add_log, add_span
 from tests.local.run_records import record, step
 

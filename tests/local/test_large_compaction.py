@@ -5,7 +5,7 @@ from contextlib import closing
 
 import pytest
 
-from sightline_drills.shop.history import Sample
+from sightline_drills.shop.metric_backfill import Sample
 from sightline_local.store import Store
 
 

@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 
 from sightline_local.intake import log_records
-from sightline_local.store.columns import LogColumns
+from sightline_local.store.arrow_batches import LogColumns
 from sightline_local.store.schema import LOG_COLUMNS
 
 HIGH, LOW, SPAN = 0x6B2AAC6900000000, 0xE8B45C7BD8D4A80A, 7917244291947032155

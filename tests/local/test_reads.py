@@ -4,7 +4,7 @@ import pytest
 
 from sightline_local import reads
 from sightline_local.reads.failure_origins import find_origin, load_children
-from sightline_local.store.columns import SpanColumns
+from sightline_local.store.arrow_batches import SpanColumns
 from tests.local.kit import NOW, add_span
 
 MS = 1_000_000

@@ -13,7 +13,7 @@ from sightline_datadog.evaluate.search_matcher import matches_event
 from sightline_local.reads.logs import LogFilter, find_log_facets, find_logs
 from sightline_local.search.conditions import SearchError, compile_search, read_search
 from sightline_local.search.tables import LOGS
-from sightline_local.store.columns import LogColumns, SpanColumns
+from sightline_local.store.arrow_batches import LogColumns, SpanColumns
 from sightline_local.store.records import Records
 from tests.local.kit import NOW, add_log, add_span
 

@@ -6,7 +6,7 @@ import pytest
 
 from sightline_core.cli import run
 from sightline_local.store import Retention, Store
-from sightline_local.store.columns import LogColumns, SpanColumns
+from sightline_local.store.arrow_batches import LogColumns, SpanColumns
 from tests.local.kit import NOW, add_log, add_span, running, total
 
 PAGE = "http://localhost:5173"

@@ -16,7 +16,7 @@ import pytest
 from sightline_core.cli import run
 from sightline_core.errors import SightlineError
 from sightline_local.store import Retention, Store
-from sightline_local.store.columns import LogColumns, SpanColumns
+from sightline_local.store.arrow_batches import LogColumns, SpanColumns
 from sightline_local.store.metric_writer import SliceWriter
 from sightline_local.store.writer import QUEUE_ROWS
 from tests.local.kit import NOW, Clock, add_log, add_span, total

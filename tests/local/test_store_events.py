@@ -15,7 +15,7 @@ from sightline_datadog.query import read_monitor_query
 from sightline_local.intake import log_records
 from sightline_local.intake.counters import Counter
 from sightline_local.intake.dogstatsd import Dogstatsd
-from sightline_local.store.columns import LogColumns
+from sightline_local.store.arrow_batches import LogColumns
 from tests.local.kit import NOW
 
 if TYPE_CHECKING:

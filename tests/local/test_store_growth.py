@@ -19,7 +19,7 @@ from sightline_local.intake.counters import Counters
 from sightline_local.intake.dogstatsd import Dogstatsd
 from sightline_local.slo_statuses import compute_statuses
 from sightline_local.store import Store
-from sightline_local.store.columns import SpanColumns
+from sightline_local.store.arrow_batches import SpanColumns
 from sightline_local.store.events import StoreEvents
 from sightline_local.store.metric_source import StoreSource
 from sightline_local.store.query_batches import batch_queries

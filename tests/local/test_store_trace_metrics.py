@@ -8,8 +8,8 @@ import pytest
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
+from sightline_local.store.arrow_batches import SpanColumns
 from sightline_local.store.bins import find_bin
-from sightline_local.store.columns import SpanColumns
 from tests.local.kit import NOW, add_span, query, total
 
 if TYPE_CHECKING:

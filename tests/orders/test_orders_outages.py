@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING
 import pytest
 from sqlalchemy.exc import OperationalError
 
-from sightline_orders import payment
-from sightline_orders.payment import Payments
+from sightline_orders import payments_client
+from sightline_orders.payments_client import Payments
 from sightline_orders.settlement import Settler
 from sightline_orders.store import CLAIM_S, Line, OrderRequest, Store
 from sightline_service.database import Database
@@ -83,7 +83,7 @@ def test_a_payment_that_never_arrived_is_cancelled(shop: Shop) -> None:
 
 @pytest.mark.slow
 def test_a_slow_payment_is_cancelled_without_a_charge(shop: Shop, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(payment, "PAY_TIMEOUT_S", 0.2)
+    monkeypatch.setattr(payments_client, "PAY_TIMEOUT_S", 0.2)
     held = threading.Event()
     answer = shop.on_payment
     shop.payment_peer.answer = lambda asked: (held.wait(1.0 if asked.method == "POST" else 0), answer(asked))[1]

@@ -4,7 +4,7 @@ from dataclasses import replace
 from unittest import mock
 
 from sightline_compliance.commands import _options
-from sightline_compliance.project.values import parse_time
+from sightline_compliance.project.time_values import parse_time
 from sightline_vault.render.yaml_format import spec_text
 from tests.datadog.github_server import GitHubServer
 from tests.local import kit

@@ -32,7 +32,7 @@ def test_the_backend_serves_each_kind_of_stored_object():
 
 
 def test_a_runner_sends_the_stored_spool_and_finds_its_evidence():
-    from sightline_synthetics.journeys.evidence import EvidenceStore
+    from sightline_synthetics.journeys.evidence_folder import EvidenceStore
     from tests.released.read_stored import NOW, RUN, unpacked
     from tests.synthetics.delivery.kit import Clock, serve_intake
 

@@ -10,7 +10,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from sightline_storefront.forms import CART_COOKIE, COOKIE
+from sightline_storefront.csrf import CART_COOKIE, COOKIE
 from sightline_storefront.pages import money
 from tests.storefront.conftest import HTML, Browser
 

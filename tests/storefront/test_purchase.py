@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 
 from sightline_storefront.app import create
-from sightline_storefront.forms import CART_COOKIE, COOKIE
+from sightline_storefront.csrf import CART_COOKIE, COOKIE
 from tests.storefront.conftest import Browser, Front
 from tests.storefront.test_pages import CARD, fill
 from tests.support.service import Asked, Reply, running

@@ -12,7 +12,7 @@ from hypothesis import strategies as st
 from sightline_telemetry import Settings, logs
 from sightline_telemetry.ids import SpanIds
 from sightline_telemetry.request import AccessLog
-from sightline_telemetry.scope import Scope
+from sightline_telemetry.request_scope import Scope
 
 
 @pytest.fixture

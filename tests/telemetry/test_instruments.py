@@ -12,7 +12,7 @@ from sightline_telemetry import (
     declare_distribution,
     declare_gauge,
     declare_kpi,
-    registry,
+    metric_registry,
 )
 from sightline_telemetry.metric_checks import UNKNOWN_VALUES, Checker
 from sightline_telemetry.metrics import Metrics
@@ -31,10 +31,10 @@ class Meter:
 
 @pytest.fixture(autouse=True)
 def _declared() -> Iterator[None]:
-    before = dict(registry._declared)
+    before = dict(metric_registry._declared)
     yield
-    registry._declared.clear()
-    registry._declared.update(before)
+    metric_registry._declared.clear()
+    metric_registry._declared.update(before)
 
 
 def metrics(*, strict: bool = True) -> tuple[Metrics, Meter]:

@@ -15,10 +15,10 @@ from sightline_core.installation import require_extra
 from sightline_core.project.discovery import find_folder
 from sightline_core.shop_files import shop_path
 from sightline_core.suggestions import suggestion
-from sightline_synthetics.checks import Catalog, Check
+from sightline_synthetics.check_model import Catalog, Check
 from sightline_synthetics.journeys.discovery import JourneyFiles, report_unusable
-from sightline_synthetics.journeys.messages import Collect, Collected
 from sightline_synthetics.journeys.model import Suite
+from sightline_synthetics.journeys.worker_messages import Collect, Collected
 from sightline_synthetics.journeys.worker_pool import START_SILENCE_S, Setup, WorkerLostError, WorkerProcess
 from sightline_synthetics.probes.loader import load_probes
 from sightline_synthetics.suites.layout import read_layout

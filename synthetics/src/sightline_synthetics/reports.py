@@ -18,7 +18,7 @@ from sightline_synthetics.results import Cause, RunResult, StepResult
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from sightline_synthetics.checks import Check
+    from sightline_synthetics.check_model import Check
 
 _FINDINGS = {
     Cause.FLAKY: (codes.FLAKY, Severity.WARNING),

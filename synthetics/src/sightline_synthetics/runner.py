@@ -14,7 +14,7 @@ from sightline_synthetics.probes.runner import ProbeRunner
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from sightline_synthetics.checks import Check
+    from sightline_synthetics.check_model import Check
     from sightline_synthetics.results import RunResult, StepResult
     from sightline_synthetics.settings import RunSettings
     from sightline_synthetics.telemetry import Recorder

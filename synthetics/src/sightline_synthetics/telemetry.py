@@ -9,7 +9,7 @@ from contextlib import AbstractContextManager, contextmanager
 from dataclasses import dataclass, replace
 
 from sightline_synthetics.results import RunResult, Verdict
-from sightline_synthetics.run_counts import label_run, list_counters
+from sightline_synthetics.run_metrics import label_run, list_counters
 from sightline_telemetry import traffic_tokens
 from sightline_telemetry.settings import from_env
 from sightline_telemetry.signals import JOURNEY_DURATION

@@ -21,7 +21,7 @@ from sightline_compliance.checks.development import (
     workflows,
 )
 from sightline_compliance.discovery import list_checks
-from sightline_compliance.project.development import Development
+from sightline_compliance.project.development_spec import Development
 from sightline_compliance.project.model import Project
 from sightline_core.spec import Codes, read_spec_text
 

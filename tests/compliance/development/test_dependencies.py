@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from sightline_compliance.collectors.development.dependencies import find_locked
+from sightline_compliance.collectors.development.lock_finder import find_locked
 from sightline_core.errors import SightlineError
 from tests.compliance.development.github import ago
 from tests.core.http_server import ScriptedServer

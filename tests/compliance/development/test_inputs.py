@@ -8,7 +8,7 @@ from typing import get_args, get_type_hints
 import pytest
 
 from sightline_compliance.checking import NotConfiguredError
-from sightline_compliance.project.development import Accepted
+from sightline_compliance.project.development_spec import Accepted
 from sightline_core.errors import SightlineError
 from tests.compliance.company import development
 

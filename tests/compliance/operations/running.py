@@ -6,7 +6,7 @@ import yaml
 
 from sightline_compliance.discovery import find_checks
 from sightline_compliance.project.model import Project
-from sightline_compliance.project.operations import Operations
+from sightline_compliance.project.operations_spec import Operations
 from sightline_core.spec import Codes, read_spec_text
 
 NOW = datetime(2026, 6, 15, 12, tzinfo=UTC)

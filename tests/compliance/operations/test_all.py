@@ -9,7 +9,7 @@ import yaml
 from sightline_compliance.checking import NotConfiguredError
 from sightline_compliance.collectors.operations import clusters, vault
 from sightline_compliance.collectors.operations.access import read_review
-from sightline_compliance.project import operations
+from sightline_compliance.project import operations_spec
 from sightline_compliance.project.model import Project
 from sightline_core.spec import field_names
 from sightline_vault.lint.checklist import POINTS
@@ -42,7 +42,7 @@ def test_the_page_names_every_field_and_check_and_its_examples_are_valid(tmp_pat
     """A new field or check needs its line."""
     page = (DOCS / "compliance/operations.md").read_text()
     kinds = ("Operations", "Service", "Cluster", "Vault", "Datadog", "Limits")
-    fields = [name for kind in kinds for name in field_names(getattr(operations, kind))]
+    fields = [name for kind in kinds for name in field_names(getattr(operations_spec, kind))]
     assert [name for name in (*fields, *CHECKS) if not re.search(rf"[`{{ .]{name}[`:]", page)] == []
     section, review = re.findall(r"```yaml\n(.*?)```", page, re.DOTALL)
     (tmp_path / "access-review.yaml").write_text(review)

@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING, Any
 import pytest
 
 from sightline_datadog.evaluate.interface import History
+from sightline_datadog.evaluate.metric_slo import Target
 from sightline_datadog.evaluate.monitor import evaluate
-from sightline_datadog.evaluate.slo import Target
 from sightline_datadog.evaluate.slos import measure, measure_groups, read_slo
 from sightline_datadog.evaluate.states import State
 from sightline_datadog.evaluate.thresholds import Thresholds, held_states

@@ -6,7 +6,7 @@ from dataclasses import replace
 
 import pytest
 
-from sightline_datadog.query import alerts, canonical, parse_formula, parse_monitor_query, read_monitor_query, tree
+from sightline_datadog.query import alert_nodes, canonical, parse_formula, parse_monitor_query, read_monitor_query, tree
 from sightline_datadog.query.scanner import MAX_OPERATORS
 
 LOGS = 'logs("{}").index("main").rollup("count").last("5m") > 2'
@@ -15,7 +15,7 @@ LOGS = 'logs("{}").index("main").rollup("count").last("5m") > 2'
 def search(text: str) -> tree.Filter:
     found, problems = read_monitor_query("log alert", LOGS.format(text))
     assert problems == ()
-    assert isinstance(found, alerts.SearchAlert)
+    assert isinstance(found, alert_nodes.SearchAlert)
     return found.where
 
 
@@ -34,13 +34,13 @@ def test_operator_precedence_in_composites() -> None:
     """`&&` binds tighter than `||`, `!` tightest; the terms are the ids."""
     found, _ = read_monitor_query("composite", "1 || 2 && !3")
     one, two, three = tree.Term("1"), tree.Term("2"), tree.Term("3", negated=True)
-    assert found == alerts.Composite(tree.Any((one, tree.All((two, three)))))
+    assert found == alert_nodes.Composite(tree.Any((one, tree.All((two, three)))))
 
 
 def test_parts_of_a_log_alert_come_out() -> None:
     """Source, calls with their arguments, comparison."""
     found, _ = read_monitor_query("log alert", LOGS.format("a"))
-    assert isinstance(found, alerts.SearchAlert)
+    assert isinstance(found, alert_nodes.SearchAlert)
     assert [(call.name, call.arguments) for call in found.calls] == [
         ("index", ('"main"',)),
         ("rollup", ('"count"',)),

@@ -6,11 +6,11 @@ import pytest
 from click.testing import CliRunner
 
 from sightline_core import yaml_writer
+from sightline_eks.access.api_resources import KNOWN
 from sightline_eks.access.component import evaluate
 from sightline_eks.access.entries import Entry, list_entries
 from sightline_eks.access.escalations import ESCALATIONS, find_escalations
 from sightline_eks.access.personas import read_builtin_personas
-from sightline_eks.access.resources import KNOWN
 from sightline_eks.commands.access import command
 from sightline_kube.checker import check_manifests
 from tests.eks.access.specs import DEBUGGER, TODAY, WAIVER, grant, read_nonprod, render_access, role, write_specs

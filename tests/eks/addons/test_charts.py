@@ -12,7 +12,7 @@ from sightline_eks.component_registry import components_of
 from sightline_eks.model.component import SYSTEM_NODES, Pods
 from sightline_kube.label_selectors import equals, matches
 from sightline_kube.podsecurity import violations
-from sightline_kube.podsecurity.profiles import Profile
+from sightline_kube.podsecurity.control_model import Profile
 from tests.eks.addons.charts import find_charts, list_unknown_values, render
 from tests.eks.api_server.client import Client, wait_until
 from tests.eks.api_server.objects import group_of, make_pod, name_of, read_definitions

@@ -7,7 +7,7 @@ import time
 from dataclasses import dataclass
 from urllib.parse import quote, urlsplit
 
-from sightline_eks.access.resources import split
+from sightline_eks.access.api_resources import split
 
 
 @dataclass(frozen=True)

@@ -5,7 +5,7 @@ from dataclasses import dataclass, field
 
 import pytest
 
-from sightline_eks.access.resources import is_built_in
+from sightline_eks.access.api_resources import is_built_in
 from sightline_eks.model.fleet import Environment
 from sightline_eks.render.files import render_kubernetes
 from tests.eks.api_server.client import Client, wait_until

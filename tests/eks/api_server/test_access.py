@@ -6,10 +6,7 @@ from itertools import product
 
 import pytest
 
-from sightline_eks.access.component import evaluate
-from sightline_eks.access.entries import list_entries
-from sightline_eks.access.evaluator import Evaluator
-from sightline_eks.access.resources import (
+from sightline_eks.access.api_resources import (
     AUTHORIZED_ONLY,
     CLUSTER_SCOPED,
     KNOWN,
@@ -20,6 +17,9 @@ from sightline_eks.access.resources import (
     join,
     split,
 )
+from sightline_eks.access.component import evaluate
+from sightline_eks.access.entries import list_entries
+from sightline_eks.access.evaluator import Evaluator
 from sightline_eks.component_registry import components_of
 from tests.eks.access.rbac import bind, give, make_role, rule
 from tests.eks.access.specs import DEBUGGER, WAIVER, grant, read_nonprod, render_access

@@ -20,10 +20,10 @@ import yaml
 
 from sightline_core import yaml_writer
 from sightline_core.rules import rules_in
-from sightline_eks.checks.edits import check_edits
+from sightline_eks.checks.manual_edits import check_edits
 from sightline_eks.checks.programs import find_tool
-from sightline_eks.checks.readers.environment import read_rendered
 from sightline_eks.checks.readers.files import read_files
+from sightline_eks.checks.readers.rendered_env import read_rendered
 from sightline_eks.checks.runner import Options, check_budget, check_by_rules
 from sightline_eks.checks.tools import sightline
 from tests.eks.fleets import RENDERED

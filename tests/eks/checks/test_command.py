@@ -7,7 +7,7 @@ from dataclasses import replace
 import pytest
 
 from sightline_core.cli import run
-from sightline_eks.checks.readers.environment import read_rendered
+from sightline_eks.checks.readers.rendered_env import read_rendered
 from sightline_eks.checks.runner import check_by_project, check_by_rules
 from sightline_eks.render.files import render_kubernetes
 from tests.eks.checks.mutations import TODAY, load, read, sample_files

@@ -15,7 +15,7 @@ from sightline_eks.infrastructure.needs import make_resources
 from sightline_eks.infrastructure.parameters import list_parameters
 from sightline_eks.infrastructure.regions import WITHOUT_BUDGETS, read_instance_offerings
 from sightline_eks.model.component import Addresses, Component, Flow, Pods
-from sightline_eks.model.peers import POD_IDENTITY, Peers
+from sightline_eks.model.flow_peers import POD_IDENTITY, Peers
 from tests.eks.fleets import environment, sample
 
 PODS = Pods("web", "web", {"app": "web"})

@@ -8,7 +8,7 @@ import pytest
 from sightline_core.errors import SightlineError
 from sightline_eks.model.versions import read_builtin_versions
 from sightline_eks.operations.cost import estimate, read_prices
-from sightline_eks.operations.renderings import Rendering
+from sightline_eks.operations.rendered_files import Rendering
 from tests.eks.operations.aws import TODAY
 
 GROUP = {"InstanceTypes": ["m7i.2xlarge"], "ScalingConfig": {"MinSize": 2}, "LaunchTemplate": {"Id": {"Ref": "Launch"}}}

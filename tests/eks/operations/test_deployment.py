@@ -11,7 +11,7 @@ from sightline_core.cli import run
 from sightline_eks.operations.changes.deployed_stack import read_stack
 from sightline_eks.operations.changes.deployment import DeployOptions, plan_deployment
 from sightline_eks.operations.cost import estimate, read_prices
-from sightline_eks.operations.renderings import read_renderings
+from sightline_eks.operations.rendered_files import read_renderings
 from tests.eks.fleets import ENVIRONMENTS, copy_specs, fleet_of
 from tests.eks.operations.aws import TODAY, use_credentials
 from tests.eks.operations.deployed_resources import READERS, Resource, list_differences

@@ -9,7 +9,7 @@ import pytest
 from sightline_core.cli import run
 from sightline_core.yaml_document import load_all
 from sightline_eks.model.spec import NodeGroup
-from sightline_eks.operations.readiness import objects, versions
+from sightline_eks.operations.readiness import manifest_checks, versions
 from sightline_eks.operations.readiness.model import VersionChange
 from sightline_kube.reader import read_bundle
 from tests.eks.fleets import copy_specs, environment
@@ -93,7 +93,7 @@ def test_a_version_that_nothing_is_known_to_support():
 def test_removed_apis(api, kind, target, status):
     """A kind can outlive the others of its API."""
     bundle, _ = read_bundle({"a.yaml": f"{{apiVersion: {api}, kind: {kind}, metadata: {{name: a}}}}"})
-    assert statuses(objects.check_apis(step(target=target), [bundle])) == [status]
+    assert statuses(manifest_checks.check_apis(step(target=target), [bundle])) == [status]
 
 
 @pytest.mark.parametrize(
@@ -109,7 +109,7 @@ def test_removed_apis(api, kind, target, status):
 def test_budgets_in_values(values, status):
     """Only an enabled budget that allows no eviction blocks."""
     ((document,), _) = load_all(values, "values.yaml")
-    assert statuses(objects.check_drain([], [("a", document)])) == [status]
+    assert statuses(manifest_checks.check_drain([], [("a", document)])) == [status]
 
 
 @pytest.mark.slow

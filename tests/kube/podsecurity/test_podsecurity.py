@@ -11,7 +11,7 @@ import yaml
 
 from sightline_kube.pods import templates
 from sightline_kube.podsecurity import all_controls, applied, violations
-from sightline_kube.podsecurity.profiles import Profile
+from sightline_kube.podsecurity.control_model import Profile
 from sightline_kube.reader import read_bundle
 from tests.kube.podsecurity.cases import CASES, GOOD, Case
 

@@ -6,9 +6,9 @@ import numpy as np
 import pytest
 
 from sightline_core.errors import SightlineError
-from sightline_secops.bench import ranking
-from sightline_secops.bench.cloudtrail import load, rename
-from sightline_secops.bench.ranking import compute_features
+from sightline_secops.bench import baseline_comparison
+from sightline_secops.bench.baseline_comparison import compute_features
+from sightline_secops.bench.public_dataset import load, rename
 from sightline_secops.bench.tables import format_comparison
 from tests.secops.bench.kit import build_record, name_run, write_set
 
@@ -61,8 +61,8 @@ def test_features_come_from_the_past(folder):
 @pytest.mark.slow
 def test_table_without_the_extra(folder, monkeypatch):
     """Only the chosen half is judged, and the rows of missing libraries say so."""
-    monkeypatch.setattr(ranking, "find_spec", lambda _: None)
-    comparison = ranking.compare(load(folder, "second"), seeds=2)
+    monkeypatch.setattr(baseline_comparison, "find_spec", lambda _: None)
+    comparison = baseline_comparison.compare(load(folder, "second"), seeds=2)
     assert (comparison.events, comparison.attacks, comparison.changed) == (60, {"given": 1, "corrected": 2}, 0)
     text = format_comparison(comparison)
     assert text.count("not installed") == 6
@@ -71,7 +71,9 @@ def test_table_without_the_extra(folder, monkeypatch):
 
 def test_renaming_exposes_a_detector_that_reads_names(folder, monkeypatch):
     """A detector that reads the tool's name fails the renaming."""
-    monkeypatch.setattr(ranking, "find_spec", lambda _: None)
-    monkeypatch.setattr(ranking, "measure", lambda *_: None)
-    monkeypatch.setattr(ranking, "_score", lambda events, _: np.array(["stratus" in event.target for event in events]))
-    assert ranking.compare(load(folder, "first"), seeds=1).changed == 1
+    monkeypatch.setattr(baseline_comparison, "find_spec", lambda _: None)
+    monkeypatch.setattr(baseline_comparison, "measure", lambda *_: None)
+    monkeypatch.setattr(
+        baseline_comparison, "_score", lambda events, _: np.array(["stratus" in event.target for event in events])
+    )
+    assert baseline_comparison.compare(load(folder, "first"), seeds=1).changed == 1

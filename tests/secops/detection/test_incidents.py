@@ -4,8 +4,8 @@ from dataclasses import replace
 import pytest
 
 from sightline_secops.detection.detector import Detector
-from sightline_secops.detection.evidence import SIGNALS, Evidence, remove_signal, score_evidence
 from sightline_secops.detection.incident_budget import FLOOR, Budget
+from sightline_secops.detection.score_model import SIGNALS, Evidence, remove_signal, score_evidence
 from sightline_secops.model.feedback import Feedback
 from sightline_secops.model.incidents import MAX_STEPS
 from sightline_secops.model.settings import Settings

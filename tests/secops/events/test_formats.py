@@ -10,7 +10,7 @@ import pytest
 
 from sightline_core.garbage_collector import pause_collection
 from sightline_secops.events.formats import json_text
-from sightline_secops.events.records import read_records
+from sightline_secops.events.raw_reader import read_records
 from tests.secops.events.kit import attempt, audit, call, lines, read, stamp
 
 

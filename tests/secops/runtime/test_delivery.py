@@ -12,7 +12,7 @@ from sightline_datadog.settings import Target
 from sightline_secops.model.feedback import Feedback
 from sightline_secops.runtime.delivery import Destinations, OutboxSender, build_event, build_log
 from sightline_secops.runtime.feedback_journal import Journal
-from sightline_secops.runtime.findings import HISTORY_S, Item, Outbox, save_finding
+from sightline_secops.runtime.finding_store import HISTORY_S, Item, Outbox, save_finding
 from sightline_secops.runtime.health import EVENTS, SILENCE, Health, build_series
 from sightline_secops.runtime.state import open_state
 from sightline_secops.runtime.text import describe_finding

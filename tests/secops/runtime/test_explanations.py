@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from sightline_secops.runtime.findings import save_finding
+from sightline_secops.runtime.finding_store import save_finding
 from sightline_secops.runtime.pipeline import Pipeline, RunOptions
 from sightline_secops.runtime.state import open_state
 from sightline_secops.runtime.text import describe_finding

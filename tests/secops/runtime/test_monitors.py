@@ -6,7 +6,7 @@ from functools import reduce
 
 from sightline_core.cli import run
 from sightline_secops.runtime.delivery import build_log
-from sightline_secops.runtime.findings import Item
+from sightline_secops.runtime.finding_store import Item
 from tests.secops.runtime.kit import START, incident, secops
 
 TESTS = """

@@ -9,7 +9,7 @@ from fnmatch import fnmatchcase
 import pytest
 
 from sightline_core.errors import SightlineError
-from sightline_signing.admission.images import to_globs, to_inert_regex
+from sightline_signing.admission.image_patterns import to_globs, to_inert_regex
 from sightline_signing.admission.policies import is_known, render_policies, render_values
 from sightline_signing.policy.patterns import matches
 from sightline_signing.policy.spec import Attestation, Key, Rule, SignerSpec

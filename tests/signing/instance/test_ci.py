@@ -6,7 +6,7 @@ import pytest
 import yaml
 
 from sightline_aws.simulation import Request, Verdict, verdict
-from sightline_signing.instance.ci import render_ci
+from sightline_signing.instance.signer_setup import render_ci
 from tests.signing.instance.examples import POLICY, RELEASE
 from tests.signing.policies import make_policy, write_public_key
 from tests.support.servers.program import CHECKOUT

@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 from sightline_signing.cosign.arguments import plan_legacy
-from sightline_signing.cosign.jobs import Artifact, Job
+from sightline_signing.cosign.model import Artifact, Job
 from sightline_signing.cosign.program import explain_failure
 from sightline_signing.cosign.self_check import find_upload
 from sightline_signing.cosign.sign_and_verify import name_bundle

@@ -10,7 +10,7 @@ import pytest
 
 from sightline_slo.backtest.replay import replay
 from sightline_slo.evaluate.alert import burn_rate_alerts
-from sightline_slo.evaluate.detection import detection_s, first_to_trigger, one_failure_fires_below
+from sightline_slo.evaluate.detection_times import detection_s, first_to_trigger, one_failure_fires_below
 from sightline_slo.evaluate.engine import Engine, intervals
 from sightline_slo.model import Backend, Severity
 from sightline_slo.testing import promtool

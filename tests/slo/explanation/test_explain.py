@@ -11,7 +11,7 @@ import pytest
 from sightline_core.cli import run
 from sightline_core.outputs.times import abbreviate_elapsed
 from sightline_slo.evaluate.alert import burn_rate_alerts
-from sightline_slo.evaluate.detection import detection_s, first_to_trigger, one_failure_fires_below, reset_s
+from sightline_slo.evaluate.detection_times import detection_s, first_to_trigger, one_failure_fires_below, reset_s
 from sightline_slo.explanation.model import explain
 from sightline_slo.explanation.text import render
 from sightline_slo.model import Backend, Severity

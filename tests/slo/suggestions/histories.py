@@ -15,7 +15,7 @@ import numpy as np
 
 from sightline_datadog.settings import Target
 from sightline_datadog.transport import ClientTransport
-from sightline_local.intake.stats import StatsGroup
+from sightline_local.intake.trace_stats import StatsGroup
 from sightline_local.store.trace_metrics import build_operation_tags
 from sightline_slo.compiler import Options, compile_specs
 from sightline_slo.evaluate.alert import burn_rate_alerts

@@ -10,7 +10,7 @@ pytest.importorskip("starlette", reason="the extra `local` is not in this enviro
 from sightline_core.cli import run
 from sightline_datadog.settings import Target
 from sightline_datadog.transport import ClientTransport
-from sightline_local.store.columns import SpanColumns
+from sightline_local.store.arrow_batches import SpanColumns
 from sightline_slo.suggestions.services import suggest
 from tests.local.kit import add_span, running, until
 from tests.slo.backend import Proxy, Said

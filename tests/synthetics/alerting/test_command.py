@@ -12,7 +12,7 @@ from sightline_core.cli import run
 from sightline_datadog.evaluate.message_handles import handles
 from sightline_synthetics.alerting.compiler import compile_alerts
 from sightline_synthetics.alerting.policy import Policy
-from sightline_synthetics.checks import Catalog, Check
+from sightline_synthetics.check_model import Catalog, Check
 from sightline_synthetics.delivery import Outbox
 from sightline_synthetics.results import Cause
 from tests.synthetics.delivery.kit import BUY, Clock, make_result

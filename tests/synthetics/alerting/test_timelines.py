@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
     from pathlib import Path
 
-    from sightline_synthetics.checks import Check
+    from sightline_synthetics.check_model import Check
 
     Pages = list[tuple[float, str, str]]
 

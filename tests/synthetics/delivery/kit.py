@@ -9,7 +9,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
-from sightline_synthetics.checks import Check
+from sightline_synthetics.check_model import Check
 from sightline_synthetics.delivery import Outbox
 from sightline_synthetics.results import Cause, RunResult
 from tests.support.socket_server import RawHandler, serve_handler

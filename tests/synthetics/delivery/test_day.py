@@ -13,7 +13,7 @@ import pytest
 from sightline_synthetics.delivery.items import KEPT, Kind, State
 from sightline_synthetics.delivery.spool import Spool
 from sightline_synthetics.results import Cause, RunResult, Verdict
-from sightline_synthetics.run_counts import Health
+from sightline_synthetics.run_metrics import Health
 from tests.synthetics.delivery.kit import BUY, HOUR, LOGS, LOSE, START, Clock, Intake, make_result
 
 if TYPE_CHECKING:

@@ -7,8 +7,8 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from sightline_synthetics.catalog import load_catalog
-from sightline_synthetics.checks import NAME
-from sightline_synthetics.directory import Watcher
+from sightline_synthetics.check_model import NAME
+from sightline_synthetics.journey_files import Watcher
 from sightline_synthetics.suites.collection import name_test
 from tests.synthetics.journeys.conftest import write_files
 

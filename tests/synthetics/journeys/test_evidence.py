@@ -16,7 +16,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from sightline_synthetics.journeys.evidence import EvidenceStore
+from sightline_synthetics.journeys.evidence_folder import EvidenceStore
 from sightline_synthetics.secret_values import REDACTED, MissingSecretError, Redactor, read_secret
 from tests.support.socket_server import serve_handler
 from tests.synthetics.journeys.conftest import PASSWORD

@@ -10,9 +10,9 @@ from typing import TYPE_CHECKING
 import pytest
 
 from sightline_core import cli
-from sightline_synthetics.load.ledger import read_totals
-from sightline_synthetics.load.shop import JsonShop, Response
+from sightline_synthetics.load.shop_client import JsonShop, Response
 from sightline_synthetics.load.shopper import CheckoutStatus
+from sightline_synthetics.load.visit_ledger import read_totals
 from sightline_synthetics.load.visits import Card
 from tests.synthetics.load.kit import Target
 

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from sightline_synthetics.load.ledger import Fact, Ledger, Totals, add_up, read_totals
+from sightline_synthetics.load.visit_ledger import Fact, Ledger, Totals, add_up, read_totals
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 WRITER = """
 import sys, time
 from pathlib import Path
-from sightline_synthetics.load.ledger import Fact, Ledger
+from sightline_synthetics.load.visit_ledger import Fact, Ledger
 ledger = Ledger(Path(sys.argv[1]), time.time)
 number = 0
 while True:

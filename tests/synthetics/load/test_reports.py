@@ -11,13 +11,13 @@ import pytest
 
 from sightline_core.errors import SightlineError
 from sightline_core.outputs import log
-from sightline_synthetics.load.ledger import Totals
 from sightline_synthetics.load.measurements import Tally
 from sightline_synthetics.load.report import as_json, as_text
 from sightline_synthetics.load.report_files import require_folder, write_reports
 from sightline_synthetics.load.request_headers import RunHeaders
 from sightline_synthetics.load.settings import LoadSettings
 from sightline_synthetics.load.verdict import Run, Worker, evaluate
+from sightline_synthetics.load.visit_ledger import Totals
 from sightline_telemetry.load_runs import read_run_id
 
 if TYPE_CHECKING:

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from sightline_synthetics.load.ledger import read_totals
+from sightline_synthetics.load.visit_ledger import read_totals
 from tests.support.servers import ports
 from tests.synthetics.load.kit import LENIENT, LOCUST, SHOP_FILE, SIGHTLINE, SmallShop, Target
 

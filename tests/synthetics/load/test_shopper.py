@@ -8,9 +8,9 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from sightline_synthetics.load.ledger import Ledger, Totals, read_totals
-from sightline_synthetics.load.shop import Checkout, CheckoutStatus
+from sightline_synthetics.load.shop_client import Checkout, CheckoutStatus
 from sightline_synthetics.load.shopper import Shopper
+from sightline_synthetics.load.visit_ledger import Ledger, Totals, read_totals
 from sightline_synthetics.load.visits import Card, Intent, Line, Mix, Visit, visit
 
 if TYPE_CHECKING:

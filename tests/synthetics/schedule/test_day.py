@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from sightline_synthetics.checks import Check
+from sightline_synthetics.check_model import Check
 from sightline_synthetics.schedule.scheduler import Job, Lane, Scheduler
 from sightline_synthetics.schedule.slots import State, find_slot
 from sightline_synthetics.schedule.windows import Recurrence, Window

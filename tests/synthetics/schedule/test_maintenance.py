@@ -10,7 +10,7 @@ import pytest
 
 from sightline_core.cli import run
 from sightline_core.diagnostic_printer import render
-from sightline_synthetics.checks import Check
+from sightline_synthetics.check_model import Check
 from sightline_synthetics.schedule.maintenance import Maintenance, load_maintenance
 from tests.support import check_pages
 

@@ -10,12 +10,12 @@ from typing import TYPE_CHECKING
 import pytest
 
 from sightline_core.errors import SightlineError
-from sightline_synthetics.checks import Check
+from sightline_synthetics.check_model import Check
 from sightline_synthetics.results import Cause
+from sightline_synthetics.schedule.database import VERSIONS
 from sightline_synthetics.schedule.heartbeats import StoredHeartbeats
 from sightline_synthetics.schedule.scheduler import Lane, Scheduler
 from sightline_synthetics.schedule.slots import find_slot
-from sightline_synthetics.schedule.storage import VERSIONS
 from sightline_synthetics.schedule.windows import Window
 from tests.synthetics.schedule.world import MIDNIGHT, World, finish
 

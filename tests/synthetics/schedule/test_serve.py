@@ -20,9 +20,9 @@ import urllib3
 from werkzeug import Response
 
 from sightline_core.cli import run
-from sightline_synthetics.schedule.ledger import Ledger
-from sightline_synthetics.schedule.state import own_state
-from sightline_synthetics.schedule.storage import Storage, parse_url
+from sightline_synthetics.schedule.database import Storage, parse_url
+from sightline_synthetics.schedule.slot_table import Ledger
+from sightline_synthetics.schedule.state_folder import own_state
 from tests.support.mock_server import MockServer, raw_path
 from tests.support.paths import SIGHTLINE
 from tests.support.service import wait_for

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from sightline_synthetics.directory import Watcher
+from sightline_synthetics.journey_files import Watcher
 from sightline_synthetics.schedule.timer import Timer
 from tests.support.service import wait_for
 

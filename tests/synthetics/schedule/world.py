@@ -9,16 +9,16 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from sightline_synthetics.results import Cause, RunResult
-from sightline_synthetics.schedule.ledger import Ledger
+from sightline_synthetics.schedule.database import Storage, UnavailableError, parse_url
 from sightline_synthetics.schedule.scheduler import Job, Scheduler
-from sightline_synthetics.schedule.storage import Storage, UnavailableError, parse_url
+from sightline_synthetics.schedule.slot_table import Ledger
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
     import sqlalchemy as sql
 
-    from sightline_synthetics.checks import Check
+    from sightline_synthetics.check_model import Check
     from sightline_synthetics.schedule.slots import Slot
     from sightline_synthetics.schedule.windows import Window
 

@@ -9,7 +9,7 @@ from common import hold, note
 from redis import Redis
 from rq import Queue
 
-from sightline_telemetry import declare_counter, scope, span
+from sightline_telemetry import declare_counter, request_scope, span
 
 DONE = declare_counter("jobs.done")
 REDIS_URL = os.environ["BROKER"]
@@ -30,7 +30,7 @@ task = app.task(work, name="job_app.work")
 
 if __name__ == "__main__":
     for action in sys.argv[2:]:
-        with scope.enter(scope.Scope("load")), span("enqueue") as parent:
+        with request_scope.enter(request_scope.Scope("load")), span("enqueue") as parent:
             if sys.argv[1] == "celery":
                 task.delay(action, parent.ids.trace_id)
             else:

@@ -19,7 +19,7 @@ from sightline_vault.auth.explanation import findings, read_evidence, verdict
 from sightline_vault.cli import main
 from sightline_vault.client import Secret
 from sightline_vault.model.cluster import Policy
-from sightline_vault.model.paths import granting, matches
+from sightline_vault.model.policy_paths import granting, matches
 from tests.core.http_server import refusing
 from tests.vault.configuration.canned import HUB
 

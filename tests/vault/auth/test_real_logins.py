@@ -18,8 +18,8 @@ from sightline_vault.auth.explanation import findings, verdict
 from sightline_vault.client import Secret, VaultClient
 from sightline_vault.client.kubernetes_login import login
 from sightline_vault.configuration.apply import apply
-from sightline_vault.configuration.objects import CachedReader, DesiredState
 from sightline_vault.configuration.plan import plan
+from sightline_vault.configuration.provider_base import CachedReader, DesiredState
 from sightline_vault.model.cluster import Cluster, Role
 from tests.support.paths import SIGHTLINE
 from tests.support.servers.fixtures import require

@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from sightline_vault.model import VaultClusterSpec, read_spec_file
-from sightline_vault.render.parts import render_aws
+from sightline_vault.render.output_files import render_aws
 
 if TYPE_CHECKING:
     from tests.support.servers.cloudformation import Account

@@ -12,7 +12,7 @@ from sightline_aws.names import identifier
 from sightline_aws.reader import read_needs
 from sightline_aws.simulation import Request, Verdict, verdict
 from sightline_vault.aws import needs
-from sightline_vault.render.parts import render_aws
+from sightline_vault.render.output_files import render_aws
 from tests.vault.aws.clusters import hub, moving, template, unusual, with_snapshots
 
 if TYPE_CHECKING:

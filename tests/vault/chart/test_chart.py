@@ -13,10 +13,10 @@ import pytest
 import yaml
 
 from sightline_kube.checker import check_manifests
-from sightline_kube.podsecurity.profiles import Profile
+from sightline_kube.podsecurity.control_model import Profile
 from sightline_vault.lint import lint
 from sightline_vault.model import Naming
-from sightline_vault.render.parts import render_all
+from sightline_vault.render.output_files import render_all
 from sightline_vault.render.server import configuration
 from tests.vault.chart.clusters import CHART, hub
 

@@ -15,8 +15,8 @@ from sightline_core.rendered_folder import Difference, compare, write
 from sightline_vault.cli import main
 from sightline_vault.client.kubernetes_login import TOKEN_FILE
 from sightline_vault.model import Naming, read_spec
-from sightline_vault.render import parts
-from sightline_vault.render.parts import MANIFEST
+from sightline_vault.render import output_files
+from sightline_vault.render.output_files import MANIFEST
 from sightline_vault.render.server import configuration
 from sightline_vault.render.values import values
 from sightline_vault.render.yaml_format import spec_text
@@ -31,7 +31,7 @@ RENDERED = ROOT / "tests" / "vault" / "rendered" / "hub"
 
 def test_the_rendered_hub_is_what_its_spec_renders() -> None:
     """Run `make update`, and read the difference, where it is not. `values.yaml` holds the servers' files."""
-    files = parts.render_all(hub())
+    files = output_files.render_all(hub())
     servers = [json.loads(files.pop(f"servers/{name}.json")) for name in Naming(hub()).pods]
     assert servers == [server["configuration"] for server in yaml.safe_load(files["values.yaml"])["servers"]]
     for name in [name for name in files if name.startswith("chart/")]:
@@ -45,9 +45,9 @@ def test_the_rendered_hub_is_what_its_spec_renders() -> None:
 
 def test_two_parts_may_not_write_one_path(monkeypatch: pytest.MonkeyPatch) -> None:
     """One of the files would be lost."""
-    monkeypatch.setattr(parts, "render_aws", parts.render_network)
+    monkeypatch.setattr(output_files, "render_aws", output_files.render_network)
     with pytest.raises(ValueError, match="two parts write "):
-        parts.render_all(hub())
+        output_files.render_all(hub())
 
 
 @pytest.mark.parametrize("spec", [hub(), openbao(), hub(name="keep", namespace="safe", nodes=3)])

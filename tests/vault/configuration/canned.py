@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from sightline_vault.client.transport import VaultError
-from sightline_vault.configuration.objects import CachedReader
+from sightline_vault.configuration.provider_base import CachedReader
 from sightline_vault.model import VaultClusterSpec, read_spec_file
 
 if TYPE_CHECKING:

@@ -8,12 +8,12 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from sightline_core.cli import run
-from sightline_vault.configuration.objects import VaultField
 from sightline_vault.configuration.plan_request import PlanRequest
 from sightline_vault.configuration.policy_text import to_text
+from sightline_vault.configuration.provider_base import VaultField
 from sightline_vault.model import read_spec
-from sightline_vault.model.paths import find_overlaps
-from sightline_vault.render.parts import render_all
+from sightline_vault.model.policy_paths import find_overlaps
+from sightline_vault.render.output_files import render_all
 from tests.vault.configuration.canned import ROLE, Canned, mounted
 from tests.vault.model.test_cluster import changed
 from tests.vault.model.test_defaults import minimal, read

@@ -15,10 +15,10 @@ from sightline_core.plan.printer import PlanPrinter
 from sightline_core.yaml_document import load_all
 from sightline_vault.client import Answer, NoAnswerError, Secret
 from sightline_vault.configuration.apply import apply, steps
-from sightline_vault.configuration.objects import DesiredState
 from sightline_vault.configuration.plan import Change, plan
 from sightline_vault.configuration.plan_file import PLANNED, PlanInputs, as_data, find_stale
 from sightline_vault.configuration.policy_text import from_text, to_text
+from sightline_vault.configuration.provider_base import DesiredState
 from sightline_vault.configuration.providers import PROVIDERS
 from sightline_vault.configuration.required_permissions import rights
 from tests.vault.configuration.canned import HUB, ROLE, Canned, as_wanted, hub, mounted

@@ -17,9 +17,9 @@ from sightline_core.plan.changes import Action, Plan
 from sightline_vault.client import Secret, VaultClient
 from sightline_vault.client.transport import HttpTransport
 from sightline_vault.configuration.apply import apply
-from sightline_vault.configuration.objects import CachedReader, DesiredState
 from sightline_vault.configuration.plan import plan
 from sightline_vault.configuration.policy_text import to_text
+from sightline_vault.configuration.provider_base import CachedReader, DesiredState
 from sightline_vault.configuration.providers import PROVIDERS
 from sightline_vault.configuration.required_permissions import rights
 from tests.support.paths import SIGHTLINE

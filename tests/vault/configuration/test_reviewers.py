@@ -9,8 +9,8 @@ import json
 import pytest
 
 from sightline_vault.client import Secret
-from sightline_vault.configuration.objects import DesiredState
 from sightline_vault.configuration.plan_request import find_unfit_reviewers
+from sightline_vault.configuration.provider_base import DesiredState
 from tests.vault.configuration.canned import hub
 
 NOW = 1_800_000_000

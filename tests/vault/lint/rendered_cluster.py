@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
 from sightline_vault.lint import LintResult, lint
-from sightline_vault.render.parts import render_aws
+from sightline_vault.render.output_files import render_aws
 from tests.support.check_pages import EXAMPLES
 
 if TYPE_CHECKING:

@@ -14,7 +14,7 @@ from sightline_core.rendered_folder import write
 from sightline_vault.commands.lint import command
 from sightline_vault.lint import lint
 from sightline_vault.model import read_spec
-from sightline_vault.render.parts import MANIFEST, render_all
+from sightline_vault.render.output_files import MANIFEST, render_all
 from tests.support.check_pages import EXAMPLES, hold_answer
 from tests.vault.lint.rendered_cluster import MINIMAL, SPECS, TODAY
 

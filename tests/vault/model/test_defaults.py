@@ -6,8 +6,8 @@ import pytest
 import yaml
 
 from sightline_vault.model import Naming, read_spec
-from sightline_vault.model.paths import granting
-from sightline_vault.render.parts import render_all
+from sightline_vault.model.policy_paths import granting
+from sightline_vault.render.output_files import render_all
 from sightline_vault.render.yaml_format import spec_text
 from tests.vault.model.test_cluster import changed, hub
 

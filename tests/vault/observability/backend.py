@@ -12,7 +12,7 @@ from urllib.request import Request, urlopen
 
 import pytest
 
-from sightline_vault.render.parts import render_observability
+from sightline_vault.render.output_files import render_observability
 from tests.support.paths import SIGHTLINE
 
 if TYPE_CHECKING:

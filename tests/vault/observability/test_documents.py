@@ -27,7 +27,7 @@ from sightline_vault.observability.datadog_agent import (
     token_agent,
 )
 from sightline_vault.observability.metric_map import metrics
-from sightline_vault.render.parts import render_observability
+from sightline_vault.render.output_files import render_observability
 from sightline_vault.render.values import arguments
 from tests.vault.observability.events import hub, minimal, spec_of
 

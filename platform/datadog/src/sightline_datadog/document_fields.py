@@ -13,7 +13,7 @@ if TYPE_CHECKING:
 
     from sightline_core.yaml_document import Path
     from sightline_datadog.query import Problem
-    from sightline_datadog.query.alerts import AnyMonitorQuery
+    from sightline_datadog.query.alert_nodes import AnyMonitorQuery
 
 DocumentIndex = dict[tuple[Kind, str], Document]
 """The documents that are checked together, by kind and key."""

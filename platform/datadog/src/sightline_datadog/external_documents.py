@@ -15,7 +15,7 @@ from sightline_datadog.documents import Document, Kind
 from sightline_datadog.external_tools import SHOW_PLAN, is_terraform
 from sightline_datadog.importer.documents import insert_references
 from sightline_datadog.importer.operator_manifests import read_manifest
-from sightline_datadog.importer.resources import Resource, ResourcePlaces, list_names, with_distinct_keys
+from sightline_datadog.importer.resource_model import Resource, ResourcePlaces, list_names, with_distinct_keys
 from sightline_datadog.importer.terraform import read_resources
 from sightline_datadog.json_positions import Places, Within
 from sightline_datadog.schema.findings import to_finding

@@ -19,9 +19,9 @@ from sightline_datadog.project_documents import find_declared, find_takeovers, k
 from sightline_datadog.references import references
 from sightline_datadog.reports.formats import PlanReport
 from sightline_datadog.sync import snapshot
-from sightline_datadog.sync.guard import check_deletions, check_empty_lists, find_left
+from sightline_datadog.sync.deletion_guard import check_deletions, check_empty_lists, find_left
 from sightline_datadog.sync.plan import Plan, combine, plan
-from sightline_datadog.sync.targets import drop_other_deletions, leave_deletions, select_targets
+from sightline_datadog.sync.target_filter import drop_other_deletions, leave_deletions, select_targets
 from sightline_datadog.sync.validation import validate_monitors
 
 if TYPE_CHECKING:

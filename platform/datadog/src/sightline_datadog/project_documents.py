@@ -12,7 +12,7 @@ from sightline_core.diagnostics import Severity
 from sightline_core.plan.changes import Action
 from sightline_core.project import codes
 from sightline_core.project.discovery import find_project
-from sightline_datadog.sync.targets import leave_deletions
+from sightline_datadog.sync.target_filter import leave_deletions
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence

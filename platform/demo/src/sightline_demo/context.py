@@ -6,7 +6,7 @@ import sys
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
-from sightline_demo.api import Api
+from sightline_demo.json_client import Api
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping

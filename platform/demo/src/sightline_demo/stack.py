@@ -6,9 +6,9 @@ import os
 from collections.abc import Mapping
 
 from sightline_core.renamed_arguments import renamed_arguments
-from sightline_demo.api import Api
 from sightline_demo.context import RunContext, command, module
 from sightline_demo.environment import require_loopback_addresses
+from sightline_demo.json_client import Api
 from sightline_demo.options import SERVICES
 from sightline_demo.supervisor import ProcessSpec
 

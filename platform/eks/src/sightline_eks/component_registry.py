@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 
 from sightline_eks.access import component as access
 from sightline_eks.components import declared_parts, merge_values
-from sightline_eks.gitops import components as gitops
+from sightline_eks.gitops import argocd_projects as gitops
 from sightline_eks.network import namespace_policies as network
 from sightline_eks.vault import component as vault
 

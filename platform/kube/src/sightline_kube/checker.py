@@ -10,7 +10,7 @@ from sightline_core.diagnostics import Diagnostic, ordered
 from sightline_core.rules import Finding, Rule
 from sightline_kube import podsecurity, suppressions
 from sightline_kube.manifests import Bundle, Manifest
-from sightline_kube.podsecurity.profiles import Profile
+from sightline_kube.podsecurity.control_model import Profile
 from sightline_kube.reader import read_bundle
 from sightline_kube.rules import rules
 

@@ -9,7 +9,7 @@ from typing import Any
 
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.evaluate.interface import Sources
-from sightline_datadog.evaluate.slo import Status
+from sightline_datadog.evaluate.metric_slo import Status
 from sightline_datadog.evaluate.slos import Slo, read_slo, statuses
 from sightline_local.store.query_batches import batch_queries
 

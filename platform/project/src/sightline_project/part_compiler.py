@@ -148,7 +148,7 @@ def _compile_journeys(part: Part, spec: JourneysSpec) -> CompiledPart:
     from sightline_synthetics.alerting.compiler import compile_alerts
     from sightline_synthetics.alerting.policy import HANDLE, Policy
     from sightline_synthetics.catalog import load_catalog
-    from sightline_synthetics.checks import NAME, NAME_HELP
+    from sightline_synthetics.check_model import NAME, NAME_HELP
     from sightline_synthetics.commands.monitors import read_env
     from sightline_synthetics.schedule.maintenance import load_maintenance
 

@@ -15,7 +15,7 @@ from sightline_core.quantities import count_of
 from sightline_dashboards.plan_scope import find_conflicts, protect_others
 from sightline_datadog.documents import NATURAL, Kind
 from sightline_datadog.push_request import PushRequest
-from sightline_datadog.sync.inventory import bare_title
+from sightline_datadog.sync.managed_objects import bare_title
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterator, Mapping, Sequence

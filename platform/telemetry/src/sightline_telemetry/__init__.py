@@ -26,7 +26,7 @@ from sightline_telemetry.instruments import (
 )
 from sightline_telemetry.logs import get_logger
 from sightline_telemetry.metric_checks import UndeclaredSignalError
-from sightline_telemetry.registry import DeclarationError
+from sightline_telemetry.metric_registry import DeclarationError
 from sightline_telemetry.settings import Mode, Settings
 from sightline_telemetry.telemetry import (
     Telemetry,

@@ -6,7 +6,7 @@ from typing import Any
 
 import structlog
 
-from sightline_telemetry import scope as scopes
+from sightline_telemetry import request_scope as scopes
 from sightline_telemetry import traffic_tokens
 from sightline_telemetry.request import Reporter, Request
 from sightline_telemetry.wsgi import ENVIRON_KEY, FindRoute

@@ -13,7 +13,7 @@ from typing import Any, Literal
 
 import redis
 
-from sightline_telemetry import scope, telemetry, traffic_tokens
+from sightline_telemetry import request_scope, telemetry, traffic_tokens
 from sightline_telemetry.logs import get_logger
 from sightline_telemetry.propagation import CONTEXT_KEYS
 from sightline_telemetry.tracing import RemoteContext
@@ -60,11 +60,11 @@ class Broker:
         `carrier` is the result of an earlier `inject()`, for an outbox; by default the current context is the parent.
         """
         parent = telemetry.extract(carrier) if carrier else None
-        current = scope.current()
-        kind = telemetry.traffic_of(carrier) if carrier else scope.traffic()
-        held = current if current is not None and not carrier else scope.Scope(traffic=kind)
+        current = request_scope.current()
+        kind = telemetry.traffic_of(carrier) if carrier else request_scope.traffic()
+        held = current if current is not None and not carrier else request_scope.Scope(traffic=kind)
         with (
-            scope.enter(held),
+            request_scope.enter(held),
             telemetry.span(
                 f"send {stream}",
                 kind="producer",
@@ -185,7 +185,7 @@ class _ConsumerLoop:
         fields = {key: value for key, value in values.items() if key not in CARRIER_KEYS}
         message = Message(message_id, self.stream, fields, carrier, deliveries)
         origin = telemetry.extract(carrier)
-        with scope.enter(scope.Scope(traffic=telemetry.traffic_of(carrier))) as held:
+        with request_scope.enter(request_scope.Scope(traffic=telemetry.traffic_of(carrier))) as held:
             try:
                 self._process(message, origin, held)
             except Exception as error:  # noqa: BLE001 - a failed message must not stop the consumer
@@ -195,7 +195,7 @@ class _ConsumerLoop:
                 return
             self.redis.xack(self.stream, self.group, message_id)
 
-    def _process(self, message: Message, origin: RemoteContext, held: scope.Scope) -> None:
+    def _process(self, message: Message, origin: RemoteContext, held: request_scope.Scope) -> None:
         parent = origin if self.relation == "parent" else None
         links = [origin] if self.relation == "link" and origin.ids else []
         with telemetry.span(

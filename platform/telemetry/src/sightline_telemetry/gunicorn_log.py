@@ -9,7 +9,7 @@ from typing import Any
 
 from gunicorn.glogging import Logger
 
-from sightline_telemetry import logs, scope, wsgi
+from sightline_telemetry import logs, request_scope, wsgi
 from sightline_telemetry.settings import from_env
 
 
@@ -28,7 +28,7 @@ class JsonLogger(Logger):  # type: ignore[misc]  # gunicorn ships no types
     def access(self, resp: Any, req: Any, environ: Any, request_time: Any) -> None:
         """Log a request, except health checks, if gunicorn's access log is enabled."""
         held = environ.get(wsgi.ENVIRON_KEY)
-        if not self.cfg.accesslog or not isinstance(held, scope.Scope) or not held.traced:
+        if not self.cfg.accesslog or not isinstance(held, request_scope.Scope) or not held.traced:
             return
         self.access_log.info(
             '"%s %s" %s in %d us',

@@ -12,7 +12,7 @@ if they are known only at run time, their highest number. `traffic`, the kind of
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
-from sightline_telemetry.registry import Attributes, declare, read_attributes
+from sightline_telemetry.metric_registry import Attributes, declare, read_attributes
 from sightline_telemetry.signals import SECONDS, Instrument, InstrumentKind
 from sightline_telemetry.telemetry import active
 

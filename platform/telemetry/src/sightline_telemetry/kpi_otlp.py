@@ -30,7 +30,7 @@ from opentelemetry.util.re import parse_env_headers
 
 from sightline_core.errors import SightlineError
 from sightline_core.http_client import HttpClient, Tls
-from sightline_telemetry import registry
+from sightline_telemetry import metric_registry
 from sightline_telemetry.kpi import KpiRow, KpiStore, Series, add_rows
 from sightline_telemetry.settings import Settings
 
@@ -109,7 +109,7 @@ def encode(service: str, env: str, totals: Mapping[Series, int], start_ns: int, 
     metrics = [
         Metric(
             name=name,
-            unit=declared.unit if (declared := registry.find(name)) else "",
+            unit=declared.unit if (declared := metric_registry.find(name)) else "",
             description=declared.description if declared else "",
             sum=Sum(
                 aggregation_temporality=AGGREGATION_TEMPORALITY_CUMULATIVE,

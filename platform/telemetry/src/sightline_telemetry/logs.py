@@ -18,7 +18,7 @@ from typing import Any, cast
 import structlog
 from structlog.types import EventDict, Processor
 
-from sightline_telemetry import log_records, scope, scrub
+from sightline_telemetry import log_records, request_scope, scrub
 from sightline_telemetry.ids import SpanIds
 from sightline_telemetry.log_records import Origin
 from sightline_telemetry.settings import Settings
@@ -273,7 +273,7 @@ def restore_after(setup: Callable[..., Any], *args: Any, **kwargs: Any) -> Any:
 
 
 def _is_outside_request(_record: logging.LogRecord) -> bool:
-    return scope.current() is None
+    return request_scope.current() is None
 
 
 def _list_loggers() -> list[logging.Logger]:

@@ -11,7 +11,7 @@ import threading
 from collections import Counter
 from collections.abc import Mapping
 
-from sightline_telemetry import registry, scope
+from sightline_telemetry import metric_registry, request_scope
 from sightline_telemetry.logs import get_logger
 from sightline_telemetry.signals import Instrument, InstrumentKind, RuntimeValues
 
@@ -42,7 +42,7 @@ class Checker:
 
         `kpi`: whether it is sent through the outbox, which must match the declaration.
         """
-        attributes = {"traffic": scope.traffic(), **{key: _as_text(text) for key, text in attributes.items()}}
+        attributes = {"traffic": request_scope.traffic(), **{key: _as_text(text) for key, text in attributes.items()}}
         try:
             return self._validate(name, kind, value, attributes, kpi=kpi), attributes
         except UndeclaredSignalError as error:
@@ -66,10 +66,10 @@ class Checker:
         known = self._accepted.get(key)
         if known is not None and known.kind == kind and (known.kpi == kpi or (name in self._in_memory and not kpi)):
             return known
-        instrument = registry.find(name) or self._accept_unknown(name, kind, kpi=kpi)
+        instrument = metric_registry.find(name) or self._accept_unknown(name, kind, kpi=kpi)
         if instrument.kind != kind:
             raise UndeclaredSignalError(f"`{name}` is a {instrument.kind}, not a {kind}")
-        if instrument.kpi and not kpi and registry.is_own(name):
+        if instrument.kpi and not kpi and metric_registry.is_own(name):
             self._allow_in_memory(name)
         elif instrument.kpi != kpi:
             raise UndeclaredSignalError(
@@ -79,7 +79,7 @@ class Checker:
             raise UndeclaredSignalError(
                 f"`{name}` has the attributes {sorted(instrument.attributes)}, not {sorted(attributes)}"
             )
-        if kpi and len(json.dumps(sorted(attributes.items()))) > registry.MAX_KPI_ATTRIBUTES:
+        if kpi and len(json.dumps(sorted(attributes.items()))) > metric_registry.MAX_KPI_ATTRIBUTES:
             raise UndeclaredSignalError(f"the attributes of `{name}` are too long: {attributes}")
         with self._lock:
             for attribute, text in attributes.items():
@@ -99,11 +99,11 @@ class Checker:
         known = self._unknown.get(name)
         if known is not None:
             return known
-        if registry.is_known_namespace(name):
+        if metric_registry.is_known_namespace(name):
             raise UndeclaredSignalError(f"`{name}` is not declared, unlike others of its first word")
         try:
-            registry.check_name(name)
-        except registry.DeclarationError as error:
+            metric_registry.check_name(name)
+        except metric_registry.DeclarationError as error:
             raise UndeclaredSignalError(str(error)) from error
         if len(self._unknown) >= MAX_UNKNOWN_NAMES:
             raise UndeclaredSignalError(f"`{name}` is one of over {MAX_UNKNOWN_NAMES} undeclared names")

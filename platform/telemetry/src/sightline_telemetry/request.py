@@ -7,11 +7,11 @@ from functools import cache, lru_cache, partial
 from json.encoder import encode_basestring
 from typing import Any, cast
 
-from sightline_telemetry import load_runs, logs, scope, scrub, signals, traffic_tokens
+from sightline_telemetry import load_runs, logs, request_scope, scrub, signals, traffic_tokens
 from sightline_telemetry.logs import dumps, get_logger
 from sightline_telemetry.metrics import Metrics
+from sightline_telemetry.request_scope import Scope
 from sightline_telemetry.routes import is_health_check
-from sightline_telemetry.scope import Scope
 from sightline_telemetry.tracing import SpanHandle, Tracing
 
 _LOGGER = "sightline.request"
@@ -118,7 +118,7 @@ class Reporter:
         return route
 
 
-class Request(scope.Scope):
+class Request(request_scope.Scope):
     """A request in progress. `mount` is the route of the mounts that it has passed so far."""
 
     status = 500  # if the app raises before it responds
@@ -195,5 +195,5 @@ class Request(scope.Scope):
 
 def current_request() -> Request | None:
     """Return the request that is being served, if any."""
-    current = scope.current()
+    current = request_scope.current()
     return current if isinstance(current, Request) and not current.finished else None

@@ -9,7 +9,7 @@ from dataclasses import replace
 from multiprocessing import current_process
 from typing import TYPE_CHECKING, Any
 
-from sightline_telemetry import logs, scope, shutdown, traffic_tokens
+from sightline_telemetry import logs, request_scope, shutdown, traffic_tokens
 from sightline_telemetry.frameworks import hooks, web
 from sightline_telemetry.http_client import HttpClient, TokenSource
 from sightline_telemetry.ids import SpanIds
@@ -65,8 +65,10 @@ class Telemetry:
         self.settings = settings
         self.tracing = tracing
         self.metrics = Metrics(meter, Checker(strict=settings.strict_signals))
-        self.http = HttpClient(tracing, TokenSource(settings.traffic_key, scope.traffic, time.time, CALL_TOKEN_S))
-        self.carrier_token = TokenSource(settings.traffic_key, scope.traffic, time.time, CARRIER_TOKEN_S)
+        self.http = HttpClient(
+            tracing, TokenSource(settings.traffic_key, request_scope.traffic, time.time, CALL_TOKEN_S)
+        )
+        self.carrier_token = TokenSource(settings.traffic_key, request_scope.traffic, time.time, CARRIER_TOKEN_S)
         self.reporter = Reporter(tracing, self.metrics, settings.traffic_key)
         self._relays: list[KpiRelay] = []
         self._stopped = threading.Lock()
@@ -245,7 +247,7 @@ def record_error(error: BaseException) -> None:
 def record_fault(name: str) -> None:
     """Record an injected fault on the current span, the entry span of the request and its access log."""
     set_attribute("sightline.fault", name)
-    current = scope.current()
+    current = request_scope.current()
     if current is not None:
         if name not in current.faults:
             current.faults.append(name)
@@ -255,7 +257,7 @@ def record_fault(name: str) -> None:
 
 def current_ids() -> SpanIds | None:
     """Return the IDs of the current span; after its end, those of its request or message."""
-    held = scope.current()
+    held = request_scope.current()
     if held is not None and not held.traced:
         return None
     if _active is not None:
@@ -267,7 +269,7 @@ def current_ids() -> SpanIds | None:
 
 def current_traffic() -> traffic_tokens.TrafficKind:
     """Return the current kind of traffic."""
-    return scope.traffic()
+    return request_scope.traffic()
 
 
 def inject() -> dict[str, str]:

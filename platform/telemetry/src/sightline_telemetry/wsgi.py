@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Any
 
 import structlog
 
-from sightline_telemetry import scope, traffic_tokens
+from sightline_telemetry import request_scope, traffic_tokens
 from sightline_telemetry.request import Reporter, Request, current_request
 
 if TYPE_CHECKING:
@@ -42,7 +42,7 @@ class RequestMiddleware:
         if request.traffic == "customer":
             environ.pop(traffic_tokens.WSGI_KEY, None)
         request.offer_route(self._route, environ)
-        scope.push(request)
+        request_scope.push(request)
         environ[ENVIRON_KEY] = request
         tracing, app = self._reporter.tracing, self.app
         if self._traced is not None and request.traced:
@@ -59,7 +59,7 @@ class RequestMiddleware:
             try:
                 request.finish(access_log=self._access_log)
             finally:
-                scope.pop(request)
+                request_scope.pop(request)
 
         try:
             with nullcontext() if request.traced else tracing.suppress_tracing():

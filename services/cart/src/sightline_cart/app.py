@@ -7,7 +7,7 @@ import os
 from typing import TYPE_CHECKING
 
 from sightline_cart.store import MAX_QUANTITY, SHARED_TABLES, Line, Store
-from sightline_service import body, broker, upkeep
+from sightline_service import body, redis_client, upkeep
 from sightline_service.app import make_app
 from sightline_service.background import Background
 from sightline_service.consumer import Consumer
@@ -32,8 +32,8 @@ _log = get_logger(__name__)
 def create(settings: ServiceSettings) -> Flask:
     """Return the Flask app of the cart service."""
     database = Database(settings.database_url)
-    queue = broker.connect(settings)
-    ready = {"database": database.is_available, "broker": lambda: broker.is_available(queue)}
+    queue = redis_client.connect(settings)
+    ready = {"database": database.is_available, "broker": lambda: redis_client.is_available(queue)}
     app, telemetry = make_app(settings, __package__ or "", ready, outages=OUTAGES)
     telemetry.instrument_engine(database.engine)
     store = Store(database)

@@ -6,7 +6,7 @@ import math
 from typing import TYPE_CHECKING
 
 from sightline_fulfilment.store import SHARED_TABLES, Store
-from sightline_service import broker, upkeep
+from sightline_service import redis_client, upkeep
 from sightline_service.app import make_app
 from sightline_service.background import Background
 from sightline_service.consumer import Consumer
@@ -36,8 +36,8 @@ class MessageDroppedError(Exception):
 def create(settings: ServiceSettings) -> Flask:
     """Return the Flask app; a background thread ships the orders."""
     database = Database(settings.database_url)
-    queue = broker.connect(settings)
-    ready = {"database": database.is_available, "broker": lambda: broker.is_available(queue)}
+    queue = redis_client.connect(settings)
+    ready = {"database": database.is_available, "broker": lambda: redis_client.is_available(queue)}
     app, telemetry = make_app(settings, __package__ or "", ready, outages=OUTAGES)
     telemetry.instrument_engine(database.engine)
     store = Store(database)

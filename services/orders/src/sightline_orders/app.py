@@ -9,9 +9,9 @@ from typing import TYPE_CHECKING
 from sightline_orders import queue_age, settlement
 from sightline_orders.checkout import Checkout
 from sightline_orders.fingerprints import prepare_fingerprints
-from sightline_orders.payment import Payments
+from sightline_orders.payments_client import Payments
 from sightline_orders.store import REJECTED, SHARED_TABLES, STREAM, Order, Store
-from sightline_service import body, broker, upkeep
+from sightline_service import body, redis_client, upkeep
 from sightline_service.app import make_app
 from sightline_service.background import Background
 from sightline_service.database import OUTAGES, Database
@@ -31,8 +31,8 @@ MAX_TOTAL = 10**15
 def create(settings: ServiceSettings) -> Flask:
     """Return the Flask app of the orders service."""
     database = Database(settings.database_url)
-    queue = broker.connect(settings)
-    ready = {"database": database.is_available, "broker": lambda: broker.is_available(queue)}
+    queue = redis_client.connect(settings)
+    ready = {"database": database.is_available, "broker": lambda: redis_client.is_available(queue)}
     app, telemetry = make_app(settings, __package__ or "", ready, outages=OUTAGES)
     telemetry.instrument_engine(database.engine)
     store = Store(database)

@@ -11,7 +11,7 @@ from sightline_telemetry import get_logger, set_attribute
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from sightline_orders.payment import PaymentResult, Payments
+    from sightline_orders.payments_client import PaymentResult, Payments
     from sightline_telemetry import HttpClient
 
 CART_TIMEOUT_S = 2.0

@@ -7,10 +7,10 @@ from typing import TYPE_CHECKING
 
 from sightline_orders.checkout import decide_order
 from sightline_service.problems import Problem
-from sightline_telemetry import extract, get_logger, scope, span, traffic_of
+from sightline_telemetry import extract, get_logger, request_scope, span, traffic_of
 
 if TYPE_CHECKING:
-    from sightline_orders.payment import Payments
+    from sightline_orders.payments_client import Payments
     from sightline_orders.store import Order, Store
 
 EVERY_S = 2.0
@@ -34,7 +34,7 @@ class Settler:
     def _settle(self, order: Order) -> bool:
         carrier = json.loads(order.carrier)
         with (
-            scope.enter(scope.Scope(traffic=traffic_of(carrier))),
+            request_scope.enter(request_scope.Scope(traffic=traffic_of(carrier))),
             span("settle order", parent=extract(carrier), attributes={"order.id": order.id}),
         ):
             try:

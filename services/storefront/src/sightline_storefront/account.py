@@ -10,8 +10,8 @@ from sightline_service.body import is_id
 from sightline_service.problems import Problem
 
 if TYPE_CHECKING:
-    from sightline_storefront.forms import Forms
-    from sightline_storefront.shop import Shop
+    from sightline_storefront.csrf import Forms
+    from sightline_storefront.service_client import Shop
     from sightline_storefront.sign_in import SignIn
 
 ORDERS_COOKIE = "shop_orders"

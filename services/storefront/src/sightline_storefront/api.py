@@ -12,7 +12,7 @@ from sightline_service.problems import invalid
 if TYPE_CHECKING:
     from flask.typing import ResponseReturnValue
 
-    from sightline_storefront.shop import Shop
+    from sightline_storefront.service_client import Shop
 
 MAX_QUERY_LENGTH = 100
 

@@ -12,8 +12,8 @@ from sightline_service.faults import Faults
 from sightline_service.secret_key import load_secret_key
 from sightline_service.settings import ServiceSettings, number
 from sightline_storefront import account, api, pages
-from sightline_storefront.forms import Forms
-from sightline_storefront.shop import Shop
+from sightline_storefront.csrf import Forms
+from sightline_storefront.service_client import Shop
 from sightline_storefront.sign_in import SignIn, load_accounts
 
 if TYPE_CHECKING:

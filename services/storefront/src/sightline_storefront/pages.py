@@ -11,14 +11,14 @@ from flask import Blueprint, Response, make_response, redirect, render_template,
 
 from sightline_service.problems import Problem
 from sightline_storefront.account import remember_order
-from sightline_storefront.forms import Forms, read_cart_id, read_total, remember_cart
+from sightline_storefront.csrf import Forms, read_cart_id, read_total, remember_cart
 from sightline_storefront.purchase import add_item, find_cart, find_open_cart, pay_cart
 from sightline_telemetry import get_logger
 
 if TYPE_CHECKING:
     from flask.typing import ResponseReturnValue
 
-    from sightline_storefront.shop import Shop
+    from sightline_storefront.service_client import Shop
 
 _log = get_logger(__name__)
 

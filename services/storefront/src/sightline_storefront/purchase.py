@@ -9,7 +9,7 @@ from sightline_service.problems import Problem
 from sightline_telemetry import HttpClientError, get_logger
 
 if TYPE_CHECKING:
-    from sightline_storefront.shop import Shop
+    from sightline_storefront.service_client import Shop
 
 WAIT_S = 6.0
 """How long to wait for a checkout in progress: the time limits of a payment and its cancellation."""

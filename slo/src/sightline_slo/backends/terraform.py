@@ -7,7 +7,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from sightline_datadog.documents import Document, Kind
-from sightline_datadog.sync.metrics import new_configuration
+from sightline_datadog.sync.metric_tags import new_configuration
 from sightline_slo.backends.datadog.documents import documents
 from sightline_slo.backends.output import Output, to_json
 from sightline_slo.model import Backend, Spec

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from sightline_core.outputs.times import abbreviate_elapsed
-from sightline_slo.evaluate import detection
+from sightline_slo.evaluate import detection_times
 from sightline_slo.evaluate.alert import BurnRateAlert, burn_rate_alerts
 from sightline_slo.model import Backend, Events, Monitors, Severity, Slo
 
@@ -54,13 +54,15 @@ class Explanation:
     @property
     def one_failure(self) -> list[tuple[BurnRateAlert, float | None]]:
         """For each alert, the events per hour below which a single failure triggers it; None if it never does."""
-        return [(alert, detection.one_failure_fires_below(alert)) for alert in self.alerts]
+        return [(alert, detection_times.one_failure_fires_below(alert)) for alert in self.alerts]
 
 
 def explain(slo: Slo, backend: Backend, per_hour: float | None = None) -> Explanation:
     """Explain an SLO; `per_hour` is the expected number of events per hour."""
     alerts = burn_rate_alerts(slo, backend)
-    ratios = sorted({*detection.ERROR_RATIOS, *(round(2 * alert.ratio, 6) for alert in alerts if 2 * alert.ratio < 1)})
+    ratios = sorted(
+        {*detection_times.ERROR_RATIOS, *(round(2 * alert.ratio, 6) for alert in alerts if 2 * alert.ratio < 1)}
+    )
     rows = [
         DetectionRow(ratio, {severity: _first_alert(alerts, severity, ratio, per_hour) for severity in Severity})
         for ratio in reversed(ratios)
@@ -71,13 +73,13 @@ def explain(slo: Slo, backend: Backend, per_hour: float | None = None) -> Explan
 def _first_alert(
     alerts: Sequence[BurnRateAlert], severity: Severity, ratio: float, per_hour: float | None
 ) -> tuple[BurnRateAlert, float, float] | None:
-    first = detection.first_to_trigger(
+    first = detection_times.first_to_trigger(
         [candidate for candidate in alerts if candidate.severity is severity], ratio, per_hour
     )
     if first is None:
         return None
     alert, detection_s = first
-    return alert, detection_s, detection.reset_s(alert, ratio) or 0.0
+    return alert, detection_s, detection_times.reset_s(alert, ratio) or 0.0
 
 
 def describe(alert: BurnRateAlert, slo: Slo) -> str:
@@ -165,7 +167,7 @@ def bounds(explanation: Explanation) -> tuple[float, float, float, float]:
     """Return the logarithms of the lowest and highest error ratio, and of the shortest and longest time."""
     lowest = min((alert.ratio for alert in explanation.alerts), default=0.001)
     longest = max((alert.long_s for alert in explanation.alerts), default=3600)
-    first = detection.first_to_trigger(explanation.alerts, 1.0)
+    first = detection_times.first_to_trigger(explanation.alerts, 1.0)
     shortest = first[1] if first is not None else 60.0
     return math.log10(min(lowest, 0.99)), 0.0, math.log10(shortest), math.log10(longest)
 
@@ -177,7 +179,7 @@ def points(explanation: Explanation, severity: Severity, count: int) -> list[tup
     drawn = []
     for index in range(count):
         ratio = 10 ** (low + (high - low) * (index + 0.5) / count)
-        first = detection.first_to_trigger(alerts, ratio, explanation.per_hour)
+        first = detection_times.first_to_trigger(alerts, ratio, explanation.per_hour)
         if first is not None:
             drawn.append((ratio, first[1]))
     return drawn

@@ -7,7 +7,7 @@ import re
 from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.documents import Kind
-from sightline_datadog.evaluate.slo import TIMEFRAMES
+from sightline_datadog.evaluate.metric_slo import TIMEFRAMES
 from sightline_datadog.ownership import read_mark
 from sightline_datadog.query import parse_monitor_query, tree
 from sightline_datadog.sync.responses import extract

@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.documents import Kind
 from sightline_datadog.evaluate.formula import NotEvaluatedError
-from sightline_datadog.evaluate.slo import MetricSlo, count_intervals, parse_slo
+from sightline_datadog.evaluate.metric_slo import MetricSlo, count_intervals, parse_slo
 from sightline_datadog.query import canonical, tree
 from sightline_datadog.sync.remote import read_remote
 from sightline_datadog.sync.responses import extract

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 
 import numpy as np
 
-from sightline_slo.evaluate.detection import detection_s, reset_s
+from sightline_slo.evaluate.detection_times import detection_s, reset_s
 from sightline_slo.evaluate.engine import Engine, intervals
 from sightline_slo.evaluate.history import STEP_S, History
 from sightline_slo.model import Backend

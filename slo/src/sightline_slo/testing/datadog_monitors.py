@@ -9,8 +9,8 @@ import numpy as np
 
 from sightline_datadog.documents import Kind
 from sightline_datadog.evaluate.interface import Group, MonitorResult
+from sightline_datadog.evaluate.metric_slo import MetricSlo, Target, counts
 from sightline_datadog.evaluate.monitor_options import MonitorOptions
-from sightline_datadog.evaluate.slo import MetricSlo, Target, counts
 from sightline_datadog.evaluate.slo_alert import burn_of, evaluate_burn_rates
 from sightline_datadog.evaluate.state_machine import advance, worst_state
 from sightline_datadog.evaluate.states import Evaluation, GroupState, State

@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
 
     from sightline_datadog.documents import Document
-    from sightline_synthetics.checks import Catalog, Check
+    from sightline_synthetics.check_model import Catalog, Check
 
 SPEC_FILE = "slo/journeys.yaml"
 """In a folder of its own, because `sightline datadog` takes each YAML file of a directory for a document."""

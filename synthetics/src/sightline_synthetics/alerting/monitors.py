@@ -14,13 +14,13 @@ from sightline_datadog.monitors import build_monitor
 from sightline_datadog.names import normalize_tag
 from sightline_slo.windows import notation
 from sightline_synthetics.alerting.policy import HANDLE, Policy, escape_text, escape_url
-from sightline_synthetics.run_counts import BLIND_AFTER, FAILURES, OUT_OF, find_max_silence
+from sightline_synthetics.run_metrics import BLIND_AFTER, FAILURES, OUT_OF, find_max_silence
 from sightline_telemetry import signals
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
-    from sightline_synthetics.checks import Check
+    from sightline_synthetics.check_model import Check
 
 # `max` alerts with the first point. The window only delays the recovery, and bridges points that arrive late.
 _GAUGE_WINDOW = "max(last_2m)"

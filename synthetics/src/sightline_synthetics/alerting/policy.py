@@ -10,7 +10,7 @@ from urllib.parse import quote
 from sightline_core.outputs.markdown import flat
 
 if TYPE_CHECKING:
-    from sightline_synthetics.checks import Check
+    from sightline_synthetics.check_model import Check
 
 HANDLE = re.compile(r"@[A-Za-z0-9][\w.+/@-]*")
 _ACTIVE = re.compile(r"[@{]|\$(?=\{)")

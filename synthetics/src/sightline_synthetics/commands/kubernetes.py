@@ -13,7 +13,7 @@ from sightline_core.console import Console
 from sightline_core.diagnostics import has_errors
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
-from sightline_synthetics.checks import Check
+from sightline_synthetics.check_model import Check
 from sightline_synthetics.commands import options
 from sightline_synthetics.settings import DATABASE_VARIABLE
 

@@ -13,7 +13,7 @@ from sightline_core.durations import format_duration
 from sightline_core.exit_codes import ExitCode
 from sightline_core.json_output import dumps, envelope
 from sightline_core.outputs.tables import format_table
-from sightline_synthetics.checks import Check
+from sightline_synthetics.check_model import Check
 from sightline_synthetics.commands import options
 
 _FIELDS = ("name", "summary", "budget_s", "kind", "every_s", "target", "tags", "locations", "owner", "runbook")

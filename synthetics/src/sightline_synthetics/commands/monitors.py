@@ -15,7 +15,7 @@ from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 from sightline_core.json_output import dumps, envelope
 from sightline_synthetics.alerting.policy import HANDLE, Policy
-from sightline_synthetics.checks import NAME, NAME_HELP
+from sightline_synthetics.check_model import NAME, NAME_HELP
 from sightline_synthetics.commands import options
 
 if TYPE_CHECKING:

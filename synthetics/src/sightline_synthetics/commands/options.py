@@ -11,8 +11,8 @@ import click
 
 from sightline_core.installation import require_extra
 from sightline_core.option_types import DurationOption
-from sightline_synthetics import checks
-from sightline_synthetics.checks import Catalog
+from sightline_synthetics import check_model
+from sightline_synthetics.check_model import Catalog
 from sightline_synthetics.settings import DATABASE_VARIABLE
 
 directory_option = click.option(
@@ -78,5 +78,5 @@ def read_catalog(directory: Path | None, target: str = "") -> Catalog:
 
 def check_location(location: str) -> None:
     """Raise a usage error unless the value of `--location` can be a tag."""
-    if not checks.NAME.fullmatch(location):
-        raise click.BadParameter(checks.NAME_HELP, param_hint="--location")
+    if not check_model.NAME.fullmatch(location):
+        raise click.BadParameter(check_model.NAME_HELP, param_hint="--location")

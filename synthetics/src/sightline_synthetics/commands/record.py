@@ -18,7 +18,7 @@ from sightline_core.exit_codes import ExitCode
 from sightline_core.files import read_text
 from sightline_core.http_client import is_http_url, without_credentials
 from sightline_core.installation import require_extra
-from sightline_synthetics import checks
+from sightline_synthetics import check_model
 from sightline_synthetics.commands import options
 
 
@@ -33,8 +33,8 @@ from sightline_synthetics.commands import options
 def record(name: str, target: str, directory: Path | None, device: str, source: Path | None) -> int:
     """Record a journey in a browser, and save it as NAME. Exit code 3 if nothing was recorded."""
     require_extra("browser", "playwright", what="a journey")
-    if not checks.NAME.fullmatch(name):
-        raise SightlineError(f"invalid name of a journey `{name}`", help=checks.NAME_HELP)
+    if not check_model.NAME.fullmatch(name):
+        raise SightlineError(f"invalid name of a journey `{name}`", help=check_model.NAME_HELP)
     if source is None and not (target := target or os.environ.get("SIGHTLINE_TARGET", "")):
         raise SightlineError("no target to record at", help="use --target URL, or --from FILE")
     if target and not is_http_url(target):

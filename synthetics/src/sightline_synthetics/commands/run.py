@@ -30,7 +30,7 @@ from sightline_synthetics.settings import RunSettings
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Sequence
 
-    from sightline_synthetics.checks import Check
+    from sightline_synthetics.check_model import Check
     from sightline_synthetics.runner import Runner
 
 

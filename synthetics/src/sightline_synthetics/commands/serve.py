@@ -71,13 +71,13 @@ def serve(
     """
     require_extra("browser", "playwright", "apscheduler", "sqlalchemy", what="a schedule")
     from sightline_synthetics.catalog import find_directory
-    from sightline_synthetics.schedule import process
+    from sightline_synthetics.schedule import main_loop
+    from sightline_synthetics.schedule.check_loader import Selection
     from sightline_synthetics.schedule.health_server import parse_address
-    from sightline_synthetics.schedule.selection import Selection
     from sightline_synthetics.settings import RunSettings
 
     options.check_location(location)
-    settings = process.ServeSettings(
+    settings = main_loop.ServeSettings(
         selection=Selection(find_directory(os.environ, directory), names, tags),
         run=RunSettings(target=target, location=location, keep_evidence_s=keep_evidence_s, browsers=browsers),
         state=state.absolute(),
@@ -88,4 +88,4 @@ def serve(
         keep_slots_s=keep_slots_s,
         as_json=as_json,
     )
-    return process.serve(settings, Console.detect())
+    return main_loop.serve(settings, Console.detect())

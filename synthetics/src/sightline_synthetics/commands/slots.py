@@ -54,8 +54,8 @@ def slots(
     NAMES are journeys and probes; default: all. Exit code 3 if there are no slots.
     """
     require_extra("browser", "sqlalchemy", what="a schedule")
-    from sightline_synthetics.schedule.ledger import Ledger
-    from sightline_synthetics.schedule.storage import Storage, parse_url
+    from sightline_synthetics.schedule.database import Storage, parse_url
+    from sightline_synthetics.schedule.slot_table import Ledger
 
     url = parse_url(database, state)
     if url.drivername == "sqlite" and not Path(url.database or "").is_file():

@@ -24,8 +24,8 @@ def spool(state: Path, limit: int, *, flush: bool, as_json: bool) -> int:
 
     Exit code 1 if there are any.
     """
-    from sightline_synthetics.delivery import Outbox, backlog
-    from sightline_synthetics.schedule.state import SPOOL
+    from sightline_synthetics.delivery import Outbox, backlog_report
+    from sightline_synthetics.schedule.state_folder import SPOOL
 
     path, console = state / SPOOL, Console.detect()
     if not path.is_file():
@@ -37,7 +37,7 @@ def spool(state: Path, limit: int, *, flush: bool, as_json: bool) -> int:
                 report = outbox.flush(final=True)
         for problem in report.problems:
             console.warn(problem)
-    unsent = backlog.read_backlog(path, limit or None)
+    unsent = backlog_report.read_backlog(path, limit or None)
     if as_json:
         console.out(dumps(envelope(unsent.as_json())), end="")
     elif unsent.tallies:

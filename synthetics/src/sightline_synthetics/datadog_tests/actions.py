@@ -9,13 +9,13 @@ from typing import TYPE_CHECKING
 
 from sightline_datadog.checks.browser_steps import MAX_WAIT_S, MODIFIERS
 from sightline_synthetics.datadog_tests.model import Json, UnsupportedError
-from sightline_synthetics.datadog_tests.values import VARIABLE
+from sightline_synthetics.datadog_tests.variables import VARIABLE
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from sightline_synthetics.datadog_tests.draft import Draft
     from sightline_synthetics.datadog_tests.events import Call
+    from sightline_synthetics.datadog_tests.step_builder import Draft
 
 _WITHOUT_EFFECT = frozenset({"timeout", "no_wait_after", "strict"})
 _NOT_TEXT = frozenset({"button", "checkbox", "color", "file", "image", "radio", "range", "reset", "submit"})

@@ -10,8 +10,8 @@ import json
 import re
 from typing import TYPE_CHECKING
 
-from sightline_synthetics.datadog_tests.draft import Draft, write_script_text
 from sightline_synthetics.datadog_tests.model import UnsupportedError
+from sightline_synthetics.datadog_tests.step_builder import Draft, write_script_text
 from sightline_synthetics.datadog_tests.xpath import quote
 
 if TYPE_CHECKING:

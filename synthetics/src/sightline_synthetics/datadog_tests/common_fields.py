@@ -13,7 +13,7 @@ from sightline_synthetics.alerting.policy import HANDLE, escape_text, escape_url
 from sightline_synthetics.datadog_tests.model import Compiled, Destination, Item, Json, approximated, unsupported
 
 if TYPE_CHECKING:
-    from sightline_synthetics.checks import Check
+    from sightline_synthetics.check_model import Check
 
 MIN_INTERVAL_S = {"browser": 60, "api": 30}
 MAX_FAILURE_DURATION_S = 7200

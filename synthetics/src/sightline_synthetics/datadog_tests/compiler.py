@@ -15,7 +15,7 @@ from sightline_synthetics.probes.model import Probe
 from sightline_synthetics.results import Verdict
 
 if TYPE_CHECKING:
-    from sightline_synthetics.checks import Check
+    from sightline_synthetics.check_model import Check
     from sightline_synthetics.runner import Runner
 
 OBSERVER = "sightline_synthetics.datadog_tests.observer:Observer"

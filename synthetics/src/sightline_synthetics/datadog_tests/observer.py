@@ -30,7 +30,7 @@ from sightline_synthetics.datadog_tests.events import (
 from sightline_synthetics.datadog_tests.locators import Element, locate
 from sightline_synthetics.datadog_tests.python_trace import PythonTrace, find_journey_frame, is_journey_code
 from sightline_synthetics.datadog_tests.translation import translate
-from sightline_synthetics.datadog_tests.values import Values
+from sightline_synthetics.datadog_tests.variables import Values
 
 _CLASSES = (
     "Page", "Frame", "Locator", "Keyboard", "Mouse", "Touchscreen", "ElementHandle", "BrowserContext",

@@ -19,7 +19,7 @@ from sightline_synthetics.datadog_tests.model import (
     unsupported,
 )
 from sightline_synthetics.datadog_tests.requests import write_assertion, write_json_equality, write_request
-from sightline_synthetics.datadog_tests.values import check_plain, name_variable, refer_to
+from sightline_synthetics.datadog_tests.variables import check_plain, name_variable, refer_to
 from sightline_synthetics.probes.model import (
     REDIRECTS,
     SECRET,
@@ -31,7 +31,7 @@ from sightline_synthetics.probes.model import (
     join_address,
 )
 from sightline_synthetics.probes.request import encode_url, escape_secret, guess_type
-from sightline_synthetics.probes.values import is_ip_address
+from sightline_synthetics.probes.value_parsers import is_ip_address
 
 RECORD_TYPES = ("A", "AAAA", "CNAME", "MX", "NS", "TXT")
 MAX_TIMEOUT_S = 60

@@ -9,15 +9,15 @@ from typing import TYPE_CHECKING, Any
 from urllib.parse import quote_plus
 
 from sightline_synthetics.datadog_tests.model import Json, UnsupportedError
-from sightline_synthetics.datadog_tests.values import VARIABLE, Values
+from sightline_synthetics.datadog_tests.variables import VARIABLE, Values
 from sightline_synthetics.probes.json_paths import parse_path, shorten_path
 from sightline_synthetics.probes.request import guess_type
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
-    from sightline_synthetics.datadog_tests.draft import Draft
     from sightline_synthetics.datadog_tests.events import Assert, Request, ResponsePart
+    from sightline_synthetics.datadog_tests.step_builder import Draft
 
 SUCCESS = r"^2\d\d$"
 UNESCAPED = "Datadog puts a variable in as it is, so its value must need no escaping"

@@ -12,10 +12,10 @@ from sightline_datadog.checks.browser_steps import MAX_WAIT_S
 from sightline_synthetics.datadog_tests import requests
 from sightline_synthetics.datadog_tests.actions import ACTIONS, compile_file_name
 from sightline_synthetics.datadog_tests.assertions import compile_assertion, is_assertion
-from sightline_synthetics.datadog_tests.draft import Draft
 from sightline_synthetics.datadog_tests.events import OUTSIDE_STEPS, Assert, Call, Event, Request, Unseen
 from sightline_synthetics.datadog_tests.model import Fidelity, Item, Json, StepReport, UnsupportedError
-from sightline_synthetics.datadog_tests.values import VARIABLE, Values
+from sightline_synthetics.datadog_tests.step_builder import Draft
+from sightline_synthetics.datadog_tests.variables import VARIABLE, Values
 
 _READS = frozenset({
     "all", "all_inner_texts", "all_text_contents", "aria_snapshot", "bounding_box", "content", "cookies", "count",

@@ -11,13 +11,13 @@ from sightline_core.outputs.markdown import flat
 from sightline_datadog.names import normalize_tag
 from sightline_synthetics.delivery.items import Item, Kind
 from sightline_synthetics.results import Cause, RunResult, Verdict
-from sightline_synthetics.run_counts import BLIND_AFTER, FAILURES, OUT_OF, Health, label_run, list_counters
+from sightline_synthetics.run_metrics import BLIND_AFTER, FAILURES, OUT_OF, Health, label_run, list_counters
 from sightline_telemetry.signals import JOURNEY_BLIND, JOURNEY_DURATION, JOURNEY_FAILING, JOURNEY_SKIPPED
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
-    from sightline_synthetics.checks import Check
+    from sightline_synthetics.check_model import Check
 
 SERVICE = "journeys"
 BUCKET_S = 10

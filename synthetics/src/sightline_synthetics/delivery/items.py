@@ -7,7 +7,7 @@ from enum import StrEnum
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
-    from sightline_synthetics.run_counts import Health
+    from sightline_synthetics.run_metrics import Health
 
 
 class Kind(StrEnum):

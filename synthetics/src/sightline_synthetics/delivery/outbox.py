@@ -15,15 +15,15 @@ from sightline_synthetics.delivery.items import HealthRecord, Item, Kind, State
 from sightline_synthetics.delivery.report import FlushReport, Tally
 from sightline_synthetics.delivery.sender import Sender
 from sightline_synthetics.delivery.spool import MAX_BYTES
-from sightline_synthetics.delivery.storage import Storage
-from sightline_synthetics.run_counts import Health, find_max_silence
+from sightline_synthetics.delivery.spool_fallback import Storage
+from sightline_synthetics.run_metrics import Health, find_max_silence
 from sightline_telemetry.settings import from_env
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping, Sequence
     from pathlib import Path
 
-    from sightline_synthetics.checks import Check
+    from sightline_synthetics.check_model import Check
     from sightline_synthetics.results import Cause, RunResult
 
     History = Callable[[str, str], Sequence[Cause] | None]

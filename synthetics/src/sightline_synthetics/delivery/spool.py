@@ -14,7 +14,7 @@ from typing import Any
 from sightline_core.errors import SightlineError
 from sightline_synthetics.delivery.items import KEPT, HealthRecord, Item, Kind, State
 from sightline_synthetics.delivery.report import Tally
-from sightline_synthetics.run_counts import Health
+from sightline_synthetics.run_metrics import Health
 
 MAX_BYTES = 256 * 2**20
 KEEP_S = 7 * 86_400

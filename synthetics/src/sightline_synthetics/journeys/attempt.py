@@ -17,12 +17,12 @@ from sightline_synthetics.journeys import diagnosis, failures
 from sightline_synthetics.journeys.browser import BrowserMissingError
 from sightline_synthetics.journeys.capture import capture_evidence
 from sightline_synthetics.journeys.failures import OverBudgetError
-from sightline_synthetics.journeys.messages import NOT_RECORDED, Channel, Done, TryRequest
 from sightline_synthetics.journeys.network import Network
 from sightline_synthetics.journeys.observations import ErrorAnswer, Failure, Kind, Observation, Role
 from sightline_synthetics.journeys.trace_headers import Origins
 from sightline_synthetics.journeys.verdicts import evaluate_try
 from sightline_synthetics.journeys.visit import BrowserVisit
+from sightline_synthetics.journeys.worker_messages import NOT_RECORDED, Channel, Done, TryRequest
 from sightline_synthetics.results import STOPPED, Cause
 from sightline_synthetics.secret_values import Redactor, guess_secrets
 
@@ -31,9 +31,9 @@ if TYPE_CHECKING:
 
     from playwright.sync_api import BrowserContext
 
+    from sightline_synthetics.journeys.browser_monitor import Session
     from sightline_synthetics.journeys.discovery import JourneyFiles
     from sightline_synthetics.journeys.model import Journey
-    from sightline_synthetics.journeys.session import Session
     from sightline_synthetics.journeys.watchdog import Limit, Watchdog
 
 REPORT_EVERY_S = 1.0

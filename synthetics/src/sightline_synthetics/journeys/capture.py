@@ -15,8 +15,8 @@ if TYPE_CHECKING:
 
     from playwright.sync_api import Page
 
+    from sightline_synthetics.journeys.browser_monitor import Session
     from sightline_synthetics.journeys.network import Network
-    from sightline_synthetics.journeys.session import Session
     from sightline_synthetics.journeys.watchdog import Watchdog
     from sightline_synthetics.secret_values import Redactor
 

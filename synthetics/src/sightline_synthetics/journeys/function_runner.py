@@ -25,10 +25,10 @@ if TYPE_CHECKING:
 
     from playwright.sync_api import Browser
 
-    from sightline_synthetics.journeys.messages import Done, TryRequest
+    from sightline_synthetics.journeys.browser_monitor import Session
     from sightline_synthetics.journeys.model import Journey
-    from sightline_synthetics.journeys.session import Session
     from sightline_synthetics.journeys.watchdog import Watchdog
+    from sightline_synthetics.journeys.worker_messages import Done, TryRequest
 
 
 START_TIMEOUT_S = 30.0

@@ -10,8 +10,8 @@ from typing import TYPE_CHECKING, Any, Protocol
 
 from sightline_core.durations import parse_seconds
 from sightline_core.http_client import is_http_url
-from sightline_synthetics import checks
-from sightline_synthetics.checks import Check
+from sightline_synthetics import check_model
+from sightline_synthetics.check_model import Check
 from sightline_synthetics.results import Cause, RunResult, StepResult, Verdict
 
 if TYPE_CHECKING:
@@ -157,18 +157,18 @@ def journey(
         ValueError: an argument is invalid.
         TypeError: the function cannot be called as a journey.
     """
-    if not isinstance(name, str) or not checks.NAME.fullmatch(name):  # type: ignore[redundant-expr,unused-ignore]
-        raise ValueError(f'invalid name of a journey: {name!r}; write `@journey("name")`, and {checks.NAME_HELP}')
+    if not isinstance(name, str) or not check_model.NAME.fullmatch(name):  # type: ignore[redundant-expr,unused-ignore]
+        raise ValueError(f'invalid name of a journey: {name!r}; write `@journey("name")`, and {check_model.NAME_HELP}')
     check_budget(budget_s)
     every_s = _read_interval("every", every)
     login_kept_s = _read_interval("login_kept", login_kept)
     for option, urls in (("target", [target]), ("runbook", [runbook]), ("origins", _list("origins", origins))):
         if invalid := [url for url in urls if url and not is_http_url(url)]:
             raise ValueError(f"invalid URL in `{option}`: {invalid[0]!r}; use http:// or https://")
-    if invalid := [tag for tag in _list("tags", tags) if not checks.TAG.fullmatch(tag)]:
-        raise ValueError(f"invalid tag {invalid[0]!r}; {checks.TAG_HELP}")
-    if invalid := [place for place in _list("locations", locations) if not checks.NAME.fullmatch(place)]:
-        raise ValueError(f"invalid location {invalid[0]!r}; {checks.NAME_HELP}")
+    if invalid := [tag for tag in _list("tags", tags) if not check_model.TAG.fullmatch(tag)]:
+        raise ValueError(f"invalid tag {invalid[0]!r}; {check_model.TAG_HELP}")
+    if invalid := [place for place in _list("locations", locations) if not check_model.NAME.fullmatch(place)]:
+        raise ValueError(f"invalid location {invalid[0]!r}; {check_model.NAME_HELP}")
     if client_certificate is not None and len(_list("client_certificate", client_certificate)) != 2:
         raise ValueError('invalid `client_certificate`; use two files: ("client.pem", "client.key")')
     _check_rules(retry, block, fail_on)
@@ -242,7 +242,7 @@ def _check_rules(retry: object, block: Sequence[str], fail_on: Sequence[str]) ->
 
 def _read_interval(option: str, text: object) -> int:
     seconds = parse_seconds(text) if isinstance(text, str) else None
-    if seconds is None or not checks.MIN_INTERVAL_S <= seconds <= checks.MAX_INTERVAL_S:
+    if seconds is None or not check_model.MIN_INTERVAL_S <= seconds <= check_model.MAX_INTERVAL_S:
         raise ValueError(f'invalid `{option}`: {text!r}; use a duration from "10s" to "1d", such as "5m"')
     return seconds
 

@@ -12,9 +12,9 @@ from typing import TYPE_CHECKING
 from sightline_core.errors import SightlineError
 from sightline_core.http_client import HttpClient, NoAnswerError, Tls, without_credentials
 from sightline_synthetics.journeys import browser, verdicts
-from sightline_synthetics.journeys.evidence import EvidenceStore
-from sightline_synthetics.journeys.messages import NOT_RECORDED, Done, StepBegan, TryRequest
+from sightline_synthetics.journeys.evidence_folder import EvidenceStore
 from sightline_synthetics.journeys.observations import ErrorAnswer, Failure, Kind, Observation, Role
+from sightline_synthetics.journeys.worker_messages import NOT_RECORDED, Done, StepBegan, TryRequest
 from sightline_synthetics.journeys.worker_pool import Setup, WorkerLostError, WorkerPool, WorkerProcess
 from sightline_synthetics.results import Cause, RunResult, StepResult
 

@@ -10,9 +10,9 @@ from typing import TYPE_CHECKING, Any
 from playwright.sync_api import expect
 
 from sightline_synthetics.journeys.failures import OverBudgetError, summarise
-from sightline_synthetics.journeys.messages import Channel, StepBegan
 from sightline_synthetics.journeys.model import check_budget, list_fixtures
 from sightline_synthetics.journeys.playwright_traces import MIN_PASSWORD_LENGTH
+from sightline_synthetics.journeys.worker_messages import Channel, StepBegan
 from sightline_synthetics.results import StepResult
 from sightline_synthetics.secret_values import Redactor, read_secret
 

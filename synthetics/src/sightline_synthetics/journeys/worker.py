@@ -18,11 +18,11 @@ from pathlib import Path
 from typing import Any
 
 from sightline_synthetics.journeys.attempt import Attempt
+from sightline_synthetics.journeys.browser_monitor import Session
 from sightline_synthetics.journeys.function_runner import FunctionRunner
-from sightline_synthetics.journeys.messages import Channel, Done, TryRequest
 from sightline_synthetics.journeys.patches import wrap
-from sightline_synthetics.journeys.session import Session
 from sightline_synthetics.journeys.watchdog import Watchdog
+from sightline_synthetics.journeys.worker_messages import Channel, Done, TryRequest
 
 
 class Worker:

@@ -20,7 +20,7 @@ from typing import TYPE_CHECKING
 import psutil
 
 from sightline_synthetics.journeys.browser import kill_processes
-from sightline_synthetics.journeys.messages import Done, Launched
+from sightline_synthetics.journeys.worker_messages import Done, Launched
 from sightline_synthetics.results import STOPPED
 
 if TYPE_CHECKING:

@@ -19,10 +19,10 @@ from sightline_core.project.discovery import find_project
 from sightline_core.quantities import count_of
 from sightline_synthetics.load import launcher
 from sightline_synthetics.load.launcher import LOCUSTFILE, Launch
-from sightline_synthetics.load.ledger import read_totals
 from sightline_synthetics.load.settings import LoadSettings
 from sightline_synthetics.load.shapes import SHAPES
 from sightline_synthetics.load.supervisor import supervise
+from sightline_synthetics.load.visit_ledger import read_totals
 
 _STDERR = 2
 _DEFAULT = LoadSettings()

@@ -14,8 +14,8 @@ from sightline_core.errors import SightlineError
 from sightline_core.http_client import HttpClient
 from sightline_core.loopback import without_vendor_env
 from sightline_core.outputs.urls import mask_logins, remove_login
-from sightline_synthetics.load.ledger import Ledger
 from sightline_synthetics.load.settings import PREFIX, LoadSettings
+from sightline_synthetics.load.visit_ledger import Ledger
 
 LOCUSTFILE = Path(__file__).with_name("locustfile.py")
 WORKERS_WITHIN_S = 120

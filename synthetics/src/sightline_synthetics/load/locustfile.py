@@ -15,11 +15,11 @@ from locust.runners import Runner, WorkerRunner
 from sightline_core.errors import SightlineError
 from sightline_synthetics.load.in_locust.session import SESSION
 from sightline_synthetics.load.launcher import open_ledger
-from sightline_synthetics.load.ledger import Fact
 from sightline_synthetics.load.plugin import configure
 from sightline_synthetics.load.request_headers import traceparent
-from sightline_synthetics.load.shop import JsonShop, Response
+from sightline_synthetics.load.shop_client import JsonShop, Response
 from sightline_synthetics.load.shopper import Shopper
+from sightline_synthetics.load.visit_ledger import Fact
 from sightline_synthetics.load.visits import visit
 
 ENTRY = "sightline_ledger"

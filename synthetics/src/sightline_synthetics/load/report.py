@@ -14,9 +14,9 @@ from sightline_synthetics.load.thresholds import RequestsResult, format_ms
 from sightline_telemetry import load_runs
 
 if TYPE_CHECKING:
-    from sightline_synthetics.load.ledger import Totals
     from sightline_synthetics.load.measurements import Timings
     from sightline_synthetics.load.verdict import Run, Verdict
+    from sightline_synthetics.load.visit_ledger import Totals
 
 _SHOWN_ENDPOINTS = 30
 _SHOWN_LINES = 50

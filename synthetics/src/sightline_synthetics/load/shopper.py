@@ -6,8 +6,8 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from typing import Any, Protocol
 
-from sightline_synthetics.load.ledger import Fact
-from sightline_synthetics.load.shop import CheckoutStatus, JsonShop
+from sightline_synthetics.load.shop_client import CheckoutStatus, JsonShop
+from sightline_synthetics.load.visit_ledger import Fact
 from sightline_synthetics.load.visits import Intent, Visit
 
 TRIES = 4

@@ -18,7 +18,7 @@ from typing import Any
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 from sightline_core.shutdown import handle_signals
-from sightline_synthetics.load import channel
+from sightline_synthetics.load import locust_socket
 
 _POLL_S = 0.1
 _SLACK_S = 5.0
@@ -70,7 +70,7 @@ def supervise(argv: Sequence[str], env: Mapping[str, str], *, stdout: int | None
         theirs.set_inheritable(True)
         process = subprocess.Popen(  # noqa: S603 - only our own interpreter, no shell
             argv,
-            env={**env, channel.VARIABLE: str(theirs.fileno())},
+            env={**env, locust_socket.VARIABLE: str(theirs.fileno())},
             stdin=subprocess.DEVNULL,
             stdout=stdout,
             close_fds=False,  # the ledger may be /dev/fd/N

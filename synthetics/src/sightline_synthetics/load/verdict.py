@@ -13,9 +13,9 @@ from sightline_synthetics.load.thresholds import Check, RequestsResult, check_li
 
 if TYPE_CHECKING:
     from sightline_synthetics.load.baseline import Baseline
-    from sightline_synthetics.load.ledger import Totals
     from sightline_synthetics.load.measurements import Tally
     from sightline_synthetics.load.settings import LoadSettings
+    from sightline_synthetics.load.visit_ledger import Totals
 
 _BUSY_CPU = 0.85
 """From this share of a CPU, the load generator is the bottleneck."""

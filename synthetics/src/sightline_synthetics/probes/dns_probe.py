@@ -14,7 +14,7 @@ from sightline_synthetics.probes import resolvers
 from sightline_synthetics.probes.connections import split_address
 from sightline_synthetics.probes.failures import blame_probe, blame_runner, blame_target
 from sightline_synthetics.probes.model import DnsProbe, join_address
-from sightline_synthetics.probes.values import is_ip_address
+from sightline_synthetics.probes.value_parsers import is_ip_address
 from sightline_synthetics.results import Reason
 
 if TYPE_CHECKING:

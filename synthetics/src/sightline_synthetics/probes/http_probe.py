@@ -20,11 +20,11 @@ from sightline_core.files import MAX_FILE_BYTES
 from sightline_core.http_client import Response
 from sightline_core.quantities import format_size
 from sightline_synthetics.probes.connections import connect, create_context, split_address, start_tls
-from sightline_synthetics.probes.content import check_body, check_headers
 from sightline_synthetics.probes.failures import blame_probe, blame_target
+from sightline_synthetics.probes.header_parser import FinalResponse
 from sightline_synthetics.probes.model import REDIRECTS, HttpProbe
 from sightline_synthetics.probes.request import Request, build_request, follow_redirect
-from sightline_synthetics.probes.response import FinalResponse
+from sightline_synthetics.probes.response_checks import check_body, check_headers
 from sightline_synthetics.results import Reason
 from sightline_telemetry import traffic_tokens
 

@@ -18,7 +18,7 @@ from sightline_core.yaml_document import load_all
 from sightline_synthetics.probes import spec
 from sightline_synthetics.probes.json_paths import parse_path, shorten_path
 from sightline_synthetics.probes.model import DnsProbe, HeartbeatProbe, HttpProbe, Probe, TcpProbe, TlsProbe
-from sightline_synthetics.probes.values import is_ip_address
+from sightline_synthetics.probes.value_parsers import is_ip_address
 
 T = TypeVar("T")
 _HEADER_NAME = re.compile(r"[A-Za-z0-9!#$%&'*+.^_`|~-]+")

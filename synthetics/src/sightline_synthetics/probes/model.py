@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Protocol
 
-from sightline_synthetics.checks import Check
+from sightline_synthetics.check_model import Check
 from sightline_synthetics.secret_values import MissingSecretError, read_secret
 
 SECRET = re.compile(r"\$\{secret:([A-Za-z_][A-Za-z0-9_]*)\}")

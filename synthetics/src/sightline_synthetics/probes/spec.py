@@ -8,26 +8,26 @@ from dataclasses import field
 from typing import Annotated, Any, ClassVar, Literal
 
 from sightline_core.spec import Each, Parsed, Pattern, Range, spec_class
-from sightline_synthetics import checks
-from sightline_synthetics.probes import values
+from sightline_synthetics import check_model
+from sightline_synthetics.probes import value_parsers
 
 VERSION = "sightline/v1"
 
-Name = Annotated[str, Pattern(checks.NAME.pattern, help=checks.NAME_HELP)]
-Tag = Annotated[str, Pattern(checks.TAG.pattern, help=checks.TAG_HELP)]
+Name = Annotated[str, Pattern(check_model.NAME.pattern, help=check_model.NAME_HELP)]
+Tag = Annotated[str, Pattern(check_model.TAG.pattern, help=check_model.TAG_HELP)]
 Filled = Annotated[str, Pattern(r"(?s).+", help="give it a text, or leave it out")]
 FileName = Annotated[str, Pattern(r"[^\x00]+", help="use a path, relative to this file")]
 SecretName = Annotated[str, Pattern("[A-Za-z_][A-Za-z0-9_]*", help="use the name of a secret, such as BACKUP_TOKEN")]
-Wait = Annotated[float, Parsed(values.parse_wait, help="use a duration of at most 5m, such as 500ms or 10s")]
-Interval = Annotated[int, Parsed(values.parse_interval, help="use a duration from 10s to 1d, such as 5m")]
-Period = Annotated[int, Parsed(values.parse_period, help="use a duration such as 15m, 1d or 1w")]
-Delay = Annotated[int, Parsed(values.parse_delay, help="use a duration such as 30s or 1h")]
-Link = Annotated[str, Parsed(values.parse_link)]
-Host = Annotated[str, Parsed(values.parse_host)]
-Port = Annotated[int, Parsed(values.parse_port, scalars=json.dumps)]
-Status = Annotated[int, Parsed(values.parse_status, scalars=json.dumps)]
-Template = Annotated[str, Parsed(values.parse_template)]
-Header = Annotated[str, Parsed(values.parse_header)]
+Wait = Annotated[float, Parsed(value_parsers.parse_wait, help="use a duration of at most 5m, such as 500ms or 10s")]
+Interval = Annotated[int, Parsed(value_parsers.parse_interval, help="use a duration from 10s to 1d, such as 5m")]
+Period = Annotated[int, Parsed(value_parsers.parse_period, help="use a duration such as 15m, 1d or 1w")]
+Delay = Annotated[int, Parsed(value_parsers.parse_delay, help="use a duration such as 30s or 1h")]
+Link = Annotated[str, Parsed(value_parsers.parse_link)]
+Host = Annotated[str, Parsed(value_parsers.parse_host)]
+Port = Annotated[int, Parsed(value_parsers.parse_port, scalars=json.dumps)]
+Status = Annotated[int, Parsed(value_parsers.parse_status, scalars=json.dumps)]
+Template = Annotated[str, Parsed(value_parsers.parse_template)]
+Header = Annotated[str, Parsed(value_parsers.parse_header)]
 
 
 @spec_class
@@ -44,7 +44,7 @@ class HttpExpectation:
 
     status: Status | Annotated[tuple[Status, ...], Range(least=1)] = ()
     contains: Filled | tuple[Filled, ...] = ()
-    matches: Annotated[str, Parsed(values.parse_pattern)] = ""
+    matches: Annotated[str, Parsed(value_parsers.parse_pattern)] = ""
     json: Mapping[str, Any] = field(default_factory=dict)
     headers: Mapping[str, str] = field(default_factory=dict)
 
@@ -53,7 +53,7 @@ class HttpExpectation:
 class Http:
     """See `HttpProbe`."""
 
-    url: Annotated[str, Parsed(values.parse_url)]
+    url: Annotated[str, Parsed(value_parsers.parse_url)]
     method: Literal["GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS"] = "GET"
     headers: Mapping[str, Header] = field(default_factory=dict)
     body: Template | None = None
@@ -81,7 +81,7 @@ class Dns:
 
     host: Host = ""
     type: Literal["A", "AAAA", "CAA", "CNAME", "MX", "NS", "PTR", "SOA", "SRV", "TXT"] = "A"
-    resolver: Annotated[tuple[str, int], Parsed(values.parse_resolver)] = ("", 53)
+    resolver: Annotated[tuple[str, int], Parsed(value_parsers.parse_resolver)] = ("", 53)
     expect: Filled | tuple[Filled, ...] = ()
 
 

@@ -7,7 +7,7 @@ from collections.abc import Callable
 
 import sqlalchemy as sql
 
-from sightline_synthetics.schedule.storage import HEARTBEATS, Storage
+from sightline_synthetics.schedule.database import HEARTBEATS, Storage
 
 
 class StoredHeartbeats:

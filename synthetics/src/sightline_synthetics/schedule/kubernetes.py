@@ -22,7 +22,7 @@ from sightline_kube.builders import (
     build_spread_constraint,
 )
 from sightline_kube.network_policies import build_network_policy, build_ports
-from sightline_synthetics.directory import is_source, list_files
+from sightline_synthetics.journey_files import is_source, list_files
 from sightline_synthetics.settings import DATABASE_VARIABLE
 
 PORT = 4290

@@ -18,7 +18,7 @@ from sightline_core.durations import Form, parse_seconds
 from sightline_core.files import read_text
 from sightline_core.spec import Codes, Doc, Parsed, ParseError, Pattern, Range, Spec, read_spec_text, spec_class
 from sightline_core.suggestions import KnownNames, suggestion
-from sightline_synthetics import checks
+from sightline_synthetics import check_model
 from sightline_synthetics.schedule.windows import Recurrence, Window
 
 FILE = "maintenance.yaml"
@@ -99,7 +99,7 @@ def _list_zones() -> KnownNames:
     return KnownNames(zoneinfo.available_timezones() - {"localtime"})
 
 
-_Name = Annotated[str, Pattern(checks.NAME.pattern, help=checks.NAME_HELP)]
+_Name = Annotated[str, Pattern(check_model.NAME.pattern, help=check_model.NAME_HELP)]
 _Time = Annotated[dt.time | None, Parsed(_parse_time, help=_TIME_HELP, scalars=_restore_time)]
 _Moment = Annotated[dt.datetime | None, Parsed(_parse_moment, help=_MOMENT_HELP)]
 
@@ -119,7 +119,9 @@ class WindowSpec:
     timezone: Annotated[dt.tzinfo, Parsed(_parse_zone)] = dt.UTC
     # An empty list is refused, because it would stop every check.
     journeys: Annotated[tuple[_Name, ...], Range(least=1)] = ()
-    tags: Annotated[tuple[Annotated[str, Pattern(checks.TAG.pattern, help=checks.TAG_HELP)], ...], Range(least=1)] = ()
+    tags: Annotated[
+        tuple[Annotated[str, Pattern(check_model.TAG.pattern, help=check_model.TAG_HELP)], ...], Range(least=1)
+    ] = ()
     locations: Annotated[tuple[_Name, ...], Range(least=1)] = ()
 
 
@@ -139,7 +141,7 @@ class Maintenance:
     sources: Mapping[str, str] = field(default_factory=dict)
 
 
-def load_maintenance(directory: Path, known: Collection[checks.Check]) -> Maintenance:
+def load_maintenance(directory: Path, known: Collection[check_model.Check]) -> Maintenance:
     """Return the windows of a directory with the checks `known`; none if it has no such file.
 
     Raises:
@@ -190,7 +192,7 @@ def _find_mistakes(window: WindowSpec) -> Iterator[tuple[str, str, str]]:
         yield "end", "the window does not end after its start", "correct the date or the time"
 
 
-def _find_unused(spec: Spec[MaintenanceSpec], known: Collection[checks.Check]) -> Iterator[Diagnostic]:
+def _find_unused(spec: Spec[MaintenanceSpec], known: Collection[check_model.Check]) -> Iterator[Diagnostic]:
     used = {
         "journeys": KnownNames(check.name for check in known),
         "tags": KnownNames(tag for check in known for tag in check.tags),

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
 from sightline_core.outputs import log
-from sightline_synthetics.run_counts import label_run
+from sightline_synthetics.run_metrics import label_run
 from sightline_synthetics.schedule import output
 from sightline_telemetry.signals import JOURNEY_SKIPPED
 
@@ -19,11 +19,11 @@ if TYPE_CHECKING:
     from collections.abc import Sequence
 
     from sightline_core.console import Console
-    from sightline_synthetics.checks import Check
+    from sightline_synthetics.check_model import Check
     from sightline_synthetics.delivery import Outbox
     from sightline_synthetics.results import RunResult
+    from sightline_synthetics.schedule.database import UnavailableError
     from sightline_synthetics.schedule.slots import Slot
-    from sightline_synthetics.schedule.storage import UnavailableError
     from sightline_synthetics.telemetry import Recorder
 
 REPEAT_S = 60

@@ -8,15 +8,15 @@ from dataclasses import dataclass, replace
 from enum import StrEnum
 from typing import TYPE_CHECKING, Protocol
 
-from sightline_synthetics.schedule.ledger import CLOCK_BACK_S, STILL_RUNNING, Ledger
+from sightline_synthetics.schedule.database import UnavailableError
+from sightline_synthetics.schedule.slot_table import CLOCK_BACK_S, STILL_RUNNING, Ledger
 from sightline_synthetics.schedule.slots import Slot, State, find_slot
-from sightline_synthetics.schedule.storage import UnavailableError
 from sightline_synthetics.schedule.windows import Window, find_window
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Sequence
 
-    from sightline_synthetics.checks import Check
+    from sightline_synthetics.check_model import Check
     from sightline_synthetics.results import Cause, RunResult
 
 LEASE_S = 30

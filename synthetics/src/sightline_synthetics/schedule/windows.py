@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
 
-    from sightline_synthetics.checks import Check
+    from sightline_synthetics.check_model import Check
 
 _MAX_GAP_DAYS = 800
 """The 31st is a certain weekday at least once in this time."""

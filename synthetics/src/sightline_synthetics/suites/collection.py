@@ -23,8 +23,8 @@ from sightline_core.diagnostics import Diagnostic, Span
 from sightline_core.quantities import count_of
 from sightline_synthetics.codes import COLLECTED, LEFT_OUT
 from sightline_synthetics.journeys.discovery import report_unusable
-from sightline_synthetics.journeys.messages import Collect, Collected
 from sightline_synthetics.journeys.model import FIXTURES, Journey, SuiteTest, journey
+from sightline_synthetics.journeys.worker_messages import Collect, Collected
 from sightline_synthetics.secret_values import Redactor, guess_secrets
 from sightline_synthetics.suites.session import SuiteSession
 

@@ -28,11 +28,11 @@ if TYPE_CHECKING:
     from playwright.sync_api import BrowserContext
 
     from sightline_synthetics.journeys.attempt import Attempt
-    from sightline_synthetics.journeys.messages import Done, TryRequest
     from sightline_synthetics.journeys.model import Suite
     from sightline_synthetics.journeys.observations import ErrorAnswer
     from sightline_synthetics.journeys.watchdog import Watchdog
     from sightline_synthetics.journeys.worker import Worker
+    from sightline_synthetics.journeys.worker_messages import Done, TryRequest
 
 
 SETUP_TIMEOUT_S = 120

@@ -7,7 +7,7 @@ import re
 from dataclasses import dataclass
 from pathlib import Path
 
-from sightline_synthetics.directory import list_files
+from sightline_synthetics.journey_files import list_files
 
 _TESTS = re.compile(rb"(?m)^[ \t]*(?:async )?def test|^class Test|^test_\w+ =")
 _PYTEST_FILE = re.compile(r"test_.*\.py|.*_test\.py|conftest\.py|pytest\.(?:ini|toml)")

@@ -1,7 +1,7 @@
 """The process that holds a pytest session, to collect a suite or to run its tests."""
 
-from sightline_synthetics.journeys.messages import Collect
 from sightline_synthetics.journeys.worker import Worker, connect
+from sightline_synthetics.journeys.worker_messages import Collect
 from sightline_synthetics.suites.collection import Collection
 from sightline_synthetics.suites.execution import Execution
 

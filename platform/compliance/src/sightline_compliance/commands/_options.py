@@ -25,7 +25,7 @@ def read_clock() -> datetime:
 
 def parse_moment(text: str) -> datetime:
     """Return a time of the command line."""
-    from sightline_compliance.project.values import parse_time
+    from sightline_compliance.project.time_values import parse_time
     from sightline_core.spec import ParseError
 
     try:

@@ -9,7 +9,7 @@ from datetime import date as Day  # noqa: N812 - a field is called `date`
 from enum import StrEnum
 from typing import Any
 
-from sightline_compliance.project.values import parse_time
+from sightline_compliance.project.time_values import parse_time
 from sightline_core.diagnostics import ADDRESS
 from sightline_core.outputs.times import format_timestamp
 from sightline_signing.intoto import Statement, Subject

@@ -22,7 +22,7 @@ from sightline_compliance.evidence.model import (
 )
 from sightline_compliance.frameworks import select_controls
 from sightline_compliance.plugins import CHECK_ID
-from sightline_compliance.project.values import parse_age
+from sightline_compliance.project.time_values import parse_age
 from sightline_core.errors import SightlineError
 from sightline_core.installation import version
 from sightline_signing.canonical import MAX_SAFE_INTEGER

@@ -9,8 +9,8 @@ from datetime import datetime
 from pathlib import Path
 from typing import Any, TypeVar
 
-from sightline_compliance.project.development import Development
-from sightline_compliance.project.operations import Operations
+from sightline_compliance.project.development_spec import Development
+from sightline_compliance.project.operations_spec import Operations
 from sightline_core.errors import SightlineError
 from sightline_core.files import read_bytes
 

@@ -9,9 +9,9 @@ from fnmatch import fnmatchcase
 from typing import Annotated, Literal
 
 from sightline_compliance.frameworks import FRAMEWORKS
-from sightline_compliance.project.development import Development
-from sightline_compliance.project.operations import Operations
-from sightline_compliance.project.values import AS_AGE, AS_DAY, parse_time
+from sightline_compliance.project.development_spec import Development
+from sightline_compliance.project.operations_spec import Operations
+from sightline_compliance.project.time_values import AS_AGE, AS_DAY, parse_time
 from sightline_core.spec import Doc, Parsed, Pattern, Range, spec_class
 
 VERSION = "sightline/compliance/v1"

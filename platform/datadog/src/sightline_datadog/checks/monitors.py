@@ -12,7 +12,7 @@ from sightline_datadog.checks.slos import METRIC_MONITORS, list_monitors
 from sightline_datadog.document_fields import DocumentIndex, monitor_query, options, read_query
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.query import tree
-from sightline_datadog.query.alerts import Composite, ServiceCheck, Verbatim
+from sightline_datadog.query.alert_nodes import Composite, ServiceCheck, Verbatim
 from sightline_datadog.query.monitor import format_duration
 
 if TYPE_CHECKING:

@@ -97,7 +97,7 @@ def _list_files(directory: Path) -> list[Path]:
 def _read_objects(contents: list[Any], file: Path) -> tuple[list[ImportedObject], list[str]]:
     from sightline_datadog.importer.json_exports import is_kennel, read_exported, read_kennel
     from sightline_datadog.importer.operator_manifests import read_manifest
-    from sightline_datadog.importer.resources import Resource, select_importable, with_distinct_keys
+    from sightline_datadog.importer.resource_model import Resource, select_importable, with_distinct_keys
     from sightline_datadog.importer.terraform import read_resources
 
     objects, skipped, resources = [], list[str](), list[Resource]()

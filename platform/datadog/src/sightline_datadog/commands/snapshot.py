@@ -35,7 +35,7 @@ def command(paths: tuple[Path, ...], project: str, out: Path, *, no_cache: bool,
     from sightline_datadog.references import references
     from sightline_datadog.session import open_session
     from sightline_datadog.sync import snapshot
-    from sightline_datadog.sync.inventory import title
+    from sightline_datadog.sync.managed_objects import title
 
     console = Console.detect()
     documents: list[Document] = read(paths)[0] if paths else [*(find_declared(project) or ())]

@@ -16,7 +16,7 @@ from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.evaluate.recurrence import occurrences
 from sightline_datadog.evaluate.search_alert import window_of
 from sightline_datadog.evaluate.windows import read_window
-from sightline_datadog.query import alerts, read_monitor_query, tree
+from sightline_datadog.query import alert_nodes, read_monitor_query, tree
 
 MINUTE_S = 60
 
@@ -40,7 +40,7 @@ def cadence_of(body: Mapping[str, Any]) -> int:
                 return cadence_s(read_window(query).length_s)
             case tree.BurnRate(long_window_s=window_s):
                 return cadence_s(window_s)
-            case alerts.SearchAlert() | alerts.FormulaAlert():
+            case alert_nodes.SearchAlert() | alert_nodes.FormulaAlert():
                 return cadence_s(window_of(query.calls).length_s)
     except NotEvaluatedError:
         pass

@@ -13,8 +13,8 @@ from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.evaluate.interface import Group, MonitorResult, Sources
 from sightline_datadog.evaluate.series_arithmetic import pair_nested
 from sightline_datadog.evaluate.states import Evaluation, State
-from sightline_datadog.query import alerts, read_monitor_query, tree
-from sightline_datadog.query.alerts import Composite
+from sightline_datadog.query import alert_nodes, read_monitor_query, tree
+from sightline_datadog.query.alert_nodes import Composite
 
 SEVERITY: dict[State | None, int] = {State.OK: 1, State.NO_DATA: 2, State.WARN: 3, State.ALERT: 4}
 """The order of states in `&&` and `||`."""
@@ -58,7 +58,7 @@ def list_part_ids(monitor: Mapping[str, Any]) -> tuple[str, ...]:
     if monitor.get("type") != "composite":
         return ()
     query, _ = read_monitor_query("composite", str(monitor.get("query")))
-    return monitors_of(query.condition) if isinstance(query, alerts.Composite) else ()
+    return monitors_of(query.condition) if isinstance(query, alert_nodes.Composite) else ()
 
 
 def monitors_of(condition: tree.Filter) -> tuple[str, ...]:

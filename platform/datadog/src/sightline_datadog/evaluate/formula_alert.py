@@ -16,7 +16,7 @@ from sightline_datadog.evaluate.percentiles import compute_percentiles
 from sightline_datadog.evaluate.series_arithmetic import Lines, Value, aggregate_window, combine, resolve_shifts
 from sightline_datadog.evaluate.thresholds import Thresholds, read_thresholds
 from sightline_datadog.evaluate.windows import Window, bounds
-from sightline_datadog.query import alerts, parse_metric_query, tree
+from sightline_datadog.query import alert_nodes, parse_metric_query, tree
 from sightline_datadog.query.scanner import Scanner
 from sightline_datadog.query.search import parse_search
 
@@ -28,7 +28,7 @@ _EVENTS = frozenset({"logs", "events", "rum", "spans", "audit", "ci_pipelines", 
 class FormulaWatch:
     """A parsed formula monitor."""
 
-    query: alerts.FormulaAlert
+    query: alert_nodes.FormulaAlert
     variables: Mapping[str, Mapping[str, Any]]
     window: Window
     thresholds: Thresholds
@@ -82,7 +82,7 @@ class FormulaWatch:
         search = str((variable.get("search") or {}).get("query") or "")
         where = parse_search(Scanner(search))
         calls = tuple(tree.Call("index", (str(index),)) for index in variable.get("indexes") or ())
-        query = alerts.SearchAlert(kind.replace("_", "-"), where, calls, ">", 0.0)
+        query = alert_nodes.SearchAlert(kind.replace("_", "-"), where, calls, ">", 0.0)
         method = str(compute.get("aggregation") or "count")
         return sources.events.measure(query, _by(variable), window, method, str(compute.get("metric") or ""))
 
@@ -108,7 +108,7 @@ def _of_metric(
     return {group: value for group, value in values.items() if value is not None}
 
 
-def read_formula_alert(query: alerts.FormulaAlert, options: Mapping[str, Any]) -> FormulaWatch:
+def read_formula_alert(query: alert_nodes.FormulaAlert, options: Mapping[str, Any]) -> FormulaWatch:
     """Parse a formula monitor.
 
     Raises:

@@ -11,7 +11,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
 
     from sightline_datadog.evaluate.source import MetricSource
-    from sightline_datadog.query.alerts import SearchAlert, ServiceCheck
+    from sightline_datadog.query.alert_nodes import SearchAlert, ServiceCheck
 
 
 __all__ = ["CheckSource", "EventSource", "Group", "History", "MonitorResult", "Sources"]

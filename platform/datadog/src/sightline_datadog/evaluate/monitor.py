@@ -18,7 +18,7 @@ from sightline_datadog.evaluate.service_check import CheckWatch
 from sightline_datadog.evaluate.slo_alert import SloWatch
 from sightline_datadog.evaluate.source import MetricSource
 from sightline_datadog.evaluate.states import Evaluation, State
-from sightline_datadog.query import alerts, parse_monitor_query, read_monitor_query, tree
+from sightline_datadog.query import alert_nodes, parse_monitor_query, read_monitor_query, tree
 
 __all__ = ["Monitor", "cadence_s", "evaluate", "evaluate_monitor", "prepare", "slo_id_of"]
 
@@ -88,7 +88,7 @@ def evaluate_monitor(
 
 
 @lru_cache(maxsize=4096)
-def _read(kind: str, text: str) -> alerts.AnyMonitorQuery | str:
+def _read(kind: str, text: str) -> alert_nodes.AnyMonitorQuery | str:
     query, problems = read_monitor_query(kind, text)
     return query if query is not None else f"invalid query: {problems[0].message}"
 
@@ -100,13 +100,13 @@ def _watch(kind: str, text: str, options: Mapping[str, Any]) -> Watch:
             return read_metric_alert(query, options)
         case tree.BurnRate() | tree.ErrorBudget():
             return SloWatch(query, options)
-        case alerts.Composite():
+        case alert_nodes.Composite():
             return CompositeWatch(query, options)
-        case alerts.ServiceCheck():
+        case alert_nodes.ServiceCheck():
             return CheckWatch(query, options)
-        case alerts.SearchAlert():
+        case alert_nodes.SearchAlert():
             return read_search_alert(query, options)
-        case alerts.FormulaAlert():
+        case alert_nodes.FormulaAlert():
             return read_formula_alert(query, options)
         case str():
             raise NotEvaluatedError(query)

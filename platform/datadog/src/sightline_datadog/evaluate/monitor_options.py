@@ -9,7 +9,7 @@ from typing import Any
 from sightline_core.durations import Form, parse_seconds
 from sightline_datadog.evaluate.cadence import cadence_of
 from sightline_datadog.evaluate.states import State
-from sightline_datadog.query import alerts, read_monitor_query, tree
+from sightline_datadog.query import alert_nodes, read_monitor_query, tree
 from sightline_datadog.query.monitor import window_seconds
 
 GROUP_RETENTION_S = 24 * 3600
@@ -89,14 +89,14 @@ def longest_window(query: object) -> int:
     match query:
         case tree.BurnRate(long_window_s=window_s) | tree.MetricAlert(window_s=window_s):
             return window_s
-        case alerts.SearchAlert(calls=calls) | alerts.FormulaAlert(calls=calls):
+        case alert_nodes.SearchAlert(calls=calls) | alert_nodes.FormulaAlert(calls=calls):
             return max((window_seconds(text) or 0 for text in tree.call_arguments(calls, "last")), default=0)
         case _:
             return 0
 
 
 def _no_data_after(query: object, window_s: int, options: Mapping[str, Any]) -> int:
-    if not isinstance(query, alerts.SearchAlert | alerts.FormulaAlert):
+    if not isinstance(query, alert_nodes.SearchAlert | alert_nodes.FormulaAlert):
         # Metric alerts and service checks apply `no_data_timeframe` in their evaluation.
         return 0
     given = _seconds(options, "no_data_timeframe", 60)
@@ -114,7 +114,9 @@ def _group_delay(query: object, options: Mapping[str, Any]) -> int:
 def _is_grouped_by_host(query: object) -> bool:
     if isinstance(query, tree.MetricAlert):
         return any("host" in leaf.by for leaf in tree.queries(query.expression))
-    return isinstance(query, alerts.SearchAlert | alerts.ServiceCheck) and "host" in tree.call_tags(query.calls, "by")
+    return isinstance(query, alert_nodes.SearchAlert | alert_nodes.ServiceCheck) and "host" in tree.call_tags(
+        query.calls, "by"
+    )
 
 
 _MAX_OPTION_VALUE = 10**9

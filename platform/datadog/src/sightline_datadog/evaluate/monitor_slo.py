@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.evaluate.intervals import Interval, clip, merge, total_length
-from sightline_datadog.evaluate.slo import Count
+from sightline_datadog.evaluate.metric_slo import Count
 from sightline_datadog.evaluate.states import State
 
 if TYPE_CHECKING:

@@ -13,10 +13,10 @@ import numpy as np
 
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.evaluate.metric_alert import MetricWatch
+from sightline_datadog.evaluate.metric_slo import TIMEFRAMES, MetricSlo
 from sightline_datadog.evaluate.no_data import no_data_delay_s
 from sightline_datadog.evaluate.pointwise_formulas import default_interval
 from sightline_datadog.evaluate.replay_series import NotVectorizedError, Reader, compute_on_sums
-from sightline_datadog.evaluate.slo import TIMEFRAMES, MetricSlo
 from sightline_datadog.evaluate.slo_alert import SloWatch
 from sightline_datadog.evaluate.slos import read_slo
 from sightline_datadog.evaluate.thresholds import OPERATORS, RECOVERY, Thresholds, read_thresholds

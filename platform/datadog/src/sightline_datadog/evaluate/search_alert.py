@@ -15,7 +15,7 @@ from sightline_datadog.evaluate.no_data import evaluate_no_data
 from sightline_datadog.evaluate.states import Evaluation
 from sightline_datadog.evaluate.thresholds import Thresholds, evaluate_value, read_thresholds
 from sightline_datadog.evaluate.windows import Window, bounds, cumulative_window
-from sightline_datadog.query.alerts import SearchAlert
+from sightline_datadog.query.alert_nodes import SearchAlert
 from sightline_datadog.query.monitor import parse_duration
 from sightline_datadog.query.tree import Call, call_arguments
 

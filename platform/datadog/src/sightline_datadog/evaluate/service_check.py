@@ -18,7 +18,7 @@ from sightline_datadog.query.tree import call_tags
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
-    from sightline_datadog.query.alerts import ServiceCheck
+    from sightline_datadog.query.alert_nodes import ServiceCheck
 
 NAMES = ("ok", "warning", "critical", "unknown")
 _STATES = {"ok": State.OK, "warning": State.WARN, "critical": State.ALERT}

@@ -13,7 +13,7 @@ from typing import Any
 
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.evaluate.interface import MonitorResult, Sources
-from sightline_datadog.evaluate.slo import TIMEFRAMES, Count, Target, status
+from sightline_datadog.evaluate.metric_slo import TIMEFRAMES, Count, Target, status
 from sightline_datadog.evaluate.slos import Slo, measure, read_slo
 from sightline_datadog.evaluate.states import Evaluation, State
 from sightline_datadog.evaluate.thresholds import Thresholds, describe_comparator, passes, read_thresholds

@@ -8,8 +8,7 @@ from typing import TYPE_CHECKING, Any
 from sightline_datadog.evaluate import corrections, count_formulas, monitor_slo, pointwise_formulas, time_slice
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.evaluate.intervals import Interval, merge, subtract
-from sightline_datadog.evaluate.monitor_slo import MonitorSli
-from sightline_datadog.evaluate.slo import (
+from sightline_datadog.evaluate.metric_slo import (
     TIMEFRAMES,
     Count,
     MetricSlo,
@@ -20,6 +19,7 @@ from sightline_datadog.evaluate.slo import (
     read_targets,
     status,
 )
+from sightline_datadog.evaluate.monitor_slo import MonitorSli
 from sightline_datadog.evaluate.time_slice import TimeSliceSli
 
 if TYPE_CHECKING:

@@ -13,8 +13,8 @@ from sightline_datadog.evaluate import pointwise_formulas
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.evaluate.functions import refuse_unknown
 from sightline_datadog.evaluate.intervals import Interval, clip, merge, subtract, total_length
+from sightline_datadog.evaluate.metric_slo import Count, inlined_formula
 from sightline_datadog.evaluate.series_arithmetic import resolve_shifts
-from sightline_datadog.evaluate.slo import Count, inlined_formula
 from sightline_datadog.evaluate.thresholds import passes
 
 if TYPE_CHECKING:

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.documents import Kind
 from sightline_datadog.importer.documents import ImportedObject, slug
-from sightline_datadog.importer.resources import Resource
+from sightline_datadog.importer.resource_model import Resource
 from sightline_datadog.importer.terraform_blocks import parse_number
 from sightline_datadog.schema import validator
 from sightline_datadog.schema.loader import schema

@@ -12,9 +12,9 @@ from sightline_core.yaml_document import Path
 from sightline_datadog.documents import Kind
 from sightline_datadog.external_tools import MARKER
 from sightline_datadog.importer.documents import ImportedObject, slug
-from sightline_datadog.importer.resources import Resource
+from sightline_datadog.importer.resource_model import Resource
 from sightline_datadog.importer.terraform_blocks import Block, blocks, first_block, list_remaining, take
-from sightline_datadog.importer.terraform_files import MODULE, find_resources
+from sightline_datadog.importer.terraform_state import MODULE, find_resources
 from sightline_datadog.normalise.common import without
 from sightline_datadog.schema.problems import ProblemType, SchemaProblem
 

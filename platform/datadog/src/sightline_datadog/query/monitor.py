@@ -7,8 +7,8 @@ from dataclasses import replace
 from typing import cast
 
 from sightline_core import durations
-from sightline_datadog.query import alerts, tree
-from sightline_datadog.query.dialects import (
+from sightline_datadog.query import alert_nodes, tree
+from sightline_datadog.query.alert_parsers import (
     SOURCES,
     parse_comparison,
     parse_composite,
@@ -61,7 +61,7 @@ def parse_monitor_query(monitor_type: str, text: str) -> tuple[tree.MonitorQuery
     return (query if isinstance(query, tree.BurnRate | tree.ErrorBudget | tree.MetricAlert) else None), problems
 
 
-def read_monitor_query(monitor_type: str, text: str) -> tuple[alerts.AnyMonitorQuery | None, tuple[Problem, ...]]:
+def read_monitor_query(monitor_type: str, text: str) -> tuple[alert_nodes.AnyMonitorQuery | None, tuple[Problem, ...]]:
     """Parse the query of a monitor of any type.
 
     Args:
@@ -79,7 +79,7 @@ def read_monitor_query(monitor_type: str, text: str) -> tuple[alerts.AnyMonitorQ
         return None, (error.problem,)
 
 
-def _parse(monitor_type: str, scanner: Scanner) -> alerts.AnyMonitorQuery:
+def _parse(monitor_type: str, scanner: Scanner) -> alert_nodes.AnyMonitorQuery:
     if monitor_type in {"metric alert", "query alert"} and not _FORMULA.match(scanner.text):
         return _parse_metric_alert(scanner)
     if monitor_type in SOURCES or monitor_type in FORMULA_TYPES:
@@ -93,7 +93,7 @@ def _parse(monitor_type: str, scanner: Scanner) -> alerts.AnyMonitorQuery:
             return parse_service_check(scanner)
         case _:
             # `no_query` of a synthetics test, or a type that Datadog has added since.
-            return alerts.Verbatim(scanner.text.strip(), (0, len(scanner.text)))
+            return alert_nodes.Verbatim(scanner.text.strip(), (0, len(scanner.text)))
 
 
 def guessed_type(text: str) -> str | None:

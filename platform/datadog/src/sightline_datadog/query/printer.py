@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from sightline_core import durations
-from sightline_datadog.query import alerts, tree
+from sightline_datadog.query import alert_nodes, tree
 from sightline_datadog.query.monitor import format_duration, parse_duration, window_seconds
 
 MAX_WINDOW_IN_HOURS_S = 168 * 3600
@@ -11,7 +11,7 @@ _PRECEDENCE = {"+": 1, "-": 1, "*": 2, "/": 2}
 _SIGN_PRECEDENCE = 3
 
 
-def canonical(node: tree.Expression | alerts.AnyMonitorQuery) -> str:
+def canonical(node: tree.Expression | alert_nodes.AnyMonitorQuery) -> str:
     """Print a query, a formula or a monitor's query; parsing the text gives an equal tree."""
     match node:
         case tree.MetricAlert():
@@ -20,22 +20,22 @@ def canonical(node: tree.Expression | alerts.AnyMonitorQuery) -> str:
         case tree.BurnRate() | tree.ErrorBudget():
             head = "burn_rate" if isinstance(node, tree.BurnRate) else "error_budget"
             return f"{head}({node.quote}{node.slo_id}{node.quote}){_windows(node)} {_compared(node)}"
-        case alerts.SearchAlert() | alerts.FormulaAlert():
-            if isinstance(node, alerts.SearchAlert):
+        case alert_nodes.SearchAlert() | alert_nodes.FormulaAlert():
+            if isinstance(node, alert_nodes.SearchAlert):
                 head, inner = node.source, _inner_text(node.where)
             else:
                 head, inner = "formula", _expression(node.expression, 0)
             return f"{head}({node.quote}{inner}{node.quote}){_calls(node.calls)} {_compared(node)}"
-        case alerts.ServiceCheck():
+        case alert_nodes.ServiceCheck():
             return f"{node.quote}{node.check}{node.quote}{_calls(node.calls)}"
-        case alerts.Composite() | alerts.Verbatim():
-            return _inner_text(node.condition) if isinstance(node, alerts.Composite) else node.text
+        case alert_nodes.Composite() | alert_nodes.Verbatim():
+            return _inner_text(node.condition) if isinstance(node, alert_nodes.Composite) else node.text
         case _:
             return _expression(node, 0)
 
 
 def _compared(
-    node: tree.BurnRate | tree.ErrorBudget | tree.MetricAlert | alerts.SearchAlert | alerts.FormulaAlert,
+    node: tree.BurnRate | tree.ErrorBudget | tree.MetricAlert | alert_nodes.SearchAlert | alert_nodes.FormulaAlert,
 ) -> str:
     dynamic = node.written == "threshold" and node.threshold == 0
     return f"{node.comparator} {node.written if dynamic else format_number(node.threshold, node.written)}"

@@ -15,7 +15,7 @@ from sightline_core.diagnostics import Diagnostic
 from sightline_datadog.documents import NATURAL, Document, Kind
 from sightline_datadog.references import Address, references, resolve
 from sightline_datadog.sync.comparison import compare
-from sightline_datadog.sync.inventory import Inventory, changeable, title
+from sightline_datadog.sync.managed_objects import Inventory, changeable, title
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence

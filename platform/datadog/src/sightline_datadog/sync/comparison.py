@@ -13,7 +13,7 @@ from sightline_datadog.normalise.common import without
 from sightline_datadog.normalise.comparison import compared, diff
 from sightline_datadog.normalise.monitor import PUBLISHED
 from sightline_datadog.sync.endpoints import ENDPOINTS
-from sightline_datadog.sync.metrics import extend_configuration
+from sightline_datadog.sync.metric_tags import extend_configuration
 from sightline_datadog.sync.widgets import diff_dashboards, keep_widget_ids
 
 if TYPE_CHECKING:

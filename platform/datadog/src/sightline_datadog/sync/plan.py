@@ -16,8 +16,8 @@ from sightline_datadog.references import Address, check_references, resolve
 from sightline_datadog.sync.adoption import Adoption, check_gate
 from sightline_datadog.sync.comparison import compare, fingerprint, list_effects, merge
 from sightline_datadog.sync.endpoints import ENDPOINTS
-from sightline_datadog.sync.inventory import Inventory, bare_title, changeable, take_inventory, title
-from sightline_datadog.sync.metrics import find_unapplied, new_configuration
+from sightline_datadog.sync.managed_objects import Inventory, bare_title, changeable, take_inventory, title
+from sightline_datadog.sync.metric_tags import find_unapplied, new_configuration
 from sightline_datadog.sync.order import creation_levels, creation_order, deletion_levels, deletion_order
 from sightline_datadog.sync.updates import complete
 

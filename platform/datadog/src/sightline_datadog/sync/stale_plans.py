@@ -11,7 +11,7 @@ from sightline_core.plan.changes import Action
 from sightline_datadog.documents import NATURAL, Document, Kind
 from sightline_datadog.references import Address, references, resolve
 from sightline_datadog.sync.comparison import compare, fingerprint, list_effects
-from sightline_datadog.sync.inventory import Inventory, changeable, take_inventory
+from sightline_datadog.sync.managed_objects import Inventory, changeable, take_inventory
 from sightline_datadog.sync.plan import Change, Plan, keep_tags_queryable
 from sightline_datadog.sync.updates import complete
 

@@ -19,8 +19,8 @@ from sightline_datadog.evaluate.monitor import prepare, slo_id_of
 from sightline_datadog.evaluate.monitor_options import read_options
 from sightline_datadog.evaluate.replay import Segment, replay_monitor, walk
 from sightline_datadog.evaluate.states import Notification, State, worst
+from sightline_datadog.testing.data_sources import Checks, Events, Subjects, metrics
 from sightline_datadog.testing.model import Case, CheckSeries, EventSeries, Fixture, MetricSeries
-from sightline_datadog.testing.sources import Checks, Events, Subjects, metrics
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Mapping, Sequence

@@ -8,8 +8,8 @@ import time
 from sightline_core.errors import SightlineError
 from sightline_demo import root_cause, traffic
 from sightline_demo.alerts import BurnRateMonitor, list_alerting_monitors, list_burn_rate_monitors
-from sightline_demo.api import Api
 from sightline_demo.context import RunContext
+from sightline_demo.json_client import Api
 from sightline_demo.step_result import Check, StepResult
 from sightline_demo.steps import s3_shop, s4_journey
 

@@ -22,11 +22,11 @@ from sightline_drills.monitors import select_monitors
 from sightline_drills.report import to_json
 from sightline_drills.runner import Runner
 from sightline_drills.shop.faults import START_TIMEOUT_S, ShopControl, list_variables
-from sightline_drills.shop.history import Sample
+from sightline_drills.shop.metric_backfill import Sample
 from sightline_drills.shop.simulation import EXPORT_DELAY_S, ShopSource
 from sightline_local.config.database import Database
 from sightline_local.server import Settings, serve
-from sightline_local.store.metrics import floor_to_slice
+from sightline_local.store.metric_buffer import floor_to_slice
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Sequence

@@ -7,12 +7,12 @@ from typing import TYPE_CHECKING
 from sightline_core.errors import SightlineError
 from sightline_datadog.settings import resolve
 from sightline_drills.monitor_source import MonitorSource
-from sightline_drills.shop.history import SLICE_S, Sample
+from sightline_drills.shop.metric_backfill import SLICE_S, Sample
 from sightline_local.api.monitor_groups import shown_groups
 from sightline_local.config.group_states import GroupStates
 from sightline_local.evaluator.loop import DATADOG_INTERVAL_S, Evaluator, Runs
+from sightline_local.store.metric_buffer import floor_to_slice
 from sightline_local.store.metric_source import StoreSource
-from sightline_local.store.metrics import floor_to_slice
 
 if TYPE_CHECKING:
     from sightline_demo.context import RunContext

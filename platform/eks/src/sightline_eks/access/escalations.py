@@ -9,7 +9,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from sightline_eks.access.resources import KNOWN, REMOVE, VERBS, WRITE, split
+from sightline_eks.access.api_resources import KNOWN, REMOVE, VERBS, WRITE, split
 
 if TYPE_CHECKING:
     from collections.abc import Iterable

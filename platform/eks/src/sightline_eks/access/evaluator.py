@@ -11,7 +11,7 @@ from itertools import product
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.typed_values import dig, items, mapping
-from sightline_eks.access.resources import KNOWN, VERBS, join, split
+from sightline_eks.access.api_resources import KNOWN, VERBS, join, split
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Mapping, Sequence

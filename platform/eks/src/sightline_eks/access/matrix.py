@@ -5,10 +5,10 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
+from sightline_eks.access.api_resources import VERBS, split
 from sightline_eks.access.entries import CLUSTER_ADMIN, Entry, find_persona
 from sightline_eks.access.escalations import ESCALATIONS, find_escalations
 from sightline_eks.access.evaluator import ADMIN_ROLE, Evaluator
-from sightline_eks.access.resources import VERBS, split
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence

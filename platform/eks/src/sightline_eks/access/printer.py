@@ -6,9 +6,9 @@ import textwrap
 from typing import TYPE_CHECKING
 
 from sightline_core.outputs import markdown
+from sightline_eks.access.api_resources import READ, split
 from sightline_eks.access.entries import PREFIX
 from sightline_eks.access.escalations import ESCALATIONS
-from sightline_eks.access.resources import READ, split
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Sequence

@@ -11,9 +11,9 @@ from sightline_core.files import read_text
 from sightline_core.outputs import shell
 from sightline_core.programs import check_output
 from sightline_core.rendered_folder import compare
-from sightline_eks.bootstrap.endpoints import read_endpoint
+from sightline_eks.bootstrap.stack_outputs import read_endpoint
 from sightline_eks.component_registry import components_of
-from sightline_eks.model.argocd import NAMESPACE
+from sightline_eks.model.argocd_names import NAMESPACE
 from sightline_eks.model.reader import CA
 from sightline_eks.render.digests import strip_digests
 from sightline_eks.render.files import MANIFEST, SUMMARY, render_kubernetes

@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
 from sightline_core.programs import check_output
-from sightline_eks.bootstrap.endpoints import read_endpoint, read_output
-from sightline_eks.model.peers import HTTPS
+from sightline_eks.bootstrap.stack_outputs import read_endpoint, read_output
+from sightline_eks.model.flow_peers import HTTPS
 
 if TYPE_CHECKING:
     from pathlib import Path

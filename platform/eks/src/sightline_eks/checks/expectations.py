@@ -12,7 +12,7 @@ from sightline_core.rules import Finding
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping
 
-    from sightline_eks.checks.readers.node import Node
+    from sightline_eks.checks.readers.yaml_node import Node
 
 _MAX_VALUE_LENGTH = 80
 

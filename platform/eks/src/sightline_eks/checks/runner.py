@@ -16,11 +16,11 @@ from sightline_core.errors import SightlineError
 from sightline_core.rules import Rule, rules_in
 from sightline_eks.access.rules import DECLARATION, check_access
 from sightline_eks.checks.codes import NOT_RUN, report
-from sightline_eks.checks.edits import check_edits
 from sightline_eks.checks.manifests.images import list_unresolved
+from sightline_eks.checks.manual_edits import check_edits
 from sightline_eks.checks.programs import ToolError, ToolResult, describe_missing, find_tool
-from sightline_eks.checks.readers.environment import Rendered, read_rendered
 from sightline_eks.checks.readers.files import Files
+from sightline_eks.checks.readers.rendered_env import Rendered, read_rendered
 from sightline_eks.checks.tools import sightline
 from sightline_eks.checks.tools.cfn_lint import run_cfn_lint
 from sightline_eks.checks.tools.checkov import run_checkov
@@ -28,7 +28,7 @@ from sightline_eks.checks.tools.kubeconform import run_kubeconform
 from sightline_eks.checks.tools.schemas import Kind
 from sightline_eks.model.versions import read_builtin_versions
 from sightline_eks.operations.cost import estimate, read_prices
-from sightline_eks.operations.renderings import Rendering
+from sightline_eks.operations.rendered_files import Rendering
 
 _WITHOUT = {
     "kubectl": "overlays were judged from their bases and merge patches",

@@ -59,8 +59,8 @@ def command(
     from sightline_core.diagnostics import Severity, has_errors, ordered
     from sightline_core.formats import answering, emit
     from sightline_core.formats.report import Case, Report
+    from sightline_eks.checks.input_folders import select
     from sightline_eks.checks.runner import Options, check_environments
-    from sightline_eks.checks.selection import select
     from sightline_eks.checks.tools.schemas import read_crds
     from sightline_eks.operations.cost.prices import PRICES
 

@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 
     from sightline_eks.model.fleet import Environment
     from sightline_eks.operations.cost import Estimate
-    from sightline_eks.operations.renderings import Rendering
+    from sightline_eks.operations.rendered_files import Rendering
 
 _EXAMPLE = """
 \b
@@ -85,7 +85,7 @@ def command(
 
 
 def _render(chosen: Sequence[Environment], saved: Path | None) -> list[Rendering]:
-    from sightline_eks.operations.renderings import RENDER_AGAIN, Rendering, read_renderings
+    from sightline_eks.operations.rendered_files import RENDER_AGAIN, Rendering, read_renderings
     from sightline_eks.render.files import render_environment
 
     if saved is None:

@@ -42,9 +42,9 @@ def command(
 ) -> int:
     """Print the verdicts."""
     from sightline_core.json_output import dumps, envelope
-    from sightline_eks.operations.readiness.objects import read_applications
+    from sightline_eks.operations.readiness.manifest_checks import read_applications
     from sightline_eks.operations.readiness.verdict import check_readiness
-    from sightline_eks.operations.renderings import read_renderings
+    from sightline_eks.operations.rendered_files import read_renderings
 
     console, day, rendered = Console.detect(), (today or dt.datetime.now(dt.UTC)).date(), folder / RENDERED
     chosen, saved = load_fleet(folder, console, as_json=as_json).select(names), read_renderings(rendered)

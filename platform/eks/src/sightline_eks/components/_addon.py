@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from sightline_aws import iam
 from sightline_eks.model.component import Flow, Json, Pods
-from sightline_eks.model.peers import HTTPS, Peers
+from sightline_eks.model.flow_peers import HTTPS, Peers
 from sightline_kube.builders import HOSTNAME, ZONE, build_spread_constraint
 
 if TYPE_CHECKING:

@@ -14,7 +14,7 @@ from sightline_eks.components._addon import (
     MUTATING_WEBHOOK,
     VALIDATING_WEBHOOK,
 )
-from sightline_eks.model.argocd import CERT_MANAGER
+from sightline_eks.model.argocd_names import CERT_MANAGER
 from sightline_eks.model.component import (
     CA_ISSUER,
     ON_SYSTEM_NODES,
@@ -26,7 +26,7 @@ from sightline_eks.model.component import (
     Release,
     Webhook,
 )
-from sightline_eks.model.peers import HTTPS, Peers
+from sightline_eks.model.flow_peers import HTTPS, Peers
 from sightline_kube.builders import HOSTNAME, build_spread_constraint
 
 if TYPE_CHECKING:

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 from sightline_eks.components import _addon
 from sightline_eks.model.component import ON_SYSTEM_NODES, Component, Flow, Json, Namespace, PodRole, Release
-from sightline_eks.model.peers import HTTPS, Peers
+from sightline_eks.model.flow_peers import HTTPS, Peers
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

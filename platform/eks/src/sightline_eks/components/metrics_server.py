@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 from sightline_eks.components import _addon
 from sightline_eks.model.component import ON_SYSTEM_NODES, Component, Flow, Namespace, Release, Webhook
-from sightline_eks.model.peers import KUBELET, Peers
+from sightline_eks.model.flow_peers import KUBELET, Peers
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from sightline_eks.components import _addon
 from sightline_eks.model import fixed_settings
 from sightline_eks.model.component import ON_SYSTEM_NODES, Component, Flow, Json, Namespace, Pods, Release, Webhook
-from sightline_eks.model.peers import HTTPS, Peers
+from sightline_eks.model.flow_peers import HTTPS, Peers
 from sightline_eks.model.secret_injection import auth_path, vault_address
 from sightline_kube.builders import CONTAINER_SECURITY, ZONE, build_object, build_pod_security, build_spread_constraint
 

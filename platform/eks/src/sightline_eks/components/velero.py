@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING
 from sightline_aws.needs import AwsNeeds, Bucket, Grant, Key, Role
 from sightline_eks.components import _addon
 from sightline_eks.model.component import ON_SYSTEM_NODES, Component, Flow, Json, Namespace, PodRole, Release
-from sightline_eks.model.peers import HTTPS, Peers
+from sightline_eks.model.flow_peers import HTTPS, Peers
 from sightline_kube.builders import STANDALONE_CONTAINER_SECURITY
 
 if TYPE_CHECKING:

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from ipaddress import IPv4Network, collapse_addresses
 from typing import TYPE_CHECKING, Literal
 
-from sightline_eks.model.peers import HTTPS, HUB_PORTS
+from sightline_eks.model.flow_peers import HTTPS, HUB_PORTS
 
 if TYPE_CHECKING:
     from sightline_eks.model.fleet import Environment

@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Literal
 from sightline_eks.component_registry import components_of
 from sightline_eks.infrastructure.hub_links import list_links, list_spokes
 from sightline_eks.model.component import Addresses, Pods
-from sightline_eks.model.peers import APPLICATION_PORT, HTTPS, HUB_PORTS, KUBELET, Peers
+from sightline_eks.model.flow_peers import APPLICATION_PORT, HTTPS, HUB_PORTS, KUBELET, Peers
 from sightline_eks.model.subnets import SERVICE_CIDR, Subnets
 
 if TYPE_CHECKING:

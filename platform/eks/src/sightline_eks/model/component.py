@@ -63,7 +63,7 @@ class Pods:
 
 @dataclass(frozen=True, slots=True)
 class Addresses:
-    """Networks other than this cluster's pods; `model.peers` has them all."""
+    """Networks other than this cluster's pods; `model.flow_peers` has them all."""
 
     name: str
     cidrs: tuple[IPv4Network, ...]

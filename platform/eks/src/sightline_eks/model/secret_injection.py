@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from sightline_eks.model.peers import HUB_PORTS
+from sightline_eks.model.flow_peers import HUB_PORTS
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 from sightline_core.lookup_indexes import group_by
 from sightline_eks.model.component import Addresses, Component, Flow, Json, Pods
-from sightline_eks.model.peers import APPLICATION_PORT, DNS, HTTPS, HUB_PORTS, POD_IDENTITY, Peers
+from sightline_eks.model.flow_peers import APPLICATION_PORT, DNS, HTTPS, HUB_PORTS, POD_IDENTITY, Peers
 from sightline_kube.flows.declarations import VERSION
 
 if TYPE_CHECKING:

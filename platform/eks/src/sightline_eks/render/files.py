@@ -17,7 +17,7 @@ from sightline_eks.component_registry import components_of
 from sightline_eks.infrastructure.needs import render_replicas
 from sightline_eks.model.component import HEADER, Component
 from sightline_eks.render.digests import add_digests
-from sightline_eks.render.summary import summarise
+from sightline_eks.render.environment_json import summarise
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

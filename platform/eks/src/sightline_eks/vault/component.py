@@ -13,7 +13,7 @@ from sightline_core.json_output import dumps
 from sightline_core.lookup_indexes import group_by
 from sightline_core.outputs import markdown, shell
 from sightline_eks.model.component import Addresses, Component, Flow, Json, Namespace, Pods, Release, Secret
-from sightline_eks.model.peers import HTTPS, HUB_PORTS, Peers
+from sightline_eks.model.flow_peers import HTTPS, HUB_PORTS, Peers
 from sightline_eks.model.secret_injection import KV_MOUNT, VAULT, auth_path
 from sightline_eks.vault.derived_spec import list_images, list_roles
 from sightline_eks.vault.full_spec import complete
@@ -21,7 +21,7 @@ from sightline_eks.vault.pending_spec import drop_undeployed, format_spec, is_de
 from sightline_vault.aws import needs
 from sightline_vault.model.derived_names import CLUSTER_PORT, STATSD_PORT, Naming
 from sightline_vault.network import declaration
-from sightline_vault.render.parts import build_reviewer, read_chart, render_observability
+from sightline_vault.render.output_files import build_reviewer, read_chart, render_observability
 from sightline_vault.render.values import values
 from sightline_vault.render.yaml_format import plain, spec_text
 

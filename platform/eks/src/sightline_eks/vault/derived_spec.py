@@ -6,7 +6,7 @@ import base64
 from typing import TYPE_CHECKING
 
 from sightline_eks.model.component import CA_ISSUER, STORAGE_CLASS, Component, Json, VaultRole
-from sightline_eks.model.peers import Peers
+from sightline_eks.model.flow_peers import Peers
 from sightline_eks.model.secret_injection import KV_MOUNT, VAULT, secret_path
 from sightline_vault.model.cluster import Network
 

@@ -9,7 +9,7 @@ from sightline_core.suggestions import suggestion
 from sightline_eks.model.secret_injection import KV_MOUNT
 from sightline_eks.vault.codes import CROSSING
 from sightline_eks.vault.pending_spec import is_deployed
-from sightline_vault.model.paths import matches
+from sightline_vault.model.policy_paths import matches
 from sightline_vault.model.validation import BAD_SPEC
 
 if TYPE_CHECKING:

@@ -1,4 +1,4 @@
-"""Answers a question from `database.TABLES`."""
+"""Answers a question from `duckdb_tables.TABLES`."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ def investigate(connection: Any, question: Question) -> Report:
 
 @contextmanager
 def compare(connection: Any, question: Question, *, live: bool = False) -> Iterator[Comparison]:
-    """Compare the telemetry in `database.TABLES`. The connection is only scanned, so it needs little memory.
+    """Compare the telemetry in `duckdb_tables.TABLES`. The connection is only scanned, so it needs little memory.
 
     Unless the data is `live`, it may begin or end inside the window, which is no change of traffic.
 

@@ -13,7 +13,7 @@ from sightline_core.console import Console
 from sightline_core.exit_codes import ExitCode
 from sightline_core.formats.option import format_option, resolve_format
 from sightline_core.quantities import count_of
-from sightline_kube.podsecurity.profiles import Profile
+from sightline_kube.podsecurity.control_model import Profile
 
 if TYPE_CHECKING:
     from sightline_kube.checker import CheckResult

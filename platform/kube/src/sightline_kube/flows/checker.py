@@ -9,8 +9,8 @@ from sightline_core.diagnostics import Diagnostic, has_errors
 from sightline_kube.flows.comparison import compare, find_reaches, table
 from sightline_kube.flows.declarations import read_declared
 from sightline_kube.flows.endpoints import read_topology
-from sightline_kube.flows.mutations import Baseline, diagnostics, mutants
 from sightline_kube.flows.reachability import Graph
+from sightline_kube.flows.unused_rules import Baseline, diagnostics, mutants
 from sightline_kube.manifests import Bundle
 from sightline_kube.reader import read_bundle
 

@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING
 
 from sightline_core.rules import rules_in
 from sightline_kube.pods import templates
-from sightline_kube.podsecurity.profiles import Control, Profile
+from sightline_kube.podsecurity.control_model import Control, Profile
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence

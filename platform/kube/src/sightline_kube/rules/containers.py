@@ -10,7 +10,7 @@ from sightline_core.suggestions import suggestion
 from sightline_core.typed_values import dig, items
 from sightline_kube.label_selectors import PodIndex
 from sightline_kube.pods import templates
-from sightline_kube.podsecurity.profiles import is_windows
+from sightline_kube.podsecurity.control_model import is_windows
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -11,7 +11,7 @@ from sightline_datadog.query import parse_metric_query, tree
 from sightline_local import metric_metadata, reads
 from sightline_local.api import fields
 from sightline_local.api.responses import ApiError, Handlers, invalid_parameter, read_int, read_json, respond
-from sightline_local.store.metrics import floor_to_slice
+from sightline_local.store.metric_buffer import floor_to_slice
 
 if TYPE_CHECKING:
     from starlette.requests import Request

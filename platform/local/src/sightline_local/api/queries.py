@@ -21,7 +21,7 @@ from sightline_local.api.query_series import (
 )
 from sightline_local.api.responses import ApiError, Handlers, invalid_parameter, read_int, read_json, respond
 from sightline_local.api.slo_measures import PERCENTAGES
-from sightline_local.sources import open_sources
+from sightline_local.evaluation_sources import open_sources
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence

@@ -12,7 +12,7 @@ from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.evaluate.interface import Group, Sources
 from sightline_datadog.evaluate.percentiles import compute_percentiles
 from sightline_datadog.evaluate.series_arithmetic import Line, Lines, Value, combine, resolve_shifts
-from sightline_datadog.query import alerts, parse_formula, parse_metric_query, tree
+from sightline_datadog.query import alert_nodes, parse_formula, parse_metric_query, tree
 from sightline_datadog.query.problems import QuerySyntaxError
 from sightline_datadog.query.scanner import Scanner
 from sightline_datadog.query.search import parse_search
@@ -220,5 +220,5 @@ def _measure(query: Mapping[str, Any], window: tuple[int, int], now: int, source
     grouped = query.get("group_by") if isinstance(query.get("group_by"), list) else []
     by = [str(entry.get("facet")) for entry in grouped or () if isinstance(entry, dict)]
     method = str((compute or {}).get("aggregation") or "count")
-    alert = alerts.SearchAlert(kind, where, (), ">", 0.0)
+    alert = alert_nodes.SearchAlert(kind, where, (), ">", 0.0)
     return dict(sources.events.measure(alert, by, window, method, str((compute or {}).get("metric") or "")))

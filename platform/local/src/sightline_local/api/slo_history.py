@@ -7,7 +7,7 @@ from itertools import pairwise
 from typing import Any
 
 from sightline_datadog.evaluate.interface import Sources
-from sightline_datadog.evaluate.slo import Count, MetricSlo
+from sightline_datadog.evaluate.metric_slo import Count, MetricSlo
 from sightline_datadog.evaluate.slos import Slo, down_of, measure, measure_groups, read_slo
 from sightline_datadog.query import parse_metric_query, tree
 from sightline_local.api.slo_search import NO_EVENTS

@@ -10,7 +10,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.evaluate.errors import NotEvaluatedError
-from sightline_datadog.evaluate.slo import TIMEFRAMES, Count
+from sightline_datadog.evaluate.metric_slo import TIMEFRAMES, Count
 from sightline_datadog.evaluate.slos import Slo, measure, measure_groups, read_slo
 
 if TYPE_CHECKING:

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 from urllib.parse import unquote
 
 from sightline_datadog.evaluate.interface import Sources
-from sightline_datadog.evaluate.slo import Status
+from sightline_datadog.evaluate.metric_slo import Status
 from sightline_local.api import users
 from sightline_local.slo_statuses import compute_statuses
 

@@ -7,11 +7,11 @@ from typing import TYPE_CHECKING, Any
 from starlette.routing import Route
 
 from sightline_datadog.evaluate.errors import NotEvaluatedError
-from sightline_datadog.evaluate.slo import Count, Target, status
+from sightline_datadog.evaluate.metric_slo import Count, Target, status
 from sightline_datadog.evaluate.slos import measure, read_slo
 from sightline_local.api.fields import MAX_EPOCH
 from sightline_local.api.responses import ApiError, read_int, respond
-from sightline_local.sources import open_sources
+from sightline_local.evaluation_sources import open_sources
 
 if TYPE_CHECKING:
     from starlette.requests import Request

@@ -13,7 +13,7 @@ from starlette.routing import Route
 from sightline_datadog.checks.slos import UPTIME_MONITORS
 from sightline_datadog.documents import Kind
 from sightline_datadog.evaluate.formula import NotEvaluatedError
-from sightline_datadog.evaluate.slo import TIMEFRAMES, parse_slo
+from sightline_datadog.evaluate.metric_slo import TIMEFRAMES, parse_slo
 from sightline_datadog.normalise.slo import derive_query
 from sightline_datadog.query import parse_metric_query
 from sightline_local.api import fields, users
@@ -33,7 +33,7 @@ from sightline_local.api.slo_history import build_history
 from sightline_local.api.slo_search import list_statuses, result_attributes, result_page
 from sightline_local.config.objects import Body, Index
 from sightline_local.corrections import CORRECTIONS_BY_SLO
-from sightline_local.sources import open_sources
+from sightline_local.evaluation_sources import open_sources
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence

@@ -10,7 +10,7 @@ from starlette.routing import Route
 from sightline_local.intake.bodies import FullError, IntakeError, read_body, run_decoder, wait_for_room
 from sightline_local.intake.ddtrace import MEASURED_KINDS, decode_v04, decode_v05
 from sightline_local.intake.ddtrace_v1 import decode_v1
-from sightline_local.intake.stats import decode_stats
+from sightline_local.intake.trace_stats import decode_stats
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
     from sightline_local.intake.counters import Counter, Counters
     from sightline_local.store import Store
-    from sightline_local.store.columns import SpanColumns
+    from sightline_local.store.arrow_batches import SpanColumns
 
 _ANY = ["GET", "HEAD", "POST", "PUT", "DELETE", "PATCH", "OPTIONS"]
 DISCARDED = (

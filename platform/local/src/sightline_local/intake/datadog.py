@@ -16,8 +16,8 @@ from sightline_local.intake import log_records
 from sightline_local.intake.bodies import FullError, IntakeError, read_body, wait_for_room
 from sightline_local.intake.item_limits import check_counts, check_json
 from sightline_local.intake.metric_tags import build_tags
-from sightline_local.store.columns import LogColumns
-from sightline_local.store.metrics import floor_to_slice
+from sightline_local.store.arrow_batches import LogColumns
+from sightline_local.store.metric_buffer import floor_to_slice
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable, Iterable

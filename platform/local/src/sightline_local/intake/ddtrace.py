@@ -20,7 +20,7 @@ from sightline_local.intake.bodies import IntakeError
 from sightline_local.intake.ids import MAX_TIME_NS, U64, parse_hex_id, parse_status_code
 from sightline_local.intake.item_limits import MAX_SHARED_TEXT, check_counts, check_msgpack
 from sightline_local.intake.span_details import EVENTS, LINKS, Event, Link, read_structs, write_events, write_links
-from sightline_local.store.columns import SpanColumns
+from sightline_local.store.arrow_batches import SpanColumns
 
 TOP = "_dd.top_level"
 _MEASURED = "_dd.measured"

@@ -16,7 +16,7 @@ from sightline_local.intake.bodies import IntakeError
 from sightline_local.intake.ddtrace import Span, build_columns
 from sightline_local.intake.item_limits import MAX_SHARED_TEXT, check_counts, check_msgpack
 from sightline_local.intake.span_details import EVENTS
-from sightline_local.store.columns import SpanColumns
+from sightline_local.store.arrow_batches import SpanColumns
 
 _KINDS = ("", "internal", "server", "client", "producer", "consumer")
 _PAYLOAD_TAGS = {6: "runtime-id", 7: "env", 8: "_dd.hostname", 9: "version"}

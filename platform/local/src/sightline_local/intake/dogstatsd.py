@@ -16,9 +16,9 @@ from sightline_local.hostname import HOSTNAME
 from sightline_local.intake import log_records
 from sightline_local.intake.events import build_event
 from sightline_local.intake.metric_tags import build_agent_tags
-from sightline_local.store.columns import LogColumns
+from sightline_local.store.arrow_batches import LogColumns
 from sightline_local.store.histograms import HistogramSeries
-from sightline_local.store.metrics import SLICE_S, floor_to_slice
+from sightline_local.store.metric_buffer import SLICE_S, floor_to_slice
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence

@@ -14,7 +14,7 @@ from sightline_datadog.names import normalize_tag
 from sightline_local.intake import log_records
 from sightline_local.intake.bodies import IntakeError
 from sightline_local.intake.datadog import build_route, parse_json, store_logs
-from sightline_local.store.columns import LogColumns
+from sightline_local.store.arrow_batches import LogColumns
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence

@@ -18,7 +18,7 @@ from typing import TYPE_CHECKING
 import orjson
 
 from sightline_local.intake import log_records
-from sightline_local.store.columns import LogColumns
+from sightline_local.store.arrow_batches import LogColumns
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence

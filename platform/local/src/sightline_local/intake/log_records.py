@@ -17,7 +17,7 @@ from sightline_local.intake.ids import MAX_TIME_NS, parse_decimal_id, parse_span
 from sightline_local.store.schema import LOG_COLUMNS
 
 if TYPE_CHECKING:
-    from sightline_local.store.columns import LogColumns
+    from sightline_local.store.arrow_batches import LogColumns
 
 _TIME = ("timestamp", "@timestamp", "time", "date", "ts")
 _LEVEL = ("level", "status", "severity", "levelname")

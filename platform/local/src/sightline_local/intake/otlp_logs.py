@@ -8,7 +8,7 @@ import orjson
 
 from sightline_local.intake.ids import MAX_TIME_NS
 from sightline_local.intake.otlp_common import check_shared_text, read_attributes, read_identity, to_json
-from sightline_local.store.columns import LogColumns
+from sightline_local.store.arrow_batches import LogColumns
 
 if TYPE_CHECKING:
     from opentelemetry.proto.collector.logs.v1.logs_service_pb2 import ExportLogsServiceRequest

@@ -37,7 +37,7 @@ from sightline_local.intake.otlp_points import (
     read_points,
 )
 from sightline_local.store.bins import build_bins, summarise
-from sightline_local.store.metrics import floor_to_slice
+from sightline_local.store.metric_buffer import floor_to_slice
 
 if TYPE_CHECKING:
     from opentelemetry.proto.collector.metrics.v1.metrics_service_pb2 import ExportMetricsServiceRequest

@@ -12,7 +12,7 @@ from sightline_local.intake.ddtrace import MEASURED_KINDS
 from sightline_local.intake.ids import MAX_TIME_NS, parse_status_code
 from sightline_local.intake.otlp_common import check_shared_text, read_attributes, read_identity
 from sightline_local.intake.otlp_names import name_span
-from sightline_local.store.columns import IDS_AND_TIMES, SpanColumns
+from sightline_local.store.arrow_batches import IDS_AND_TIMES, SpanColumns
 
 if TYPE_CHECKING:
     from opentelemetry.proto.collector.trace.v1.trace_service_pb2 import ExportTraceServiceRequest

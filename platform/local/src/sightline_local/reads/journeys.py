@@ -9,7 +9,7 @@ from collections import defaultdict
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
-from sightline_local.reads.runs import COLUMNS, read_check, run_row
+from sightline_local.reads.journey_runs import COLUMNS, read_check, run_row
 from sightline_local.reads.sql_conditions import Where
 from sightline_local.store.journey_runs import CAUSES
 

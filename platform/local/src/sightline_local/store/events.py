@@ -13,7 +13,7 @@ if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
     from sightline_datadog.evaluate.interface import Group
-    from sightline_datadog.query.alerts import SearchAlert
+    from sightline_datadog.query.alert_nodes import SearchAlert
     from sightline_local.store.records import Records
 
 _KINDS = {"logs": None, "events": "event"}

@@ -9,7 +9,7 @@ from __future__ import annotations
 import logging
 from typing import TYPE_CHECKING, Any
 
-from sightline_local.store.columns import build_table_sql
+from sightline_local.store.arrow_batches import build_table_sql
 
 if TYPE_CHECKING:
     from sightline_local.store.journey_evidence import Evidence

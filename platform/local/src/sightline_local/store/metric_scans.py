@@ -6,8 +6,8 @@ from collections import defaultdict
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
+from sightline_local.store.arrow_batches import build_table_sql
 from sightline_local.store.bins import build_count_sql, compute_quantile
-from sightline_local.store.columns import build_table_sql
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from sightline_local.store.columns import build_batch, transpose
+from sightline_local.store.arrow_batches import build_batch, transpose
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
 
-    from sightline_local.store.metrics import Key, Pending
+    from sightline_local.store.metric_buffer import Key, Pending
     from sightline_local.store.series import SeriesRow
 
 _MAX_CACHED_VALUES = 100_000

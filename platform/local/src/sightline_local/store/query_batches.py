@@ -11,8 +11,8 @@ from contextlib import suppress
 from typing import TYPE_CHECKING, TypeVar
 
 from sightline_datadog.evaluate.interface import Sources
+from sightline_local.store.metric_buffer import SLICE_S
 from sightline_local.store.metric_source import SeriesPlan, StoreSource
-from sightline_local.store.metrics import SLICE_S
 from sightline_local.store.retention import Retention
 
 if TYPE_CHECKING:

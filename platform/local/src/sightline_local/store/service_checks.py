@@ -13,7 +13,7 @@ if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
     from sightline_datadog.evaluate.interface import Group
-    from sightline_datadog.query.alerts import ServiceCheck
+    from sightline_datadog.query.alert_nodes import ServiceCheck
 
 KEPT_S = 26 * 3600
 """More than 24 hours, after which a check without new runs has no data."""

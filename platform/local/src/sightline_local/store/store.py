@@ -14,14 +14,14 @@ import duckdb
 
 from sightline_core.errors import SightlineError
 from sightline_local.store import maintenance, schema
-from sightline_local.store.columns import LogColumns, SpanColumns
+from sightline_local.store.arrow_batches import LogColumns, SpanColumns
 from sightline_local.store.events import StoreEvents
 from sightline_local.store.journey_evidence import Evidence
 from sightline_local.store.lock import DirectoryLock
+from sightline_local.store.metric_buffer import MetricBuffer
 from sightline_local.store.metric_source import StoreSource
 from sightline_local.store.metric_writer import SliceWriter
-from sightline_local.store.metrics import MetricBuffer
-from sightline_local.store.readers import Readers
+from sightline_local.store.read_connections import Readers
 from sightline_local.store.records import Records
 from sightline_local.store.retention import Retention
 from sightline_local.store.series import SeriesIndex

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.names import normalize_operation, normalize_tag
 from sightline_local.hostname import HOSTNAME
-from sightline_local.store.columns import build_batch, transpose
+from sightline_local.store.arrow_batches import build_batch, transpose
 
 if TYPE_CHECKING:
     from sightline_local.store.series import SeriesIndex
@@ -48,7 +48,7 @@ def build_operation_tags(
 
 
 class OperationWriter:
-    """Computes trace metrics from the registered view `measured_in` (`columns.MEASURED`)."""
+    """Computes trace metrics from the registered view `measured_in` (`arrow_batches.MEASURED`)."""
 
     def __init__(self, index: SeriesIndex) -> None:
         self._index = index

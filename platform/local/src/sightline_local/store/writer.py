@@ -18,7 +18,7 @@ from arro3.core import Table
 
 from sightline_core.errors import SightlineError
 from sightline_local.store.journey_runs import copy_runs
-from sightline_local.store.metrics import MetricBuffer, Pending
+from sightline_local.store.metric_buffer import MetricBuffer, Pending
 from sightline_local.store.schema import LOG_COLUMNS, SPAN_COLUMNS
 
 if TYPE_CHECKING:

@@ -15,7 +15,7 @@ from sightline_investigation.model import Gap, Report
 from sightline_investigation.slo_lookup import find_slo
 from sightline_local.api.responses import ApiError, invalid_parameter
 from sightline_local.web import slo_figures
-from sightline_local.web.incidents import Alert, Investigator, Symptom, ask_about
+from sightline_local.web.alert_groups import Alert, Investigator, Symptom, ask_about
 from sightline_local.web.parameters import read_ms
 
 if TYPE_CHECKING:

@@ -12,11 +12,11 @@ from sightline_datadog.evaluate.monitor import prepare
 from sightline_datadog.evaluate.state_machine import worst_group
 from sightline_datadog.query import canonical, parse_monitor_query, tree
 from sightline_local.api.responses import ApiError, respond
+from sightline_local.evaluation_sources import open_sources
 from sightline_local.metric_metadata import Metadata
-from sightline_local.sources import open_sources
-from sightline_local.store.metrics import SLICE_S
+from sightline_local.store.metric_buffer import SLICE_S
 from sightline_local.web import PREFIX, slo_figures
-from sightline_local.web.incidents import Alert, Investigator, Symptom, list_alerts
+from sightline_local.web.alert_groups import Alert, Investigator, Symptom, list_alerts
 from sightline_local.web.investigation import answer_request
 from sightline_local.web.monitor_explanation import FIRING, Explanation, evaluate_history
 from sightline_local.web.parameters import read_end_s, read_window

@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from sightline_datadog.evaluate.interface import Sources
-from sightline_datadog.evaluate.slo import Count, MetricSlo, Status, count_intervals
+from sightline_datadog.evaluate.metric_slo import Count, MetricSlo, Status, count_intervals
 from sightline_datadog.evaluate.slo_alert import burn_rates
 from sightline_datadog.evaluate.slos import Slo, measure, read_slo, statuses
 from sightline_datadog.evaluate.source import MetricSource
@@ -14,8 +14,8 @@ from sightline_datadog.evaluate.states import GroupState
 from sightline_datadog.evaluate.time_slice import TimeSliceSli
 from sightline_datadog.query import parse_monitor_query, tree
 from sightline_local.slo_statuses import compute_statuses
+from sightline_local.store.metric_buffer import SLICE_S
 from sightline_local.store.metric_source import StoreSource
-from sightline_local.store.metrics import SLICE_S
 
 GUARD_PARTS = frozenset({"part:burn", "part:events", "part:failures"})
 """The tags of the conditions of a guarded alert, which notify nobody."""

@@ -8,11 +8,11 @@ from starlette.concurrency import run_in_threadpool
 from starlette.routing import Route
 
 from sightline_datadog.evaluate.formula import NotEvaluatedError
-from sightline_datadog.evaluate.slo import TIMEFRAMES
+from sightline_datadog.evaluate.metric_slo import TIMEFRAMES
 from sightline_datadog.evaluate.slos import Slo, read_slo
 from sightline_local.api.responses import ApiError, Handlers, read_int, respond
 from sightline_local.config.objects import Index
-from sightline_local.sources import open_sources
+from sightline_local.evaluation_sources import open_sources
 from sightline_local.web import PREFIX, slo_figures
 from sightline_local.web.parameters import read_end_s
 

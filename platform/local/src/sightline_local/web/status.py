@@ -11,7 +11,7 @@ from starlette.routing import Route
 
 from sightline_core.outputs.times import format_date, format_time
 from sightline_local.api.responses import ApiError, invalid_parameter, read_int, read_list, respond
-from sightline_local.reads.status import MAX_DAYS, StatusFilter, find_status
+from sightline_local.reads.status_page import MAX_DAYS, StatusFilter, find_status
 from sightline_local.web import PREFIX
 
 if TYPE_CHECKING:

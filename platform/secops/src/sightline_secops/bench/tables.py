@@ -11,8 +11,8 @@ from sightline_core.outputs.times import format_elapsed
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
+    from sightline_secops.bench.baseline_comparison import Comparison
     from sightline_secops.bench.metrics import Figure
-    from sightline_secops.bench.ranking import Comparison
     from sightline_secops.bench.trial_series import Summary, Tally
 
 _ROWS: dict[str, Callable[[Summary], str]] = {

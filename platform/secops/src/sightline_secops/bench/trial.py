@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 from sightline_core.errors import SightlineError
 from sightline_secops.bench.company.roster import DAY
 from sightline_secops.detection.detector import Detector
-from sightline_secops.detection.evidence import Evidence, remove_signal, score_evidence
+from sightline_secops.detection.score_model import Evidence, remove_signal, score_evidence
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence

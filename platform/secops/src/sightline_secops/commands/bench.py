@@ -17,8 +17,8 @@ from sightline_secops.commands._options import FOLDER, json_option, print_json
 from sightline_secops.model.settings import Settings
 
 if TYPE_CHECKING:
-    from sightline_secops.bench.cloudtrail import Half
     from sightline_secops.bench.generator import Episodes
+    from sightline_secops.bench.public_dataset import Half
     from sightline_secops.bench.trial_series import Scenario
 
 _SCENARIOS = ("normal", "threefold", "changes")
@@ -62,8 +62,8 @@ def compare_detectors(folder: Path, *, half: Half, seeds: int, as_json: bool) ->
 
     FOLDER is a copy of https://github.com/invictus-ir/aws_dataset.
     """
-    from sightline_secops.bench.cloudtrail import load
-    from sightline_secops.bench.ranking import compare
+    from sightline_secops.bench.baseline_comparison import compare
+    from sightline_secops.bench.public_dataset import load
     from sightline_secops.bench.tables import format_comparison
 
     comparison = compare(load(folder, half), seeds)

@@ -45,7 +45,7 @@ def _list(state: State, actor: str | None) -> tuple[dict[str, Any], list[str]]:
     from dataclasses import asdict
 
     from sightline_secops.model.incidents import Incident
-    from sightline_secops.runtime.findings import list_findings
+    from sightline_secops.runtime.finding_store import list_findings
     from sightline_secops.runtime.text import count_statuses, summarise_finding
     from sightline_secops.sigma.matches import Match
 
@@ -68,7 +68,7 @@ def _describe(state: State, what: str) -> tuple[dict[str, Any], list[str]]:
 
     from sightline_core.outputs.log import visible
     from sightline_secops.model.incidents import Incident
-    from sightline_secops.runtime.findings import read_finding
+    from sightline_secops.runtime.finding_store import read_finding
     from sightline_secops.runtime.text import describe_finding, explain_status
 
     @cache

@@ -150,7 +150,7 @@ def _open_journal(folder: Path) -> Journal:
 
 def _read_incident(folder: Path, name: str) -> Incident:
     from sightline_secops.model.incidents import Incident
-    from sightline_secops.runtime.findings import list_ids, read_finding
+    from sightline_secops.runtime.finding_store import list_ids, read_finding
     from sightline_secops.runtime.name_lookup import complete_id
     from sightline_secops.runtime.state import open_state
 

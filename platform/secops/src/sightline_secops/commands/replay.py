@@ -49,7 +49,7 @@ def command(
     from sightline_secops.commands._detection import choose_destinations, find_start, open_matcher
     from sightline_secops.model.incidents import Incident
     from sightline_secops.runtime.delivery import OutboxSender
-    from sightline_secops.runtime.findings import list_findings, mark_shown
+    from sightline_secops.runtime.finding_store import list_findings, mark_shown
     from sightline_secops.runtime.reader.process import start_reading
     from sightline_secops.runtime.state import lock_folder, open_state
     from sightline_secops.sigma.matches import Match

@@ -17,7 +17,7 @@ from sightline_secops.commands._options import detector_options, state_option
 if TYPE_CHECKING:
     from pathlib import Path
 
-    from sightline_secops.runtime.findings import Finding
+    from sightline_secops.runtime.finding_store import Finding
 
 _MAX_PRINTED_IDS = 10_000
 
@@ -43,7 +43,7 @@ def command(
     from sightline_secops.commands._detection import choose_destinations, describe_counts, find_start, open_matcher
     from sightline_secops.model.incidents import Incident
     from sightline_secops.runtime.delivery import deliver_in_background
-    from sightline_secops.runtime.findings import list_findings, mark_shown
+    from sightline_secops.runtime.finding_store import list_findings, mark_shown
     from sightline_secops.runtime.pipeline import REJECTED_FILE, Pipeline, RunOptions
     from sightline_secops.runtime.reader.process import start_reading
     from sightline_secops.runtime.state import lock_folder, open_state

@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING
 
 from sightline_secops.detection.clock import DAY, HOUR, MINUTE
 from sightline_secops.detection.event_features import name_groups, name_habit
-from sightline_secops.detection.evidence import Evidence, score_event
 from sightline_secops.detection.password_spraying import restore_event
+from sightline_secops.detection.score_model import Evidence, score_event
 from sightline_secops.detection.signals import Assessment
 from sightline_secops.detection.volume import Excess
 

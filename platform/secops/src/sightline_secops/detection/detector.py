@@ -11,10 +11,10 @@ from sightline_secops.detection.actor_descriptions import describe_actor
 from sightline_secops.detection.cases import ROLL_OUT_SPAN, ROLL_OUT_WAIT, Case, excuse_changes, is_change
 from sightline_secops.detection.clock import DAY, MINUTE, measure_maturity
 from sightline_secops.detection.event_features import find_network, is_sign_in
-from sightline_secops.detection.evidence import NOTABLE, Evidence, score_event, score_evidence
 from sightline_secops.detection.incident_budget import FLOOR
+from sightline_secops.detection.incident_builder import write_incident
 from sightline_secops.detection.password_spraying import count_crowd, count_wave, is_usual_network
-from sightline_secops.detection.reports import write_incident
+from sightline_secops.detection.score_model import NOTABLE, Evidence, score_event, score_evidence
 from sightline_secops.detection.signals import Assessment, Signals
 from sightline_secops.detection.snapshots import State, read_state, write_state
 from sightline_secops.detection.volume import NO_EXCESS, Excess

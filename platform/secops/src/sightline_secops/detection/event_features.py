@@ -5,8 +5,8 @@ from __future__ import annotations
 import ipaddress
 from functools import lru_cache
 
-from sightline_secops.detection.evidence import weigh_risk
 from sightline_secops.detection.profiles import FOLDER, NETWORK, PLACE, ROLE
+from sightline_secops.detection.score_model import weigh_risk
 from sightline_secops.knowledge.actions import describe_action
 from sightline_secops.knowledge.marks import MARKS
 from sightline_secops.model.events import Event

@@ -24,9 +24,9 @@ from sightline_secops.detection.event_features import (
     name_groups,
     name_habit,
 )
-from sightline_secops.detection.evidence import find_tactics
 from sightline_secops.detection.novelty import describe_moves
 from sightline_secops.detection.profiles import ACTION, FOLDER, NETWORK, PLACE, ROLE, Habit, Profile
+from sightline_secops.detection.score_model import find_tactics
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence

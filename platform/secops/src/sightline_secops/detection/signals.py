@@ -14,7 +14,6 @@ from sightline_secops.detection.event_features import (
     name_habit,
     weigh_event,
 )
-from sightline_secops.detection.evidence import NOTABLE, Evidence, score_event
 from sightline_secops.detection.novelty import MANY_NETWORKS, Novelty
 from sightline_secops.detection.profile_store import MAX_BYTES, NAME_BYTES, ProfileStore
 from sightline_secops.detection.profiles import (
@@ -27,6 +26,7 @@ from sightline_secops.detection.profiles import (
     Habit,
     Profile,
 )
+from sightline_secops.detection.score_model import NOTABLE, Evidence, score_event
 from sightline_secops.detection.volume import (
     MAX_TRIAL_CALLS,
     NO_EXCESS,

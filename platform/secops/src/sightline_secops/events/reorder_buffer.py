@@ -9,7 +9,7 @@ import msgspec
 
 from sightline_secops.events.clock_skew import DAY_S
 from sightline_secops.events.lru_table import LruTable, add_flags, digest
-from sightline_secops.events.sessions import CAPACITY, Sessions, identify
+from sightline_secops.events.role_chains import CAPACITY, Sessions, identify
 from sightline_secops.events.sources.parse_result import PARTIAL, STARTED, WHOLE, ParseResult
 from sightline_secops.model.events import Event
 

@@ -29,7 +29,7 @@ from sightline_datadog.settings import Target
 from sightline_secops.model.feedback import Feedback
 from sightline_secops.model.incidents import Incident
 from sightline_secops.runtime.feedback_journal import Journal, check_feedback
-from sightline_secops.runtime.findings import Channel, Finding, Item, Outbox
+from sightline_secops.runtime.finding_store import Channel, Finding, Item, Outbox
 from sightline_secops.runtime.health import SERVICE, Health, build_series, list_tags
 from sightline_secops.runtime.state import State, open_state
 from sightline_secops.runtime.text import describe_finding

@@ -10,7 +10,7 @@ from sightline_core.suggestions import KnownNames, suggestion
 from sightline_secops.detection.detector import Detector
 from sightline_secops.knowledge.tables import load_table
 from sightline_secops.model.events import SOURCES
-from sightline_secops.runtime.findings import list_actors, list_ids
+from sightline_secops.runtime.finding_store import list_actors, list_ids
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Sequence

@@ -19,7 +19,7 @@ from sightline_core.garbage_collector import collect_rarely
 from sightline_secops.detection.detector import Detector
 from sightline_secops.events.stream import EventStream
 from sightline_secops.runtime.feedback_journal import Journal
-from sightline_secops.runtime.findings import Finding, Outbox, delete_oldest, read_finding, save_finding
+from sightline_secops.runtime.finding_store import Finding, Outbox, delete_oldest, read_finding, save_finding
 from sightline_secops.runtime.health import Health
 from sightline_secops.runtime.input_warnings import InputWarnings, explain_new_budget, explain_widening
 from sightline_secops.runtime.reader.messages import MAX_REJECTED_RECORDS, OpenRequest

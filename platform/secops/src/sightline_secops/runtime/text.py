@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
     from sightline_secops.detection.detector import Detector
     from sightline_secops.runtime.feedback_journal import Entry
-    from sightline_secops.runtime.findings import Finding
+    from sightline_secops.runtime.finding_store import Finding
     from sightline_secops.runtime.state import State
     from sightline_secops.sigma.matches import Match
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from sightline_signing.admission.images import list_in_cel, match_in_cel, name_repository_in_cel
+from sightline_signing.admission.image_patterns import list_in_cel, match_in_cel, name_repository_in_cel
 from sightline_signing.admission.kyverno import VERDICTS
 
 if TYPE_CHECKING:

@@ -6,7 +6,13 @@ import re
 from itertools import permutations
 from typing import TYPE_CHECKING, Any
 
-from sightline_signing.admission.images import CONTAINERS, build_extractors, list_in_cel, to_globs, to_inert_regex
+from sightline_signing.admission.image_patterns import (
+    CONTAINERS,
+    build_extractors,
+    list_in_cel,
+    to_globs,
+    to_inert_regex,
+)
 from sightline_signing.admission.requirements import KIND, Format, Requirement
 from sightline_signing.policy.model import KeySigner, TrustedSigner
 from sightline_signing.predicates import list_result_fields

@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from collections.abc import Mapping
     from pathlib import Path
 
-    from sightline_signing.cosign.jobs import Artifact, Job, Predicate
+    from sightline_signing.cosign.model import Artifact, Job, Predicate
 
 BUNDLE = "bundle.sigstore.json"
 NO_LOG = "--tlog-upload=false"

@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from datetime import datetime
     from pathlib import Path
 
-    from sightline_signing.cosign.jobs import Job
+    from sightline_signing.cosign.model import Job
     from sightline_signing.policy.model import Policy
     from sightline_signing.verification.results import Claim, Verdict
 

@@ -19,8 +19,8 @@ from sightline_core.files import read_bytes
 from sightline_signing.cosign import codes
 from sightline_signing.cosign.arguments import BUNDLE, NO_LOG, plan_bundle, plan_legacy
 from sightline_signing.cosign.codes import RefusalError
-from sightline_signing.cosign.jobs import Job, Signed, require_plain_file
 from sightline_signing.cosign.keys import export_public_key, require_name, unlock_key
+from sightline_signing.cosign.model import Job, Signed, require_plain_file
 from sightline_signing.cosign.program import Credentials
 from sightline_signing.cosign.self_check import find_upload, list_missing, verify_bundle
 from sightline_signing.cosign.signer_selection import choose_signer, list_signers
@@ -37,8 +37,8 @@ if TYPE_CHECKING:
     from collections.abc import Callable
     from datetime import datetime
 
-    from sightline_signing.cosign.jobs import Artifact, Predicate
     from sightline_signing.cosign.keys import AskPassword
+    from sightline_signing.cosign.model import Artifact, Predicate
     from sightline_signing.cosign.program import Cosign
     from sightline_signing.cosign.tokens import TokenSource
     from sightline_signing.policy.model import Policy, TrustedSigner

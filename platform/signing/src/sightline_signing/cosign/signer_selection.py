@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from collections.abc import Sequence
     from datetime import datetime
 
-    from sightline_signing.cosign.jobs import Artifact
+    from sightline_signing.cosign.model import Artifact
     from sightline_signing.cosign.tokens import Token, TokenSource
 
 

@@ -12,12 +12,12 @@ from sightline_core.yaml_writer import dump
 from sightline_signing.admission.policies import render_policies, render_values
 from sightline_signing.instance import codes, manifests
 from sightline_signing.instance.aws import make_template
-from sightline_signing.instance.ci import render_ci
 from sightline_signing.instance.issuers import Issuers, derive_issuers
 from sightline_signing.instance.manifests import make_backup, make_restore
 from sightline_signing.instance.network import declare_flows, make_policies
 from sightline_signing.instance.scripts import render_scripts
 from sightline_signing.instance.servers import LOGS
+from sightline_signing.instance.signer_setup import render_ci
 from sightline_signing.instance.values import make_values
 from sightline_signing.monitoring.files import render_monitoring
 from sightline_signing.policy.loader import load_policy

@@ -14,7 +14,7 @@ from sightline_core.errors import SightlineError
 from sightline_signing.registry.client import Registry
 from sightline_signing.registry.limits import LIMITS, Limits
 from sightline_signing.registry.references import Image
-from sightline_signing.registry.search import Search
+from sightline_signing.registry.signature_search import Search
 
 
 @dataclass(frozen=True, slots=True)

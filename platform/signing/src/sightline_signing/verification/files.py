@@ -17,9 +17,15 @@ from sightline_signing.verification import codes
 from sightline_signing.verification.bundles import CANNOT_READ, read_bundle
 from sightline_signing.verification.claims import ClaimCollector, Kind
 from sightline_signing.verification.payloads import MAX_LEGACY_BYTES, is_signed_payload
+from sightline_signing.verification.policy_rules import (
+    RuleInput,
+    apply_rules,
+    list_signers,
+    refuse_revoked,
+    refuse_unmatched,
+)
 from sightline_signing.verification.refusals import EvidenceProblem
 from sightline_signing.verification.results import Claim, Verdict
-from sightline_signing.verification.rules import RuleInput, apply_rules, list_signers, refuse_revoked, refuse_unmatched
 from sightline_signing.verification.signed_bytes import File, Message, open_regular
 
 MAX_FILES = 256

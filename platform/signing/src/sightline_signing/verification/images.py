@@ -12,9 +12,15 @@ from sightline_signing.registry.references import Image
 from sightline_signing.verification import codes
 from sightline_signing.verification.bundles import CANNOT_READ, read_bundle, read_legacy_signature
 from sightline_signing.verification.claims import ClaimCollector
+from sightline_signing.verification.policy_rules import (
+    RuleInput,
+    apply_rules,
+    list_signers,
+    refuse_revoked,
+    refuse_unmatched,
+)
 from sightline_signing.verification.refusals import EvidenceProblem
 from sightline_signing.verification.results import Verdict
-from sightline_signing.verification.rules import RuleInput, apply_rules, list_signers, refuse_revoked, refuse_unmatched
 
 
 def verify_image(

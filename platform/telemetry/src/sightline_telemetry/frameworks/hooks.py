@@ -7,7 +7,7 @@ from typing import Any
 
 from wrapt import register_post_import_hook
 
-from sightline_telemetry import logs, scope, shutdown
+from sightline_telemetry import logs, request_scope, shutdown
 from sightline_telemetry.frameworks import jobs, web
 from sightline_telemetry.frameworks.patches import Active, around
 
@@ -44,14 +44,14 @@ def install(active: Active) -> None:
     # Not the whole context: frameworks keep things in it that threads must not share.
     @around(ThreadPoolExecutor, "submit")
     def submit(original: Any, pool: Any, function: Any, /, *args: Any, **kwargs: Any) -> Any:
-        held = scope.current()
+        held = request_scope.current()
         if held is None:
             return original(pool, function, *args, **kwargs)
         tracing = active().tracing
         context = tracing.context()
 
         def run() -> Any:
-            with scope.enter(held), tracing.use_context(context):
+            with request_scope.enter(held), tracing.use_context(context):
                 return function(*args, **kwargs)
 
         return original(pool, run)

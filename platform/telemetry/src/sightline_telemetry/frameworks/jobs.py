@@ -10,7 +10,7 @@ from contextvars import ContextVar
 from importlib import import_module
 from typing import Any
 
-from sightline_telemetry import logs, scope, shutdown
+from sightline_telemetry import logs, request_scope, shutdown
 from sightline_telemetry.frameworks.patches import Active, ProcessTelemetry, around
 from sightline_telemetry.frameworks.web import is_patched_by_ddtrace
 
@@ -26,12 +26,12 @@ def _read_carrier(value: object) -> dict[str, str]:
 @contextmanager
 def _run_job(telemetry: ProcessTelemetry, name: str, carrier: dict[str, str], *, has_span: bool) -> Iterator[None]:
     tracing = telemetry.tracing
-    kind = telemetry.traffic_of(carrier) if carrier else scope.traffic()  # an eager task has no message
+    kind = telemetry.traffic_of(carrier) if carrier else request_scope.traffic()  # an eager task has no message
     with nullcontext() if has_span else tracing.span(name, kind="consumer", parent=tracing.extract(carrier)):
         entry = tracing.current()
         if entry is not None:
             entry.set_attribute("sightline.traffic", kind)
-        with scope.enter(scope.Scope(kind, entry.ids if entry else None, entry)):
+        with request_scope.enter(request_scope.Scope(kind, entry.ids if entry else None, entry)):
             yield
 
 
@@ -91,7 +91,7 @@ def patch_rq(active: Active, rq: Any) -> None:
     # The name is read here, where RQ handles a job that cannot be deserialised.
     @around(rq.job.Job, "perform")
     def run(original: Any, job: Any) -> Any:
-        held = scope.current()
+        held = request_scope.current()
         if held is None or held.entry is None or job is not _performing.get(None):
             return original(job)
         try:

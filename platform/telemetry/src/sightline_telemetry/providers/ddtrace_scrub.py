@@ -4,7 +4,7 @@ from typing import Any
 
 from ddtrace.trace import TraceFilter
 
-from sightline_telemetry import scope, scrub
+from sightline_telemetry import request_scope, scrub
 from sightline_telemetry.providers.call_names import CallNames
 from sightline_telemetry.routes import from_template, is_health_check
 
@@ -41,7 +41,7 @@ class ScrubbingFilter(TraceFilter):  # type: ignore[misc]  # ddtrace ships no ty
 
         They may be of several requests: ddtrace holds a trace back until all of its spans in this process have ended.
         """
-        held = scope.current()
+        held = request_scope.current()
         in_health_check = held is not None and not held.traced
         kept = []
         for span in trace:

@@ -12,7 +12,7 @@ from sightline_vault.auth.evidence import Access, Evidence, Login, Mount, Review
 from sightline_vault.client.connection import Secret
 from sightline_vault.client.transport import VaultError
 from sightline_vault.model.derived_names import Naming
-from sightline_vault.model.paths import granting
+from sightline_vault.model.policy_paths import granting
 
 if TYPE_CHECKING:
     from sightline_vault.client.client import VaultClient

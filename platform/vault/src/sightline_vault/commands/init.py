@@ -44,7 +44,7 @@ def command(spec: Path, *, to: Path, holder: str | None, example: bool, **flags:
     from sightline_vault.client.options import open_client
     from sightline_vault.commands._options import load_spec_with_findings
     from sightline_vault.configuration.conflicts import find_mount_conflicts
-    from sightline_vault.configuration.objects import DesiredState
+    from sightline_vault.configuration.provider_base import DesiredState
     from sightline_vault.model import Naming
     from sightline_vault.seal import init_record
     from sightline_vault.seal.initialisation import Initialisation
@@ -82,8 +82,8 @@ def command(spec: Path, *, to: Path, holder: str | None, example: bool, **flags:
 def _configure(spec: VaultClusterSpec, console: Console) -> Callable[[VaultClient], None]:
     """Return a function that applies the configuration in the spec to a new cluster."""
     from sightline_vault.configuration.apply import apply
-    from sightline_vault.configuration.objects import CachedReader, DesiredState
     from sightline_vault.configuration.plan import Change, plan
+    from sightline_vault.configuration.provider_base import CachedReader, DesiredState
 
     def configure(client: VaultClient) -> None:
         planned = plan(DesiredState(spec, {}), CachedReader(client))

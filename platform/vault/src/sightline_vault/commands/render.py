@@ -20,7 +20,7 @@ def command(spec: Path, out: Path, *, check: bool, as_json: bool) -> int:
     from sightline_core.json_output import dumps, envelope
     from sightline_core.rendered_folder import compare, write
     from sightline_vault.commands._options import load_spec_with_findings
-    from sightline_vault.render.parts import MANIFEST, render_all
+    from sightline_vault.render.output_files import MANIFEST, render_all
 
     console = Console.detect()
     cluster, text, findings = load_spec_with_findings(spec, console, as_json=as_json)

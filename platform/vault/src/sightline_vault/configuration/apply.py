@@ -13,8 +13,8 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
 
     from sightline_vault.client import VaultClient
-    from sightline_vault.configuration.objects import Step
     from sightline_vault.configuration.plan import Change
+    from sightline_vault.configuration.provider_base import Step
 
 
 def steps(change: Change) -> Iterator[Step]:

@@ -18,13 +18,13 @@ from sightline_core.outputs import shell
 from sightline_core.plan.changes import Action
 from sightline_core.yaml_document import Path
 from sightline_vault.client.transport import VaultError
-from sightline_vault.configuration.objects import CachedReader, Change, DesiredState
+from sightline_vault.configuration.provider_base import CachedReader, Change, DesiredState
 from sightline_vault.configuration.providers import PROVIDERS
 from sightline_vault.configuration.providers.auth import DESCRIPTION, RESTRICTIONS
 from sightline_vault.model.cluster import Autopilot
 from sightline_vault.model.defaults import CANARY, CANARY_MOUNT, derive_logins, holds_other_secret, snapshot_paths
 from sightline_vault.model.derived_names import ADMIN_ROLE, SNAPSHOT_ROLE
-from sightline_vault.model.paths import find_overlaps
+from sightline_vault.model.policy_paths import find_overlaps
 
 PATH_IN_USE = Code(
     "VLT207",

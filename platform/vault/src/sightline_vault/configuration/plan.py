@@ -13,7 +13,7 @@ from sightline_core.plan.changes import Action, Plan
 from sightline_core.plan.diff import FieldChange
 from sightline_core.suggestions import KnownNames, suggestion
 from sightline_vault.configuration.conflicts import find_foreign, find_mount_conflicts, find_quota_rivals, refuse_quota
-from sightline_vault.configuration.objects import (
+from sightline_vault.configuration.provider_base import (
     CachedReader,
     Change,
     DesiredObject,

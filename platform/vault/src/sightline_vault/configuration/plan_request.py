@@ -14,10 +14,10 @@ from sightline_core.outputs.times import format_elapsed
 from sightline_core.yaml_document import load_all
 from sightline_vault.auth.evidence import read_claims
 from sightline_vault.client.health import ALWAYS_200
-from sightline_vault.configuration.grants import find_grants
-from sightline_vault.configuration.objects import CachedReader, DesiredState, ReadClient
 from sightline_vault.configuration.plan import Change, plan
 from sightline_vault.configuration.plan_file import PlanInputs
+from sightline_vault.configuration.provider_base import CachedReader, DesiredState, ReadClient
+from sightline_vault.configuration.unmanaged_access import find_grants
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping

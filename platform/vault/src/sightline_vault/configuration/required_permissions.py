@@ -9,10 +9,10 @@ from collections.abc import Mapping
 from typing import Any
 
 from sightline_core.lookup_indexes import TermIndex
-from sightline_vault.configuration.grants import find_grants
-from sightline_vault.configuration.objects import CachedReader, DesiredState
+from sightline_vault.configuration.provider_base import CachedReader, DesiredState
 from sightline_vault.configuration.providers import PROVIDERS
-from sightline_vault.model.paths import matches
+from sightline_vault.configuration.unmanaged_access import find_grants
+from sightline_vault.model.policy_paths import matches
 
 ANY = "+"
 _GUARDED = ("sys/audit", "sys/auth/")

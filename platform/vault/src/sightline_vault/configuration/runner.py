@@ -19,11 +19,11 @@ from sightline_core.progress import progress_line
 from sightline_core.quantities import count_of
 from sightline_vault.client.options import open_client
 from sightline_vault.configuration.apply import apply
-from sightline_vault.configuration.grants import NOT_CHECKED
-from sightline_vault.configuration.objects import DesiredState
 from sightline_vault.configuration.plan_file import DRIFTED, PLANNED, as_data, find_stale
 from sightline_vault.configuration.policy_text import to_text
+from sightline_vault.configuration.provider_base import DesiredState
 from sightline_vault.configuration.required_permissions import rights
+from sightline_vault.configuration.unmanaged_access import NOT_CHECKED
 from sightline_vault.model import Naming
 
 if TYPE_CHECKING:

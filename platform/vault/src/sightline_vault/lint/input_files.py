@@ -14,11 +14,11 @@ from sightline_core.typed_values import dig
 from sightline_core.yaml_document import Located, load_all
 from sightline_kube.manifests import Bundle, Manifest
 from sightline_vault.lint import rendered_folder
-from sightline_vault.lint.configurations import Part, read_file
+from sightline_vault.lint.config_reader import Part, read_file
 from sightline_vault.lint.lint_input import AwsRequirement, Model
 from sightline_vault.model import Naming, read_spec
 from sightline_vault.model.cluster import VaultClusterSpec
-from sightline_vault.render.parts import render_aws, render_network
+from sightline_vault.render.output_files import render_aws, render_network
 from sightline_vault.render.server import text as server_text
 
 _HEAD = re.compile(r"^(?P<json>\{\s*)?[\"']?(?P<key>version|Version|Statement|Id)[\"']?\s*:(?P<rest>.*)$", re.MULTILINE)

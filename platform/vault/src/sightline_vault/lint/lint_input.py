@@ -15,8 +15,8 @@ if TYPE_CHECKING:
     from sightline_core.diagnostics import Span
     from sightline_core.yaml_document import Located
     from sightline_kube.manifests import Bundle, Manifest
-    from sightline_vault.lint.configurations import Block, Configuration, Part
-    from sightline_vault.lint.servers import Server
+    from sightline_vault.lint.config_reader import Block, Configuration, Part
+    from sightline_vault.lint.server_finder import Server
     from sightline_vault.model.cluster import VaultClusterSpec
 
 

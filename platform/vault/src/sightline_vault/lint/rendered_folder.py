@@ -14,8 +14,8 @@ from sightline_core.diagnostics import Diagnostic, Span
 from sightline_core.typed_values import Path, dig, items, mapping
 from sightline_core.yaml_document import Located, load_all
 from sightline_kube.manifests import Manifest
-from sightline_vault.lint.configurations import Part
-from sightline_vault.render.parts import render_all
+from sightline_vault.lint.config_reader import Part
+from sightline_vault.render.output_files import render_all
 from sightline_vault.render.yaml_format import plain
 
 if TYPE_CHECKING:

@@ -12,10 +12,10 @@ from sightline_kube.checker import check_bundle, check_manifests
 from sightline_kube.manifests import Bundle
 from sightline_kube.reader import read_bundle
 from sightline_vault.lint.checklist import Score, score
-from sightline_vault.lint.configurations import combine
+from sightline_vault.lint.config_reader import combine
 from sightline_vault.lint.input_files import add_embedded_specs, add_rendered, read_inputs
 from sightline_vault.lint.lint_input import Accepted, LintInput
-from sightline_vault.lint.servers import find_servers, find_unused
+from sightline_vault.lint.server_finder import find_servers, find_unused
 
 RULES = rules_in("sightline_vault.lint.rules")
 

@@ -14,7 +14,7 @@ from sightline_core.yaml_document import Path
 from sightline_vault.model.cluster import Mount, Policy, Role, VaultClusterSpec
 from sightline_vault.model.derived_names import ADMIN_ROLE, METRICS_ROLE, SNAPSHOT_ROLE, Naming
 from sightline_vault.model.name_checks import Problem
-from sightline_vault.model.paths import granting
+from sightline_vault.model.policy_paths import granting
 
 CANARY_MOUNT = Mount("sightline", "kv", "canary of the restore drill", options={"version": "2"})
 CANARY = f"{CANARY_MOUNT.path}/data/canary"

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from sightline_vault.model.name_checks import Problem
-from sightline_vault.model.paths import find_overlaps
+from sightline_vault.model.policy_paths import find_overlaps
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -11,7 +11,7 @@ from sightline_core.json_output import dumps, envelope
 from sightline_datadog.document_files import file_name, to_json
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.query import parse_metric_query, tree
-from sightline_datadog.sync.metrics import is_trace_metric
+from sightline_datadog.sync.metric_tags import is_trace_metric
 from sightline_slo.backends.datadog.messages import tags
 from sightline_slo.backends.datadog.monitors import monitors
 from sightline_slo.backends.output import Output, plain

@@ -13,7 +13,7 @@ from sightline_slo.sloth.model import Group, Result, SlothError, Spec
 from sightline_slo.sloth.output import rule_files
 from sightline_slo.sloth.plugins import PROMETHEUS_RULE
 from sightline_slo.sloth.specs import paths
-from sightline_slo.sloth.specs.sources import Source, SpecsToCheck, is_directory, read_content
+from sightline_slo.sloth.specs.spec_files import Source, SpecsToCheck, is_directory, read_content
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping

@@ -13,7 +13,7 @@ from sightline_slo.sloth.command.flags import UsageError, Values, parse, usage
 from sightline_slo.sloth.command.settings import Settings, filters, version
 from sightline_slo.sloth.model import SlothCrashError, SlothError
 from sightline_slo.sloth.specs import paths
-from sightline_slo.sloth.specs.sources import Source, SpecsToCheck, read_content
+from sightline_slo.sloth.specs.spec_files import Source, SpecsToCheck, read_content
 
 OK, FAILED, CRASHED = 0, 1, 2
 

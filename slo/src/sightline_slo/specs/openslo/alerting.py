@@ -11,7 +11,7 @@ from sightline_slo.windows import window as make_window
 
 if TYPE_CHECKING:
     from sightline_core.spec import Spec
-    from sightline_slo.specs.openslo.objects import Objects
+    from sightline_slo.specs.openslo.references import Objects
     from sightline_slo.specs.openslo.spec import (
         ConditionEntrySpec,
         ConditionSpec,

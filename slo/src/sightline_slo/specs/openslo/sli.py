@@ -12,7 +12,7 @@ if TYPE_CHECKING:
     from collections.abc import Mapping
 
     from sightline_core.spec import Spec
-    from sightline_slo.specs.openslo.objects import Objects
+    from sightline_slo.specs.openslo.references import Objects
 
     Measured = tuple[str, Mapping[Backend, Sli]]
 

@@ -13,7 +13,7 @@ from sightline_slo.model import Places, Slo, Spec
 from sightline_slo.specs import Context, codes
 from sightline_slo.specs.native.spec import CODES
 from sightline_slo.specs.openslo.alerting import read_alerting
-from sightline_slo.specs.openslo.objects import Objects
+from sightline_slo.specs.openslo.references import Objects
 from sightline_slo.specs.openslo.sli import read_sli
 from sightline_slo.specs.openslo.spec import API, KINDS, ObjectiveSpec, SloObject, SloSpec
 

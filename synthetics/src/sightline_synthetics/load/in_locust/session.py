@@ -18,12 +18,12 @@ from locust.user.task import DefaultTaskSet
 
 from sightline_core.console import Console
 from sightline_core.errors import SightlineError
-from sightline_synthetics.load.channel import Channel
 from sightline_synthetics.load.in_locust import FINISH, REPORT, SHARE, START, scenarios
 from sightline_synthetics.load.in_locust.controller import Controller, list_workers
 from sightline_synthetics.load.in_locust.generator import WARM_UP_S, Generator
 from sightline_synthetics.load.in_locust.shutdown import ProcessState, Shutdown
 from sightline_synthetics.load.launcher import require_traffic_key
+from sightline_synthetics.load.locust_socket import Channel
 from sightline_synthetics.load.pacer import LATE_S
 from sightline_synthetics.load.report_files import require_folder
 from sightline_synthetics.load.settings import LoadSettings

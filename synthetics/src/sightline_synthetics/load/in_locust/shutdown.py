@@ -28,9 +28,9 @@ if TYPE_CHECKING:
 
     from locust.env import Environment
 
-    from sightline_synthetics.load.channel import Channel
     from sightline_synthetics.load.in_locust.controller import Controller
-    from sightline_synthetics.load.ledger import Ledger
+    from sightline_synthetics.load.locust_socket import Channel
+    from sightline_synthetics.load.visit_ledger import Ledger
 
 
 CTRL_C_S = 10.0

@@ -10,13 +10,13 @@ from urllib.parse import quote
 from sightline_compliance.checking import NotConfiguredError, Result, check
 from sightline_compliance.collectors.development.accepted_problems import shorten
 from sightline_compliance.collectors.development.github import Repository
-from sightline_compliance.collectors.development.inputs import (
+from sightline_compliance.collectors.development.input_files import (
     count_days,
     parse_time,
 )
 from sightline_compliance.collectors.development.report_age import check_time
 from sightline_compliance.project.model import Project, require
-from sightline_compliance.project.values import DAY
+from sightline_compliance.project.time_values import DAY
 from sightline_core.durations import format_duration
 from sightline_core.outputs.times import format_elapsed
 from sightline_core.quantities import count_of

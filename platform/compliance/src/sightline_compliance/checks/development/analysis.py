@@ -7,7 +7,7 @@ from collections.abc import Sequence
 
 from sightline_compliance.checking import Result, check
 from sightline_compliance.collectors.development.accepted_problems import Problem, conclude
-from sightline_compliance.collectors.development.inputs import (
+from sightline_compliance.collectors.development.input_files import (
     expand,
 )
 from sightline_compliance.collectors.development.report_age import check_report, describe_time, describe_version

@@ -13,7 +13,7 @@ from sightline_compliance.collectors.development.accepted_problems import Proble
 from sightline_compliance.collectors.development.branch_protection import read_protection
 from sightline_compliance.collectors.development.commit_reviews import Pull, read_changes
 from sightline_compliance.collectors.development.github import Repository
-from sightline_compliance.collectors.development.inputs import (
+from sightline_compliance.collectors.development.input_files import (
     parse_time,
 )
 from sightline_compliance.project.model import Project, require

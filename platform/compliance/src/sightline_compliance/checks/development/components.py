@@ -9,7 +9,7 @@ from urllib.parse import unquote
 
 from sightline_compliance.checking import Result, check
 from sightline_compliance.collectors.development.accepted_problems import Problem, conclude
-from sightline_compliance.collectors.development.inputs import (
+from sightline_compliance.collectors.development.input_files import (
     expand,
     read_content,
 )

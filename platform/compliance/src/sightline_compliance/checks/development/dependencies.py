@@ -13,15 +13,15 @@ from sightline_compliance.collectors.development.accepted_problems import (
     match,
     shorten,
 )
-from sightline_compliance.collectors.development.dependencies import find_locked
-from sightline_compliance.collectors.development.inputs import (
+from sightline_compliance.collectors.development.checkout import find_source
+from sightline_compliance.collectors.development.input_files import (
     count_days,
     read_text,
 )
+from sightline_compliance.collectors.development.lock_finder import find_locked
 from sightline_compliance.collectors.development.package_indexes import Release, fetch_releases, parse_version
-from sightline_compliance.collectors.development.source import find_source
 from sightline_compliance.project.model import Project, require
-from sightline_compliance.project.values import DAY
+from sightline_compliance.project.time_values import DAY
 from sightline_core.durations import format_duration
 from sightline_core.quantities import count_of
 

@@ -7,9 +7,14 @@ from pathlib import Path
 
 from sightline_compliance.checking import Result, check
 from sightline_compliance.collectors.development.accepted_problems import shorten
-from sightline_compliance.collectors.development.artifacts import list_errors, list_files, read_policy, verify_artifacts
-from sightline_compliance.collectors.development.inputs import (
+from sightline_compliance.collectors.development.input_files import (
     expand,
+)
+from sightline_compliance.collectors.development.signed_artifacts import (
+    list_errors,
+    list_files,
+    read_policy,
+    verify_artifacts,
 )
 from sightline_compliance.project.model import Project, require
 from sightline_core.quantities import count_of

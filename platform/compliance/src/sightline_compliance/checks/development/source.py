@@ -6,12 +6,12 @@ import re
 
 from sightline_compliance.checking import NotConfiguredError, Result, check
 from sightline_compliance.collectors.development.accepted_problems import Problem, conclude
-from sightline_compliance.collectors.development.inputs import (
+from sightline_compliance.collectors.development.checkout import find_source
+from sightline_compliance.collectors.development.input_files import (
     decode,
     read_text,
 )
 from sightline_compliance.collectors.development.secret_scanner import find_secrets
-from sightline_compliance.collectors.development.source import find_source
 from sightline_compliance.project.model import Project
 from sightline_core.files import MAX_FILE_BYTES
 from sightline_core.quantities import count_of

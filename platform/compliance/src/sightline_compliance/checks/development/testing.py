@@ -9,7 +9,7 @@ from typing import Any
 from sightline_compliance.checking import Check, Result, check
 from sightline_compliance.collectors.development.accepted_problems import match, shorten
 from sightline_compliance.collectors.development.coverage import read_coverage
-from sightline_compliance.collectors.development.inputs import (
+from sightline_compliance.collectors.development.input_files import (
     expand,
 )
 from sightline_compliance.collectors.development.junit import read_reports

@@ -6,14 +6,14 @@ from collections import Counter
 
 from sightline_compliance.checking import Result, check
 from sightline_compliance.collectors.development.accepted_problems import Problem, conclude, shorten
-from sightline_compliance.collectors.development.inputs import (
+from sightline_compliance.collectors.development.input_files import (
     count_days,
 )
 from sightline_compliance.collectors.development.report_age import check_time, describe_time
 from sightline_compliance.collectors.development.sarif import SEVERITIES
 from sightline_compliance.collectors.development.scans import Match, read_scans
 from sightline_compliance.project.model import Project
-from sightline_compliance.project.values import DAY
+from sightline_compliance.project.time_values import DAY
 from sightline_core.durations import format_duration
 from sightline_core.outputs.times import format_elapsed
 from sightline_core.quantities import count_of

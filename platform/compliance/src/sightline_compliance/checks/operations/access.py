@@ -12,7 +12,7 @@ from sightline_compliance.collectors.operations.clusters import (
     list_environments,
     report_findings,
 )
-from sightline_compliance.project.values import DAY
+from sightline_compliance.project.time_values import DAY
 from sightline_core.durations import format_duration
 from sightline_core.quantities import count_of
 
@@ -20,7 +20,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
 
     from sightline_compliance.project.model import Project
-    from sightline_eks.checks.readers.environment import Rendered
+    from sightline_eks.checks.readers.rendered_env import Rendered
     from sightline_kube.manifests import Bundle
 
 _EVERYBODY = frozenset({"system:authenticated", "system:unauthenticated", "system:anonymous"})

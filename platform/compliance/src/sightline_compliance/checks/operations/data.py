@@ -5,7 +5,7 @@ from __future__ import annotations
 from sightline_compliance.checking import Result, check
 from sightline_compliance.collectors.operations.clusters import list_eks_clusters, list_environments, report_findings
 from sightline_compliance.project.model import Project
-from sightline_compliance.project.values import DAY
+from sightline_compliance.project.time_values import DAY
 from sightline_core.quantities import count_of
 
 _RENDER = "Change the spec instead of the rendered files, and render again."

@@ -22,7 +22,7 @@ from sightline_core.quantities import count_of
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_eks.checks.readers.environment import Rendered
+    from sightline_eks.checks.readers.rendered_env import Rendered
     from sightline_kube.manifests import Bundle
 
 _SECRET_NAME = re.compile(

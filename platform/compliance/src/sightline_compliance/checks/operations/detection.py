@@ -11,7 +11,7 @@ from typing import Any
 from sightline_compliance.checking import Result, check
 from sightline_compliance.collectors.operations.datadog import find_settings, query_metric
 from sightline_compliance.project.model import Project, require
-from sightline_compliance.project.values import DAY
+from sightline_compliance.project.time_values import DAY
 from sightline_core.durations import format_duration
 from sightline_core.errors import SightlineError
 from sightline_core.http_client import HttpClient

@@ -17,7 +17,7 @@ from sightline_compliance.collectors.operations.datadog import (
 from sightline_compliance.collectors.operations.files import read_files
 from sightline_compliance.collectors.operations.findings import describe
 from sightline_compliance.project.model import Project, require
-from sightline_compliance.project.values import parse_time
+from sightline_compliance.project.time_values import parse_time
 from sightline_core.durations import format_duration
 from sightline_core.errors import SightlineError
 from sightline_core.outputs.times import format_time

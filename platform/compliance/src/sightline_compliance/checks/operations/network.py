@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
     from sightline_compliance.project.model import Project
-    from sightline_eks.checks.readers.summary import Summary
+    from sightline_eks.checks.readers.environment_json import Summary
     from sightline_kube.manifests import Bundle
 
 

@@ -10,7 +10,7 @@ from sightline_compliance.checking import Result, check
 from sightline_compliance.collectors.operations.snapshot_reports import load_keys, read_envelopes
 from sightline_compliance.collectors.operations.vault import list_specs
 from sightline_compliance.project.model import Project, require
-from sightline_compliance.project.values import parse_time
+from sightline_compliance.project.time_values import parse_time
 from sightline_core.durations import format_duration
 from sightline_core.outputs.times import format_time
 from sightline_core.quantities import count_of

@@ -177,8 +177,8 @@ def check_drift(project: Project) -> Result:
     text = project.read(require(vault.spec, "operations.vault.spec")).decode(errors="replace")
 
     from sightline_core.plan.changes import Action
-    from sightline_vault.configuration.grants import NOT_CHECKED
     from sightline_vault.configuration.plan_request import PlanRequest
+    from sightline_vault.configuration.unmanaged_access import NOT_CHECKED
     from sightline_vault.model import read_spec
 
     spec, findings = read_spec(text, vault.spec)

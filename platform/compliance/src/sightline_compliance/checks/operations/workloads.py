@@ -23,7 +23,7 @@ from sightline_core.spec import Codes, read_spec_text
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
-    from sightline_compliance.project.operations import Service
+    from sightline_compliance.project.operations_spec import Service
     from sightline_eks.model.versions import Versions
     from sightline_kube.manifests import Manifest
     from sightline_kube.pods import PodTemplate

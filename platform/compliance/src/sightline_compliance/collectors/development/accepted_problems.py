@@ -9,7 +9,7 @@ from fnmatch import fnmatchcase
 from typing import Any
 
 from sightline_compliance.checking import Result
-from sightline_compliance.project.development import Accepted
+from sightline_compliance.project.development_spec import Accepted
 from sightline_compliance.project.model import Project
 from sightline_core.quantities import count_of
 

@@ -7,8 +7,8 @@ from datetime import timedelta
 from typing import TYPE_CHECKING, Any
 from urllib.parse import quote
 
-from sightline_compliance.collectors.development.inputs import parse_time
-from sightline_compliance.project.values import DAY
+from sightline_compliance.collectors.development.input_files import parse_time
+from sightline_compliance.project.time_values import DAY
 from sightline_core.errors import SightlineError
 from sightline_core.typed_values import pick, pick_list, pick_text
 

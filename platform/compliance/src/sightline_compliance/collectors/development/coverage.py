@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from datetime import UTC, datetime
 from typing import TYPE_CHECKING
 
-from sightline_compliance.collectors.development.inputs import decode, parse_xml, read_content
+from sightline_compliance.collectors.development.input_files import decode, parse_xml, read_content
 from sightline_core.errors import SightlineError
 
 if TYPE_CHECKING:

@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Any
 
-from sightline_compliance.collectors.development.inputs import parse_time, read_json
+from sightline_compliance.collectors.development.input_files import parse_time, read_json
 from sightline_compliance.collectors.development.report_age import check_time
 from sightline_compliance.project.model import Project, require
 from sightline_core.errors import SightlineError

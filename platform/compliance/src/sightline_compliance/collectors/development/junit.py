@@ -6,7 +6,7 @@ import re
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Literal
 
-from sightline_compliance.collectors.development.inputs import expand, parse_time, parse_xml, read_content
+from sightline_compliance.collectors.development.input_files import expand, parse_time, parse_xml, read_content
 from sightline_compliance.collectors.development.report_age import check_report
 from sightline_compliance.project.model import Project, require
 from sightline_core.errors import SightlineError

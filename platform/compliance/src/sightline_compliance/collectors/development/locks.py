@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any
 
 from packaging.utils import canonicalize_name
 
-from sightline_compliance.collectors.development.inputs import parse_yaml, read_text
+from sightline_compliance.collectors.development.input_files import parse_yaml, read_text
 from sightline_core.errors import SightlineError
 from sightline_core.typed_values import pick, pick_list, pick_text
 from sightline_signing.sbom.locks import read_lock

@@ -13,7 +13,7 @@ from urllib.parse import quote
 from packaging.utils import parse_sdist_filename, parse_wheel_filename
 from packaging.version import InvalidVersion, Version
 
-from sightline_compliance.collectors.development.inputs import parse_time
+from sightline_compliance.collectors.development.input_files import parse_time
 from sightline_core.errors import SightlineError
 from sightline_core.files import read_text
 from sightline_core.http_client import HttpClient, RetryPolicy, is_http_url, without_credentials

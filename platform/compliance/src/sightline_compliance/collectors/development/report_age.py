@@ -9,7 +9,7 @@ from datetime import UTC, datetime, timedelta
 from time import localtime
 from typing import Any
 
-from sightline_compliance.collectors.development.source import find_source
+from sightline_compliance.collectors.development.checkout import find_source
 from sightline_compliance.project.model import Project
 from sightline_core.durations import format_duration
 from sightline_core.outputs.times import format_elapsed

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 from urllib.parse import unquote, urlsplit
 
-from sightline_compliance.collectors.development.inputs import parse_time, read_json
+from sightline_compliance.collectors.development.input_files import parse_time, read_json
 from sightline_core.errors import SightlineError
 from sightline_core.typed_values import pick, pick_list, pick_text
 

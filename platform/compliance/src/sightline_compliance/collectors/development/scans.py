@@ -7,7 +7,7 @@ from dataclasses import dataclass, replace
 from datetime import UTC, datetime
 from typing import TYPE_CHECKING, Any
 
-from sightline_compliance.collectors.development.inputs import expand, parse_time, read_content, read_json
+from sightline_compliance.collectors.development.input_files import expand, parse_time, read_content, read_json
 from sightline_compliance.project.model import Project, require
 from sightline_core.errors import SightlineError
 from sightline_core.typed_values import pick, pick_list, pick_text

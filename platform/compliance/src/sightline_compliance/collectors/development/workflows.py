@@ -9,8 +9,8 @@ from typing import Any
 
 from sightline_compliance.checking import NotConfiguredError
 from sightline_compliance.collectors.development.accepted_problems import Problem
-from sightline_compliance.collectors.development.inputs import parse_yaml, read_text
-from sightline_compliance.collectors.development.source import find_source
+from sightline_compliance.collectors.development.checkout import find_source
+from sightline_compliance.collectors.development.input_files import parse_yaml, read_text
 from sightline_compliance.project.model import Project
 from sightline_core.errors import SightlineError
 from sightline_core.typed_values import pick, pick_list

@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from sightline_core.diagnostics import Diagnostic
     from sightline_eks.access.declaration import Declaration
     from sightline_eks.access.entries import Entry
-    from sightline_eks.checks.readers.environment import Rendered
+    from sightline_eks.checks.readers.rendered_env import Rendered
 
 VERSION = "sightline/access-review/v1"
 _CODES = Codes(INVALID)

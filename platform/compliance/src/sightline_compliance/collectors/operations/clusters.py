@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
     from datetime import date
 
-    from sightline_eks.checks.readers.environment import Rendered
+    from sightline_eks.checks.readers.rendered_env import Rendered
     from sightline_kube.manifests import Bundle
 
 
@@ -102,7 +102,7 @@ def _check_plain(name: str, texts: Texts, flows: tuple[str, str] | None, profile
     from sightline_kube.checker import check_manifests
     from sightline_kube.flows.checker import prove_bundle
     from sightline_kube.pods import templates
-    from sightline_kube.podsecurity.profiles import Profile
+    from sightline_kube.podsecurity.control_model import Profile
 
     checked = check_manifests(dict(texts), today, profile=Profile(profile))
     require_readable(checked.findings, f"the cluster {name}")
@@ -115,8 +115,8 @@ def _check_plain(name: str, texts: Texts, flows: tuple[str, str] | None, profile
 
 
 def _collect_eks(project: Project) -> list[CheckedCluster]:
+    from sightline_eks.checks.input_folders import select
     from sightline_eks.checks.programs import find_tool
-    from sightline_eks.checks.selection import select
 
     folder = project.root / project.operations.eks
     chosen = select(folder, folder / "rendered", ())
@@ -143,9 +143,9 @@ def _collect_eks(project: Project) -> list[CheckedCluster]:
 
 @lru_cache(maxsize=8)
 def _check_eks(folder: Path, name: str, read: tuple[Texts, Texts], kubectl: str | None, today: date) -> CheckedCluster:
-    from sightline_eks.checks.edits import check_edits
-    from sightline_eks.checks.readers.environment import read_rendered
+    from sightline_eks.checks.manual_edits import check_edits
     from sightline_eks.checks.readers.files import Files
+    from sightline_eks.checks.readers.rendered_env import read_rendered
     from sightline_eks.checks.runner import check_by_rules
     from sightline_eks.checks.tools.sightline import check_flows, check_objects
 

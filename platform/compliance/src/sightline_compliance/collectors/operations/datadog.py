@@ -17,7 +17,7 @@ from sightline_core.typed_values import pick, pick_list
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
-    from sightline_compliance.project.operations import Datadog
+    from sightline_compliance.project.operations_spec import Datadog
     from sightline_datadog.transport_protocol import Answer, Transport
 
 

@@ -26,8 +26,8 @@ from sightline_eks.model.component import STORAGE_CLASS
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_eks.checks.readers.environment import Rendered
-    from sightline_eks.checks.readers.node import Node
+    from sightline_eks.checks.readers.rendered_env import Rendered
+    from sightline_eks.checks.readers.yaml_node import Node
 
 _WEEK_HOURS, _QUARTER_HOURS = 7 * 24, 90 * 24
 

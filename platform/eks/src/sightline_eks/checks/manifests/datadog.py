@@ -26,7 +26,7 @@ from sightline_eks.model.secret_injection import KV_MOUNT
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_eks.checks.readers.environment import Rendered
+    from sightline_eks.checks.readers.rendered_env import Rendered
 
 _ON = ("apm", "apm.unixDomainSocketConfig", "logCollection", "clusterChecks", "kubeStateMetricsCore")
 

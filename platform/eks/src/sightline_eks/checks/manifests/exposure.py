@@ -9,7 +9,7 @@ from sightline_core.rules import Finding, rule
 from sightline_eks.checks.expectations import EMPTY, MODERN_TLS, SET, Want, expect, flag, one_of, require, unless_unset
 from sightline_eks.checks.templates.security_groups import list_group_rules
 from sightline_eks.model import fixed_settings
-from sightline_eks.model.peers import HUB_PORTS
+from sightline_eks.model.flow_peers import HUB_PORTS
 from sightline_kube.flows.declarations import Declared, DeclaredPeer
 from sightline_kube.flows.endpoints import read_topology
 from sightline_kube.flows.ports import Ports
@@ -18,9 +18,9 @@ from sightline_kube.flows.reachability import Graph
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_eks.checks.readers.environment import Rendered
-    from sightline_eks.checks.readers.node import Node
-    from sightline_eks.checks.readers.summary import Summary
+    from sightline_eks.checks.readers.environment_json import Summary
+    from sightline_eks.checks.readers.rendered_env import Rendered
+    from sightline_eks.checks.readers.yaml_node import Node
 
 _NLB, _ALB = "service.beta.kubernetes.io/aws-load-balancer-", "alb.ingress.kubernetes.io/"
 _CONTROL_PLANE = "control-plane"

@@ -8,17 +8,17 @@ from typing import TYPE_CHECKING
 
 from sightline_core.rules import Finding, rule
 from sightline_eks.checks.expectations import EMPTY, NOT_OFF, OFF, SET, Want, expect, flag, one_of, require
-from sightline_eks.checks.readers.node import Node
-from sightline_eks.gitops.components import APPLICATION_KINDS, SOURCES_PATCH
+from sightline_eks.checks.readers.yaml_node import Node
+from sightline_eks.gitops.argocd_projects import APPLICATION_KINDS, SOURCES_PATCH
 from sightline_eks.gitops.sources import DESCRIPTION, PLATFORM
 from sightline_eks.model import fixed_settings
-from sightline_eks.model.argocd import IN_CLUSTER, NAMESPACE, PROJECTS, ROOT
+from sightline_eks.model.argocd_names import IN_CLUSTER, NAMESPACE, PROJECTS, ROOT
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_eks.checks.readers.environment import Rendered
-    from sightline_eks.checks.readers.summary import Part, Summary
+    from sightline_eks.checks.readers.environment_json import Part, Summary
+    from sightline_eks.checks.readers.rendered_env import Rendered
 
 _LISTS = ("sourceRepos", "destinations", "clusterResourceWhitelist", "namespaceResourceWhitelist")
 _FILLED_AT_RUN_TIME = re.compile(r'[\w.\[\]?]*\.caBundle|select\(\.type == "kubernetes\.io/tls"\) \| \.data')

@@ -11,13 +11,13 @@ from sightline_core.quantities import count_of
 from sightline_core.rules import Finding, rule
 from sightline_eks.checks.codes import report
 from sightline_eks.checks.expectations import flag
-from sightline_eks.checks.readers.summary import UNRESOLVED
+from sightline_eks.checks.readers.environment_json import UNRESOLVED
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_eks.checks.readers.environment import Rendered
-    from sightline_eks.checks.readers.node import Node
+    from sightline_eks.checks.readers.rendered_env import Rendered
+    from sightline_eks.checks.readers.yaml_node import Node
 
 NO_DIGEST = Code(
     "EKS210",

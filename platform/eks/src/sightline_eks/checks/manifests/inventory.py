@@ -6,8 +6,8 @@ from typing import TYPE_CHECKING
 
 from sightline_core.rules import Finding, rule
 from sightline_eks.checks.expectations import Want, expect, flag, one_of
-from sightline_eks.checks.readers.node import Node
-from sightline_eks.checks.readers.summary import name_object
+from sightline_eks.checks.readers.environment_json import name_object
+from sightline_eks.checks.readers.yaml_node import Node
 from sightline_eks.checks.tools.input_copies import CHECKOV_ANNOTATIONS
 from sightline_eks.model.component import INJECTION
 from sightline_kube.pods import TEMPLATES
@@ -16,7 +16,7 @@ from sightline_kube.suppressions import PREFIX
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
-    from sightline_eks.checks.readers.environment import Rendered
+    from sightline_eks.checks.readers.rendered_env import Rendered
     from sightline_kube.manifests import Manifest
 
 _NAMESPACED = {

@@ -6,15 +6,15 @@ from typing import TYPE_CHECKING
 
 from sightline_core.rules import Finding, rule
 from sightline_eks.checks.expectations import EMPTY, NOT_OFF, OFF, flag, require
-from sightline_eks.checks.readers.node import Node
-from sightline_eks.checks.readers.summary import name_object
+from sightline_eks.checks.readers.environment_json import name_object
+from sightline_eks.checks.readers.yaml_node import Node
 from sightline_eks.components.kyverno.values import NAME, select_namespaces
-from sightline_eks.render.summary import hash_policy
+from sightline_eks.render.environment_json import hash_policy
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_eks.checks.readers.environment import Rendered
+    from sightline_eks.checks.readers.rendered_env import Rendered
 
 _EXCEPTIONS = "excludeGroups excludeUsernames excludeRoles excludeClusterRoles matchConditions resourceFilters"
 _FILTERS = "resourceFiltersInclude resourceFiltersIncludeNamespaces webhooks.objectSelector"

@@ -9,16 +9,16 @@ from sightline_core.rules import Finding, rule
 from sightline_eks.checks.expectations import EMPTY, OFF, SET, between, expect, flag, one_of, require, unless_unset
 from sightline_eks.checks.manifests.workloads import find_pod
 from sightline_eks.model import fixed_settings
-from sightline_eks.model.peers import HUB_PORTS
+from sightline_eks.model.flow_peers import HUB_PORTS
 from sightline_eks.model.secret_injection import ANNOTATION_PREFIX, KV_MOUNT, VAULT
 from sightline_kube.pods import templates
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_eks.checks.readers.environment import Rendered
-    from sightline_eks.checks.readers.node import Node
-    from sightline_eks.checks.readers.summary import Summary
+    from sightline_eks.checks.readers.environment_json import Summary
+    from sightline_eks.checks.readers.rendered_env import Rendered
+    from sightline_eks.checks.readers.yaml_node import Node
 
 _HARMLESS = re.compile(
     r"agent-inject|agent-init-first|agent-pre-populate-only|agent-service-account-token-volume-name|auth-path|role"

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from sightline_core.rules import Finding, rule
 from sightline_eks.checks.expectations import EMPTY, NOT_OFF, SET, between, expect, flag, require, unless_unset
-from sightline_eks.checks.readers.node import Node
+from sightline_eks.checks.readers.yaml_node import Node
 from sightline_eks.model.component import SYSTEM_NODES, SYSTEM_TOLERATION
 from sightline_kube.label_selectors import matches
 from sightline_kube.pods import PodTemplate, templates
@@ -14,7 +14,7 @@ from sightline_kube.pods import PodTemplate, templates
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_eks.checks.readers.environment import Rendered
+    from sightline_eks.checks.readers.rendered_env import Rendered
 
 _REPLICAS = {
     "aws-load-balancer-controller": {"replicaCount": unless_unset(between(2))},

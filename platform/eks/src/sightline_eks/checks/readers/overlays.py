@@ -18,7 +18,7 @@ from sightline_core.yaml_document import Located, Path
 from sightline_eks.checks.codes import BROKEN, report
 from sightline_eks.checks.programs import ToolError, describe_failure, make_workspace, run_tool
 from sightline_eks.checks.readers.files import Files, parse_document, parse_objects
-from sightline_eks.checks.readers.node import Node
+from sightline_eks.checks.readers.yaml_node import Node
 from sightline_kube.manifests import CLUSTER_SCOPED, Manifest
 from sightline_kube.pods import TEMPLATES
 

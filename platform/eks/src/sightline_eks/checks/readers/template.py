@@ -8,7 +8,7 @@ from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.lookup_indexes import group_by
-from sightline_eks.checks.readers.node import Node
+from sightline_eks.checks.readers.yaml_node import Node
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

@@ -9,7 +9,7 @@ import yaml
 
 from sightline_core.rules import Finding, rule
 from sightline_eks.checks.expectations import EMPTY, NOT_OFF, OFF, SET, Want, between, expect, flag, one_of, require
-from sightline_eks.checks.readers.node import Node
+from sightline_eks.checks.readers.yaml_node import Node
 from sightline_eks.model import fixed_settings
 from sightline_eks.model.subnets import SERVICE_CIDR
 from sightline_eks.model.versions import MAX_SKEW
@@ -17,7 +17,7 @@ from sightline_eks.model.versions import MAX_SKEW
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_eks.checks.readers.environment import Rendered
+    from sightline_eks.checks.readers.rendered_env import Rendered
     from sightline_eks.checks.readers.template import Template
 
 ADDONS = {"vpc-cni", "kube-proxy", "coredns", "eks-pod-identity-agent", "aws-ebs-csi-driver"}

@@ -15,7 +15,7 @@ from sightline_eks.model.component import SYSTEM_NODES
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_eks.checks.readers.environment import Rendered
+    from sightline_eks.checks.readers.rendered_env import Rendered
 
 RENDER = "run `sightline eks render`"
 _TYPES = {

@@ -14,8 +14,8 @@ from sightline_eks.model import fixed_settings
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_eks.checks.readers.environment import Rendered
-    from sightline_eks.checks.readers.node import Node
+    from sightline_eks.checks.readers.rendered_env import Rendered
+    from sightline_eks.checks.readers.yaml_node import Node
 
 # https://docs.aws.amazon.com/service-authorization/latest/reference/reference.html lists the resources of each action.
 _WITHOUT_RESOURCE = re.compile(

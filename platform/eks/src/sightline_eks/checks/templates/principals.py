@@ -14,9 +14,9 @@ from sightline_eks.checks.templates.statements import has_wildcard, list_allowin
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_eks.checks.readers.environment import Rendered
-    from sightline_eks.checks.readers.node import Node
-    from sightline_eks.checks.readers.summary import Summary
+    from sightline_eks.checks.readers.environment_json import Summary
+    from sightline_eks.checks.readers.rendered_env import Rendered
+    from sightline_eks.checks.readers.yaml_node import Node
 
 _PODS = "pods.eks.amazonaws.com"
 _OWN_SERVICES = {"ec2.amazonaws.com", "eks.amazonaws.com", "s3.amazonaws.com"}

@@ -14,8 +14,8 @@ from sightline_eks.infrastructure.names import DISCOVERY
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_eks.checks.readers.environment import Rendered
-    from sightline_eks.checks.readers.node import Node
+    from sightline_eks.checks.readers.rendered_env import Rendered
+    from sightline_eks.checks.readers.yaml_node import Node
 
 _PEERS = ("CidrIp", "CidrIpv6", "SourceSecurityGroupId", "DestinationSecurityGroupId")
 _PROTOCOLS = {"6": "tcp", "17": "udp", "all": "-1"}

@@ -7,8 +7,8 @@ from typing import TYPE_CHECKING
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_eks.checks.readers.node import Node
     from sightline_eks.checks.readers.template import Template
+    from sightline_eks.checks.readers.yaml_node import Node
 
 _BINDING = frozenset({"StringEquals", "StringLike", "ArnEquals", "ArnLike"})
 """The operators that fail if the key is missing, and that hold for the named values only."""

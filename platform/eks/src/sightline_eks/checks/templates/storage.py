@@ -24,9 +24,9 @@ from sightline_eks.model import fixed_settings
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_eks.checks.readers.environment import Rendered
-    from sightline_eks.checks.readers.node import Node
+    from sightline_eks.checks.readers.rendered_env import Rendered
     from sightline_eks.checks.readers.template import Template
+    from sightline_eks.checks.readers.yaml_node import Node
 
 _PUBLIC_ACCESS = ("BlockPublicAcls", "BlockPublicPolicy", "IgnorePublicAcls", "RestrictPublicBuckets")
 _OUTSIDER = "arn:aws:iam::000000000000:role/outsider"

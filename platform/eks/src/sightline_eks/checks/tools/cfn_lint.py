@@ -8,13 +8,13 @@ from typing import TYPE_CHECKING
 from sightline_core.diagnostics import Diagnostic, Severity
 from sightline_eks.checks.codes import CFN_LINT, report
 from sightline_eks.checks.programs import ToolError, ToolResult, describe_failure, make_workspace, run_tool
-from sightline_eks.checks.readers.node import Node
+from sightline_eks.checks.readers.yaml_node import Node
 from sightline_eks.checks.tools.input_copies import Copies, copy_template
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from sightline_eks.checks.readers.environment import Rendered
+    from sightline_eks.checks.readers.rendered_env import Rendered
     from sightline_eks.checks.readers.template import Template
 
 

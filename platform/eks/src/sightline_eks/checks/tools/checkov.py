@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_eks.checks.codes import CHECKOV, report
 from sightline_eks.checks.programs import ToolError, ToolResult, describe_failure, make_workspace, run_tool
-from sightline_eks.checks.readers.node import Node
+from sightline_eks.checks.readers.yaml_node import Node
 from sightline_eks.checks.tools.input_copies import FOLDER, Copies, copy_object, copy_template
 from sightline_kube.pods import TEMPLATES
 
@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from collections.abc import Sequence
 
     from sightline_core.diagnostics import Diagnostic
-    from sightline_eks.checks.readers.environment import Rendered
+    from sightline_eks.checks.readers.rendered_env import Rendered
 
 REPLACED = {
     "CKV_K8S_43": "EKS210 and EKS211 compare digests with the lock file.",

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 from sightline_core.lookup_indexes import group_by
 from sightline_eks.checks.codes import KUBECONFORM, report
 from sightline_eks.checks.programs import ToolError, ToolResult, describe_failure, make_workspace, run_tool
-from sightline_eks.checks.readers.node import Node
+from sightline_eks.checks.readers.yaml_node import Node
 from sightline_eks.checks.tools.input_copies import FOLDER, Copies, copy_object
 from sightline_eks.checks.tools.schemas import Kind, read_built_in
 
@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
 
     from sightline_core.diagnostics import Diagnostic
-    from sightline_eks.checks.readers.environment import Rendered
+    from sightline_eks.checks.readers.rendered_env import Rendered
     from sightline_kube.manifests import Manifest
 
 _LOCAL = "schemas/{{.Group}}-{{.ResourceAPIVersion}}-{{.ResourceKind}}.json"

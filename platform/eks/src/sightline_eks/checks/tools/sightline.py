@@ -10,20 +10,20 @@ from dataclasses import replace
 from sightline_core.diagnostics import Diagnostic, Severity
 from sightline_core.lookup_indexes import group_by
 from sightline_eks.checks.codes import STALE, report
-from sightline_eks.checks.readers.environment import FLOWS, Rendered
+from sightline_eks.checks.readers.environment_json import name_object
 from sightline_eks.checks.readers.files import find_start
-from sightline_eks.checks.readers.node import Node
-from sightline_eks.checks.readers.summary import name_object
+from sightline_eks.checks.readers.rendered_env import FLOWS, Rendered
+from sightline_eks.checks.readers.yaml_node import Node
 from sightline_eks.model.secret_injection import VAULT
 from sightline_eks.render.digests import normalise_newlines
 from sightline_kube import podsecurity
 from sightline_kube.checker import check_bundle
 from sightline_kube.flows.checker import prove_bundle
 from sightline_kube.manifests import Bundle, Manifest
-from sightline_kube.podsecurity.profiles import Profile
+from sightline_kube.podsecurity.control_model import Profile
 from sightline_vault.lint import lint
 from sightline_vault.model import read_spec
-from sightline_vault.render.parts import read_chart
+from sightline_vault.render.output_files import read_chart
 from sightline_vault.render.values import values as build_values
 
 _UNPINNED = "KUBE010"

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
 
 from sightline_eks.components import _addon
-from sightline_eks.components.argocd.objects import (
+from sightline_eks.components.argocd.common import (
     READ,
     REDIS_PORT,
     Workload,
@@ -16,9 +16,9 @@ from sightline_eks.components.argocd.objects import (
     build_workload,
     select,
 )
-from sightline_eks.model.argocd import ARGOCD, NAMESPACE, REDIS, REDIS_PROXY, REDIS_TLS, build_object
+from sightline_eks.model.argocd_names import ARGOCD, NAMESPACE, REDIS, REDIS_PROXY, REDIS_TLS, build_object
 from sightline_eks.model.component import ON_SYSTEM_NODES, Component, Flow, Json, Namespace, Release
-from sightline_eks.model.peers import HTTPS, Peers
+from sightline_eks.model.flow_peers import HTTPS, Peers
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from sightline_eks.components import _addon
 from sightline_eks.model.component import Flow, Pods
-from sightline_eks.model.peers import DNS, HTTPS, KUBELET, Peers
+from sightline_eks.model.flow_peers import DNS, HTTPS, KUBELET, Peers
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

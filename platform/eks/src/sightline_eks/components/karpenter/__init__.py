@@ -23,7 +23,7 @@ from sightline_eks.components._addon import (
 )
 from sightline_eks.model import fixed_settings
 from sightline_eks.model.component import ON_SYSTEM_NODES, Component, Flow, Namespace, PodRole, Release
-from sightline_eks.model.peers import HTTPS, Peers
+from sightline_eks.model.flow_peers import HTTPS, Peers
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING
 from sightline_eks.components import _addon
 from sightline_eks.components.kyverno.values import ADMISSION, IMAGES, NAME, REPORTS, WEBHOOK_PORT, build_values
 from sightline_eks.model.component import Component, Flow, Namespace, PodRole, Release, Webhook
-from sightline_eks.model.peers import HTTPS, Peers
+from sightline_eks.model.flow_peers import HTTPS, Peers
 from sightline_signing.admission.policies import render_policies
 from sightline_signing.policy.patterns import matches
 

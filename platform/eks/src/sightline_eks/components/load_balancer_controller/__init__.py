@@ -18,7 +18,7 @@ from sightline_eks.components import _addon
 from sightline_eks.components._addon import allow, allow_in_region, list_arns
 from sightline_eks.model import fixed_settings
 from sightline_eks.model.component import ON_SYSTEM_NODES, Component, Flow, Namespace, PodRole, Release, Webhook
-from sightline_eks.model.peers import HTTPS, Peers
+from sightline_eks.model.flow_peers import HTTPS, Peers
 from sightline_kube.builders import STANDALONE_CONTAINER_SECURITY
 
 if TYPE_CHECKING:

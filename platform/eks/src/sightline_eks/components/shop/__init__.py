@@ -9,7 +9,8 @@ import json
 from typing import TYPE_CHECKING
 
 from sightline_core import yaml_writer
-from sightline_eks.components.shop import objects, services, stores
+from sightline_eks.components.shop import common as objects
+from sightline_eks.components.shop import services, stores
 from sightline_eks.components.shop.credentials import annotate, build_role
 from sightline_eks.components.shop.services import DEREGISTRATION_S
 from sightline_eks.components.shop.stores import CONNECTIONS, count_connections
@@ -26,7 +27,7 @@ from sightline_eks.components.shop.topology import (
 )
 from sightline_eks.model import fixed_settings
 from sightline_eks.model.component import Component, Flow, Namespace, PodRole
-from sightline_eks.model.peers import Peers
+from sightline_eks.model.flow_peers import Peers
 from sightline_kube.builders import build_object
 
 if TYPE_CHECKING:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from sightline_eks.components.shop import objects
+from sightline_eks.components.shop import common as objects
 from sightline_eks.components.shop.credentials import REDIS_USERS
 from sightline_eks.components.shop.topology import POSTGRES, REDIS, STORE_PORTS, list_clients
 from sightline_eks.model.component import STORAGE_CLASS, Json

@@ -11,7 +11,7 @@ from aws_cdk import aws_route53 as route53
 from sightline_eks.infrastructure.names import name_resource
 from sightline_eks.infrastructure.parameters import DELEGATED, NAME_SERVERS
 from sightline_eks.infrastructure.stack.base import Stack, retain
-from sightline_eks.model.peers import HUB_PORTS
+from sightline_eks.model.flow_peers import HUB_PORTS
 
 if TYPE_CHECKING:
     from sightline_eks.infrastructure.stack.network import Network

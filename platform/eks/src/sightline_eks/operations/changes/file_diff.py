@@ -23,7 +23,7 @@ from sightline_core.yaml_document import load_all
 from sightline_eks.infrastructure.names import name_resource
 from sightline_eks.model.component import Json
 from sightline_eks.operations.changes.template_diff import ObjectChange, compare_templates, diff_fields
-from sightline_eks.operations.renderings import parse_json
+from sightline_eks.operations.rendered_files import parse_json
 from sightline_eks.render.digests import strip_digests
 from sightline_eks.render.files import SUMMARY
 

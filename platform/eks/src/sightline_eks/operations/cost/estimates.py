@@ -11,7 +11,7 @@ from sightline_core.diagnostics import Diagnostic, Span
 from sightline_eks.model.versions import Versions
 from sightline_eks.operations.cost.prices import PRICES, Prices
 from sightline_eks.operations.cost.usage import Usage, count_usage, to_number
-from sightline_eks.operations.renderings import Rendering
+from sightline_eks.operations.rendered_files import Rendering
 
 OVER_BUDGET = Code(
     "EKS060",

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from sightline_core.typed_values import dig, items, mapping
-from sightline_eks.operations.renderings import Rendering, walk
+from sightline_eks.operations.rendered_files import Rendering, walk
 
 HOURS = 730
 """The hours of a month, as AWS counts them."""

@@ -9,9 +9,9 @@ from typing import TYPE_CHECKING
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic
 from sightline_core.outputs import shell
-from sightline_eks.operations.readiness import objects, versions
+from sightline_eks.operations.readiness import manifest_checks, versions
 from sightline_eks.operations.readiness.model import Reason, VersionChange
-from sightline_eks.operations.renderings import Rendering
+from sightline_eks.operations.rendered_files import Rendering
 from sightline_eks.render.files import render_kubernetes
 
 if TYPE_CHECKING:
@@ -92,8 +92,10 @@ def check_readiness(
         *versions.check_nodes(step),
         *versions.check_addons(step),
         *versions.check_charts(step),
-        *objects.check_apis(step, bundles),
-        *objects.check_drain(bundles, [entry for rendering in renderings for entry in rendering.values.items()]),
+        *manifest_checks.check_apis(step, bundles),
+        *manifest_checks.check_drain(
+            bundles, [entry for rendering in renderings for entry in rendering.values.items()]
+        ),
         *versions.count_addresses(step),
         *_list_unknown(step, applications),
     ]

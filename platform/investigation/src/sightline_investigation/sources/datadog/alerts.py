@@ -11,7 +11,7 @@ from typing import Any, Literal
 from sightline_core.errors import SightlineError
 from sightline_datadog.evaluate.composite import monitors_of
 from sightline_datadog.names import normalize_tag_value
-from sightline_datadog.query import alerts, guessed_type, parse_metric_query, read_monitor_query, tree
+from sightline_datadog.query import alert_nodes, guessed_type, parse_metric_query, read_monitor_query, tree
 from sightline_datadog.query.problems import QuerySyntaxError
 from sightline_datadog.query.scanner import Scanner
 from sightline_datadog.query.search import parse_search
@@ -139,7 +139,7 @@ class _Objects:
     def _expand(self, body: Body, depth: int = 0) -> list[Body]:
         """Return a monitor or SLO, and those that it is made of."""
         query, _ = read_monitor_query(str(body.get("type")), str(body.get("query")))
-        numbers = monitors_of(query.condition) if isinstance(query, alerts.Composite) else body.get("monitor_ids")
+        numbers = monitors_of(query.condition) if isinstance(query, alert_nodes.Composite) else body.get("monitor_ids")
         parts = [self.read_monitor(str(number)) for number in numbers or () if str(number).isdigit()]
         parts = [part for part in parts if part and any(_list_firing_groups(part))] or parts
         if isinstance(query, tree.BurnRate | tree.ErrorBudget):
@@ -207,9 +207,9 @@ def find_values(key: str, group: Iterable[str], queries: Iterable[str], tags: It
 def _parse_filters(text: str) -> list[tree.Filter]:
     kind = guessed_type(text)
     query = read_monitor_query(kind, text)[0] if kind is not None else None
-    if isinstance(query, alerts.SearchAlert):
+    if isinstance(query, alert_nodes.SearchAlert):
         return [query.where]
-    if isinstance(query, alerts.ServiceCheck):
+    if isinstance(query, alert_nodes.ServiceCheck):
         return [tree.Term(tag.strip("\"'")) for call in query.calls if call.name == "over" for tag in call.arguments]
     expression = query.expression if isinstance(query, tree.MetricAlert) else parse_metric_query(text)[0]
     if expression is not None:

@@ -14,7 +14,7 @@ from sightline_core.errors import SightlineError
 from sightline_core.garbage_collector import pause_collection
 from sightline_core.quantities import count_of
 from sightline_investigation.model import Gap
-from sightline_investigation.sources.files.messages import UnreadableError, read_messages
+from sightline_investigation.sources.files.json_splitter import UnreadableError, read_messages
 from sightline_investigation.sources.files.otlp import decode
 from sightline_investigation.sources.files.rows import Row, convert
 from sightline_investigation.spans.duckdb_tables import TABLES

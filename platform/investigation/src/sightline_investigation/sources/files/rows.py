@@ -1,4 +1,4 @@
-"""Converts OTLP to the rows of `database.TABLES`, without their last column."""
+"""Converts OTLP to the rows of `duckdb_tables.TABLES`, without their last column."""
 
 from __future__ import annotations
 

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from sightline_core.rules import Finding
 from sightline_core.typed_values import items
-from sightline_kube.podsecurity.profiles import (
+from sightline_kube.podsecurity.control_model import (
     Profile,
     contexts,
     control,

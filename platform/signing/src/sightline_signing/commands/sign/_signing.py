@@ -20,7 +20,7 @@ from sightline_signing.predicates import name_predicate_type
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Sequence
 
-    from sightline_signing.cosign.jobs import Artifact, Job, Predicate, Signed
+    from sightline_signing.cosign.model import Artifact, Job, Predicate, Signed
     from sightline_signing.cosign.sign_and_verify import Signing
     from sightline_signing.policy.model import Policy
 

@@ -41,7 +41,7 @@ def command(names: tuple[str, ...], kind: str, predicate_file: Path, **options: 
 
     Exit codes: 0 attested, 1 the policy would not accept the attestation, 2 error.
     """
-    from sightline_signing.cosign.jobs import drop_bundles, find_file_or_image, read_predicate
+    from sightline_signing.cosign.model import drop_bundles, find_file_or_image, read_predicate
 
     return sign_artifacts(
         lambda policy: (find_file_or_image(name, policy, os.environ) for name in drop_bundles(names)),

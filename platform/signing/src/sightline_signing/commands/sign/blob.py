@@ -21,7 +21,7 @@ def command(files: tuple[Path, ...], **options: Any) -> int:
 
     Exit codes: 0 signed, 1 the policy would not accept the signature, 2 error.
     """
-    from sightline_signing.cosign.jobs import drop_bundles, find_file
+    from sightline_signing.cosign.model import drop_bundles, find_file
 
     names = drop_bundles([str(file) for file in files])
     return sign_artifacts(lambda policy: (find_file(Path(name), policy) for name in names), Options(**options))

@@ -22,7 +22,7 @@ def command(images: tuple[str, ...], *, legacy: bool, **options: Any) -> int:
 
     Exit codes: 0 signed, 1 the policy would not accept the signature, 2 error.
     """
-    from sightline_signing.cosign.jobs import find_image
+    from sightline_signing.cosign.model import find_image
 
     return sign_artifacts(
         lambda policy: (find_image(name, policy, os.environ) for name in images), Options(**options), legacy=legacy

@@ -13,7 +13,7 @@ from sightline_signing.commands.sign._signing import Options, sign_artifacts, si
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_signing.cosign.jobs import Artifact
+    from sightline_signing.cosign.model import Artifact
     from sightline_signing.policy.model import Policy
 
 
@@ -34,7 +34,7 @@ def command(
 
     Exit codes: 0 signed, 1 the policy would not accept a signature, 2 error.
     """
-    from sightline_signing.cosign.jobs import find_file, find_image
+    from sightline_signing.cosign.model import find_file, find_image
     from sightline_signing.release.contents import require_complete
     from sightline_signing.release.manifest import write_manifest
 

@@ -49,7 +49,7 @@ def command(
     """Print both tracks."""
     from sightline_signing.provenance.evidence import SlsaEvidence, list_evidence
     from sightline_signing.provenance.levels import describe_track, dump_track, find_levels, report_missing
-    from sightline_signing.verification.rules import refuse_revoked
+    from sightline_signing.verification.policy_rules import refuse_revoked
 
     console = Console.detect()
     policy = require_policy(policy_file, console, as_json=as_json)

@@ -7,7 +7,7 @@ from typing import Any
 
 from sightline_core.durations import VAULT, parse_seconds
 from sightline_core.plan.diff import ABSENT
-from sightline_vault.configuration.objects import CachedReader, DesiredObject, DesiredState, Provider
+from sightline_vault.configuration.provider_base import CachedReader, DesiredObject, DesiredState, Provider
 from sightline_vault.configuration.providers.mounts import CLEAR, MountProvider, parse_mounts
 
 REVIEWER = "token_reviewer_jwt"

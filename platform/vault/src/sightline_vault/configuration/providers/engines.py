@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from sightline_core.durations import VAULT, parse_seconds
-from sightline_vault.configuration.objects import (
+from sightline_vault.configuration.provider_base import (
     COMPUTED,
     CachedReader,
     DesiredObject,

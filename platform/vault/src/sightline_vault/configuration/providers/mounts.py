@@ -6,7 +6,14 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_core.durations import GO, VAULT, parse_seconds, seconds_or_text
 from sightline_vault.client.connection import Secret
-from sightline_vault.configuration.objects import CachedReader, DesiredObject, DesiredState, Provider, Step, changed
+from sightline_vault.configuration.provider_base import (
+    CachedReader,
+    DesiredObject,
+    DesiredState,
+    Provider,
+    Step,
+    changed,
+)
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping

@@ -8,8 +8,8 @@ from typing import Any
 
 from sightline_core.durations import GO, seconds_or_text
 from sightline_vault.client.autopilot import CONFIGURATION
-from sightline_vault.configuration.objects import CachedReader, DesiredObject, DesiredState, Provider, Step
 from sightline_vault.configuration.policy_text import from_text, to_text
+from sightline_vault.configuration.provider_base import CachedReader, DesiredObject, DesiredState, Provider, Step
 
 
 class AuditDevices(Provider):

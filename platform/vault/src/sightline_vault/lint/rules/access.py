@@ -12,7 +12,7 @@ from sightline_core.rules import Finding, rule
 from sightline_core.typed_values import dig, items, words
 from sightline_kube.manifests import Bundle, Manifest
 from sightline_vault.lint.lint_input import Accepted, LintInput
-from sightline_vault.lint.servers import Server, commands, containers, variables
+from sightline_vault.lint.server_finder import Server, commands, containers, variables
 from sightline_vault.model.derived_names import ADMIN_ROLE, Naming
 
 _INIT = re.compile(r"\b(vault|bao)\s+operator\s+init\b|/v1/sys/init\b")

@@ -14,7 +14,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
 
     from sightline_vault.lint.lint_input import LintInput
-    from sightline_vault.lint.servers import Server
+    from sightline_vault.lint.server_finder import Server
 
 
 _CLUSTER_SIZES = (3, 5, 7)

@@ -8,9 +8,9 @@ from collections.abc import Iterator
 from sightline_core.diagnostics import Span
 from sightline_core.rules import Finding, rule
 from sightline_core.typed_values import items, mapping
-from sightline_vault.lint.configurations import Configuration, is_true
+from sightline_vault.lint.config_reader import Configuration, is_true
 from sightline_vault.lint.lint_input import Accepted, LintInput
-from sightline_vault.lint.servers import commands
+from sightline_vault.lint.server_finder import commands
 from sightline_vault.render.server import configuration
 
 

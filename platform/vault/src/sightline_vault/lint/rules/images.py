@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from sightline_core.rules import Finding, rule
 from sightline_core.typed_values import items
-from sightline_vault.lint.servers import commands, containers, find_release, parse_release, variables
+from sightline_vault.lint.server_finder import commands, containers, find_release, parse_release, variables
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -12,8 +12,8 @@ from urllib.parse import parse_qsl
 
 from sightline_core.rules import Finding, rule
 from sightline_core.typed_values import items
-from sightline_vault.lint.configurations import Block, is_true
-from sightline_vault.lint.servers import Server, find_services, is_headless
+from sightline_vault.lint.config_reader import Block, is_true
+from sightline_vault.lint.server_finder import Server, find_services, is_headless
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -10,7 +10,7 @@ from sightline_core.rules import Finding, rule
 from sightline_core.typed_values import dig, items
 from sightline_kube.manifests import Manifest
 from sightline_vault.lint.lint_input import Accepted, LintInput
-from sightline_vault.lint.servers import STATE_LABELS, Server, find_services, is_headless
+from sightline_vault.lint.server_finder import STATE_LABELS, Server, find_services, is_headless
 from sightline_vault.model.derived_names import Naming
 
 

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from sightline_core.quantities import count_of
 from sightline_core.rules import Finding, rule
 from sightline_core.typed_values import dig
-from sightline_vault.lint.configurations import is_true
+from sightline_vault.lint.config_reader import is_true
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -10,8 +10,8 @@ from sightline_core.diagnostics import Severity
 from sightline_core.rules import Finding, rule
 from sightline_core.typed_values import Path, dig, items, mapping
 from sightline_kube.flows.networks import network
-from sightline_vault.lint.configurations import is_true
-from sightline_vault.lint.servers import commands, containers, variables
+from sightline_vault.lint.config_reader import is_true
+from sightline_vault.lint.server_finder import commands, containers, variables
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -8,9 +8,9 @@ from dataclasses import dataclass
 from pathlib import PurePosixPath
 
 from sightline_compliance.collectors.development.accepted_problems import Problem
-from sightline_compliance.collectors.development.inputs import parse_xml, read_content, read_text
+from sightline_compliance.collectors.development.checkout import Source, find_source
+from sightline_compliance.collectors.development.input_files import parse_xml, read_content, read_text
 from sightline_compliance.collectors.development.locks import Package, is_lock, read_packages
-from sightline_compliance.collectors.development.source import Source, find_source
 from sightline_compliance.project.model import Project
 from sightline_core.errors import SightlineError
 

@@ -9,8 +9,8 @@ from typing import Any
 import sqlalchemy as sql
 
 from sightline_synthetics.results import Cause
+from sightline_synthetics.schedule.database import SLOTS, Storage
 from sightline_synthetics.schedule.slots import Slot, State, list_gap
-from sightline_synthetics.schedule.storage import SLOTS, Storage
 
 KEEP_S = 7 * 86_400
 CLOCK_BACK_S = 120

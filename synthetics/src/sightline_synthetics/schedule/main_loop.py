@@ -15,16 +15,16 @@ from sightline_core.exit_codes import ExitCode
 from sightline_core.quantities import count_of
 from sightline_core.shutdown import handle_signals
 from sightline_synthetics.delivery import Outbox
-from sightline_synthetics.directory import Watcher
+from sightline_synthetics.journey_files import Watcher
 from sightline_synthetics.runner import Runner
-from sightline_synthetics.schedule import state
+from sightline_synthetics.schedule import state_folder as state
+from sightline_synthetics.schedule.database import Storage, parse_url
 from sightline_synthetics.schedule.health_server import listening
 from sightline_synthetics.schedule.heartbeats import StoredHeartbeats
-from sightline_synthetics.schedule.ledger import Ledger
 from sightline_synthetics.schedule.reporter import Reporter, describe_error
 from sightline_synthetics.schedule.scheduler import Scheduler
-from sightline_synthetics.schedule.service import Service
-from sightline_synthetics.schedule.storage import Storage, parse_url
+from sightline_synthetics.schedule.slot_table import Ledger
+from sightline_synthetics.schedule.threads import Service
 from sightline_synthetics.telemetry import recording
 
 if TYPE_CHECKING:
@@ -32,7 +32,7 @@ if TYPE_CHECKING:
     from pathlib import Path
 
     from sightline_core.console import Console
-    from sightline_synthetics.schedule.selection import Plan, Selection
+    from sightline_synthetics.schedule.check_loader import Plan, Selection
     from sightline_synthetics.settings import RunSettings
 
 POLL_S = 0.1

@@ -13,7 +13,7 @@ from sightline_eks.render.files import SUMMARY
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_eks.checks.readers.environment import Rendered
+    from sightline_eks.checks.readers.rendered_env import Rendered
 
 
 def check_edits(env: Rendered) -> Iterator[Diagnostic]:

@@ -11,7 +11,7 @@ from sightline_eks.component_registry import components_of
 from sightline_eks.components.kyverno import POLICIES
 from sightline_eks.infrastructure.needs import list_endpoints, list_needs
 from sightline_eks.infrastructure.ports import list_rules
-from sightline_eks.model.peers import HUB_PORTS
+from sightline_eks.model.flow_peers import HUB_PORTS
 
 if TYPE_CHECKING:
     from sightline_eks.model.component import Component, Json

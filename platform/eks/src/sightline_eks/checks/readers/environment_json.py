@@ -69,7 +69,7 @@ class Signing:
 
 @spec_class
 class Summary:
-    """An environment, as `render.summary` describes it."""
+    """An environment, as `render.environment_json` describes it."""
 
     name: Name
     stack: str

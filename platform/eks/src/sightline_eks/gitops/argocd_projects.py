@@ -15,7 +15,15 @@ from typing import TYPE_CHECKING
 from sightline_core.json_output import dumps
 from sightline_eks.gitops.sources import DESCRIPTION, PLATFORM, describe, find_folder, is_installed, name_project
 from sightline_eks.model import fixed_settings
-from sightline_eks.model.argocd import IN_CLUSTER, NAMESPACE, PROJECTS, ROOT, build_object, label_for, name_destination
+from sightline_eks.model.argocd_names import (
+    IN_CLUSTER,
+    NAMESPACE,
+    PROJECTS,
+    ROOT,
+    build_object,
+    label_for,
+    name_destination,
+)
 from sightline_eks.model.component import Component, Json, Namespace
 from sightline_kube.manifests import CLUSTER_SCOPED
 

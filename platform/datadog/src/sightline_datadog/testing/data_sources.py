@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
     from sightline_datadog.evaluate.interface import Group
-    from sightline_datadog.query.alerts import SearchAlert, ServiceCheck
+    from sightline_datadog.query.alert_nodes import SearchAlert, ServiceCheck
 
 
 def metrics(case: Case) -> MemorySource:

@@ -19,8 +19,8 @@ from sightline_synthetics.schedule.timer import Timer
 if TYPE_CHECKING:
     from sightline_core.console import Console
     from sightline_synthetics.runner import Runner
+    from sightline_synthetics.schedule.check_loader import Plan
     from sightline_synthetics.schedule.heartbeats import StoredHeartbeats
-    from sightline_synthetics.schedule.selection import Plan
 
 ROUND_S = 5
 PRUNE_S = 600

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from dataclasses import field
 from typing import Annotated, Literal
 
-from sightline_compliance.project.values import DAY, HOUR
+from sightline_compliance.project.time_values import DAY, HOUR
 from sightline_core.durations import parse_seconds
 from sightline_core.spec import Doc, Parsed, ParseError, Pattern, Range, spec_class
 

@@ -12,7 +12,7 @@ from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic
 from sightline_core.plan.changes import Action, Plan
 from sightline_vault.client.transport import VaultError
-from sightline_vault.configuration.objects import CachedReader, Change, differences
+from sightline_vault.configuration.provider_base import CachedReader, Change, differences
 from sightline_vault.configuration.providers.system import parse_policy
 
 if TYPE_CHECKING:

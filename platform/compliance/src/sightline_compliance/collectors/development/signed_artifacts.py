@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from sightline_compliance.collectors.development.inputs import expand, read_content
+from sightline_compliance.collectors.development.input_files import expand, read_content
 from sightline_compliance.project.model import Project, require
 from sightline_core.errors import SightlineError
 from sightline_core.installation import require_extra

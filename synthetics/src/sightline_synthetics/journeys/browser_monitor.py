@@ -21,9 +21,9 @@ from sightline_synthetics.journeys.browser import (
     pin_keys,
     require_browser,
 )
-from sightline_synthetics.journeys.messages import Channel, Launched
 from sightline_synthetics.journeys.patches import wrap
 from sightline_synthetics.journeys.trace_headers import HeaderInjection, Origins
+from sightline_synthetics.journeys.worker_messages import Channel, Launched
 
 if TYPE_CHECKING:
     from collections.abc import Callable

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 from urllib.parse import urljoin, urlsplit
 
 from sightline_synthetics.datadog_tests.model import Json, UnsupportedError
-from sightline_synthetics.datadog_tests.values import VARIABLE, Values
+from sightline_synthetics.datadog_tests.variables import VARIABLE, Values
 
 if TYPE_CHECKING:
     from sightline_synthetics.datadog_tests.locators import Element

@@ -6,7 +6,7 @@ import json
 import re
 from typing import TYPE_CHECKING, Any
 
-from sightline_datadog.importer.resources import Resource, list_names
+from sightline_datadog.importer.resource_model import Resource, list_names
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping

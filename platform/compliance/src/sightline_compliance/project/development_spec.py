@@ -7,7 +7,7 @@ from dataclasses import field
 from datetime import date
 from typing import Annotated, Literal
 
-from sightline_compliance.project.values import AS_AGE, AS_DAY, DAY
+from sightline_compliance.project.time_values import AS_AGE, AS_DAY, DAY
 from sightline_core.spec import Doc, Pattern, Range, spec_class
 
 Age = Annotated[int, AS_AGE]

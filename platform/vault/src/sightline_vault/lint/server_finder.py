@@ -13,7 +13,7 @@ from sightline_core.typed_values import Path, dig, items, mapping
 from sightline_kube.label_selectors import equals
 from sightline_kube.manifests import Bundle, Manifest
 from sightline_kube.pods import Container, PodTemplate, templates
-from sightline_vault.lint.configurations import Configuration, Part, combine, locate_lines, read_part
+from sightline_vault.lint.config_reader import Configuration, Part, combine, locate_lines, read_part
 from sightline_vault.model.cluster import Software
 from sightline_vault.model.releases import needs_ipc_lock
 

@@ -13,7 +13,7 @@ from sightline_local.intake.bodies import IntakeError
 from sightline_local.intake.ids import MAX_TIME_NS
 from sightline_local.intake.item_limits import check_counts, check_msgpack
 from sightline_local.intake.sketch import decode_sketch
-from sightline_local.store.metrics import floor_to_slice
+from sightline_local.store.metric_buffer import floor_to_slice
 from sightline_local.store.trace_metrics import build_operation_tags
 
 if TYPE_CHECKING:

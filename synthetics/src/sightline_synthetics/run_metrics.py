@@ -12,7 +12,7 @@ from sightline_telemetry.signals import JOURNEY_FLAKY, JOURNEY_RUNS, JOURNEY_UNA
 if TYPE_CHECKING:
     from collections.abc import Iterable
 
-    from sightline_synthetics.checks import Check
+    from sightline_synthetics.check_model import Check
 
 FAILURES = 2
 OUT_OF = 3

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from sightline_secops.detection.actor_descriptions import count_things, describe_actor, describe_event
 from sightline_secops.detection.event_features import find_meaning, is_guess
-from sightline_secops.detection.evidence import SIGNALS, remove_signal, score_event, score_evidence
+from sightline_secops.detection.score_model import SIGNALS, remove_signal, score_event, score_evidence
 from sightline_secops.detection.signal_descriptions import FALLBACK_DESCRIPTIONS, SIGNAL_DESCRIPTIONS, SignalContext
 from sightline_secops.detection.volume import CROWDS
 from sightline_secops.knowledge.actions import describe_action

@@ -8,7 +8,7 @@ import os
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from sightline_compliance.project import values
+from sightline_compliance.project import time_values
 from sightline_core.errors import SightlineError
 from sightline_core.spec import ParseError
 from sightline_core.yaml_document import Located, load_all
@@ -105,11 +105,11 @@ def parse_xml(content: bytes, name: str) -> Element:
 def parse_time(text: object) -> datetime | None:
     """Return a time in ISO 8601, which is in UTC unless it has a zone; None for anything else."""
     try:
-        return values.parse_time(text.strip() if isinstance(text, str) else "")
+        return time_values.parse_time(text.strip() if isinstance(text, str) else "")
     except ParseError:
         return None
 
 
 def count_days(start: datetime, end: datetime) -> float:
     """Return the days between two times."""
-    return (end - start).total_seconds() / values.DAY
+    return (end - start).total_seconds() / time_values.DAY

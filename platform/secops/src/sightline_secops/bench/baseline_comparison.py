@@ -14,16 +14,16 @@ from typing import TYPE_CHECKING
 
 import numpy as np
 
-from sightline_secops.bench.cloudtrail import read_events, rename
 from sightline_secops.bench.metrics import measure
+from sightline_secops.bench.public_dataset import read_events, rename
 from sightline_secops.detection.detector import Detector
 from sightline_secops.model.settings import Settings
 
 if TYPE_CHECKING:
     from collections.abc import Hashable, Sequence
 
-    from sightline_secops.bench.cloudtrail import LabelledSet
     from sightline_secops.bench.metrics import Floats, Quality
+    from sightline_secops.bench.public_dataset import LabelledSet
     from sightline_secops.model.events import Event
 
 _MAX_LOGARITHM = 10

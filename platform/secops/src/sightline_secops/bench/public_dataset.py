@@ -18,7 +18,7 @@ from typing import Any, Literal
 import orjson
 
 from sightline_core.errors import SightlineError
-from sightline_secops.events.records import read_records
+from sightline_secops.events.raw_reader import read_records
 from sightline_secops.events.stream import EventStream
 from sightline_secops.model.events import Event
 

@@ -14,7 +14,7 @@ from sightline_core.typed_values import dig
 from sightline_core.yaml_document import Located
 from sightline_eks.model.component import Json
 from sightline_eks.operations.readiness.model import Reason, VersionChange, number_of
-from sightline_eks.operations.renderings import walk
+from sightline_eks.operations.rendered_files import walk
 from sightline_kube.manifests import Bundle
 from sightline_kube.reader import read_bundle
 from sightline_kube.rules.availability import check_budget_allows

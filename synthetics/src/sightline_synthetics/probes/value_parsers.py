@@ -9,7 +9,7 @@ from urllib.parse import urlsplit
 from sightline_core.durations import Form, parse_duration
 from sightline_core.http_client import is_http_url
 from sightline_core.spec import ParseError
-from sightline_synthetics import checks
+from sightline_synthetics import check_model
 from sightline_synthetics.probes.model import SECRET
 
 MAX_BUDGET_S = 300
@@ -31,7 +31,7 @@ def parse_wait(text: str) -> float:
 def parse_interval(text: str) -> int:
     """Return the seconds of a schedule."""
     seconds = parse_delay(text)
-    if not checks.MIN_INTERVAL_S <= seconds <= checks.MAX_INTERVAL_S:
+    if not check_model.MIN_INTERVAL_S <= seconds <= check_model.MAX_INTERVAL_S:
         raise ParseError(f"invalid interval `{text}`")
     return seconds
 

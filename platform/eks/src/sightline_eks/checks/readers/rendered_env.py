@@ -16,17 +16,17 @@ from sightline_core.spec import Codes, field_names, read_spec
 from sightline_core.yaml_document import Located
 from sightline_eks.checks.codes import BROKEN, FOREIGN, report
 from sightline_eks.checks.programs import ToolError, describe_failure, make_workspace, run_tool
+from sightline_eks.checks.readers.environment_json import Summary
 from sightline_eks.checks.readers.files import Files, find_start, parse_document, parse_objects
-from sightline_eks.checks.readers.node import Node
 from sightline_eks.checks.readers.overlays import KUSTOMIZATION, Sources, apply_patches, build_overlay, collect_sources
-from sightline_eks.checks.readers.summary import Summary
 from sightline_eks.checks.readers.template import Template, read_template
+from sightline_eks.checks.readers.yaml_node import Node
 from sightline_eks.gitops.sources import DESCRIPTION
 from sightline_eks.render.digests import DIGESTS
+from sightline_eks.render.environment_json import SUMMARY_VERSION
 from sightline_eks.render.files import SUMMARY, TEMPLATE
-from sightline_eks.render.summary import SUMMARY_VERSION
 from sightline_kube.manifests import Bundle, Manifest
-from sightline_vault.render.parts import read_chart
+from sightline_vault.render.output_files import read_chart
 
 FLOWS, REPLICAS = "flows.yaml", "aws/replicas"
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 
 from sightline_core.suggestions import did_you_mean
-from sightline_datadog.query import alerts, tree
+from sightline_datadog.query import alert_nodes, tree
 from sightline_datadog.query.boolean import Dialect, add_brackets, negate, parse_or
 from sightline_datadog.query.metric import parse_calls, parse_expression
 from sightline_datadog.query.problems import BAD_WINDOW
@@ -42,7 +42,7 @@ _COUNT = re.compile(r"[0-9]{1,6}$")
 _MONITOR = re.compile(r"\$\{[^{}]*\}|%\{[^{}]*\}|[0-9]+")
 
 
-def parse_search_alert(scanner: Scanner, monitor_type: str) -> alerts.SearchAlert | alerts.FormulaAlert:
+def parse_search_alert(scanner: Scanner, monitor_type: str) -> alert_nodes.SearchAlert | alert_nodes.FormulaAlert:
     """Parse `source("search").calls() > number`, or a formula in the place of the search."""
     wanted = SOURCES.get(monitor_type)
     head = scanner.match(_HEAD) or scanner.fail(
@@ -68,8 +68,8 @@ def parse_search_alert(scanner: Scanner, monitor_type: str) -> alerts.SearchAler
     comparator, threshold, written = parse_comparison(scanner)
     at, quote = (0, len(scanner.text)), quoted.group()[0]
     if expression is not None:
-        return alerts.FormulaAlert(expression, calls, comparator, threshold, at, quote, written)
-    return alerts.SearchAlert(source, where or tree.All(()), calls, comparator, threshold, at, quote, written)
+        return alert_nodes.FormulaAlert(expression, calls, comparator, threshold, at, quote, written)
+    return alert_nodes.SearchAlert(source, where or tree.All(()), calls, comparator, threshold, at, quote, written)
 
 
 def _parse_formula(inner: Scanner) -> tree.Expression:
@@ -107,7 +107,7 @@ def parse_comparison(scanner: Scanner) -> tuple[Comparator, float, str]:
     return comparator, *threshold
 
 
-def parse_service_check(scanner: Scanner) -> alerts.ServiceCheck:
+def parse_service_check(scanner: Scanner) -> alert_nodes.ServiceCheck:
     """Parse `"check".over("tag").last(2).count_by_status()`."""
     check = scanner.match(_TEXT) or scanner.fail(
         "expected the quoted name of a check", help='for example `"name".over("*").last(2).count_by_status()`'
@@ -117,15 +117,15 @@ def parse_service_check(scanner: Scanner) -> alerts.ServiceCheck:
         scanner.fail("unexpected text after the query", help="set the thresholds in the options")
     if not calls or calls[-1].name not in {"count_by_status", "pct_by_status"}:
         scanner.fail("missing `.count_by_status()`", label="add it here")
-    return alerts.ServiceCheck(check.group()[1:-1], calls, (0, len(scanner.text)), check.group()[0])
+    return alert_nodes.ServiceCheck(check.group()[1:-1], calls, (0, len(scanner.text)), check.group()[0])
 
 
-def parse_composite(scanner: Scanner) -> alerts.Composite:
+def parse_composite(scanner: Scanner) -> alert_nodes.Composite:
     """Parse `1 && (2 || !3)`."""
     condition = parse_or(scanner, COMPOSITE)
     if not scanner.at_end():
         scanner.fail("unexpected text after the query", help="join monitors with `&&` or `||`")
-    return alerts.Composite(condition, (0, len(scanner.text)))
+    return alert_nodes.Composite(condition, (0, len(scanner.text)))
 
 
 def _parse_operand(scanner: Scanner) -> tree.Filter:
