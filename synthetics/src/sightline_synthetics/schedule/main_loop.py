@@ -17,13 +17,13 @@ from sightline_core.shutdown import handle_signals
 from sightline_synthetics.delivery import Outbox
 from sightline_synthetics.journey_files import Watcher
 from sightline_synthetics.runner import Runner
-from sightline_synthetics.schedule import state_folder as state
 from sightline_synthetics.schedule.database import Storage, parse_url
 from sightline_synthetics.schedule.health_server import listening
 from sightline_synthetics.schedule.heartbeats import StoredHeartbeats
 from sightline_synthetics.schedule.reporter import Reporter, describe_error
 from sightline_synthetics.schedule.scheduler import Scheduler
 from sightline_synthetics.schedule.slot_table import Ledger
+from sightline_synthetics.schedule.state_folder import EVIDENCE, LOGINS, SPOOL, own_state
 from sightline_synthetics.schedule.threads import Service
 from sightline_synthetics.telemetry import recording
 
@@ -74,9 +74,9 @@ def serve(settings: ServeSettings, console: Console) -> ExitCode:
         SightlineError: it cannot start.
     """
     url = parse_url(settings.database, settings.state)
-    run = replace(settings.run, evidence=settings.state / state.EVIDENCE, logins=settings.state / state.LOGINS)
+    run = replace(settings.run, evidence=settings.state / EVIDENCE, logins=settings.state / LOGINS)
     with ExitStack() as stack:
-        name = stack.enter_context(state.own_state(settings.state))
+        name = stack.enter_context(own_state(settings.state))
         storage = stack.enter_context(closing(Storage(url)))
         storage.prepare()
         storage.set_clock()
@@ -91,7 +91,7 @@ def serve(settings: ServeSettings, console: Console) -> ExitCode:
         if not plan.checks:
             console.note(f"nothing to schedule at the location `{run.location}` in {settings.selection.directory}")
             return ExitCode.ERROR if plan.has_errors else ExitCode.NOTHING
-        spool = settings.state / state.SPOOL
+        spool = settings.state / SPOOL
         outbox = stack.enter_context(Outbox.open(spool, run.environ, metrics=not settings.telemetry, gauges=True))
         reporter = Reporter(console, outbox, recorder if settings.telemetry else None, as_json=settings.as_json)
         ledger = Ledger(storage, keep_s=settings.keep_slots_s)

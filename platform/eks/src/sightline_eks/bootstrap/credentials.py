@@ -16,8 +16,8 @@ from sightline_core.errors import SightlineError
 from sightline_core.files import read_text
 from sightline_core.yaml_document import load_all
 from sightline_eks.bootstrap.kubectl import OWN_MANAGER, Cluster
-from sightline_eks.model import argocd_names
-from sightline_eks.model.argocd_names import CERT_MANAGER, NAMESPACE
+from sightline_eks.model import argocd
+from sightline_eks.model.argocd import CERT_MANAGER, NAMESPACE
 from sightline_eks.model.component import CA_ISSUER
 from sightline_eks.model.fleet import Environment
 from sightline_eks.model.reader import CA
@@ -83,42 +83,35 @@ def read_issued(spoke: Environment, hub: Cluster) -> IssuedCertificates:
     Raises:
         SightlineError: The hub has not issued them, or its CA is not the rendered one.
     """
-    wanted = (argocd_names.CLIENT_TLS, argocd_names.REDIS_TLS, argocd_names.PROXY_CLIENT_TLS)
-    issued = {name: read_secret(hub, argocd_names.name_issued(spoke, name)) for name in wanted}
-    missing = [
-        argocd_names.name_issued(spoke, name) for name, data in issued.items() if not all(map(data.get, _TLS_KEYS))
-    ]
-    missing += (
-        [] if read_secret(hub, argocd_names.name_cluster_secret(spoke)) else [argocd_names.name_cluster_secret(spoke)]
-    )
+    wanted = (argocd.CLIENT_TLS, argocd.REDIS_TLS, argocd.PROXY_CLIENT_TLS)
+    issued = {name: read_secret(hub, argocd.name_issued(spoke, name)) for name in wanted}
+    missing = [argocd.name_issued(spoke, name) for name, data in issued.items() if not all(map(data.get, _TLS_KEYS))]
+    missing += [] if read_secret(hub, argocd.name_cluster_secret(spoke)) else [argocd.name_cluster_secret(spoke)]
     if missing:
         raise SightlineError(
             f"the hub does not know `{spoke.name}` yet",
             why=f"its namespace {NAMESPACE} lacks the Secrets {', '.join(missing)}",
-            help=f"push the rendered files, and wait until `{spoke.fleet.hub.name}-{argocd_names.ARGOCD_AGENT}` is synced",
+            help=f"push the rendered files, and wait until `{spoke.fleet.hub.name}-{argocd.ARGOCD_AGENT}` is synced",
         )
-    if _decode(issued[argocd_names.CLIENT_TLS]["ca.crt"]).strip() not in spoke.fleet.ca:
+    if _decode(issued[argocd.CLIENT_TLS]["ca.crt"]).strip() not in spoke.fleet.ca:
         fix = "bootstrap the hub again, render and push; if the CA is new, see the runbook certificate-rotation"
         raise SightlineError(f"the agent's certificate is not from the CA in {CA}", help=fix)
-    certificate = (
-        hub.get("certificates.cert-manager.io", NAMESPACE, argocd_names.name_issued(spoke, argocd_names.CLIENT_TLS))
-        or {}
-    )
+    certificate = hub.get("certificates.cert-manager.io", NAMESPACE, argocd.name_issued(spoke, argocd.CLIENT_TLS)) or {}
     certificates = {name: {key: data[key] for key in _TLS_KEYS} for name, data in issued.items()}
     return IssuedCertificates(certificates, certificate.get("status", {}).get("notAfter", ""))
 
 
 def copy_certificates(issued: IssuedCertificates, spoke: Cluster) -> None:
     """Write the certificates of the agent and of Redis. Their containers restart if they changed."""
-    for name in (argocd_names.CLIENT_TLS, argocd_names.REDIS_TLS):
+    for name in (argocd.CLIENT_TLS, argocd.REDIS_TLS):
         _write_secret(spoke, name, issued.certificates[name], kind="kubernetes.io/tls")
 
 
 def register(spoke: Environment, issued: IssuedCertificates, hub: Cluster) -> None:
     """Add to a spoke's cluster secret the certificate with which Argo CD's server calls the principal."""
-    data = issued.certificates[argocd_names.PROXY_CLIENT_TLS]
+    data = issued.certificates[argocd.PROXY_CLIENT_TLS]
     config = {"tlsClientConfig": {"caData": data["ca.crt"], "certData": data["tls.crt"], "keyData": data["tls.key"]}}
-    _write_secret(hub, argocd_names.name_cluster_secret(spoke), _encode({"config": json.dumps(config)}))
+    _write_secret(hub, argocd.name_cluster_secret(spoke), _encode({"config": json.dumps(config)}))
 
 
 def read_authority(hub: Cluster) -> str:
@@ -142,9 +135,7 @@ def read_secret(cluster: Cluster, name: str) -> Data:
 def _write_secret(
     cluster: Cluster, name: str, data: Data, labels: dict[str, str] | None = None, kind: str = "Opaque"
 ) -> None:
-    cluster.apply(
-        json.dumps(argocd_names.build_object("v1", "Secret", name, labels, type=kind, data=data)), OWN_MANAGER
-    )
+    cluster.apply(json.dumps(argocd.build_object("v1", "Secret", name, labels, type=kind, data=data)), OWN_MANAGER)
 
 
 def _encode(values: Mapping[str, str]) -> Data:

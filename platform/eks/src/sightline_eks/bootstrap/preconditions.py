@@ -13,7 +13,7 @@ from sightline_core.programs import check_output
 from sightline_core.rendered_folder import compare
 from sightline_eks.bootstrap.stack_outputs import read_endpoint
 from sightline_eks.component_registry import components_of
-from sightline_eks.model.argocd_names import NAMESPACE
+from sightline_eks.model.argocd import NAMESPACE
 from sightline_eks.model.reader import CA
 from sightline_eks.render.digests import strip_digests
 from sightline_eks.render.files import MANIFEST, SUMMARY, render_kubernetes

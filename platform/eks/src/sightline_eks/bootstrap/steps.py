@@ -21,7 +21,7 @@ from sightline_eks.bootstrap.installer import Installer, render_chart
 from sightline_eks.bootstrap.kubectl import OWN_MANAGER, Cluster
 from sightline_eks.bootstrap.preconditions import build_mark, is_managed, verify_cluster
 from sightline_eks.component_registry import components_of
-from sightline_eks.model import argocd_names
+from sightline_eks.model import argocd
 from sightline_eks.model.component import Component
 from sightline_eks.model.fleet import Environment
 from sightline_eks.model.reader import CA
@@ -93,19 +93,17 @@ def _list_steps(env: Environment) -> Iterator[Step]:
     yield _write("the cluster's mark", f"it is {env.prefix}", lambda inputs: inputs.cluster.apply(mark, OWN_MANAGER))
     yield install("namespaces", "with their Pod Security Standards")
     yield install("network-policies", "before any pod")
-    yield install(
-        argocd_names.CERT_MANAGER, "with the CA" if env.spec.is_hub else "for webhooks' certificates", wait=True
-    )
+    yield install(argocd.CERT_MANAGER, "with the CA" if env.spec.is_hub else "for webhooks' certificates", wait=True)
     yield _write("Argo CD's passwords", "only those that are missing", lambda inputs: _generate_passwords(env, inputs))
     yield _write("the credentials for Git", "if there are any", _write_repository)
     if not env.spec.is_hub:
         yield _write("the certificates", "from the hub", lambda inputs: _copy_certificates(env, inputs))
         # A pod that is created before the webhook exists never gets its secrets.
         yield install("vault-injector", "before any application's pod", wait=True)
-    yield install(argocd_names.ARGOCD, "with its CRDs and Redis", wait=True)
-    yield install(argocd_names.ARGOCD_AGENT, "the principal" if env.spec.is_hub else "until it is connected", wait=True)
+    yield install(argocd.ARGOCD, "with its CRDs and Redis", wait=True)
+    yield install(argocd.ARGOCD_AGENT, "the principal" if env.spec.is_hub else "until it is connected", wait=True)
     if env.spec.is_hub:
-        yield install(argocd_names.ROOT, "from here on Argo CD installs the rest")
+        yield install(argocd.ROOT, "from here on Argo CD installs the rest")
         # It is last, because it makes the rendered files outdated.
         yield _write(CA, "the certificate of the CA", _save_authority)
 
@@ -115,7 +113,7 @@ def _write(what: str, why: str, perform: Callable[[Inputs], object]) -> Step:
 
 
 def _generate_passwords(env: Environment, inputs: Inputs) -> None:
-    credentials.generate_password(inputs.cluster, argocd_names.REDIS, argocd_names.REDIS_KEY)
+    credentials.generate_password(inputs.cluster, argocd.REDIS, argocd.REDIS_KEY)
     if not env.spec.is_hub:
         # The application controller refuses to work without it, and only Argo CD's server generates it.
         credentials.generate_password(inputs.cluster, "argocd-secret", "server.secretkey")

@@ -14,7 +14,7 @@ from sightline_eks.components._addon import (
     MUTATING_WEBHOOK,
     VALIDATING_WEBHOOK,
 )
-from sightline_eks.model.argocd_names import CERT_MANAGER
+from sightline_eks.model.argocd import CERT_MANAGER
 from sightline_eks.model.component import (
     CA_ISSUER,
     ON_SYSTEM_NODES,

@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING
 from sightline_core.json_output import dumps
 from sightline_eks.gitops.sources import DESCRIPTION, PLATFORM, describe, find_folder, is_installed, name_project
 from sightline_eks.model import fixed_settings
-from sightline_eks.model.argocd_names import (
+from sightline_eks.model.argocd import (
     IN_CLUSTER,
     NAMESPACE,
     PROJECTS,

@@ -5,7 +5,7 @@ A rule does not notice a weaker value here, so tests/eks/test_fixed_settings.py 
 
 from __future__ import annotations
 
-from sightline_eks.model.argocd_names import FOR_AGENTS
+from sightline_eks.model.argocd import FOR_AGENTS
 from sightline_eks.model.component import INJECTION, Json
 
 # The stack, with CloudFormation's property names

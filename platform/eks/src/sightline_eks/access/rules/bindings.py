@@ -13,7 +13,7 @@ from sightline_eks.access.personas import Right
 from sightline_eks.access.rbac_objects import build_objects
 from sightline_eks.access.rules.rule_input import ADMINISTRATORS, AccessInput
 from sightline_eks.access.waivers import list_waived
-from sightline_eks.model.argocd_names import AGENT, NAMESPACE, PRINCIPAL
+from sightline_eks.model.argocd import AGENT, NAMESPACE, PRINCIPAL
 
 _FOR_SERVERS = ("system:auth-delegator", "extension-apiserver-authentication-reader")
 """The API server's roles by which another server checks the tokens and certificates of its clients."""

@@ -9,7 +9,7 @@ from sightline_core.rules import Finding, rule
 from sightline_eks.checks.expectations import EMPTY, NOT_OFF, OFF, expect, flag, one_of, require
 from sightline_eks.checks.manifests.workloads import find_pod
 from sightline_eks.model import fixed_settings
-from sightline_eks.model.argocd_names import AGENT, ARGOCD, NAMESPACE, PRINCIPAL, REDIS, RESOURCE_PROXY
+from sightline_eks.model.argocd import AGENT, ARGOCD, NAMESPACE, PRINCIPAL, REDIS, RESOURCE_PROXY
 from sightline_kube.pods import templates
 
 if TYPE_CHECKING:

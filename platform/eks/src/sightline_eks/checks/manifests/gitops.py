@@ -12,7 +12,7 @@ from sightline_eks.checks.readers.yaml_node import Node
 from sightline_eks.gitops.argocd_projects import APPLICATION_KINDS, SOURCES_PATCH
 from sightline_eks.gitops.sources import DESCRIPTION, PLATFORM
 from sightline_eks.model import fixed_settings
-from sightline_eks.model.argocd_names import IN_CLUSTER, NAMESPACE, PROJECTS, ROOT
+from sightline_eks.model.argocd import IN_CLUSTER, NAMESPACE, PROJECTS, ROOT
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 from sightline_eks.components.argocd.common import REDIS_PORT, Workload, build_roles, build_workload, select
 from sightline_eks.components.argocd.installation import SHOWN
 from sightline_eks.model import fixed_settings
-from sightline_eks.model.argocd_names import AGENT, ARGOCD_AGENT, CLIENT_TLS, NAMESPACE, REDIS
+from sightline_eks.model.argocd import AGENT, ARGOCD_AGENT, CLIENT_TLS, NAMESPACE, REDIS
 from sightline_eks.model.component import Component, Flow, Namespace
 from sightline_eks.model.flow_peers import HTTPS, HUB_PORTS, Peers
 

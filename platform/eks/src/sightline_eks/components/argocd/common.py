@@ -9,7 +9,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from sightline_eks.model.argocd_names import NAMESPACE, REDIS, REDIS_KEY, build_object
+from sightline_eks.model.argocd import NAMESPACE, REDIS, REDIS_KEY, build_object
 from sightline_eks.model.component import CA_ISSUER, ON_SYSTEM_NODES, Json, Pods
 from sightline_kube import builders
 

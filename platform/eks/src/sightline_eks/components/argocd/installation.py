@@ -16,7 +16,7 @@ from sightline_eks.components.argocd.common import (
     build_workload,
     select,
 )
-from sightline_eks.model.argocd_names import ARGOCD, NAMESPACE, REDIS, REDIS_PROXY, REDIS_TLS, build_object
+from sightline_eks.model.argocd import ARGOCD, NAMESPACE, REDIS, REDIS_PROXY, REDIS_TLS, build_object
 from sightline_eks.model.component import ON_SYSTEM_NODES, Component, Flow, Json, Namespace, Release
 from sightline_eks.model.flow_peers import HTTPS, Peers
 

@@ -16,8 +16,8 @@ from sightline_eks.components.argocd.common import (
     select,
 )
 from sightline_eks.components.argocd.installation import SERVER
-from sightline_eks.model import argocd_names, fixed_settings
-from sightline_eks.model.argocd_names import NAMESPACE, PRINCIPAL, REDIS, REDIS_PROXY, RESOURCE_PROXY
+from sightline_eks.model import argocd, fixed_settings
+from sightline_eks.model.argocd import NAMESPACE, PRINCIPAL, REDIS, REDIS_PROXY, RESOURCE_PROXY
 from sightline_eks.model.component import Component, Flow, Json, Namespace
 from sightline_eks.model.flow_peers import HTTPS, HUB_PORTS, Peers
 
@@ -59,7 +59,7 @@ def build_principal(hub: Environment) -> Component:
         build_server_certificate(_SECRETS["jwt"], "jwt.argocd-agent.invalid"),
     )
     return Component(
-        argocd_names.ARGOCD_AGENT,
+        argocd.ARGOCD_AGENT,
         Namespace(NAMESPACE),
         manifests={
             "certificates.yaml": certificates,
@@ -137,18 +137,16 @@ def _build_load_balancer(hub: Environment) -> Json:
 
 def _build_identity(spoke: Environment) -> Iterator[Json]:
     """Yield a spoke's certificates and cluster secret. `sightline eks bootstrap` adds the latter's key `config`."""
-    for secret, unit in ((argocd_names.CLIENT_TLS, AGENTS_UNIT), (argocd_names.PROXY_CLIENT_TLS, "argocd-server")):
+    for secret, unit in ((argocd.CLIENT_TLS, AGENTS_UNIT), (argocd.PROXY_CLIENT_TLS, "argocd-server")):
         subject = {"commonName": spoke.name, "subject": {"organizationalUnits": [unit]}}
-        yield build_certificate(argocd_names.name_issued(spoke, secret), subject, "client auth")
-    yield build_server_certificate(argocd_names.name_issued(spoke, argocd_names.REDIS_TLS), REDIS)
+        yield build_certificate(argocd.name_issued(spoke, secret), subject, "client auth")
+    yield build_server_certificate(argocd.name_issued(spoke, argocd.REDIS_TLS), REDIS)
     labels = {"argocd.argoproj.io/secret-type": "cluster", "argocd-agent.argoproj-labs.io/agent-name": spoke.name}
     address = {
         "name": spoke.name,
         "server": f"https://{RESOURCE_PROXY}:{_PORTS['resource-proxy']}?agentName={spoke.name}",
     }
-    cluster = argocd_names.build_object(
-        "v1", "Secret", argocd_names.name_cluster_secret(spoke), labels, stringData=address
-    )
+    cluster = argocd.build_object("v1", "Secret", argocd.name_cluster_secret(spoke), labels, stringData=address)
     # The hub's application controller leaves this cluster to the spoke's.
     cluster["metadata"]["annotations"] = {"argocd.argoproj.io/skip-reconcile": "true"}
     yield cluster

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 from sightline_core import yaml_writer
 from sightline_eks.components.datadog.pods import AGENTS
 from sightline_eks.components.kyverno import values as kyverno
-from sightline_eks.model import argocd_names
+from sightline_eks.model import argocd
 from sightline_eks.model.component import Flow, Json, Pods
 from sightline_eks.model.flow_peers import Peers
 from sightline_signing.monitoring.metrics import API_SERVER_OPTIONS
@@ -68,7 +68,7 @@ _EVERYWHERE = (
     ),
     Check(
         "cert_manager",
-        _select(argocd_names.CERT_MANAGER),
+        _select(argocd.CERT_MANAGER),
         "cert-manager-controller",
         9402,
         {
@@ -88,7 +88,7 @@ _EVERYWHERE = (
     ),
     Check(
         "argocd",
-        _select("argocd-application-controller", argocd_names.NAMESPACE),
+        _select("argocd-application-controller", argocd.NAMESPACE),
         "application-controller",
         8082,
         {"rename_labels": {"name": "application"}},
@@ -106,8 +106,8 @@ _EVERYWHERE = (
 # A spoke has copies of the hub's certificates, which no cert-manager sees. This one is copied with the agent's.
 _COPIED_CERTIFICATE = Check(
     "tls",
-    _select(argocd_names.REDIS, argocd_names.NAMESPACE),
-    argocd_names.REDIS,
+    _select(argocd.REDIS, argocd.NAMESPACE),
+    argocd.REDIS,
     6379,
     {"server": "%%host%%", "port": 6379, "tls_verify": False, "tls_validate_hostname": False},
     endpoint="",

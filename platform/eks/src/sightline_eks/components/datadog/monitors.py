@@ -15,7 +15,7 @@ from sightline_core.outputs.urls import remove_login
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.monitors import RunbookMonitor
 from sightline_eks.components.datadog.pods import AGENTS, NAME
-from sightline_eks.model import argocd_names
+from sightline_eks.model import argocd
 from sightline_signing.monitoring.metrics import WEBHOOKS
 
 if TYPE_CHECKING:
@@ -111,8 +111,8 @@ def _watch_capacity(env: Environment, at: str) -> Iterator[RunbookMonitor]:
 
 def _watch_gitops(env: Environment, at: str) -> Iterator[RunbookMonitor]:
     # An agent is ready only while it is connected with the principal.
-    deployment = argocd_names.PRINCIPAL if env.spec.is_hub else argocd_names.AGENT
-    where = f"{at},kube_namespace:{argocd_names.NAMESPACE},kube_deployment:{deployment}"
+    deployment = argocd.PRINCIPAL if env.spec.is_hub else argocd.AGENT
+    where = f"{at},kube_namespace:{argocd.NAMESPACE},kube_deployment:{deployment}"
     yield RunbookMonitor(
         "argocd-agent",
         "Argo CD's principal is down" if env.spec.is_hub else "Argo CD's agent is disconnected",
@@ -147,7 +147,7 @@ def _watch_expiry(env: Environment, at: str) -> Iterator[RunbookMonitor]:
         yield RunbookMonitor(
             "copied-certificates",
             "the certificates of Argo CD's agent will expire",
-            f"max(last_1h):min:tls.days_left{{{at},kube_namespace:{argocd_names.NAMESPACE}}} < 60",
+            f"max(last_1h):min:tls.days_left{{{at},kube_namespace:{argocd.NAMESPACE}}} < 60",
             "They are valid for {{value}} more days. The hub renews them, but they must be copied to this cluster.",
             "certificate-rotation",
         )

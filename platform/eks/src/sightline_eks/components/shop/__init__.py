@@ -9,8 +9,7 @@ import json
 from typing import TYPE_CHECKING
 
 from sightline_core import yaml_writer
-from sightline_eks.components.shop import common as objects
-from sightline_eks.components.shop import services, stores
+from sightline_eks.components.shop import services, shared, stores
 from sightline_eks.components.shop.credentials import annotate, build_role
 from sightline_eks.components.shop.services import DEREGISTRATION_S
 from sightline_eks.components.shop.stores import CONNECTIONS, count_connections
@@ -138,6 +137,6 @@ def _build_ingress(env: Environment, host: str, *, public: bool) -> Json:
     backend = {"service": {"name": ENTRANCE.name, "port": {"name": "http"}}}
     rule = {"host": host, "http": {"paths": [{"path": "/", "pathType": "Prefix", "backend": backend}]}}
     spec = {"ingressClassName": fixed_settings.INGRESS_CLASS, "tls": [{"hosts": [host]}], "rules": [rule]}
-    ingress = objects.build_object("networking.k8s.io/v1", "Ingress", ENTRANCE.name, spec)
+    ingress = shared.build_object("networking.k8s.io/v1", "Ingress", ENTRANCE.name, spec)
     ingress["metadata"]["annotations"] = annotations
     return ingress

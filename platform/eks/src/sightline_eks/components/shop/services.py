@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from sightline_eks.components.datadog.sockets import SOCKET_MOUNT, SOCKET_VARIABLES, SOCKET_VOLUME
-from sightline_eks.components.shop import common
+from sightline_eks.components.shop import shared
 from sightline_eks.components.shop.credentials import list_files
 from sightline_eks.components.shop.topology import ENTRANCE, NAMESPACE, STORE_PORTS, Service, find_port, select_pods
 from sightline_eks.model.component import Json
@@ -20,9 +20,9 @@ _SHUTDOWN_S = 20  # gunicorn waits 5 s for requests; then threads end, and the t
 def build_objects(service: Service) -> tuple[Json, ...]:
     """Return the account, Service, Deployment and disruption budget of a service."""
     name = service.name
-    spec = {"selector": common.build_selector(name), "maxUnavailable": 1, "unhealthyPodEvictionPolicy": "AlwaysAllow"}
-    budget = common.build_object("policy/v1", "PodDisruptionBudget", name, spec)
-    return common.build_service_account(name), common.build_service(name, "http"), _build_deployment(service), budget
+    spec = {"selector": shared.build_selector(name), "maxUnavailable": 1, "unhealthyPodEvictionPolicy": "AlwaysAllow"}
+    budget = shared.build_object("policy/v1", "PodDisruptionBudget", name, spec)
+    return shared.build_service_account(name), shared.build_service(name, "http"), _build_deployment(service), budget
 
 
 def _build_deployment(service: Service) -> Json:
@@ -42,13 +42,13 @@ def _build_deployment(service: Service) -> Json:
     spec = {
         "replicas": 2,
         "revisionHistoryLimit": 3,
-        "selector": common.build_selector(name),
+        "selector": shared.build_selector(name),
         "strategy": {"type": "RollingUpdate", "rollingUpdate": {"maxSurge": 1, "maxUnavailable": 0}},
-        "template": common.build_pod_template(name, _USER, pod),
+        "template": shared.build_pod_template(name, _USER, pod),
     }
     # No sync wave after the stores: they wait for secrets that a person writes, and Argo CD never retries a sync
     # that timed out. A service ends if its database is not there, and is started again.
-    return common.build_object("apps/v1", "Deployment", name, spec)
+    return shared.build_object("apps/v1", "Deployment", name, spec)
 
 
 def _build_container(service: Service) -> Json:
@@ -58,8 +58,8 @@ def _build_container(service: Service) -> Json:
         "image": f"sightline-{service.name}",
         "ports": [{"name": "http", "containerPort": service.port}],
         "env": _list_variables(service),
-        **common.build_probes(alive=alive, ready=ready),
-        "resources": common.build_resources("100m", "256Mi"),
+        **shared.build_probes(alive=alive, ready=ready),
+        "resources": shared.build_resources("100m", "256Mi"),
         "securityContext": CONTAINER_SECURITY,
         "volumeMounts": [{"name": "tmp", "mountPath": "/tmp"}, SOCKET_MOUNT],  # noqa: S108 - the pod's own volume
     }

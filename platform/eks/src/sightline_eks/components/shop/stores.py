@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from sightline_eks.components.shop import common as objects
+from sightline_eks.components.shop import shared
 from sightline_eks.components.shop.credentials import REDIS_USERS
 from sightline_eks.components.shop.topology import POSTGRES, REDIS, STORE_PORTS, list_clients
 from sightline_eks.model.component import STORAGE_CLASS, Json
@@ -49,7 +49,7 @@ def build_postgres() -> tuple[Json, ...]:
     variables = {"PGDATA": f"{_POSTGRES_HOME}/cluster", "PGHOST": _POSTGRES_SOCKETS, "PGUSER": "postgres"}
     common = {
         "image": POSTGRES,
-        "resources": objects.build_resources("250m", "1Gi"),
+        "resources": shared.build_resources("250m", "1Gi"),
         "securityContext": CONTAINER_SECURITY,
         "volumeMounts": [
             {"name": "data", "mountPath": _POSTGRES_HOME},
@@ -68,7 +68,7 @@ def build_postgres() -> tuple[Json, ...]:
         "command": ["postgres", *(f"--{setting}" for setting in settings)],
         "env": _list_variables(variables | {CONNECTIONS: str(count_connections(2))}),
         "ports": [{"name": POSTGRES, "containerPort": STORE_PORTS[POSTGRES]}],
-        **objects.build_probes(alive=answers, ready=answers),
+        **shared.build_probes(alive=answers, ready=answers),
     }
     pod = {
         "initContainers": [prepare | common],
@@ -94,8 +94,8 @@ def build_redis() -> tuple[Json, ...]:
         "image": REDIS,
         "command": ["redis-server", *(word for name, value in settings.items() for word in (f"--{name}", value))],
         "ports": [{"name": REDIS, "containerPort": STORE_PORTS[REDIS]}],
-        **objects.build_probes(alive=ping, ready=ping),
-        "resources": objects.build_resources("50m", "512Mi"),
+        **shared.build_probes(alive=ping, ready=ping),
+        "resources": shared.build_resources("50m", "512Mi"),
         "securityContext": CONTAINER_SECURITY,
         "volumeMounts": [{"name": "data", "mountPath": "/data"}],
     }
@@ -111,12 +111,12 @@ def _build_store(name: str, user: int, pod: Json, size: str) -> tuple[Json, ...]
     spec = {
         "replicas": 1,
         "serviceName": name,
-        "selector": objects.build_selector(name),
-        "template": objects.build_pod_template(name, user, {"terminationGracePeriodSeconds": 60, **pod}),
+        "selector": shared.build_selector(name),
+        "template": shared.build_pod_template(name, user, {"terminationGracePeriodSeconds": 60, **pod}),
         "volumeClaimTemplates": [build_object("v1", "PersistentVolumeClaim", "data", spec=claim)],
     }
-    stateful_set = objects.build_object("apps/v1", "StatefulSet", name, spec)
-    return objects.build_service_account(name), objects.build_service(name, name), stateful_set
+    stateful_set = shared.build_object("apps/v1", "StatefulSet", name, spec)
+    return shared.build_service_account(name), shared.build_service(name, name), stateful_set
 
 
 def _list_variables(values: dict[str, str]) -> list[Json]:
