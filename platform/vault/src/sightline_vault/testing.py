@@ -2,16 +2,13 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Protocol
+from pathlib import Path
+from typing import Protocol
 
+from sightline_vault.model.cluster import VaultClusterSpec
 from sightline_vault.render.server import Place, Places, text
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-    from pathlib import Path
-
-    from sightline_vault.model.cluster import VaultClusterSpec
 
 
 @dataclass(frozen=True)

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Mapping
 from dataclasses import replace
-from typing import TYPE_CHECKING, Annotated, Any
+from typing import Annotated, Any
 
 from sightline_core.diagnostics import Diagnostic, Related
 from sightline_core.durations import format_duration
@@ -13,15 +14,9 @@ from sightline_slo.files.kubernetes import MetadataSpec, objects_of
 from sightline_slo.files.specs import read as read_files
 from sightline_slo.model import Severity, Spec
 from sightline_slo.sloth.go import formats
-from sightline_slo.specs import codes
+from sightline_slo.specs import Context, codes
 from sightline_slo.specs.native.spec import CODES
 from sightline_slo.windows import Catalogue, Table, default, window
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
-
-    from sightline_slo.specs import Context
-
 
 VERSION = "sloth.slok.dev/v1/AlertWindows"
 

@@ -4,22 +4,20 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import field
-from typing import TYPE_CHECKING, Annotated
+from typing import Annotated
 
+from sightline_core.diagnostics import Diagnostic
 from sightline_core.spec import Each, Range, read_spec, spec_class
+from sightline_core.spec import Spec as ParsedSpec
+from sightline_core.yaml_document import Located, Path
 from sightline_slo.model import Backend, Places, Slo, Spec
+from sightline_slo.specs import Context
 from sightline_slo.specs.common import locate_labels, read_tests
 from sightline_slo.specs.native.alerting import read_alerts, read_budget_alert
 from sightline_slo.specs.native.sli import read_events
 from sightline_slo.specs.native.spec import CODES, AlertingSpec, CountsSpec, Duration, Name, TestSpec
 from sightline_slo.specs.variables import fill
 from sightline_slo.windows import DATADOG, catalogues
-
-if TYPE_CHECKING:
-    from sightline_core.diagnostics import Diagnostic
-    from sightline_core.spec import Spec as ParsedSpec
-    from sightline_core.yaml_document import Located, Path
-    from sightline_slo.specs import Context
 
 VERSION = "datadog/v1"
 

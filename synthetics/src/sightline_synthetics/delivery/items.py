@@ -4,10 +4,8 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 from enum import StrEnum
-from typing import TYPE_CHECKING
 
-if TYPE_CHECKING:
-    from sightline_synthetics.run_metrics import Health
+from sightline_synthetics.run_metrics import Health
 
 
 class Kind(StrEnum):

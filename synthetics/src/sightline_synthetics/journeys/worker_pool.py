@@ -11,22 +11,18 @@ import sys
 import tempfile
 import threading
 import time
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from multiprocessing.connection import Connection
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 import psutil
 
 from sightline_synthetics.journeys.browser import kill_processes
+from sightline_synthetics.journeys.model import Suite
 from sightline_synthetics.journeys.worker_messages import Done, Launched
 from sightline_synthetics.results import STOPPED
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping
-
-    from sightline_synthetics.journeys.model import Suite
 
 MAX_TRIES = 200
 MAX_AGE_S = 3600

@@ -2,12 +2,8 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
+from sightline_core.formats.report import Report
 from sightline_core.json_output import dumps, envelope
-
-if TYPE_CHECKING:
-    from sightline_core.formats.report import Report
 
 NAME = "json"
 QUIET = True

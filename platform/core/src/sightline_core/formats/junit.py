@@ -5,17 +5,13 @@ An error fails the case at its position, or else the case `form` of the file. Wa
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Sequence
 
 from sightline_core.diagnostic_printer import render as frames
+from sightline_core.diagnostics import Diagnostic
+from sightline_core.formats.report import Case, Report
 from sightline_core.lookup_indexes import SpanIndex, group_by
 from sightline_core.outputs.junit import JunitCase, JunitProblem, dump_junit
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from sightline_core.diagnostics import Diagnostic
-    from sightline_core.formats.report import Case, Report
 
 NAME = "junit"
 QUIET = False

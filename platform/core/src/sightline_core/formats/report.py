@@ -3,17 +3,14 @@
 from __future__ import annotations
 
 import os
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import PurePath
-from typing import TYPE_CHECKING, Any
+from typing import Any
 from urllib.parse import quote
 
+from sightline_core.diagnostics import Diagnostic, Span
 from sightline_core.outputs.log import visible
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from sightline_core.diagnostics import Diagnostic, Span
 
 
 @dataclass(frozen=True, slots=True)

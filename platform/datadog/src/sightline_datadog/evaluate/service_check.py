@@ -5,20 +5,17 @@ The state changes after as many equal statuses in a row as the threshold says. h
 
 from __future__ import annotations
 
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from itertools import takewhile
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.evaluate.interface import MonitorResult, Sources
 from sightline_datadog.evaluate.no_data import evaluate_no_data, no_data_delay_s
 from sightline_datadog.evaluate.states import Evaluation, State
+from sightline_datadog.query.alert_nodes import ServiceCheck
 from sightline_datadog.query.tree import call_tags
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from sightline_datadog.query.alert_nodes import ServiceCheck
 
 NAMES = ("ok", "warning", "critical", "unknown")
 _STATES = {"ok": State.OK, "warning": State.WARN, "critical": State.ALERT}

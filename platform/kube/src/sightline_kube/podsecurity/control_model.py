@@ -2,18 +2,15 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
 from enum import StrEnum
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Severity, Span
 from sightline_core.rules import Finding, Rule
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator
-
-    from sightline_kube.pods import Container, PodTemplate
+from sightline_kube.pods import Container, PodTemplate
 
 
 class Profile(StrEnum):

@@ -3,15 +3,13 @@
 from __future__ import annotations
 
 import math
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_core.durations import parse_seconds
 from sightline_local.api.search_bodies import DURATION, Aggregation, Compute, GroupBy, invalid
 from sightline_local.api.search_records import format_time
 from sightline_local.search.tables import Table, quote
-
-if TYPE_CHECKING:
-    from sightline_local.store import Store
+from sightline_local.store import Store
 
 MAX_BUCKETS = 10_000
 MAX_POINTS = 100_000

@@ -4,32 +4,28 @@ from __future__ import annotations
 
 import threading
 import time
+from collections.abc import Callable, Iterable, Mapping
 from contextlib import nullcontext
 from dataclasses import dataclass, field, replace
 from functools import cache, partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_datadog.evaluate.composite import list_part_ids
 from sightline_datadog.evaluate.interface import CheckSource, EventSource, Group, MonitorResult, Sources
 from sightline_datadog.evaluate.monitor import evaluate
 from sightline_datadog.evaluate.monitor_options import MonitorOptions, read_options
+from sightline_datadog.evaluate.source import MetricSource
 from sightline_datadog.evaluate.state_machine import StateUpdate, advance, worst_group
 from sightline_datadog.evaluate.states import Evaluation, GroupState, State, Transition
 from sightline_local.config.group_states import Event, GroupStates
+from sightline_local.config.objects import Objects
 from sightline_local.corrections import find_corrections
 from sightline_local.evaluator.downtimes import ActiveDowntimes
 from sightline_local.evaluator.webhook_payload import Notification, render_notification
+from sightline_local.store.events import StoreEvents
 from sightline_local.store.metric_source import StoreSource
 from sightline_local.store.query_batches import batch_queries
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping
-
-    from sightline_datadog.evaluate.source import MetricSource
-    from sightline_local.config.objects import Objects
-    from sightline_local.store.events import StoreEvents
-    from sightline_local.store.service_checks import StoreChecks
-
+from sightline_local.store.service_checks import StoreChecks
 
 DATADOG_INTERVAL_S = 60
 

@@ -9,15 +9,13 @@ from __future__ import annotations
 import re
 from contextlib import suppress
 from datetime import UTC, datetime
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import orjson
 
 from sightline_local.intake.ids import MAX_TIME_NS, parse_decimal_id, parse_span_id, parse_trace_id
+from sightline_local.store.arrow_batches import LogColumns
 from sightline_local.store.schema import LOG_COLUMNS
-
-if TYPE_CHECKING:
-    from sightline_local.store.arrow_batches import LogColumns
 
 _TIME = ("timestamp", "@timestamp", "time", "date", "ts")
 _LEVEL = ("level", "status", "severity", "levelname")

@@ -11,14 +11,10 @@ from __future__ import annotations
 
 import math
 import struct
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
 
 from sightline_local.intake.bodies import IntakeError
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sightline_local.store.bins import Bin
+from sightline_local.store.bins import Bin
 
 _NS = 1e9
 

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import math
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
 import msgspec
 
@@ -13,12 +12,10 @@ from sightline_local.intake.bodies import IntakeError
 from sightline_local.intake.ids import MAX_TIME_NS
 from sightline_local.intake.item_limits import check_counts, check_msgpack
 from sightline_local.intake.sketch import decode_sketch
+from sightline_local.store import Store
+from sightline_local.store.bins import Bin
 from sightline_local.store.metric_buffer import floor_to_slice
 from sightline_local.store.trace_metrics import build_operation_tags
-
-if TYPE_CHECKING:
-    from sightline_local.store import Store
-    from sightline_local.store.bins import Bin
 
 
 class _Group(msgspec.Struct, rename="pascal"):

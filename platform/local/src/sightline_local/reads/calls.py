@@ -6,12 +6,10 @@ from __future__ import annotations
 
 import re
 import threading
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_investigation.spans.peers import PEER
-
-if TYPE_CHECKING:
-    from sightline_local.store import Store
+from sightline_local.store import Store
 
 # The consumer of a message may start this much later than its parent, the producer.
 _MAX_DELAY_NS = 600 * 10**9

@@ -3,16 +3,13 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from typing import TYPE_CHECKING, Any, NamedTuple
+from collections.abc import Iterable
+from typing import Any, NamedTuple
 
 from sightline_investigation.spans.sample import SPAN_ERROR
 from sightline_local.reads.logs import COLUMNS, log_row
 from sightline_local.reads.sql_conditions import hex_id
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from sightline_local.store import Store
+from sightline_local.store import Store
 
 
 class Span(NamedTuple):

@@ -3,13 +3,11 @@
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_datadog.evaluate.tag_filters import matches
-
-if TYPE_CHECKING:
-    from sightline_datadog.query import tree
-    from sightline_local.store import Store
+from sightline_datadog.query import tree
+from sightline_local.store import Store
 
 MAX_TAG_VALUES = 1000
 _POINTS = (

@@ -3,22 +3,19 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import closing, contextmanager
 from dataclasses import asdict, replace
-from typing import TYPE_CHECKING, Any
+from typing import Any
 from urllib.parse import quote, urlencode
 
+from sightline_investigation.model import Cause, ExampleSpan, Question, Report
 from sightline_investigation.resource_usage import GAUGES
 from sightline_investigation.spans.analysis import compare
+from sightline_investigation.spans.comparison import Comparison
 from sightline_investigation.spans.examples import find_span
 from sightline_local.reads.failure_origins import describe_spans, load_children
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
-
-    from sightline_investigation.model import Cause, ExampleSpan, Question, Report
-    from sightline_investigation.spans.comparison import Comparison
-    from sightline_local.store import Store
+from sightline_local.store import Store
 
 _NUMBER = re.compile(r"[0-9a-f-]{8,}|[0-9]+")
 _SLOW = frozenset({"self_time", "network", "latency", "cpu", "memory"})

@@ -2,20 +2,17 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import orjson
 
 from sightline_core.typed_values import items, mapping
 from sightline_local.reads.run_causes import find_run_cause
 from sightline_local.reads.sql_conditions import Where
+from sightline_local.store import Store
 from sightline_local.store.journey_runs import IS_RECORD
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from sightline_local.store import Store
 
 COLUMNS = "run_id, at_ms, location, cause, duration_ms, reason, error"
 CONSOLE_BYTES = 32 * 1024

@@ -6,17 +6,14 @@ A journey is its name in one environment. The number of queries is the same for 
 from __future__ import annotations
 
 from collections import defaultdict
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_local.reads.journey_runs import COLUMNS, read_check, run_row
 from sightline_local.reads.sql_conditions import Where
+from sightline_local.store import Store
 from sightline_local.store.journey_runs import CAUSES
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping, Sequence
-
-    from sightline_local.store import Store
 
 LISTED_MS = 7 * 86_400_000
 """How long before the newest run a journey that no longer runs is still listed."""

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import orjson
 
@@ -14,9 +14,7 @@ from sightline_local.reads.sql_conditions import Where, hex_id
 from sightline_local.search.conditions import compile_console_search
 from sightline_local.search.facets import count_facets
 from sightline_local.search.tables import LOGS
-
-if TYPE_CHECKING:
-    from sightline_local.store import Store
+from sightline_local.store import Store
 
 _BARS = 60
 # The access log is written just after the span has ended.

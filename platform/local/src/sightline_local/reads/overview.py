@@ -3,10 +3,9 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
-if TYPE_CHECKING:
-    from sightline_local.store import Store
+from sightline_local.store import Store
 
 SPARKS = 30
 _MIN_ACTIVE_S = 10

@@ -2,17 +2,14 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from collections.abc import Mapping, Sequence
+from typing import Any
 
 from sightline_local.intake.ids import parse_span_id, parse_trace_id
 from sightline_local.reads.failure_origins import Children, Span, describe_spans, find_origin, load_children
 from sightline_local.reads.logs import COLUMNS, log_row
+from sightline_local.store import Store
 from sightline_local.store.journey_runs import SERVICE
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from sightline_local.store import Store
 
 
 def find_run_cause(store: Store, run: Mapping[str, Any]) -> dict[str, Any]:

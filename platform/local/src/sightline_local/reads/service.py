@@ -4,18 +4,15 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterable, Mapping
+from typing import Any
 
 from sightline_datadog.names import normalize_service, normalize_tag
 from sightline_investigation.spans.sample import SPAN_ERROR
 from sightline_local.reads.calls import IN_ENV, IN_RANGE, query_calls
 from sightline_local.reads.service_map import EDGE
 from sightline_local.reads.sql_conditions import hex_id
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
-
-    from sightline_local.store import Store
+from sightline_local.store import Store
 
 PARTS = 60
 _MAX_RESOURCES = 50

@@ -2,12 +2,10 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_local.reads.calls import IN_RANGE, query_calls
-
-if TYPE_CHECKING:
-    from sightline_local.store import Store
+from sightline_local.store import Store
 
 EDGE = """{
     'from': caller, 'to': callee, 'from_kind': max(caller_kind), 'to_kind': max(callee_kind), 'calls': count(*),

@@ -2,15 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_local.reads.journeys import Period, count_runs, find_states, summarise
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from sightline_local.store import Store
+from sightline_local.store import Store
 
 MAX_DAYS = 90
 _HOUR_MS, _DAY_MS = 3_600_000, 86_400_000

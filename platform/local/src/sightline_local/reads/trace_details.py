@@ -2,16 +2,14 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import orjson
 
 from sightline_local.intake.ids import parse_trace_id
 from sightline_local.reads.logs import COLUMNS, log_row
 from sightline_local.reads.sql_conditions import hex_id
-
-if TYPE_CHECKING:
-    from sightline_local.store import Store
+from sightline_local.store import Store
 
 MAX_SPANS = 20_000
 _MAX_LOGS = 2_000

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from contextlib import suppress
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_core.errors import SightlineError
 from sightline_local.intake.ids import parse_status_code, parse_trace_id
@@ -12,9 +12,7 @@ from sightline_local.reads.sql_conditions import ROUTE_TAG, Where, hex_id
 from sightline_local.search.conditions import compile_console_search
 from sightline_local.search.facets import count_facets
 from sightline_local.search.tables import SPANS
-
-if TYPE_CHECKING:
-    from sightline_local.store import Store
+from sightline_local.store import Store
 
 _AROUND_NS = 3600 * 1_000_000_000
 _QUEUED_S = 1.0

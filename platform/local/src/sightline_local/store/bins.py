@@ -10,10 +10,8 @@ from __future__ import annotations
 import math
 from collections.abc import Sequence
 from functools import lru_cache
-from typing import TYPE_CHECKING
 
-if TYPE_CHECKING:
-    from sightline_datadog.query.tree import Condition
+from sightline_datadog.query.tree import Condition
 
 Bin = tuple[float, float]
 Limits = tuple[float, float]

@@ -4,19 +4,17 @@ from __future__ import annotations
 
 import json
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING, Any, Literal
+from typing import Any, Literal
 
 from sightline_core.errors import SightlineError
 from sightline_core.http_client import HttpClient, Tls, require_encryption
 from sightline_vault.auth.evidence import Access, Evidence, Login, Mount, Review, Role, Token
+from sightline_vault.client.client import VaultClient
 from sightline_vault.client.connection import Secret
 from sightline_vault.client.transport import VaultError
+from sightline_vault.model.cluster import Cluster, VaultClusterSpec
 from sightline_vault.model.derived_names import Naming
 from sightline_vault.model.policy_paths import granting
-
-if TYPE_CHECKING:
-    from sightline_vault.client.client import VaultClient
-    from sightline_vault.model.cluster import Cluster, VaultClusterSpec
 
 _MISSING = (400, 404)
 _REVIEWS = "/apis/authentication.k8s.io/v1/tokenreviews"

@@ -7,13 +7,10 @@ https://docs.aws.amazon.com/AmazonS3/latest/API/API_PutObject.html (permissions)
 from __future__ import annotations
 
 from dataclasses import replace
-from typing import TYPE_CHECKING
 
 from sightline_aws.needs import AwsNeeds, Bucket, Endpoint, Grant, Key, Role
+from sightline_vault.model.cluster import VaultClusterSpec
 from sightline_vault.model.derived_names import Naming
-
-if TYPE_CHECKING:
-    from sightline_vault.model.cluster import VaultClusterSpec
 
 SEAL = ("kms:Encrypt", "kms:Decrypt", "kms:DescribeKey")
 """The permissions of a server for the seal's key: https://developer.hashicorp.com/vault/docs/configuration/seal/awskms"""

@@ -7,13 +7,11 @@ Vault's `http/sys_health.go`. OpenBao has only 200, 429, 501 and 503.
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_core.http_client import NoAnswerError
+from sightline_vault.client.client import VaultClient
 from sightline_vault.client.transport import STATES
-
-if TYPE_CHECKING:
-    from sightline_vault.client.client import VaultClient
 
 ALWAYS_200 = {
     f"{name}code": "200"

@@ -3,13 +3,10 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
+from sightline_vault.client.client import VaultClient
 from sightline_vault.client.connection import Secret
 from sightline_vault.model.derived_names import TOKEN_FOLDER
-
-if TYPE_CHECKING:
-    from sightline_vault.client.client import VaultClient
 
 TOKEN_FILE = f"{TOKEN_FOLDER}/token"
 """The path of the token in the chart's projected volume."""

@@ -7,7 +7,9 @@ port-forward to the leader's Service, as the leader is restarted last.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable
+from pathlib import Path
+from typing import Any
 
 import click
 
@@ -16,13 +18,8 @@ from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 from sightline_vault.client.options import client_options, describe_port_forward, open_client
 from sightline_vault.commands._options import load_spec, spec_argument
+from sightline_vault.model import VaultClusterSpec
 from sightline_vault.model.derived_names import Naming
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from pathlib import Path
-
-    from sightline_vault.model import VaultClusterSpec
 
 
 @click.command("rollout", help=__doc__)

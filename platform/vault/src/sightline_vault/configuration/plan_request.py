@@ -3,29 +3,24 @@
 from __future__ import annotations
 
 import datetime as dt
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field, replace
-from typing import TYPE_CHECKING
 
 import click
 
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Severity, page
 from sightline_core.outputs.times import format_elapsed
+from sightline_core.plan.changes import Plan
 from sightline_core.yaml_document import load_all
 from sightline_vault.auth.evidence import read_claims
+from sightline_vault.client.connection import Secret
 from sightline_vault.client.health import ALWAYS_200
 from sightline_vault.configuration.plan import Change, plan
 from sightline_vault.configuration.plan_file import PlanInputs
 from sightline_vault.configuration.provider_base import CachedReader, DesiredState, ReadClient
 from sightline_vault.configuration.unmanaged_access import find_grants
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
-    from sightline_core.plan.changes import Plan
-    from sightline_vault.client.connection import Secret
-    from sightline_vault.model import VaultClusterSpec
-
+from sightline_vault.model import VaultClusterSpec
 
 REVIEWER_UNFIT = Code(
     "VLT205",

@@ -7,13 +7,11 @@ Interpolations are plain strings, as in Vault.
 from __future__ import annotations
 
 import re
+from collections.abc import Iterator
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sightline_core.typed_values import Path
+from sightline_core.typed_values import Path
 
 _TOKEN = re.compile(
     r"""(?P<blank>[\s]+|\#[^\n]*|//[^\n]*|/\*.*?\*/)

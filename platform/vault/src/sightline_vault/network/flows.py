@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Mapping
 from ipaddress import ip_network
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_core.lookup_indexes import group_by
 from sightline_kube.flows.declarations import VERSION
 from sightline_kube.flows.networks import inside
+from sightline_vault.model.cluster import Cluster, VaultClusterSpec
 from sightline_vault.model.derived_names import (
     API_PORT,
     CLUSTER_PORT,
@@ -19,11 +21,6 @@ from sightline_vault.model.derived_names import (
     Naming,
 )
 from sightline_vault.model.destinations import find_sockets, list_api_ports
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
-    from sightline_vault.model.cluster import Cluster, VaultClusterSpec
 
 Row = tuple[str, str, tuple[int | str, ...], str]
 

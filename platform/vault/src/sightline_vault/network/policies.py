@@ -6,10 +6,12 @@ https://developer.hashicorp.com/vault/docs/deploy/reference/cluster-network-port
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from collections.abc import Mapping, Sequence
+from typing import Any
 
 from sightline_core.lookup_indexes import group_by
 from sightline_kube.network_policies import build_cidr_peers, build_network_policy, build_pod_peer, build_ports
+from sightline_vault.model.cluster import VaultClusterSpec
 from sightline_vault.model.derived_names import (
     API_PORT,
     CLUSTER_PORT,
@@ -21,11 +23,6 @@ from sightline_vault.model.derived_names import (
     Naming,
 )
 from sightline_vault.model.destinations import find_sockets, list_api_ports
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from sightline_vault.model.cluster import VaultClusterSpec
 
 Entry = dict[str, Any]
 

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_datadog.documents import Document, Kind
+from sightline_vault.model.cluster import VaultClusterSpec
 from sightline_vault.model.derived_names import Naming
 from sightline_vault.observability import slos
 from sightline_vault.observability.audit.shipper import BEHIND, DENIED, EVENTS, USED
@@ -13,11 +15,6 @@ from sightline_vault.observability.metric_map import DRILL_FAILED, DRILL_PASSED,
 from sightline_vault.observability.metrics_collector import CERTIFICATE, IS_LEADER
 from sightline_vault.observability.monitors.servers import count_elections
 from sightline_vault.seal.probe import LATENCY, OK
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
-
-    from sightline_vault.model.cluster import VaultClusterSpec
 
 _SCOPE = "$env,$service"
 COLUMNS = 12

@@ -10,14 +10,12 @@ https://github.com/DataDog/integrations-core/blob/master/vault/datadog_checks/va
 from __future__ import annotations
 
 import json
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
+from sightline_vault.model.cluster import VaultClusterSpec
 from sightline_vault.model.derived_names import AGENT_ROLE, API_PORT, Naming
 from sightline_vault.observability.audit.scrubber import SOURCE
 from sightline_vault.observability.metric_map import metrics
-
-if TYPE_CHECKING:
-    from sightline_vault.model.cluster import VaultClusterSpec
 
 TOKEN_FILE = "/var/run/vault-agent/token"  # noqa: S105 - a path
 AUTHORITY_FILE = "/etc/datadog-agent/vault-ca.crt"

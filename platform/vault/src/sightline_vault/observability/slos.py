@@ -2,14 +2,12 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
+from sightline_vault.model.cluster import VaultClusterSpec
 from sightline_vault.model.derived_names import Naming
 from sightline_vault.observability.metric_map import datadog_name, metrics
 from sightline_vault.observability.metrics_collector import IS_LEADER
-
-if TYPE_CHECKING:
-    from sightline_vault.model.cluster import VaultClusterSpec
 
 AVAILABILITY, LATENCY = "availability", "latency"
 _MIN_REQUESTS = 300

@@ -11,13 +11,11 @@ from __future__ import annotations
 
 import json
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
+from sightline_vault.model.cluster import AuditDevice, VaultClusterSpec
 from sightline_vault.model.derived_names import API_PORT, AUDIT_FOLDER, CLUSTER_PORT, DATA_FOLDER, TLS_FOLDER, Naming
 from sightline_vault.model.releases import guards_generate_root
-
-if TYPE_CHECKING:
-    from sightline_vault.model.cluster import AuditDevice, VaultClusterSpec
 
 
 @dataclass(frozen=True, slots=True)

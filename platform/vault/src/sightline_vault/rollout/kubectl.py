@@ -4,17 +4,14 @@ from __future__ import annotations
 
 import json
 import re
+from collections.abc import Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_core.programs import check_output
+from sightline_vault.model.cluster import VaultClusterSpec
 from sightline_vault.model.derived_names import Naming
 from sightline_vault.rollout.steps import ClusterStatus, Pod
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from sightline_vault.model.cluster import VaultClusterSpec
 
 _TIMEOUT_S = 60
 

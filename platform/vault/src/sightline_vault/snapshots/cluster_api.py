@@ -2,21 +2,18 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, BinaryIO
+from typing import BinaryIO
 
 from sightline_core.errors import SightlineError
 from sightline_core.http_client import NoAnswerError
+from sightline_vault.client import VaultClient
 from sightline_vault.client.client import expected
 from sightline_vault.client.health import health, read_leader
 from sightline_vault.client.transport import VaultError
+from sightline_vault.model.cluster import VaultClusterSpec
 from sightline_vault.model.defaults import CANARY, CANARY_MOUNT, holds_other_secret
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
-    from sightline_vault.client import VaultClient
-    from sightline_vault.model.cluster import VaultClusterSpec
 
 SNAPSHOT = "sys/storage/raft/snapshot"
 FORCED = "sys/storage/raft/snapshot-force"

@@ -18,10 +18,11 @@ import socket
 import subprocess
 import tempfile
 import time
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, replace
 from pathlib import Path
-from typing import TYPE_CHECKING, BinaryIO, TypeVar
+from typing import BinaryIO, TypeVar
 
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
@@ -33,15 +34,11 @@ from sightline_core.errors import SightlineError
 from sightline_core.http_client import ONCE
 from sightline_core.programs import require_program, run_program
 from sightline_vault.client import Connection, Secret, VaultClient
+from sightline_vault.model import VaultClusterSpec
 from sightline_vault.model.derived_names import AUDIT_FOLDER
 from sightline_vault.render.server import Place, Places, text
 from sightline_vault.snapshots import recovery_key
 from sightline_vault.snapshots.cluster_api import ServerStatus, VaultTarget
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping
-
-    from sightline_vault.model import VaultClusterSpec
 
 T = TypeVar("T")
 START_S = 60.0

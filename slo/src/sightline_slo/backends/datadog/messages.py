@@ -2,14 +2,10 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from sightline_datadog.names import normalize_tag
 from sightline_slo.backends.output import describe_silence, number
+from sightline_slo.model import BudgetAlert, Severity, Slo, TrafficAlert, Window
 from sightline_slo.windows.notation import format_datadog_window
-
-if TYPE_CHECKING:
-    from sightline_slo.model import BudgetAlert, Severity, Slo, TrafficAlert, Window
 
 
 def title(slo: Slo, window: Window) -> str:

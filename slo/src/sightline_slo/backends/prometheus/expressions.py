@@ -4,12 +4,9 @@ from __future__ import annotations
 
 import re
 from functools import lru_cache
-from typing import TYPE_CHECKING
 
+from sightline_slo.model import Events, Query, Slo, TimeSlice
 from sightline_slo.windows.notation import format_window
-
-if TYPE_CHECKING:
-    from sightline_slo.model import Events, Query, Slo, TimeSlice
 
 _WINDOW = re.compile(r"\{\{ *\.window *\}\}")
 

@@ -4,27 +4,21 @@ from __future__ import annotations
 
 import datetime as dt
 import zoneinfo
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterable
+from typing import Any
 
+from sightline_core.diagnostics import Diagnostic
+from sightline_core.spec import Spec as ParsedSpec
 from sightline_core.spec import read_spec
 from sightline_core.suggestions import suggestion
+from sightline_core.yaml_document import Located
 from sightline_slo.model import Guard, Maintenance, Places, Slo, Spec, Suppression, Window
-from sightline_slo.specs import codes
+from sightline_slo.specs import Context, codes
 from sightline_slo.specs.common import locate_labels, read_tests
 from sightline_slo.specs.native import alerting
 from sightline_slo.specs.native.sli import read_requests, read_sli
-from sightline_slo.specs.native.spec import CODES, VERSION, FileSpec, SloSpec
+from sightline_slo.specs.native.spec import CODES, VERSION, FileSpec, MaintenanceSpec, SloSpec
 from sightline_slo.specs.variables import fill
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from sightline_core.diagnostics import Diagnostic
-    from sightline_core.spec import Spec as ParsedSpec
-    from sightline_core.yaml_document import Located
-    from sightline_slo.specs import Context
-    from sightline_slo.specs.native.spec import MaintenanceSpec
-
 
 _CHECKED_S = 366 * 86_400
 

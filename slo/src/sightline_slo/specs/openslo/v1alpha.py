@@ -2,20 +2,17 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Annotated, Any, Literal
+from typing import Annotated, Any, Literal
 
+from sightline_core.diagnostics import Diagnostic
 from sightline_core.spec import Each, Range, read_spec, spec_class
+from sightline_core.spec import Spec as ParsedSpec
+from sightline_core.yaml_document import Located
 from sightline_slo.model import Alert, Backend, Events, Places, Severity, Slo, Spec
-from sightline_slo.specs import codes
+from sightline_slo.specs import Context, codes
 from sightline_slo.specs.native.sli import read_query
 from sightline_slo.specs.native.spec import CODES
 from sightline_slo.specs.sloth import SlothName, choose_windows
-
-if TYPE_CHECKING:
-    from sightline_core.diagnostics import Diagnostic
-    from sightline_core.spec import Spec as ParsedSpec
-    from sightline_core.yaml_document import Located
-    from sightline_slo.specs import Context
 
 VERSION = "openslo/v1alpha/SLO"
 _DAY_S = 86400

@@ -3,17 +3,14 @@
 from __future__ import annotations
 
 import json
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterator, Mapping
+from typing import Any
 
 from sightline_core.rules import Finding, rule
 from sightline_core.typed_values import dig, items, mapping
+from sightline_core.yaml_document import Located, Path
 from sightline_eks.access.entries import POLICY_ARN, Entry
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
-    from sightline_core.yaml_document import Located, Path
-    from sightline_eks.access.rules.rule_input import AccessInput
+from sightline_eks.access.rules.rule_input import AccessInput
 
 _ENTRY = "AWS::EKS::AccessEntry"
 _FIX = "change `access.grants` in the spec, and render again"

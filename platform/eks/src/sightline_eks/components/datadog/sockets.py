@@ -2,10 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from sightline_eks.model.component import Json
+from sightline_eks.model.component import Json
 
 _FOLDER = "/var/run/datadog"
 APM_SOCKET, DOGSTATSD_SOCKET = f"{_FOLDER}/apm.socket", f"{_FOLDER}/dsd.socket"

@@ -2,18 +2,15 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any, NamedTuple, TypeVar
+from typing import Any, NamedTuple, TypeVar
 
 from sightline_core.errors import SightlineError
 from sightline_core.http_client.responses import NoAnswerError
 from sightline_core.http_client.retry_policy import RetryPolicy
+from sightline_datadog.transport_protocol import Answer, Transport
 from sightline_investigation.model import Gap
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
-    from sightline_datadog.transport_protocol import Answer, Transport
 
 T = TypeVar("T")
 RETRY = RetryPolicy(attempts=2, first_s=0.5, longest_s=1)

@@ -2,17 +2,12 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
 
 from sightline_core.rules import Finding
 from sightline_core.typed_values import dig, items, mapping
+from sightline_kube.pods import PodTemplate
 from sightline_kube.podsecurity.control_model import Profile, contexts, control
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sightline_kube.pods import PodTemplate
-
 
 _HOST_PROCESS = ("windowsOptions", "hostProcess")
 

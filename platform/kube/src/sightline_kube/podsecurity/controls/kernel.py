@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
 
 from sightline_core.rules import Finding
 from sightline_core.typed_values import dig, items
+from sightline_kube.pods import PodTemplate
 from sightline_kube.podsecurity.control_model import (
     Profile,
     contexts,
@@ -14,12 +15,6 @@ from sightline_kube.podsecurity.control_model import (
     is_windows,
     own_contexts,
 )
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sightline_kube.pods import PodTemplate
-
 
 _PROFILES = ("RuntimeDefault", "Localhost")
 """The AppArmor and seccomp profiles that are allowed."""

@@ -2,20 +2,15 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Iterable, Iterator
 
 from sightline_core.quantities import count_of
 from sightline_core.rules import Finding, rule
 from sightline_core.typed_values import dig, items
 from sightline_kube.label_selectors import matches
 from sightline_kube.rules.availability import count_pods
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-
-    from sightline_vault.lint.lint_input import LintInput
-    from sightline_vault.lint.server_finder import Server
-
+from sightline_vault.lint.lint_input import LintInput
+from sightline_vault.lint.server_finder import Server
 
 _CLUSTER_SIZES = (3, 5, 7)
 

@@ -3,17 +3,13 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
 
 from sightline_core.rules import Finding, rule
 from sightline_core.typed_values import items
+from sightline_kube.pods import Container
+from sightline_vault.lint.lint_input import LintInput
 from sightline_vault.lint.server_finder import commands, containers, find_release, parse_release, variables
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sightline_kube.pods import Container
-    from sightline_vault.lint.lint_input import LintInput
 
 _PROGRAM = re.compile(r"(?:^|[\s;&|(`\"'])(?P<folder>/(?:usr/)?(?:local/)?bin/)?vault(?:\s+-?[a-z]|$)")
 _SETCAP = (2, 0, 0)

@@ -3,16 +3,11 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
 
 from sightline_core.durations import VAULT, parse_seconds
 from sightline_core.rules import Finding, rule
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sightline_vault.lint.lint_input import LintInput
-
+from sightline_vault.lint.lint_input import LintInput
 
 _ADDRESS_VARIABLES = {
     "api_addr": ("VAULT_API_ADDR", "BAO_API_ADDR"),

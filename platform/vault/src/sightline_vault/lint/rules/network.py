@@ -2,24 +2,20 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Iterator, Sequence
+from typing import Any
 
+from sightline_core.diagnostics import Span
 from sightline_core.rules import Finding, rule
 from sightline_core.typed_values import Path, dig, items, mapping
 from sightline_kube.flows.endpoints import NAME_LABEL
 from sightline_kube.flows.networks import network
 from sightline_kube.flows.policies import directions
 from sightline_kube.label_selectors import PodIndex, matches
+from sightline_kube.manifests import Manifest
 from sightline_kube.pods import PodTemplate, templates
+from sightline_vault.lint.lint_input import LintInput, ServerPods
 from sightline_vault.model.derived_names import API_PORT, CLUSTER_PORT
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-    from typing import Any
-
-    from sightline_core.diagnostics import Span
-    from sightline_kube.manifests import Manifest
-    from sightline_vault.lint.lint_input import LintInput, ServerPods
 
 _PEERS = {"ingress": "from", "egress": "to"}
 

@@ -6,20 +6,16 @@ The result of a probe in each state is predicted as `sys/health` (http/sys_healt
 from __future__ import annotations
 
 import re
+from collections.abc import Iterator
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 from urllib.parse import parse_qsl
 
 from sightline_core.rules import Finding, rule
 from sightline_core.typed_values import items
+from sightline_kube.pods import Container
 from sightline_vault.lint.config_reader import Block, is_true
+from sightline_vault.lint.lint_input import LintInput
 from sightline_vault.lint.server_finder import Server, find_services, is_headless
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sightline_kube.pods import Container
-    from sightline_vault.lint.lint_input import LintInput
 
 _HEALTH = re.compile(r"v1/sys/health\b/?(?:\?(?P<query>[^\s\"']*))?")
 _FAILS_ON_STATUS = re.compile(r"\bwget\b|\s(-[a-zA-Z]*f[a-zA-Z]*|--fail[\w-]*)\b")

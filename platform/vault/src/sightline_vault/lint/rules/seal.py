@@ -2,18 +2,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import replace
-from typing import TYPE_CHECKING
 
 from sightline_aws.simulation import Request, Verdict, statements, texts, verdict
 from sightline_core.diagnostics import Related
 from sightline_core.rules import Finding, rule
 from sightline_core.typed_values import mapping
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sightline_vault.lint.lint_input import LintInput
+from sightline_vault.lint.lint_input import LintInput
 
 
 @rule(

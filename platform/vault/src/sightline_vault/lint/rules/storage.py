@@ -3,17 +3,13 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
 
 from sightline_core.quantities import count_of
 from sightline_core.rules import Finding, rule
 from sightline_core.typed_values import dig
 from sightline_vault.lint.config_reader import is_true
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sightline_vault.lint.lint_input import LintInput
+from sightline_vault.lint.lint_input import LintInput
 
 _MIN_MEMORY_BYTES = 512 * 2**20
 _UNITS = {"": 1, "Ki": 2**10, "Mi": 2**20, "Gi": 2**30, "Ti": 2**40, "k": 10**3, "M": 10**6, "G": 10**9, "T": 10**12}

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
 
 from sightline_aws.simulation import texts
 from sightline_core.diagnostics import Severity
@@ -11,12 +11,8 @@ from sightline_core.rules import Finding, rule
 from sightline_core.typed_values import Path, dig, items, mapping
 from sightline_kube.flows.networks import network
 from sightline_vault.lint.config_reader import is_true
+from sightline_vault.lint.lint_input import LintInput
 from sightline_vault.lint.server_finder import commands, containers, variables
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sightline_vault.lint.lint_input import LintInput
 
 
 @rule(

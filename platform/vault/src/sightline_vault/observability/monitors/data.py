@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
 
 from sightline_datadog.monitors import RunbookMonitor, build_check_query
+from sightline_vault.model.cluster import VaultClusterSpec
 from sightline_vault.observability.audit.shipper import BEHIND, DENIED, RAW, USED
 from sightline_vault.observability.metric_map import (
     DRILL_FAILED,
@@ -15,11 +16,6 @@ from sightline_vault.observability.metric_map import (
     datadog_name,
 )
 from sightline_vault.observability.metrics_collector import METRICS
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sightline_vault.model.cluster import VaultClusterSpec
 
 _MAX_UNSHIPPED_BYTES = 64 << 20
 

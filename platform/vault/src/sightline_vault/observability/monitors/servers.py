@@ -3,19 +3,15 @@
 from __future__ import annotations
 
 import math
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
 
 from sightline_core.durations import VAULT, parse_seconds
 from sightline_datadog.monitors import RunbookMonitor, build_check_query
+from sightline_vault.model.cluster import VaultClusterSpec
 from sightline_vault.model.derived_names import Naming
 from sightline_vault.observability.metric_map import CERTIFICATE_STALE, datadog_name
 from sightline_vault.observability.metrics_collector import CAN_CONNECT, CERTIFICATE, IN_CLUSTER, IS_LEADER, UNSEALED
 from sightline_vault.seal.probe import OK
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sightline_vault.model.cluster import VaultClusterSpec
 
 RESTARTS = "kubernetes.containers.restarts"
 """A metric of the Agent's kubelet check: https://docs.datadoghq.com/containers/kubernetes/data_collected/"""
