@@ -29,7 +29,7 @@ def read_calls(service):
     peers = set(re.findall(r'settings\.peer\("(\w+)"\)', text))
     for names in re.findall(r"settings\.peer\(name\) for name in (\(.*?\))", text):
         peers.update(ast.literal_eval(names))
-    stores = {"postgres": "Database(settings.database_url)", "redis": "broker.connect(settings)"}
+    stores = {"postgres": "Database(settings.database_url)", "redis": "redis_client.connect(settings)"}
     return peers | {name for name, call in stores.items() if call in text}
 
 
