@@ -12,20 +12,15 @@ from pathlib import Path
 from unittest import mock
 
 import msgspec
+
 from sightline_aws.reading import read_needs
 from sightline_compliance.collecting.development.github import connect
 from sightline_compliance.collecting.operations.access import read_review
 from sightline_compliance.project.loading import load_configuration
-from sightline_eks.loading import load
-from sightline_secops.running.findings import list_ids, read_finding
-from sightline_secops.running.journal import Journal
-from sightline_secops.running.state import open_state
-from sightline_signing.policy.loading import load_policy
-from sightline_synthetics.probes.loading import load_probes
-
 from sightline_compliance.project.model import Project
 from sightline_compliance.project.values import parse_time
 from sightline_eks.assembly import components_of
+from sightline_eks.loading import load
 from sightline_local.config.database import Database
 from sightline_local.config.group_states import GroupStates
 from sightline_local.config.objects import Objects
@@ -33,11 +28,16 @@ from sightline_local.reads.runs import find_run
 from sightline_local.security.incident_queue import IncidentQueue
 from sightline_local.store import Store
 from sightline_secops.detection.snapshots import read_state
+from sightline_secops.running.findings import list_ids, read_finding
+from sightline_secops.running.journal import Journal
+from sightline_secops.running.state import open_state
 from sightline_service.background import Background
+from sightline_signing.policy.loading import load_policy
 from sightline_signing.release.manifest import parse_manifest
 from sightline_synthetics.delivery.items import State
 from sightline_synthetics.delivery.spool import Spool
 from sightline_synthetics.load.ledger import add_up
+from sightline_synthetics.probes.loading import load_probes
 from sightline_synthetics.schedule.heartbeats import StoredHeartbeats
 from sightline_synthetics.schedule.ledger import Ledger
 from sightline_synthetics.schedule.maintenance import load_maintenance

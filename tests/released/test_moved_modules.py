@@ -16,10 +16,9 @@ MOVES = read_moves()
 
 
 def test_an_old_name_is_the_same_module():
-    from sightline_slo.backtesting import replay as old_replay
-
     from sightline_kube import checker, judging
     from sightline_slo.backtest import replay
+    from sightline_slo.backtesting import replay as old_replay
 
     assert (judging, old_replay) == (checker, replay)
     assert judging.__spec__.name == "sightline_kube.checker"

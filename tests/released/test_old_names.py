@@ -8,13 +8,13 @@ from types import SimpleNamespace
 from typing import TYPE_CHECKING, Any
 
 import pytest
-from sightline_datadog.evaluate.memory import Column, MemorySource
 from sqlalchemy import MetaData, select
 
 from sightline_core import formats
 from sightline_core.http_client.retry_policy import RetryPolicy
 from sightline_datadog.evaluate import formula, monitor
 from sightline_datadog.evaluate.interface import Sources
+from sightline_datadog.evaluate.memory import Column, MemorySource
 from sightline_datadog.settings import resolve
 from sightline_datadog.transport import ClientTransport
 from sightline_demo import stack

@@ -9,7 +9,6 @@ from typing import TYPE_CHECKING
 
 import pytest
 import yaml
-from sightline_vault.configuration.saved import PlanInputs, find_stale
 
 import sightline_cart.app
 import sightline_catalog.app
@@ -25,6 +24,7 @@ from sightline_local.store import Store
 from sightline_signing.key_files import load_verifier
 from sightline_vault.configuration.objects import DesiredState
 from sightline_vault.configuration.plan import plan
+from sightline_vault.configuration.saved import PlanInputs, find_stale
 from sightline_vault.model import read_spec
 from sightline_vault.render.documents import spec_text
 from sightline_vault.seal import record

@@ -15,9 +15,6 @@ from datetime import UTC, datetime
 from pathlib import Path
 from unittest import mock
 
-from sightline_vault.configuration.saved import PlanInputs
-from sightline_vault.seal.record import Record, Share
-
 import sightline_cart.app
 import sightline_catalog.app
 import sightline_fulfilment.app
@@ -36,9 +33,11 @@ from sightline_synthetics.schedule.heartbeats import StoredHeartbeats
 from sightline_synthetics.schedule.ledger import Ledger
 from sightline_synthetics.schedule.slots import Slot, State
 from sightline_synthetics.schedule.storage import Storage, parse_url
+from sightline_vault.configuration.saved import PlanInputs
 from sightline_vault.network.flows import declaration
 from sightline_vault.network.policies import network_policies
 from sightline_vault.render.documents import spec_text
+from sightline_vault.seal.record import Record, Share
 from sightline_vault.snapshots.manifest import Canary, sign
 from tests.cart.conftest import Carts, answer_as_catalog
 from tests.compliance import company
