@@ -50,7 +50,9 @@ IDS = ("nothing", "0", "9" * 5000, "²", "%00", "%ff", "..%2f..%2fetc%2fpasswd",
 
 @pytest.fixture(scope="module")
 def world(tmp_path_factory: pytest.TempPathFactory) -> Iterator[World]:
-    with running(tmp_path_factory.mktemp("garbage")) as found:
+    with running(tmp_path_factory.mktemp("garbage")) as found, pytest.MonkeyPatch.context() as patch:
+        # After 300 requests, the routes of spans would answer 429 without reading the garbage.
+        patch.setattr("sightline_local.api.rate_limits._DOCUMENTED", {})
         bodies = examples.bodies()
         for (app, path), good in bodies.items():
             if "{" not in path and not path.endswith(("validate", "delete", "trigger", "uptimes", "faults")):

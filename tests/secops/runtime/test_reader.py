@@ -192,7 +192,7 @@ def test_an_internal_error_keeps_its_traceback():
     """It is raised in the first process, with a note of where it happened."""
     with closing(ReadingProcess()) as process, pytest.raises(TypeError) as raised:
         RemoteStream(process, OpenRequest(None, follow=False, since=None, saved=None), print)
-    assert "merging.py" in raised.value.__notes__[0]
+    assert "merged_reader.py" in raised.value.__notes__[0]
 
 
 @pytest.mark.parametrize("command", ["replay", "watch"])
