@@ -38,7 +38,7 @@ HUB = str(Path(__file__).parents[2] / "platform/vault/clusters/hub.yaml")
 FLEET = str(Path(__file__).parents[2] / "platform/eks")
 SIGNING = str(Path(__file__).parents[2] / "platform/signing/signing.yaml")
 SECOPS = Path(__file__).parents[2] / "platform/secops"
-AUDIT_LOG = str(SECOPS / "datasets/vault/development/logs")
+AUDIT_LOG = str(Path(__file__).parents[1] / "secops/datasets/vault/development/logs")
 NOBODY = "http://127.0.0.1:1"
 KEY = ("--public-key", HUB) if EXTRA in {"secops", "sigma"} else ()
 """`secops` has boto3, too, so there the command must get as far as reading a key."""
