@@ -8,6 +8,7 @@ command in the log of a CI job.
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable
 from json.encoder import encode_basestring
 from typing import Any
 
@@ -39,6 +40,11 @@ def is_text(plain: str) -> bool:
         return True
     # YAML 1.1 and go-yaml ignore underscores in numbers.
     return _NUMBER.fullmatch(plain.replace("_", "")) is None and _DATE.fullmatch(plain) is None
+
+
+def format_list(items: Iterable[str]) -> str:
+    """Return strings as a list on one line."""
+    return f"[{', '.join(map(format_string, items))}]"
 
 
 def format_string(text: str) -> str:

@@ -17,7 +17,7 @@ from sightline_core.installation import portable_requirement
 from sightline_core.project.model import Project
 from sightline_core.project.reader import read_project
 from sightline_core.project.spec import NAME
-from sightline_core.yaml_writer import format_string
+from sightline_core.yaml_writer import format_list, format_string
 from sightline_datadog.names import normalize_metric, normalize_tag
 
 _FOLDERS = ("slos", "dashboards")
@@ -53,7 +53,7 @@ def render_project(name: str, environments: Sequence[str], slos: str, dashboards
 def describe_service(service: str, operation: str, notify: Sequence[str]) -> Service:
     """Return a service with one SLO to start from."""
     name = to_name(service)
-    handles = f"notify: {_format_list(notify)}" if notify else '# notify: ["@pagerduty-your-team"]'
+    handles = f"notify: {format_list(notify)}" if notify else '# notify: ["@pagerduty-your-team"]'
     quoted = _quote(name=name, service=service, operation=operation, alert=f"{service} availability in ${{env}}")
     return Service(service, name, operation, _render("slo", notify=handles, **quoted))
 
@@ -78,15 +78,11 @@ def render_dashboard(service: Service, *, with_slo: bool) -> str:
 def render_workflow(name: str, environments: Sequence[str], *, branch: str, folder: str, requirement: str) -> str:
     """Return the GitHub workflow of the project in `folder` of its repository."""
     quoted = _quote(name=name, branch=branch, folder=folder, requirement=requirement)
-    return _render("workflow", environments=_format_list(environments), **quoted)
+    return _render("workflow", environments=format_list(environments), **quoted)
 
 
 def _quote(**values: str) -> dict[str, str]:
     return {key: format_string(text) for key, text in values.items()}
-
-
-def _format_list(items: Sequence[str]) -> str:
-    return f"[{', '.join(map(format_string, items))}]"
 
 
 def _render(template: str, **values: str) -> str:

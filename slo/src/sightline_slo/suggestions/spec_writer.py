@@ -10,7 +10,7 @@ from sightline_core.durations import format_duration
 from sightline_core.outputs import log
 from sightline_core.outputs.times import format_elapsed, format_time
 from sightline_core.quantities import count_of
-from sightline_core.yaml_writer import format_string
+from sightline_core.yaml_writer import format_list, format_string
 from sightline_datadog.evaluate.cadence import cadence_s
 from sightline_slo.model import Severity
 from sightline_slo.specs.native.spec import VERSION
@@ -38,7 +38,7 @@ def write_spec(measured: Measurement, name: str, env: str, notify: Sequence[str]
     apm = [f"service: {format_string(spans.service)}"] if spans.service != name else []
     apm += [f"env: {format_string(env)}", f"operation: {format_string(spans.operation)}"]
     if spans.excluded:
-        apm.append(f"exclude_resources: {_format_list(spans.excluded)}  # health checks")
+        apm.append(f"exclude_resources: {format_list(spans.excluded)}  # health checks")
     slos = [("availability", "succeed", measured.availability, measured.limit, apm)]
     if measured.latency is not None:
         threshold, proposal = measured.latency
@@ -59,7 +59,7 @@ def write_spec(measured: Measurement, name: str, env: str, notify: Sequence[str]
             *(_write_silence(silence) if silence else ()),
             "alerting:",
             f"  name: {format_string(f'{spans.service} {kind} in {env}')}",
-            f"  notify: {_format_list(notify)}" if notify else '  # notify: ["@pagerduty-your-team"]',
+            f"  notify: {format_list(notify)}" if notify else '  # notify: ["@pagerduty-your-team"]',
             *_write_tests(proposal, traffic, silence),
         ]
         lines += [f"  - name: {kind}", *(f"    {line}" for line in body)]
@@ -120,7 +120,3 @@ def _write_tests(proposal: Proposal, traffic: Traffic, silence: Silence | None) 
 
 def _comment(text: str) -> list[str]:
     return [f"# {line}" for line in textwrap.wrap(log.visible(text), 110, break_on_hyphens=False)]
-
-
-def _format_list(items: Sequence[str]) -> str:
-    return f"[{', '.join(map(format_string, items))}]"
