@@ -32,7 +32,7 @@ ADMINISTRATOR = ("--as=grace", "--as-group=vault-admins")
 def user(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[User]:
     """The user of a new cluster that has the images, with her spec in `vault.yaml`."""
     archives = [IMAGES / "sightline-vault-helper.tar", IMAGES / f"vault-{request.param}.tar"]
-    absent = [f"no {archive} (see CONTRIBUTING.md)" for archive in archives if not archive.is_file()]
+    absent = [f"no {archive} (see docs/development/testing.md)" for archive in archives if not archive.is_file()]
     if reasons := "; ".join(filter(None, [explain_missing(), *absent])):
         pytest.skip(f"optional: {reasons}")
     cluster = Cluster(tmp_path / "cluster")

@@ -35,8 +35,8 @@ def explain_missing() -> str:
         "" if Path("/sys/fs/cgroup/pids/cgroup.procs").exists() else "the machine has no cgroup v1",
         "" if moto.installed() else "no moto: install the development dependencies",
         program.missing(*TOOLS),
-        f"no {', '.join(system)} on this machine (see CONTRIBUTING.md)" if system else "",
-        f"no {', '.join(conda)} in {find_prefix()} (see CONTRIBUTING.md)" if conda else "",
+        f"no {', '.join(system)} on this machine (see docs/development/testing.md)" if system else "",
+        f"no {', '.join(conda)} in {find_prefix()} (see docs/development/testing.md)" if conda else "",
     ]
     return "; ".join(filter(None, reasons))
 
