@@ -23,7 +23,8 @@ PLACEHOLDER = Code(
     "EKS006",
     "placeholder",
     "A field still has the value that `sightline eks init` wrote. Such specs render, so that you can look at the "
-    "result, but are not fit to deploy. `sightline eks check --strict` fails on them.",
+    "result, but are not fit to deploy. `sightline eks check --strict` fails on them. Sightline's own samples are "
+    "exempt; a copy of them is checked once it names your `repository`.",
     fix="Replace the value before you deploy a stack.",
 )
 _SAMPLE_REPOSITORY = "https://git.example.com/sightline.git"
