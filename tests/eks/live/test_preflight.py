@@ -121,7 +121,9 @@ def test_two_stacks_in_an_existing_vpc(company, tmp_path, capsys):
     assert_problems(check(prod), f"fail connections: .* 6432; their group is {nodes}")
     company.admit(company.database, 6432, UserIdGroupPairs=[{"GroupId": nodes}])
     assert run(["eks", "preflight", str(tmp_path), "--env", "prod", "--json"]) == 0
-    assert {reason["status"] for reason in json.loads(capsys.readouterr().out)["data"]["reasons"]} == {"ok"}
+    output = json.loads(capsys.readouterr().out)
+    assert {reason["status"] for reason in output["data"]["reasons"]} == {"ok"}
+    assert "EKS005" in [finding["code"] for finding in output["diagnostics"]]  # The shared account.
 
 
 def test_the_quotas_and_versions_for_a_new_vpc(company, monkeypatch):

@@ -8,6 +8,7 @@ import pytest
 
 from sightline_core.cli import run
 from sightline_core.errors import SightlineError
+from sightline_eks.commands._specs import Specs
 from sightline_eks.operations.changes.deployed_stack import Stack, read_stack
 from sightline_eks.operations.changes.deployment import DeployOptions, plan_deployment
 from tests.eks.fleets import SPECS, environment
@@ -77,7 +78,7 @@ def test_several_environments_need_one_run_each(monkeypatch, capsys):
     """The error comes before anything is asked."""
     use_credentials(monkeypatch, None)
     monkeypatch.setattr(
-        "sightline_eks.commands.plan.load_with_warnings", lambda *_, **__: (environment("hub").fleet, [])
+        "sightline_eks.commands.plan.load_specs", lambda *_, **__: Specs(environment("hub").fleet, [], {})
     )
     assert run(["eks", "plan", str(SPECS)]) == 2
     assert "--env hub --profile PROFILE" in capsys.readouterr().err

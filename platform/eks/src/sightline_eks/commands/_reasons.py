@@ -5,13 +5,13 @@ from __future__ import annotations
 from itertools import groupby
 from typing import TYPE_CHECKING
 
-from sightline_core.json_output import dumps, envelope
 from sightline_core.outputs.tables import format_table
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
     from sightline_core.console import Console
+    from sightline_eks.commands._specs import Specs
     from sightline_eks.operations.live_checks import Report
     from sightline_eks.operations.readiness.model import Reason
 
@@ -34,12 +34,12 @@ def print_rows(rows: Sequence[Row], console: Console) -> None:
         console.out(line.replace(status, painted, 1))
 
 
-def print_report(name: str, report: Report, console: Console, *, as_json: bool) -> None:
+def print_report(name: str, report: Report, specs: Specs, console: Console, *, as_json: bool) -> None:
     """Print the report of an environment, with its verdict last."""
     if as_json:
         reasons = [_summarise(reason, report) for reason in report.reasons]
         data = {"environment": name, "verdict": report.verdict, "reasons": reasons, "never_checked": report.limits}
-        console.out(dumps(envelope(data, report.list_findings())), end="")
+        console.out(specs.format_json(data, report.list_findings()), end="")
         return
     rows: list[Row] = []
     for link, group in groupby(report.reasons, report.link):

@@ -8,7 +8,8 @@ import click
 
 from sightline_core.console import Console
 from sightline_core.exit_codes import ExitCode
-from sightline_eks.commands._options import env_option, folder_argument, json_option, load_fleet
+from sightline_eks.commands._options import env_option, folder_argument, json_option
+from sightline_eks.commands._specs import load_specs
 
 
 @click.command("access", help=f"{__doc__}\n\nExit code 1 if an escalation has no waiver, or a waiver has expired.")
@@ -20,8 +21,6 @@ def command(folder: Path, names: tuple[str, ...], *, as_json: bool) -> int:
     import datetime as dt
     from dataclasses import asdict
 
-    from sightline_core.files import read_text
-    from sightline_core.json_output import dumps, envelope
     from sightline_eks.access.component import evaluate
     from sightline_eks.access.printer import format_text
     from sightline_eks.access.waivers import check_expired
@@ -29,7 +28,8 @@ def command(folder: Path, names: tuple[str, ...], *, as_json: bool) -> int:
     from sightline_eks.validation.access import locate
 
     console, today = Console.detect(), dt.datetime.now(dt.UTC).date()
-    chosen = load_fleet(folder, console, as_json=as_json).select(names)
+    specs = load_specs(folder, console, as_json=as_json)
+    chosen = specs.fleet.select(names)
     matrices = {env.name: evaluate(env, components_of(env)) for env in chosen}
     expired = [
         check_expired.report(finding)
@@ -38,8 +38,8 @@ def command(folder: Path, names: tuple[str, ...], *, as_json: bool) -> int:
     ]
     if as_json:
         data = {name: [asdict(column) for column in matrix] for name, matrix in matrices.items()}
-        console.out(dumps(envelope(data, expired)), end="")
+        console.out(specs.format_json(data, expired), end="")
     else:
         console.out_lines("\n".join(format_text(*pair, console.width) for pair in matrices.items()).rstrip())
-        console.findings(expired, {item.span.file: read_text(Path(item.span.file)) for item in expired if item.span})
+        console.findings(expired, specs.sources)
     return ExitCode.FAILED if expired else ExitCode.OK

@@ -18,16 +18,15 @@ import click
 from sightline_core.console import Console
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
-from sightline_core.json_output import dumps, envelope
 from sightline_core.option_types import DurationOption
 from sightline_eks.commands._options import (
     RENDERED,
     context_option,
     folder_argument,
     json_option,
-    load_fleet,
     one_env_option,
 )
+from sightline_eks.commands._specs import Specs, load_specs
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
@@ -70,14 +69,15 @@ def command(
     from sightline_eks.bootstrap.steps import Settings, check_options, plan_steps, prepare
 
     console, settings = Console.detect(), Settings(**options)
-    (env,) = load_fleet(settings.folder, console, as_json=as_json).select([name])
+    specs = load_specs(settings.folder, console, as_json=as_json)
+    (env,) = specs.fleet.select([name])
     check_options(env, settings)
     rendered = rendered or settings.folder / RENDERED
     obstacles, warning = list(find_obstacles(env, settings.folder, rendered)), check_revision(env, rendered)
     if dry_run:
         if warning:
             console.warn(warning)
-        _print_steps(env, plan_steps(env), obstacles, console, as_json=as_json)
+        _print_steps(env, plan_steps(env), obstacles, specs, console, as_json=as_json)
         return ExitCode.OK
     if len(obstacles) > 1:
         raise SightlineError(f"cannot bootstrap `{env.name}`", why="\n".join(map(_describe, obstacles)))
@@ -95,7 +95,7 @@ def command(
         step.perform(inputs)
     notes = list(_list_next_steps(env, inputs))
     if as_json:
-        console.out(dumps(envelope(_summarise(env, plan) | {"done": True, "next": notes})), end="")
+        console.out(specs.format_json(_summarise(env, plan) | {"done": True, "next": notes}), end="")
     else:
         console.notes("\n".join([f"bootstrapped {env.name}", *notes]))
     return ExitCode.OK
@@ -134,11 +134,17 @@ def _summarise(env: Environment, plan: Plan[Step]) -> dict[str, object]:
 
 
 def _print_steps(
-    env: Environment, plan: Plan[Step], obstacles: Sequence[SightlineError], console: Console, *, as_json: bool
+    env: Environment,
+    plan: Plan[Step],
+    obstacles: Sequence[SightlineError],
+    specs: Specs,
+    console: Console,
+    *,
+    as_json: bool,
 ) -> None:
     if as_json:
         errors = [{"message": error.message, "why": error.why, "help": error.help} for error in obstacles]
-        console.out(dumps(envelope(_summarise(env, plan) | {"done": False, "obstacles": errors})), end="")
+        console.out(specs.format_json(_summarise(env, plan) | {"done": False, "obstacles": errors}), end="")
         return
     for number, step in enumerate(plan.changes, 1):
         console.out(f"{number:2}. {step.name} ({step.reason})")

@@ -12,7 +12,8 @@ import click
 
 from sightline_core.console import Console
 from sightline_core.exit_codes import ExitCode
-from sightline_eks.commands._options import context_option, folder_argument, json_option, load_fleet, one_env_option
+from sightline_eks.commands._options import context_option, folder_argument, json_option, one_env_option
+from sightline_eks.commands._specs import load_specs
 
 _STDERR = 2
 
@@ -34,13 +35,13 @@ def command(
     import subprocess
 
     from sightline_core.errors import SightlineError
-    from sightline_core.json_output import dumps, envelope
     from sightline_core.outputs import shell
     from sightline_core.programs import require_program
     from sightline_eks.bootstrap.tunnel import plan_tunnel, write_context
 
     console = Console.detect()
-    (env,) = load_fleet(folder, console, as_json=as_json).select([name])
+    specs = load_specs(folder, console, as_json=as_json)
+    (env,) = specs.fleet.select([name])
     tunnel = plan_tunnel(env, folder, context or env.name, port, profile)
     commands = [*tunnel.configuration, tunnel.session]
     if not dry_run:
@@ -59,7 +60,7 @@ def command(
             fix = f"use a profile of the account {env.spec.account} that may start sessions, and a free --port"
             raise SightlineError("the session failed", where=shell.command(*tunnel.session), help=fix)
     if as_json:
-        console.out(dumps(envelope({"context": tunnel.context, "port": tunnel.port, "commands": commands})), end="")
+        console.out(specs.format_json({"context": tunnel.context, "port": tunnel.port, "commands": commands}), end="")
     elif dry_run:
         console.out_lines("\n".join(shell.command(*words) for words in commands))
     return ExitCode.OK

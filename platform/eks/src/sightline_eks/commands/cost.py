@@ -17,7 +17,8 @@ from sightline_core.console import Console
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 from sightline_core.outputs.tables import format_table
-from sightline_eks.commands._options import RENDERED, env_option, folder_argument, json_option, load_fleet
+from sightline_eks.commands._options import RENDERED, env_option, folder_argument, json_option
+from sightline_eks.commands._specs import load_specs
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -57,30 +58,29 @@ def command(
     as_json: bool,
 ) -> int:
     """Print the estimates."""
-    from sightline_core.json_output import dumps, envelope
     from sightline_eks.operations.cost import NOT_INCLUDED, estimate, read_prices
     from sightline_eks.operations.cost.prices import PRICES
 
     console, day = Console.detect(), (today or dt.datetime.now(dt.UTC)).date()
-    fleet = load_fleet(folder, console, as_json=as_json)
-    chosen = fleet.select(names)
+    specs = load_specs(folder, console, as_json=as_json)
+    chosen = specs.fleet.select(names)
     prices = read_prices(table or (folder / PRICES if (folder / PRICES).exists() else None))
     estimates = [
-        estimate(files, prices, fleet.versions, day, env.document.span_of(("budget", "monthly_usd")))
+        estimate(files, prices, specs.fleet.versions, day, env.document.span_of(("budget", "monthly_usd")))
         for env, files in zip(chosen, _render(chosen, folder / RENDERED if rendered else None), strict=True)
     ]
     findings = [finding for cost in estimates for finding in cost.findings]
     if as_json:
         tables = [{"date": str(table.date), "sources": table.sources} for table in prices.tables]
         data = {"environments": list(map(_summarise, estimates)), "prices": tables, "not_included": NOT_INCLUDED}
-        console.out(dumps(envelope(data, findings)), end="")
+        console.out(specs.format_json(data, findings), end="")
     else:
         for cost in estimates:
             _print(cost, console)
         *own, ours = prices.tables
         console.out("".join(f"Your prices of {table.date}. " for table in own) + f"List prices of {ours.date}.")
         console.out_lines("\n  ".join(("Not included:", *NOT_INCLUDED)))
-        console.findings(findings, _read_sources(chosen))
+        console.findings(findings, specs.sources)
     return ExitCode.FAILED if findings else ExitCode.OK
 
 
@@ -95,12 +95,6 @@ def _render(chosen: Sequence[Environment], saved: Path | None) -> list[Rendering
         if env.name not in renderings:
             raise SightlineError(f"`{env.name}` is not rendered", where=str(saved), help=RENDER_AGAIN)
     return [renderings[env.name] for env in chosen]
-
-
-def _read_sources(chosen: Sequence[Environment]) -> dict[str, str]:
-    from sightline_core.files import read_text
-
-    return {env.document.span.file: read_text(Path(env.document.span.file)) for env in chosen}
 
 
 def _summarise(estimate: Estimate) -> dict[str, Any]:

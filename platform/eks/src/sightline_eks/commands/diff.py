@@ -13,14 +13,8 @@ import click
 
 from sightline_core.console import Console
 from sightline_core.exit_codes import ExitCode
-from sightline_eks.commands._options import (
-    RENDERED,
-    env_option,
-    folder_argument,
-    json_option,
-    load_with_warnings,
-    print_findings,
-)
+from sightline_eks.commands._options import RENDERED, env_option, folder_argument, json_option
+from sightline_eks.commands._specs import load_specs
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -50,7 +44,6 @@ def command(
     folder: Path, names: tuple[str, ...], rendered: Path | None, between: tuple[str, str] | None, *, as_json: bool
 ) -> int:
     """Print the differences."""
-    from sightline_core.json_output import dumps, envelope
     from sightline_core.plan.changes import Action
     from sightline_eks.operations.changes.file_diff import compare_environments
     from sightline_eks.operations.changes.printer import CHANGES, print_changes, summarise
@@ -59,8 +52,8 @@ def command(
     if between and (names or rendered or between[0] == between[1]):
         raise click.UsageError("--between takes two different environments, and neither --env nor --rendered")
     console = Console.detect()
-    fleet, warnings = load_with_warnings(folder, console, as_json=as_json)
-    chosen = fleet.select(between or names)
+    specs = load_specs(folder, console, as_json=as_json)
+    chosen = specs.fleet.select(between or names)
     files = {env.name: render_environment(env) for env in chosen}
     findings: list[Diagnostic] = []
     if between:
@@ -74,13 +67,13 @@ def command(
             findings += _check_versions(env, rendered or folder / RENDERED, everything)
     if as_json:
         parts = [{"name": name, **summarise(plans[name])} for name in plans]
-        console.out(dumps(envelope({"parts": parts}, [*warnings, *findings])), end="")
+        console.out(specs.format_json({"parts": parts}, findings), end="")
     else:
         for name, plan in plans.items():
             print_changes(name, plan, console, labels)
         if not plans:
             console.out("no changes")
-        print_findings(findings, console)
+        console.findings(findings, specs.sources)
     return ExitCode.OK if all(plan.empty for plan in plans.values()) else ExitCode.FAILED
 
 

@@ -12,7 +12,8 @@ import click
 
 from sightline_core.console import Console
 from sightline_core.exit_codes import ExitCode
-from sightline_eks.commands._options import env_option, folder_argument, json_option, load_fleet
+from sightline_eks.commands._options import env_option, folder_argument, json_option
+from sightline_eks.commands._specs import load_specs
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -29,21 +30,20 @@ if TYPE_CHECKING:
 @json_option
 def command(folder: Path, names: tuple[str, ...], *, update: bool, offline: bool, as_json: bool) -> int:
     """Write the images of all environments. `--env` only limits the look-ups."""
-    from sightline_core.json_output import dumps, envelope
     from sightline_eks.images import list_images, look_up, merge, write_lock
     from sightline_eks.model.reader import LOCK
 
     if update and offline:
         raise click.UsageError("--update asks the registries, so it cannot be used with --offline")
     console, file = Console.detect(), folder / LOCK
-    fleet = load_fleet(folder, console, as_json=as_json)
-    known = list_images(fleet.environments)
-    wanted = [name for name, digest in list_images(fleet.select(names)).items() if update or not digest]
+    specs = load_specs(folder, console, as_json=as_json)
+    known = list_images(specs.fleet.environments)
+    wanted = [name for name, digest in list_images(specs.fleet.select(names)).items() if update or not digest]
     entries = merge(known, {} if offline else look_up(wanted, os.environ))
-    changed, removed = write_lock(file, entries), sorted(fleet.digests.keys() - known.keys())
+    changed, removed = write_lock(file, entries), sorted(specs.fleet.digests.keys() - known.keys())
     if as_json:
         data = {"file": str(file), "changed": changed, "images": list(map(_as_json, entries)), "removed": removed}
-        console.out(dumps(envelope(data)), end="")
+        console.out(specs.format_json(data), end="")
     else:
         _print(console, entries, removed)
         locked = sum(bool(entry.digest) for entry in entries)

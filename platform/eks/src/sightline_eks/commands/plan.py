@@ -14,14 +14,8 @@ import click
 from sightline_core.console import Console
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
-from sightline_eks.commands._options import (
-    RENDERED,
-    env_option,
-    folder_argument,
-    json_option,
-    load_with_warnings,
-    print_findings,
-)
+from sightline_eks.commands._options import RENDERED, env_option, folder_argument, json_option
+from sightline_eks.commands._specs import load_specs
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -37,14 +31,13 @@ if TYPE_CHECKING:
 @json_option
 def command(folder: Path, names: tuple[str, ...], profile: str | None, *, offline: bool, as_json: bool) -> int:
     """Print the plans."""
-    from sightline_core.json_output import dumps, envelope
     from sightline_eks.infrastructure.synthesis import render_template
     from sightline_eks.operations.changes.deployed_stack import Stack, read_stack
     from sightline_eks.operations.changes.deployment import DeployOptions, plan_deployment
 
     console = Console.detect()
-    fleet, warnings = load_with_warnings(folder, console, as_json=as_json)
-    chosen = fleet.select(names)
+    specs = load_specs(folder, console, as_json=as_json)
+    chosen = specs.fleet.select(names)
     if len(chosen) > 1 and not offline:
         raise SightlineError(
             "one set of credentials cannot plan several environments",
@@ -59,13 +52,13 @@ def command(folder: Path, names: tuple[str, ...], profile: str | None, *, offlin
     findings = [finding for deployment in deployments for finding in deployment.findings]
     if as_json:
         result = {"offline": offline, "environments": list(map(_summarise, deployments))}
-        console.out(dumps(envelope(result, [*warnings, *findings])), end="")
+        console.out(specs.format_json(result, findings), end="")
     else:
         for index, deployment in enumerate(deployments):
             if index:
                 console.out("")
             _print(deployment, console, offline=offline)
-        print_findings(findings, console)
+        console.findings(findings, specs.sources)
     return ExitCode.OK if all(deployment.plan.empty for deployment in deployments) else ExitCode.FAILED
 
 

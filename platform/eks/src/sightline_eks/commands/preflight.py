@@ -12,8 +12,9 @@ from pathlib import Path
 import click
 
 from sightline_core.console import Console
-from sightline_eks.commands._options import folder_argument, json_option, load_fleet, one_env_option
+from sightline_eks.commands._options import folder_argument, json_option, one_env_option
 from sightline_eks.commands._reasons import print_report
+from sightline_eks.commands._specs import load_specs
 
 
 @click.command("preflight", help=__doc__)
@@ -29,7 +30,8 @@ def command(folder: Path, name: str, profile: str | None, *, as_json: bool) -> i
     from sightline_eks.operations.preflight.checklist import check_account
 
     console = Console.detect()
-    (env,) = load_fleet(folder, console, as_json=as_json).select([name])
+    specs = load_specs(folder, console, as_json=as_json)
+    (env,) = specs.fleet.select([name])
     report = check_account(Account(env, AwsReader(env.spec.region, profile), render_template))
-    print_report(env.name, report, console, as_json=as_json)
+    print_report(env.name, report, specs, console, as_json=as_json)
     return report.exit_code

@@ -14,8 +14,9 @@ import click
 
 from sightline_core.console import Console
 from sightline_core.exit_codes import ExitCode
-from sightline_eks.commands._options import RENDERED, env_option, folder_argument, json_option, load_fleet
+from sightline_eks.commands._options import RENDERED, env_option, folder_argument, json_option
 from sightline_eks.commands._reasons import list_rows, print_rows
+from sightline_eks.commands._specs import load_specs
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -39,20 +40,20 @@ def command(
     folder: Path, names: tuple[str, ...], target: str | None, today: dt.datetime | None, *, as_json: bool
 ) -> int:
     """Print the verdicts."""
-    from sightline_core.json_output import dumps, envelope
     from sightline_eks.checks.applications.reader import read_application
     from sightline_eks.operations.readiness.verdict import check_readiness
     from sightline_eks.operations.rendered_files import read_renderings
 
     console, day, rendered = Console.detect(), (today or dt.datetime.now(dt.UTC)).date(), folder / RENDERED
-    chosen, saved = load_fleet(folder, console, as_json=as_json).select(names), read_renderings(rendered)
+    specs = load_specs(folder, console, as_json=as_json)
+    chosen, saved = specs.fleet.select(names), read_renderings(rendered)
     verdicts = []
     for env in chosen:
         applications = {app.name: read_application(env, app, rendered) for app in env.spec.applications}
         verdicts.append(check_readiness(env, target, day, saved.get(env.name), applications))
     if as_json:
         findings = [finding for verdict in verdicts for finding in verdict.findings]
-        console.out(dumps(envelope({"environments": list(map(_summarise, verdicts))}, findings)), end="")
+        console.out(specs.format_json({"environments": list(map(_summarise, verdicts))}, findings), end="")
     else:
         for index, verdict in enumerate(verdicts):
             _print(verdict, console, first=index == 0)

@@ -8,7 +8,8 @@ import click
 
 from sightline_core.console import Console
 from sightline_core.exit_codes import ExitCode
-from sightline_eks.commands._options import RENDERED, env_option, folder_argument, json_option, load_with_warnings
+from sightline_eks.commands._options import RENDERED, env_option, folder_argument, json_option
+from sightline_eks.commands._specs import load_specs
 
 _MAX_LISTED = 30
 
@@ -23,19 +24,18 @@ _MAX_LISTED = 30
 @json_option
 def command(folder: Path, names: tuple[str, ...], out: Path | None, *, check: bool, as_json: bool) -> int:
     """Write changed files, and delete those of an earlier run that are no longer rendered."""
-    from sightline_core.json_output import dumps, envelope
     from sightline_core.rendered_folder import compare, write
     from sightline_eks.render.files import MANIFEST, render_environment
 
     console, out = Console.detect(), out or folder / RENDERED
-    fleet, warnings = load_with_warnings(folder, console, as_json=as_json)
-    chosen = fleet.select(names)
+    specs = load_specs(folder, console, as_json=as_json)
+    chosen = specs.fleet.select(names)
     files = {name: text for env in chosen for name, text in render_environment(env).items()}
     only = [env.name for env in chosen] if names else []
     differs = (compare if check else write)(out, files, MANIFEST, only=only)
     if as_json:
         data = {"files": sorted(files), "changed": differs.changed, "missing": differs.missing, "stale": differs.stale}
-        console.out(dumps(envelope(data, warnings)), end="")
+        console.out(specs.format_json(data), end="")
     else:
         lines = list(differs.describe(written=not check))
         for line in lines[:_MAX_LISTED]:

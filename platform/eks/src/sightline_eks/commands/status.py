@@ -13,8 +13,9 @@ from pathlib import Path
 import click
 
 from sightline_core.console import Console
-from sightline_eks.commands._options import context_option, folder_argument, json_option, load_fleet, one_env_option
+from sightline_eks.commands._options import context_option, folder_argument, json_option, one_env_option
 from sightline_eks.commands._reasons import print_report
+from sightline_eks.commands._specs import load_specs
 
 
 @click.command("status", help=__doc__)
@@ -29,7 +30,8 @@ def command(folder: Path, name: str, *, context: str, as_json: bool) -> int:
     from sightline_eks.operations.status.cluster_reader import ClusterReader
 
     console = Console.detect()
-    (env,) = load_fleet(folder, console, as_json=as_json).select([name])
+    specs = load_specs(folder, console, as_json=as_json)
+    (env,) = specs.fleet.select([name])
     report = check_cluster(ClusterReader(env, Cluster(context or env.name)), folder, dt.datetime.now(dt.UTC))
-    print_report(env.name, report, console, as_json=as_json)
+    print_report(env.name, report, specs, console, as_json=as_json)
     return report.exit_code
