@@ -9,7 +9,8 @@ from typing import TYPE_CHECKING
 
 from sightline_core import yaml_writer
 from sightline_core.spec import spec_class
-from sightline_eks.model.spec import Grant, Label, Persona, Waiver
+from sightline_eks.model.field_types import Label
+from sightline_eks.model.spec import Grant, Persona, Waiver
 
 if TYPE_CHECKING:
     from collections.abc import Iterable

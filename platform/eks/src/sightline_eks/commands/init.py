@@ -12,7 +12,7 @@ from sightline_core.console import Console
 from sightline_core.exit_codes import ExitCode
 from sightline_core.spec import Pattern
 from sightline_eks.commands._options import RENDERED, json_option
-from sightline_eks.model import spec
+from sightline_eks.model import field_types
 
 
 def _matching(pattern: Pattern) -> Callable[[click.Context, click.Parameter, str], str]:
@@ -26,9 +26,9 @@ def _matching(pattern: Pattern) -> Callable[[click.Context, click.Parameter, str
 
 @click.command("init", help=__doc__)
 @click.argument("folder", type=click.Path(file_okay=False, path_type=Path), default="platform/eks")
-@click.option("--company", required=True, callback=_matching(spec.NAME), help="The prefix of names in AWS.")
+@click.option("--company", required=True, callback=_matching(field_types.NAME), help="The prefix of names in AWS.")
 @click.option(
-    "--region", default="eu-central-1", show_default=True, callback=_matching(spec.REGION), help="AWS region."
+    "--region", default="eu-central-1", show_default=True, callback=_matching(field_types.REGION), help="AWS region."
 )
 @click.option("--external-hub", is_flag=True, help="Two clusters, for a Vault and an Argo CD that run elsewhere.")
 @json_option
@@ -75,4 +75,4 @@ def _find_path(folder: Path) -> str:
     whole = folder.resolve() / RENDERED
     root = next((parent for parent in whole.parents if (parent / ".git").exists()), Path.cwd())
     path = whole.relative_to(root).as_posix() if whole.is_relative_to(root) else RENDERED
-    return path if re.fullmatch(spec.FOLDER.pattern, path) else RENDERED
+    return path if re.fullmatch(field_types.FOLDER.pattern, path) else RENDERED

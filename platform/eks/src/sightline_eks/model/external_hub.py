@@ -9,8 +9,9 @@ from ipaddress import IPv4Address
 from typing import TYPE_CHECKING, Annotated, Literal
 
 from sightline_core.spec import Doc, Parsed, ParseError, Pattern, Range, spec_class
+from sightline_eks.model.field_types import DNS_LABEL, Cidr, Label
 from sightline_eks.model.remote_hosts import find_port
-from sightline_eks.model.spec import DNS_LABEL, Cidr, Label, Shared
+from sightline_eks.model.spec import Shared
 from sightline_eks.model.subnets import HubService, is_public
 
 if TYPE_CHECKING:

@@ -17,7 +17,8 @@ if TYPE_CHECKING:
 
     from sightline_core.spec import Spec
     from sightline_core.yaml_document import Path
-    from sightline_eks.model.spec import EnvironmentSpec, Network, Subnet
+    from sightline_eks.model.network_spec import Network, Subnet
+    from sightline_eks.model.spec import EnvironmentSpec
 
 # Limits of AWS
 _VPC_PREFIXES = range(16, 29)

@@ -10,9 +10,9 @@ from pathlib import Path
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic
 from sightline_core.spec import Codes, Spec, read_spec_text, spec_class
+from sightline_eks.model.field_types import Date
 from sightline_eks.model.remote_hosts import find_port
 from sightline_eks.model.revisions import MOVING, is_range
-from sightline_eks.model.spec import Date
 
 VERSION = "sightline/eks-versions/v1"
 INVALID = Code(

@@ -18,7 +18,7 @@ from sightline_eks.model.subnets import HUB_PORTS, SERVICE_CIDR
 if TYPE_CHECKING:
     from sightline_eks.model.component import Component, Json
     from sightline_eks.model.fleet import Environment
-    from sightline_eks.model.spec import Network
+    from sightline_eks.model.network_spec import Network
 
 SUMMARY_VERSION = "sightline/eks-environment/v1"
 

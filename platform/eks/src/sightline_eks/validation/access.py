@@ -14,7 +14,7 @@ from sightline_eks.access.escalations import ESCALATIONS
 from sightline_eks.access.personas import collect_further_rights, list_included, merge_personas, read_builtin_personas
 from sightline_eks.access.waivers import check_unused, list_escalations, list_waived
 from sightline_eks.components import declared_parts
-from sightline_eks.model.spec import DNS_LABEL
+from sightline_eks.model.field_types import DNS_LABEL
 from sightline_eks.vault import component as vault
 
 if TYPE_CHECKING:

@@ -11,7 +11,7 @@ from sightline_eks.checks.applications.folder import Folder, locate_field
 from sightline_eks.checks.expectations import EMPTY, expect, flag, one_of
 from sightline_eks.checks.readers.yaml_node import Node
 from sightline_eks.model.frontends import ALB_ANNOTATION, Frontend
-from sightline_eks.model.spec import INGRESS_CLASS
+from sightline_eks.model.network_spec import INGRESS_CLASS
 from sightline_kube.label_selectors import PodIndex
 from sightline_kube.pods import PodTemplate, templates
 

@@ -79,7 +79,7 @@ def _check_services(folder: Folder, graph: Graph, pods: list[Pod]) -> Iterator[F
             is_reached = any(graph.reach(source, target).ports & ports for source in pods)
             if ports and not is_reached and not _admits_others(graph, target):
                 fix = "add an Ingress, or a NetworkPolicy for the egress of its clients and the ingress of its pods"
-                yield Finding(f"the default deny lets nothing reach {service}", service.head, help=fix)
+                yield Finding(f"no NetworkPolicy allows traffic to {service}", service.head, help=fix)
 
 
 def _admits_others(graph: Graph, pod: Pod) -> bool:

@@ -6,8 +6,10 @@ from collections.abc import Mapping
 from typing import TYPE_CHECKING, Annotated, Literal
 
 from sightline_core.spec import Pattern, spec_class
+from sightline_eks.model.field_types import Cidr, Name
+from sightline_eks.model.network_spec import Network
 from sightline_eks.model.secret_injection import VaultLayout
-from sightline_eks.model.spec import PINNED, Cidr, Name, Network
+from sightline_eks.model.spec import PINNED
 from sightline_eks.model.subnets import HUB_PORTS, AddressPlan, HubService
 
 if TYPE_CHECKING:

@@ -19,7 +19,7 @@ from sightline_kube.builders import ZONE, build_spread_constraint
 if TYPE_CHECKING:
     from aws_cdk import CfnResource
 
-    from sightline_eks.model.spec import Network
+    from sightline_eks.model.network_spec import Network
 
 
 _SPREAD = build_spread_constraint(ZONE, {"k8s-app": "kube-dns"})

@@ -15,7 +15,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
 
     from sightline_eks.infrastructure.stack.network import Network
-    from sightline_eks.model.spec import TransitRoute
+    from sightline_eks.model.network_spec import TransitRoute
 
 
 def add_transit_gateways(stack: Stack, network: Network) -> None:

@@ -12,7 +12,7 @@ from typing import Annotated
 from sightline_core.errors import SightlineError
 from sightline_core.files import read_text
 from sightline_core.spec import Codes, Range, read_spec_text, spec_class
-from sightline_eks.model.spec import Date
+from sightline_eks.model.field_types import Date
 from sightline_eks.model.versions import DATA, INVALID
 
 VERSION = "sightline/eks-prices/v1"

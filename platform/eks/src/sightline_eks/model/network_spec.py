@@ -1,0 +1,131 @@
+"""The section `network` of an environment's spec: a new or an existing VPC."""
+
+from __future__ import annotations
+
+from dataclasses import field
+from ipaddress import IPv4Network
+from typing import Annotated, Literal
+
+from sightline_core.lookup_indexes import group_by
+from sightline_core.spec import Doc, Pattern, spec_class
+from sightline_eks.model.field_types import (
+    Cidr,
+    Domain,
+    Retention,
+    ZoneId,
+)
+from sightline_eks.model.subnets import SERVICE_CIDR, AddressPlan, Purpose, Subnets, covers, plan_addresses
+
+INGRESS_CLASS = "alb"
+
+
+def _match_id(prefix: str) -> Pattern:
+    return Pattern(f"{prefix}-([0-9a-f]{{8}}|[0-9a-f]{{17}})", help=f"write an ID, such as {prefix}-0123456789abcdef0")
+
+
+@spec_class
+class Subnet:
+    """A subnet of an existing VPC, as `aws ec2 describe-subnets` prints it."""
+
+    id: Annotated[str, _match_id("subnet")]
+    zone: Annotated[str, Doc("The name of its availability zone in this account, such as eu-central-1a.")]
+    cidr: Cidr
+
+
+@spec_class
+class ExistingSubnets:
+    """The subnets of an existing VPC by purpose. Other machines and clusters may use them, too."""
+
+    nodes: Annotated[tuple[Subnet, ...], Doc("Private subnets for nodes and pods, in two or more zones.")] = ()
+    public: Annotated[tuple[Subnet, ...], Doc("For load balancers that face the internet; one in each zone.")] = ()
+    load_balancers: Annotated[
+        tuple[Subnet, ...], Doc("For internal load balancers; default: the first of `nodes` in each zone.")
+    ] = ()
+    control_plane: Annotated[tuple[Subnet, ...], Doc("For the API server; the same default.")] = ()
+
+    @property
+    def by_purpose(self) -> dict[Purpose, tuple[Subnet, ...]]:
+        """The subnets that each purpose uses, with the defaults applied."""
+        first_in_zone: dict[str, Subnet] = {}
+        for subnet in self.nodes:
+            first_in_zone.setdefault(subnet.zone, subnet)
+        default = tuple(first_in_zone.values())
+        return {
+            "nodes": self.nodes,
+            "public": self.public,
+            "load_balancers": self.load_balancers or default,
+            "control_plane": self.control_plane or default,
+        }
+
+    def list_ids(self, purpose: Purpose) -> list[str]:
+        """Return the IDs of the subnets that a purpose uses."""
+        return [subnet.id for subnet in self.by_purpose[purpose]]
+
+
+@spec_class
+class TransitRoute:
+    """A network behind a transit gateway, for the nodes and the internal load balancers."""
+
+    cidr: Cidr
+    transit_gateway: Annotated[str, _match_id("tgw")]
+
+
+@spec_class
+class Network:
+    """The VPC: one that the stack creates, or with `vpc_id` an existing one, which the stack does not change."""
+
+    cidr: Annotated[Cidr, Doc("A new VPC's private network, from /16 to /20; or an existing VPC's primary one.")]
+    zones: Annotated[tuple[str, ...], Doc("Three availability zones; default: a, b and c of the region.")] = ()
+    nat_gateways: Annotated[Literal[1, 3], Doc("One for all zones, or one in each.")] = 3
+    flow_log_days: Annotated[Retention, Doc("The retention of the flow logs.")] = 365
+    endpoints: Annotated[tuple[str, ...], Doc("Further services with an interface endpoint, such as sqs.")] = ()
+    dns_zone: Annotated[Domain | None, Doc("A public zone to create, in which ExternalDNS publishes names.")] = None
+    dns_zone_id: Annotated[ZoneId | None, Doc("The ID of `dns_zone`, if the account has that zone already.")] = None
+    service_cidr: Annotated[Cidr, Doc("The addresses of Services. A cluster cannot change them.")] = SERVICE_CIDR
+    prefix_delegation: Annotated[
+        bool, Doc("Whether nodes take addresses in blocks of 16. Turn it off in small or fragmented subnets.")
+    ] = True
+    routes: Annotated[tuple[TransitRoute, ...], Doc("Created in a new VPC; only verified in an existing one.")] = ()
+    vpc_id: Annotated[Annotated[str, _match_id("vpc")] | None, Doc("An existing VPC.")] = None
+    subnets: Annotated[ExistingSubnets, Doc("Its subnets.")] = field(default_factory=ExistingSubnets)
+    secondary_cidrs: Annotated[tuple[Cidr, ...], Doc("Its further networks, such as 100.64.0.0/16.")] = ()
+    endpoint_networks: Annotated[
+        tuple[Cidr, ...], Doc("Where the interface endpoints that it uses are; default: anywhere in the VPC.")
+    ] = ()
+    resolvers: Annotated[tuple[Cidr, ...], Doc("The DNS servers of its DHCP options, other than Amazon's.")] = ()
+
+    @property
+    def cidrs(self) -> tuple[IPv4Network, ...]:
+        """All networks of the VPC."""
+        return (self.cidr, *self.secondary_cidrs) if self.vpc_id else (self.cidr,)
+
+    @property
+    def addresses(self) -> AddressPlan:
+        """The networks of each purpose. In an existing VPC they can coincide, and `public` can be empty."""
+        if not self.vpc_id:
+            return plan_addresses(self.cidr)
+        cidrs: dict[str, Subnets] = {
+            purpose: tuple(subnet.cidr for subnet in subnets) for purpose, subnets in self.subnets.by_purpose.items()
+        }
+        return AddressPlan(**cidrs, endpoints=self.endpoint_networks or self.cidrs, hub_services=())
+
+    @property
+    def addresses_per_zone(self) -> int:
+        """The size of the nodes' subnets in the zone where they are smallest."""
+        if not self.vpc_id:
+            return self.addresses.nodes[0].num_addresses
+        zones = group_by(self.subnets.nodes, lambda subnet: subnet.zone)
+        return min(sum(subnet.cidr.num_addresses for subnet in subnets) for subnets in zones.values())
+
+    @property
+    def api_service(self) -> IPv4Network:
+        """The address of the Service `kubernetes`."""
+        return IPv4Network(self.service_cidr[1])
+
+    def has_route_to(self, destination: IPv4Network) -> bool:
+        """Return whether the VPC and `routes` cover a network. An existing VPC can have undeclared routes."""
+        return covers([*self.cidrs, *(route.cidr for route in self.routes)], destination)
+
+    def ingress_class(self, *, public: bool) -> str:
+        """Return the class of an Ingress. In an existing VPC the class names the subnets, so there are two."""
+        return f"{INGRESS_CLASS}-public" if public and self.vpc_id else INGRESS_CLASS
