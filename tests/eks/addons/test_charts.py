@@ -16,20 +16,19 @@ from sightline_kube.podsecurity.control_model import Profile
 from tests.eks.addons.charts import find_charts, list_unknown_values, render
 from tests.eks.api_server.client import Client, wait_until
 from tests.eks.api_server.objects import group_of, make_pod, name_of, read_definitions
-from tests.eks.fleets import copy_specs, fleet_of, write_test_lock
+from tests.eks.deployed_forms import FORMS, build_fleet
 from tests.support.servers.fixtures import require
 from tests.support.servers.kube_apiserver import kube_apiserver
 
 pytestmark = [pytest.mark.extended, pytest.mark.real_servers]
-ADDONS = ("aws-load-balancer-controller", "external-dns", "karpenter", "kyverno", "metrics-server", "velero")
 CALLERS = ("MutatingWebhookConfiguration", "ValidatingWebhookConfiguration", "APIService")
 WITHOUT_NETWORK = {"datadog-csi-driver-node-server"}
 WITHOUT_RESOURCES = {"csi-node-driver-registrar"}  # Its chart has no value for them.
 
 
-@pytest.fixture(scope="module")
-def renderings(helm, tmp_path_factory):
-    charts, fleet = find_charts(), fleet_of(write_test_lock(copy_specs(tmp_path_factory.mktemp("specs"))))
+@pytest.fixture(scope="module", params=FORMS)
+def renderings(request, helm, tmp_path_factory):
+    charts, fleet = find_charts(), build_fleet(request.param, tmp_path_factory.mktemp("specs"))
     found = [
         render(helm, env, part, charts / part.release.chart)
         for env in fleet.environments
@@ -210,19 +209,20 @@ def test_pods_have_resources_and_run_on_the_system_nodes(renderings):
     assert wrong == set()
 
 
+@pytest.mark.timeout(600)
 def test_an_api_server_accepts_the_addons(renderings, tmp_path):
     """With strict validation and the charts' own CRDs, whose rules also check the NodePool and the Schedules."""
     require("etcd", "kube-apiserver")
-    chosen = [rendering for rendering in renderings if rendering.part.name in ADDONS]
-    definitions = {name_of(one): one for each in chosen for one in each.definitions}
+    definitions = {name_of(one): one for each in renderings for one in each.definitions}
     definitions |= {name_of(one): one for (group, _), one in read_definitions().items() if group == "cert-manager.io"}
     groups, complaints = {definition["spec"]["group"] for definition in definitions.values()}, []
     with kube_apiserver(tmp_path, within=180) as server, closing(Client(server)) as client:
         assert [name for name, definition in definitions.items() if client.apply(definition).status >= 300] == []
-        for each in chosen:
+        for each in renderings:
             namespace, own = each.part.namespace.name, [one for found in each.part.manifests.values() for one in found]
             labels = {"pod-security.kubernetes.io/enforce": each.part.namespace.level}
             client.apply({"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": namespace, "labels": labels}})
+            client.apply({"apiVersion": "v1", "kind": "ServiceAccount", "metadata": {"name": "default"}}, namespace)
             for one in (*each.objects, *own):
                 if group_of(one) in groups:
                     wait_until(lambda one=one: client.find_path(one), name_of(one))

@@ -9,6 +9,7 @@ import yaml
 
 from sightline_core.typed_values import dig
 from sightline_eks.component_registry import components_of
+from sightline_eks.gitops import owner_files
 from sightline_kube.pods import GROUPS, TEMPLATES
 
 _LOADER = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
@@ -54,6 +55,9 @@ def read_objects(env, repository, helm, kubectl):
             options = ("--namespace", namespace, "--kube-version", env.spec.cluster.version, "-f", own / "values.yaml")
             texts.append(_run(helm, "template", part.name, folder / part.release.chart, *options))
         found += [(each, namespace) for text in texts for each in load(text)]
+    # The same server stands in for the cluster of an Argo CD elsewhere.
+    for file in sorted((folder / owner_files.FOLDER).rglob("*.yaml")):
+        found += [(each, "") for each in load(file.read_text())]
     sets = [each for each, _ in found if each["kind"] == "ApplicationSet"]
     return found + [(one, each["metadata"]["namespace"]) for each in sets for one in _generate(each, repository, helm)]
 
@@ -100,5 +104,5 @@ def make_pod(workload, namespace):
     claims = [each["metadata"]["name"] for each in workload["spec"].get("volumeClaimTemplates", [])]
     volumes = [{"name": claim, "persistentVolumeClaim": {"claimName": f"{claim}-{name}-0"}} for claim in claims]
     identity = {"name": f"{name}-0", "namespace": workload["metadata"].get("namespace", namespace)}
-    spec = template["spec"] | {"volumes": [*template["spec"].get("volumes", []), *volumes]}
+    spec = template["spec"] | {"volumes": [*(template["spec"].get("volumes") or ()), *volumes]}
     return {"apiVersion": "v1", "kind": "Pod", "metadata": template.get("metadata", {}) | identity, "spec": spec}

@@ -45,7 +45,8 @@ def test_a_pod_of_every_template_is_admitted(cluster, record_property):
     record_property("pods", len(pods))
     assert pods
     # No Kyverno runs here, so an enforced namespace is closed to our own images, and to no others.
-    enforced = {name for name, mode in cluster.env.spec.signing.namespaces.items() if mode == "enforce"}
+    modes = cluster.env.spec.signing.namespaces if cluster.env.spec.signing else {}
+    enforced = {name for name, mode in modes.items() if mode == "enforce"}
     ours = [pod for pod in pods if cluster.env.fleet.shared.registry in pod["spec"]["containers"][0]["image"]]
     refused = [pod for pod in ours if pod["metadata"]["namespace"] in enforced]
     # The API server loads a new admission policy with a delay.

@@ -1,6 +1,7 @@
 """The owner's steps against a real API server that has an Argo CD, and the bootstrap of a spoke without access to it.
 
-That Argo CD is a stand-in, unless SIGHTLINE_ARGOCD_MANIFESTS names upstream's install.yaml. No pod runs.
+That Argo CD is a stand-in, unless SIGHTLINE_ARGOCD_MANIFESTS names upstream's install.yaml. So are the spoke's charts,
+unless SIGHTLINE_CHARTS has them. No pod runs.
 """
 
 import json
@@ -23,7 +24,7 @@ from sightline_eks.bootstrap.credentials import decode
 from sightline_kube.builders import build_object
 from tests.eks.fleets import EXTERNAL_ARGOCD, copy_external_specs, sample, write_test_lock
 from tests.eks.gitops.foreign import read_objects
-from tests.eks.gitops.helpers import run, write_outputs, write_rendered
+from tests.eks.gitops.helpers import find_upstream_charts, run, write_outputs, write_rendered
 from tests.eks.gitops.stand_ins import play_controllers, read_secret, write_charts
 from tests.eks.gitops.test_external import AGENT, write_specs
 from tests.eks.gitops.test_real_bootstrap import encode_ca
@@ -233,8 +234,10 @@ def test_an_existing_principal_keeps_its_ca(owner, tmp_path):
 
 @pytest.mark.long
 def test_a_spoke_is_bootstrapped_and_renewed_without_the_hub(owner, installed, tmp_path, monkeypatch):
+    charts = find_upstream_charts("argo-cd", "cert-manager", "vault-injector") or owner.home / "charts"
+
     def bootstrap(*options):
-        fixed = ("--env=prod", f"--context={owner.context}", f"--charts={owner.home / 'charts'}", "--yes")
+        fixed = ("--env=prod", f"--context={owner.context}", f"--charts={charts}", "--yes")
         code, out, err = run("bootstrap", installed.specs, *fixed, "--timeout=1m", *options)
         assert "PRIVATE KEY" not in out + err
         return code, err
@@ -242,7 +245,9 @@ def test_a_spoke_is_bootstrapped_and_renewed_without_the_hub(owner, installed, t
     def read_certificates():
         return [read_secret(spoke, "argocd", name) for name in ("argocd-agent-client-tls", "argocd-redis-tls")]
 
-    with kube_apiserver(tmp_path / "spoke") as spoke, play_controllers(spoke):
+    # With this routing, a webhook without pods fails without a connection to its Service's address.
+    routing = ["--enable-aggregator-routing"]
+    with kube_apiserver(tmp_path / "spoke", arguments=routing) as spoke, play_controllers(spoke):
         for name, value in (owner.variables | {"KUBECONFIG": str(spoke.kubeconfig(tmp_path / "config"))}).items():
             monkeypatch.setenv(name, value)
         write_outputs(installed.specs, "prod", ClusterEndpoint=spoke.url, CertificateAuthorityData=encode_ca(spoke))

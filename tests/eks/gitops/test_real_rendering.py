@@ -7,11 +7,16 @@ import yaml
 
 from sightline_core import rendered_folder, yaml_writer
 from sightline_eks.component_registry import components_of
+from sightline_eks.gitops.owner_files import GITOPS
+from sightline_eks.model.argocd import name_environment
 from sightline_eks.model.component import SYSTEM_NODES
 from sightline_eks.render.files import MANIFEST, render_kubernetes
 from sightline_kube.manifests import CLUSTER_SCOPED
+from tests.eks.api_server.objects import load, write_files
+from tests.eks.applications.examples import BILLING, MANIFESTS
+from tests.eks.deployed_forms import THREE_CLUSTERS, TWO_CLUSTERS, build_fleet
 from tests.eks.fleets import component, copy_specs, environment, fleet_of, write_test_lock
-from tests.eks.gitops.helpers import descriptions_of, named, require_upstream_charts
+from tests.eks.gitops.helpers import descriptions_of, named, objects_of, require_upstream_charts
 from tests.support.servers import commands
 from tests.support.servers.fixtures import require
 
@@ -59,18 +64,22 @@ def test_the_patch_gives_the_revision_to_git_and_leaves_charts_their_versions(he
     }
 
 
-@pytest.mark.parametrize("name", ["hub", "prod"])
-def test_the_projects_permit_each_object_of_the_sources(helm, tmp_path, name):
+@pytest.mark.parametrize(("form", "name"), [(THREE_CLUSTERS, "hub"), (THREE_CLUSTERS, "prod"), (TWO_CLUSTERS, "prod")])
+def test_the_projects_permit_each_object_of_the_sources(helm, tmp_path, form, name):
     """And no two components have the same object, which Argo CD would refuse."""
-    env = environment(name)
+    require_upstream_charts()
+    (env,) = build_fleet(form, tmp_path / "specs").select([name])
     parts = [part for part in components_of(env) if part.name in descriptions_of(env)]
     require_upstream_charts(*(part.release.chart for part in parts if part.release and not part.release.local))
     require("kubectl")
     rendered_folder.write(tmp_path / env.fleet.shared.path, render_kubernetes(env), MANIFEST)
+    write_files(tmp_path / BILLING.path, {"all.yaml": MANIFESTS})
+    file = component(env, "gitops").files[f"{GITOPS}/{name}.yaml"] if env.fleet.external else ""
+    projects = {each["metadata"]["name"]: each["spec"] for each in load(file) or objects_of(env, "projects")}
     refused, owners = [], {}
     for part in parts:
         described = descriptions_of(env)[part.name]
-        project = named(env, "projects", "AppProject", f"{name}-{described['project']}")["spec"]
+        project = projects[f"{name_environment(env)}-{described['project']}"]
         for each in (each for one in described["sources"] for each in render_source(helm, tmp_path, env, part, one)):
             kind = {"group": each["apiVersion"].rpartition("/")[0], "kind": each["kind"]}
             namespace = each["metadata"].get("namespace") or described["namespace"]
