@@ -10,6 +10,9 @@ from sightline_core.suggestions import suggestion
 SIGNATURE = "https://sigstore.dev/cosign/sign/v1"
 """The statement by which cosign 3 signs an image. It is a signature, and never counts as an attestation."""
 PROVENANCE = "https://slsa.dev/provenance/v1"
+PROVENANCE_TYPES = (PROVENANCE, "https://slsa.dev/provenance/v0.2")
+"""The generic and the Go builder of slsa-github-generator write version 0.2."""
+VULNERABILITIES = "https://cosign.sigstore.dev/attestation/vuln/v1"
 SBOM = "https://cyclonedx.org/bom"
 VEX = "https://openvex.dev/ns"
 SUMMARY = "https://slsa.dev/verification_summary/v1"
@@ -19,7 +22,7 @@ NAMES = {
     "sbom": SBOM,
     "spdx": "https://spdx.dev/Document",
     "vex": VEX,
-    "vulnerabilities": "https://cosign.sigstore.dev/attestation/vuln/v1",
+    "vulnerabilities": VULNERABILITIES,
     "vsa": SUMMARY,
 }
 

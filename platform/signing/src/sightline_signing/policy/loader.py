@@ -14,7 +14,15 @@ from sightline_core.errors import SightlineError
 from sightline_core.files import read_text
 from sightline_core.spec import Codes, Spec, read_spec_text
 from sightline_signing.policy import validation
-from sightline_signing.policy.model import GITHUB_ISSUER, IdentitySigner, KeySigner, Policy, Trust, TrustedSigner
+from sightline_signing.policy.model import (
+    GITHUB_EXTENSIONS,
+    GITHUB_ISSUER,
+    IdentitySigner,
+    KeySigner,
+    Policy,
+    Trust,
+    TrustedSigner,
+)
 from sightline_signing.policy.public_keys import read_public_key
 from sightline_signing.policy.spec import VERSION, PolicySpec, SignerSpec
 from sightline_signing.policy.validation import validate
@@ -62,7 +70,9 @@ def _resolve_signer(name: str, signer: SignerSpec, spec: Spec[PolicySpec], folde
     if github := signer.github:
         path = github.workflow if "/" in github.workflow else f"{github.repository}/.github/workflows/{github.workflow}"
         identity = f"https://github.com/{path}@{github.ref}"
-        return IdentitySigner(name, GITHUB_ISSUER, identity, github.repository, signer.not_after)
+        values = {extension: getattr(github, field) for extension, field in GITHUB_EXTENSIONS.items()}
+        extensions = tuple((extension, str(value)) for extension, value in values.items() if value)
+        return IdentitySigner(name, GITHUB_ISSUER, identity, github.repository, signer.not_after, extensions)
     if account := signer.kubernetes:
         identity = f"https://kubernetes.io/namespaces/{account.namespace}/serviceaccounts/{account.service_account}"
         return IdentitySigner(name, account.issuer, identity, not_after=signer.not_after)

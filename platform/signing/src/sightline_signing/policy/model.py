@@ -17,6 +17,13 @@ if TYPE_CHECKING:
     from sightline_signing.policy.spec import PolicySpec, Rule
 
 GITHUB_ISSUER = "https://token.actions.githubusercontent.com"
+GITHUB_EXTENSIONS = {
+    "source_repository_ref": "source_ref",
+    "source_repository_identifier": "repository_id",
+    "source_repository_owner_identifier": "owner_id",
+    "runner_environment": "runner",
+}
+"""Extensions of a certificate, each with the field of a `github` signer that restricts it."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -30,6 +37,8 @@ class IdentitySigner:
     repository: str = ""
     """For GitHub, a pattern for the OWNER/NAME in which the job ran: any repository can call a reusable workflow."""
     not_after: datetime | None = None
+    extensions: tuple[tuple[str, str], ...] = ()
+    """Further extensions that the certificate must have: Fulcio's name of each, and a pattern."""
 
     @property
     def is_called(self) -> bool:

@@ -48,6 +48,7 @@ Age = Annotated[int | None, Parsed(_parse_age, help="write it like 12h or 90d")]
 Time = Annotated[datetime | None, Parsed(_parse_time)]
 Repositories = Annotated[str, Parsed(parse_repositories)]
 Cidrs = Annotated[tuple[Annotated[str, Parsed(_parse_cidr)], ...], Range(least=1)]
+Ref = Annotated[str, Pattern(r"refs/[!-~]+", help="write the whole ref, such as refs/heads/main or refs/tags/v*")]
 Digest = Annotated[str, Pattern("sha256:[0-9a-f]{64}", help="write sha256: and 64 hexadecimal digits")]
 
 
@@ -66,6 +67,10 @@ class GitHub:
         Pattern(r"refs/[!-~]+|[0-9a-f]{40}", help="write the whole ref, such as refs/heads/main or refs/tags/v*"),
         Doc("The branch, tag or commit of the workflow's file."),
     ]
+    source_ref: Annotated[Ref, Doc("The branch or tag that was built; a pattern.")] = ""
+    repository_id: Annotated[int | None, Range(least=1), Doc("The ID of `repository`, which nobody can reuse.")] = None
+    owner_id: Annotated[int | None, Range(least=1), Doc("The ID of the owner of `repository`.")] = None
+    runner: Annotated[Literal["github-hosted", "self-hosted"] | None, Doc("Where the job must have run.")] = None
 
 
 @spec_class
@@ -117,6 +122,11 @@ class Attestation:
     signers: Annotated[tuple[Name, ...], Doc("One of them must have signed it. Default: those of the rule.")] = ()
     max_age: Age = None
     source: Annotated[Word, Doc("For provenance: the repository, such as https://github.com/acme/*.")] = ""
+    source_ref: Annotated[Ref, Doc("For provenance: the branch or tag that was built; a pattern.")] = ""
+    fail_on: Annotated[
+        Literal["low", "medium", "high", "critical"] | None,
+        Doc("For vulnerabilities: the lowest severity that is refused."),
+    ] = None
 
 
 @spec_class
@@ -135,12 +145,13 @@ class Rule:
     threshold: Annotated[int, Range(least=1), Doc("How many different signers must have signed.")] = 1
     max_age: Annotated[Age, Doc("The maximum age of signatures.")] = None
     attestations: tuple[Attestation, ...] = ()
-    legacy: Annotated[bool, Doc("Whether the `.sig` tag of cosign 2 counts as a signature.")] = True
+    legacy: Annotated[bool, Doc("Whether the `.sig` and `.att` tags of cosign 2 count.")] = True
     signed_as: Annotated[
         tuple[Repositories, ...], Doc("For mirrors: other repositories that a signature may name.")
     ] = ()
     require_repository: Annotated[bool, Doc("Whether the signature of an image must name its repository.")] = False
     min_version: Annotated[Word, Doc("For releases: the oldest version that is accepted.")] = ""
+    require_signature: Annotated[bool, Doc("If false, the rule's attestations are enough.")] = True
 
 
 @spec_class
@@ -180,6 +191,10 @@ class Admission:
         Doc("Secrets in Kyverno's namespace with which it reads private registries."),
     ] = ()
     tuf: Tuf | None = None
+    kind: Annotated[
+        Literal["ClusterPolicy", "ImageValidatingPolicy"] | None,
+        Doc("The kind of Kyverno's policies. Default: ImageValidatingPolicy from Kyverno 1.20, else ClusterPolicy."),
+    ] = None
 
 
 @spec_class
