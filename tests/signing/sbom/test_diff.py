@@ -1,6 +1,7 @@
 """`sightline sbom diff`."""
 
 import json
+import random
 
 import pytest
 
@@ -75,8 +76,114 @@ def test_what_is_no_sbom_is_not_an_empty_one(text, tmp_path, capsys):
         ("npm", "1.0.0-beta.2", "1.0.0"),
         ("golang", "v1.9.0", "v1.10.0"),
         ("maven", "2.0-SNAPSHOT", "2.0"),
+        ("maven", "6.0.0-M1", "6.0.0-RC1"),
+        ("composer", "1.0.0-dev", "1.0.0-alpha1"),
+        ("composer", "1.0.0-beta10", "1.0.0-RC1"),
+        ("composer", "2.4.6", "2.4.6-p1"),
+        ("apk", "1.2_p1-r0", "1.2.1-r0"),
+        ("rpm", "1.0-1.el8_9", "1.0-1.el8.10"),
+        ("gem", "1.0.0.pre", "1.0.0"),
+        ("nuget", "1.0.0.9", "1.0.0.10"),
+        ("golang", "go1.24rc1", "go1.24.0"),
+        ("generic", "1.9", "1.10"),
     ],
 )
 def test_versions_have_the_order_of_their_ecosystem(kind, earlier, later):
     """In both directions."""
     assert [compare_versions(f"pkg:{kind}/a", *pair) for pair in ((earlier, later), (later, earlier))] == [1, -1]
+
+
+def test_an_unknown_order_is_not_guessed():
+    assert compare_versions("pkg:generic/a", "1.0-M1", "1.0") == 0
+    generator = random.Random(1)
+    for kind in ("alpm", "apk", "composer", "conan", "deb", "gem", "maven", "npm", "nuget", "rpm") * 30:
+        old, new = ("1" + "".join(generator.choices("019.-_+~:aé ", k=5)) for _ in range(2))
+        assert compare_versions(f"pkg:{kind}/a", old, new) == -compare_versions(f"pkg:{kind}/a", new, old)
+
+
+def list_changes(capsys, *files):
+    run(["sbom", "diff", *files, "--json"])
+    return json.loads(capsys.readouterr().out)["data"]["artifacts"][0]["changes"]
+
+
+def write_spdx(file, *packages, **fields):
+    listed = [
+        {"name": "a", "externalRefs": [{"referenceType": "purl", "referenceLocator": f"pkg:{purl}"}], **more}
+        for purl, more in packages
+    ]
+    file.write_text(json.dumps({"spdxVersion": "SPDX-2.3", "packages": listed, **fields}))
+    return str(file)
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "is_changed"),
+    [
+        ("1", "1?repository_url=https://ci:secret%40x.test", True),
+        ("1?repository_url=https://x.test/ours", "2?repository_url=https://x.test/theirs", True),
+        ("1?repository_url=https://x.test", "1?repository_url=https://x.test/", False),
+        ("1?vcs_url=https://x.test/o/a%40aaa", "1?vcs_url=https://x.test/o/a%40bbb", True),
+        ("1?vcs_url=https://x.test/o/a.git%40aaa", "2?vcs_url=https://x.test/o/a%40release/2", False),
+        ("1?vcs_url=ssh://git%40x.test/o/a%40aaa", "2?vcs_url=ssh://git%40x.test/fork/a%40bbb", True),
+        ("1?download_url=https://x.test/3f/a-1.zip", "2?download_url=https://x.test/9c/a-2.zip", False),
+        ("1?download_url=https://x.test/o/b/archive/1.zip", "2?download_url=https://x.test/p/b/archive/2.zip", True),
+    ],
+)
+def test_another_origin_comes_first(tmp_path, capsys, old, new, is_changed):
+    files = write_sbom(tmp_path / "a", f"pypi/a@{old}"), write_sbom(tmp_path / "b", f"pypi/a@{new}")
+    changes = list_changes(capsys, *files)
+    assert [change["kind"] for change in changes] == ["origin changed"] * is_changed + ["upgraded"] * (new[0] == "2")
+    assert "secret" not in str(changes)
+
+
+def test_a_download_location_is_an_origin_if_both_have_one(tmp_path, capsys):
+    ours, theirs, unknown = (
+        write_spdx(tmp_path / str(index), ("npm/a@1", {"downloadLocation": url}))
+        for index, url in enumerate(("https://x.test/a/-/a-1.tgz", "https://y.test/a/-/a-1.tgz", "NOASSERTION"))
+    )
+    assert [change["added"] for change in list_changes(capsys, ours, theirs)] == [["https://y.test/a"]]
+    assert list_changes(capsys, ours, unknown) == []
+
+
+def test_a_downgrade_in_one_of_several_programs(tmp_path, capsys):
+    old = [
+        make_component(f"golang/stdlib@{version}") | {"properties": [{"name": "syft:location:0:path", "value": path}]}
+        for path, version in {"/a": "1.22.1", "/b": "1.24.1", "/c": "1.24.1"}.items()
+    ]
+    new = [
+        (f"golang/stdlib@{version}", {"sourceInfo": f"acquired package info from go module information: {path}"})
+        for path, version in {"/a": "1.22.1", "/b": "1.22.1", "/c": "1.24.1"}.items()
+    ]
+    (change,) = list_changes(capsys, write_sbom(tmp_path / "a", *old), write_spdx(tmp_path / "b", *new))
+    assert (change["kind"], change["locations"]) == ("downgraded", ["/b"])
+
+
+@pytest.mark.parametrize(
+    ("listed", "expression", "is_changed"),
+    [
+        (["Apache-2.0 OR MIT"], "(MIT OR Apache-2.0)", False),
+        (["MIT", "ISC", "MIT/X11"], "ISC AND (LicenseRef-MIT-X11 AND MIT)", False),
+        (["Our (own) terms"], "LicenseRef-1", False),
+        (["GPL-2.0-only WITH GCC-exception-2.0"], "(GPL-2.0-only WITH GCC-exception-2.0)", False),
+        (["MIT", "ISC"], "ISC OR MIT", True),
+        (["GPL-2.0"], "GPL-2.0+", True),
+        (["()", "AND", "MIT OR"], "MIT", True),
+    ],
+)
+def test_two_formats_of_the_same_content(tmp_path, capsys, listed, expression, is_changed):
+    package = make_component("pypi/a@1") | {"licenses": [{"expression": text} for text in listed]}
+    others = {"type": "file", "name": "/src/RECORD"}, {"type": "operating-system", "name": "debian"}
+    spdx = write_spdx(
+        tmp_path / "b",
+        ("pypi/a@1", {"licenseDeclared": expression}),
+        files=[{"fileName": "RECORD"}],
+        hasExtractedLicensingInfos=[{"licenseId": "LicenseRef-1", "name": "Our (own) terms"}],
+    )
+    changes = list_changes(capsys, write_sbom(tmp_path / "a", package, *others), spdx)
+    assert [change["kind"] for change in changes] == ["licence changed"] * is_changed
+
+
+def test_files_are_compared_within_each_format(tmp_path, capsys):
+    cyclonedx = write_sbom(tmp_path / "a"), write_sbom(tmp_path / "b", {"type": "file", "name": "run.sh"})
+    spdx = write_spdx(tmp_path / "c"), write_spdx(tmp_path / "d", files=[{"fileName": "run.sh"}])
+    for files in (cyclonedx, spdx):
+        assert [(change["kind"], change["package"]) for change in list_changes(capsys, *files)] == [("added", "run.sh")]

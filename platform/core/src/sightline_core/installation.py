@@ -39,7 +39,7 @@ EXTRAS = {
     "investigate": ("arro3", "datadog_api_client", "duckdb", "msgspec"),
     "otel": ("opentelemetry",),
     "postgres": ("psycopg",),
-    "sbom": ("cyclonedx_py", "packageurl"),
+    "sbom": ("cyclonedx_py", "license_expression", "packageurl", "univers"),
     "secops": ("boto3", "msgspec", "orjson"),
     "service": ("flask", "gunicorn", "redis", "sqlalchemy", "structlog", "werkzeug"),
     "sigma": ("sigma",),

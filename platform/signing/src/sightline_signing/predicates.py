@@ -16,6 +16,8 @@ VULNERABILITIES = "https://cosign.sigstore.dev/attestation/vuln/v1"
 SBOM = "https://cyclonedx.org/bom"
 VEX = "https://openvex.dev/ns"
 SUMMARY = "https://slsa.dev/verification_summary/v1"
+SEVERITIES = ("critical", "high", "medium", "low", "negligible", "unknown")
+"""Those of a vulnerability scan."""
 
 NAMES = {
     "provenance": PROVENANCE,
@@ -34,7 +36,7 @@ def parse_predicate_type(text: str) -> str:
         ParseError: It is neither, or it is the type of signatures.
     """
     if text == SIGNATURE:
-        raise ParseError("this is the type of signatures", help="remove it; a signature is always required")
+        raise ParseError("this is the type of signatures", help="remove it; a signature is required by default")
     if text in NAMES or re.fullmatch(r"https?://[\w.~:/#@%+=-]+", text, re.ASCII):
         return NAMES.get(text, text)
     fix = suggestion(text, NAMES, f"use a URI, or one of: {', '.join(NAMES)}")

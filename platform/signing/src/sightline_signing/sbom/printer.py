@@ -66,7 +66,7 @@ def _summarise(comparison: Comparison) -> str:
 
 def _make_row(change: Change) -> list[str]:
     version = " -> ".join(dict.fromkeys(filter(None, [change.old, change.new])))
-    details = []
+    details = [f"in {path}" for path in change.locations]
     for sign, values in (("-", change.removed), ("+", change.added)):
         if change.kind == "hash changed":
             more = [f"{sign}{len(values) - _MAX_HASHES_SHOWN} more"] if len(values) > _MAX_HASHES_SHOWN else []

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
 
@@ -12,11 +12,15 @@ from packageurl import PackageURL
 from packaging.utils import canonicalize_name
 
 from sightline_core.errors import SightlineError
+from sightline_core.outputs.urls import remove_login
 from sightline_core.typed_values import pick, pick_list, pick_text
 from sightline_signing.unverified_json import read_documents
 
 _FORMATS = "use the JSON of CycloneDX or SPDX 2, or a Sigstore bundle with it; `syft convert` reads other formats"
 _NAMED_SBOM = re.compile(r"bom|cdx|spdx", re.IGNORECASE)
+_ORIGINS = ("repository_url", "vcs_url", "download_url")
+_LOCATION = re.compile(r"syft:location:[0-9]+:path")
+_SOURCE_INFO = re.compile(r"acquired package info from [^:]*: (.+)")
 
 
 @dataclass(frozen=True, slots=True)
@@ -29,6 +33,14 @@ class Component:
     licences: frozenset[str] = frozenset()
     hashes: frozenset[str] = frozenset()
     """Each as `ALGORITHM:HEX`."""
+    origins: frozenset[str] = frozenset()
+    """The qualifiers of its package URL that say where it is from, each as `NAME=URL`."""
+    downloads: frozenset[str] = frozenset()
+    """The URLs of its files."""
+    locations: frozenset[str] = frozenset()
+    """The paths in which syft found it."""
+    kind: str = ""
+    """Its type in CycloneDX, or its purpose in SPDX, in lower case."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -40,6 +52,8 @@ class Sbom:
     components: tuple[Component, ...]
     attested: bool
     document: dict[str, Any] = field(repr=False)
+    files: tuple[Component, ...] = ()
+    """The files that are no packages."""
 
 
 def read_sbom(file: Path) -> Sbom:
@@ -96,9 +110,14 @@ def _find_sboms(documents: list[Any], file: Path) -> Iterator[Sbom]:
             described = pick(document, "metadata", "component")
             root = _read_cyclonedx(described, file) if pick_text(described, "name") else None
             listed = [*_walk(document, file), *_walk(described or {}, file)]
-            yield Sbom(file, root, tuple(_read_cyclonedx(one, file) for one in listed), attested, document)
+            components = [_read_cyclonedx(entry, file) for entry in listed]
+            files = tuple(component for component in components if component.kind == "file" and not component.purl)
+            packages = tuple(component for component in components if component.kind != "file" or component.purl)
+            yield Sbom(file, root, packages, attested, document, files)
         elif pick_text(document, "spdxVersion").startswith("SPDX-2"):
-            yield Sbom(file, *_split_spdx(document, file), attested, document)
+            named = [entry for entry in pick_list(document, "files") if pick_text(entry, "fileName")]
+            files = tuple(_read_spdx({**entry, "name": entry["fileName"]}, file) for entry in named)
+            yield Sbom(file, *_split_spdx(document, file), attested, document, files)
 
 
 def _list_objects(parent: Any, name: str, file: Path) -> list[Any]:
@@ -128,7 +147,13 @@ def _read_cyclonedx(component: Any, file: Path) -> Component:
         for entry in pick_list(owner, "hashes")
     ]
     name = "/".join(filter(None, [pick_text(component, "group"), component["name"]]))
-    return _make_component(name, component.get("version"), component.get("purl"), licences, hashes, file=file)
+    paths = [entry for entry in pick_list(component, "properties") if _LOCATION.fullmatch(pick_text(entry, "name"))]
+    return replace(
+        _make_component(name, component.get("version"), component.get("purl"), licences, hashes, file=file),
+        downloads=frozenset(_clean_url(url) for ref in files if "://" in (url := pick_text(ref, "url"))),
+        locations=frozenset(pick_text(entry, "value") for entry in paths),
+        kind=pick_text(component, "type"),
+    )
 
 
 def _split_spdx(document: Any, file: Path) -> tuple[Component | None, tuple[Component, ...]]:
@@ -150,7 +175,17 @@ def _read_spdx(package: Any, file: Path) -> Component:
     licences = [text for text in stated if text not in {"", "NOASSERTION", "NONE"}][:1]
     sums = pick_list(package, "checksums")
     hashes = [(pick_text(entry, "algorithm"), pick_text(entry, "checksumValue")) for entry in sums]
-    return _make_component(package["name"], package.get("versionInfo"), purl, licences, hashes, file=file)
+    url, source = pick_text(package, "downloadLocation"), _SOURCE_INFO.fullmatch(pick_text(package, "sourceInfo"))
+    return replace(
+        _make_component(package["name"], package.get("versionInfo"), purl, licences, hashes, file=file),
+        downloads=frozenset([_clean_url(url)] if "://" in url else []),
+        locations=frozenset(source[1].split(", ") if source else []),
+        kind=pick_text(package, "primaryPackagePurpose").lower().replace("_", "-"),
+    )
+
+
+def _clean_url(url: str) -> str:
+    return remove_login(url).partition("?")[0].rstrip("/")
 
 
 def _make_component(
@@ -169,4 +204,5 @@ def _make_component(
     if qualifiers.get("epoch") and ":" not in version:
         version = f"{qualifiers['epoch']}:{version}"
     key = PackageURL(parsed.type, parsed.namespace, parsed.name, subpath=parsed.subpath).to_string()
-    return Component(key, version, purl, named, digests)
+    origins = frozenset(f"{name}={_clean_url(qualifiers[name])}" for name in _ORIGINS if name in qualifiers)
+    return Component(key, version, purl, named, digests, origins)

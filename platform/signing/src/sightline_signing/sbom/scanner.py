@@ -14,11 +14,11 @@ from sightline_core import atomic_files
 from sightline_core.errors import SightlineError
 from sightline_core.outputs.times import format_time
 from sightline_core.typed_values import pick, pick_list, pick_text
+from sightline_signing.predicates import SEVERITIES
 from sightline_signing.sbom.programs import require_tool, run_tool
 from sightline_signing.sbom.reader import Sbom
 from sightline_signing.sbom.vex import SUPPRESSING, VexStatement, choose_statement
 
-SEVERITIES = ("critical", "high", "medium", "low", "negligible", "unknown")
 _UPDATE = "download it with --update, or without a network run `grype db import ARCHIVE`"
 _SETTINGS = {"GRYPE_CHECK_FOR_APP_UPDATE": "false", "GRYPE_DB_AUTO_UPDATE": "false", "GRYPE_DB_VALIDATE_AGE": "false"}
 

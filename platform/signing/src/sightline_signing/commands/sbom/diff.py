@@ -24,7 +24,7 @@ from sightline_signing.commands._options import json_option
 @json_option
 def command(old: Path, new: Path, form: str, *, as_json: bool) -> int:
     """Print the differences."""
-    from sightline_signing.sbom.diff import compare_releases, compare_sboms, name_artifact
+    from sightline_signing.sbom.diff import compare_releases, compare_sboms, has_both_formats, name_artifact
     from sightline_signing.sbom.printer import describe_comparisons, describe_in_markdown
     from sightline_signing.sbom.reader import read_folder, read_sbom
 
@@ -44,4 +44,6 @@ def command(old: Path, new: Path, form: str, *, as_json: bool) -> int:
             console.out(line)
         if any(sbom.attested for sbom in (*before, *after)):
             console.note("signatures were not verified; `sightline verify` does that")
+    if has_both_formats(sboms := [*before, *after]) and any(sbom.files for sbom in sboms):
+        console.note("files are not compared between CycloneDX and SPDX")
     return ExitCode.FAILED if any(result.changes or result.only_in for result in comparisons) else ExitCode.OK

@@ -51,9 +51,10 @@ def command(
     as_json: bool,
 ) -> int:
     """Print the open and the suppressed vulnerabilities."""
+    from sightline_signing.predicates import SEVERITIES
     from sightline_signing.sbom.printer import describe_vulnerabilities
     from sightline_signing.sbom.reader import read_sbom
-    from sightline_signing.sbom.scanner import SEVERITIES, apply_vex, describe_result, make_predicate, scan_sbom
+    from sightline_signing.sbom.scanner import apply_vex, describe_result, make_predicate, scan_sbom
     from sightline_signing.sbom.vex import read_vex
 
     console, sbom, started = Console.detect(), read_sbom(file), datetime.now(UTC)
