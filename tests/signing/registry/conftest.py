@@ -19,4 +19,4 @@ def image(memory):
 @pytest.fixture
 def environ(tmp_path):
     """Without the logins of this machine."""
-    return {"DOCKER_CONFIG": str(tmp_path)}
+    return {"DOCKER_CONFIG": str(tmp_path), "XDG_CONFIG_HOME": str(tmp_path)}

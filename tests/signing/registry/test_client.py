@@ -193,3 +193,16 @@ def test_a_broken_login_is_explained_without_its_secret(config, script, message,
     with pytest.raises(SightlineError, match=message) as caught:
         find_login("a.example", configure(tmp_path, config))
     assert "hunter2" not in caught.value.frame()
+
+
+@pytest.mark.parametrize("variable", ["REGISTRY_AUTH_FILE", "XDG_RUNTIME_DIR", "XDG_CONFIG_HOME"])
+def test_the_logins_of_podman(tmp_path, variable):
+    """That of the closest namespace counts, and Docker's comes first."""
+    file = tmp_path / "containers/auth.json"
+    file.parent.mkdir()
+    keys = ["a.example", "a.example/acme", "a.example/acme/shop", "b.example"]
+    file.write_text(json.dumps({"auths": {key: {"username": key} for key in keys}}))
+    environ = configure(tmp_path, {"auths": {"b.example": {"auth": AUTH}}})
+    environ[variable] = str(file if variable == "REGISTRY_AUTH_FILE" else tmp_path)
+    assert [find_login("a.example", environ, path).user for path in ("acme2/a", "acme/a", "acme/shop")] == keys[:3]
+    assert find_login("b.example", environ).user == "me"

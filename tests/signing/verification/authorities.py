@@ -104,13 +104,15 @@ class Authorities:
         kept = {name: value for name, value in lists.items() if name not in without}
         return {"mediaType": "application/vnd.dev.sigstore.trustedroot+json;version=0.1", **kept}
 
-    def certify(self, key, identity, at, *, issuer=ISSUER, source="", logged=True, purpose=_PURPOSES.CODE_SIGNING):
+    def certify(
+        self, key, identity, at, *, issuer=ISSUER, source="", extensions=(), logged=True, purpose=_PURPOSES.CODE_SIGNING
+    ):
         """Return a certificate for ten minutes, as Fulcio issues it."""
         name = x509.UniformResourceIdentifier(identity) if "://" in identity else x509.RFC822Name(identity)
         builder = _begin("", key, self._ca, at, at + timedelta(minutes=10))
         builder = builder.add_extension(x509.SubjectAlternativeName([name]), critical=True)
         builder = builder.add_extension(x509.ExtendedKeyUsage([purpose]), critical=False)
-        for number, text in {8: issuer, 12: source}.items():
+        for number, text in {8: issuer, 12: source, **dict(extensions)}.items():
             oid = x509.ObjectIdentifier(f"1.3.6.1.4.1.57264.1.{number}")
             if text:
                 builder = builder.add_extension(

@@ -121,21 +121,36 @@ def test_a_key_signs_without_any_service(sigstore, registry, file, tmp_path, kin
     ("name", "kind"), [("cosign-2.5", "P-384"), ("cosign-2.5", "Ed25519"), ("cosign-2.6", "P-256")]
 )
 def test_the_legacy_formats_of_cosign_2_verify(sigstore, registry, file, name, kind):
-    """The `.sig` of the image has a timestamp."""
+    """The `.sig` and the `.att` of the image have a timestamp."""
     tmp_path = file.parent
     if reason := program.missing(name):
         pytest.skip(reason)
     (key, public), image = import_key(tmp_path, sigstore, kind), registry.push("verify/legacy")
     options = ["--yes", "--key", key, "--tlog-upload=false"]
+    stamp = ["--timestamp-server-url", f"{sigstore.urls['tsa']}/api/v1/timestamp"]
+    (tmp_path / "sbom.json").write_text('{"bomFormat": "CycloneDX"}')
+    sbom = ["--type=cyclonedx", "--predicate", tmp_path / "sbom.json"]
     for arguments in (
-        ["sign", *options, "--timestamp-server-url", f"{sigstore.urls['tsa']}/api/v1/timestamp", image],
+        ["sign", *options, *stamp, image],
+        ["attest", *options, *stamp, *sbom, image],
+        [
+            "attest-blob",
+            *options,
+            *sbom,
+            "--bundle",
+            f"{file}.sbom.bundle",
+            "--output-signature",
+            f"{file}.jsonl",
+            file,
+        ],
         ["sign-blob", *options, "--bundle", f"{file}.bundle", file],
     ):
         environment = {"HOME": str(tmp_path), "COSIGN_PASSWORD": ""}
         subprocess.run([program.need(name), *arguments], env=environment, check=True, timeout=90)
-    policy = trust(tmp_path, sigstore, {"key": {"public": public}})
-    verdict = check_image(image, policy)
-    assert (verdict.findings, bool(verdict.claims[0].time), check_file(file, policy).findings) == ((), True, ())
+    policy = trust(tmp_path, sigstore, {"key": {"public": public}}, attestations=[{"type": "sbom"}])
+    of_image, of_file = check_image(image, policy), check_file(file, policy)
+    assert (of_image.findings, [bool(claim.time) for claim in of_image.claims]) == ((), [True, True])
+    assert (of_file.findings, len(of_file.claims)) == ((), 3)
 
 
 def test_the_first_entry_of_a_log_verifies(sigstore, tmp_path):

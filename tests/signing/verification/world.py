@@ -47,6 +47,13 @@ def make_legacy_payload(name=REPOSITORY, digest=DIGEST):
     return json.dumps({"critical": critical | {"type": "cosign container image signature"}, "optional": None}).encode()
 
 
+def to_legacy_entry(entry):
+    """Return a log entry as cosign 2 stores it."""
+    promised = {"body": entry["canonicalizedBody"], "integratedTime": int(entry["integratedTime"])}
+    promised |= {"logIndex": 1, "logID": base64.b64decode(entry["logId"]["keyId"]).hex()}
+    return json.dumps({"SignedEntryTimestamp": entry["inclusionPromise"]["signedEntryTimestamp"], "Payload": promised})
+
+
 def _sign(key, message):
     if isinstance(key, ec.EllipticCurvePrivateKey):
         return key.sign(message, ec.ECDSA(hashes.SHA384() if key.curve.key_size == 384 else hashes.SHA256()))
@@ -128,10 +135,7 @@ class World:
             pem = f"-----BEGIN CERTIFICATE-----\n{certificate['rawBytes']}\n-----END CERTIFICATE-----\n"
             annotations[f"{prefix}/certificate"] = pem
         for entry in material.get("tlogEntries", ()):
-            promised = {"body": entry["canonicalizedBody"], "integratedTime": int(entry["integratedTime"])}
-            promised |= {"logIndex": 1, "logID": base64.b64decode(entry["logId"]["keyId"]).hex()}
-            promise = entry["inclusionPromise"]["signedEntryTimestamp"]
-            annotations[f"{prefix}/bundle"] = json.dumps({"SignedEntryTimestamp": promise, "Payload": promised})
+            annotations[f"{prefix}/bundle"] = to_legacy_entry(entry)
         return LegacySignature(f"{REPOSITORY}:sha256-….sig", payload, annotations)
 
     def make_policy(self, *signers, more=None, root=None, policy=None, **rule):
@@ -158,11 +162,11 @@ class World:
         self.write(*bundles)
         return verify_file(self.file, policy, now=NOW)
 
-    def verify_image(self, policy, *evidence, repository=REPOSITORY, problems=(), platforms=()):
+    def verify_image(self, policy, *evidence, repository=REPOSITORY, problems=(), platforms=(), att=()):
         """Return the verdict on the image with these bundles and legacy signatures."""
         legacy = tuple(each for each in evidence if isinstance(each, LegacySignature))
         bundles = tuple(StoredBundle(f"{repository}@sha256:…", _dump(each)) for each in evidence if each not in legacy)
-        return verify_evidence(repository, Evidence(DIGEST, bundles, legacy, problems, platforms), policy, now=NOW)
+        return verify_evidence(repository, Evidence(DIGEST, bundles, legacy, problems, platforms, att), policy, now=NOW)
 
 
 def _dump(bundle):

@@ -11,7 +11,7 @@ from sightline_core.suggestions import suggestion
 from sightline_signing.cosign import codes
 from sightline_signing.cosign.codes import RefusalError
 from sightline_signing.cosign.keys import is_file
-from sightline_signing.policy.model import IdentitySigner, KeySigner, Policy, TrustedSigner
+from sightline_signing.policy.model import IdentitySigner, KeySigner, Policy, TrustedSigner, describe_extensions
 from sightline_signing.predicates import PROVENANCE, SIGNATURE, SUMMARY, name_predicate_type
 
 if TYPE_CHECKING:
@@ -30,7 +30,10 @@ def list_signers(policy: Policy, artifact: Artifact, kind: str, *, name: str, no
         SightlineError: The policy has no signer of this name.
     """
     required = [
-        need.signers or rule.signers for rule in artifact.rules for need in rule.attestations if need.type == kind
+        need.signers or rule.signers
+        for rule in artifact.rules
+        for need in rule.attestations
+        if kind in policy.list_types(need)
     ]
     platforms = {PROVENANCE: policy.spec.builders, SUMMARY: policy.spec.source_systems}.get(kind, ())
     groups = [*(required or (rule.signers for rule in artifact.rules)), *(platform.signers for platform in platforms)]
@@ -88,6 +91,8 @@ def choose_signer(
 def _refuse_token(token: Token, identities: Sequence[IdentitySigner], keys: Sequence[KeySigner]) -> RefusalError:
     place = f" in {token.repository}" if any(signer.repository for signer in identities) and token.repository else ""
     given = f"the token is {token.identity or 'an unknown identity'}{place}, issued by {token.issuer}"
+    restricted = {name for signer in identities for name, _ in signer.extensions}
+    given += describe_extensions((name, token.extensions.get(name, "unknown")) for name in sorted(restricted))
     fix = "sign from a job with that identity, or correct the signer in the policy"
     fix += f"; for a key, add --signer {keys[0].name}" if keys else ""
     why = "; ".join([given, *map(_describe, identities)])
@@ -96,4 +101,5 @@ def _refuse_token(token: Token, identities: Sequence[IdentitySigner], keys: Sequ
 
 def _describe(signer: IdentitySigner) -> str:
     place = f" in {signer.repository}" if signer.repository else ""
+    place += describe_extensions(signer.extensions)
     return f"`{signer.name}` is {signer.identity}{place}, issued by {signer.issuer}"

@@ -26,6 +26,13 @@ AUDIENCE = "sigstore"
 _VARIABLE = "SIGSTORE_ID_TOKEN"
 _GITHUB_URL, _GITHUB_BEARER = "ACTIONS_ID_TOKEN_REQUEST_URL", "ACTIONS_ID_TOKEN_REQUEST_TOKEN"
 _RENEWAL_MARGIN = timedelta(minutes=1)
+_GITHUB_CLAIMS = {
+    "source_repository_ref": "ref",
+    "source_repository_identifier": "repository_id",
+    "source_repository_owner_identifier": "repository_owner_id",
+    "runner_environment": "runner_environment",
+}
+"""Extensions of a certificate, each with the claim that Fulcio copies into it."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -38,6 +45,7 @@ class Token:
     """Empty for an unknown kind of token: then only the certificate tells."""
     repository: str
     expires: datetime | None
+    extensions: Mapping[str, str] = field(default_factory=dict)
 
     def fits(self, signer: IdentitySigner) -> bool:
         """Whether a certificate for it can be the signer's."""
@@ -45,6 +53,7 @@ class Token:
             self.issuer == signer.issuer
             and (not self.identity or matches(signer.identity, self.identity))
             and (not signer.repository or matches(signer.repository, self.repository))
+            and signer.accepts(self.extensions)
         )
 
 
@@ -111,7 +120,8 @@ def decode_token(text: str, where: str, *, now: datetime) -> Token:
         raise SightlineError("the token has expired", where=where, why=why, help="get a new one right before signing")
     # Sigstore's own login passes on the provider that the person chose, and Fulcio certifies that one.
     issuer = pick_text(claims, "federated_claims", "connector_id") or claims["iss"]
-    return Token(text, issuer, _predict_identity(claims), pick_text(claims, "repository"), expires)
+    extensions = {name: str(claims[claim]) for name, claim in _GITHUB_CLAIMS.items() if claim in claims}
+    return Token(text, issuer, _predict_identity(claims), pick_text(claims, "repository"), expires, extensions)
 
 
 def _read_claims(text: str) -> Any:

@@ -7,14 +7,15 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
 from sightline_signing.policy.patterns import matches
+from sightline_signing.predicates import PROVENANCE_TYPES
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
+    from collections.abc import Iterable, Mapping
     from datetime import datetime
     from pathlib import Path
 
     from sightline_core.yaml_document import Located
-    from sightline_signing.policy.spec import PolicySpec, Rule
+    from sightline_signing.policy.spec import Attestation, PolicySpec, Rule
 
 GITHUB_ISSUER = "https://token.actions.githubusercontent.com"
 GITHUB_EXTENSIONS = {
@@ -45,6 +46,10 @@ class IdentitySigner:
         """Whether it is a reusable workflow of another repository than the one in which it must run."""
         return bool(self.repository) and not self.identity.startswith(f"https://github.com/{self.repository}/")
 
+    def accepts(self, extensions: Mapping[str, str]) -> bool:
+        """Whether a certificate's extensions have all that this signer requires."""
+        return all(name in extensions and matches(pattern, extensions[name]) for name, pattern in self.extensions)
+
 
 @dataclass(frozen=True, slots=True)
 class KeySigner:
@@ -61,6 +66,11 @@ class KeySigner:
 
 
 TrustedSigner = IdentitySigner | KeySigner
+
+
+def describe_extensions(extensions: Iterable[tuple[str, str]]) -> str:
+    """Return `, FIELD VALUE` for each extension, to follow an identity in a message."""
+    return "".join(f", {GITHUB_EXTENSIONS[name]} {value}" for name, value in extensions)
 
 
 def identify_signer(signer: TrustedSigner) -> str:
@@ -102,6 +112,14 @@ class Policy:
         return tuple(
             rule for rule in self.spec.rules if any(matches(image, name) for image in rule.images for name in names)
         )
+
+    def list_types(self, need: Attestation) -> tuple[str, ...]:
+        """Return the predicate types that meet a rule's attestation: a URI is exact, `provenance` is any version."""
+        for rule, written in zip(self.spec.rules, self.document.value["rules"], strict=False):
+            for attestation, fields in zip(rule.attestations, written.get("attestations") or (), strict=False):
+                if attestation is need and fields["type"] == "provenance":
+                    return PROVENANCE_TYPES
+        return (need.type,)
 
     def find_file_rules(self, name: str) -> tuple[Rule, ...]:
         """Return the rules for the name of a file."""

@@ -9,7 +9,7 @@ from sightline_core.codes import Code
 from sightline_core.quantities import count_of
 from sightline_core.suggestions import suggestion
 from sightline_signing.policy.model import GITHUB_ISSUER, IdentitySigner, TrustedSigner, identify_signer
-from sightline_signing.predicates import PROVENANCE
+from sightline_signing.predicates import PROVENANCE_TYPES, VULNERABILITIES
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -87,13 +87,38 @@ def _check_rule(spec: Spec[PolicySpec], rule: Rule, signers: Mapping[str, Truste
         why = f"the rule has {count_of(len(different), 'different signer')}"
         span = spec.span(rule, "threshold")
         spec.report(THRESHOLD, "the threshold cannot be reached", span, label=why, help=THRESHOLD.fix)
+    if not rule.require_signature:
+        _check_unsigned_rule(spec, rule)
     for attestation in rule.attestations:
-        _check_names(spec, attestation)
-        if attestation.source and attestation.type != PROVENANCE:
-            spec.report(INVALID, "only provenance has a source", spec.span(attestation, "source"), help="remove it")
-        elif _WITH_REF.search(attestation.source):
-            span, fix = spec.span(attestation, "source"), "remove the ref, and restrict `ref` of the signer instead"
-            spec.report(INVALID, "a source has no ref", span, label="only repositories are compared", help=fix)
+        _check_attestation(spec, attestation)
+
+
+def _check_unsigned_rule(spec: Spec[PolicySpec], rule: Rule) -> None:
+    if not rule.attestations:
+        fix = "add `attestations: [{type: provenance}]`, or remove this field"
+        spec.report(INVALID, "the rule requires nothing", spec.span(rule, "require_signature"), help=fix)
+    for field, is_set, fix in (
+        ("threshold", rule.threshold > 1, "list the attestation once for each signer, with its own `signers`"),
+        ("max_age", rule.max_age is not None, "move it to the attestation"),
+        ("require_repository", rule.require_repository, "remove it"),
+    ):
+        if is_set:
+            message = f"`{field}` applies to signatures, and the rule requires none"
+            spec.report(INVALID, message, spec.span(rule, field), help=fix)
+
+
+def _check_attestation(spec: Spec[PolicySpec], attestation: Attestation) -> None:
+    _check_names(spec, attestation)
+    for field in ("source", "source_ref"):
+        if getattr(attestation, field) and attestation.type not in PROVENANCE_TYPES:
+            spec.report(INVALID, "only provenance has a source", spec.span(attestation, field), help="remove it")
+    if attestation.type in PROVENANCE_TYPES and _WITH_REF.search(attestation.source):
+        span, fix = spec.span(attestation, "source"), "move the ref to `source_ref`, here or in the `github` signer"
+        spec.report(INVALID, "a source has no ref", span, label="only repositories are compared", help=fix)
+    if attestation.fail_on and attestation.type != VULNERABILITIES:
+        spec.report(
+            INVALID, "only `vulnerabilities` has `fail_on`", spec.span(attestation, "fail_on"), help="remove it"
+        )
 
 
 def _check_names(spec: Spec[PolicySpec], part: Rule | Attestation | Builder) -> None:

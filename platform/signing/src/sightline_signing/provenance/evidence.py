@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-import json
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field
 from datetime import datetime
 from functools import partial
@@ -15,14 +14,17 @@ from sightline_core.files import read_text
 from sightline_core.typed_values import pick, pick_list, pick_text
 from sightline_signing.policy.model import Policy
 from sightline_signing.policy.spec import Rule
-from sightline_signing.predicates import SUMMARY
-from sightline_signing.provenance.reader import TYPES, Provenance, read_provenance
+from sightline_signing.predicates import PROVENANCE_TYPES, SUMMARY
+from sightline_signing.provenance.reader import Provenance, read_provenance
+from sightline_signing.registry.evidence import Evidence
 from sightline_signing.unverified_json import parse_json, split_documents, unwrap
-from sightline_signing.verification.bundles import read_bundle
+from sightline_signing.verification.bundles import Bundle, read_bundle, read_legacy_attestation, split_attestations
 from sightline_signing.verification.claims import ClaimCollector
 from sightline_signing.verification.conditions import check_repository
+from sightline_signing.verification.payloads import is_about
 from sightline_signing.verification.refusals import RefusalError
 from sightline_signing.verification.results import Claim
+from sightline_signing.verification.signed_bytes import Message
 
 _SUFFIXES = frozenset({".json", ".jsonl", ".sigstore", ".bundle", ".slsa", ".intoto"})
 _MAX_FILES = 1000
@@ -30,16 +32,14 @@ _MAX_FILES = 1000
 
 @dataclass(frozen=True, slots=True)
 class _UnverifiedStatement:
-    """A statement that is not verified, and the bundle that it came in, if any."""
+    """A statement that is not verified, and the reader of the bundle or envelope that it came in, if any."""
 
     where: str
     statement: Any = field(repr=False)
-    bundle: bytes = field(repr=False)
-    enveloped: bool
+    read: Callable[[], Bundle] | None = field(repr=False)
 
-    def is_about(self, digest: str) -> bool:
-        algorithm, _, value = digest.partition(":")
-        return any(pick(subject, "digest", algorithm) == value for subject in pick_list(self.statement, "subject"))
+    def is_about(self, digest: str, artifact: Message | None = None) -> bool:
+        return any(is_about(subject, digest, artifact) for subject in pick_list(self.statement, "subject"))
 
 
 @dataclass
@@ -50,6 +50,8 @@ class SlsaEvidence:
     now: datetime
     offline: bool = False
     problems: list[str] = field(default_factory=list)
+    artifact: Message | None = None
+    """The file, for provenance that has another digest than its SHA-256."""
     _provenance: list[_UnverifiedStatement] = field(default_factory=list)
     _summaries: list[_UnverifiedStatement] = field(default_factory=list)
     _predicates: list[str] = field(default_factory=list)
@@ -63,21 +65,35 @@ class SlsaEvidence:
                 self.problems.append(f"{file}: {error.message}: {error.why}")
 
     def add_text(self, text: str, name: str) -> None:
-        """Read a statement, an envelope or a bundle, or one of them in each line."""
-        for where, part in split_documents(text, name):
-            try:
-                value = parse_json(part, where)
-                statement = unwrap(value, where)
-            except SightlineError as error:
-                self.problems.append(f"{error.where}: {error.message}: {error.why}")
-                continue
-            kind = pick_text(statement, "predicateType")
-            if kind in {*TYPES, SUMMARY}:
-                bundle = json.dumps(value).encode() if pick(value, "dsseEnvelope") else b""
-                piece = _UnverifiedStatement(where, statement, bundle, statement is not value)
-                (self._summaries if kind == SUMMARY else self._provenance).append(piece)
-            elif pick(statement, "buildDefinition"):
-                self._predicates.append(where)
+        """Read a statement, an envelope, a bundle or a list of attestations, or one of them in each line."""
+        for line, part in split_documents(text, name):
+            for where, content in split_attestations(part.encode(errors="replace"), line):
+                self._add_document(content, where, partial(read_bundle, content))
+
+    def add_image(self, evidence: Evidence, repository: str) -> None:
+        """Read what a registry has: the bundles and, unless a rule has `legacy: false`, the `.att` tag."""
+        self.problems += evidence.problems
+        for bundle in evidence.bundles:
+            self.add_text(bundle.content.decode(errors="replace"), bundle.where)
+        if all(rule.legacy for rule in self.policy.find_image_rules(repository)):
+            for layer in evidence.legacy_attestations:
+                read = partial(read_legacy_attestation, layer.payload, layer.annotations)
+                self._add_document(layer.payload, layer.where, read)
+
+    def _add_document(self, content: bytes, where: str, read: Callable[[], Bundle]) -> None:
+        """Read one statement, envelope or bundle; `read` returns its signature."""
+        try:
+            value = parse_json(content.decode(errors="replace"), where)
+            statement = unwrap(value, where)
+        except SightlineError as error:
+            self.problems.append(f"{error.where}: {error.message}: {error.why}")
+            return
+        kind = pick_text(statement, "predicateType")
+        if kind in {*PROVENANCE_TYPES, SUMMARY}:
+            piece = _UnverifiedStatement(where, statement, None if statement is value else read)
+            (self._summaries if kind == SUMMARY else self._provenance).append(piece)
+        elif pick(statement, "buildDefinition"):
+            self._predicates.append(where)
 
     def find_provenance(self, digest: str, repository: str = "") -> list[tuple[Provenance, str]]:
         """Return each provenance about a digest, and why it is unverified, if it is. `repository` is an image's.
@@ -87,8 +103,8 @@ class SlsaEvidence:
         """
         results = []
         for piece in self._provenance:
-            if piece.is_about(digest):
-                claim, why = self._verify(piece, digest, repository)
+            if piece.is_about(digest, self.artifact):
+                claim, why = self._verify(piece, digest, repository, self.artifact)
                 predicate = claim.statement.predicate if claim and claim.statement else piece.statement.get("predicate")
                 results.append((read_provenance(predicate, piece.where, claim), why))
         return results
@@ -114,12 +130,14 @@ class SlsaEvidence:
         reasons += [f"{summary.where} is not about this commit" for summary in self._summaries[:1]]
         return claims, next(iter(reasons), "")
 
-    def _verify(self, piece: _UnverifiedStatement, subject: str, repository: str = "") -> tuple[Claim | None, str]:
-        if not piece.bundle:
-            return None, "it is an envelope without a Sigstore bundle" if piece.enveloped else "it is not signed"
+    def _verify(
+        self, piece: _UnverifiedStatement, subject: str, repository: str = "", artifact: Message | None = None
+    ) -> tuple[Claim | None, str]:
+        if piece.read is None:
+            return None, "it is not signed"
         updating = () if self.offline else self.policy.signers.keys()
-        collector = ClaimCollector(subject, None, "any", self.policy, self.now, updating)
-        collector.add(piece.where, partial(read_bundle, piece.bundle))
+        collector = ClaimCollector(subject, artifact, "any", self.policy, self.now, updating)
+        collector.add(piece.where, piece.read)
         try:
             for claim in collector.claims if repository else ():
                 for rule in self.policy.find_image_rules(repository) or (Rule(name="", signers=()),):

@@ -7,14 +7,11 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.typed_values import pick, pick_list, pick_text
-from sightline_signing.predicates import PROVENANCE
 from sightline_signing.provenance.writer import COMMIT
 
 if TYPE_CHECKING:
     from sightline_signing.verification.results import Claim
 
-TYPES = (PROVENANCE, "https://slsa.dev/provenance/v0.2")
-"""The generic and the Go builder of slsa-github-generator write version 0.2."""
 _SOURCE = re.compile(r"(?:git\+)?([a-z]+://[^/]*/[^@]*)(?:@(.*))?", re.DOTALL)
 _MAX_BUILDER_ID_LENGTH = 1024
 

@@ -1,4 +1,4 @@
-"""Answers the challenge of a registry, with the login that `docker login` stored.
+"""Answers the challenge of a registry, with the login that `docker login` or `podman login` stored.
 
 https://distribution.github.io/distribution/spec/auth/token/
 https://docs.docker.com/reference/cli/docker/login/#credential-stores
@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import base64
 import json
+import os
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass, field
@@ -58,26 +59,40 @@ class Challenge:
     scope: str
 
 
-def find_login(host: str, environ: Mapping[str, str]) -> Login | None:
-    """Return the login from the registry's credential helper, the credential store, or Docker's `config.json`.
+def find_login(host: str, environ: Mapping[str, str], path: str = "") -> Login | None:
+    """Return the first login for a repository in the files that cosign reads, or from a credential helper there.
 
     Raises:
-        SightlineError: The file is invalid, or the helper fails. The error has no secret.
+        SightlineError: A file is invalid, or the helper fails. The error has no secret.
     """
-    file = Path(environ.get("DOCKER_CONFIG") or Path.home() / ".docker") / "config.json"
-    if not file.exists():
-        return None
+    runtime = environ.get("XDG_RUNTIME_DIR")
+    files = (
+        Path(environ.get("DOCKER_CONFIG") or Path.home() / ".docker", "config.json"),
+        environ.get("REGISTRY_AUTH_FILE"),
+        runtime and Path(runtime, "containers/auth.json"),
+        Path(environ.get("XDG_CONFIG_HOME") or Path.home() / ".config", "containers/auth.json"),
+    )
+    for file in files:
+        # After `su`, XDG_RUNTIME_DIR is another user's, where `Path.exists` would raise.
+        if file and os.access(file, os.F_OK) and (login := _read_login(Path(file), host, path, environ)):
+            return login
+    return None
+
+
+def _read_login(file: Path, host: str, path: str, environ: Mapping[str, str]) -> Login | None:
     try:
         config = json.loads(read_text(file))
         helper = _find_entry(config.get("credHelpers"), host) or config.get("credsStore")
         login = _ask_helper(helper, host, environ) if helper else None
-        return login or _decode(_find_entry(config.get("auths"), host) or {})
+        return login or _decode(_find_entry(config.get("auths"), host, path) or {})
     except (ValueError, TypeError, AttributeError, RecursionError):
         raise SightlineError(f"{file} is invalid", help=f"repair it, or run `docker login {host}`") from None
 
 
-def _find_entry(entries: Mapping[str, Any] | None, host: str) -> Any:
-    """Return the entry of a host. Keys may be URLs."""
+def _find_entry(entries: Mapping[str, Any] | None, host: str, path: str = "") -> Any:
+    """Return the entry of a repository, of its closest namespace (podman), or of a host. Keys may be URLs."""
+    if entries and (scopes := [key for key in entries if "/" in key and f"{host}/{path}/".startswith(f"{key}/")]):
+        return entries[max(scopes, key=len)]
     by_host = {normalise_host(key.split("://")[-1].split("/")[0]): value for key, value in (entries or {}).items()}
     return (entries or {}).get(_name_server(host)) or by_host.get(host)
 

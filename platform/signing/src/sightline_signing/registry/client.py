@@ -51,9 +51,10 @@ class Registry:
     All methods raise `SightlineError` if the registry cannot be asked, and `BadResponseError` if its answer is wrong.
     """
 
-    def __init__(self, host: str, environ: Mapping[str, str], limits: Limits = LIMITS) -> None:
+    def __init__(self, host: str, environ: Mapping[str, str], limits: Limits = LIMITS, path: str = "") -> None:
         self.limits = limits
         self._host = host
+        self._path = path
         self._environ = environ
         self._silence: NoAnswerError | None = None
         self._transport = Transport(host, limits)
@@ -136,7 +137,7 @@ class Registry:
 
     @cached_property
     def _login(self) -> Login | None:
-        return find_login(self._host, self._environ)
+        return find_login(self._host, self._environ, self._path)
 
     def _follow(self, request: Request, login: Login | None) -> Response:
         """Follow redirects here: `Accept` must reach another host too, as with registry.k8s.io, and the login not."""

@@ -1,4 +1,4 @@
-"""Fetches what is stored beside an image: Sigstore bundles, and the legacy signatures of cosign 2. Verifies neither.
+"""Fetches what is stored beside an image: Sigstore bundles, and the legacy formats of cosign 2. Verifies neither.
 
 https://github.com/sigstore/cosign/blob/main/specs/BUNDLE_SPEC.md,
 https://github.com/sigstore/cosign/blob/main/specs/SIGNATURE_SPEC.md
@@ -14,7 +14,7 @@ from sightline_core.errors import SightlineError
 from sightline_signing.registry.client import Registry
 from sightline_signing.registry.limits import LIMITS, Limits
 from sightline_signing.registry.references import Image
-from sightline_signing.registry.signature_search import Search
+from sightline_signing.registry.signature_search import Layer, Search
 
 
 @dataclass(frozen=True, slots=True)
@@ -27,7 +27,7 @@ class StoredBundle:
 
 @dataclass(frozen=True, slots=True)
 class LegacySignature:
-    """A layer of the tag `sha256-HEX.sig`. Its annotations have the signature, the certificate and the log entry."""
+    """A layer of `sha256-HEX.sig` or `.att`. Its annotations have the signature, the certificate and the log entry."""
 
     where: str
     payload: bytes = field(repr=False)
@@ -44,6 +44,7 @@ class Evidence:
     problems: tuple[str, ...]
     platforms: tuple[str, ...] = ()
     """For an index, the digests of its images."""
+    legacy_attestations: tuple[LegacySignature, ...] = ()
 
 
 def resolve_digest(image: Image, environ: Mapping[str, str]) -> str:
@@ -76,26 +77,28 @@ def fetch_evidence(image: Image, environ: Mapping[str, str], limits: Limits = LI
     with _open_registry(image, environ, limits) as registry:
         manifest = registry.look_up(image)
         search = Search(registry, image.pin(manifest.digest))
-        bundles, legacy = search.find_layers()
-        blobs = search.download([*bundles, *legacy])
+        bundles, legacy, attestations = search.find_layers()
+        blobs = search.download([*bundles, *legacy, *attestations])
         if not blobs and search.outage:
             raise search.outage
     return Evidence(
         manifest.digest,
         tuple(StoredBundle(bundle.where, blobs[bundle.key]) for bundle in bundles if bundle.key in blobs),
-        tuple(
-            LegacySignature(layer.where, blobs[layer.key], layer.descriptor.annotations)
-            for layer in legacy
-            if layer.key in blobs
-        ),
+        _list_legacy(legacy, blobs),
         search.list_problems(),
         manifest.platforms,
+        _list_legacy(attestations, blobs),
     )
+
+
+def _list_legacy(layers: list[Layer], blobs: Mapping[tuple[int, str], bytes]) -> tuple[LegacySignature, ...]:
+    downloaded = [layer for layer in layers if layer.key in blobs]
+    return tuple(LegacySignature(layer.where, blobs[layer.key], layer.descriptor.annotations) for layer in downloaded)
 
 
 @contextmanager
 def _open_registry(image: Image, environ: Mapping[str, str], limits: Limits) -> Iterator[Registry]:
-    with closing(Registry(image.host, environ, limits)) as registry:
+    with closing(Registry(image.host, environ, limits, image.path)) as registry:
         try:
             yield registry
         except SightlineError as error:

@@ -6,7 +6,7 @@ https://github.com/opencontainers/distribution-spec/blob/main/spec.md#listing-re
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
 from http import HTTPStatus
@@ -24,6 +24,7 @@ from sightline_signing.registry.transport import resolve_target
 _BUNDLE = "application/vnd.dev.sigstore.bundle"
 """The start of the media type of each version."""
 _LEGACY = "application/vnd.dev.cosign.simplesigning.v1+json"
+_ENVELOPE = "application/vnd.dsse.envelope.v1+json"
 _UNTYPED = frozenset({"", "application/vnd.oci.empty.v1+json"})
 """What a list says about a bundle if its writer took the type of the configuration, as cosign does in the fallback."""
 _WORKERS = 8
@@ -46,7 +47,7 @@ _NEXT = re.compile(r'<([^<>]*)>[^<]*?\brel="?next\b', re.IGNORECASE)
 
 @dataclass(frozen=True, slots=True)
 class Layer:
-    """A bundle or the payload of a legacy signature, before it is downloaded."""
+    """A bundle or the payload of a legacy signature or attestation, before it is downloaded."""
 
     where: str
     descriptor: Descriptor
@@ -67,11 +68,15 @@ class Search:
         self._image = image
         self._problems: list[str] = []
 
-    def find_layers(self) -> tuple[list[Layer], list[Layer]]:
-        """Return the layers with bundles, and those with legacy signatures."""
-        finders = [self._find_bundles, self._find_legacy]
-        bundles, legacy = parallel.ordered(lambda find: find(), finders, _WORKERS)
-        return bundles, legacy
+    def find_layers(self) -> tuple[list[Layer], list[Layer], list[Layer]]:
+        """Return the layers with bundles, those with legacy signatures, and those with legacy attestations."""
+        finders: list[Callable[[], list[Layer]]] = [
+            self._find_bundles,
+            lambda: self._find_legacy(".sig", _LEGACY, self._limits.small),
+            lambda: self._find_legacy(".att", _ENVELOPE, self._limits.bundle),
+        ]
+        bundles, signatures, attestations = parallel.ordered(lambda find: find(), finders, _WORKERS)
+        return bundles, signatures, attestations
 
     def download(self, layers: Iterable[Layer]) -> dict[tuple[int, str], bytes]:
         """Return the content of the layers by their keys. The smallest come first, so that large ones hide nothing."""
@@ -130,13 +135,15 @@ class Search:
         # The specification of bundles has one in each manifest.
         return self._keep_valid(self._keep_last(str(referrer), layers, 1), self._limits.bundle)
 
-    def _find_legacy(self) -> list[Layer]:
-        tag, layers = _name_fallback(self._image, ".sig"), []
+    def _find_legacy(self, suffix: str, media_type: str, limit: int) -> list[Layer]:
+        tag, layers = _name_fallback(self._image, suffix), []
         with self._noting(str(tag)):
             manifest = self._registry.find_manifest(tag, self._limits.manifest)
             numbered = enumerate(manifest.layers if manifest else (), 1)
-            layers = [Layer(f"{tag}, layer {number}", item) for number, item in numbered if item.media_type == _LEGACY]
-        return self._keep_valid(self._keep_last(str(tag), layers, self._limits.referrers), self._limits.small)
+            layers = [
+                Layer(f"{tag}, layer {number}", item) for number, item in numbered if item.media_type == media_type
+            ]
+        return self._keep_valid(self._keep_last(str(tag), layers, self._limits.referrers), limit)
 
     def _keep_valid(self, layers: Iterable[Layer], limit: int) -> list[Layer]:
         valid = []

@@ -6,13 +6,15 @@ https://github.com/sigstore/protobuf-specs/blob/main/protos/sigstore_bundle.prot
 from __future__ import annotations
 
 import base64
+import json
 import re
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Any
 
 from sightline_core.files import MAX_FILE_BYTES
 from sightline_core.quantities import format_size
+from sightline_core.typed_values import pick, pick_list
 from sightline_signing import dsse
 from sightline_signing.predicates import SIGNATURE
 from sightline_signing.verification import codes
@@ -56,6 +58,8 @@ class Bundle:
     digest: tuple[str, bytes] | None = None
     """The algorithm and the digest that the signature of a file says it is for."""
     legacy_payload: bytes | None = field(default=None, repr=False)
+    legacy_envelope: bytes | None = field(default=None, repr=False)
+    """The JSON of an envelope outside a Sigstore bundle. cosign 2 has this logged and timestamped."""
 
     def guess_type(self) -> str:
         """Return the predicate type for messages, without parsing what anybody may have written."""
@@ -66,15 +70,17 @@ class Bundle:
 
 
 def read_bundle(content: bytes) -> Bundle:
-    """Read a bundle of version 0.1 to 0.3, or what `cosign sign-blob --bundle` of version 2 writes.
+    """Read a bundle of version 0.1 to 0.3, a DSSE envelope, or what cosign 2 writes with `--bundle`.
 
     Raises:
-        RefusalError: It is neither.
+        RefusalError: It is none of them.
     """
     value = _read_json(content)
     with refusing(codes.UNREADABLE, CANNOT_READ, "a field of the bundle is missing, or has the wrong form"):
         if isinstance(value, dict) and "base64Signature" in value and "mediaType" not in value:
             return _read_legacy_blob(value)
+        if isinstance(value, dict) and "payloadType" in value and "mediaType" not in value:
+            return _read_legacy_envelope(content)
         if not isinstance(value, dict) or not _MEDIA_TYPE.fullmatch(str(value.get("mediaType"))):
             raise _unreadable("it is not a Sigstore bundle of version 0.1 to 0.3")
         return _read_sigstore(value)
@@ -87,16 +93,32 @@ def read_legacy_signature(payload: bytes, annotations: Mapping[str, str]) -> Bun
         RefusalError: An annotation is missing or malformed.
     """
     with refusing(codes.UNREADABLE, CANNOT_READ, "an annotation of the legacy signature is missing or malformed"):
-        certificate, entry, stamp = (
-            annotations.get(f"dev.sigstore.cosign/{name}") for name in ("certificate", "bundle", "rfc3161timestamp")
-        )
-        return Bundle(
-            decode(annotations["dev.cosignproject.cosign/signature"]),
-            decode_pem(certificate) if certificate else b"",
-            entries=(_read_legacy_entry(_read_json(entry.encode())),) if entry else (),
-            timestamps=(decode(_read_json(stamp.encode())["SignedRFC3161Timestamp"]),) if stamp else (),
-            legacy_payload=payload,
-        )
+        signature = decode(annotations["dev.cosignproject.cosign/signature"])
+        return _add_annotations(Bundle(signature, legacy_payload=payload), annotations)
+
+
+def read_legacy_attestation(content: bytes, annotations: Mapping[str, str]) -> Bundle:
+    """Read a layer of the `.att` tag of an image.
+
+    Raises:
+        RefusalError: The envelope or an annotation is malformed.
+    """
+    with refusing(
+        codes.UNREADABLE, CANNOT_READ, "the envelope or an annotation of the legacy attestation is malformed"
+    ):
+        return _add_annotations(_read_legacy_envelope(content), annotations)
+
+
+def split_attestations(content: bytes, where: str) -> list[tuple[str, bytes]]:
+    """Return the place and the JSON of each bundle in an answer of npm's or GitHub's API; other content as it is."""
+    try:
+        listed = pick_list(_read_json(content), "attestations") if b'"attestations"' in content else []
+    except RefusalError:
+        listed = []
+    bundles = [json.dumps(pick(entry, "bundle")).encode() for entry in listed]
+    return [(f"{where}, attestation {number}", bundle) for number, bundle in enumerate(bundles, 1)] or [
+        (where, content)
+    ]
 
 
 def decode(text: str, max_length: int = _MAX_FIELD_LENGTH) -> bytes:
@@ -189,7 +211,32 @@ def _read_legacy_blob(value: dict[str, Any]) -> Bundle:
     # `cert` is the public key if a key signed, and the policy has that already.
     pem, entry = decode(value.get("cert", "")).decode(), value.get("rekorBundle")
     certificate = decode_pem(pem) if "BEGIN CERTIFICATE" in pem else b""
-    return Bundle(decode(value["base64Signature"]), certificate, entries=(_read_legacy_entry(entry),) if entry else ())
+    signed = decode(value["base64Signature"], MAX_FILE_BYTES)
+    # `attest-blob` puts a whole envelope in the place of the signature.
+    bundle = _read_legacy_envelope(signed) if b'"payloadType"' in signed else Bundle(decode(value["base64Signature"]))
+    return replace(bundle, certificate=certificate, entries=(_read_legacy_entry(entry),) if entry else ())
+
+
+def _read_legacy_envelope(content: bytes) -> Bundle:
+    value = _read_json(content)
+    envelope = _read_envelope(value)
+    # slsa-github-generator before 2.1 adds its certificate.
+    pem = value["signatures"][0].get("cert")
+    return Bundle(
+        envelope.signatures[0].sig, decode_pem(pem) if pem else b"", envelope=envelope, legacy_envelope=content
+    )
+
+
+def _add_annotations(bundle: Bundle, annotations: Mapping[str, str]) -> Bundle:
+    certificate, entry, stamp = (
+        annotations.get(f"dev.sigstore.cosign/{name}") for name in ("certificate", "bundle", "rfc3161timestamp")
+    )
+    return replace(
+        bundle,
+        certificate=decode_pem(certificate) if certificate else b"",
+        entries=(_read_legacy_entry(_read_json(entry.encode())),) if entry else (),
+        timestamps=(decode(_read_json(stamp.encode())["SignedRFC3161Timestamp"]),) if stamp else (),
+    )
 
 
 def _read_legacy_entry(value: dict[str, Any]) -> LogEntry:

@@ -5,24 +5,20 @@ https://github.com/sigstore/fulcio/blob/main/docs/oid-info.md
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING
 
 from cryptography import x509
 from cryptography.hazmat import asn1
 
+from sightline_signing.policy.model import IdentitySigner, TrustedSigner, describe_extensions
 from sightline_signing.policy.patterns import matches
 from sightline_signing.verification import codes
 from sightline_signing.verification.keys import fingerprint_key
 from sightline_signing.verification.refusals import quote, refusing
 
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from sightline_signing.policy.model import IdentitySigner
-
 _FULCIO = "1.3.6.1.4.1.57264.1."
-_RAW = {1: "issuer", 5: "github_workflow_repository"}
+_RAW = {1: "issuer", 5: "github_workflow_repository", 6: "source_repository_ref"}
 """Deprecated extensions, which old certificates have instead of the others."""
 _OTHER_NAME = 7
 _ENCODED = {
@@ -62,13 +58,17 @@ class Certificate:
         if self.fields.get("issuer") != signer.issuer or not matches(signer.identity, self.identity):
             return False
         source = self.fields.get("source_repository_uri", "")
-        return not signer.repository or matches(_GITHUB + signer.repository, source)
+        return signer.accepts(self.fields) and (not signer.repository or matches(_GITHUB + signer.repository, source))
 
-    def describe(self) -> str:
-        """Return the identity, its issuer, and the repository if the identity does not show it."""
+    def describe(self, signers: Iterable[TrustedSigner] = ()) -> str:
+        """Return the identity, its issuer, the repository if it is another, and what signers restrict."""
+        names = {name for signer in signers if isinstance(signer, IdentitySigner) for name, _ in signer.extensions}
+        extensions = describe_extensions(
+            (name, quote(self.fields[name]) if name in self.fields else "unknown") for name in sorted(names)
+        )
         source = self.fields.get("source_repository_uri", "")
         ran = f" running in {quote(source)}" if source and not self.identity.startswith(f"{source}/") else ""
-        return f"{quote(self.identity)}{ran} of the issuer {quote(self.fields.get('issuer', ''))}"
+        return f"{quote(self.identity)}{ran} of the issuer {quote(self.fields.get('issuer', ''))}{extensions}"
 
 
 def read_certificate(der: bytes) -> Certificate:

@@ -98,7 +98,7 @@ class ClaimCollector:
             why = f"its time is {format_timestamp(time)}, and the clock says {format_timestamp(self.now)}"
             raise RefusalError(codes.FUTURE, "was made in the future", why)
         names = _drop_retired(signers, time, witnesses.no_time)
-        legacy = bundle.legacy_payload is not None
+        legacy = bundle.legacy_payload is not None or (self.kind == "image" and bundle.legacy_envelope is not None)
         return Claim(
             where, names, identity, time, payload.statement, fields, key, payload.names, payload.stated_time, legacy
         )
@@ -128,8 +128,9 @@ class ClaimCollector:
         if bundle.envelope is None:
             return payloads.Payload()
         # Copies of a large attestation share one statement in memory.
-        payload = self._payloads.get(message.sha256) or payloads.read_statement(bundle.envelope, self.digest)
-        self._payloads[message.sha256] = payload
+        if message.sha256 not in self._payloads:
+            self._payloads[message.sha256] = payloads.read_statement(bundle.envelope, self.digest, self.artifact)
+        payload = self._payloads[message.sha256]
         if self.kind in {"file", "payload"} and payload.statement and payload.statement.predicate_type == SIGNATURE:
             raise RefusalError(codes.OTHER_KIND, "is that of an image, not of a file")
         return payload
@@ -150,7 +151,7 @@ class ClaimCollector:
     ) -> tuple[list[IdentitySigner], _Witnesses]:
         signers = self._find_identities(certificate)
         if not signers:
-            why = f"its certificate names {certificate.describe()}"
+            why = f"its certificate names {certificate.describe(self.policy.signers.values())}"
             raise RefusalError(codes.OTHER_SIGNER, "is by an identity that the policy does not name", why)
         if not verify_certified(certificate.parsed.public_key(), bundle.signature, message):
             raise RefusalError(codes.ALTERED, _INVALID, f"its certificate names {certificate.describe()}")
@@ -204,11 +205,14 @@ def _verify_witnesses(root: Root | None, bundle: Bundle, message: Message, key: 
     stamped, no_time = [], "it has no timestamp"
     why = "the legacy format has no place for an entry of Rekor v2" if bundle.legacy_payload is not None else ""
     not_logged = RefusalError(codes.NOT_LOGGED, "is not in the transparency log", why)
+    if bundle.legacy_envelope:
+        why = "the log is not searched; for files by slsa-github-generator before 2.1, use slsa-verifier, which does"
+        not_logged = RefusalError(codes.NOT_LOGGED, "comes without its entry of the transparency log", why)
     if root is None:
         return _Witnesses((), not_logged, no_time)
     for timestamp in bundle.timestamps:
         try:
-            stamped.append(root.verify_timestamp(timestamp, bundle.signature))
+            stamped.append(root.verify_timestamp(timestamp, bundle.legacy_envelope or bundle.signature))
         except RefusalError as error:
             no_time = error.why
     logged = []

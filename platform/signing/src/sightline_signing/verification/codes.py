@@ -88,14 +88,14 @@ OTHER_KIND = Code(
     "SIG113",
     "the wrong kind of evidence",
     "An attestation is not a signature: it may say that a scan failed. Nor is the signature of a file that of an "
-    "image, or the reverse.",
+    "image, or the reverse. For publishers who only attest, a rule can have `require_signature: false`.",
     fix="Sign an image with `sightline sign image`, and a file with `sightline sign blob`.",
 )
 LEGACY = Code(
     "SIG114",
     "only a legacy signature",
-    "The signature is in the `.sig` tag of cosign 2, and the rule has `legacy: false`.",
-    fix="Sign the image again with `sightline sign image`, which writes a bundle.",
+    "The evidence is in the `.sig` or `.att` tag of cosign 2, and the rule has `legacy: false`.",
+    fix="Sign or attest the image again with `sightline sign`, which writes a bundle.",
 )
 BELOW_THRESHOLD = Code(
     "SIG115",
@@ -107,14 +107,15 @@ BELOW_THRESHOLD = Code(
 NO_ATTESTATION = Code(
     "SIG116",
     "an attestation is missing",
-    "The rule requires an attestation of this type as a Sigstore bundle. The `.att` tag of cosign 2 is not read.",
+    "The rule requires an attestation of this type.",
     fix="Attach it with `sightline sign attest`.",
 )
 OTHER_SOURCE = Code(
     "SIG117",
     "built from another source",
-    "The repository in the provenance, and that in its certificate if there is one, must match `source`.",
-    fix="Use an artifact that was built from the expected repository.",
+    "The repository in the provenance, and that in its certificate if there is one, must match `source`, and "
+    "their refs must match `source_ref`.",
+    fix="Use an artifact that was built from the expected repository and ref.",
 )
 UNREADABLE = Code(
     "SIG118",
@@ -143,4 +144,18 @@ NOT_PASSED = Code(
     "A verification summary is a verdict, and only the result `PASSED` meets a rule. One with another result, or "
     "with none, outweighs those that passed, unless the rule does not accept its signer, repository or age.",
     fix="Do not use the artifact. Ask the verifier why it did not pass; only the verifier should withdraw a summary.",
+)
+DIRTY = Code(
+    "SIG122",
+    "built from a dirty working tree",
+    "The provenance says that the files differed from its commit, so the artifact was not built from that source. "
+    "This is an error if the rule has `source` or `source_ref`, and otherwise a warning.",
+    fix="Use an artifact that was built from a clean checkout.",
+)
+VULNERABLE = Code(
+    "SIG123",
+    "the attested scan did not pass",
+    "The latest scan of each signer and scanner must have a result without vulnerabilities at or above `fail_on`. "
+    "Without `fail_on`, high and critical ones are a warning. Those of unknown severity never refuse an artifact.",
+    fix="Upgrade the packages. If they do not affect the artifact, scan it with `--vex` and attest the new result.",
 )

@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-import re
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from sightline_core.durations import format_duration
 from sightline_core.errors import SightlineError
@@ -21,7 +20,6 @@ if TYPE_CHECKING:
     from sightline_signing.policy.spec import Rule
     from sightline_signing.verification.results import Claim
 
-_SOURCE = re.compile(r"(?:git\+)?([a-z]+://[^/]+/[^@#?]*?)(?:\.git)?/?(?:[@#?].*)?")
 _MAX_NAME_LENGTH = 1024
 
 
@@ -56,23 +54,10 @@ def check_age(claim: Claim, max_age: int | None, now: datetime) -> None:
         raise RefusalError(codes.TOO_OLD, problem, f"it was made at {format_timestamp(time)}")
 
 
-def check_source(claim: Claim, pattern: str) -> None:
-    """Check that provenance names a source that matches, and that its certificate names no other."""
-    if not pattern:
-        return
-    stated = _find_source(claim.statement.predicate if claim.statement else {})
-    named = [_trim_source(uri) for uri in (stated, claim.certificate.get("source_repository_uri")) if uri]
-    if not named:
-        raise RefusalError(codes.OTHER_SOURCE, "names no source", f"expected `{pattern}`")
-    for source in named:
-        if len(source) > _MAX_NAME_LENGTH or ".." in source.split("/") or not matches(_trim_source(pattern), source):
-            raise RefusalError(codes.OTHER_SOURCE, "names another source", f"it is {quote(source)}, not `{pattern}`")
-
-
 def check_result(claim: Claim) -> None:
     """Check that a claim that is a verification summary has the result `PASSED`."""
     fields = list_result_fields(claim.predicate_type)
-    predicate = claim.statement.predicate if claim.statement else {}
+    predicate = claim.predicate
     for field in [name for name in fields if predicate.get(name)] or fields:
         result = predicate.get(field)
         if result != "PASSED":
@@ -89,29 +74,3 @@ def _parse_repository(name: str) -> str:
         return parse_image(name.lower()).repository if "/" in name and len(name) <= _MAX_NAME_LENGTH else ""
     except SightlineError:
         return ""
-
-
-def _find_source(predicate: Any) -> str:
-    """Return the repository that was built. Of the dependencies only the first is it: any build can use a library."""
-    paths = (
-        ("externalParameters", "workflow", "repository"),
-        ("externalParameters", "source", "uri"),
-        ("externalParameters", "source"),
-        ("externalParameters", "repository"),
-        ("resolvedDependencies", 0, "uri"),
-    )
-    for path in paths:
-        value = predicate.get("buildDefinition")
-        try:
-            for step in path:
-                value = value[step]
-        except (LookupError, TypeError):
-            continue
-        if isinstance(value, str) and value:
-            return value
-    return ""
-
-
-def _trim_source(uri: str) -> str:
-    match = _SOURCE.fullmatch(uri) if len(uri) <= _MAX_NAME_LENGTH else None
-    return match[1] if match else uri

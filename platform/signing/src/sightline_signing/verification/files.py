@@ -14,7 +14,7 @@ from sightline_core.errors import SightlineError
 from sightline_core.files import MAX_FILE_BYTES
 from sightline_signing.policy.model import Policy
 from sightline_signing.verification import codes
-from sightline_signing.verification.bundles import CANNOT_READ, read_bundle
+from sightline_signing.verification.bundles import CANNOT_READ, read_bundle, split_attestations
 from sightline_signing.verification.claims import ClaimCollector, Kind
 from sightline_signing.verification.payloads import MAX_LEGACY_BYTES, is_signed_payload
 from sightline_signing.verification.policy_rules import (
@@ -86,13 +86,13 @@ def read_claims(
 
 
 def find_bundles(file: Path, digest: str) -> list[Path]:
-    """Return FILE[.…].sigstore.json, .sigstore, .bundle and .jsonl, and DIGEST.jsonl of `gh attestation download`.
+    """Return the bundles beside a file, by the names that Sigstore's clients, `gh` and slsa-github-generator use.
 
     Raises:
         SightlineError: The folder cannot be listed.
     """
-    ours = rf"{re.escape(file.name)}(\..+)?\.(sigstore\.json|sigstore|bundle|jsonl)"
-    pattern = re.compile(rf"{ours}|{digest.replace(':', '[:-]')}\.jsonl")
+    ours = rf"{re.escape(file.name)}(\..+)?\.(sigstore\.json|sigstore|bundle|jsonl|slsa|attestations\.json)"
+    pattern = re.compile(rf"{ours}|{digest.replace(':', '[:-]')}\.jsonl|multiple\.intoto\.jsonl")
     try:
         paths = [path for path in file.parent.iterdir() if pattern.fullmatch(path.name)]
     except OSError as error:
@@ -119,7 +119,7 @@ def _collect(collector: ClaimCollector, paths: Sequence[Path], *, required: bool
             continue
         bundles = list(islice(_split_bundles(content, str(path)), MAX_LINES + 1))
         if len(bundles) > MAX_LINES:
-            skip(f"only the first {MAX_LINES} lines were read", path)
+            skip(f"only the first {MAX_LINES} lines or bundles were read", path)
         for where, bundle in bundles[:MAX_LINES]:
             if not left:
                 skip(f"only the first {MAX_BUNDLES} bundles were read", path.parent)
@@ -134,12 +134,12 @@ def _split_bundles(content: bytes, where: str) -> Iterator[tuple[str, bytes]]:
         first and _LINE.search(content, first.end()) and (first[0].rstrip().endswith(b"}") or where.endswith(".jsonl"))
     )
     if not has_lines or len(content) > MAX_FILE_BYTES:
-        yield where, content
+        yield from split_attestations(content, where)
         return
     number, position = 1, 0
     for line in _LINE.finditer(content):
         number, position = number + content.count(b"\n", position, line.start()), line.start()
-        yield f"{where}:{number}", line[0]
+        yield from split_attestations(line[0], f"{where}:{number}")
 
 
 def _read_start(path: Path, size: int) -> bytes:

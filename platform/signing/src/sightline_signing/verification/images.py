@@ -10,7 +10,12 @@ from sightline_signing.policy.model import Policy
 from sightline_signing.registry.evidence import Evidence, fetch_evidence
 from sightline_signing.registry.references import Image
 from sightline_signing.verification import codes
-from sightline_signing.verification.bundles import CANNOT_READ, read_bundle, read_legacy_signature
+from sightline_signing.verification.bundles import (
+    CANNOT_READ,
+    read_bundle,
+    read_legacy_attestation,
+    read_legacy_signature,
+)
 from sightline_signing.verification.claims import ClaimCollector
 from sightline_signing.verification.policy_rules import (
     RuleInput,
@@ -57,6 +62,8 @@ def verify_evidence(
         collector.add(bundle.where, partial(read_bundle, bundle.content))
     for legacy in evidence.legacy:
         collector.add(legacy.where, partial(read_legacy_signature, legacy.payload, legacy.annotations))
+    for legacy in evidence.legacy_attestations:
+        collector.add(legacy.where, partial(read_legacy_attestation, legacy.payload, legacy.annotations))
     collector.problems += [EvidenceProblem(codes.UNREADABLE, CANNOT_READ, problem, "") for problem in evidence.problems]
     findings = apply_rules(RuleInput(name, repository, collector.claims, collector.problems, policy, now), rules)
     return Verdict(name, evidence.digest, names, tuple(collector.claims), findings)

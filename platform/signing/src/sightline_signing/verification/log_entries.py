@@ -34,7 +34,7 @@ def check_entry(entry: LogEntry, bundle: Bundle, message: Message, key: str) -> 
         RefusalError: It records something else.
     """
     with refusing(codes.NOT_LOGGED, "has an unreadable log entry", "it is no hashedrekord, dsse or intoto entry"):
-        record = _read_record(json.loads(entry.body))
+        record = _read_record(json.loads(entry.body), bundle)
     if not record.of_payload:
         digest = message.hash(record.algorithm)
     else:
@@ -46,7 +46,7 @@ def check_entry(entry: LogEntry, bundle: Bundle, message: Message, key: str) -> 
         raise RefusalError(codes.NOT_LOGGED, _PROBLEM, "the entry has another signature or signer")
 
 
-def _read_record(body: dict[str, Any]) -> _Record:
+def _read_record(body: dict[str, Any], bundle: Bundle) -> _Record:
     spec = body["spec"]
     match body["kind"], body["apiVersion"]:
         case "hashedrekord", "0.0.1":
@@ -57,6 +57,12 @@ def _read_record(body: dict[str, Any]) -> _Record:
         case "dsse", "0.0.1":
             signatures = [_read_v1(signature["signature"], signature["verifier"]) for signature in spec["signatures"]]
             return _Record(*_read_hex(spec["payloadHash"]), signatures, of_payload=True)
+        case "intoto", "0.0.1":
+            # This kind records the signature only by the hash of the envelope's JSON.
+            algorithm, digest = _read_hex(spec["content"]["hash"])
+            is_recorded = bundle.legacy_envelope and hashlib.new(algorithm, bundle.legacy_envelope).digest() == digest
+            signatures = [(bundle.signature, decode_pem(decode(spec["publicKey"]).decode()))] if is_recorded else []
+            return _Record(*_read_hex(spec["content"]["payloadHash"]), signatures, of_payload=True)
         case "intoto", "0.0.2":
             # This kind has the signature in base64 twice.
             listed = spec["content"]["envelope"]["signatures"]

@@ -8,10 +8,12 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
 
+from sightline_core.typed_values import pick, pick_text
 from sightline_signing import dsse, intoto
 from sightline_signing.verification import codes
-from sightline_signing.verification.bundles import CANNOT_READ
+from sightline_signing.verification.bundles import CANNOT_READ, HASHES
 from sightline_signing.verification.refusals import RefusalError, quote, refusing
+from sightline_signing.verification.signed_bytes import Message
 
 MAX_LEGACY_BYTES = 1024 * 1024
 _STATEMENTS = (intoto.STATEMENT, "https://in-toto.io/Statement/v0.1")
@@ -28,8 +30,8 @@ class Payload:
     stated_time: datetime | None = None
 
 
-def read_statement(envelope: dsse.Envelope, digest: str) -> Payload:
-    """Read an in-toto statement of version 1 or 0.1 about the digest.
+def read_statement(envelope: dsse.Envelope, digest: str, artifact: Message | None = None) -> Payload:
+    """Read an in-toto statement of version 1 or 0.1 about the digest, or about another digest of `artifact`.
 
     Raises:
         RefusalError: It is something else, or about something else.
@@ -43,17 +45,15 @@ def read_statement(envelope: dsse.Envelope, digest: str) -> Payload:
         if value["_type"] not in _STATEMENTS or not kind:
             raise ValueError("not a statement")
         subjects = tuple(map(_read_subject, value["subject"]))
-        algorithm = digest.partition(":")[0]
-        digests = [f"{algorithm}:{subject.digest.get(algorithm, '')}" for subject in subjects]
-        if digest not in digests:
-            raise refuse_other_digest(digests[0], digest)
-        ours = [subject for subject, stated in zip(value["subject"], digests, strict=True) if stated == digest]
+        ours = [subject for subject in value["subject"] if is_about(subject, digest, artifact)]
+        if not ours:
+            raise _refuse_subjects(value["subject"], digest, artifact)
         annotations = [subject.get("annotations") or {} for subject in ours]
         names = [_name_subject(item.get("name", ""), more) for item, more in zip(ours, annotations, strict=True)]
         # cosign attests SPDX in its text format as a string.
         content = {"text": predicate} if isinstance(predicate, str) else {**(predicate or {})}
         statement = intoto.Statement(subjects, kind, content)
-        return Payload(statement, tuple(filter(None, names)), _read_stated_time(annotations[0]))
+        return Payload(statement, tuple(filter(None, names)), parse_time(annotations[0].get("signed-at")))
 
 
 def read_legacy_payload(payload: bytes, digest: str) -> Payload:
@@ -70,7 +70,7 @@ def read_legacy_payload(payload: bytes, digest: str) -> Payload:
         if (signed := critical["image"]["docker-manifest-digest"]) != digest:
             raise refuse_other_digest(signed, digest)
         name = _require_text(critical["identity"]["docker-reference"])
-        return Payload(None, (name,) if name else (), _read_stated_time(optional))
+        return Payload(None, (name,) if name else (), parse_time(pick(optional, "signed-at")))
 
 
 def is_signed_payload(start: bytes) -> bool:
@@ -84,6 +84,40 @@ def is_signed_payload(start: bytes) -> bool:
 def refuse_other_digest(signed: str, actual: str) -> RefusalError:
     """Return the refusal of evidence for another digest."""
     return RefusalError(codes.OTHER_ARTIFACT, "is for another artifact", f"it is for {quote(signed)}, not `{actual}`")
+
+
+def is_about(subject: Any, digest: str, artifact: Message | None) -> bool:
+    """Whether a subject has the digest or, if it has none by that algorithm, the artifact's SHA-384 or SHA-512."""
+    pair = _pair_digests(subject, digest, artifact)
+    return pair is not None and pair[0] == pair[1]
+
+
+def parse_time(text: Any) -> datetime | None:
+    """Return a time with a zone; None for anything else, and for Go's zero time."""
+    try:
+        time = datetime.fromisoformat(text)
+    except (TypeError, ValueError):
+        return None
+    return time if time.tzinfo and time.year > 1 else None
+
+
+def _pair_digests(subject: Any, digest: str, artifact: Message | None) -> tuple[str, str] | None:
+    """Return the subject's digest and the artifact's by the same algorithm, if there is one."""
+    algorithm = digest.partition(":")[0]
+    if stated := pick_text(subject, "digest", algorithm):
+        return f"{algorithm}:{stated}", digest
+    for algorithm in HASHES.values():
+        if (stated := pick_text(subject, "digest", algorithm)) and artifact and (actual := artifact.hash(algorithm)):
+            return f"{algorithm}:{stated}", f"{algorithm}:{actual.hex()}"
+    return None
+
+
+def _refuse_subjects(subjects: list[Any], digest: str, artifact: Message | None) -> RefusalError:
+    for subject in subjects:
+        if pair := _pair_digests(subject, digest, artifact):
+            return refuse_other_digest(*pair)
+    why = f"its subject has only {quote(', '.join(subjects[0]['digest']))}, and no `{digest.partition(':')[0]}`"
+    return RefusalError(codes.UNREADABLE, "cannot be compared with the artifact", why)
 
 
 def _parse_legacy(payload: bytes) -> dict[str, Any] | None:
@@ -104,14 +138,6 @@ def _read_subject(value: dict[str, Any]) -> intoto.Subject:
 def _name_subject(name: str, annotations: Mapping[str, Any]) -> str:
     # in-toto writes `_` for a subject without a name.
     return _require_text(annotations.get("repository", "" if name == "_" else name))
-
-
-def _read_stated_time(annotations: Mapping[str, Any]) -> datetime | None:
-    try:
-        time = datetime.fromisoformat(annotations["signed-at"])
-    except (KeyError, TypeError, ValueError):
-        return None
-    return time if time.tzinfo and time.year > 1 else None
 
 
 def _require_text(value: object) -> str:

@@ -1,6 +1,6 @@
 """Applies the matching rules of a policy to the claims about an artifact.
 
-More evidence never turns a pass into a refusal, except for a trusted verification summary that did not pass.
+More evidence never turns a pass into a refusal, except for a trusted verification summary or scan that did not pass.
 """
 
 from __future__ import annotations
@@ -11,9 +11,9 @@ from itertools import chain
 from typing import TYPE_CHECKING
 
 from sightline_core.diagnostics import Diagnostic, Severity, has_errors
-from sightline_signing.policy.model import KeySigner, Policy, TrustedSigner, identify_signer
-from sightline_signing.predicates import SIGNATURE, name_predicate_type
-from sightline_signing.verification import codes, conditions
+from sightline_signing.policy.model import KeySigner, Policy, TrustedSigner, describe_extensions, identify_signer
+from sightline_signing.predicates import SIGNATURE, VULNERABILITIES, name_predicate_type
+from sightline_signing.verification import codes, conditions, scans, sources
 from sightline_signing.verification.refusals import EvidenceProblem, RefusalError, make_finding, name_evidence, quote
 
 if TYPE_CHECKING:
@@ -43,7 +43,7 @@ class RuleInput:
 
 def apply_rules(case: RuleInput, rules: Sequence[Rule]) -> tuple[Diagnostic, ...]:
     """Return the reasons for a refusal, or else the warnings and, as information, the evidence that was ignored."""
-    findings = [finding for rule in rules for finding in _check_signatures(case, rule)]
+    findings = [finding for rule in rules if rule.require_signature for finding in _check_signatures(case, rule)]
     findings += [item for rule in rules for need in rule.attestations for item in _check_attestation(case, rule, need)]
     if has_errors(findings):
         return tuple(dict.fromkeys(finding for finding in findings if finding.is_error))
@@ -70,8 +70,7 @@ def _check_signatures(case: RuleInput, rule: Rule) -> Iterator[Diagnostic]:
     if count >= rule.threshold:
         bound = [claim for claim in accepted if claim.repositories]
         if case.repository and _count_signers(bound, rule.signers, case.policy) < rule.threshold:
-            note = "it also holds for a copy of the image in any other repository"
-            yield make_finding(codes.UNBOUND, "the signature names no repository", note, severity=Severity.WARNING)
+            yield _warn_unbound(SIGNATURE)
         yield from _warn_of_age(case, accepted, rule, None)
         return
     expected = _describe_expected(case, rule, rule.signers)
@@ -86,10 +85,13 @@ def _check_signatures(case: RuleInput, rule: Rule) -> Iterator[Diagnostic]:
         yield make_finding(codes.BELOW_THRESHOLD, message, f"signed by {signed}; {expected}")
     elif attested and is_absent:
         note = f"{name_evidence(attested[0])} is not a signature; {expected}"
-        yield make_finding(codes.OTHER_KIND, "there are attestations, but no signature", note, sign)
+        fix = f"if its publisher only attests, give the rule `attestations` and `require_signature: false`; {sign}"
+        yield make_finding(codes.OTHER_KIND, "there are attestations, but no signature", note, fix)
     elif is_absent:
         elsewhere = (
-            "if it was copied, copy its signatures too" if case.repository else "or name its bundle with --bundle"
+            "if it was copied, copy its signatures too (docs/signing/promotion.md)"
+            if case.repository
+            else "or name its bundle with --bundle"
         )
         message = f"the {'image' if case.repository else 'file'} is not signed"
         yield make_finding(codes.UNSIGNED, message, expected, f"{sign}; {elsewhere}")
@@ -104,6 +106,12 @@ def _check_attestation(case: RuleInput, rule: Rule, need: Attestation) -> Iterat
         return
     if accepted:
         yield from _warn_of_age(case, accepted, rule, need)
+        if case.repository and not rule.require_signature and not any(claim.repositories for claim in accepted):
+            yield _warn_unbound(need.type)
+        if need.type == VULNERABILITIES:
+            yield from scans.check_scans(accepted, need.fail_on)
+        if all(map(sources.is_dirty, accepted)):
+            yield sources.refuse_dirty().to_problem(accepted[0].where, need.type).report(Severity.WARNING)
         return
     expected = _describe_expected(case, rule, names)
     yield from _report(case, rejected, expected)
@@ -112,20 +120,22 @@ def _check_attestation(case: RuleInput, rule: Rule, need: Attestation) -> Iterat
         note = f"{expected}; there is only {', '.join(map(quote, others[:_MAX_REASONS]))}" if others else expected
         options = f"--type {name_predicate_type(need.type)} --predicate FILE"
         fix = f"attach it with `sightline sign attest {shlex.quote(case.name)} {options}`"
+        if not rule.require_signature:
+            fix = f"get it from the publisher{'' if case.repository else ', and name it with --bundle'}"
         yield make_finding(codes.NO_ATTESTATION, f"{name_evidence(need.type)} is missing", note, fix)
 
 
 def _sort_claims(case: RuleInput, rule: Rule, need: Attestation | None) -> tuple[list[Claim], list[EvidenceProblem]]:
     """Return the signatures, or the attestations of a type, that count for a rule, and those that do not."""
-    wanted = need.type if need else SIGNATURE
-    accepted, rejected = [], [problem for problem in case.problems if problem.predicate_type == wanted]
+    wanted = case.policy.list_types(need) if need else (SIGNATURE,)
+    accepted, rejected = [], [problem for problem in case.problems if problem.predicate_type in wanted]
     for claim in case.claims:
-        if claim.predicate_type == wanted:
+        if claim.predicate_type in wanted:
             try:
                 _check_claim(case, claim, rule, need)
                 accepted.append(claim)
             except RefusalError as error:
-                rejected.append(error.to_problem(claim.where, wanted))
+                rejected.append(error.to_problem(claim.where, claim.predicate_type))
     return accepted, rejected
 
 
@@ -140,8 +150,17 @@ def _check_claim(case: RuleInput, claim: Claim, rule: Rule, need: Attestation | 
         raise RefusalError(codes.UNBOUND, "names no repository", why)
     conditions.check_age(claim, (need or rule).max_age, case.now)
     if need:
-        conditions.check_source(claim, need.source)
+        sources.check_source(claim, need.source)
+        sources.check_ref(claim, need.source_ref)
+        if (need.source or need.source_ref) and sources.is_dirty(claim):
+            raise sources.refuse_dirty()
         conditions.check_result(claim)
+
+
+def _warn_unbound(predicate_type: str) -> Diagnostic:
+    message = f"{name_evidence(predicate_type)} names no repository"
+    note = "it also holds for a copy of the image in any other repository"
+    return make_finding(codes.UNBOUND, message, note, severity=Severity.WARNING)
 
 
 def _warn_of_age(
@@ -210,4 +229,4 @@ def _describe_signer(signer: TrustedSigner) -> str:
     if isinstance(signer, KeySigner):
         return f"`{signer.name}` (a key)"
     ran = f" running in {signer.repository}" if signer.is_called else ""
-    return f"`{signer.name}` ({signer.identity}{ran} of {signer.issuer})"
+    return f"`{signer.name}` ({signer.identity}{ran} of {signer.issuer}{describe_extensions(signer.extensions)})"

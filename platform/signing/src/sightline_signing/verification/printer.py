@@ -72,7 +72,7 @@ def _print_verdict(verdict: Verdict, console: Console) -> None:
 
 
 def _describe_claim(claim: Claim) -> str:
-    kind = "legacy signature" if claim.legacy else name_predicate_type(claim.predicate_type)
+    kind = ("legacy " if claim.legacy else "") + name_predicate_type(claim.predicate_type)
     who = claim.identity if claim.certificate else f"key {claim.identity[:12]}"
     when = f"at {format_timestamp(claim.time)}" if claim.time else "without a verified time"
     return log.visible(f"{kind} by {', '.join(claim.signers)} ({who}) {when}")

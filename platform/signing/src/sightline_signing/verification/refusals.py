@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 from sightline_core.diagnostics import Diagnostic, Severity, page
 from sightline_core.outputs import log
-from sightline_signing.predicates import NAMES, SIGNATURE, name_predicate_type
+from sightline_signing.predicates import NAMES, PROVENANCE_TYPES, SIGNATURE, name_predicate_type
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -60,6 +60,8 @@ def name_evidence(predicate_type: str) -> str:
     """Return the subject of a sentence, such as "the sbom attestation"."""
     if predicate_type in {"", SIGNATURE}:
         return "the signature" if predicate_type else "the evidence"
+    if predicate_type in PROVENANCE_TYPES[1:]:
+        return "the provenance attestation (v0.2)"
     if predicate_type in NAMES.values():
         return f"the {name_predicate_type(predicate_type)} attestation"
     return f"the attestation {quote(predicate_type)}"

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from sightline_signing.predicates import SIGNATURE
 
@@ -38,12 +38,17 @@ class Claim:
     stated_time: datetime | None = None
     """The signed annotation `signed-at`. It can only make a signature older than `time` says."""
     legacy: bool = False
-    """Whether it is from the `.sig` tag of an image."""
+    """Whether it is from the `.sig` or `.att` tag of an image."""
 
     @property
     def predicate_type(self) -> str:
         """The type of the attestation, or `SIGNATURE`."""
         return self.statement.predicate_type if self.statement else SIGNATURE
+
+    @property
+    def predicate(self) -> Mapping[str, Any]:
+        """What an attestation says; empty for a signature."""
+        return self.statement.predicate if self.statement else {}
 
 
 @dataclass(frozen=True, slots=True)

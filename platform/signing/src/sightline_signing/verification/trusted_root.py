@@ -12,7 +12,7 @@ import base64
 import json
 import logging
 from contextlib import suppress
-from datetime import UTC, datetime
+from datetime import UTC, datetime, timedelta
 from functools import cache
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -70,6 +70,10 @@ class Root:
     def __init__(self, content: Mapping[str, Any], where: str) -> None:
         try:
             self._model = trustroot.TrustedRoot.from_json(json.dumps(_fill_defaults(content)))
+            for authority in self._model.timestamp_authorities:
+                # The end of `validFor` is included, but the library excludes it for timestamps.
+                if authority.valid_for.end:
+                    authority.valid_for.end += timedelta(microseconds=1)
             self._root = TrustedRoot(self._model)
             self._root.get_timestamp_authorities()
             self._authorities = [CertificateAuthority(authority) for authority in self._model.certificate_authorities]
@@ -78,7 +82,7 @@ class Root:
             for log in (*self._model.tlogs, *self._model.ctlogs):
                 with suppress(UnsupportedAlgorithm):
                     load_der_public_key(log.public_key.raw_bytes or b"")
-        except (ValueError, TypeError, Error, x509.InvalidVersion) as error:
+        except (ValueError, TypeError, OverflowError, Error, x509.InvalidVersion) as error:
             # Only the place, because pydantic's own text quotes the value.
             place = ".".join(map(str, error.errors()[0]["loc"])) if hasattr(error, "errors") else ""
             why = f"`{place}` is missing, unknown or malformed" if place else "a list, key or certificate is malformed"

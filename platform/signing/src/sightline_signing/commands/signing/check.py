@@ -17,7 +17,7 @@ from sightline_signing.commands._options import json_option, policy_option, requ
 @json_option
 def command(policy_file: Path, *, as_json: bool) -> int:
     """Exit with 1 if the policy has errors."""
-    from sightline_signing.policy.model import KeySigner
+    from sightline_signing.policy.model import GITHUB_EXTENSIONS, KeySigner
     from sightline_signing.predicates import name_predicate_type
 
     console = Console.detect()
@@ -26,6 +26,7 @@ def command(policy_file: Path, *, as_json: bool) -> int:
         name: {"key": f"sha256:{signer.fingerprint}"}
         if isinstance(signer, KeySigner)
         else {"identity": signer.identity, "issuer": signer.issuer}
+        | {GITHUB_EXTENSIONS[extension]: value for extension, value in signer.extensions}
         for name, signer in policy.signers.items()
     }
     if as_json:
@@ -36,5 +37,6 @@ def command(policy_file: Path, *, as_json: bool) -> int:
     for rule in policy.spec.rules:
         who = f"{rule.threshold} of {', '.join(rule.signers)}" if len(rule.signers) > 1 else rule.signers[0]
         attested = "".join(f", {name_predicate_type(attestation.type)}" for attestation in rule.attestations)
-        console.out(f"rule {rule.name}: {', '.join(rule.images + rule.files)}: signed by {who}{attested}")
+        signed = f"signed by {who}" if rule.require_signature else "no signature"
+        console.out(f"rule {rule.name}: {', '.join(rule.images + rule.files)}: {signed}{attested}")
     return ExitCode.OK

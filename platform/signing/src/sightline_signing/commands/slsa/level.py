@@ -92,7 +92,8 @@ def _add_file(file: Path, slsa: SlsaEvidence, *, beside: bool) -> str:
 
     if not file.exists():
         raise SightlineError("no such file", where=str(file), help="name a file, IMAGE:TAG or IMAGE@DIGEST")
-    digest = f"sha256:{File(file).sha256.hex()}"
+    slsa.artifact = File(file)
+    digest = f"sha256:{slsa.artifact.sha256.hex()}"
     slsa.add_files(filter(Path.is_file, find_bundles(file, digest)) if beside else ())
     return digest
 
@@ -107,7 +108,5 @@ def _add_image(name: str, slsa: SlsaEvidence) -> tuple[str, str]:
             raise click.UsageError("With --offline, name the image by its digest.")
         return image.repository, image.digest
     evidence = fetch_evidence(image, os.environ)
-    slsa.problems += evidence.problems
-    for bundle in evidence.bundles:
-        slsa.add_text(bundle.content.decode(errors="replace"), bundle.where)
+    slsa.add_image(evidence, image.repository)
     return image.repository, evidence.digest
