@@ -6,13 +6,16 @@ https://docs.github.com/en/rest/issues/comments, https://docs.github.com/en/rest
 from __future__ import annotations
 
 import json
+import math
 import re
-from collections.abc import Iterator, Mapping
+import time
+from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
 from sightline_core.errors import SightlineError
 from sightline_core.http_client import HttpClient, Response, RetryPolicy, require_encryption, secret_variable
+from sightline_core.http_client.retry_policy import asked_wait
 
 API = "https://api.github.com"
 PAGE = 100
@@ -20,8 +23,18 @@ PAGE = 100
 TIMEOUT_S = 30
 _VERSION = "2022-11-28"
 _REPOSITORY = re.compile(r"[\w.-]+/[\w.-]+")
+_MAX_LIMIT_RETRIES = 3
+_MAX_LIMIT_WAIT_S = 300
+
+
+class _OutagePolicy(RetryPolicy):
+    def pause(self, method: str, status: int, headers: Mapping[str, str], attempt: int, now: float) -> float | None:
+        """Leave rate limits to `GitHub.send`, because GitHub has its own rules for them."""
+        return super().pause(method, status, headers, attempt, now) if status in self.statuses else None
+
+
 # POST is not retried: the first request may have succeeded.
-_RETRY = RetryPolicy(
+_RETRY = _OutagePolicy(
     attempts=4, first_s=0.5, statuses=frozenset({502, 503, 504}), methods=frozenset({"GET", "PATCH", "DELETE"})
 )
 
@@ -62,15 +75,41 @@ def resolve(environ: Mapping[str, str], repository: str | None = None) -> Reposi
     return RepositoryAccess(api, name, token)
 
 
-class GitHub:
-    """A client for one repository. `environment_proxy` is that of `HttpClient`."""
+def find_limit_wait(response: Response, now: float, retries: int = 0) -> float | None:
+    """Return the seconds that a rate limit demands; None if the response is not about one.
 
-    def __init__(self, place: RepositoryAccess, *, environment_proxy: bool = False) -> None:
-        self._place = place
-        self._http = HttpClient("GitHub", timeout_s=TIMEOUT_S, retry=_RETRY, environment_proxy=environment_proxy)
+    https://docs.github.com/en/rest/using-the-rest-api/rate-limits-for-the-rest-api#exceeding-the-rate-limit
+    """
+    if response.status not in {403, 429}:
+        return None
+    if (wait := asked_wait(response.headers, now, ("retry-after",))) is not None:
+        return wait
+    if response.headers.get("x-ratelimit-remaining") == "0":
+        wait = asked_wait(response.headers, now, ("x-ratelimit-reset",))
+        return math.inf if wait is None else wait + 1
+    return 60 * 2.0**retries if response.status == 429 or "rate limit" in _error_message(response) else None
+
+
+class GitHub:
+    """A client for one repository. The keyword arguments are those of `HttpClient`."""
+
+    def __init__(
+        self,
+        place: RepositoryAccess,
+        *,
+        environment_proxy: bool = False,
+        sleep: Callable[[float], None] = time.sleep,
+        clock: Callable[[], float] = time.time,
+    ) -> None:
+        self._place, self._sleep, self._clock = place, sleep, clock
+        self._http = HttpClient(
+            "GitHub", timeout_s=TIMEOUT_S, retry=_RETRY, environment_proxy=environment_proxy, sleep=sleep
+        )
 
     def send(self, method: str, path: str, body: object = None) -> Response:
         """Send a request to any path of the API, and return the response whatever its status.
+
+        A rate limit that ends within five minutes is waited for, up to three times.
 
         Raises:
             SightlineError: there was no response.
@@ -82,7 +121,15 @@ class GitHub:
             "X-GitHub-Api-Version": _VERSION,
         }
         data = None if body is None else json.dumps(body).encode()
-        return self._http.request(method, self._place.api + path, body=data, headers=headers)
+        # GitHub Enterprise Server has /api/graphql beside /api/v3.
+        url = (self._place.api.removesuffix("/v3") if path == "/graphql" else self._place.api) + path
+        for retries in range(_MAX_LIMIT_RETRIES + 1):
+            response = self._http.request(method, url, body=data, headers=headers)
+            wait = find_limit_wait(response, self._clock(), retries)
+            if wait is None or wait > _MAX_LIMIT_WAIT_S or retries == _MAX_LIMIT_RETRIES:
+                break
+            self._sleep(wait)
+        return response
 
     def request(self, method: str, path: str, body: object = None) -> Any:
         """Send a request to `/repos/OWNER/NAME` + `path`, and return the decoded JSON of the response.

@@ -30,7 +30,7 @@ def _read_organisation(repository: Repository) -> Any:
     "The organisation on GitHub requires two-factor authentication",
     controls={
         "ssdf:PO.5.1": "Access to the development platform needs a second factor.",
-        "iso27001:A.8.5": "Everybody with access to the source code signs in with a second factor.",
+        "iso27001:A.8.5": "Members and collaborators need a second factor to sign in; tokens and keys are not examined.",
     },
     fix="Require two-factor authentication in the organisation's settings. Only an owner's token can read that.",
 )
@@ -78,12 +78,12 @@ def check_access(project: Project) -> Result:
 
 @check(
     "deployment-environments",
-    "A deployment to production needs another person's approval, and comes only from chosen branches",
+    "A deployment to a named environment needs another person's approval, and comes only from chosen branches",
     controls={
-        "ssdf:PO.5.1": "Other branches and unapproved jobs cannot reach the credentials of production.",
-        "samm:I-SD-1-A": "Only named people can let a deployment into production.",
-        "iso27001:A.8.31": "The pipeline separates production from development.",
-        "iso27001:A.8.19": "Software is installed in production only after authorisation.",
+        "ssdf:PO.5.1": "Other branches and unapproved jobs cannot reach the secrets of the named environments.",
+        "samm:I-SD-1-A": "Only named people can approve a job that uses these environments.",
+        "iso27001:A.8.31": "The environments that the project names as production take only chosen branches.",
+        "iso27001:A.8.19": "A deployment through these environments needs authorisation.",
     },
     fix="Require reviewers for the environment, prevent self-review and bypassing, and name its branches or tags.",
 )

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable
 from functools import cache, partial
 from typing import Any
 from urllib.parse import quote
@@ -13,9 +12,8 @@ from sightline_compliance.collectors.development.accepted_problems import Proble
 from sightline_compliance.collectors.development.branch_protection import read_protection
 from sightline_compliance.collectors.development.commit_reviews import Pull, read_changes
 from sightline_compliance.collectors.development.github import Repository
-from sightline_compliance.collectors.development.input_files import (
-    parse_time,
-)
+from sightline_compliance.collectors.development.github_batches import REVIEWS, RUNS
+from sightline_compliance.collectors.development.input_files import parse_time
 from sightline_compliance.project.model import Project, require
 from sightline_core.durations import format_duration
 from sightline_core.quantities import count_of
@@ -27,6 +25,7 @@ _RULES = {
     "deletion": "it can be deleted",
 }
 _DECISIONS = frozenset({"APPROVED", "CHANGES_REQUESTED", "DISMISSED"})
+_UNDATED = "passed at an unknown time"
 
 
 def _require_names(project: Project) -> tuple[str, ...]:
@@ -98,6 +97,7 @@ def check_reviews(project: Project) -> Result:
     earlier = []
     # Read once, and only if it is needed: each reading is hashed for the evidence.
     list_writers = cache(partial(_list_writers, repository))
+    repository.prefetch(REVIEWS, (pull.number for pull in changes.pulls))
     for pull in changes.pulls:
         approvals = _find_approvals(repository, pull)
         # Whoever can read can approve, also as `MEMBER` or `COLLABORATOR`.
@@ -110,16 +110,17 @@ def check_reviews(project: Project) -> Result:
         if len(approved) < least:
             why = f"; not counted, without write access now: {', '.join(readers)}" if readers else ""
             problems.append(Problem(f"#{pull.number}", f"was merged with {len(approved)} of {least} approvals{why}"))
-        elif pull.head not in approved:
+        elif approved.count(pull.head) < least:
             earlier.append(f"#{pull.number}")
+            # As under GitHub's rule for the most recent push, one approval of the last commit is enough.
+            if pull.head not in approved:
+                problems.append(Problem(f"#{pull.number}", "only an earlier commit than the merged one was approved"))
     summary = f"{count_of(len(changes.pulls), 'pull request')} and {count_of(len(changes.direct), 'direct commit')}"
+    summary += f" on {changes.branch} of {repository.label}"
+    summary += f"; {len(earlier)} changed after an approval" if earlier else ""
+    period = format_duration(repository.settings.period)
     return conclude(
-        project,
-        "reviews-given",
-        f"{summary} on {changes.branch} of {repository.label}",
-        problems,
-        period=format_duration(repository.settings.period),
-        approved_before_last_commit=shorten(earlier),
+        project, "reviews-given", summary, problems, period=period, approved_before_last_commit=shorten(earlier)
     )
 
 
@@ -148,7 +149,7 @@ def _list_writers(repository: Repository) -> set[str]:
         "samm:I-SB-3-A": "A change that fails a security check is stopped.",
         "iso27001:A.8.25": "Security checks are a mandatory step of development.",
     },
-    fix="Add the check to the required status checks of the branch's ruleset.",
+    fix="Add the check to the required status checks of the branch's ruleset, or require its code scanning results.",
 )
 def check_required(project: Project) -> Result:
     """Look for each named check in the rules."""
@@ -166,47 +167,53 @@ def check_required(project: Project) -> Result:
 
 @check(
     "required-checks-passed",
-    "The security checks passed on every recent change",
+    "The security checks passed on every recent change before it was merged",
     controls={
         "ssdf:PO.4.2": "The pipeline records the result of each security check for each change.",
         "samm:V-ST-3-A": "Security tools ran in the pipeline on each change of the period.",
-        "iso27001:A.8.29": "Each change of the period passed the security tests.",
+        "iso27001:A.8.29": "The checks that the project names as security tests passed or were skipped before each merge.",
     },
-    fix="Run the check on the commit, and require it in the branch's ruleset.",
+    fix="Require the check in the branch's ruleset; test past changes now, and record that in `development.accepted`.",
 )
 def check_passed(project: Project) -> Result:
     """Read check runs and statuses. As on GitHub, a skipped check passes; but it must have run at least once."""
     names, repository = _require_names(project), Repository(project)
     changes = read_changes(repository)
-    # A merge queue runs the checks on the commit that it makes.
-    commits = {f"#{pull.number}": (pull.head, pull.merge) for pull in changes.pulls}
-    commits |= {sha[:12]: (sha, "") for sha in changes.direct}
+    repository.prefetch(RUNS, (pull.head for pull in changes.pulls))
     problems: list[Problem | str] = []
     counts: Counter[str] = Counter()
     for name in names:
-        outcomes = {where: _find_outcome(repository, shas, name) for where, shas in commits.items()}
+        outcomes = {f"#{pull.number}": _find_outcome(repository, pull, name) for pull in changes.pulls}
+        outcomes |= {sha[:12]: "is not known to have passed before this direct push" for sha in changes.direct}
         counts.update(outcomes.values())
-        problems += [
-            Problem(where, f"{name} {state}") for where, state in outcomes.items() if state in {"failed", "did not run"}
-        ]
+        good = {"passed", "skipped", _UNDATED}
+        problems += [Problem(where, f"{name} {state}") for where, state in outcomes.items() if state not in good]
         problems += [f"{name} was skipped on every change"] if set(outcomes.values()) == {"skipped"} else []
-    summary = f"{count_of(len(names), 'check')} on {count_of(len(commits), 'change')} of {repository.label}"
+    total = count_of(len(changes.pulls) + len(changes.direct), "change")
+    summary = f"{count_of(len(names), 'check')} on {total} of {repository.label}"
+    summary += "".join(f"; {counts[state]} {state}" for state in ("skipped", _UNDATED) if counts[state])
     return conclude(project, "required-checks-passed", summary, problems, outcomes=dict(counts))
 
 
-def _find_outcome(repository: Repository, commits: Iterable[str], name: str) -> str:
+def _find_outcome(repository: Repository, pull: Pull, name: str) -> str:
+    """Return what was known of a check when the change was merged."""
     outcome = "did not run"
-    for sha in (quote(commit, safe="") for commit in commits if commit):
-        runs = repository.list_all(f"commits/{sha}/check-runs", "check_runs")
-        states = {pick_text(run, "conclusion") for run in runs if run.get("name") == name}
-        if not states:
-            statuses = repository.list_all(f"commits/{sha}/status", "statuses")
-            states = {pick_text(status, "state") for status in statuses if status.get("context") == name}
+    # A merge queue runs the checks on the commit that it makes.
+    for sha in (quote(commit, safe="") for commit in (pull.head, pull.merge) if commit):
+        runs = [
+            run for run in repository.list_all(f"commits/{sha}/check-runs", "check_runs") if run.get("name") == name
+        ]
+        ends = [(pick_text(run, "conclusion"), parse_time(run.get("completed_at"))) for run in runs] or [
+            (pick_text(status, "state"), parse_time(status.get("updated_at") or status.get("created_at")))
+            for status in repository.list_all(f"commits/{sha}/status", "statuses")
+            if status.get("context") == name
+        ]
+        states = {state.lower() for state, time in ends if state and (time is None or time <= pull.merged)}
         # A run is cancelled when a later one replaces it.
-        states = states - {"cancelled"} or states
-        if states - {"success", "skipped", "neutral"}:
+        if (states - {"cancelled"} or states) - {"success", "skipped", "neutral"}:
             return "failed"
         if "success" in states:
-            return "passed"
-        outcome = "skipped" if states else outcome
+            return "passed" if all(time for state, time in ends if state) else _UNDATED
+        if ends and outcome == "did not run":
+            outcome = "skipped" if states else "had not finished before the merge"
     return outcome

@@ -21,7 +21,7 @@ class Layer:
         rules: The types of its rules, as rulesets name them.
         approvals: How many approvals it requires.
         fresh: Whether a new commit needs a new approval.
-        checks: The status checks that must pass.
+        checks: The status checks that must pass, and the tools of code scanning whose alerts block a merge.
         bypass: Who is exempt; None if the token may not see that.
     """
 
@@ -118,12 +118,17 @@ def _read_ruleset(repository: Repository, number: int, rules: list[Any]) -> Laye
         actors = None
     parameters = {pick_text(rule, "type"): rule.get("parameters") for rule in rules}
     reviews, checks = parameters.get("pull_request"), pick_list(parameters, *["required_status_checks"] * 2)
+    tools = {
+        pick_text(tool, "tool")
+        for tool in pick_list(parameters, "code_scanning", "code_scanning_tools")
+        if {pick_text(tool, "security_alerts_threshold"), pick_text(tool, "alerts_threshold")} - {"", "none"}
+    }
     return Layer(
         f"ruleset {number}",
         frozenset(parameters),
         _count(reviews, "required_approving_review_count"),
         any(pick(reviews, field) is True for field in ("dismiss_stale_reviews_on_push", "require_last_push_approval")),
-        frozenset(pick_text(check, "context") for check in checks),
+        frozenset(pick_text(check, "context") for check in checks) | tools,
         tuple(f"{pick_text(actor, 'actor_type')} {_count(actor, 'actor_id') or ''}".strip() for actor in actors)
         if isinstance(actors, list)
         else None,

@@ -7,6 +7,7 @@ from datetime import timedelta
 from typing import TYPE_CHECKING, Any
 from urllib.parse import quote
 
+from sightline_compliance.collectors.development.github_batches import PULLS
 from sightline_compliance.collectors.development.input_files import parse_time
 from sightline_compliance.project.time_values import DAY
 from sightline_core.errors import SightlineError
@@ -46,8 +47,9 @@ def read_changes(repository: Repository) -> Changes:
     """
     branch = repository.find_branch()
     pulls: dict[int, Pull] = {}
-    direct = []
-    for sha in _list_commits(repository, branch):
+    direct, commits = [], _list_commits(repository, branch)
+    repository.prefetch(PULLS, commits)
+    for sha in commits:
         listed = repository.list_all(f"commits/{quote(sha, safe='')}/pulls")
         merged = [pull for entry in listed if pick(entry, "base", "ref") == branch and (pull := _read_pull(entry))]
         if merged:

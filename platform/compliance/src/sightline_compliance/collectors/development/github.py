@@ -4,17 +4,18 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Any
 
+from sightline_compliance.collectors.development.github_batches import Question, ask_in_batches
 from sightline_compliance.collectors.development.input_files import parse_time, read_json
 from sightline_compliance.collectors.development.report_age import check_time
 from sightline_compliance.project.model import Project, require
 from sightline_core.errors import SightlineError
 from sightline_core.typed_values import pick, pick_text
-from sightline_datadog.forge.github import PAGE, GitHub, resolve
+from sightline_datadog.forge.github import PAGE, GitHub, find_limit_wait, resolve
 
 VERSION = "sightline/github-responses/v1"
 _MAX_PAGES = 100
@@ -30,6 +31,7 @@ _KEPT = """
     reviewers rule ruleset_id secret_scanning secret_scanning_push_protection secret_type security_advisory
     security_and_analysis security_severity_level severity sha slug state status statuses submitted_at teams tool
     two_factor_requirement_enabled type user users
+    alerts_threshold code_scanning_tools completed_at security_alerts_threshold updated_at
 """
 _FIELDS = frozenset(_KEPT.split())
 """All that checks read. The rest is dropped at once: it has secrets, e-mail addresses and people's texts."""
@@ -52,6 +54,7 @@ class Responses:
     time: datetime
     client: GitHub | None
     known: dict[str, Any] = field(default_factory=dict)
+    limited: bool = False
 
     def find(self, path: str) -> Any:
         """Return the response for a path; GitHub is asked once.
@@ -76,10 +79,13 @@ class Responses:
         return json.dumps({**head, "responses": self.known}, indent=1) + "\n"
 
     def _request(self, client: GitHub, path: str) -> dict[str, Any]:
-        response = client.send("GET", path)
-        limited = response.headers.get("x-ratelimit-remaining") == "0" or "retry-after" in response.headers
-        if not response.ok and (limited or response.status not in {403, 404, 409, 422}):
-            fix = "try again later" if limited else "check GITHUB_TOKEN, GITHUB_API_URL and the repository's name"
+        # GitHub may ban a client that goes on asking, and each further check would wait in vain.
+        response = None if self.limited else client.send("GET", path)
+        if response is None or find_limit_wait(response, self.time.timestamp()) is not None:
+            self.limited = True
+            raise SightlineError("the token is over GitHub's rate limit", where=f"GET {path}", help="try again later")
+        if not response.ok and response.status not in {403, 404, 409, 422}:
+            fix = "check GITHUB_TOKEN, GITHUB_API_URL and the repository's name"
             raise SightlineError(f"GitHub responded with status {response.status}", where=f"GET {path}", help=fix)
         try:
             body = response.json() if response.data else None
@@ -160,6 +166,14 @@ class Repository:
     def list_all(self, path: str, key: str = "") -> list[Any]:
         """Return the entries of all pages."""
         return [entry for page in self.list_pages(path, key) for entry in page]
+
+    def prefetch(self, question: Question, keys: Iterable[str | int]) -> None:
+        """Fetch many lists in few requests. `list_all` asks singly for any that this does not get."""
+        responses, path = self._responses, f"/repos/{self.settings.repository}/{question.path}?per_page={PAGE}"
+        if responses.client and not responses.limited:
+            missing = [key for key in keys if path % key not in responses.known]
+            for key, body in ask_in_batches(responses.client, responses.repository, question, missing):
+                responses.known[path % key] = {"status": 200, "body": _reduce(body)}
 
     def find_branch(self) -> str:
         """Return the name of the branch that is released."""
