@@ -1,4 +1,4 @@
-"""Finds the lock files of the source code, and the manifests that have none."""
+"""Finds the lock files of the source code, and compares the manifests with them."""
 
 from __future__ import annotations
 
@@ -7,15 +7,20 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from pathlib import PurePosixPath
 
+from packaging.specifiers import SpecifierSet
+from packaging.utils import canonicalize_name
+
 from sightline_compliance.collectors.development.accepted_problems import Problem
 from sightline_compliance.collectors.development.checkout import Source, find_source
 from sightline_compliance.collectors.development.input_files import parse_xml, read_content, read_text
 from sightline_compliance.collectors.development.locks import Package, is_lock, read_packages
+from sightline_compliance.collectors.development.manifests import parse_manifest
+from sightline_compliance.collectors.development.package_indexes import parse_version
 from sightline_compliance.project.model import Project
 from sightline_core.errors import SightlineError
 
 _GRADLE = "gradle/verification-metadata.xml"
-_PYTHON = r"(?i)(dependencies|install_requires)\s*=\s*(?!\s|\[\s*\])|poetry\.dependencies\]|\[dependency-groups\]"
+_PYTHON = r"(?i)(dependencies|install_requires)\s*=\s*(?!\s|\[\s*\])|dependencies[\]\"]|\[dependency-groups\]"
 _MANIFESTS = {
     "Cargo.toml": ("cargo", r"dependencies[\].]"),
     "Gemfile": ("gem", r"(?m)^[ \t]*gem"),
@@ -26,21 +31,24 @@ _MANIFESTS = {
     "package.json": ("npm", r'"(d|devD|optionalD)ependencies"\s*:\s*\{\s*"'),
     "pom.xml": ("maven", r"<dependency>"),
     "pyproject.toml": ("pypi", _PYTHON),
+    "requirements.in": ("pypi", r"(?m)^\w"),
     "setup.cfg": ("pypi", _PYTHON),
     "setup.py": ("pypi", _PYTHON),
     ".csproj": ("nuget", r"<PackageReference\b"),
 }
 """By name or suffix: the type of its packages, and what shows that it has any."""
+_UNREAD = {"Package.swift", "Podfile", "build.sbt", "conanfile.txt", "mix.exs", "pubspec.yaml", "vcpkg.json"}
 _LISTS_NOTHING = re.compile(r"\s*(#.*|(-r|-c|--requirement|--constraint|-e\s*\.|\.).*)?")
 _INCLUDED = re.compile(r"^[ \t]*(?:-r|--requirement)[ \t=]*(\S+)", re.MULTILINE)
 
 
 @dataclass(frozen=True, slots=True)
 class Locked:
-    """The packages by lock file, and the files whose packages are unknown."""
+    """The packages by lock file, the files with packages that are not locked, and the manifests that cannot be read."""
 
     locks: Mapping[str, list[Package]]
     problems: tuple[Problem, ...]
+    unread: tuple[str, ...] = ()
 
 
 def find_locked(project: Project) -> Locked:
@@ -62,8 +70,9 @@ def find_locked(project: Project) -> Locked:
         except SightlineError as error:
             line = re.search(r":[0-9]+$", error.where)
             problems.append(Problem(name + (line[0] if line else ""), error.message))
-    covered = {(package.kind, _find_scope(name)) for name, packages in locks.items() for package in packages}
-    return Locked(locks, (*problems, *_find_unlocked(project, source, own, covered)))
+    unlocked, unread = _compare_manifests(project, source, locks)
+    unread += [name for name in own if name.rpartition("/")[2] in _UNREAD]
+    return Locked(locks, (*problems, *unlocked), tuple(unread))
 
 
 def _can_skip(project: Project, name: str) -> bool:
@@ -80,19 +89,47 @@ def _find_scope(name: str) -> PurePosixPath:
     return folder.parent if folder.name in {"requirements", "gradle"} else folder
 
 
-def _find_unlocked(
-    project: Project, source: Source, own: list[str], covered: set[tuple[str, PurePosixPath]]
-) -> Iterator[Problem]:
-    for path in map(PurePosixPath, own):
-        kind, sign = _MANIFESTS.get(path.name) or _MANIFESTS.get(path.suffix) or ("", "")
-        if not kind or any((kind, folder) in covered for folder in path.parents):
-            continue
-        if re.search(sign, read_text(project, source.locate(str(path)))):
-            yield Problem(str(path), "has dependencies, but no readable lock file is beside or above it")
+def _compare_manifests(
+    project: Project, source: Source, locks: Mapping[str, list[Package]]
+) -> tuple[list[Problem], list[str]]:
+    """Return the problems and the unread manifests. The locks of one folder must have all that a manifest needs."""
+    scopes: dict[tuple[str, PurePosixPath], dict[str, list[Package]]] = {}
+    for name, packages in locks.items():
+        for package in packages:
+            scope = scopes.setdefault((package.kind, _find_scope(name)), {})
+            scope.setdefault(canonicalize_name(package.name), []).append(package)
+    manifests, problems, unread = [], [], []
+    for path in map(PurePosixPath, source.list_own()):
+        if known := _MANIFESTS.get(path.name) or _MANIFESTS.get(path.suffix):
+            text = read_text(project, source.locate(str(path)))
+            if (manifest := parse_manifest(known[0], path.name, text)) or re.search(known[1], text):
+                manifests.append((path, known[0], manifest, bool(re.search(known[1], text))))
+    own = {(kind, canonicalize_name(manifest.name)) for _, kind, manifest, _ in manifests if manifest}
+    for path, kind, manifest, has_dependencies in manifests:
+        near = [scopes[kind, folder] for folder in path.parents if (kind, folder) in scopes]
+        if not near and has_dependencies:
+            problems.append(Problem(str(path), "has dependencies, but no readable lock file is beside or above it"))
+        elif manifest is None:
+            unread.append(str(path))
+        else:
+            needs = [need for need in manifest.needs if (kind, canonicalize_name(need[0])) not in own]
+            gaps = [{"".join(need) for need in needs if not _is_locked(scope, *need)} for scope in near or [{}]]
+            if missing := sorted(min(gaps, key=len)):
+                more = f" and {len(missing) - 5} more" if missing[5:] else ""
+                problems.append(
+                    Problem(str(path), f"no lock file beside or above it has {', '.join(missing[:5])}{more}")
+                )
+    return problems, unread
+
+
+def _is_locked(scope: Mapping[str, list[Package]], name: str, specifier: str) -> bool:
+    versions = [parse_version(package.version, package.kind) for package in scope.get(canonicalize_name(name), ())]
+    # `parse_version` drops a local label, such as `+cpu`.
+    wanted = SpecifierSet(re.sub(r"\+[\w.-]+", "", specifier), prereleases=True)
+    return any(version is None or version in wanted for version in versions)
 
 
 def _read_gradle(project: Project, name: str) -> Iterator[Package]:
-
     for component in parse_xml(read_content(project, name), name).iterfind(".//{*}component"):
         kinds = [{one.tag.rpartition("}")[2] for one in file} for file in component]
         pinned = bool(kinds) and all(tags & {"sha256", "sha512", "pgp"} for tags in kinds)
