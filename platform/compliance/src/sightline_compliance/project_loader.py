@@ -96,6 +96,8 @@ def load_configuration(file: Path, *, for_run: bool = False, today: date | None 
         return LoadResult(None, ordered([_explain_comma(finding, text) for finding in findings]), sources)
     root = file.parent.resolve()
     _check_statements(spec)
+    if for_run:
+        _check_unbounded(spec)
     if today:
         check_dates(spec, today)
     keys, documents = _read_keys(spec, root), read_documents(spec, root, required=for_run)
@@ -128,6 +130,22 @@ def _check_settings(spec: Spec[ComplianceSpec], checks: Mapping[str, Check], roo
             spec.report(
                 codes.INVALID, f"no setting for `{name}`", span, help="add `not_applicable: REASON` or `max_age`"
             )
+
+
+def _check_unbounded(spec: Spec[ComplianceSpec]) -> None:
+    development, tests = spec.value.development, spec.value.development.tests
+    warnings = [
+        ("an exception without an end proves nothing", spec.span(entry, "where"), "add `expires`")
+        for entry in development.accepted
+        if entry.expires is None
+    ]
+    warnings += [
+        ("a pattern of wildcards alone proves nothing", spec.span(tests, *path, index), "name the tests")
+        for path, patterns in tests.list_groups().items()
+        for index, pattern in enumerate(patterns)
+        if not any(map(str.isalnum, pattern))
+    ]
+    spec.findings.extend(Diagnostic.warning(codes.PROVES_NOTHING, *warning) for warning in warnings)
 
 
 def _check_statements(spec: Spec[ComplianceSpec]) -> None:

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING
 
 from sightline_compliance.assessment.model import (
     ADVERSE,
+    PASSING,
     Assessment,
     Chain,
     CheckHistory,
@@ -37,6 +38,16 @@ if TYPE_CHECKING:
     from sightline_compliance.project_loader import Configuration
 
 _MAX_WARNINGS = 5
+_EQUIVALENTS = {
+    "static-analysis": {"code-scanning-alerts"},
+    "code-scanning-alerts": {"static-analysis"},
+    "dependabot-alerts": {"vulnerability-scans", "vulnerability-deadlines"},
+    "vulnerability-scans": {"dependabot-alerts"},
+    "vulnerability-deadlines": {"dependabot-alerts"},
+    "tracked-secrets": {"secret-scanning"},
+}
+"""A check can be switched off without effect on a control for which one of these passed."""
+_NAMED = "The tool's checks that name this control passed."
 
 
 def assess(
@@ -91,7 +102,7 @@ def assess(
         time=time,
         frameworks=tuple(framework for framework in load_frameworks().values() if framework.id in spec.frameworks),
         verdicts={
-            name: _assess_control(control, evidence.values(), scope, time.date(), present)
+            name: _assess_control(control, evidence.values(), scope, time, present)
             for name, control in controls.items()
         },
         evidence=evidence,
@@ -143,19 +154,46 @@ def _find_evidence(
                 return Evidence(check, State.UNTRUSTED, error.message)
             if observation.time - entry.run.time > CLOCK_SKEW:
                 return Evidence(check, State.UNTRUSTED, f"{file.path}: dated later than its run")
-            return _check_age(Evidence(check, State(observation.outcome), observation.summary, observation, file), time)
+            if check.supplementary and observation.controls:
+                check = replace(
+                    check, controls={name: check.controls.get(name, _NAMED) for name in observation.controls}
+                )
+            state = State.DECLARED if observation.declared else State(observation.outcome)
+            return _check_age(Evidence(check, state, observation.summary, observation, file), time)
     return Evidence(check, State.NOT_RUN, "no run has included it")
 
 
 def _check_age(evidence: Evidence, time: datetime) -> Evidence:
     seen, expires = evidence.observation, evidence.expires
-    if seen is None or expires is None or time <= expires or evidence.state is not State.PASSED:
+    if seen is None or expires is None or time <= expires or evidence.state not in PASSING:
         return evidence
-    detail = (
-        f"{spell(seen.outcome)} at {format_timestamp(seen.time)}, "
-        f"which counts for {format_duration(evidence.check.max_age)}"
+    why = f"which counts for {format_duration(evidence.check.max_age)}"
+    if (time - seen.time).total_seconds() <= evidence.check.max_age:
+        why = f"with an exception that ended on {expires.date()}"
+    return replace(evidence, state=State.STALE, detail=f"passed at {format_timestamp(seen.time)}, {why}")
+
+
+def _select_evidence(control: str, evidence: Iterable[Evidence], time: datetime) -> Iterator[Evidence]:
+    """Yield the evidence of a control. Of a supplementary check, that is the part about it, if the check is used."""
+    for item in (item for item in evidence if control in item.check.controls):
+        if not item.check.supplementary or item.withdrawn:
+            yield item
+        elif (seen := item.observation) and seen.controls:
+            state = State(seen.controls[control])
+            risks = tuple(risk for risk in seen.exceptions if control in (risk.controls or [control]))
+            part = replace(seen, exceptions=risks, problems=seen.problems if state is State.FAILED else ())
+            yield _check_age(replace(item, state=state, detail=seen.summary, observation=part), time)
+        elif item.state not in {State.NOT_CONFIGURED, State.NOT_RUN}:
+            yield item
+
+
+def _is_proven(evidence: Sequence[Evidence]) -> bool:
+    passed = {item.check.id for item in evidence if item.state is State.PASSED and not item.check.supplementary}
+    return bool(passed) and all(
+        item.state is State.PASSED
+        or (item.state is State.SWITCHED_OFF and not item.withdrawn and passed & _EQUIVALENTS.get(item.check.id, set()))
+        for item in evidence
     )
-    return replace(evidence, state=State.STALE, detail=detail)
 
 
 def _find_changes(
@@ -218,10 +256,10 @@ def _find_altered(runs: Sequence[Run]) -> dict[str, int]:
 
 
 def _assess_control(
-    control: Control, evidence: Iterable[Evidence], scope: Scope, day: date, present: Mapping[str, str]
+    control: Control, evidence: Iterable[Evidence], scope: Scope, time: datetime, present: Mapping[str, str]
 ) -> Verdict:
-    """Return the verdict on a day, from the evidence of all checks and the `present` digests of documents."""
-    own = tuple(item for item in evidence if control.id in item.check.controls)
+    """Return the verdict at a time, from the evidence of all checks and the `present` digests of documents."""
+    own, day = tuple(_select_evidence(control.id, evidence, time)), time.date()
     stated = [declaration for declaration in scope.declarations if control.id in declaration.controls]
     in_force = tuple(declared for declared in stated if declared.is_in_force(day, present))
     adverse = _describe(item for item in own if item.state in ADVERSE)
@@ -231,10 +269,11 @@ def _assess_control(
     elif adverse:
         status, reasons = Status.NOT_SATISFIED, [adverse]
     elif State.PASSED in states:
-        # A check that is not configured or never ran might fail.
-        status = Status.PROVEN if states <= {State.PASSED, State.SWITCHED_OFF} else Status.PARTLY_PROVEN
+        status = Status.PROVEN if _is_proven(own) else Status.PARTLY_PROVEN
         reasons = ["only for the parts that checks show", _describe(own)]
-    elif in_force:
+        if all(item.check.supplementary for item in own):
+            reasons.append("another tool's verdicts alone prove no control")
+    elif in_force or State.DECLARED in states:
         status, reasons = (
             Status.DECLARED,
             [*(f"by {declared.owner} until {declared.expires}" for declared in in_force), _describe(own)],
@@ -242,14 +281,15 @@ def _assess_control(
     else:
         status, reasons = Status.NO_EVIDENCE, [_describe(own), _explain_lapse(stated, day, present)]
     justification = scope.exclusions.get(control.id) or scope.inclusions.get(control.id, "")
-    return Verdict(control, status, "; ".join(filter(None, reasons)), own, in_force, justification)
+    verdict = Verdict(control, status, "", own, in_force, justification)
+    return replace(verdict, reason="; ".join(filter(None, [*reasons, verdict.caveat])))
 
 
 def _describe(evidence: Iterable[Evidence]) -> str:
     names: dict[State, list[str]] = {}
     for item in evidence:
         name = f"{item.check.id} (failed before)" if item.withdrawn else item.check.id
-        names.setdefault(item.state, []).append(name)
+        names.setdefault(item.state, []).append(f"{name} ({item.declared[0]})" if item.declared else name)
     return "; ".join(f"{spell(state)}: {', '.join(checks)}" for state, checks in names.items())
 
 

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from enum import StrEnum
 
-from sightline_compliance.assessment.model import ADVERSE, Assessment, State, Status
+from sightline_compliance.assessment.model import ADVERSE, PASSING, Assessment, State, Status
 
 _RANK = {Status.NOT_SATISFIED: 0, Status.NO_EVIDENCE: 1, Status.DECLARED: 2, Status.PARTLY_PROVEN: 3, Status.PROVEN: 4}
 
@@ -46,13 +46,15 @@ def _compare_checks(old: Assessment, new: Assessment) -> Iterator[Change]:
         if before is after or {before, after} == {State.NOT_RUN, State.NOT_CONFIGURED}:
             continue
         evidence = new.evidence.get(name)
-        if after is State.PASSED:
+        if after is State.PASSED or (after is State.DECLARED and before is not State.PASSED):
             direction = Direction.IMPROVEMENT
-        elif before is State.PASSED or (before in ADVERSE) != (after in ADVERSE) or (evidence and evidence.withdrawn):
+        elif before in PASSING or (before in ADVERSE) != (after in ADVERSE) or (evidence and evidence.withdrawn):
             direction = Direction.REGRESSION
         else:
             direction = Direction.OTHER
-        reason = (evidence.problems or (evidence.detail,))[0] if evidence else "the check was removed"
+        reason = (
+            (evidence.problems or evidence.declared or (evidence.detail,))[0] if evidence else "the check was removed"
+        )
         yield Change("check", name, before, after, direction, reason)
 
 
@@ -82,7 +84,7 @@ def _compare_controls(old: Assessment, new: Assessment) -> Iterator[Change]:
             # It is no improvement that a check is no longer asked.
             states = {item.check.id: item.state for item in verdict.evidence}
             withdrawn = any(
-                (item.state in ADVERSE and states.get(item.check.id) is not State.PASSED)
+                (item.state in ADVERSE and states.get(item.check.id) not in PASSING)
                 or (item.state is not State.SWITCHED_OFF and states.get(item.check.id) is State.SWITCHED_OFF)
                 for item in old.verdicts[name].evidence
             )

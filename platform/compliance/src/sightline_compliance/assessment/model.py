@@ -5,15 +5,15 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterator
 from dataclasses import dataclass, field
-from datetime import timedelta
+from datetime import datetime, timedelta
 from enum import StrEnum
 from typing import TYPE_CHECKING
 
+from sightline_compliance.checking import AcceptedRisk
 from sightline_core.quantities import count_of
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
-    from datetime import datetime
 
     from sightline_compliance.evidence.model import Declared, Definition, Observation, Run, Scope, SignedFile
     from sightline_compliance.frameworks import Control, Framework
@@ -37,6 +37,7 @@ class State(StrEnum):
     """The state of a check's evidence: its outcome, or why that does not count."""
 
     PASSED = "passed"
+    DECLARED = "declared"
     FAILED = "failed"
     ERROR = "could-not-run"
     STALE = "stale"
@@ -48,6 +49,8 @@ class State(StrEnum):
 
 ADVERSE = frozenset({State.FAILED, State.ERROR, State.STALE, State.UNTRUSTED})
 """The states that make a control not satisfied."""
+PASSING = frozenset({State.PASSED, State.DECLARED})
+"""The states of a current pass; a declared one rests on the project's own word."""
 SILENT = frozenset({State.NOT_CONFIGURED, State.NOT_RUN, State.SWITCHED_OFF})
 """The states that are no evidence, for or against."""
 
@@ -121,11 +124,23 @@ class Evidence:
 
     @property
     def expires(self) -> datetime | None:
-        """After this time the observation is stale."""
+        """After this time the observation is stale: by its age, or because one of its exceptions has ended."""
         if self.observation is None:
             return None
         time = self.observation.time
-        return time + min(timedelta(seconds=self.check.max_age), time.replace(year=9999, month=1, day=1) - time)
+        aged = time + min(timedelta(seconds=self.check.max_age), time.replace(year=9999, month=1, day=1) - time)
+        ends = [datetime.fromisoformat(f"{risk.expires}T23:59:59Z") for risk in self.exceptions if risk.expires]
+        return min([aged, *ends])
+
+    @property
+    def exceptions(self) -> tuple[AcceptedRisk, ...]:
+        """The problems that were accepted."""
+        return self.observation.exceptions if self.observation else ()
+
+    @property
+    def declared(self) -> tuple[str, ...]:
+        """Why its pass proves nothing."""
+        return self.observation.declared if self.observation and self.state is State.DECLARED else ()
 
     @property
     def problems(self) -> tuple[str, ...]:
@@ -162,6 +177,26 @@ class Verdict:
     evidence: tuple[Evidence, ...]
     declarations: tuple[Declared, ...]
     justification: str
+
+    @property
+    def switched_off(self) -> list[Evidence]:
+        """Its checks that the project switched off."""
+        return [item for item in self.evidence if item.state is State.SWITCHED_OFF]
+
+    @property
+    def caveat(self) -> str:
+        """What stands beside the status, such as `with 2 exceptions`; empty if there is nothing."""
+        exceptions = sum(risk.count for item in self.evidence for risk in item.exceptions)
+        parts = [count_of(exceptions, "exception")] if exceptions else []
+        parts += [f"{count_of(len(self.switched_off), 'check')} switched off"] if self.switched_off else []
+        return f"with {' and '.join(parts)}" if parts else ""
+
+    @property
+    def is_incomplete(self) -> bool:
+        """Whether it has no evidence, or is partly proven and lacks a check's result or a declaration of the rest."""
+        waiting = any(item.state in {State.NOT_CONFIGURED, State.NOT_RUN} for item in self.evidence)
+        partial = self.status is Status.PARTLY_PROVEN and (waiting or not self.declarations)
+        return partial or self.status is Status.NO_EVIDENCE
 
     @property
     def remains(self) -> str:
@@ -211,13 +246,24 @@ class Assessment:
         return {status: counts[status] for status in Status}
 
     def list_affected(self, check: str) -> list[str]:
-        """Return the applicable controls in scope that a check is mapped to."""
-        mapped = self.evidence[check].check.controls
+        """Return the applicable controls in scope that a check is mapped to; if it failed, those that it fails."""
+        failed = self.evidence[check].state is State.FAILED
         return [
             name
             for name, verdict in self.verdicts.items()
-            if name in mapped and verdict.status != Status.NOT_APPLICABLE
+            if verdict.status != Status.NOT_APPLICABLE
+            and any(item.check.id == check and (item.state in ADVERSE or not failed) for item in verdict.evidence)
         ]
+
+    def list_exceptions(self) -> dict[tuple[str, AcceptedRisk], list[str]]:
+        """Return the applicable controls of each exception and each switched-off check, by the check and the risk."""
+        controls: dict[tuple[str, AcceptedRisk], list[str]] = {}
+        for name, verdict in self.verdicts.items():
+            for item in verdict.evidence if verdict.status is not Status.NOT_APPLICABLE else ():
+                off = [AcceptedRisk("the check is switched off", item.detail)] * (item.state is State.SWITCHED_OFF)
+                for risk in dict.fromkeys((*item.exceptions, *off)):
+                    controls.setdefault((item.check.id, risk), []).append(name)
+        return controls
 
     def list_withdrawn(self) -> list[Evidence]:
         """Return the checks that were switched off, removed or no longer configured while they failed."""
@@ -232,6 +278,8 @@ def list_notices(assessment: Assessment) -> Iterator[str]:
     """Yield what a reader should know, although it changes no status and no exit code."""
     for evidence in assessment.list_withdrawn():
         yield f"{evidence.check.id} failed in run {evidence.track.last_failed_run}, and is now {spell(evidence.state)}"
+    if number := sum(risk.count for item in assessment.evidence.values() for risk in item.exceptions):
+        yield f"the statuses hold with {count_of(number, 'exception')}, which each control and the report list"
     if removed := assessment.chain.removed:
         yield f"the history begins with run {removed + 1}: earlier runs were removed"
     yield from _list_by_date(assessment)

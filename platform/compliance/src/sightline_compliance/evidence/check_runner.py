@@ -7,6 +7,7 @@ import json
 import re
 import sys
 import traceback
+from collections import Counter
 from collections.abc import Mapping
 from contextlib import redirect_stdout
 from dataclasses import replace
@@ -14,8 +15,9 @@ from datetime import date
 from pathlib import Path, PurePath
 from typing import TYPE_CHECKING, Any
 
-from sightline_compliance.checking import Check, NotConfiguredError, Result
+from sightline_compliance.checking import AcceptedRisk, Check, NotConfiguredError, Result
 from sightline_compliance.evidence.model import CheckOutcome, Observation
+from sightline_compliance.frameworks import load_controls
 from sightline_compliance.project.model import Project
 from sightline_core.errors import SightlineError
 from sightline_core.installation import extra_of
@@ -30,6 +32,7 @@ if TYPE_CHECKING:
 
 # With these limits, a signed observation is always smaller than the largest file that is read.
 _MAX_PROBLEMS = 200
+_MAX_REASONS = 20
 _MAX_INPUTS = 2000
 _MAX_TEXT_LENGTH = 2000
 _MAX_NAME_LENGTH = 300
@@ -46,7 +49,15 @@ def observe(
 ) -> Iterator[Observation]:
     """Run the checks. The values of secret environment variables and logins in URLs are removed from what they say."""
     spec = configuration.spec
-    shared = Project(configuration.root, clock(), environ, spec.development, spec.operations, evidence=spec.evidence)
+    shared = Project(
+        configuration.root,
+        clock(),
+        environ,
+        spec.development,
+        spec.operations,
+        evidence=spec.evidence,
+        system=spec.system,
+    )
     secrets = [
         value for name, value in environ.items() if _SECRET_NAME.search(name) and len(value) >= _MIN_SECRET_LENGTH
     ]
@@ -58,6 +69,10 @@ def observe(
         problems = [_shorten(problem, _MAX_TEXT_LENGTH) for problem in result.problems[:_MAX_PROBLEMS]]
         if len(result.problems) > _MAX_PROBLEMS:
             problems.append(f"and {len(result.problems) - _MAX_PROBLEMS} more")
+        declared = [check.declared, *result.list_unproven(project.now.date())]
+        if check.plugin and len(project.inputs) < 2:
+            declared.append("the plug-in recorded no input: use `project.read` or `project.record`")
+        declared = [_shorten(text, _MAX_TEXT_LENGTH) for text in declared if text and outcome is CheckOutcome.PASSED]
         yield Observation(
             system=spec.system,
             check=check.id,
@@ -69,6 +84,9 @@ def observe(
             facts=result.facts,
             inputs=_limit_inputs(project.inputs, secrets),
             configuration=configuration.digest,
+            declared=tuple(declared[:_MAX_REASONS]),
+            exceptions=tuple(result.exceptions),
+            controls=result.controls,
         )
 
 
@@ -101,7 +119,10 @@ def _explain(error: BaseException) -> str:
 def _clean_result(result: object, secrets: Sequence[str]) -> Result:
     if not isinstance(result, Result):
         raise SightlineError(f"the check returned {type(result).__name__}", help="return a Result")
-    problems = [result.problems] if isinstance(result.problems, str) and result.problems else result.problems
+    problems, declared = (
+        [_clean(str(line), secrets) for line in ([lines] if isinstance(lines, str) and lines else lines)]
+        for lines in (result.problems, result.declared)
+    )
     facts = _clean(dict(result.facts), secrets)
     try:
         content = canonical(facts)
@@ -109,7 +130,24 @@ def _clean_result(result: object, secrets: Sequence[str]) -> Result:
         raise SightlineError("the facts of the check are not JSON", why=str(error)) from error
     if len(content) > _MAX_FACTS_BYTES:
         facts = {"left_out": f"{len(content)} bytes", "sha256": hashlib.sha256(content).hexdigest()}
-    return Result(_clean(str(result.summary), secrets), [_clean(str(problem), secrets) for problem in problems], facts)
+    if not all(
+        name in load_controls() and state in {"passed", "declared", "failed"} for name, state in result.controls.items()
+    ):
+        raise SightlineError("invalid `controls` in the result", help="map controls to passed, declared or failed")
+    exceptions = list(_clean_exceptions(result.exceptions, secrets))
+    return Result(_clean(str(result.summary), secrets), problems, facts, declared, exceptions, dict(result.controls))
+
+
+def _clean_exceptions(risks: Sequence[AcceptedRisk], secrets: Sequence[str]) -> Iterator[AcceptedRisk]:
+    """Yield the first exceptions, and the others as one for each last day."""
+    rest = Counter(risk.expires for risk in risks[_MAX_PROBLEMS:])
+    more = [AcceptedRisk(f"{count} more", "too many to list", end, count=count) for end, count in rest.items()]
+    for risk in (*risks[:_MAX_PROBLEMS], *more):
+        problem, reason, owner = (
+            _shorten(_clean(str(text), secrets), _MAX_NAME_LENGTH) for text in (risk.problem, risk.reason, risk.owner)
+        )
+        expires = str(date.fromisoformat(str(risk.expires))) if risk.expires else ""
+        yield replace(risk, problem=problem, reason=reason, owner=owner, expires=expires)
 
 
 def _clean(value: Any, secrets: Sequence[str]) -> Any:

@@ -9,6 +9,7 @@ from datetime import date as Day  # noqa: N812 - a field is called `date`
 from enum import StrEnum
 from typing import Any
 
+from sightline_compliance.checking import AcceptedRisk
 from sightline_compliance.project.time_values import parse_time
 from sightline_core.diagnostics import ADDRESS
 from sightline_core.outputs.times import format_timestamp
@@ -38,6 +39,7 @@ class Definition:
     fix: str
     max_age: int
     plugin: str
+    supplementary: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -55,6 +57,9 @@ class Observation:
         facts: Details, as JSON values.
         inputs: The SHA-256 of what it read, by name.
         configuration: The SHA-256 of `compliance.yaml`.
+        declared: Why a pass rests on the project's own word.
+        exceptions: The problems that were accepted.
+        controls: For a supplementary check, the controls that it examined: `passed`, `declared` or `failed`.
     """
 
     system: str
@@ -67,6 +72,9 @@ class Observation:
     facts: Mapping[str, Any]
     inputs: Mapping[str, str]
     configuration: str
+    declared: tuple[str, ...] = ()
+    exceptions: tuple[AcceptedRisk, ...] = ()
+    controls: Mapping[str, str] = field(default_factory=dict)
 
 
 @dataclass(frozen=True, slots=True)
@@ -174,6 +182,11 @@ def read_observation(statement: Statement) -> Observation:
         facts=dict(fields["facts"]),
         inputs=inputs,
         configuration=configuration,
+        declared=tuple(fields.get("declared", ())),
+        exceptions=tuple(
+            AcceptedRisk(**risk | {"controls": tuple(risk["controls"])}) for risk in fields.get("exceptions", ())
+        ),
+        controls=dict(fields.get("controls", {})),
     )
 
 

@@ -80,6 +80,7 @@ def define_checks(checks: Iterable[Check], spec: ComplianceSpec) -> tuple[Defini
             check.fix,
             spec.find_settings(check.id).max_age or parse_age(check.max_age),
             check.plugin,
+            check.supplementary,
         )
         for check in checks
     )

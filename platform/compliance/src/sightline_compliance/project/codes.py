@@ -48,3 +48,10 @@ CHANGED_DOCUMENT = Code(
     "also if only the line endings differ, the declaration does not count. This is a warning.",
     fix="Restore the document, or let the owner confirm the new one; then write its digest and that day as `date`.",
 )
+PROVES_NOTHING = Code(
+    "CMP008",
+    "entry that proves nothing",
+    "An accepted problem has no end, or a pattern of tests has only wildcards. The check still passes, but its "
+    "controls are not proven. This is a warning.",
+    fix="Add `expires`, or name the tests.",
+)

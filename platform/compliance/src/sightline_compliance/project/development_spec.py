@@ -105,6 +105,12 @@ class Tests:
         default_factory=dict
     )
 
+    def list_groups(self) -> dict[tuple[str, ...], Texts]:
+        """Return the patterns of each kind of test, requirement and threat, by the path of their field."""
+        kinds = ("security", "abuse", "fuzz", "regression", "stress")
+        named = {(kind, name): own for kind in ("requirements", "threats") for name, own in getattr(self, kind).items()}
+        return {**{(kind,): getattr(self, kind) for kind in kinds}, **named}
+
 
 @spec_class
 class Analysis:
@@ -113,6 +119,16 @@ class Analysis:
     static: Annotated[Texts, Doc("Of tools that read the code.")] = ()
     dynamic: Annotated[Texts, Doc("Of tools that test the running application.")] = ()
     fail_on: Annotated[Literal["critical", "high", "medium", "low"], Doc("The least severity that fails.")] = "high"
+    tools: Annotated[Texts, Doc("The static tools that count, also in code scanning; by default well-known ones.")] = ()
+    targets: Annotated[Texts, Doc("The hosts at which dynamic tools test the product.")] = ()
+
+
+@spec_class
+class Scorecard:
+    """The results of OpenSSF Scorecard."""
+
+    results: Annotated[Text, Doc("The output of `scorecard --format json`, or of its API.")] = ""
+    min_score: Annotated[int, Range(least=1, most=10), Doc("The score with which one of its checks passes.")] = 8
 
 
 @spec_class
@@ -145,7 +161,10 @@ class Accepted:
         Doc("A pattern for the place with which a problem begins; `*` is any text."),
     ]
     reason: Annotated[str, Pattern(r"\s*\S[\s\S]*", why="it is empty", help="say why it is acceptable")]
-    expires: Annotated[date | None, AS_DAY, Doc("The last day on which it counts.")] = None
+    expires: Annotated[date | None, AS_DAY, Doc("The last day on which it counts. Without one, nothing is proven.")] = (
+        None
+    )
+    owner: Annotated[Text, Doc("Who answers for the risk.")] = ""
 
 
 @spec_class
@@ -160,4 +179,6 @@ class Development:
     vulnerabilities: Vulnerabilities = field(default_factory=Vulnerabilities)
     tests: Tests = field(default_factory=Tests)
     analysis: Analysis = field(default_factory=Analysis)
+    scorecard: Scorecard = field(default_factory=Scorecard)
+    aliases: Annotated[Texts, Doc("Other names of the product in SBOMs and scans, such as that of its image.")] = ()
     accepted: tuple[Accepted, ...] = ()

@@ -34,6 +34,7 @@ class Project:
         inputs: The SHA-256 of everything that this check has read, by name: the subjects of its evidence.
         shared: The values of `once`, for all checks of a run.
         evidence: The folder of the signed evidence.
+        system: The name of what is assessed.
     """
 
     root: Path
@@ -44,6 +45,7 @@ class Project:
     inputs: dict[str, str] = field(default_factory=dict)
     shared: dict[Callable[..., Any], tuple[Any, dict[str, str]]] = field(default_factory=dict)
     evidence: str = "evidence"
+    system: str = ""
 
     def read(self, path: str | Path) -> bytes:
         """Return the content of a file, and record it as an input.

@@ -72,6 +72,15 @@ class Datadog:
 
 
 @spec_class
+class Cloud:
+    """What scanners found in the cloud accounts."""
+
+    findings: Annotated[tuple[Place, ...], Doc("Findings of Prowler or Security Hub in OCSF; names can have `*`.")] = ()
+    accounts: Annotated[tuple[str, ...], Doc("The IDs of the product's accounts, subscriptions or projects.")] = ()
+    fail_on: Annotated[Literal["critical", "high", "medium", "low"], Doc("The least severity that fails.")] = "high"
+
+
+@spec_class
 class Limits:
     """The times that the organisation's policies set."""
 
@@ -101,3 +110,4 @@ class Operations:
     datadog: Datadog | None = None
     console: Annotated[Address, Doc("The console in which analysts triage security incidents.")] = ""
     limits: Limits = field(default_factory=Limits)
+    cloud: Cloud = field(default_factory=Cloud)

@@ -25,7 +25,7 @@ keys:
 development:{source}
 operations:
 
-# A control is proven only if all its checks pass. Switch off those that do not apply, and say why.
+# A control is proven only if all its checks pass. One that is switched off leaves it at most partly proven.
 checks:
 #  vault-*:
 #    not_applicable: We have no Vault.

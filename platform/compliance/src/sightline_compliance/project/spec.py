@@ -38,7 +38,9 @@ class CheckSettings:
     """The settings of one check."""
 
     max_age: Annotated[int | None, AS_AGE, Doc("After this time its evidence is stale.")] = None
-    not_applicable: Annotated[Words, Doc("Why it is switched off, so that its controls can be proven without it.")] = ""
+    not_applicable: Annotated[
+        Words, Doc("Why it is switched off. Its controls then need an equivalent to be proven.")
+    ] = ""
 
 
 @spec_class

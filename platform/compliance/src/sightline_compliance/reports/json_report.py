@@ -51,6 +51,10 @@ def _describe_verdict(verdict: Verdict) -> dict[str, Any]:
         "title": control.title,
         "status": verdict.status,
         "reason": verdict.reason,
+        "exceptions": [
+            asdict(risk) | {"check": item.check.id} for item in verdict.evidence for risk in item.exceptions
+        ],
+        "switched_off": {item.check.id: item.detail for item in verdict.switched_off},
         "justification": verdict.justification,
         "checks": {
             item.check.id: {"state": item.state, "shows": item.check.controls[control.id]} for item in verdict.evidence
@@ -71,6 +75,7 @@ def _describe_evidence(evidence: Evidence) -> dict[str, Any]:
             "outcome": seen.outcome,
             "summary": seen.summary,
             "problems": list(seen.problems),
+            "declared": list(seen.declared),
             "facts": seen.facts,
             "inputs": seen.inputs,
             "configuration": seen.configuration,

@@ -18,6 +18,7 @@ _HEADER = (
     "Checks",
     "Declarations",
     "Remains for people",
+    "Exceptions",
 )
 _FORMULA = tuple("=+-@\uff1d\uff0b\uff0d\uff20")
 """What spreadsheets take for the start of a formula, also in full width."""
@@ -44,6 +45,7 @@ def _list_cells(verdict: Verdict) -> tuple[str, ...]:
         " | ".join(map(_describe_check, verdict.evidence)),
         " | ".join(declarations),
         "" if verdict.status is Status.NOT_APPLICABLE else verdict.remains,
+        " | ".join(f"{item.check.id}: {risk}" for item in verdict.evidence for risk in item.exceptions),
     )
 
 

@@ -44,6 +44,7 @@ def describe_observation(observation: Observation, console: Console) -> str:
     """Return one line for a check that has just run."""
     lines = observation.problems or (observation.summary,)
     more = f" (and {len(lines) - 1} more)" if len(lines) > 1 else ""
+    more += f"; only declared: {visible(observation.declared[0])}" if observation.declared else ""
     return f"{_label(observation.outcome, console)} {observation.check}: {visible(lines[0])}{more}"
 
 
@@ -99,7 +100,7 @@ def describe_status(assessment: Assessment, console: Console) -> Iterator[str]:
         yield ""
     run = f"run {assessment.run.number}" if assessment.run else "no trusted run"
     yield f"{visible(assessment.system)} at {format_timestamp(assessment.time)}, {run}"
-    for state in sorted(SILENT):
+    for state in sorted({*SILENT, State.DECLARED}):
         if number := sum(evidence.state is state for evidence in assessment.evidence.values()):
             yield f"{spell(state)}: {number} of {count_of(len(assessment.evidence), 'check')}"
     yield from describe_summary(assessment)
@@ -108,7 +109,8 @@ def describe_status(assessment: Assessment, console: Console) -> Iterator[str]:
 def describe_verdict(verdict: Verdict, console: Console, *, details: bool) -> Iterator[str]:
     """Yield a line for a control; with `details`, also the way to its evidence."""
     control = verdict.control
-    yield f"{_label(verdict.status, console, 0 if details else 14)} {control.id}: {control.title}"
+    caveat = f" ({verdict.caveat})" if verdict.caveat else ""
+    yield f"{_label(verdict.status, console, 0 if details else 14)} {control.id}{caveat}: {control.title}"
     if not details:
         return
     yield f"  reason: {visible(verdict.reason)}"
@@ -117,9 +119,11 @@ def describe_verdict(verdict: Verdict, console: Console, *, details: bool) -> It
     for evidence in verdict.evidence:
         origin = f" (plug-in {visible(evidence.check.plugin)})" if evidence.check.plugin else ""
         yield f"  check {evidence.check.id}{origin}: {_label(evidence.state, console, 0)}"
-        verb = "shows" if evidence.state is State.PASSED else "a pass would show"
+        verb = {State.PASSED: "shows", State.DECLARED: "declares"}.get(evidence.state, "a pass would show")
         yield f"    {verb}: {visible(evidence.check.controls[control.id])}"
         yield from (f"    {line}" for line in _describe_finding(evidence, len(evidence.problems)))
+        yield from (f"    not proven: {visible(reason)}" for reason in evidence.declared)
+        yield from (f"    exception: {visible(str(risk))}" for risk in evidence.exceptions)
         if evidence.track.runs:
             yield f"    history: {evidence.track}"
         if evidence.file and evidence.observation and evidence.state is not State.NOT_CONFIGURED:

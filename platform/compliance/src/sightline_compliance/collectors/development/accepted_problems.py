@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable
-from dataclasses import dataclass
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass, replace
 from fnmatch import fnmatchcase
 from typing import Any
 
-from sightline_compliance.checking import Result
+from sightline_compliance.checking import AcceptedRisk, Result
 from sightline_compliance.project.development_spec import Accepted
 from sightline_compliance.project.model import Project
 from sightline_core.quantities import count_of
@@ -19,19 +19,34 @@ _LINE = re.compile(r":[0-9]+$")
 
 @dataclass(frozen=True, slots=True)
 class Problem:
-    """A problem at a place, such as `FILE:LINE` or a package. Only such problems can be accepted."""
+    """A problem at a place, such as `FILE:LINE` or a package. Only such problems can be accepted.
+
+    `suppression` says how the project has already set it aside, and `controls` is for `conclude_by_control`.
+    """
 
     where: str
     text: str
+    suppression: str = ""
+    controls: tuple[str, ...] = ()
 
     def __str__(self) -> str:
         return f"{self.where}: {self.text}"
 
 
+@dataclass(frozen=True, slots=True)
+class OwnWord:
+    """Something that only the project says, and how to prove it. It fails no check, but a pass is only declared."""
+
+    text: str
+
+
+Objection = Problem | OwnWord | str
+
+
 def find_acceptance(project: Project, check: str, where: str) -> Accepted | None:
     """Return the entry of `development.accepted` that holds for a place today. A file stands for all of its lines."""
     places = (where, _LINE.sub("", where))
-    for entry in project.development.accepted:
+    for entry in sorted(project.development.accepted, key=lambda entry: entry.expires is None):
         valid = entry.check == check and (entry.expires is None or project.now.date() <= entry.expires)
         if valid and any(match(place, entry.where) for place in places):
             return entry
@@ -44,19 +59,38 @@ def match(text: str, pattern: str) -> bool:
     return fnmatchcase(text, pattern.replace("[", "[[]"))
 
 
-def conclude(project: Project, check: str, summary: str, problems: Iterable[Problem | str], **facts: Any) -> Result:
-    """Return the result of a check. Accepted problems are counted in the summary, and listed in the facts."""
-    left: list[str] = []
-    accepted: list[str] = []
+def conclude(project: Project, check: str, summary: str, problems: Iterable[Objection], **facts: Any) -> Result:
+    """Return the result of a check. Accepted and suppressed problems become its exceptions."""
+    left, declared, accepted = [], [], []
     for problem in dict.fromkeys(problems):
-        if isinstance(problem, Problem) and (entry := find_acceptance(project, check, problem.where)):
-            accepted.append(f"{problem} (accepted{f' until {entry.expires}' if entry.expires else ''}: {entry.reason})")
+        if isinstance(problem, OwnWord):
+            declared.append(problem.text)
+        elif isinstance(problem, Problem) and (entry := find_acceptance(project, check, problem.where)):
+            end = str(entry.expires or "")
+            accepted.append(AcceptedRisk(str(problem), entry.reason, end, entry.owner, problem.controls))
+        elif isinstance(problem, Problem) and problem.suppression:
+            reason = f"{problem.suppression}; an entry in `development.accepted` can give it an end"
+            accepted.append(AcceptedRisk(str(problem), reason, controls=problem.controls))
         else:
             left.append(str(problem))
     if accepted:
         summary += f"; {count_of(len(accepted), 'problem')} accepted"
-        facts["accepted"] = shorten(accepted)
-    return Result(summary, shorten(left), facts)
+        facts["accepted"] = shorten(map(str, accepted))
+    return Result(summary, shorten(left), facts, declared, accepted)
+
+
+def conclude_by_control(
+    project: Project, check: str, summary: str, problems: Sequence[Objection], controls: Iterable[str], **facts: Any
+) -> Result:
+    """Return the result of a supplementary check, in which a `Problem` concerns only its own controls."""
+    states = {}
+    for control in sorted(controls):
+        own = [problem for problem in problems if not isinstance(problem, Problem) or control in problem.controls]
+        part = conclude(project, check, "", own)
+        states[control] = (
+            "failed" if part.problems else "declared" if part.list_unproven(project.now.date()) else "passed"
+        )
+    return replace(conclude(project, check, summary, problems, **facts), controls=states)
 
 
 def shorten(lines: Iterable[str]) -> list[str]:

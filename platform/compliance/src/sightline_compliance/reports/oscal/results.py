@@ -6,7 +6,16 @@ import hashlib
 from datetime import UTC, datetime, time
 from typing import TYPE_CHECKING
 
-from sightline_compliance.assessment.model import Assessment, Evidence, State, Status, Verdict, list_notices, spell
+from sightline_compliance.assessment.model import (
+    ADVERSE,
+    Assessment,
+    Evidence,
+    State,
+    Status,
+    Verdict,
+    list_notices,
+    spell,
+)
 from sightline_compliance.reports.oscal import common
 from sightline_compliance.reports.oscal.base_documents import select_controls
 from sightline_compliance.reports.oscal.common import Json, escape, identify, list_properties, refer
@@ -18,7 +27,7 @@ if TYPE_CHECKING:
 
 _OPEN = (Status.NOT_SATISFIED, Status.PARTLY_PROVEN, Status.NO_EVIDENCE)
 _TO_DO = {
-    Status.PARTLY_PROVEN: "Configure and run its other checks, or switch them off with a justification.",
+    Status.PARTLY_PROVEN: "Configure and run its other checks, prove what is only declared, or declare the rest.",
     Status.NO_EVIDENCE: "Configure and run its checks, or declare it.",
 }
 _RESULTS = (
@@ -27,7 +36,7 @@ _RESULTS = (
         "What is open, and what signed evidence proves: the checked parts, not what remains for people.",
         (Status.PROVEN, *_OPEN),
     ),
-    ("Declared", "What people state. Nothing checked it; do not add it to what is proven.", (Status.DECLARED,)),
+    ("Declared", "What rests on the project's own word. Do not add it to what is proven.", (Status.DECLARED,)),
 )
 
 
@@ -59,8 +68,10 @@ def describe_results(assessment: Assessment) -> Json:
 
 
 def describe_poam(assessment: Assessment) -> Json | None:
-    """Return an item for each adverse check and each control that lacks evidence; None if there is none."""
-    verdicts = [verdict for verdict in assessment.verdicts.values() if verdict.status in _OPEN]
+    """Return an item for each adverse check, exception and control that lacks evidence; None if there is none."""
+    exceptions = assessment.list_exceptions()
+    excepted = {name for controls in exceptions.values() for name in controls}
+    verdicts = [verdict for name, verdict in assessment.verdicts.items() if verdict.status in _OPEN or name in excepted]
     if not verdicts:
         return None
     items = [
@@ -85,6 +96,15 @@ def describe_poam(assessment: Assessment) -> Json | None:
         if verdict.status in _TO_DO
     ]
     content, files = _describe_findings(assessment, verdicts, declared=False)
+    for (check, risk), controls in exceptions.items():
+        uuid, item = (identify(assessment, kind, check, repr(risk)) for kind in ("risk", "item"))
+        text = {"title": escape(f"{check}: accepted risk"), "description": escape(str(risk))}
+        deadline = datetime.fromisoformat(f"{risk.expires}T23:59:59Z") if risk.expires else None
+        status = "open" if deadline and deadline < assessment.time else "deviation-approved"
+        statement = escape(f"An exception to {', '.join(controls)}")
+        content["risks"].append({"uuid": uuid, **text, "statement": statement, "status": status, "deadline": deadline})
+        findings = _refer_to_findings(assessment, controls)
+        items.append({"uuid": item, **text, "related-findings": findings, "related-risks": [{"risk-uuid": uuid}]})
     return common.begin_document(assessment, "Plan of action and milestones") | {
         "import-ssp": {"href": refer(common.SECURITY_PLAN)},
         **content,
@@ -103,13 +123,23 @@ def _describe_findings(
     for verdict in verdicts:
         if declared:
             own = [_describe_declaration(assessment, declaration) for declaration in verdict.declarations]
+            checks = [item for item in verdict.evidence if item.state is State.DECLARED]
+            # The other result may have the same observations, and a document has each UUID once.
+            own += [
+                _describe_observation(assessment, item) | {"uuid": identify(assessment, "declared", item.check.id)}
+                for item in checks
+            ]
+            files += [item.file for item in checks if item.file]
             files += [assessment.record] if assessment.record else []
         else:
-            evidence = [item for item in verdict.evidence if item.state is not State.NOT_RUN]
+            evidence = [
+                assessment.evidence[item.check.id] for item in verdict.evidence if item.state is not State.NOT_RUN
+            ]
             own = [_describe_observation(assessment, item) for item in evidence]
             files += [item.file for item in evidence if item.file]
         observations |= {observation["uuid"]: observation for observation in own}
-        risks = [identify(assessment, "risk", item.check.id) for item in adverse if item in verdict.evidence]
+        failed = {item.check.id for item in verdict.evidence if item.state in ADVERSE}
+        risks = [identify(assessment, "risk", item.check.id) for item in adverse if item.check.id in failed]
         related = {
             "related-observations": [{"observation-uuid": observation["uuid"]} for observation in own],
             "related-risks": [{"risk-uuid": risk} for risk in risks],
@@ -136,7 +166,7 @@ def _describe_finding(assessment: Assessment, verdict: Verdict) -> Json:
     ]
     return {
         "uuid": identify(assessment, "finding", control.id),
-        "title": escape(f"{control.id}: {spell(verdict.status)}"),
+        "title": escape(f"{control.id}: {spell(verdict.status)} {verdict.caveat}".strip()),
         "description": escape(verdict.reason),
         "props": list_properties(status=verdict.status),
         "target": {"type": "statement-id", "target-id": common.name_statement(control.id), "status": status},
@@ -189,7 +219,8 @@ def _describe_risk(assessment: Assessment, evidence: Evidence) -> Json:
 
 
 def _describe_problems(evidence: Evidence) -> str:
-    return "\n".join([escape(evidence.detail), "", *(f"- {escape(problem)}" for problem in evidence.problems)]).strip()
+    lines = (*evidence.problems, *evidence.declared, *map(str, evidence.exceptions))
+    return "\n".join([escape(evidence.detail), "", *(f"- {escape(line)}" for line in lines)]).strip()
 
 
 def _describe_files(assessment: Assessment, files: Sequence[SignedFile]) -> Json:
