@@ -89,7 +89,9 @@ def describe_repository(now):
         bodies |= {
             f"/commits/{sha(number)}/pulls?{PAGE}": [pull | {"base": {"ref": "main"}, "head": {"sha": head}}],
             f"/pulls/{number}/reviews?{PAGE}": [review | {"author_association": "MEMBER"}],
-            f"/commits/{head}/check-runs?{PAGE}": {"check_runs": [{"name": "analyse", "conclusion": "success"}]},
+            f"/commits/{head}/check-runs?{PAGE}": {
+                "check_runs": [{"name": "analyse", "conclusion": "success", "completed_at": ago(now, days + 1)}]
+            },
         }
     return bodies
 

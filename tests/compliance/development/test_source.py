@@ -6,6 +6,7 @@ import shutil
 import subprocess
 
 import pytest
+import yaml
 
 from sightline_compliance.checking import NotConfiguredError
 from sightline_compliance.checks.development import source
@@ -153,7 +154,7 @@ def test_proposed_code_may_be_checked_out_only_without_secrets(shop):
     [
         ({}, None, 2),
         ({}, {}, 1),
-        ({"on": "workflow_call"}, None, 0),
+        ({"on": "workflow_call"}, {}, 0),
         ({"permissions": {}}, None, 0),
         ({"permissions": "read-all"}, "write-all", 1),
         ({"permissions": {"contents": "write"}}, None, 1),
@@ -212,3 +213,79 @@ def test_the_containers_of_services_must_be_pinned(shop):
 def test_a_script_can_check_out_proposed_code(script, unsafe, shop):
     """With git as well as with GitHub's program."""
     assert len(write_workflow(shop, {"run": script}, on="pull_request_target").problems("workflow-injection")) == unsafe
+
+
+def test_keys_of_tests_are_grouped_with_entries_that_accept_nothing_else(shop):
+    """A provider's token is not made by a test, wherever it is."""
+    names = ["tests/keys/a.pem", "tests/keys/b.pem", "pkg/a_test.go", 'testdata/"é".key', "latest/prod.key"]
+    shop.write(dict.fromkeys(names, f"{KEY}\n{MIXED[:64]}") | {"testdata/.env": f"ghp_{MIXED[:36]}"}, source=".")
+    real, problems = (
+        ["latest/prod.key:1: a private key", "testdata/.env:1: a GitHub token"],
+        shop.problems("tracked-secrets"),
+    )
+    entries = [yaml.safe_load(problem.partition("accepted`: ")[2]) for problem in problems[2:]]
+    assert [entry["where"] for entry in entries] == ["pkg/a_test.go", 'testdata/"é".key', "tests/keys/*"]
+    result = shop.write({}, accepted=[entry | {"expires": str(entry["expires"])} for entry in entries]).run(
+        "tracked-secrets"
+    )
+    assert (problems[:2], result.problems, len(result.exceptions)) == (real, real, 4)
+
+
+@pytest.mark.parametrize(
+    ("line", "why"),
+    [
+        ("@a/b", "has an owner but no pattern; write `* @a/b`"),
+        ("@a @b", "has an owner but"),
+        ("* a/b", "`a/b` is no owner"),
+    ],
+)
+def test_an_invalid_line_of_codeowners_is_named(line, why, shop):
+    """It fails nothing if other lines give every file an owner."""
+    assert (
+        shop.write({"CODEOWNERS": f"# all\n{line}"}, source=".")
+        .problems("code-owners")[0]
+        .startswith(f"CODEOWNERS:2: {why}")
+    )
+    result = shop.write({"CODEOWNERS": f"* @c\n{line}"}).run("code-owners")
+    assert (result.problems, result.summary.endswith("1 invalid line skipped")) == ([], True)
+
+
+@pytest.mark.parametrize(
+    ("name", "files"),
+    [
+        ("base-images", {"Dockerfile": "FROM scratch"}),
+        ("pinned-actions", {".gitlab-ci.yml": "a: {script: [make]}"}),
+        ("workflow-injection", {".github/workflows/a.yml": "jobs: {a: {uses: a/b/c.yml@main}}"}),
+        ("workflow-permissions", {".github/workflows/a.yml": "on: workflow_call\njobs: {a: {steps: []}}"}),
+        ("dependency-updates", {"renovate.json5": "// off\n{enabled:false,}"}),
+        (
+            "dependency-updates",
+            {".github/dependabot.yml": "updates: [{package-ecosystem: uv, open-pull-requests-limit: 0}]"},
+        ),
+        ("security-policy", {"docs/security.md": "How TLS is set up: https://example.test"}),
+    ],
+)
+def test_nothing_to_examine_is_no_pass(name, files, shop):
+    """It is no failure either."""
+    with pytest.raises(NotConfiguredError):
+        shop.write(files, source=".").run(name)
+
+
+@pytest.mark.parametrize(
+    ("name", "file", "text", "summary"),
+    [
+        ("dependency-updates", ".gitlab/renovate.json5", "{enabledManagers: ['npm']} // a", "Renovate for npm in "),
+        (
+            "dependency-updates",
+            ".github/dependabot.yaml",
+            "updates: [{package-ecosystem: uv}]",
+            "Dependabot for uv in ",
+        ),
+        ("security-policy", ".github/SECURITY.md", "Write to security@example.test.", ""),
+    ],
+)
+def test_files_for_updates_and_reports_are_read_and_not_only_found(name, file, text, summary, shop):
+    """A placeholder fails."""
+    result = shop.write({file: text}, source=".").run(name)
+    assert (result.summary, result.problems) == (summary + file, [])
+    assert shop.write({file: "To do"}).problems(name)[0].startswith(f"{file}: ")

@@ -30,7 +30,7 @@ def _read_organisation(repository: Repository) -> Any:
     "The organisation on GitHub requires two-factor authentication",
     controls={
         "ssdf:PO.5.1": "Access to the development platform needs a second factor.",
-        "iso27001:A.8.5": "Members and collaborators need a second factor to sign in; tokens and keys are not examined.",
+        "iso27001:A.8.5": "Members and collaborators need a second factor; tokens and keys are not examined.",
     },
     fix="Require two-factor authentication in the organisation's settings. Only an owner's token can read that.",
 )

@@ -171,7 +171,7 @@ def check_required(project: Project) -> Result:
     controls={
         "ssdf:PO.4.2": "The pipeline records the result of each security check for each change.",
         "samm:V-ST-3-A": "Security tools ran in the pipeline on each change of the period.",
-        "iso27001:A.8.29": "The checks that the project names as security tests passed or were skipped before each merge.",
+        "iso27001:A.8.29": "The named security checks passed, or were skipped, before each merge.",
     },
     fix="Require the check in the branch's ruleset; test past changes now, and record that in `development.accepted`.",
 )
@@ -200,9 +200,8 @@ def _find_outcome(repository: Repository, pull: Pull, name: str) -> str:
     outcome = "did not run"
     # A merge queue runs the checks on the commit that it makes.
     for sha in (quote(commit, safe="") for commit in (pull.head, pull.merge) if commit):
-        runs = [
-            run for run in repository.list_all(f"commits/{sha}/check-runs", "check_runs") if run.get("name") == name
-        ]
+        runs = repository.list_all(f"commits/{sha}/check-runs", "check_runs")
+        runs = [run for run in runs if run.get("name") == name]
         ends = [(pick_text(run, "conclusion"), parse_time(run.get("completed_at"))) for run in runs] or [
             (pick_text(status, "state"), parse_time(status.get("updated_at") or status.get("created_at")))
             for status in repository.list_all(f"commits/{sha}/status", "statuses")

@@ -7,6 +7,8 @@ from typing import TYPE_CHECKING
 
 from sightline_compliance.checking import NotConfiguredError, Result, check
 from sightline_compliance.collectors.development.accepted_problems import (
+    Objection,
+    OwnWord,
     Problem,
     conclude,
     find_acceptance,
@@ -14,10 +16,7 @@ from sightline_compliance.collectors.development.accepted_problems import (
     shorten,
 )
 from sightline_compliance.collectors.development.checkout import find_source
-from sightline_compliance.collectors.development.input_files import (
-    count_days,
-    read_text,
-)
+from sightline_compliance.collectors.development.input_files import count_days, read_text
 from sightline_compliance.collectors.development.lock_finder import find_locked
 from sightline_compliance.collectors.development.package_indexes import Release, fetch_releases, parse_version
 from sightline_compliance.project.model import Project, require
@@ -40,18 +39,18 @@ _VARIABLE = re.compile(r"\$(?:\{(\w+)(?::?-([^}]*))?\}|(\w+))")
 
 @check(
     "locked-dependencies",
-    "Every dependency is locked to a version and a hash",
+    "The dependencies of each manifest are in a lock file, with a version and a hash",
     controls={
         "ssdf:PW.4.4": "The integrity of each third-party package can be verified when it is installed.",
-        "samm:I-SB-1-A": "Each build gets the same dependencies.",
+        "samm:I-SB-1-A": "A build that installs from the lock files gets the same dependencies.",
         "iso27001:A.5.21": "A package that a supplier or a registry alters does not match its recorded hash.",
     },
     fix="Commit a lock file with hashes, such as that of `uv lock`, `pip-compile --generate-hashes` or `npm install`.",
 )
 def check_locked(project: Project) -> Result:
-    """Read all lock files, and look for manifests without one."""
+    """Read all lock files, and compare the manifests with them."""
     locked = project.once(find_locked)
-    problems: list[Problem | str] = list(locked.problems)
+    problems: list[Objection] = list(locked.problems)
     for name, packages in locked.locks.items():
         if loose := [str(package) for package in packages if not package.pinned]:
             problems.append(Problem(name, f"no hash for {count_of(len(loose), 'package')}: {', '.join(loose[:5])}"))
@@ -62,6 +61,7 @@ def check_locked(project: Project) -> Result:
         find_acceptance(project, "locked-dependencies", problem.where) for problem in locked.problems
     ):
         problems.append("no lock file has a package")
+    problems += [OwnWord(f"{name} cannot be compared with a lock, as its list is not read") for name in locked.unread]
     summary = f"{count_of(sum(sizes.values()), 'package')} in {count_of(len(sizes), 'lock file')}"
     return conclude(project, "locked-dependencies", summary, problems, packages=dict(list(sizes.items())[:100]))
 
@@ -73,7 +73,7 @@ def check_locked(project: Project) -> Result:
         "ssdf:PW.4.1": "Third-party packages are updated when new versions appear.",
         "samm:I-SB-2-B": "Dependencies are held to a limit of age.",
         "samm:O-EM-1-B": "The libraries of the application receive their updates.",
-        "iso27001:A.8.8": "Libraries are kept at versions that still get fixes.",
+        "iso27001:A.8.8": "Few locked libraries are far behind their latest version.",
     },
     fix="Update the packages that are furthest behind, and let a tool propose updates.",
 )
@@ -88,11 +88,7 @@ def check_age(project: Project) -> Result:
     if not packages:
         return Result("0 packages", [f"no lock file has a package of {' or '.join(indexes)}"])
     # Accepted packages are not asked for, so that the names of private ones stay private.
-    skipped = {
-        package: entry
-        for package in packages
-        if (entry := find_acceptance(project, "dependency-age", _format_purl(package)))
-    }
+    skipped = [package for package in packages if find_acceptance(project, "dependency-age", _format_purl(package))]
     packages = [package for package in packages if package not in skipped]
     releases = {
         kind: fetch_releases(project, kind, index, (package.name for package in packages if package.kind == kind))
@@ -106,12 +102,15 @@ def check_age(project: Project) -> Result:
     summary = f"{len(outdated)} of {count_of(len(packages), 'package')} outdated ({share:.1f} %)"
     summary += f"; {others} more not examined" if (others := len(everything) - len(packages)) else ""
     summary += f"; {count_of(len(locked.problems), 'file')} without locked versions" if locked.problems else ""
-    problems = (
-        [f"more than {settings.max_outdated:g} % are outdated", *outdated] if share > settings.max_outdated else []
-    )
-    facts = {"max_lag": format_duration(settings.max_lag), "outdated": shorten(outdated)}
-    facts |= {"accepted": shorten(f"{_format_purl(package)} ({entry.reason})" for package, entry in skipped.items())}
-    return Result(summary, shorten(problems if packages else ["all packages are accepted"]), facts)
+    problems: list[Objection] = [] if packages else ["all packages are accepted"]
+    if share > settings.max_outdated:
+        problems += [f"more than {settings.max_outdated:g} % are outdated", *outdated]
+    problems += [Problem(_format_purl(package), "its age is not examined") for package in skipped]
+    unknown = sorted({package.kind for package in everything} - indexes.keys())
+    if unknown := unknown + [problem.where for problem in locked.problems]:
+        problems.append(OwnWord(f"no index or no lock gives the age of the packages of {', '.join(unknown[:5])}"))
+    facts = {"max_lag": format_duration(settings.max_lag), "outdated": shorten(outdated), "accepted": []}
+    return conclude(project, "dependency-age", summary, problems, **facts)
 
 
 def _format_purl(package: Package) -> str:
@@ -138,9 +137,9 @@ def _measure_lag(project: Project, package: Package, releases: Mapping[Version, 
     "base-images",
     "Every image that a Dockerfile builds on is pinned by its digest",
     controls={
-        "ssdf:PW.6.1": "The images that supply compilers and interpreters cannot change unnoticed.",
+        "ssdf:PW.6.1": "The images of the Dockerfiles, with the build tools in them, cannot change unnoticed.",
         "ssdf:PW.4.1": "Base images are taken in a known, fixed version.",
-        "samm:I-SB-1-A": "Each build starts from the same images.",
+        "samm:I-SB-1-A": "Each build of a Dockerfile starts from the same images.",
         "iso27001:A.5.21": "A base image that its publisher or a registry replaces is not used.",
     },
     fix="Write `FROM IMAGE:TAG@sha256:…`; `crane digest IMAGE:TAG` prints the digest.",
@@ -154,12 +153,14 @@ def check_base_images(project: Project) -> Result:
     problems, count = [], 0
     for name in names:
         images = list(_list_images(read_text(project, source.locate(name))))
-        count += len(images)
+        count += sum(image != "scratch" for _, image in images)
         problems += [] if images else [Problem(name, "has no FROM")]
         for line, image in images:
             if image != "scratch" and not re.search(r"@sha256:[0-9a-f]{64}$", image):
                 why = "is chosen when it is built" if "$" in image else "has no digest"
                 problems.append(Problem(f"{name}:{line}", f"{image[:200]} {why}"))
+    if not count and not problems:
+        raise NotConfiguredError("the Dockerfiles build on no image")
     return conclude(
         project, "base-images", f"{count_of(count, 'image')} in {count_of(len(names), 'Dockerfile')}", problems
     )

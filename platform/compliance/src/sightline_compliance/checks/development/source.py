@@ -2,15 +2,15 @@
 
 from __future__ import annotations
 
+import json
 import re
+from dataclasses import replace
+from datetime import timedelta
 
 from sightline_compliance.checking import NotConfiguredError, Result, check
-from sightline_compliance.collectors.development.accepted_problems import Problem, conclude
+from sightline_compliance.collectors.development.accepted_problems import Problem, conclude, find_acceptance, match
 from sightline_compliance.collectors.development.checkout import find_source
-from sightline_compliance.collectors.development.input_files import (
-    decode,
-    read_text,
-)
+from sightline_compliance.collectors.development.input_files import decode, read_text
 from sightline_compliance.collectors.development.secret_scanner import find_secrets
 from sightline_compliance.project.model import Project
 from sightline_core.files import MAX_FILE_BYTES
@@ -20,19 +20,25 @@ _OWNER_FILES = (".github/CODEOWNERS", "CODEOWNERS", "docs/CODEOWNERS", ".gitlab/
 """In the order in which GitHub looks for them, and then GitLab's own."""
 _OWNER = re.compile(r"@@?[\w./-]+|[^@\s]+@[\w.-]+")
 _SECTION = re.compile(r"\^?\[[^\]]+\](?:\[[0-9]+\])?(?=\s|$)")
+_Section = list[tuple[re.Pattern[str], list[str]]]
 _KEY_STORES = (".p12", ".pfx")
 _OVERLAP = 4096
+_TEST_FOLDER = r"(^|/)_*(?i:tests?|testing|test[_-]?data|fixtures?|spec|e2e)_*/"
+_TEST_FILE = re.compile(rf"{_TEST_FOLDER}|(^|/)(test[_.-]|conftest\.)[^/]*$|([_.-](test|spec)|Tests?)\.\w+$")
+_SELF_MADE = re.compile(r"private key|random value")
+"""The kinds that tests make for themselves. A provider's token works wherever it is kept."""
 
 
 @check(
     "tracked-secrets",
-    "No tracked file contains a credential",
+    "No tracked file contains a credential of a known form",
     controls={
         "samm:I-SD-1-B": "No credential of a known form is in the source code or its configuration.",
-        "iso27001:A.5.17": "Keys, tokens and passwords are not stored with the source code.",
-        "iso27001:A.8.28": "Credentials are not written into code.",
+        "iso27001:A.5.17": "No key or token of a known form is in the tracked text files; the history is not read.",
+        "iso27001:A.8.28": "Credentials of a known form are not written into code.",
     },
-    fix="Revoke the credential, since the history keeps it; then read it from a secret store.",
+    fix="Revoke the credential, since the history keeps it; then read it from a secret store. "
+    "List one that was made only for tests in `development.accepted`.",
 )
 def check_secrets(project: Project) -> Result:
     """Search all text files."""
@@ -56,9 +62,28 @@ def check_secrets(project: Project) -> Result:
                 before += content.count(b"\n", 0, max(len(content) - _OVERLAP, 0))
                 content = more and content[-_OVERLAP:] + more
     summary = f"{count_of(searched, 'text file')} searched, {len(source.files) - searched} binary"
-    return conclude(
-        project, "tracked-secrets", summary, problems if searched else ["no text file"], **source.describe()
-    )
+    grouped = _group_tests(project, list(dict.fromkeys(problems))) if searched else ["no text file"]
+    return conclude(project, "tracked-secrets", summary, grouped, **source.describe())
+
+
+def _group_tests(project: Project, problems: list[Problem]) -> list[Problem | str]:
+    """Put last what tests seem to have made, with entries that accept it and no other finding."""
+    files = {problem: re.sub(r":[0-9]+$", "", problem.where) for problem in problems}
+    unaccepted = (problem for problem in problems if not find_acceptance(project, "tracked-secrets", problem.where))
+    made = (problem for problem in unaccepted if _SELF_MADE.search(problem.text))
+    tests = {problem: files[problem] for problem in made if _TEST_FILE.search(files[problem])}
+    others = [problem for problem in problems if problem not in tests]
+    groups: dict[str, list[Problem]] = {}
+    for problem, file in tests.items():
+        patterns = [f"{file.rpartition('/')[0]}/*", file] if re.search(_TEST_FOLDER, file) else [file]
+        safe = (pattern for pattern in patterns if not any(match(files[other], pattern) for other in others))
+        groups.setdefault(next(safe, problem.where), []).append(problem)
+    end = project.now.date() + timedelta(days=364)
+    return others + [
+        f"{first}{f', and {len(rest)} more' if rest else ''}; if only for tests, add to `development.accepted`: "
+        f"{{check: tracked-secrets, where: {json.dumps(pattern)}, reason: Made for tests., expires: {end}}}"
+        for pattern, (first, *rest) in groups.items()
+    ]
 
 
 @check(
@@ -73,9 +98,9 @@ def check_owners(project: Project) -> Result:
     name = next((path for path in _OWNER_FILES if path in source.files), None)
     if name is None:
         raise NotConfiguredError(source.describe_lack("CODEOWNERS"), help="add .github/CODEOWNERS")
-    sections = _read_owners(read_text(project, source.locate(name)))
+    sections, invalid = _read_owners(read_text(project, source.locate(name)), source.files)
     owners: set[str] = set()
-    problems = []
+    problems: list[Problem] = []
     for file in source.files:
         by_section = [
             next((named for pattern, named in reversed(rules) if pattern.fullmatch(file)), []) for rules in sections
@@ -83,23 +108,32 @@ def check_owners(project: Project) -> Result:
         owners.update(*by_section)
         problems += [] if any(by_section) else [Problem(file, "has no owner")]
     summary = f"{count_of(len(source.files), 'file')}, {count_of(len(owners), 'owner')} in {name}"
-    return conclude(project, "code-owners", summary, problems if owners else [f"{name} names no owner of any file"])
+    skipped = [f"{name}:{line}: {why}" for line, why in invalid.items()]
+    summary += f"; {count_of(len(skipped), 'invalid line')} skipped" if skipped else ""
+    lacking = problems if owners else [f"{name} names no owner of any file"]
+    result = conclude(project, "code-owners", summary, lacking, invalid_lines=skipped)
+    return replace(result, problems=[*skipped, *result.problems]) if result.problems else result
 
 
-def _read_owners(text: str) -> list[list[tuple[re.Pattern[str], list[str]]]]:
-    sections: list[list[tuple[re.Pattern[str], list[str]]]] = [[]]
+def _read_owners(text: str, files: tuple[str, ...]) -> tuple[list[_Section], dict[int, str]]:
+    """Return the rules of each section, and why lines are skipped, as GitHub skips invalid ones."""
+    invalid = {}
+    sections: list[_Section] = [[]]
     default: list[str] = []
-    for raw in text.split("\n"):
+    for number, raw in enumerate(text.split("\n"), 1):
         line = re.sub(r"(^|\s)#.*", "", raw).strip()
         if heading := _SECTION.match(line):
             default = list(filter(_OWNER.fullmatch, line[heading.end() :].split()))
             sections.append([])
         elif line:
             pattern, *named = re.split(r"(?<!\\)\s+", line)
-            # GitHub skips a line with invalid syntax.
-            if all(map(_OWNER.fullmatch, named)):
+            if _OWNER.fullmatch(pattern) and not any(map(_translate(pattern).fullmatch, files)):
+                invalid[number] = f"has an owner but no pattern; write `* {pattern}`"
+            elif wrong := [word for word in named if not _OWNER.fullmatch(word)]:
+                invalid[number] = f"`{wrong[0]}` is no owner; write @USER, @OWNER/TEAM or an e-mail address"
+            else:
                 sections[-1].append((_translate(pattern.replace("\\", "")), named or default))
-    return sections
+    return sections, invalid
 
 
 def _translate(pattern: str) -> re.Pattern[str]:

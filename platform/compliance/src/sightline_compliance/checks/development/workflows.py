@@ -1,12 +1,19 @@
-"""Checks of the workflows of GitHub Actions."""
+"""Checks of the workflows of GitHub Actions, and of GitLab's pipelines."""
 
 from __future__ import annotations
 
 import re
 from collections.abc import Sequence
+from functools import partial
+from posixpath import normpath
 
-from sightline_compliance.checking import Result, check
+from sightline_compliance.checking import NotConfiguredError, Result, check
 from sightline_compliance.collectors.development.accepted_problems import Problem, conclude
+from sightline_compliance.collectors.development.checkout import find_source
+from sightline_compliance.collectors.development.gitlab_ci import list_gitlab_uses
+from sightline_compliance.collectors.development.install_commands import find_unpinned
+from sightline_compliance.collectors.development.lock_finder import find_locked
+from sightline_compliance.collectors.development.workflow_flow import follow
 from sightline_compliance.collectors.development.workflows import Workflow, read_workflows
 from sightline_compliance.project.model import Project
 from sightline_core.quantities import count_of
@@ -15,6 +22,7 @@ from sightline_core.typed_values import pick, pick_text
 _PINNED = re.compile(r"[^@]+@(?:[0-9a-f]{40}|sha256:[0-9a-f]{64})")
 _BY_TAG = re.compile(r"slsa-framework/slsa-github-generator/\.github/workflows/[^@]+@v[0-9]+\.[0-9]+\.[0-9]+")
 """Its provenance can be verified only if it is called by a tag."""
+_INSTALLS = re.compile(r"\b(?:(?:pip3?|go|cargo) install|npm ci|uv sync|sha\d*sum)\b")
 _EXPRESSION = re.compile(r"\$\{\{(.{0,2000}?)\}\}", re.DOTALL)
 _UNTRUSTED = re.compile(
     r"github\.head_ref|github\.event\.[\w.*]*?\b(?:title|body|message|page_name|head_branch|display_title|head_ref"
@@ -26,9 +34,10 @@ _UNTRUSTED = re.compile(
 _TEST = re.compile(r"(?:contains|startswith|endswith)\([^()]*\)|[\w.*']+\s*[!=]=\s*[\w.*']+|![\w.*]+|[\w.*]+\s*&&")
 """Parts of an expression whose text does not reach the result."""
 _PROPOSED = re.compile(
-    r"pull_request\.(?:head\.|merge_commit_sha)|github\.head_ref|refs/pull/|workflow_run\.head_(?:sha|branch|commit)"
+    r"pull_request\.(?:head\.|merge_commit_sha)|github\.head_ref|refs/pull/|workflow_run\.head_(?:sha|branch|commit|repo)"
+    r"|pull_requests\.[\w*]+\.head\.|outputs\.head[_-](?:ref|sha)|\bheadref(?:oid|name)|\.head\.(?:sha|ref)\b"
 )
-_SWITCH = re.compile(r"\bgit\s[^\n]{0,200}?\b(?:checkout|switch|merge|pull|reset)\s([^\n]*)")
+_SWITCH = re.compile(r"\bgit\s[^\n]{0,200}?\b(?:checkout|clone|switch|merge|pull|reset)\s([^\n]*)")
 _FETCHED = re.compile(r"\bpull/[^\n]{1,100}?/(?:head|merge)\b")
 _PRIVILEGED = frozenset({"pull_request_target", "workflow_run", "issue_comment"})
 
@@ -40,42 +49,61 @@ def _summarise(workflows: Sequence[Workflow]) -> str:
 
 @check(
     "pinned-actions",
-    "Workflows use actions, other workflows and containers only by commit or digest",
+    "Pipelines name actions, includes and images by commit or digest, and have no known unpinned install command",
     controls={
-        "ssdf:PO.3.2": "The tools of the pipeline cannot be replaced by moving a tag.",
-        "samm:I-SB-2-A": "The third-party code that the pipeline runs is fixed.",
-        "iso27001:A.5.21": "A compromised publisher of an action cannot change what the pipeline runs.",
+        "ssdf:PO.3.2": "The tools that the pipeline's files name cannot be replaced by moving a tag.",
+        "samm:I-SB-2-A": "What the pipeline's files name is fixed; scripts and actions that they call are not read.",
+        "iso27001:A.5.21": "A publisher cannot replace an action, an include or an image that the pipeline names.",
     },
-    fix="Write `uses: OWNER/NAME@COMMIT`, with the whole hash of the commit.",
+    fix="Write `OWNER/NAME@COMMIT` and `IMAGE@sha256:…`; install from a lock file, and verify downloads by checksum.",
 )
 def check_pinned(project: Project) -> Result:
-    """Read each `uses`, and the image of each job, service and Docker action."""
-    workflows, invalid = project.once(read_workflows)
-    problems, count = list(invalid), 0
-    for workflow in workflows:
-        used = [((*path, "uses"), pick(step, "uses")) for path, _, step in workflow.list_steps()]
-        for path, job in workflow.list_jobs():
-            used += [((*path, "uses"), pick(job, "uses"))]
-            used += [((*path, "container"), pick(job, "container", "image") or pick_text(job, "container"))]
-            services = pick(job, "services")
-            for name, service in services.items() if isinstance(services, dict) else ():
-                used += [((*path, "services", name), pick(service, "image") or pick_text(service))]
-            used += [((*path, "image"), image)] if (image := pick_text(job, "image")).startswith("docker://") else []
-        for path, name in ((path, str(value).strip()) for path, value in used if value):
-            count += 1
-            if not (name.startswith("./") or _PINNED.fullmatch(name) or _BY_TAG.fullmatch(name)):
-                problems.append(Problem(workflow.locate(path), f"{name[:200]} is not pinned"))
-    return conclude(project, "pinned-actions", f"{count_of(count, 'reference')} in {_summarise(workflows)}", problems)
+    """Read the references and scripts of GitHub's workflows and GitLab's pipeline."""
+    uses = list(list_gitlab_uses(project))
+    places, problems = ["GitLab's pipeline"] if uses else [], list[Problem]()
+    try:
+        workflows, invalid = project.once(read_workflows)
+    except NotConfiguredError as error:
+        if not uses:
+            raise NotConfiguredError(f"{error.message} or pipeline of GitLab", help=error.help) from None
+    else:
+        uses += [use for workflow in workflows for use in workflow.list_uses()]
+        places.append(_summarise(workflows))
+        problems += invalid
+    is_locked, downloads = partial(_is_locked, project), dict[str, set[str]]()
+    for use in uses:
+        files = downloads.setdefault(use.where.partition(":")[0], set())
+        if use.name and not (use.name.startswith("./") or _PINNED.fullmatch(use.name) or _BY_TAG.fullmatch(use.name)):
+            problems.append(Problem(use.where, f"{use.name[:200]} is not pinned"))
+        problems += [Problem(use.where, text) for text in find_unpinned(use.script, is_locked, files)]
+    references, scripts = sum(bool(use.name) for use in uses), sum(bool(use.script) for use in uses)
+    if not (references or problems or any(_INSTALLS.search(use.script) for use in uses)):
+        raise NotConfiguredError("the pipeline names no action, include or image, and installs nothing")
+    summary = f"{count_of(references, 'reference')} and {count_of(scripts, 'script')} in {', '.join(places)}"
+    return conclude(project, "pinned-actions", summary, problems)
+
+
+def _is_locked(project: Project, kind: str, name: str) -> bool:
+    locks = project.once(find_locked).locks
+    if kind == "npm":
+        # A lock does not always say which programs a package has, so `@biomejs/biome` stands for `biome`.
+        known = (package.name for packages in locks.values() for package in packages if package.kind == kind)
+        name = "typescript" if name == "tsc" else name
+        return any(name in {package, *package.lstrip("@").split("/")} for package in known)
+    # The step may run in any folder.
+    lists = [locks.get(file) for file in find_source(project).files if f"/{file}".endswith(f"/{normpath(name)}")]
+    lists = [locks[name]] if name in locks else lists
+    return bool(lists) and all(packages and all(package.pinned for package in packages) for packages in lists)
 
 
 @check(
     "workflow-permissions",
     "Every job states the permissions of its token, and write access is given job by job",
     controls={
-        "ssdf:PO.3.2": "The pipeline's jobs run with stated, limited permissions.",
-        "ssdf:PS.1.1": "Only the jobs that say so can write to the repository.",
-        "samm:I-SB-2-A": "The credentials of the pipeline are limited.",
-        "iso27001:A.8.4": "Automation has write access to the code only where that is stated.",
+        "ssdf:PO.3.2": "The jobs of GitHub Actions run with stated, limited permissions.",
+        "ssdf:PS.1.1": "Only the jobs that say so can write to the repository with GITHUB_TOKEN.",
+        "samm:I-SB-2-A": "The workflows' GITHUB_TOKEN is limited; other credentials are not examined.",
+        "iso27001:A.8.4": "GITHUB_TOKEN has write access to the code only where that is stated.",
     },
     fix="Begin the workflow with `permissions: {contents: read}`, and give `write` to the jobs that need it.",
 )
@@ -87,7 +115,7 @@ def check_permissions(project: Project) -> Result:
     for workflow in workflows:
         jobs, shared = list(workflow.list_jobs()), pick(workflow.document.value, "permissions")
         inheriting = [path for path, job in jobs if pick(job, "permissions") is None]
-        count += len(jobs)
+        count += len(jobs) - (len(inheriting) if shared is None and workflow.triggers == {"workflow_call"} else 0)
         for path, job in jobs:
             granted = shared if path in inheriting else pick(job, "permissions")
             # A workflow that is only called gets the permissions of its caller, which is checked too.
@@ -99,6 +127,8 @@ def check_permissions(project: Project) -> Result:
         if writes and len(inheriting) > 1:
             text = f"{len(inheriting)} jobs inherit write access to {', '.join(writes)}"
             problems.append(Problem(workflow.locate(("permissions",)), text))
+    if not count and not problems:
+        raise NotConfiguredError("all jobs get their permissions from callers in other repositories")
     summary = f"{count_of(count, 'job')} in {count_of(len(workflows), 'workflow')}"
     return conclude(project, "workflow-permissions", summary, problems)
 
@@ -107,47 +137,52 @@ def check_permissions(project: Project) -> Result:
     "workflow-injection",
     "No workflow puts outsiders' text into a script, or checks out their code with its secrets",
     controls={
-        "ssdf:PO.5.1": "Titles, branch names and forks cannot run code in the build environment.",
-        "ssdf:PO.3.2": "The pipeline is free of the known ways to inject commands.",
-        "samm:I-SB-2-A": "The pipeline is hardened against untrusted input.",
+        "ssdf:PO.5.1": "No workflow of GitHub runs titles or branch names as code, or checks out a fork with secrets.",
+        "ssdf:PO.3.2": "GitHub's workflows are free of these two ways to inject commands.",
+        "samm:I-SB-2-A": "The repository's own workflows and actions keep outsiders' text out of scripts.",
     },
     fix='Pass the value in `env:` and use "$NAME"; build pull requests on `pull_request`, which has no secrets.',
 )
 def check_injection(project: Project) -> Result:
-    """Read each script, following variables of `env`, and each checkout."""
+    """Read each script and each checkout, following values through variables, outputs and inputs."""
     workflows, invalid = project.once(read_workflows)
-    problems, count = list(invalid), 0
+    problems, count = list(invalid), sum(1 for workflow in workflows for _ in workflow.list_steps())
+    if not count and not problems:
+        raise NotConfiguredError("the workflows have no steps of their own")
     for workflow in workflows:
-        for path, job, step in workflow.list_steps():
-            count += 1
-            action, tainted = pick_text(step, "uses").lower(), set[str]()
-            for owner in (workflow.document.value, job, step):
-                variables = pick(owner, "env")
-                for name, value in variables.items() if isinstance(variables, dict) else ():
-                    change = tainted.add if _find_untrusted(str(value), tainted) else tainted.discard
-                    change(f"env.{name.lower()}")
-            script = pick_text(step, "with", "script") if action.startswith("actions/github-script@") else ""
-            untrusted = _find_untrusted(pick_text(step, "run") or script, tainted)
-            problems += [Problem(workflow.locate(path), f"{text} is expanded in a script") for text in untrusted]
-            target = f"{pick(step, 'with', 'ref')} {pick(step, 'with', 'repository')}"
-            fetches = action.startswith("actions/checkout@") and _PROPOSED.search(target)
-            events = sorted(workflow.triggers & _PRIVILEGED)
-            if events and (fetches or _checks_out_proposal(pick_text(step, "run"))):
-                problems.append(Problem(workflow.locate(path), f"proposed code is checked out on {events[0]}"))
+        for where, step, names in follow(workflow, workflows, _find_untrusted):
+            is_script = pick_text(step, "uses").lower().startswith("actions/github-script@")
+            script = pick_text(step, "with", "script") if is_script else pick_text(step, "run")
+            problems += [Problem(where, f"{text} is expanded in a script") for text in _find_untrusted(script, names)]
+        if events := sorted(workflow.triggers & _PRIVILEGED):
+            for where, step, names in follow(workflow, workflows, _names_proposal):
+                if _checks_out_proposal(step, names):
+                    problems.append(Problem(where, f"proposed code is checked out on {events[0]}"))
     return conclude(project, "workflow-injection", f"{count_of(count, 'step')} in {_summarise(workflows)}", problems)
 
 
-def _checks_out_proposal(script: str) -> bool:
-    """Whether a script puts the code of a pull request into the work tree. Fetching it alone runs nothing."""
-    targets = _SWITCH.findall(script)
-    is_fetched = bool(targets and _FETCHED.search(script))
-    return "gh pr checkout" in script or is_fetched or any(map(_PROPOSED.search, targets))
+def _checks_out_proposal(step: object, names: set[str]) -> bool:
+    """Whether a step puts the code of a pull request into the work tree. Fetching it alone runs nothing."""
+    if "checkout" in pick_text(step, "uses").lower():
+        return _names_proposal(f"{pick(step, 'with', 'ref')} {pick(step, 'with', 'repository')}", names)
+    script = pick_text(step, "run").replace("\\\n", " ")
+    targets = " ".join(_SWITCH.findall(script))
+    targets += " ".join(re.findall(r" fetch .*", script)) if "FETCH_HEAD" in targets else ""
+    return "gh pr checkout" in script or bool(targets and _FETCHED.search(script)) or _names_proposal(targets, names)
 
 
-def _find_untrusted(text: str, tainted: set[str]) -> list[str]:
+def _names_proposal(text: str, names: set[str]) -> bool:
+    dotted = re.sub(r"\$\{?(?:env:)?(?=\w)", " env.", _normalise(text))
+    return bool(_PROPOSED.search(dotted) or {*names, "env.github_head_ref"} & set(re.findall(r"[\w.-]+", dotted)))
+
+
+def _normalise(expression: str) -> str:
+    return re.sub(r"\[\s*'?([\w*-]+)'?\s*\]", r".\1", expression.lower())
+
+
+def _find_untrusted(text: str, names: set[str]) -> list[str]:
     untrusted = []
     for expression in _EXPRESSION.findall(text):
-        dotted = re.sub(r"\[\s*'?([\w*-]+)'?\s*\]", r".\1", expression.lower())
-        used = _TEST.sub("", re.sub(r"'[^']*'", "''", dotted))
-        untrusted += _UNTRUSTED.findall(used) + sorted(tainted.intersection(re.findall(r"env\.[\w-]+", used)))
+        used = _TEST.sub("", re.sub(r"'[^']*'", "''", _normalise(expression)))
+        untrusted += _UNTRUSTED.findall(used) + sorted(names.intersection(re.findall(r"[\w.-]+", used)))
     return untrusted

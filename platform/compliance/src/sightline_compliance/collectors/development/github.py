@@ -31,7 +31,7 @@ _KEPT = """
     reviewers rule ruleset_id secret_scanning secret_scanning_push_protection secret_type security_advisory
     security_and_analysis security_severity_level severity sha slug state status statuses submitted_at teams tool
     two_factor_requirement_enabled type user users
-    alerts_threshold code_scanning_tools completed_at security_alerts_threshold updated_at
+    alerts_threshold category code_scanning_tools completed_at rules_count security_alerts_threshold updated_at
 """
 _FIELDS = frozenset(_KEPT.split())
 """All that checks read. The rest is dropped at once: it has secrets, e-mail addresses and people's texts."""

@@ -70,9 +70,9 @@ def find_locked(project: Project) -> Locked:
         except SightlineError as error:
             line = re.search(r":[0-9]+$", error.where)
             problems.append(Problem(name + (line[0] if line else ""), error.message))
-    unlocked, unread = _compare_manifests(project, source, locks)
-    unread += [name for name in own if name.rpartition("/")[2] in _UNREAD]
-    return Locked(locks, (*problems, *unlocked), tuple(unread))
+    compared = list(_compare_manifests(project, source, locks))
+    unread = [name for name in own if name.rpartition("/")[2] in _UNREAD] + [name for name, why in compared if not why]
+    return Locked(locks, (*problems, *(Problem(name, why) for name, why in compared if why)), tuple(unread))
 
 
 def _can_skip(project: Project, name: str) -> bool:
@@ -89,16 +89,14 @@ def _find_scope(name: str) -> PurePosixPath:
     return folder.parent if folder.name in {"requirements", "gradle"} else folder
 
 
-def _compare_manifests(
-    project: Project, source: Source, locks: Mapping[str, list[Package]]
-) -> tuple[list[Problem], list[str]]:
-    """Return the problems and the unread manifests. The locks of one folder must have all that a manifest needs."""
+def _compare_manifests(project: Project, source: Source, locks: dict[str, list[Package]]) -> Iterator[tuple[str, str]]:
+    """Yield each manifest that the locks of no one folder satisfy, and why; without a reason if it cannot be read."""
     scopes: dict[tuple[str, PurePosixPath], dict[str, list[Package]]] = {}
     for name, packages in locks.items():
         for package in packages:
             scope = scopes.setdefault((package.kind, _find_scope(name)), {})
             scope.setdefault(canonicalize_name(package.name), []).append(package)
-    manifests, problems, unread = [], [], []
+    manifests = []
     for path in map(PurePosixPath, source.list_own()):
         if known := _MANIFESTS.get(path.name) or _MANIFESTS.get(path.suffix):
             text = read_text(project, source.locate(str(path)))
@@ -108,18 +106,15 @@ def _compare_manifests(
     for path, kind, manifest, has_dependencies in manifests:
         near = [scopes[kind, folder] for folder in path.parents if (kind, folder) in scopes]
         if not near and has_dependencies:
-            problems.append(Problem(str(path), "has dependencies, but no readable lock file is beside or above it"))
+            yield str(path), "has dependencies, but no readable lock file is beside or above it"
         elif manifest is None:
-            unread.append(str(path))
+            yield str(path), ""
         else:
             needs = [need for need in manifest.needs if (kind, canonicalize_name(need[0])) not in own]
             gaps = [{"".join(need) for need in needs if not _is_locked(scope, *need)} for scope in near or [{}]]
             if missing := sorted(min(gaps, key=len)):
                 more = f" and {len(missing) - 5} more" if missing[5:] else ""
-                problems.append(
-                    Problem(str(path), f"no lock file beside or above it has {', '.join(missing[:5])}{more}")
-                )
-    return problems, unread
+                yield str(path), f"no lock file beside or above it has {', '.join(missing[:5])}{more}"
 
 
 def _is_locked(scope: Mapping[str, list[Package]], name: str, specifier: str) -> bool:

@@ -13,11 +13,20 @@ from sightline_compliance.collectors.development.checkout import find_source
 from sightline_compliance.collectors.development.input_files import parse_yaml, read_text
 from sightline_compliance.project.model import Project
 from sightline_core.errors import SightlineError
-from sightline_core.typed_values import pick, pick_list
+from sightline_core.typed_values import mapping, pick, pick_list, pick_text
 from sightline_core.yaml_document import Located, Path
 
 _WORKFLOW = re.compile(r"\.github/workflows/[^/]+\.ya?ml")
 _ACTION = re.compile(r"(.*/)?action\.ya?ml")
+
+
+@dataclass(frozen=True, slots=True)
+class Use:
+    """What a pipeline runs: an action, a workflow or an image by its `name`, or a `script`."""
+
+    where: str
+    name: str = ""
+    script: str = ""
 
 
 @dataclass(frozen=True, slots=True)
@@ -45,6 +54,24 @@ class Workflow:
         """Yield the path, the job and the content of each step."""
         for path, job in self.list_jobs():
             yield from (((*path, "steps", index), job, step) for index, step in enumerate(pick_list(job, "steps")))
+
+    def list_uses(self) -> Iterator[Use]:
+        """Yield each `uses` and script, and the image of each job, service and Docker action."""
+        used = [((*path, "uses"), pick(step, "uses")) for path, _, step in self.list_steps()]
+        for path, job in self.list_jobs():
+            used += [((*path, "uses"), pick(job, "uses"))]
+            used += [((*path, "container"), pick(job, "container", "image") or pick_text(job, "container"))]
+            for name, service in mapping(pick(job, "services")).items():
+                used += [((*path, "services", name), pick(service, "image") or pick_text(service))]
+            used += [((*path, "image"), image)] if (image := pick_text(job, "image")).startswith("docker://") else []
+        yield from (Use(self.locate(path), str(value).strip()) for path, value in used if value)
+        for path, job, step in self.list_steps():
+            script = pick_text(step, "run")
+            for owner in (step, job, self.document.value):
+                for name, value in mapping(pick(owner, "env")).items():
+                    variable = rf"\$\{{?{re.escape(name)}\b\}}?|\$\{{\{{ *env\.{re.escape(name)} *\}}\}}"
+                    script = script if "$" in str(value) else str(value).join(re.split(variable, script))
+            yield Use(self.locate(path), script=script)
 
     def locate(self, path: Path) -> str:
         """Return `FILE:LINE` of a value."""
