@@ -128,7 +128,9 @@ class Scorecard:
     """The results of OpenSSF Scorecard."""
 
     results: Annotated[Text, Doc("The output of `scorecard --format json`, or of its API.")] = ""
-    min_score: Annotated[int, Range(least=1, most=10), Doc("The score with which one of its checks passes.")] = 8
+    min_score: Annotated[
+        Literal[1, 2, 3, 4, 5, 6, 7, 8, 9, 10], Doc("The score with which one of its checks passes.")
+    ] = 8
 
 
 @spec_class
@@ -138,6 +140,7 @@ class Accepted:
     check: Literal[
         "base-images",
         "branch-protection",
+        "cloud-findings",
         "code-owners",
         "dependency-age",
         "dependency-licences",
@@ -149,6 +152,7 @@ class Accepted:
         "reviews-given",
         "reviews-required",
         "sbom-complete",
+        "scorecard",
         "static-analysis",
         "tracked-secrets",
         "vulnerability-deadlines",

@@ -52,6 +52,8 @@ class Scan:
     checked: int
     vulnerabilities: tuple[Vulnerability, ...]
     warnings: tuple[str, ...]
+    subject: str = ""
+    packages: tuple[str, ...] = ()
 
 
 def scan_sbom(sbom: Sbom, environ: Mapping[str, str], *, now: datetime, max_age: float, update: bool = False) -> Scan:
@@ -91,7 +93,9 @@ def scan_sbom(sbom: Sbom, environ: Mapping[str, str], *, now: datetime, max_age:
         set(map(_read_match, report["matches"])),
         key=lambda item: (SEVERITIES.index(item.severity), item.id, item.purl, item.package),
     )
-    return Scan(pick_text(report, "descriptor", "version"), built, len(known), tuple(vulnerabilities), tuple(warnings))
+    scan = Scan(pick_text(report, "descriptor", "version"), built, len(known), tuple(vulnerabilities), tuple(warnings))
+    scanned = sorted({f"{package.key}@{package.version}" for package in known})
+    return replace(scan, subject=sbom.root.key if sbom.root else "", packages=tuple(scanned))
 
 
 def apply_vex(scan: Scan, sbom: Sbom, statements: Sequence[VexStatement]) -> Scan:
@@ -120,8 +124,9 @@ def describe_result(scan: Scan) -> dict[str, Any]:
 def make_predicate(scan: Scan, started: datetime, finished: datetime) -> dict[str, Any]:
     """Return the predicate of https://github.com/sigstore/cosign/blob/main/specs/COSIGN_VULN_ATTESTATION_SPEC.md."""
     scanner = {"uri": f"pkg:github/anchore/grype@v{scan.scanner}", "version": scan.scanner}
+    result = describe_result(scan) | {"subject": scan.subject, "packages": list(scan.packages)}
     return {
-        "scanner": {**scanner, "db": {"version": scan.built.isoformat()}, "result": describe_result(scan)},
+        "scanner": {**scanner, "db": {"version": scan.built.isoformat()}, "result": result},
         "metadata": {"scanStartedOn": started.isoformat(), "scanFinishedOn": finished.isoformat()},
     }
 

@@ -4,17 +4,20 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
 from typing import Any
 from urllib.parse import quote
 
 from sightline_compliance.checking import NotConfiguredError, Result, check
-from sightline_compliance.collectors.development.accepted_problems import shorten
+from sightline_compliance.collectors.binding import Origin, bind
+from sightline_compliance.collectors.development.accepted_problems import Objection, conclude, shorten
+from sightline_compliance.collectors.development.analysers import check_tools, select_tools
 from sightline_compliance.collectors.development.github import Repository
 from sightline_compliance.collectors.development.input_files import (
     count_days,
     parse_time,
 )
-from sightline_compliance.collectors.development.report_age import check_time
+from sightline_compliance.collectors.development.product import compare_remotes
 from sightline_compliance.project.model import Project, require
 from sightline_compliance.project.time_values import DAY
 from sightline_core.durations import format_duration
@@ -38,13 +41,13 @@ def _check_age(project: Project, entry: Any, what: str, limit: int) -> Iterator[
 
 
 def _check_deadlines(
-    project: Project, repository: Repository, alerts: Sequence[tuple[Any, str]], more: Iterable[str]
+    project: Project, repository: Repository, alerts: Sequence[tuple[Any, str]], more: Iterable[Objection]
 ) -> Result:
     deadlines, problems = project.development.vulnerabilities.deadlines, list(more)
     for alert, severity in alerts:
         problems += _check_age(project, alert, f"alert {alert.get('number')} ({severity})", deadlines.find(severity))
     facts = {"open": dict(Counter(severity for _, severity in alerts))}
-    return Result(f"{count_of(len(alerts), 'open alert')} in {repository.label}", shorten(problems), facts)
+    return conclude(project, "", f"{count_of(len(alerts), 'open alert')} in {repository.label}", problems, **facts)
 
 
 @check(
@@ -80,19 +83,31 @@ def check_dependabot(project: Project) -> Result:
     fix="Run code scanning on a schedule; fix the finding, or dismiss the alert with a reason.",
 )
 def check_code_scanning(project: Project) -> Result:
-    """Read the latest analysis, and the open alerts that have a security severity or are errors."""
+    """Read each tool's latest analysis, and the open alerts that have a security severity or are errors."""
     repository = _open_repository(project, "code-scanning")
     ref = quote(f"refs/heads/{repository.find_branch()}", safe="")
     analyses = next(repository.list_pages(f"code-scanning/analyses?ref={ref}"))
-    times = [parse_time(analysis.get("created_at")) for analysis in analyses if not analysis.get("error")]
-    latest = max(filter(None, times), default=None)
-    problems = check_time(project, "the latest analysis", latest) if latest else ["no analysis has succeeded"]
+    dated = [(time, entry) for entry in analyses if (time := parse_time(entry.get("created_at")))]
+    latest = {
+        pick_text(entry, "tool", "name") or "an unnamed tool": (time, entry)
+        for time, entry in sorted(dated, key=lambda pair: pair[0])
+    }
+    problems: list[Objection] = list(check_tools(project, latest)) if latest else ["no analysis has succeeded"]
+    own = compare_remotes(project)
+    for tool in sorted(select_tools(project, latest)):
+        time, entry = latest[tool]
+        failure = "it ended with an error" if entry.get("error") else ""
+        # Ruff and Bandit list only the rules that found something.
+        covered = None if entry.get("rules_count") == 0 else 1
+        advice = "run it with rules, on a remote of `development.source`"
+        problems += bind(project, Origin(f"the latest analysis by {tool}", time, own, covered, advice, failure))
     rated = [
         (alert, pick_text(alert, "rule", "security_severity_level") or "high")
         for alert in repository.list_all(f"code-scanning/alerts?state=open&ref={ref}")
         if pick(alert, "rule", "security_severity_level") or pick_text(alert, "rule", "severity") in {"error", ""}
     ]
-    return _check_deadlines(project, repository, rated, problems)
+    result = _check_deadlines(project, repository, rated, problems)
+    return replace(result, summary=f"{result.summary}; analysed by {', '.join(sorted(latest)) or 'no tool'}")
 
 
 @check(

@@ -3,52 +3,32 @@
 from __future__ import annotations
 
 from collections import Counter
-from dataclasses import replace
 from typing import TYPE_CHECKING, Any
-from urllib.parse import unquote
 
 from sightline_compliance.checking import Result, check
-from sightline_compliance.collectors.development.accepted_problems import Problem, conclude
-from sightline_compliance.collectors.development.input_files import (
-    expand,
-    read_content,
+from sightline_compliance.collectors.development.accepted_problems import (
+    OwnWord,
+    Problem,
+    conclude,
+    find_acceptance,
 )
-from sightline_compliance.collectors.development.locks import is_lock, read_packages
+from sightline_compliance.collectors.development.product import list_missing, list_shipped
+from sightline_compliance.collectors.development.sboms import bind_sboms, list_versions, read_sboms
 from sightline_compliance.project.model import Project, require
-from sightline_core.errors import SightlineError
 from sightline_core.quantities import count_of
-from sightline_core.typed_values import pick_list, pick_text
 
 if TYPE_CHECKING:
     from license_expression import Licensing
 
-    from sightline_signing.sbom.reader import Component, Sbom
 
-_NO_PACKAGES = frozenset({"file", "operating-system", "FILE", "OPERATING-SYSTEM"})
-
-
-def _read_sboms(project: Project) -> dict[str, list[Component]]:
-    patterns = require(project.development.dependencies.sboms, "development.dependencies.sboms")
-    from sightline_signing.sbom.reader import read_sbom
-
-    sboms = {}
-    for name in expand(project, patterns):
-        read_content(project, name)
-        sboms[name] = _list_packages(read_sbom(project.root / name))
-        if not sboms[name]:
-            raise SightlineError("the SBOM has no components", where=name, help="create it with `sightline sbom`")
-    return sboms
-
-
-def _list_packages(sbom: Sbom) -> list[Component]:
-    """Leave out the entries that scanners add for files, for the distribution, and for lock files."""
-    others = {
-        pick_text(entry, "name")
-        for entry in (*pick_list(sbom.document, "components"), *pick_list(sbom.document, "packages"))
-        if (kind := pick_text(entry, "type") or pick_text(entry, "primaryPackagePurpose")) in _NO_PACKAGES
-        or (kind.lower() == "application" and is_lock(pick_text(entry, "name")))
-    }
-    return [replace(item, key=unquote(item.key)) for item in sbom.components if item.purl or item.key not in others]
+def _list_unlisted(project: Project) -> list[Problem]:
+    """Return the locked packages that no SBOM has."""
+    listed = list_versions(*project.once(read_sboms).values())
+    return [
+        Problem(f"pkg:{package.kind}/{package.name}", f"{package} of {name} is in no SBOM")
+        for name, packages in project.once(list_shipped).items()
+        for package in list_missing(packages, listed)
+    ]
 
 
 @check(
@@ -60,27 +40,22 @@ def _list_packages(sbom: Sbom) -> list[Component]:
         "iso27001:A.5.9": "There is an inventory of the software components in the product.",
         "iso27001:A.5.21": "The third-party components of the product are known.",
     },
-    fix="Create the SBOM from the same lock file as the release, with `sightline sbom`.",
+    fix="Create the SBOM from the locks of the release, and name only those in `development.dependencies.shipped`.",
 )
 def check_complete(project: Project) -> Result:
     """Compare the SBOMs with the lock files."""
-    sboms = project.once(_read_sboms)
-    components = [component for listed in sboms.values() for component in listed]
-    problems = [
+    sboms = project.once(read_sboms)
+    components = [component for sbom in sboms.values() for component in sbom.components]
+    problems = list(bind_sboms(project))
+    problems += [
         Problem(component.key, f"has no {'version' if component.purl else 'package URL'} in {name}")
-        for name, listed in sboms.items()
-        for component in listed
+        for name, sbom in sboms.items()
+        for component in sbom.components
         if not (component.purl and component.version)
     ]
-    known = {
-        (component.key.lower(), version) for component in components for version in ("", component.version.lstrip("v"))
-    }
-    locks = expand(project, project.development.dependencies.shipped)
-    for name in locks:
-        for package in read_packages(project, name):
-            key = f"pkg:{package.kind}/{package.name}"
-            if (key.lower(), package.version.lstrip("v")) not in known:
-                problems.append(Problem(key, f"{package} of {name} is in no SBOM"))
+    problems += _list_unlisted(project)
+    if not (locks := project.once(list_shipped)):
+        problems.append(OwnWord("no lock shows that the SBOMs are complete: set `development.dependencies.shipped`"))
     summary = f"{count_of(len(components), 'component')} in {count_of(len(sboms), 'SBOM')}"
     return conclude(project, "sbom-complete", f"{summary}, compared with {count_of(len(locks), 'lock file')}", problems)
 
@@ -100,7 +75,7 @@ def check_licences(project: Project) -> Result:
     named = require(project.development.dependencies.licences, "development.dependencies.licences")
     from license_expression import Licensing
 
-    components = dict.fromkeys(component for listed in project.once(_read_sboms).values() for component in listed)
+    components = dict.fromkeys(item for sbom in project.once(read_sboms).values() for item in sbom.components)
     allowed, licensing = {licence.lower() for licence in named}, Licensing()
     # Python's classifiers repeat the licence in other words.
     stated = {
@@ -109,7 +84,12 @@ def check_licences(project: Project) -> Result:
     }
     counts = Counter(text for texts in stated.values() for text in texts)
     refused = {text for text in counts if not _is_allowed(text, allowed, licensing)}
-    problems = [Problem(component.key, "states no licence") for component, texts in stated.items() if not texts]
+    problems = list(bind_sboms(project))
+    if unlisted := [
+        item for item in _list_unlisted(project) if not find_acceptance(project, "sbom-complete", item.where)
+    ]:
+        problems.append(OwnWord(f"{unlisted[0].text}: add it, or correct `development.dependencies.shipped`"))
+    problems += [Problem(component.key, "states no licence") for component, texts in stated.items() if not texts]
     problems += [
         Problem(component.key, f"{text[:100]} is not allowed")
         for component, texts in stated.items()

@@ -26,7 +26,7 @@ from sightline_signing.predicates import NAMES, SIGNATURE
     "release-signatures",
     "Every released file and image satisfies the signing policy",
     controls={
-        "ssdf:PS.2.1": "Each artifact comes with a signature that verifies against the published policy.",
+        "ssdf:PS.2.1": "Each artifact comes with a signature, or a signed attestation, that verifies against the published policy.",
         "iso27001:A.8.24": "Signatures by trusted keys or identities protect the integrity of released software.",
     },
     fix="Run `sightline verify blob FILE` or `sightline verify image IMAGE` for the next step.",
@@ -39,7 +39,13 @@ def check_signatures(project: Project) -> Result:
         item.name: sorted({claim.identity for claim in item.verdict.claims if claim.predicate_type == SIGNATURE})
         for item in artifacts
     }
-    return Result(count_of(len(artifacts), "artifact"), shorten(problems), {"signed_by": signers})
+    attesters = {
+        item.name: sorted({claim.identity for claim in item.verdict.claims})
+        for item in artifacts
+        if not signers[item.name]
+    }
+    facts = {"signed_by": signers} | ({"only_attested_by": attesters} if attesters else {})
+    return Result(count_of(len(artifacts), "artifact"), shorten(problems), facts)
 
 
 @check(
@@ -153,6 +159,7 @@ def check_archive(project: Project) -> Result:
         "ssdf:PO.3.2": "Builds are reproducible, so that a tampered toolchain would show.",
     },
     fix="Run `sightline slsa reproduce FIRST SECOND` to see what differs.",
+    declared="only the project says that the second build is not a copy of the first",
 )
 def check_reproducible(project: Project) -> Result:
     """Compare each released file with that of the same name in the second build."""

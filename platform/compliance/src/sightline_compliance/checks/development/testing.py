@@ -7,20 +7,28 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from sightline_compliance.checking import Check, Result, check
-from sightline_compliance.collectors.development.accepted_problems import match, shorten
+from sightline_compliance.collectors.binding import Origin, bind
+from sightline_compliance.collectors.development.accepted_problems import (
+    Objection,
+    conclude,
+    match,
+)
 from sightline_compliance.collectors.development.coverage import read_coverage
 from sightline_compliance.collectors.development.input_files import (
     expand,
 )
 from sightline_compliance.collectors.development.junit import read_reports
-from sightline_compliance.collectors.development.report_age import check_report, describe_time, describe_version
+from sightline_compliance.collectors.development.product import compare_files
+from sightline_compliance.collectors.development.report_age import describe_time, describe_version
 from sightline_compliance.project.model import Project, require
 from sightline_core.quantities import count_of
 
+_NAMED = "only the project says what these tests test"
 
-def _conclude(project: Project, summary: str, problems: Sequence[str], facts: Mapping[str, Any]) -> Result:
+
+def _conclude(project: Project, summary: str, problems: Sequence[Objection], facts: Mapping[str, Any]) -> Result:
     version, more = describe_version(project)
-    return Result(summary + version, shorten(dict.fromkeys(problems)), {**facts, **more})
+    return conclude(project, "", summary + version, problems, **facts, **more)
 
 
 @check(
@@ -54,7 +62,10 @@ def check_coverage(project: Project) -> Result:
     settings = project.development.tests
     names = expand(project, require(settings.coverage, "development.tests.coverage"))
     reports = {name: read_coverage(project, name) for name in names}
-    problems = [problem for name, report in reports.items() for problem in check_report(project, name, report.time)]
+    problems: list[Objection] = []
+    for name, report in reports.items():
+        subject, advice = compare_files(project, report.files), "measure the code that `development.source` names"
+        problems += bind(project, Origin(name, report.time, subject, report.total, advice, commits=()))
     covered, total = (
         sum(report.covered for report in reports.values()),
         sum(report.total for report in reports.values()),
@@ -69,7 +80,7 @@ def check_coverage(project: Project) -> Result:
     return _conclude(project, f"{covered} of {total} lines ({share})", problems, facts)
 
 
-def _trace(project: Project, groups: Mapping[str, Sequence[str]]) -> tuple[dict[str, int], list[str]]:
+def _trace(project: Project, groups: Mapping[str, Sequence[str]]) -> tuple[dict[str, int], list[Objection]]:
     """Return the number of passed tests of each group. Each pattern needs one, and no test that it matches may fail."""
     reports, counts, problems = project.once(read_reports), {}, []
     for group, patterns in groups.items():
@@ -92,7 +103,7 @@ def _declare_suite(kind: str, title: str, controls: Mapping[str, str]) -> Check:
         return _conclude(project, f"{count_of(counts[kind], 'test')} passed", problems, {"patterns": list(patterns)})
 
     fix = f"Run the tests that `development.tests.{kind}` names, and fix those that fail."
-    return check(f"{kind}-tests", title, controls=controls, fix=fix)(run)
+    return check(f"{kind}-tests", title, controls=controls, fix=fix, declared=_NAMED)(run)
 
 
 SECURITY = _declare_suite(
@@ -141,6 +152,7 @@ STRESS = _declare_suite(
         "iso27001:A.8.26": "The application's security requirements are listed, and each is verified.",
     },
     fix="Write a test for the requirement, or correct its patterns in `development.tests.requirements`.",
+    declared=_NAMED,
 )
 def check_requirements(project: Project) -> Result:
     """Trace each requirement to its tests."""
@@ -158,6 +170,7 @@ def check_requirements(project: Project) -> Result:
         "ssdf:PW.1.2": "The response to each listed risk is recorded, and tracked against the current code.",
     },
     fix="Write a test for the safeguard, or correct its patterns in `development.tests.threats`.",
+    declared=_NAMED,
 )
 def check_threats(project: Project) -> Result:
     """Trace each threat to its tests."""

@@ -3,9 +3,12 @@
 from __future__ import annotations
 
 from collections import Counter
+from collections.abc import Sequence
+from typing import Any
 
 from sightline_compliance.checking import Result, check
-from sightline_compliance.collectors.development.accepted_problems import Problem, conclude, shorten
+from sightline_compliance.collectors.binding import bind
+from sightline_compliance.collectors.development.accepted_problems import Objection, Problem, conclude
 from sightline_compliance.collectors.development.input_files import (
     count_days,
 )
@@ -31,11 +34,21 @@ def _describe_overdue(project: Project, match: Match, limit: int) -> str:
     )
 
 
-def _list_open(project: Project) -> tuple[list[tuple[str, Match]], list[str]]:
-    """Return the open vulnerabilities with their products, and the scans that are too old to tell."""
+def _list_matches(project: Project) -> list[tuple[str, Match]]:
+    return [(product, match) for product, scan in project.once(read_scans).items() for match in scan.matches]
+
+
+def _conclude(project: Project, name: str, summary: str, problems: Sequence[Objection], **facts: Any) -> Result:
+    """Return a result that names what was scanned, and first says why a scan proves nothing."""
     scans = project.once(read_scans)
-    stale = [problem for scan in scans.values() for problem in check_time(project, scan.file, scan.time)]
-    return [(product, match) for product, scan in scans.items() for match in scan.matches if match.is_open], stale
+    unbound = [problem for scan in scans.values() for problem in bind(project, scan.origin)]
+    for scan in scans.values():
+        if scan.database:
+            unbound += check_time(project, f"the database of {scan.file}", scan.database)
+        elif scan.scanner not in {"trivy", "pip-audit"}:
+            unbound.append(f"{scan.file} does not say when its database was built")
+    scanned = ", ".join(f"{product} (scanned: {scan.target or 'not named'})" for product, scan in scans.items())
+    return conclude(project, name, f"{summary}: {scanned}", [*unbound, *problems], **facts)
 
 
 @check(
@@ -50,14 +63,9 @@ def _list_open(project: Project) -> tuple[list[tuple[str, Match]], list[str]]:
 )
 def check_scans(project: Project) -> Result:
     """Check the time of each latest scan, and of its database."""
-    scans, problems = project.once(read_scans), _list_open(project)[1]
-    for scan in scans.values():
-        if scan.database:
-            problems += check_time(project, f"the database of {scan.file}", scan.database)
-        elif scan.scanner != "trivy":
-            problems.append(f"{scan.file} does not say when its database was built")
+    scans = project.once(read_scans)
     facts = {product: f"{scan.scanner} at {describe_time(scan.time)}" for product, scan in scans.items()}
-    return Result(count_of(len(scans), "product"), shorten(problems), {"scans": facts})
+    return _conclude(project, "vulnerability-scans", count_of(len(scans), "product"), [], scans=facts)
 
 
 @check(
@@ -72,13 +80,13 @@ def check_scans(project: Project) -> Result:
 )
 def check_triage(project: Project) -> Result:
     """Demand a decision on each vulnerability of critical, high or unknown severity."""
-    matches, problems = _list_open(project)
+    matches, problems = [pair for pair in _list_matches(project) if pair[1].is_open], []
     serious = [(product, match) for product, match in matches if match.severity in {"critical", "high", "unknown"}]
     limit = project.development.vulnerabilities.deadlines.triage
     for product, match in serious:
         if match.status != "affected" and (late := _describe_overdue(project, match, limit)):
             problems.append(f"{match.names[0]}: not assessed for {match.package} of {product}; {late}")
-    return Result(f"{len(serious)} open of critical, high or unknown severity", shorten(problems))
+    return _conclude(project, "", f"{len(serious)} open of critical, high or unknown severity", problems)
 
 
 @check(
@@ -95,18 +103,22 @@ def check_triage(project: Project) -> Result:
 )
 def check_deadlines(project: Project) -> Result:
     """Compare the age of each open vulnerability with its deadline."""
-    (matches, stale), deadlines = _list_open(project), project.development.vulnerabilities.deadlines
+    matches, deadlines = _list_matches(project), project.development.vulnerabilities.deadlines
     problems = [
-        Problem(match.names[0], f"{match.severity} in {match.package} of {product}; {late}")
+        Problem(
+            match.names[0],
+            f"{match.severity} in {match.package} of {product}; {late}",
+            "" if match.is_open else f"{match.status} by VEX",
+        )
         for product, match in matches
         if (late := _describe_overdue(project, match, deadlines.find(match.severity)))
     ]
-    ruled_out = sum(not match.is_open for scan in project.once(read_scans).values() for match in scan.matches)
-    return conclude(
+    severities = Counter(match.severity for _, match in matches if match.is_open)
+    return _conclude(
         project,
         "vulnerability-deadlines",
-        f"{len(matches)} open, {ruled_out} ruled out by VEX",
-        [*stale, *problems],
-        open=dict(Counter(match.severity for _, match in matches)),
+        f"{severities.total()} open, {len(matches) - severities.total()} ruled out by VEX",
+        problems,
+        open=dict(severities),
         deadlines={name: format_duration(deadlines.find(name)) for name in SEVERITIES},
     )

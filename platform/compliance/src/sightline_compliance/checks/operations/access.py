@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from typing import TYPE_CHECKING
 
-from sightline_compliance.checking import Result, check
+from sightline_compliance.checking import AcceptedRisk, Result, check
 from sightline_compliance.collectors.operations.access import list_entries, list_grants, read_declaration, read_review
 from sightline_compliance.collectors.operations.clusters import (
     list_clusters,
@@ -49,12 +50,14 @@ def check_privileges(project: Project) -> Result:
         for name, access in declared.items()
     }
     waivers = [
-        f"{name}: {waiver.persona} has {', '.join(waiver.escalations)} until {waiver.until}: {waiver.why}"
+        AcceptedRisk(f"{name}: {waiver.persona} has {', '.join(waiver.escalations)}", waiver.why, str(waiver.until))
         for name, access in declared.items()
         for waiver in access.waivers
     ]
     clusters = list_eks_clusters(project)
-    return report_findings("privileged-access", clusters, administrators=administrators, waivers=waivers)
+    result = report_findings("privileged-access", clusters, administrators=administrators, waivers=[*map(str, waivers)])
+    current = [waiver for waiver in waivers if waiver.expires >= str(project.now.date())]
+    return replace(result, exceptions=[*result.exceptions, *current])
 
 
 @check(
@@ -84,6 +87,7 @@ def check_duties(project: Project) -> Result:
         "iso27001:A.8.2": "Every administrator was approved.",
     },
     fix="Remove the access, or have it approved and add its entry to the review.",
+    declared="only the project's own file says that a reviewer approved this access",
 )
 def check_review(project: Project) -> Result:
     """Compare the grants with the approved ones."""

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from sightline_compliance.checking import Result, check
+from sightline_compliance.collectors.binding import require_coverage
 from sightline_compliance.collectors.operations.clusters import list_eks_clusters, list_environments, report_findings
 from sightline_compliance.project.model import Project
 from sightline_compliance.project.time_values import DAY
@@ -51,7 +52,8 @@ def check_transit(project: Project) -> Result:
 )
 def check_storage(project: Project) -> Result:
     """Report storage that is not sealed off."""
-    return report_findings("storage-access", list_eks_clusters(project))
+    buckets = sum(len(env.template.properties("S3::Bucket")) for env in list_environments(project) if env.template)
+    return require_coverage(report_findings("storage-access", list_eks_clusters(project)), buckets, "no bucket")
 
 
 @check(

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from sightline_compliance.checking import Result, check
@@ -49,7 +50,7 @@ def check_images(project: Project) -> Result:
 
 @check(
     "image-admission",
-    "Configuration: production admits only images with a valid signature to the namespaces of applications",
+    "Configuration: production admits only images with a valid signature or attestation to namespaces of applications",
     controls={
         "iso27001:A.8.19": "The cluster refuses software that was not signed by an approved party.",
         "ssdf:PW.4.4": "The integrity of every image, also of third parties, is verified before it runs.",
@@ -90,7 +91,10 @@ def check_gitops(project: Project) -> Result:
     revisions = {env.summary.name: env.summary.revision for env in environments}
     unchecked = [env.summary.name for env in environments if env.summary.digests is None]
     facts = {"applications": applications, "revisions": revisions, "edits_not_checked": unchecked}
-    return report_findings("gitops-deployment", list_eks_clusters(project), problems, **facts)
+    declared = [f"{name} has no digests that would show edits by hand: render it again" for name in unchecked]
+    return replace(
+        report_findings("gitops-deployment", list_eks_clusters(project), problems, **facts), declared=declared
+    )
 
 
 @check(

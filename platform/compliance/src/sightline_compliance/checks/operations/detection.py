@@ -9,6 +9,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from sightline_compliance.checking import Result, check
+from sightline_compliance.collectors.binding import require_coverage
 from sightline_compliance.collectors.operations.datadog import find_settings, query_metric
 from sightline_compliance.project.model import Project, require
 from sightline_compliance.project.time_values import DAY
@@ -43,6 +44,7 @@ class _Incident:
         "samm:O-IM-1-A": "The logs are available for the detection of incidents.",
     },
     fix="Find out where the records stop: at their source, in the shipper or at the intake.",
+    declared="only the project says that these queries count the records of its audit logs",
     max_age="2d",
 )
 def check_logs(project: Project) -> Result:
@@ -137,7 +139,9 @@ def check_triage(project: Project) -> Result:
         "statuses": dict(Counter(incident.status for incident in incidents)),
         "verdicts": dict(Counter(incident.verdict for incident in raised)),
     }
-    return Result(f"{count_of(len(raised), 'raised incident')}; the limit is {format_duration(limit)}", problems, facts)
+    summary = f"{count_of(len(raised), 'raised incident')}; the limit is {format_duration(limit)}"
+    recent = sum(now - incident.triaged_at < 365 * DAY for incident in raised if incident.triaged_at is not None)
+    return require_coverage(Result(summary, problems, facts), recent, "no incident got a verdict in the last year")
 
 
 def _read_incidents(project: Project) -> list[_Incident]:

@@ -7,6 +7,7 @@ from pathlib import PurePosixPath
 from typing import TYPE_CHECKING, Any
 
 from sightline_compliance.checking import Result, check
+from sightline_compliance.collectors.binding import require_coverage
 from sightline_compliance.collectors.operations.datadog import (
     connect,
     find_settings,
@@ -102,7 +103,9 @@ def check_recipients(project: Project) -> Result:
     }
     problems += [f"{name} is muted without an end" for name, indefinitely in muted.items() if indefinitely]
     others = [name for name, indefinitely in muted.items() if not indefinitely]
-    return Result(count_of(len(monitors), "monitor"), problems, {"muted_in_part_or_for_a_time": others})
+    return Result(
+        count_of(len(monitors), "monitor"), problems, {"muted_in_part_or_for_a_time": others}, _check_subject(project)
+    )
 
 
 @check(
@@ -134,7 +137,12 @@ def check_runbooks(project: Project) -> Result:
     problems += [f"{_name(item)} names none of the runbooks" for item in urgent if not pages & _list_pages(item)]
     if not urgent:
         problems.append("no monitor is urgent")
-    return Result(f"{count_of(len(urgent), 'urgent monitor')}, {count_of(len(pages), 'runbook')}", problems)
+    return Result(
+        f"{count_of(len(urgent), 'urgent monitor')}, {count_of(len(pages), 'runbook')}",
+        problems,
+        {},
+        _check_subject(project),
+    )
 
 
 @check(
@@ -159,7 +167,17 @@ def check_alerts(project: Project) -> Result:
             problems.append(f"{_name(monitor)} has been alerting since {format_time(since)}")
     summary = f"{len(alerting)} of {count_of(len(monitors), 'monitor')} alerting; the limit is {format_duration(limit)}"
     blind = [_name(item) for item in monitors if item.get("overall_state") == "No Data"]
-    return Result(summary, problems, {"alerting": list(map(_name, alerting)), "without_data": blind})
+    facts = {"alerting": list(map(_name, alerting)), "without_data": blind}
+    result = Result(summary, problems, facts, _check_subject(project))
+    return require_coverage(result, len(monitors) - len(blind), "no monitor has data")
+
+
+def _check_subject(project: Project) -> list[str]:
+    """Return why the monitors may be those of another product: the ones without a tag `env` are all in scope."""
+    own = {f"env:{find_settings(project).env}".lower(), *(f"service:{name}" for name in project.operations.services)}
+    text = str([(monitor.get("tags"), monitor.get("query")) for monitor in list_monitors(project)]).lower()
+    is_own = own.intersection(re.findall(r"\w+:[\w./-]+", text))
+    return [] if is_own else ["no monitor names the environment or a service of the inventory: add the tag `env`"]
 
 
 def _list_notifying(project: Project) -> list[Monitor]:

@@ -7,16 +7,14 @@ from datetime import datetime
 from typing import Any
 
 from sightline_compliance.checking import Result, check
+from sightline_compliance.collectors.binding import Origin, Subject, bind
+from sightline_compliance.collectors.development.accepted_problems import Objection, conclude
 from sightline_compliance.collectors.operations.snapshot_reports import load_keys, read_envelopes
 from sightline_compliance.collectors.operations.vault import list_specs
 from sightline_compliance.project.model import Project, require
 from sightline_compliance.project.time_values import parse_time
-from sightline_core.durations import format_duration
 from sightline_core.outputs.times import format_time
 from sightline_core.quantities import count_of
-
-_MAX_CLOCK_SKEW_S = 300
-"""How far the clock of a job may be ahead."""
 
 
 @check(
@@ -42,12 +40,10 @@ def check_snapshots(project: Project) -> Result:
     if not valid:
         return Result("no valid manifest", problems)
     newest = max(valid, key=lambda snapshot: snapshot.taken_at)
-    problems += _check_newest(
-        project, "snapshot", newest.cluster_name, newest.taken_at, project.operations.limits.snapshot
-    )
+    unbound = _bind_newest(project, "snapshot", newest.cluster_name, newest.taken_at, newest.size)
     facts = {"name": newest.name, "sha256": newest.sha256, "bytes": newest.size, "cluster": newest.cluster_name}
     summary = f"{count_of(len(valid), 'signed manifest')}, the newest of {format_time(newest.taken_at)}"
-    return Result(summary, problems, facts)
+    return conclude(project, "", summary, [*problems, *unbound], **facts)
 
 
 @check(
@@ -80,19 +76,18 @@ def check_drills(project: Project) -> Result:
     if not reports:
         return Result("no valid report", problems)
     began, cluster, report = max(reports, key=lambda entry: entry[0])
-    problems += _check_newest(project, "drill", cluster, began, project.operations.limits.drill)
+    unbound = _bind_newest(project, "drill", cluster, began, len(reports))
     if report.get("ok") is not True:
         reasons = "; ".join(f"{finding['message']} ({finding['code']})" for finding in report.get("findings") or ())
         problems.append(f"the newest drill failed: {reasons or 'no reason given'}")
     facts = {name: report.get(name) for name in ("rpo_s", "rto_s", "restored")}
-    return Result(f"{count_of(len(reports), 'signed report')}, the newest of {format_time(began)}", problems, facts)
+    summary = f"{count_of(len(reports), 'signed report')}, the newest of {format_time(began)}"
+    return conclude(project, "", summary, [*problems, *unbound], **facts)
 
 
-def _check_newest(project: Project, what: str, cluster: str, time: datetime, limit: int) -> Iterator[str]:
-    age = (project.now - time).total_seconds()
-    if age > limit:
-        yield f"the newest {what} is older than {format_duration(limit)}"
-    if age < -_MAX_CLOCK_SKEW_S:
-        yield f"the time of the newest {what} is in the future"
-    if project.operations.vault.spec and cluster not in [spec.name for spec in list_specs(project)]:
-        yield f"the newest {what} is of another cluster, {cluster}"
+def _bind_newest(project: Project, what: str, cluster: str, time: datetime, covered: int) -> Iterator[Objection]:
+    vault, limit = project.operations.vault, getattr(project.operations.limits, what)
+    names = [spec.name for spec in list_specs(project)] if vault.spec else []
+    subject = Subject(cluster in names, f"another cluster, {cluster}") if names else Subject()
+    advice = "export the log of the cluster that `operations.vault.spec` names"
+    return bind(project, Origin(f"the newest {what}", time, subject, covered, advice, max_age=limit))

@@ -6,6 +6,7 @@ import json
 from typing import TYPE_CHECKING
 
 from sightline_compliance.checking import Result, check
+from sightline_compliance.collectors.binding import require_coverage
 from sightline_compliance.collectors.operations.findings import describe
 from sightline_compliance.collectors.operations.vault import list_specs, report_findings
 from sightline_compliance.project.model import Project, require
@@ -77,7 +78,8 @@ def check_audit(project: Project) -> Result:
 def check_policies(project: Project) -> Result:
     """Report the findings about policies and accounts."""
     policies = {spec.name: [policy.name for policy in spec.policies] for spec in list_specs(project)}
-    return report_findings("vault-policies", project, policies=policies)
+    result = report_findings("vault-policies", project, policies=policies)
+    return require_coverage(result, sum(map(len, policies.values())), "Vault's spec has no policy")
 
 
 @check(
@@ -93,7 +95,9 @@ def check_policies(project: Project) -> Result:
 def check_tokens(project: Project) -> Result:
     """Report roles with long-lived tokens."""
     roles = {f"{role.cluster}/{role.name}": role.max_ttl for spec in list_specs(project) for role in spec.roles}
-    return report_findings("vault-token-lifetimes", project, max_ttl=roles)
+    return require_coverage(
+        report_findings("vault-token-lifetimes", project, max_ttl=roles), len(roles), "Vault's spec has no role"
+    )
 
 
 @check(

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from sightline_compliance.checking import Result, check
+from sightline_compliance.collectors.binding import require_coverage
 from sightline_compliance.collectors.operations.access import read_declaration
 from sightline_compliance.collectors.operations.clusters import (
     BASELINE_CHECK,
@@ -111,7 +112,8 @@ def check_redundancy(project: Project) -> Result:
         for pod in templates(cluster.bundle)
         if _needs_replicas(pod, services) and _count_replicas(cluster, pod.owner) < 2
     ]
-    return report_findings("workload-redundancy", clusters, single)
+    critical = sum(_needs_replicas(pod, services) for cluster in clusters for pod in templates(cluster.bundle))
+    return require_coverage(report_findings("workload-redundancy", clusters, single), critical, "no critical workload")
 
 
 @check(

@@ -82,10 +82,14 @@ def conclude(project: Project, check: str, summary: str, problems: Iterable[Obje
 def conclude_by_control(
     project: Project, check: str, summary: str, problems: Sequence[Objection], controls: Iterable[str], **facts: Any
 ) -> Result:
-    """Return the result of a supplementary check, in which a `Problem` concerns only its own controls."""
+    """Return the result of a supplementary check, in which a `Problem` that names controls concerns only those."""
     states = {}
     for control in sorted(controls):
-        own = [problem for problem in problems if not isinstance(problem, Problem) or control in problem.controls]
+        own = [
+            problem
+            for problem in problems
+            if not isinstance(problem, Problem) or control in (problem.controls or [control])
+        ]
         part = conclude(project, check, "", own)
         states[control] = (
             "failed" if part.problems else "declared" if part.list_unproven(project.now.date()) else "passed"

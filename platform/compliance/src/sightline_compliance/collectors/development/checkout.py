@@ -63,6 +63,14 @@ def find_source(project: Project) -> Source:
     return project.once(_collect)
 
 
+def list_remotes(project: Project) -> list[str]:
+    """Return the addresses of the source code's remotes, which can have logins."""
+    if not (project.development.source and find_source(project).commit):
+        return []
+    lines = _read_git(project.root / project.development.source, "remote", "-v").splitlines()
+    return [address for line in lines for address in line.split()[1:2]]
+
+
 def _collect(project: Project) -> Source:
     name = require(project.development.source, "development.source")
     folder, commit = (project.root / name).resolve(), ""

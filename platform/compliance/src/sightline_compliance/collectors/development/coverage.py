@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import re
 from dataclasses import dataclass
-from datetime import UTC, datetime
+from datetime import datetime
 from typing import TYPE_CHECKING
 
-from sightline_compliance.collectors.development.input_files import decode, parse_xml, read_content
+from sightline_compliance.collectors.development.input_files import decode, parse_epoch, parse_xml, read_content
 from sightline_core.errors import SightlineError
 
 if TYPE_CHECKING:
@@ -28,6 +28,7 @@ class Coverage:
     time: datetime | None
     covered: int
     total: int
+    files: frozenset[str] = frozenset()
 
 
 def read_coverage(project: Project, name: str) -> Coverage:
@@ -52,14 +53,14 @@ def read_coverage(project: Project, name: str) -> Coverage:
     total = sum(weight for weight, _ in lines.values())
     if not total:
         raise SightlineError("no lines in the coverage report", where=name, help="use Cobertura, JaCoCo, LCOV or Go's")
-    return Coverage(time, sum(weight for weight, ran in lines.values() if ran), total)
+    return Coverage(
+        time, sum(weight for weight, ran in lines.values() if ran), total, frozenset(file for file, _ in lines)
+    )
 
 
 def _read_time(root: Element) -> datetime | None:
     stated = [root.get("timestamp"), *(session.get("start") for session in root.iterfind("sessioninfo"))]
-    number = min((float(text) for text in stated if text), default=0)
-    # Some tools write seconds, and others milliseconds.
-    return datetime.fromtimestamp(number / 1000 if number > 1e11 else number, UTC) if number else None
+    return parse_epoch(min((float(text) for text in stated if text), default=0))
 
 
 def _read_xml(root: Element) -> Iterator[_Entry]:
@@ -67,7 +68,7 @@ def _read_xml(root: Element) -> Iterator[_Entry]:
         prefix = package.get("name", "")
         for file in package.iterfind("classes/class"):
             for line in file.iterfind("lines/line"):
-                yield f"{prefix}/{file.get('filename')}", line.get("number", ""), 1, float(line.get("hits", "")) > 0
+                yield file.get("filename", ""), f"{prefix}:{line.get('number')}", 1, float(line.get("hits", "")) > 0
         for file in package.iterfind("sourcefile"):
             for line in file.iterfind("line"):
                 yield f"{prefix}/{file.get('name')}", line.get("nr", ""), 1, int(line.get("ci", "0")) > 0
@@ -85,7 +86,7 @@ def _read_lcov(text: str) -> Iterator[_Entry]:
     file = ""
     for line in map(str.strip, text.split("\n")):
         if line.startswith("SF:"):
-            file = line
+            file = line[3:]
         elif line.startswith("DA:"):
             number, hits, *_ = line[3:].split(",")
             yield file, number, 1, float(hits) > 0

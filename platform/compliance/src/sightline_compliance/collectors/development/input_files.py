@@ -5,6 +5,7 @@ from __future__ import annotations
 import glob
 import json
 import os
+from datetime import UTC, datetime
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -16,7 +17,6 @@ from sightline_signing.unverified_json import parse_json
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
-    from datetime import datetime
     from xml.etree.ElementTree import Element
 
     from sightline_compliance.project.model import Project
@@ -107,6 +107,14 @@ def parse_time(text: object) -> datetime | None:
     try:
         return time_values.parse_time(text.strip() if isinstance(text, str) else "")
     except ParseError:
+        return None
+
+
+def parse_epoch(number: Any) -> datetime | None:
+    """Return a time since 1970, which some tools write in seconds and others in milliseconds; None for all else."""
+    try:
+        return datetime.fromtimestamp(number / 1000 if number > 1e11 else number, UTC) if number else None
+    except (TypeError, ValueError, OverflowError, OSError):
         return None
 
 

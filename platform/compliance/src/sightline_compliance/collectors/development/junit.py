@@ -4,10 +4,14 @@ from __future__ import annotations
 
 import re
 from dataclasses import dataclass
+from itertools import pairwise
 from typing import TYPE_CHECKING, Literal
 
+from sightline_compliance.collectors.binding import Origin, Subject, bind
+from sightline_compliance.collectors.development.accepted_problems import Objection
+from sightline_compliance.collectors.development.checkout import find_source
 from sightline_compliance.collectors.development.input_files import expand, parse_time, parse_xml, read_content
-from sightline_compliance.collectors.development.report_age import check_report
+from sightline_compliance.collectors.development.product import is_checked_out
 from sightline_compliance.project.model import Project, require
 from sightline_core.errors import SightlineError
 
@@ -17,6 +21,8 @@ if TYPE_CHECKING:
 
 
 _COMMIT = re.compile(r"(env\.)?(git[._-]?)?(commit([._-]?(id|sha))?|sha)|(env\.)?(github_sha|ci_commit_sha)")
+_ADVICE = "set `development.source`, and give the suite the property `git.commit`"
+_SEPARATOR = re.compile(r"[./\\$:]+")
 _ZONE = re.compile(r":[0-9.]+(Z|[+-][0-9:]+)$")
 _NOT_RUN = frozenset({"notrun", "disabled", "skipped", "suppressed", "pending"})
 _PARAMETERS = re.compile(r"\[.*|\(.+", re.DOTALL)
@@ -42,7 +48,7 @@ class Report:
     name: str
     time: datetime | None
     cases: tuple[Case, ...]
-    problems: tuple[str, ...]
+    problems: tuple[Objection, ...]
 
 
 def read_reports(project: Project) -> list[Report]:
@@ -71,16 +77,37 @@ def _read_report(project: Project, name: str) -> Report:
     ]
     cases = tuple(_read_case(case, suite) for suite in suites for case in suite.iterfind("testcase"))
     zoned = any(_ZONE.search(suite.get("timestamp", "").strip()) for suite in suites)
-    problems = list(check_report(project, name, time, commits, zoned=zoned))
     # A suite that cannot be loaded may have an error, but no test case.
     stated = any(
         suite.get(kind, "").strip().strip("0") or suite.find(kind[:-1]) is not None
         for suite in suites
         for kind in ("failures", "errors")
     )
+    failure = ""
     if stated and not any(case.outcome == "failed" for case in cases):
-        problems.append(f"{name} counts failures or errors that belong to no test")
-    return Report(name, time, cases, tuple(problems))
+        failure = "it counts failures or errors that belong to no test"
+    elif any(case.keys() == ["time"] for case in root.iter("testcase")):
+        failure = "a test has no name, as when pytest is interrupted"
+    own = is_checked_out(project, commits) or _has_own_tests(project, list(root.iter("testcase")))
+    # One of several reports may be empty; the checks require tests that passed.
+    origin = Origin(name, time, Subject(own or not cases or None), len(cases) or 1, _ADVICE, failure, commits, zoned)
+    return Report(name, time, cases, tuple(bind(project, origin)))
+
+
+def _has_own_tests(project: Project, cases: list[Element]) -> bool:
+    """Whether most tests are named after a file of the source code with its folder, or after a package of Go."""
+    known = project.once(_list_test_names) if project.development.source else set()
+    names = [_SEPARATOR.split(case.get("file") or case.get("classname", "")) for case in cases]
+    return 2 * sum(not known.isdisjoint([(parts[0],), *pairwise(parts)]) for parts in names) > len(names)
+
+
+def _list_test_names(project: Project) -> set[tuple[str, ...]]:
+    names: set[tuple[str, ...]] = set()
+    for file in filter(re.compile("test|spec", re.IGNORECASE).search, find_source(project).files):
+        *folders, base = file.split("/")
+        parts = tuple(folders) if base.endswith("_test.go") else (*folders, base.partition(".")[0])
+        names |= {parts[-2:], parts[-1:]}
+    return names - {("",), ("test",), ("tests",)}
 
 
 def _read_case(case: Element, suite: Element) -> Case:

@@ -17,15 +17,16 @@ from sightline_core.quantities import count_of
 
 _MAX_AHEAD_S = 15 * 3600
 """Many tools write local time without its zone."""
+_MAX_CLOCK_SKEW_S = 300
 _COMMIT = re.compile(r"[0-9a-f]{7,64}")
 
 
-def check_time(project: Project, what: str, time: datetime) -> Iterator[str]:
-    """Yield a problem if a time is older than `development.max_age`, or in the future."""
-    age, limit = (project.now - time).total_seconds(), project.development.max_age
+def check_time(project: Project, what: str, time: datetime, max_age: int | None = None) -> Iterator[str]:
+    """Yield a problem if a time is in the future, or older than `development.max_age` or a job's own limit."""
+    age, limit = (project.now - time).total_seconds(), max_age or project.development.max_age
     if age > limit:
         yield f"{what} is {format_elapsed(age, precise=True)} old; the limit is {format_duration(limit)}"
-    elif age < -_MAX_AHEAD_S:
+    elif age < -(_MAX_CLOCK_SKEW_S if max_age else _MAX_AHEAD_S):
         yield f"{what} is dated {time:%Y-%m-%d}, in the future"
 
 

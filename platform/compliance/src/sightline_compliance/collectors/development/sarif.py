@@ -8,7 +8,7 @@ from urllib.parse import unquote, urlsplit
 
 from sightline_compliance.collectors.development.input_files import parse_time, read_json
 from sightline_core.errors import SightlineError
-from sightline_core.typed_values import pick, pick_list, pick_text
+from sightline_core.typed_values import dig, mapping, pick, pick_list, pick_text
 
 if TYPE_CHECKING:
     from datetime import datetime
@@ -35,18 +35,19 @@ class Finding:
 class Run:
     """The run of a tool.
 
-    It is `complete` if it has a list of results and reports no failure of its own. `files` is the number of artifacts,
-    if it has such a list. Without results it is `blank`, unless it lists artifacts or, lacking that list, rules or
-    invocations.
+    `failure` says how it did not finish. `files` and `hosts` are what it names; `covered` counts them, and is None
+    if it names nothing but has results, rules or invocations.
     """
 
     tool: str
     time: datetime | None
     commits: tuple[str, ...]
-    complete: bool
+    failure: str
     findings: tuple[Finding, ...]
-    files: int | None
-    blank: bool
+    repository: str
+    files: frozenset[str]
+    hosts: frozenset[str]
+    covered: int | None
 
 
 def read_sarif(project: Project, name: str) -> list[Run]:
@@ -59,7 +60,9 @@ def read_sarif(project: Project, name: str) -> list[Run]:
     runs = pick_list(document, "runs")
     named = all(pick_text(run, "tool", "driver", "name") for run in runs)
     if not (pick_text(document, "version").startswith("2.1") and runs and named):
-        raise SightlineError("not a SARIF report", where=name, why="it needs `version` 2.1.0 and `runs` of named tools")
+        why = "it needs `version` 2.1.0 and `runs` of named tools"
+        fix = "name OCSF in `operations.cloud.findings`, and Scorecard's JSON in `development.scorecard.results`"
+        raise SightlineError("not a SARIF report", where=name, why=why, help=fix)
     return [_read_run(run) for run in runs]
 
 
@@ -68,23 +71,41 @@ def _read_run(run: Any) -> Run:
     parts = [driver, *pick_list(run, "tool", "extensions")]
     rules = {pick_text(rule, "id"): rule for part in parts for rule in pick_list(part, "rules")}
     times = [parse_time(pick(call, field)) for call in invocations for field in ("startTimeUtc", "endTimeUtc")]
-    failed = any(pick(invocation, "executionSuccessful") is False for invocation in invocations)
     results = [
         result
         for result in pick_list(run, "results")
         if pick_text(result, "kind") not in {"pass", "notApplicable", "informational"}
         and pick(result, "baselineState") != "absent"
     ]
-    files = len(pick_list(run, "artifacts")) if isinstance(pick(run, "artifacts"), list) else None
+    # Bandit lists its files among its metrics.
+    metrics = mapping(pick(run, "properties", "metrics"))
+    uris = [name for name in metrics if name != "_totals" and pick(metrics[name], "loc")]
+    uris += [pick_text(artifact, "location", "uri") for artifact in pick_list(run, "artifacts")]
+    uris += [pick_text(_find_place(result), "artifactLocation", "uri") for result in pick_list(run, "results")]
+    places = {_split_uri(uri) for uri in uris if uri}
+    has_list = "_totals" in metrics or isinstance(pick(run, "artifacts"), list)
+    has_run = pick_list(run, "results") or (not has_list and (rules or invocations))
     return Run(
         f"{driver['name']} {pick_text(driver, 'semanticVersion') or pick_text(driver, 'version')}".strip(),
         min(filter(None, times), default=None),
         tuple(pick_text(entry, "revisionId") for entry in pick_list(run, "versionControlProvenance")[:1]),
-        isinstance(pick(run, "results"), list) and not failed and all(isinstance(result, dict) for result in results),
+        _find_failure(run, invocations),
         tuple(_read_result(result, rules, pick_list(driver, "rules")) for result in results),
-        files,
-        not (pick_list(run, "results") or (files if files is not None else rules or invocations)),
+        pick_text(dig(run, ("versionControlProvenance", 0)), "repositoryUri"),
+        frozenset(path for host, path in places if not host),
+        frozenset(host for host, _ in places if host),
+        len(places) or (None if has_run else 0),
     )
+
+
+def _find_failure(run: Any, invocations: list[Any]) -> str:
+    results, kinds = pick(run, "results"), ("toolExecutionNotifications", "toolConfigurationNotifications")
+    notes = [note for call in invocations for kind in kinds for note in pick_list(call, kind)]
+    if errors := [note for note in notes if pick(note, "level") == "error"]:
+        return f"reports an error of its own at {_locate(errors[0])}; remove the cause, or exclude the file"
+    failed = any(pick(call, "executionSuccessful") is False for call in invocations)
+    listed = isinstance(results, list) and all(isinstance(result, dict) for result in results)
+    return "" if listed and not failed else "did not finish"
 
 
 def _read_result(result: Any, rules: dict[str, Any], listed: list[Any]) -> Finding:
@@ -106,12 +127,20 @@ def _rate(owner: Any) -> str:
     return next((severity for least, severity in _SCORES if score >= least and score), "")
 
 
-def _locate(result: Any) -> str:
-    place = pick(next(iter(pick_list(result, "locations")), None), "physicalLocation")
-    line = pick(place, "region", "startLine")
+def _find_place(result: Any) -> Any:
+    return dig(result, ("locations", 0, "physicalLocation"))
+
+
+def _split_uri(uri: str) -> tuple[str, str]:
+    """Return the host of a web address, and the path. The user and the query can have secrets."""
     try:
-        # The user and the query of a tested URL can have secrets.
-        path = unquote(urlsplit(pick_text(place, "artifactLocation", "uri")).path)
+        parts = urlsplit(uri)
     except ValueError:
-        path = ""
+        return "", ""
+    return (parts.hostname or "") if parts.scheme.startswith("http") else "", unquote(parts.path)
+
+
+def _locate(result: Any) -> str:
+    place = _find_place(result)
+    line, (_, path) = pick(place, "region", "startLine"), _split_uri(pick_text(place, "artifactLocation", "uri"))
     return (path or "no place") + (f":{line}" if isinstance(line, int) else "")

@@ -1,13 +1,22 @@
-"""Reads vulnerability scans by `sightline sbom scan`, grype and trivy, and finds the age of each result."""
+"""Reads vulnerability scans by `sightline sbom scan`, grype, trivy and pip-audit, and finds the age of each result."""
 
 from __future__ import annotations
 
 import re
+from contextlib import suppress
 from dataclasses import dataclass, replace
 from datetime import UTC, datetime
 from typing import TYPE_CHECKING, Any
 
+from sightline_compliance.collectors.binding import Origin, Subject
 from sightline_compliance.collectors.development.input_files import expand, parse_time, read_content, read_json
+from sightline_compliance.collectors.development.product import (
+    Versioned,
+    compare_packages,
+    compare_repository,
+    is_named,
+)
+from sightline_compliance.collectors.development.sboms import is_path, list_versions, load_sbom
 from sightline_compliance.project.model import Project, require
 from sightline_core.errors import SightlineError
 from sightline_core.typed_values import pick, pick_list, pick_text
@@ -20,7 +29,7 @@ if TYPE_CHECKING:
 
 _SEVERITIES = frozenset({"critical", "high", "medium", "low", "negligible"})
 _CVE = re.compile(r"CVE-(1999|2[0-9]{3})-")
-_FORMATS = "use `sightline sbom scan -o`, `grype -o json` or `trivy --format json`"
+_FORMATS = "use `sightline sbom scan -o`, `grype -o json`, `trivy --format json` or `pip-audit --format json`"
 
 
 @dataclass(frozen=True, slots=True)
@@ -58,6 +67,17 @@ class Scan:
     time: datetime
     database: datetime | None
     matches: tuple[Match, ...]
+    target: str
+    origin: Origin
+
+
+@dataclass(frozen=True, slots=True)
+class _Target:
+    """What was scanned, as far as the report says, and whether it shows that any package was `examined`."""
+
+    name: str
+    packages: Sequence[Versioned]
+    examined: bool
 
 
 def read_scans(project: Project) -> dict[str, Scan]:
@@ -77,10 +97,14 @@ def read_scans(project: Project) -> dict[str, Scan]:
     scans = {}
     for product, pattern in products.items():
         *earlier, latest = sorted(
-            (_read(project, name) for name in expand(project, [pattern])), key=lambda one: one.time
+            (_read(project, name, product) for name in expand(project, [pattern])), key=lambda one: one.time
         )
+        # A scan of another product must not restart the clock. Earlier packages differ, so only the name tells.
+        earlier = [scan for scan in earlier if scan.origin.subject.own is not False or scan.target == latest.target]
         known = [
-            (scan.time, {(name, match.package) for match in scan.matches for name in match.names}) for scan in earlier
+            (scan.time, {(name, match.package) for match in scan.matches for name in match.names})
+            for scan in earlier
+            if scan.origin.time
         ]
         matches = (_apply_vex(_date(match, known), product, statements) for match in latest.matches)
         scans[product] = replace(latest, matches=tuple(matches))
@@ -110,7 +134,7 @@ def _apply_vex(match: Match, product: str, statements: Sequence[VexStatement]) -
     return replace(match, status=chosen.status) if chosen else match
 
 
-def _read(project: Project, name: str) -> Scan:
+def _read(project: Project, name: str, product: str) -> Scan:
     document = unwrap(read_json(project, name), name)
     document = pick(document, "predicate") or document
     # Trivy puts its own report into cosign's predicate.
@@ -120,20 +144,65 @@ def _read(project: Project, name: str) -> Scan:
         scanner, time = pick_text(document, "scanner", "uri"), pick(document, "metadata", "scanStartedOn")
         database = pick(document, "scanner", "db", "version")
         matches = [_read_ours(entry) for entry in (*inner["vulnerabilities"], *pick_list(inner, "suppressed"))]
+        target = _Target(pick_text(inner, "subject"), _split_purls(pick_list(inner, "packages")), examined=True)
     elif pick(document, "descriptor", "name") == "grype" and isinstance(pick(document, "matches"), list):
         about = document["descriptor"]
         scanner, time = f"grype {pick_text(about, 'version')}", pick(about, "timestamp")
         database = pick(about, "db", "status", "built") or pick(about, "db", "built")
         hidden = [entry for entry in pick_list(document, "ignoredMatches") if not _is_explained(entry)]
         matches = [_read_grype(entry) for entry in (*document["matches"], *hidden)]
-    elif pick(document, "SchemaVersion") == 2 and (targets := _list_trivy_targets(document)):
+        target = _find_grype_target(project, document)
+    elif pick(document, "SchemaVersion") == 2 and (parts := _list_trivy_targets(document)):
         scanner, time, database = "trivy", pick(document, "CreatedAt"), None
-        matches = [_read_trivy(entry) for target in targets for entry in pick_list(target, "Vulnerabilities")]
+        matches = [_read_trivy(entry) for part in parts for entry in pick_list(part, "Vulnerabilities")]
+        purls = [pick(entry, "Identifier", "PURL") for part in parts for entry in pick_list(part, "Packages")]
+        target = _Target(pick_text(document, "ArtifactName"), _split_purls(purls), examined=True)
+    elif audited := [entry for entry in pick_list(document, "dependencies") if isinstance(pick(entry, "vulns"), list)]:
+        scanner, time, database = "pip-audit", None, None
+        purls = [f"pkg:pypi/{entry.get('name')}@{entry.get('version')}" for entry in audited]
+        matches = [
+            replace(_read_ours(found), package=pick_text(entry, "name"), purl=purl)
+            for entry, purl in zip(audited, purls, strict=True)
+            for found in entry["vulns"]
+        ]
+        target = _Target("", _split_purls(purls), examined=True)
     else:
         raise SightlineError("not a vulnerability scan, or one of no packages", where=name, help=_FORMATS)
-    if not (parsed := parse_time(time)) or not all(match.names[0] for match in matches):
+    if not (parse_time(time) or scanner == "pip-audit") or not all(match.names[0] for match in matches):
         raise SightlineError("invalid scan", where=name, why="it has no time, or a result has no id", help=_FORMATS)
-    return Scan(name, scanner, parsed, parse_time(database), tuple(dict.fromkeys(matches)))
+    origin = _describe_origin(project, name, target, product, pick(document, "Metadata"))
+    made = parse_time(time) or datetime.fromtimestamp((project.root / name).stat().st_mtime, UTC)
+    origin = replace(origin, time=parse_time(time))
+    return Scan(name, scanner, made, parse_time(database), tuple(dict.fromkeys(matches)), target.name, origin)
+
+
+def _describe_origin(project: Project, name: str, target: _Target, product: str, about: Any) -> Origin:
+    """Compare the target's name; for a folder or a file, the repository that trivy says it is `about`, or the locks."""
+    advice = "scan an SBOM of all locks in `development.dependencies.shipped` with `sightline sbom scan`"
+    if target.name and is_named(project, target.name, product):
+        subject = Subject(own=True)
+    elif target.name and not is_path(project, target.name):
+        subject = Subject(own=False, other=f"{target.name}, not {product}")
+        advice = "scan the product, or add that name to `development.aliases`"
+    else:
+        subject = compare_repository(project, pick_text(about, "RepoURL"), [pick_text(about, "Commit")])
+        subject = compare_packages(project, target.packages) if subject.own is None else subject
+    return Origin(name, None, subject, len(target.packages) or target.examined or None, advice)
+
+
+def _find_grype_target(project: Project, document: Any) -> _Target:
+    """Grype lists only vulnerable packages, so its report of an empty folder looks like that of a clean one."""
+    path, image = pick_text(document, "source", "target"), pick_text(document, "source", "target", "userInput")
+    if pick(document, "source", "type") == "sbom-file":
+        with suppress(SightlineError):
+            sbom = load_sbom(project, path)
+            return _Target(sbom.root.key if sbom.root else "", list_versions(sbom), examined=True)
+    name = pick_text(document, "descriptor", "configuration", "name") or re.sub("^(docker|podman|registry):", "", image)
+    return _Target(name, [], bool(document["matches"] or pick(document, "distro", "name")))
+
+
+def _split_purls(purls: Sequence[Any]) -> list[Versioned]:
+    return [pick_text(purl).partition("?")[0].rpartition("@")[::2] for purl in purls if pick_text(purl)]
 
 
 def _rate(text: str) -> str:

@@ -11,6 +11,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from sightline_compliance.checking import NotConfiguredError, Result
+from sightline_compliance.collectors.binding import require_coverage
 from sightline_compliance.collectors.operations.files import Texts, read_files
 from sightline_compliance.collectors.operations.findings import describe, find_code, list_suppressions, require_readable
 from sightline_compliance.project.model import Project, require
@@ -50,6 +51,7 @@ CODES_BY_CHECK = {
     "privileged-access": ("EKS020", "EKS021", "EKS023", *(f"EKS30{digit}" for digit in range(8))),
 }
 """The codes of each check, or their beginnings. Warnings count, too, because the title of the check denies them."""
+_ABOUT_PODS = ("workload-", "resource-limits", "network-policies")
 BASELINE_CHECK = "cluster-baseline"
 """The check of all other errors, such as those of new rules."""
 
@@ -173,10 +175,9 @@ def report_findings(name: str, clusters: Sequence[CheckedCluster], further: Iter
         for cluster in clusters
         for suppression in list_suppressions(cluster.bundle, lambda code: _find_check(code) == name)
     ]
-    counts = [
-        count_of(sum(len(cluster.bundle.manifests) for cluster in clusters), "object"),
-        count_of(sum(1 for cluster in clusters for _ in templates(cluster.bundle)), "workload"),
-    ]
+    workloads = sum(1 for cluster in clusters for _ in templates(cluster.bundle))
+    objects = sum(len(cluster.bundle.manifests) for cluster in clusters)
+    counts = [count_of(objects, "object"), count_of(workloads, "workload")]
     stacks = [
         cluster.environment.template for cluster in clusters if cluster.environment and cluster.environment.template
     ]
@@ -185,10 +186,13 @@ def report_findings(name: str, clusters: Sequence[CheckedCluster], further: Iter
     summary = f"{', '.join(counts)} of {', '.join(cluster.name for cluster in clusters)}"
     if suppressed:
         summary += f"; {count_of(len(suppressed), 'suppression')}"
-        facts["suppressed"] = suppressed
+        facts["suppressed"] = list(map(str, suppressed))
     if CODES_BY_CHECK.get(name):
         facts["rules"] = [code if len(code) > 5 else f"{code}*" for code in CODES_BY_CHECK[name]]
-    return Result(summary, [*problems, *further], facts)
+    result = Result(summary, [*problems, *further], facts, exceptions=suppressed)
+    return (
+        require_coverage(result, workloads, "the clusters have no workload") if name.startswith(_ABOUT_PODS) else result
+    )
 
 
 def _belongs(finding: Diagnostic, name: str) -> bool:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING
 
+from sightline_compliance.checking import AcceptedRisk
 from sightline_core.errors import SightlineError
 
 if TYPE_CHECKING:
@@ -40,11 +41,10 @@ def require_readable(findings: Iterable[Diagnostic], what: str) -> None:
             raise SightlineError(f"cannot examine {what}", why=describe(finding), help=finding.help)
 
 
-def list_suppressions(bundle: Bundle, concerns: Callable[[str], bool]) -> Iterator[str]:
+def list_suppressions(bundle: Bundle, concerns: Callable[[str], bool]) -> Iterator[AcceptedRisk]:
     """Yield the suppressions of some codes, each with its reason."""
     from sightline_kube.suppressions import suppressions
 
     for entry in suppressions(bundle):
         if concerns(entry.code):
-            until = f" (until {entry.until})" if entry.until else ""
-            yield f"{entry.span}: {entry.code} of {entry.manifest}: {entry.reason}{until}"
+            yield AcceptedRisk(f"{entry.span}: {entry.code} of {entry.manifest}", entry.reason, str(entry.until or ""))

@@ -5,7 +5,7 @@ from __future__ import annotations
 from functools import lru_cache
 from typing import TYPE_CHECKING, Any
 
-from sightline_compliance.checking import NotConfiguredError, Result
+from sightline_compliance.checking import AcceptedRisk, NotConfiguredError, Result
 from sightline_compliance.collectors.operations.files import Texts, read_files
 from sightline_compliance.collectors.operations.findings import describe, find_code, list_suppressions, require_readable
 from sightline_compliance.project.model import Project, require
@@ -74,14 +74,16 @@ def report_findings(name: str, project: Project, further: Iterable[str] = (), **
         raise NotConfiguredError(f"`operations.vault` does not name {unseen[0].missing}")
     wanted = [code for result in linted.score.results for code in result.wanted]
     exceptions = [*list_suppressions(linted.estate.bundle, lambda code: _find_check(code) == name)]
-    exceptions += [f"{code}, as the spec asks: {code.summary}" for code in wanted if _find_check(code) == name]
+    exceptions += [
+        AcceptedRisk(f"{code}: {code.summary}", "the spec asks for it") for code in wanted if _find_check(code) == name
+    ]
     facts |= {"examined": [result.point.title for result in results if result.state != "unseen"]} if results else {}
-    facts |= {"suppressed": exceptions} if exceptions else {}
+    facts |= {"suppressed": list(map(str, exceptions))} if exceptions else {}
     estate = linted.estate
     summary = f"{count_of(len(estate.models), 'spec')}, {count_of(len(estate.bundle.manifests), 'object')}"
     if exceptions:
         summary += f"; {count_of(len(exceptions), 'suppression')}"
-    return Result(summary, problems, facts)
+    return Result(summary, problems, facts, exceptions=exceptions)
 
 
 def _collect(project: Project) -> Judgement:
