@@ -12,7 +12,7 @@ RULES = f"/rules/branches/main?{PAGE}"
 COMMITS = f"/commits?sha=main&{PAGE}"
 SETTINGS = {
     "repository": NAME,
-    "security_checks": ["analyse"],
+    "security_checks": ["CodeQL"],
     "environments": ["production"],
     "alerts": ["dependabot", "code-scanning", "secret-scanning"],
 }
@@ -47,7 +47,7 @@ def describe_repository(now):
     reviews = {"required_approving_review_count": 1, "dismiss_stale_reviews_on_push": True}
     rules = [
         {"type": "pull_request", "parameters": reviews},
-        {"type": "required_status_checks", "parameters": {"required_status_checks": [{"context": "analyse"}]}},
+        {"type": "required_status_checks", "parameters": {"required_status_checks": [{"context": "CodeQL"}]}},
         {"type": "deletion"},
         {"type": "non_fast_forward"},
     ]
@@ -90,7 +90,7 @@ def describe_repository(now):
             f"/commits/{sha(number)}/pulls?{PAGE}": [pull | {"base": {"ref": "main"}, "head": {"sha": head}}],
             f"/pulls/{number}/reviews?{PAGE}": [review | {"author_association": "MEMBER"}],
             f"/commits/{head}/check-runs?{PAGE}": {
-                "check_runs": [{"name": "analyse", "conclusion": "success", "completed_at": ago(now, days + 1)}]
+                "check_runs": [{"name": "CodeQL", "conclusion": "success", "completed_at": ago(now, days + 1)}]
             },
         }
     return bodies

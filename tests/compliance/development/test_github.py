@@ -15,7 +15,7 @@ from tests.core.http_server import ScriptedServer
 
 CLASSIC = {
     "required_pull_request_reviews": {"required_approving_review_count": 1, "require_last_push_approval": True},
-    "required_status_checks": {"contexts": ["analyse"]},
+    "required_status_checks": {"contexts": ["CodeQL"]},
     "enforce_admins": {"enabled": True},
     "allow_force_pushes": {"enabled": False},
     "allow_deletions": {"enabled": False},
@@ -128,21 +128,21 @@ def test_a_direct_push_is_found_although_it_is_backdated(shop):
         (["skipped"], [], [], None),
         ([], ["success"], [], None),
         ([], [], ["success"], None),
-        (["success", "failure"], [], [], "#1: analyse failed"),
-        ([], ["pending"], [], "#1: analyse failed"),
-        ([], [], [], "#1: analyse did not run"),
+        (["success", "failure"], [], [], "#1: CodeQL failed"),
+        ([], ["pending"], [], "#1: CodeQL failed"),
+        ([], [], [], "#1: CodeQL did not run"),
     ],
 )
 def test_a_check_may_be_a_run_or_a_status_of_the_head_or_the_merge(runs, statuses, queued, problem, shop):
     """A merge queue tests the commit that it makes."""
     changes = {}
     for number, conclusions, states in ((11, runs, statuses), (1, queued, [])):
-        listed = [{"name": "analyse", "conclusion": conclusion} for conclusion in conclusions]
+        listed = [{"name": "CodeQL", "conclusion": conclusion} for conclusion in conclusions]
         changes[f"/commits/{sha(number)}/check-runs?{PAGE}"] = {
             "check_runs": [*listed, {"name": "lint", "conclusion": "success"}]
         }
         changes[f"/commits/{sha(number)}/status?{PAGE}"] = {
-            "statuses": [{"context": "analyse", "state": state} for state in states]
+            "statuses": [{"context": "CodeQL", "state": state} for state in states]
         }
     assert save(shop, changes).problems("required-checks-passed") == ([problem] if problem else [])
 

@@ -1,6 +1,7 @@
 """What was known when a change was merged, and how many requests it takes to find out."""
 
 import json
+import subprocess
 from contextlib import closing
 
 import pytest
@@ -45,6 +46,26 @@ def test_only_what_ended_before_the_merge_counts(number, runs, statuses, problem
         for kind in ("check-runs", "status")
     }
     assert save(shop, changes).problems("required-checks-passed") == ([f"#1: {NAME} {problem}"] if problem else [])
+
+
+def test_checks_without_a_time_or_a_known_scanner_are_declared(shop):
+    """Older files of saved responses have no times."""
+    assert save(shop, {}).run("required-checks-passed").declared == []
+    runs = {"check_runs": [{"name": NAME, "conclusion": "success"}]}
+    result = save(shop, {f"/commits/{sha(11)}/check-runs?{PAGE}": runs}).run("required-checks-passed")
+    assert (result.problems, result.declared) == ([], ["the responses lack the times of checks: save them again"])
+    shop.section["github"]["security_checks"] = ["lint"]
+    assert "only the project says" in shop.run("required-checks").declared[0]
+
+
+def test_the_settings_of_another_repository_prove_nothing(shop):
+    """The remotes of the source code say which is the product's."""
+    save(shop, {}).write({}, source=".").commit()
+    subprocess.run(["git", "-C", shop.root, "remote", "add", "origin", "https://example.test/a/b"], check=True)
+    project = shop.open()
+    for check in shop.checks.values():
+        if check.run.__module__.endswith(("access", "branches")):
+            assert check.run(project).declared == ["example/shop is no remote of `development.source`"], check.id
 
 
 def test_a_direct_push_was_not_checked_before(shop):

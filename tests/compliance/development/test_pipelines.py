@@ -31,7 +31,7 @@ UNPINNED = [
 PINNED = [
     f"curl {URL} | python -m json.tool",
     f"curl {URL} || bash",
-    f"curl -O {URL}\necho a get.sh | sha256sum -c\nsh get.sh",
+    f"curl -O {URL}; chmod +x get.sh\necho a get.sh | sha256sum -c\nsh get.sh",
     f"# curl {URL} | sh\necho 'pip install a; curl {URL} | sh'",
     "pip install --require-hashes -r loose.txt",
     "pip install -i $INDEX -r ./requirements.txt >log 2>&1",

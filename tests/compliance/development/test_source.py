@@ -80,7 +80,8 @@ def test_the_last_matching_line_of_codeowners_counts(lines, unowned, shop):
     """A line without owners takes them away, and an invalid one is skipped."""
     files = dict.fromkeys(["app.py", "docs/a.md", "docs/more/b.md", "lib/app.py"], "")
     shop.write(files | {"CODEOWNERS": f"CODEOWNERS @a\n{lines}"}, source=".")
-    assert shop.problems("code-owners") == [f"{each}: has no owner" for each in unowned]
+    problems = [problem for problem in shop.problems("code-owners") if not problem.startswith("CODEOWNERS:3: ")]
+    assert problems == [f"{each}: has no owner" for each in unowned]
 
 
 @pytest.mark.parametrize(

@@ -45,7 +45,7 @@ def check_two_factor(project: Project) -> Result:
         problems = ["the token may not see whether it is required"]
     else:
         problems = [] if required is True else ["it is not required"]
-    return Result(f"the owner of {repository.label}", problems)
+    return repository.conclude("two-factor", f"the owner of {repository.label}", problems)
 
 
 @check(
@@ -73,7 +73,9 @@ def check_access(project: Project) -> Result:
             problems.append(f"every member has {base} access" if base else "the token may not see the base permission")
     writers = sum(bool(pick(person, "permissions", "push")) for person in people)
     summary = f"{count_of(len(admins), 'administrator')} among {count_of(writers, 'writer')} of {repository.label}"
-    return Result(summary, shorten(problems), {"administrators": shorten(admins), "deploy_keys": len(keys)})
+    return repository.conclude(
+        "repository-access", summary, problems, administrators=shorten(admins), deploy_keys=len(keys)
+    )
 
 
 @check(
@@ -95,7 +97,8 @@ def check_environments(project: Project) -> Result:
     problems = [
         f"{name}: {problem}" for name in names for problem in _check_environment(repository, known.get(name.lower()))
     ]
-    return Result(f"{count_of(len(names), 'environment')} of {repository.label}", problems)
+    summary = f"{count_of(len(names), 'environment')} of {repository.label}"
+    return repository.conclude("deployment-environments", summary, problems)
 
 
 def _check_environment(repository: Repository, environment: Any) -> Iterator[str]:

@@ -8,7 +8,8 @@ from typing import Any
 from urllib.parse import quote
 
 from sightline_compliance.checking import Result, check
-from sightline_compliance.collectors.development.accepted_problems import Problem, conclude, shorten
+from sightline_compliance.collectors.development.accepted_problems import Objection, OwnWord, Problem, shorten
+from sightline_compliance.collectors.development.analysers import is_static
 from sightline_compliance.collectors.development.branch_protection import read_protection
 from sightline_compliance.collectors.development.commit_reviews import Pull, read_changes
 from sightline_compliance.collectors.development.github import Repository
@@ -33,6 +34,11 @@ def _require_names(project: Project) -> tuple[str, ...]:
     return require(settings.security_checks, "development.github.security_checks")
 
 
+def _doubt_names(project: Project, names: tuple[str, ...]) -> list[Objection]:
+    text = "only the project says that `security_checks` test security: name one after its scanner, such as CodeQL"
+    return [] if any(is_static(project, name) for name in names) else [OwnWord(text)]
+
+
 @check(
     "branch-protection",
     "The released branch changes only by pull request, and its history cannot be rewritten",
@@ -53,7 +59,7 @@ def check_protection(project: Project) -> Result:
         for problem in protection.demand(lambda layer, rule=rule: rule in layer.rules, missing)  # type: ignore[misc]  # the default binds the variable
     ]
     rules = sorted({f"{layer.name}: {rule}" for layer in protection.layers for rule in layer.rules})
-    return conclude(project, "branch-protection", f"{protection.branch} of {repository.label}", problems, rules=rules)
+    return repository.conclude("branch-protection", f"{protection.branch} of {repository.label}", problems, rules=rules)
 
 
 @check(
@@ -76,7 +82,7 @@ def check_review_rules(project: Project) -> Result:
     ]
     most = max((layer.approvals for layer in protection.layers), default=0)
     summary = f"{protection.branch} of {repository.label} requires {count_of(most, 'approval')}"
-    return conclude(project, "reviews-required", summary, problems)
+    return repository.conclude("reviews-required", summary, problems)
 
 
 @check(
@@ -119,8 +125,8 @@ def check_reviews(project: Project) -> Result:
     summary += f" on {changes.branch} of {repository.label}"
     summary += f"; {len(earlier)} changed after an approval" if earlier else ""
     period = format_duration(repository.settings.period)
-    return conclude(
-        project, "reviews-given", summary, problems, period=period, approved_before_last_commit=shorten(earlier)
+    return repository.conclude(
+        "reviews-given", summary, problems, period=period, approved_before_last_commit=shorten(earlier)
     )
 
 
@@ -162,7 +168,9 @@ def check_required(project: Project) -> Result:
     ]
     required = sorted({name for layer in protection.layers for name in layer.checks})
     summary = f"{count_of(len(names), 'security check')} on {protection.branch} of {repository.label}"
-    return conclude(project, "required-checks", summary, problems, required=required)
+    return repository.conclude(
+        "required-checks", summary, [*problems, *_doubt_names(project, names)], required=required
+    )
 
 
 @check(
@@ -180,7 +188,7 @@ def check_passed(project: Project) -> Result:
     names, repository = _require_names(project), Repository(project)
     changes = read_changes(repository)
     repository.prefetch(RUNS, (pull.head for pull in changes.pulls))
-    problems: list[Problem | str] = []
+    problems = _doubt_names(project, names)
     counts: Counter[str] = Counter()
     for name in names:
         outcomes = {f"#{pull.number}": _find_outcome(repository, pull, name) for pull in changes.pulls}
@@ -189,10 +197,11 @@ def check_passed(project: Project) -> Result:
         good = {"passed", "skipped", _UNDATED}
         problems += [Problem(where, f"{name} {state}") for where, state in outcomes.items() if state not in good]
         problems += [f"{name} was skipped on every change"] if set(outcomes.values()) == {"skipped"} else []
+    problems += [OwnWord("the responses lack the times of checks: save them again")] if counts[_UNDATED] else []
     total = count_of(len(changes.pulls) + len(changes.direct), "change")
     summary = f"{count_of(len(names), 'check')} on {total} of {repository.label}"
     summary += "".join(f"; {counts[state]} {state}" for state in ("skipped", _UNDATED) if counts[state])
-    return conclude(project, "required-checks-passed", summary, problems, outcomes=dict(counts))
+    return repository.conclude("required-checks-passed", summary, problems, outcomes=dict(counts))
 
 
 def _find_outcome(repository: Repository, pull: Pull, name: str) -> str:

@@ -9,8 +9,11 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Any
 
+from sightline_compliance.checking import Result
+from sightline_compliance.collectors.development.accepted_problems import Objection, OwnWord, conclude
 from sightline_compliance.collectors.development.github_batches import Question, ask_in_batches
 from sightline_compliance.collectors.development.input_files import parse_time, read_json
+from sightline_compliance.collectors.development.product import compare_remotes
 from sightline_compliance.collectors.development.report_age import check_time
 from sightline_compliance.project.model import Project, require
 from sightline_core.errors import SightlineError
@@ -174,6 +177,12 @@ class Repository:
             missing = [key for key in keys if path % key not in responses.known]
             for key, body in ask_in_batches(responses.client, responses.repository, question, missing):
                 responses.known[path % key] = {"status": 200, "body": _reduce(body)}
+
+    def conclude(self, check: str, summary: str, problems: Iterable[Objection], **facts: Any) -> Result:
+        """Return the result of a check, which proves nothing if the source code is another repository's."""
+        if not compare_remotes(self._project).own:
+            problems = [*problems, OwnWord(f"{self.settings.repository} is no remote of `development.source`")]
+        return conclude(self._project, check, summary, problems, **facts)
 
     def find_branch(self) -> str:
         """Return the name of the branch that is released."""

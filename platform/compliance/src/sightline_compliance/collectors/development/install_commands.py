@@ -13,7 +13,7 @@ _PREFIX = re.compile(
 _DOWNLOAD = r"(?:curl|wget|iwr|irm|Invoke-WebRequest|Invoke-RestMethod)\b"
 _RUNNER = r"(?:(?:ba|z|da|k)?sh|python[\d.]*|perl|ruby|node|php|pwsh|iex|Invoke-Expression|source|eval|\.)"
 _SUBSTITUTED = re.compile(rf"""(?m)(?:^|[\s/]){_RUNNER}(?: +-\w+)*[ <]+["']?[$<]?[(`] *{_DOWNLOAD}""")
-_VERIFIES = re.compile(r"sha\d*sum .*(?:-c|[|)]$)|cosign verify|slsa-verifier |gh attestation verify|gpg .*--verify")
+_VERIFIES = re.compile(r"(?i)\S*(sha\d*|check)sum.*( -?-c|[|)]$)|(cosign|slsa-verifier|gh attestation|gpg) .*verify")
 _UNPINNED = re.compile(
     r"pipx (?:install|run)\b|uvx\b|uv tool (?:install|run)\b|gem install\b|(?:pnpm|yarn) (?:dlx|add|global add)\b"
     r"|npm (?:install|i|add|update)(?= |$)(?!.*#[0-9a-f]{40}$)"
@@ -35,12 +35,14 @@ def find_unpinned(script: str, is_locked: Callable[[str, str], bool], files: set
     script = re.sub(r"\\\n|(?<=\|)[ \t]*\n", " ", re.sub(r"\$\{\{.{0,2000}?\}\}", "$_", script))
     if _SUBSTITUTED.search(re.sub(r"(?m)^[ \t]*(?:#|echo ).*", "", script)):
         yield "a download is run without verification"
-    piped = False
-    for command, end in _list_commands(script):
+    piped, commands = False, list(_list_commands(script))
+    verifies = any(_VERIFIES.match(command + end) for command, end in commands)
+    for command, end in commands:
         program, *words = command.split(" ")
         plain = [word for word in words if not word.startswith("-")]
         is_runner = re.fullmatch(_RUNNER, program)
-        executed = plain[:1] if is_runner else plain if re.match(r"chmod .*(?:\+x|7\d\d) |install ", command) else []
+        installs = not verifies and re.match(r"chmod .*(?:\+x|7\d\d) |install ", command)
+        executed = plain[:1] if is_runner else plain if installs else []
         reads_input = is_runner and (not plain or words[0] in {"-", "-s"})
         if (piped and reads_input) or files & {program, *map(basename, executed)}:
             yield "a download is run without verification"
