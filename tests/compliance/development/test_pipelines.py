@@ -11,7 +11,7 @@ from tests.compliance.development.test_source import DIGEST, write_workflow
 URL, COMMIT = "https://example.test/get.sh", "c" * 40
 HEAD = "${{ github.event.pull_request.head.sha }}"
 UNPINNED = [
-    f"curl -sSL {URL} | sudo -E bash -s -- a",
+    f"curl -sSL {URL} | sudo -E bash -es -- a >log",
     f"wget -qO- {URL} |\n tee log | A=1 python3 -",
     f'/bin/bash -c "$(curl -fsSL {URL})"',
     f"source <(curl {URL})",

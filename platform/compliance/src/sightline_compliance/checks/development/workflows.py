@@ -51,9 +51,9 @@ def _summarise(workflows: Sequence[Workflow]) -> str:
     "pinned-actions",
     "Pipelines name actions, includes and images by commit or digest, and have no known unpinned install command",
     controls={
-        "ssdf:PO.3.2": "The tools that the pipeline's files name cannot be replaced by moving a tag.",
-        "samm:I-SB-2-A": "What the pipeline's files name is fixed; scripts and actions that they call are not read.",
-        "iso27001:A.5.21": "A publisher cannot replace an action, an include or an image that the pipeline names.",
+        "ssdf:PO.3.2": "The actions, includes and images of jobs cannot be replaced by moving a tag.",
+        "samm:I-SB-2-A": "References and known install commands are pinned; other commands and called files are not read.",
+        "iso27001:A.5.21": "A publisher cannot replace an action, an include or a job's image that the pipeline names.",
     },
     fix="Write `OWNER/NAME@COMMIT` and `IMAGE@sha256:…`; install from a lock file, and verify downloads by checksum.",
 )

@@ -43,7 +43,7 @@ def find_unpinned(script: str, is_locked: Callable[[str, str], bool], files: set
         is_runner = re.fullmatch(_RUNNER, program)
         installs = not verifies and re.match(r"chmod .*(?:\+x|7\d\d) |install ", command)
         executed = plain[:1] if is_runner else plain if installs else []
-        reads_input = is_runner and (not plain or words[0] in {"-", "-s"})
+        reads_input = is_runner and (program.endswith("sh") or not plain or re.match(r"--?$|\d?>", words[0]))
         if (piped and reads_input) or files & {program, *map(basename, executed)}:
             yield "a download is run without verification"
         if re.match(_DOWNLOAD, program):

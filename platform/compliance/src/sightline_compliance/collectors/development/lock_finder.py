@@ -112,7 +112,7 @@ def _compare_manifests(project: Project, source: Source, locks: dict[str, list[P
         else:
             needs = [need for need in manifest.needs if (kind, canonicalize_name(need[0])) not in own]
             gaps = [{"".join(need) for need in needs if not _is_locked(scope, *need)} for scope in near or [{}]]
-            if missing := sorted(min(gaps, key=len)):
+            if missing := min(map(sorted, gaps), key=len):
                 more = f" and {len(missing) - 5} more" if missing[5:] else ""
                 yield str(path), f"no lock file beside or above it has {', '.join(missing[:5])}{more}"
 
