@@ -31,7 +31,7 @@ def test_the_bad_example_gives_the_output_on_the_page(name, load):
     """There is one finding, and unless that is a warning, no configuration."""
     code, reading = name.partition(".")[0], load(name, (EXAMPLES / name).read_text())
     assert_finding(code, reading.findings, reading.sources)
-    assert (reading.configuration is None) == (code not in {"CMP006", "CMP007"})
+    assert (reading.configuration is None) == (code not in {"CMP006", "CMP007", "CMP008"})
 
 
 @pytest.mark.parametrize("name", examples("CMP"))
@@ -43,7 +43,7 @@ def test_the_good_example_has_no_findings(name, load):
 
 def test_the_project_of_the_guide_runs(small, load):
     """Its plug-in proves its control, and its declaration counts."""
-    check = "\nvault = check('vault-tls', 'TLS', controls={'iso27001:A.5.24': 'A part.'})(print)\n"
+    check = "\nvault = check('vault-tls', 'TLS', controls={'iso27001:A.5.14': 'A part.'})(print)\n"
     (small.root / "on_call.py").write_text((small.root / "on_call.py").read_text() + check)
     assert load("compliance.yaml", re.search(r"(?s)```yaml\n(version: .*?)```", GUIDE)[1]).findings == []
     (small.root / "on-call.json").write_text('{"payments": ["user-17"]}')

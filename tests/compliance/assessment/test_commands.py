@@ -150,11 +150,12 @@ def test_a_failing_check_leaves_only_by_a_signed_justification(small):
     small.configure(checks={"res*": {"not_applicable": "Nothing to restore."}, "restore": {"max_age": "1d"}})
     assert (small.status(BACKUP, "--strict"), small.code) == ("partly-proven", 1)
     data = small.run()
-    assert (data["controls"][BACKUP]["status"], list(data["outcomes"])) == ("proven", ["backup", "review"])
-    assert data["controls"][BACKUP]["reason"].endswith("switched off: restore (failed before)")
+    assert (data["controls"][BACKUP]["status"], list(data["outcomes"])) == ("partly-proven", ["backup", "review"])
+    assert data["controls"][BACKUP]["reason"].endswith("restore (failed before); with 1 check switched off")
     assert data["checks"]["restore"]["detail"] == "Nothing to restore."
     assert data["notices"][0] == "restore failed in run 1, and is now switched off"
-    assert list_changes(small) == list_changes(small, "1") == {"restore": "regression", BACKUP: "other"}
+    assert list_changes(small) == {"restore": "regression"}
+    assert list_changes(small, "1") == {"restore": "regression", BACKUP: "other"}
     assert small.call("run", "restore") == 2
 
 
@@ -165,4 +166,4 @@ def test_deleting_the_code_of_a_failing_check_proves_nothing(small):
     (small.root / "own.py").write_text(PLUGIN + "del restore\n")
     assert small.run()["controls"][BACKUP]["status"] == "partly-proven"
     small.configure(checks={"restore": {"not_applicable": "Replaced."}})
-    assert small.run()["controls"][BACKUP]["status"] == "proven"
+    assert small.run()["controls"][BACKUP]["switched_off"] == {"restore": "Replaced."}

@@ -20,7 +20,17 @@ MORE = f"""
 def unset(project):
     raise NotConfiguredError("not set")
 other = check("other", "Other", controls={{"samm:I-SB-1-A": "Another part."}})(unset)
-unused = check("unused", "Unused", controls={{"{REVIEW}": "Another part."}})(unset)
+unused = check("unused", "Unused", controls={{"samm:I-SB-1-A": "Another part."}})(unset)
+
+from sightline_compliance.checking import AcceptedRisk
+@check("excepted", "Excepted", controls={{"{REVIEW}": "Another part."}})
+def excepted(project):
+    project.read("review.json")
+    return Result("1 file", exceptions=[AcceptedRisk({MARKUP!r}, {MARKUP!r}, "2026-07-01", {MARKUP!r})])
+
+@check("said", "Said", controls={{"ssdf:PO.1.1": "A part.", "samm:I-SB-1-A": "A part."}}, declared={MARKUP!r})
+def said(project):
+    return Result("nothing")
 """
 pytestmark = pytest.mark.slow
 
@@ -103,8 +113,19 @@ def test_oscal_keeps_proven_and_declared_apart(report):
     }
     satisfied = [each for each in results[0]["findings"] if each["target"]["status"]["state"] == "satisfied"]
     assert [(each["title"], "Remains for people" in each["remarks"]) for each in satisfied] == [
-        (f"{REVIEW}: proven", True)
+        (f"{REVIEW}: proven with 1 exception", True)
     ]
+
+
+def test_the_poam_has_each_exception_and_switched_off_check(report):
+    """Also those of a proven control."""
+    (poam,) = find_values(list(read_oscal(report).values()), "plan-of-action-and-milestones")
+    accepted = [risk for risk in poam["risks"] if risk["status"] == "deviation-approved"]
+    assert {risk["title"]: risk.get("deadline", "")[:10] for risk in accepted} == {
+        "excepted: accepted risk": "2026-07-01",
+        "unused: accepted risk": "",
+    }
+    assert {risk["uuid"] for risk in accepted} <= set(find_values(poam["poam-items"], "risk-uuid"))
 
 
 def test_a_report_is_reproducible_and_its_items_keep_their_uuids(small, report):
@@ -165,7 +186,7 @@ def test_the_report_covers_the_period(small):
         assert part in period
     row = page.partition('<tr id="iso27001-A.8.13"')[2].partition("</tr>")[0]
     for part in (
-        "in the checked parts",
+        "with 1 check switched off",
         "Nothing to restore.",
         "1 failure, the last in run 2",
         ">plug-in<",

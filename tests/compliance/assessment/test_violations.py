@@ -4,6 +4,7 @@ import json
 import random
 import shutil
 from collections import Counter
+from itertools import filterfalse
 from pathlib import Path
 
 import pytest
@@ -19,7 +20,8 @@ from sightline_compliance.project_loader import load_configuration
 from sightline_core.durations import parse_seconds
 from sightline_signing.key_files import generate
 from tests.compliance import company
-from tests.compliance.assessment.controls_page import list_automated, render_page
+from tests.compliance.assessment.controls_page import list_automated, list_checked, render_page
+from tests.compliance.assessment.reports import NO_REPORT, REPORTS
 from tests.support.golden import hold
 
 SAMPLE = random.Random(1).sample(list(find_checks()), 6)
@@ -74,7 +76,12 @@ def good(tmp_path_factory):
 
 
 def list_not_passed(assessment):
-    return {name: (each.detail, each.problems) for name, each in assessment.evidence.items() if each.state != "passed"}
+    best = {name: "declared" if check.declared else "passed" for name, check in find_checks().items()}
+    return {
+        name: (item.detail, item.problems, item.declared)
+        for name, item in assessment.evidence.items()
+        if item.state != best[name]
+    }
 
 
 @pytest.mark.slow
@@ -87,16 +94,31 @@ def test_the_good_company_proves_exactly_the_automated_controls(good):
 
 
 @pytest.mark.slow
+def test_every_check_that_reads_a_report_is_in_the_table_of_bad_reports(good):
+    """Every input counts as a report, unless `NO_REPORT` says what else it is."""
+    inputs = {name: item.observation.inputs for name, item in good[1].evidence.items()}
+    readers = {name: reports for name, read in inputs.items() if (reports := [*filterfalse(NO_REPORT.match, read)])}
+    listed = {name for report in REPORTS.values() for name in report.checks}
+    assert {name: reports for name, reports in readers.items() if name not in listed} == {}
+
+
+@pytest.mark.slow
 def test_one_of_two_tools_is_enough_if_the_other_is_switched_off(tmp_path):
-    """Static analysis by SARIF proves secure coding without GitHub's code scanning."""
-    run = {"tool": {"driver": {"name": "tool"}}, "invocations": [{"endTimeUtc": "2026-06-15T00:00:00Z"}], "results": []}
+    """Static analysis by SARIF proves secure coding without GitHub's code scanning; finding no secret does not."""
+    run = {"tool": {"driver": {"name": "ruff"}}, "invocations": [{"endTimeUtc": "2026-06-15T00:00:00Z"}], "results": []}
+    run["artifacts"] = [{"location": {"uri": "a.py"}}]
     generate(tmp_path / "key")
     (tmp_path / "a.sarif").write_text(json.dumps({"version": "2.1.0", "runs": [run]}))
     (tmp_path / "src").mkdir()
     (tmp_path / "src/a.py").write_text("pass")
     fields = {"version": VERSION, "system": "shop", "keys": [{"public": "key.pub", "private": "key"}]}
     fields["development"] = {"source": "src", "analysis": {"static": ["a.sarif"]}}
-    for checks, status in (({}, "partly-proven"), ({"code-scanning-*": {"not_applicable": "We use SARIF."}}, "proven")):
+    for off, status in (
+        ([], "partly-proven"),
+        (["code-scanning-*"], "proven"),
+        (["code-scanning-*", "static-*"], "partly-proven"),
+    ):
+        checks = {name: {"not_applicable": "We do not use it."} for name in off}
         (tmp_path / "compliance.yaml").write_text(json.dumps(fields | {"checks": checks}))
         assert run_all(tmp_path).verdicts["iso27001:A.8.28"].status == status
 
@@ -111,7 +133,9 @@ def test_a_violation_flips_exactly_the_controls_of_its_check(name, good, tmp_pat
     copy = shutil.copytree(root, tmp_path / "company", symlinks=True)
     company.VIOLATIONS[name](copy, company.NOW)
     after = run_all(copy)
-    assert (list(list_not_passed(after)), after.evidence[name].state) == ([name], "failed"), list_not_passed(after)
+    # A scan that proves nothing fails every check that reads it.
+    failed = set(REPORTS["scan"].checks) if name == "vulnerability-scans" else {name}
+    assert (set(list_not_passed(after)), after.evidence[name].state) == (failed, "failed"), list_not_passed(after)
     pairs = {control: (before.verdicts[control].status, verdict.status) for control, verdict in after.verdicts.items()}
-    flipped = {control: pair for control, pair in pairs.items() if pair[0] != pair[1]}
-    assert flipped == dict.fromkeys(find_checks()[name].controls, ("proven", "not-satisfied"))
+    flipped = {control: pair[1] for control, pair in pairs.items() if pair[0] != pair[1]}
+    assert flipped == dict.fromkeys(list_checked(lambda check: check.id in failed), "not-satisfied")

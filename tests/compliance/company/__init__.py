@@ -16,10 +16,10 @@ NOW = datetime(2026, 6, 15, 12, tzinfo=UTC)
 VIOLATIONS = {**development.VIOLATIONS, **operations.VIOLATIONS}
 
 
-def build(root: Path, now: datetime = NOW) -> Path:
+def build(root: Path, now: datetime = NOW, *, eks: bool = True) -> Path:
     """Write the company to a folder; return its `compliance.yaml`."""
     root.mkdir(parents=True, exist_ok=True)
-    sections = {"development": development.build(root, now), "operations": operations.build(root, now)}
+    sections = {"development": development.build(root, now), "operations": operations.build(root, now, eks=eks)}
     generate(root / "compliance.key")
     keys = [{"public": "compliance.key.pub", "private": "compliance.key"}]
     file = root / "compliance.yaml"

@@ -19,6 +19,8 @@ WHEEL = "release/shop.whl"
 WORKFLOW = "source/.github/workflows/ci.yml"
 PACKAGES = {"widget": "1.0", "gadget": "2.1"}
 SUITES = ("security", "abuse", "fuzz", "regression", "stress")
+SCORED = """Branch-Protection Code-Review Dangerous-Workflow Dependency-Update-Tool Fuzzing Pinned-Dependencies SAST
+Security-Policy Token-Permissions Vulnerabilities"""
 SOURCE = {
     ".github/CODEOWNERS": "* @example/developers\n",
     ".github/workflows/ci.yml": f"""\
@@ -36,6 +38,7 @@ jobs:
     "Dockerfile": f"FROM python:3.11-slim@sha256:{'a' * 64}\nCOPY shop.py .\n",
     "requirements.txt": "".join(f"{name}=={version} --hash=sha256:{'b' * 64}\n" for name, version in PACKAGES.items()),
     "shop.py": 'import os\n\nTOKEN = os.environ["TOKEN"]\n',
+    **{f"tests/{name}.py": "pass\n" for name in (*SUITES, "cart")},
 }
 
 
@@ -81,7 +84,12 @@ def build(root, now):
             "requirements": {"Sessions expire": ["*.test_session_expires"]},
             "threats": {"A customer reads another's order": ["*.test_foreign_order"]},
         },
-        "analysis": {"static": [f"{FOLDER}/static.sarif"], "dynamic": [f"{FOLDER}/dynamic.sarif"]},
+        "analysis": {
+            "static": [f"{FOLDER}/static.sarif"],
+            "dynamic": [f"{FOLDER}/dynamic.sarif"],
+            "targets": ["shop.test"],
+        },
+        "scorecard": {"results": f"{FOLDER}/scorecard.json"},
     }
 
 
@@ -119,10 +127,14 @@ def _write_reports(folder, now):
     package = f'<package name="."><classes><class filename="shop.py"><lines>{lines}</lines></class></classes></package>'
     time = int((now - timedelta(days=1)).timestamp() * 1000)
     _write(folder / "coverage.xml", f'<coverage timestamp="{time}"><packages>{package}</packages></coverage>')
-    for name in ("static", "dynamic"):
-        place = {"physicalLocation": {"artifactLocation": {"uri": "shop.py"}, "region": {"startLine": 3}}}
+    scores = [{"name": name, "score": 10} for name in SCORED.split()]
+    _write(
+        folder / "scorecard.json", {"date": ago(now, 1), "repo": {"name": "github.com/example/shop"}, "checks": scores}
+    )
+    for name, tool, uri in (("static", "Semgrep OSS", "shop.py"), ("dynamic", "ZAP", "https://shop.test/cart")):
+        place = {"physicalLocation": {"artifactLocation": {"uri": uri}, "region": {"startLine": 3}}}
         run = {
-            "tool": {"driver": {"name": f"{name}-scanner", "version": "1.0"}},
+            "tool": {"driver": {"name": tool, "version": "1.0"}},
             "invocations": [{"executionSuccessful": True, "endTimeUtc": ago(now, 1)}],
             "results": [{"ruleId": "R1", "level": "warning", "message": {"text": "x"}, "locations": [place]}],
         }
@@ -133,7 +145,7 @@ def _write_scans(folder, now):
     """A high vulnerability appeared between the two scans, and was assessed."""
     found = {"id": "CVE-0000-0001", "severity": "high", "package": "widget", "purl": "pkg:pypi/widget@1.0"}
     for name, days, listed in (("earlier", 20, []), ("latest", 1, [found])):
-        result = {"checked": 2, "vulnerabilities": listed, "suppressed": []}
+        result = {"checked": 2, "subject": "pkg:pypi/shop", "vulnerabilities": listed, "suppressed": []}
         scanner = {"uri": "pkg:github/anchore/grype@v0.110.0", "db": {"version": ago(now, days + 1)}, "result": result}
         _write(folder / f"scans/{name}.json", {"scanner": scanner, "metadata": {"scanStartedOn": ago(now, days)}})
     statement = {"vulnerability": {"name": found["id"]}, "products": [{"@id": "pkg:pypi/shop"}], "status": "affected"}
@@ -186,7 +198,9 @@ VIOLATIONS = {
     "sbom-signed": _remove(f"{WHEEL}.sbom.sigstore.json"),
     "release-archive": _replace("archive/1.1.0/shop.tgz", "1.1.0", "1.1.1"),
     "reproducible-build": _replace("rebuild/shop.whl", "1.2.0", "1.2.0 built on Monday"),
-    "sbom-complete": _replace("sbom.json", "gadget", "other"),
+    "sbom-complete": _replace(
+        "sbom.json", '[{"name"', '[{"name": "blob", "licenses": [{"expression": "MIT"}]}, {"name"'
+    ),
     "dependency-licences": _replace("sbom.json", '"MIT"', '"MIT AND SSPL-1.0"'),
     "locked-dependencies": _replace("source/requirements.txt", f"1.0 --hash=sha256:{'b' * 64}", "1.0"),
     "dependency-age": _replace("pypi/widget.json", 20, 400),
@@ -201,6 +215,7 @@ VIOLATIONS = {
     "threat-tests": _skip('"test_foreign_order"'),
     "static-analysis": _replace("static.sarif", '"warning"', '"error"'),
     "dynamic-analysis": _replace("dynamic.sarif", 1, 60),
+    "scorecard": _replace("scorecard.json", 1, 60),
     "pinned-actions": _replace(WORKFLOW, sha(50), "v5"),
     "workflow-permissions": _replace(WORKFLOW, "{contents: read}", "write-all"),
     "workflow-injection": _replace(WORKFLOW, "$TITLE", "${{ env.TITLE }}"),

@@ -15,6 +15,7 @@ from sightline_compliance.checks.development import (
     components,
     dependencies,
     releases,
+    scorecard,
     source,
     testing,
     vulnerabilities,
@@ -33,6 +34,7 @@ _MODULES = (
     components,
     dependencies,
     releases,
+    scorecard,
     source,
     testing,
     vulnerabilities,
@@ -51,6 +53,7 @@ class Shop:
             (self.root / name).parent.mkdir(parents=True, exist_ok=True)
             text = content if isinstance(content, str | bytes) else json.dumps(content)
             (self.root / name).write_bytes(text if isinstance(text, bytes) else text.encode())
+            os.utime(self.root / name, (self.now.timestamp(),) * 2)
         self.section |= section
         return self
 

@@ -76,7 +76,7 @@ def describe_repository(now):
         f"/keys?{PAGE}": [{"id": 4, "read_only": True}],
         f"/environments?{PAGE}": {"environments": [production]},
         f"/dependabot/alerts?state=open&{PAGE}": [alert | {"security_advisory": {"severity": "high"}}],
-        f"/code-scanning/analyses?{REF}&{PAGE}": [{"created_at": ago(now, 1), "error": ""}],
+        f"/code-scanning/analyses?{REF}&{PAGE}": [{"created_at": ago(now, 1), "error": "", "tool": {"name": "CodeQL"}}],
         f"/code-scanning/alerts?state=open&{REF}&{PAGE}": [alert | {"rule": {"security_severity_level": "medium"}}],
         f"/secret-scanning/alerts?state=open&hide_secret=true&{PAGE}": [],
         "/private-vulnerability-reporting": {"enabled": True},

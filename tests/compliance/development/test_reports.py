@@ -31,7 +31,7 @@ def write_junit(shop, body, days=1):
         ("", 1, "no test passed"),
         ('<testcase name="a" status="notrun"/><testcase name="b"><skipped/></testcase>', 1, "no test passed"),
         (f'{CASE}<testcase name="login[secret]"><error>secret</error></testcase>', 1, "login failed"),
-        (f'{CASE}<testsuite errors="1"/>', 1, "junit.xml counts failures or errors that belong to no test"),
+        (f'{CASE}<testsuite errors="1"/>', 1, "junit.xml: it counts failures or errors that belong to no test"),
     ],
 )
 def test_a_report_of_tests_must_be_recent_and_have_passes_only(body, days, problem, shop):
@@ -54,7 +54,6 @@ def test_a_report_of_another_commit_or_of_unknown_age_fails(shop):
         ("new", []),
     ):
         shop.write({name: undated}, tests={"reports": [name]})
-        os.utime(shop.root / name, (shop.now.timestamp(),) * 2)
         assert shop.problems("tests-pass") == problems
     for stated, count in ((commit[:10], 0), ("0" * 40, 1)):
         write_junit(shop, f'<properties><property name="git.commit" value="{stated}"/></properties>{CASE}')
@@ -72,7 +71,7 @@ def test_a_report_must_be_newer_than_the_commit(shop):
     named = f'<properties><property name="git.commit" value="{commit}"/></properties>{CASE}'
     assert write_junit(shop, named, days=3).problems("tests-pass") == []
     one = {"tool": {"driver": {"name": "tool"}}, "invocations": [{"endTimeUtc": ago(shop.now, 3)}], "results": []}
-    files = {"a.sarif": {"version": "2.1.0", "runs": [one]}, "lcov": "SF:a\nDA:1,1\nend_of_record"}
+    files = {"a.sarif": {"version": "2.1.0", "runs": [one]}, "lcov": "SF:a.py\nDA:1,1\nend_of_record"}
     shop.write(files, tests={"coverage": ["lcov"]}, analysis={"static": ["a.sarif"], "dynamic": ["a.sarif"]})
     os.utime(shop.root / "lcov", (shop.now.timestamp() - 3 * 86_400,) * 2)
     found = [shop.problems(name) for name in ("test-coverage", "static-analysis", "dynamic-analysis")]
@@ -92,9 +91,8 @@ def test_sarif_without_results_must_show_that_something_was_analysed(rules, fiel
     """The first is what ruff writes, for clean code and for an empty folder alike."""
     one = {"tool": {"driver": {"name": "tool", "rules": rules}}, "results": []} | fields
     shop.write({"a.sarif": {"version": "2.1.0", "runs": [one]}}, analysis={"static": ["a.sarif"]})
-    os.utime(shop.root / "a.sarif", (shop.now.timestamp(),) * 2)
     result = shop.run("static-analysis")
-    assert result.problems == ([] if scope else ["a.sarif: nothing in it shows that tool analysed anything"])
+    assert ["examined anything" in problem for problem in result.problems] == ([] if scope else [True])
     assert not scope or result.summary.startswith(f"tool ({scope})")
 
 
@@ -126,7 +124,6 @@ def test_entities_are_refused(shop):
 def test_coverage_is_counted_from_the_lines(text, shop):
     """A line that is listed twice counts once, and stated totals not at all."""
     shop.write({"report": text}, tests={"coverage": ["report"], "min_coverage": 66.7})
-    os.utime(shop.root / "report", (shop.now.timestamp(),) * 2)
     assert shop.problems("test-coverage") == ["66.6 % is below 66.7 %"]
 
 
@@ -203,6 +200,10 @@ def test_real_reports_of_grype_and_sightline_give_the_same_result(shop, monkeypa
     for name in ("ours.json", "grype.json"):
         settings = {"scans": {"pkg:pypi/shop": name}, "vex": ["vex.json"]}
         shop.write({"grype.json": output, "vex.json": vex}, vulnerabilities=settings)
-        assert shop.problems("vulnerability-scans") == []
+        result = shop.run("vulnerability-scans")
+        assert (result.problems, result.declared) == ([], [])
         result = shop.run("vulnerability-deadlines")
-        assert (result.summary, result.facts["open"]) == ("1 open, 1 ruled out by VEX", {"critical": 1})
+        assert (result.summary.partition(":")[0], result.facts["open"]) == (
+            "1 open, 1 ruled out by VEX",
+            {"critical": 1},
+        )

@@ -41,7 +41,7 @@ def test_each_finding_has_one_check():
 def test_the_page_names_every_field_and_check_and_its_examples_are_valid(tmp_path):
     """A new field or check needs its line."""
     page = (DOCS / "compliance/operations.md").read_text()
-    kinds = ("Operations", "Service", "Cluster", "Vault", "Datadog", "Limits")
+    kinds = ("Operations", "Service", "Cluster", "Vault", "Datadog", "Limits", "Cloud")
     fields = [name for kind in kinds for name in field_names(getattr(operations_spec, kind))]
     assert [name for name in (*fields, *CHECKS) if not re.search(rf"[`{{ .]{name}[`:]", page)] == []
     section, review = re.findall(r"```yaml\n(.*?)```", page, re.DOTALL)

@@ -4,6 +4,7 @@ from datetime import timedelta
 
 import pytest
 
+from sightline_compliance.checking import NotConfiguredError
 from sightline_core.errors import SightlineError
 from tests.compliance.operations.company.violations import BILLING, VIOLATIONS
 from tests.compliance.operations.company.writing import append_text, replace_text, write, write_review
@@ -51,7 +52,9 @@ def test_a_suppression_is_shown_and_fails_its_own_check_when_it_expires(root):
     replace_text(root, BILLING, HEAD, f"{HEAD[:-1]}, {reason}}}")
     result = run("images-pinned", root)
     assert (result.problems, result.summary.endswith("1 suppression")) == ([], True)
-    assert result.facts["suppressed"][0].endswith("KUBE010 of Deployment/billing: a vendor's tag (until 2026-06-20)")
+    assert result.facts["suppressed"][0].endswith(
+        "KUBE010 of Deployment/billing (accepted until 2026-06-20: a vendor's tag)"
+    )
     later = NOW + timedelta(days=6)
     assert "expired on 2026-06-20" in run("images-pinned", root, later).problems[0]
     assert run("cluster-baseline", root, later).problems == []
@@ -105,7 +108,8 @@ def test_an_autoscaler_decides_the_replicas_and_only_critical_services_need_two(
     )
     assert "fewer than 2 replicas" in run("workload-redundancy", root).problems[0]
     change_section(root, lambda section: section["services"]["billing"].update(critical=False))
-    assert run("workload-redundancy", root).problems == []
+    with pytest.raises(NotConfiguredError, match="no critical workload"):
+        run("workload-redundancy", root)
 
 
 def test_a_workload_that_is_administrator_is_reported_and_needs_approval(root):

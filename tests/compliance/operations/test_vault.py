@@ -77,11 +77,13 @@ def test_the_newest_drill_counts_in_any_form(root):
     report = json.loads((root / "operations/vault/drills/a.json").read_text())
     writing.write(root, "vault/drills/a.json", json.dumps({"version": 1, "data": {"ok": False, "report": report}}))
     assert run("vault-restore-drill", root).problems == []
-    assert run("vault-restore-drill", root, NOW + timedelta(days=8)).problems == ["the newest drill is older than 7d"]
+    assert run("vault-restore-drill", root, NOW + timedelta(days=8)).problems == [
+        "the newest drill is 8 days old; the limit is 7d"
+    ]
 
 
 @pytest.mark.parametrize(
-    ("hours", "cluster", "problem"), [(1, "vault", "is in the future"), (0, "staging", "of another cluster, staging")]
+    ("hours", "cluster", "problem"), [(1, "vault", "in the future"), (0, "staging", "about another cluster, staging")]
 )
 def test_a_snapshot_of_another_time_or_cluster_does_not_count(root, hours, cluster, problem):
     """Its signature is valid."""

@@ -3,6 +3,7 @@
 The server is a thread of the process that calls `build`.
 """
 
+import json
 import shutil
 from datetime import timedelta
 
@@ -24,6 +25,7 @@ def build(root, now, *, eks=True):
     writing.write_snapshot(root, now - timedelta(minutes=10))
     writing.write_drill(root, now - timedelta(hours=8))
     writing.write(root, "vault/token", "not-a-real-token\n")
+    writing.write(root, "prowler.json", json.dumps([writing.describe_finding(now)]))
     address = servers.serve(servers.make_answers(now, CRITICAL))
     services = {name: {"owner": "Team Checkout", "critical": name in CRITICAL} for name in (*CRITICAL, *_OTHERS)}
     return {
@@ -51,5 +53,6 @@ def build(root, now, *, eks=True):
             "gates": True,
             "detector": True,
         },
+        "cloud": {"findings": [f"{FOLDER}/prowler.json"], "accounts": [writing.ACCOUNT]},
         "console": address,
     }

@@ -72,6 +72,7 @@ def _miss_objective(root, now):
 
 
 VIOLATIONS = {
+    "cloud-findings": _replacing("prowler.json", "PASS", "FAIL"),
     "workload-hardening": _replacing(BILLING, "allowPrivilegeEscalation: false", "privileged: true"),
     "workload-redundancy": _replacing(BILLING, "replicas: 2", "replicas: 1"),
     "workload-permissions": _replacing(BILLING, "      automountServiceAccountToken: false\n", ""),

@@ -15,6 +15,7 @@ from tests.eks import fleets
 from tests.vault.snapshots.makes import manifest_of
 
 FOLDER = "operations"
+ACCOUNT = "111111111111"
 PROD = "eks/rendered/prod"
 
 
@@ -71,6 +72,20 @@ def write_review(root, day, *, eks=False):
     write(root, "access-review.yaml", yaml_writer.dump({**review, "approved": approved}))
 
 
+def describe_finding(time, verdict="PASS", controls=(), **fields):
+    """Return a result of Prowler."""
+    return {
+        "class_uid": 2004,
+        "time": int(time.timestamp()),
+        "severity": "High",
+        "status_code": verdict,
+        "metadata": {"event_code": "root_mfa", "product": {"name": "Prowler"}},
+        "cloud": {"account": {"uid": ACCOUNT}},
+        "resources": [{"uid": "root"}],
+        "unmapped": {"compliance": {"ISO27001-2022": list(controls), "ISO27001-2013": ["A.6.1"]}},
+    } | fields
+
+
 def find_signer(root):
     key = root / FOLDER / "vault/signer.key"
     return load_signer(key) if key.exists() else generate(key)
@@ -81,7 +96,7 @@ def write_snapshot(root, taken_at, name="vault"):
     write(root, "vault/snapshot.log", f"stored and verified\nsigned manifest: {signed.decode()}")
 
 
-def write_drill(root, began_at, findings=(), file="vault/drills/newest.json"):
-    taken = manifest_of(b"raft", at=began_at - timedelta(minutes=5))
+def write_drill(root, began_at, findings=(), file="vault/drills/newest.json", name="vault"):
+    taken = manifest_of(b"raft", at=began_at - timedelta(minutes=5), name=name)
     outcome = DrillResult(taken, taken.name, began_at, 300, 41.5, None, tuple(findings))
     write(root, file, reports.sign(outcome, [find_signer(root)]).decode())

@@ -13,10 +13,7 @@ from sightline_compliance.collectors.binding import Origin, bind
 from sightline_compliance.collectors.development.accepted_problems import Objection, conclude, shorten
 from sightline_compliance.collectors.development.analysers import check_tools, select_tools
 from sightline_compliance.collectors.development.github import Repository
-from sightline_compliance.collectors.development.input_files import (
-    count_days,
-    parse_time,
-)
+from sightline_compliance.collectors.development.input_files import count_days, parse_time
 from sightline_compliance.collectors.development.product import compare_remotes
 from sightline_compliance.project.model import Project, require
 from sightline_compliance.project.time_values import DAY

@@ -10,9 +10,7 @@ from sightline_compliance.checking import Result, check
 from sightline_compliance.collectors.binding import Origin, Subject, bind
 from sightline_compliance.collectors.development.accepted_problems import Objection, Problem, conclude
 from sightline_compliance.collectors.development.analysers import check_tools, is_static, select_tools
-from sightline_compliance.collectors.development.input_files import (
-    expand,
-)
+from sightline_compliance.collectors.development.input_files import expand
 from sightline_compliance.collectors.development.product import compare_files, compare_repository
 from sightline_compliance.collectors.development.report_age import describe_time, describe_version
 from sightline_compliance.collectors.development.sarif import SEVERITIES, Run, read_sarif

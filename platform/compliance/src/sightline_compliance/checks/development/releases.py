@@ -7,9 +7,7 @@ from pathlib import Path
 
 from sightline_compliance.checking import Result, check
 from sightline_compliance.collectors.development.accepted_problems import shorten
-from sightline_compliance.collectors.development.input_files import (
-    expand,
-)
+from sightline_compliance.collectors.development.input_files import expand
 from sightline_compliance.collectors.development.signed_artifacts import (
     list_errors,
     list_files,
@@ -26,7 +24,7 @@ from sightline_signing.predicates import NAMES, SIGNATURE
     "release-signatures",
     "Every released file and image satisfies the signing policy",
     controls={
-        "ssdf:PS.2.1": "Each artifact comes with a signature, or a signed attestation, that verifies against the published policy.",
+        "ssdf:PS.2.1": "Each artifact has a signature or attestation that verifies against the published policy.",
         "iso27001:A.8.24": "Signatures by trusted keys or identities protect the integrity of released software.",
     },
     fix="Run `sightline verify blob FILE` or `sightline verify image IMAGE` for the next step.",

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from sightline_compliance.checking import Result, check
@@ -91,10 +90,7 @@ def check_gitops(project: Project) -> Result:
     revisions = {env.summary.name: env.summary.revision for env in environments}
     unchecked = [env.summary.name for env in environments if env.summary.digests is None]
     facts = {"applications": applications, "revisions": revisions, "edits_not_checked": unchecked}
-    declared = [f"{name} has no digests that would show edits by hand: render it again" for name in unchecked]
-    return replace(
-        report_findings("gitops-deployment", list_eks_clusters(project), problems, **facts), declared=declared
-    )
+    return report_findings("gitops-deployment", list_eks_clusters(project), problems, **facts)
 
 
 @check(

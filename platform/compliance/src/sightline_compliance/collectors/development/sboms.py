@@ -59,7 +59,9 @@ def bind_sboms(project: Project) -> Iterator[Objection]:
         partial = any(pick_text(part, "aggregate") == "incomplete" and pick(part, "assemblies") for part in parts)
         time = parse_time(pick(document, "metadata", "timestamp") or pick(document, "creationInfo", "created"))
         # A reproducible SBOM has no date; it is current as long as it agrees with the locks.
-        time = time or (project.now if locked.own else None)
+        if not (time or locked.own):
+            yield OwnWord(f"{name} has no date, and agrees with no lock of `development.dependencies.shipped`")
+        time = time or project.now
         failure = "it says that it is incomplete" if partial else ""
         for problem in bind(project, Origin(name, time, subject, len(sbom.components), advice, failure)):
             yield OwnWord(f"{problem}: create it again") if locked.own and isinstance(problem, str) else problem

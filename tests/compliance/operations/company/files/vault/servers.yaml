@@ -35,7 +35,7 @@ kind: StatefulSet
 metadata:
   name: vault
   namespace: vault
-  annotations: {sightline/suppress-VLT104: The certificate is renewed in the monthly restart.}
+  annotations: {sightline/suppress-VLT104: The certificate is renewed in the monthly restart (until 2027-12-31)}
 spec:
   replicas: 3
   serviceName: vault-internal
