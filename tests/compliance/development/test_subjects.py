@@ -126,6 +126,7 @@ def test_pip_audit_is_known_by_its_packages(shop):
     )
     assert judge(shop, "vulnerability-scans") == "proven"
     assert shop.problems("vulnerability-triage")[0].startswith("PYSEC-1: not assessed for flask")
+    assert judge(shop.write({"api/requirements.txt": "django==5.0"}), "vulnerability-scans") == "declared"
 
 
 @pytest.mark.parametrize(("root", "verdict"), [("pypi/shop@1", "proven"), ("pypi/other@1", "declared")])

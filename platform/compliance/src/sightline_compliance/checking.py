@@ -74,7 +74,7 @@ class Result:
         """Return all reasons why a pass would be only declared."""
         horizon = str(today + timedelta(days=_MAX_EXCEPTION_DAYS))
         endless = sum(risk.count for risk in self.exceptions if not risk.expires or risk.expires > horizon)
-        reason = f"{count_of(endless, 'exception')} without an end in the next two years: give each a last day"
+        reason = f"{count_of(endless, 'exception')} without an end within two years: set one, or fix the problem"
         return [*self.declared, *([reason] if endless else [])]
 
 

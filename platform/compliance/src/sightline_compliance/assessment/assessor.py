@@ -158,7 +158,7 @@ def _find_evidence(
                 check = replace(
                     check, controls={name: check.controls.get(name, _NAMED) for name in observation.controls}
                 )
-            state = State.DECLARED if observation.declared else State(observation.outcome)
+            state = State.DECLARED if observation.declared and not observation.problems else State(observation.outcome)
             return _check_age(Evidence(check, state, observation.summary, observation, file), time)
     return Evidence(check, State.NOT_RUN, "no run has included it")
 

@@ -72,7 +72,8 @@ def observe(
         declared = [check.declared, *result.list_unproven(project.now.date())]
         if check.plugin and len(project.inputs) < 2:
             declared.append("the plug-in recorded no input: use `project.read` or `project.record`")
-        declared = [_shorten(text, _MAX_TEXT_LENGTH) for text in declared if text and outcome is CheckOutcome.PASSED]
+        has_pass = outcome is CheckOutcome.PASSED or "declared" in result.controls.values()
+        declared = [_shorten(text, _MAX_TEXT_LENGTH) for text in declared if text and has_pass]
         yield Observation(
             system=spec.system,
             check=check.id,

@@ -44,7 +44,8 @@ def describe_observation(observation: Observation, console: Console) -> str:
     """Return one line for a check that has just run."""
     lines = observation.problems or (observation.summary,)
     more = f" (and {len(lines) - 1} more)" if len(lines) > 1 else ""
-    more += f"; only declared: {visible(observation.declared[0])}" if observation.declared else ""
+    if observation.declared and not observation.problems:
+        more = f"; only declared: {visible(observation.declared[0])}"
     return f"{_label(observation.outcome, console)} {observation.check}: {visible(lines[0])}{more}"
 
 
@@ -122,7 +123,7 @@ def describe_verdict(verdict: Verdict, console: Console, *, details: bool) -> It
         verb = {State.PASSED: "shows", State.DECLARED: "declares"}.get(evidence.state, "a pass would show")
         yield f"    {verb}: {visible(evidence.check.controls[control.id])}"
         yield from (f"    {line}" for line in _describe_finding(evidence, len(evidence.problems)))
-        yield from (f"    not proven: {visible(reason)}" for reason in evidence.declared)
+        yield from (f"    only declared: {visible(reason)}" for reason in evidence.declared)
         yield from (f"    exception: {visible(str(risk))}" for risk in evidence.exceptions)
         if evidence.track.runs:
             yield f"    history: {evidence.track}"

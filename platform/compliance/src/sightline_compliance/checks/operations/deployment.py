@@ -130,7 +130,7 @@ def check_injection(project: Project) -> Result:
 @check(
     "deployment-gates",
     "Running system: every critical service has a deployment gate with a rule that can stop a deployment",
-    controls={"iso27001:A.8.32": "A change is held back while the service is unhealthy."},
+    controls={"iso27001:A.8.32": "A gate can hold a change back. That pipelines ask it is not shown."},
     fix="Generate gates with `sightline slo gates`, without a dry run, and push them.",
 )
 def check_gates(project: Project) -> Result:

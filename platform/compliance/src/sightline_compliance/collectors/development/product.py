@@ -70,13 +70,13 @@ def list_missing(locked: Iterable[Package], listed: Iterable[Versioned]) -> list
     return [item for item in locked if (f"pkg:{item.kind}/{item.name}".lower(), item.version.lstrip("v")) not in known]
 
 
-def compare_packages(project: Project, listed: Collection[Versioned]) -> Subject:
-    """Return that it is this product if a report has all packages of a lock, and another if it has none of any."""
+def compare_packages(project: Project, listed: Collection[Versioned], *, whole: bool = False) -> Subject:
+    """Compare packages: the product has all of one lock, or with `whole` of every lock; another has none of any."""
     locks = [packages for packages in project.once(list_shipped).values() if packages] if listed else []
     shares = [len(list_missing(packages, listed)) / len(packages) for packages in locks]
     if shares and min(shares) == 1:
         return Subject(own=False, other="another product or version: it has none of the locked packages")
-    return Subject(0 in shares or None)
+    return Subject((max if whole else min)(shares, default=1) == 0 or None)
 
 
 def is_named(project: Project, name: str, product: str = "") -> bool:

@@ -179,14 +179,17 @@ def _read(project: Project, name: str, product: str) -> Scan:
 def _describe_origin(project: Project, name: str, target: _Target, product: str, about: Any) -> Origin:
     """Compare the target's name; for a folder or a file, the repository that trivy says it is `about`, or the locks."""
     advice = "scan an SBOM of all locks in `development.dependencies.shipped` with `sightline sbom scan`"
-    if target.name and is_named(project, target.name, product):
+    repository = compare_repository(project, pick_text(about, "RepoURL"), [pick_text(about, "Commit")])
+    if repository.own is False and not is_named(project, pick_text(about, "RepoURL").removesuffix(".git"), product):
+        subject = repository
+    elif target.name and is_named(project, target.name, product):
         subject = Subject(own=True)
     elif target.name and not is_path(project, target.name):
         subject = Subject(own=False, other=f"{target.name}, not {product}")
         advice = "scan the product, or add that name to `development.aliases`"
     else:
-        subject = compare_repository(project, pick_text(about, "RepoURL"), [pick_text(about, "Commit")])
-        subject = compare_packages(project, target.packages) if subject.own is None else subject
+        whole = len(project.development.vulnerabilities.scans) == 1
+        subject = repository if repository.own else compare_packages(project, target.packages, whole=whole)
     return Origin(name, None, subject, len(target.packages) or target.examined or None, advice)
 
 

@@ -70,7 +70,7 @@ def _read_finding(event: Any) -> Finding:
         or parse_epoch(pick(event, "time"))
         or parse_time(pick(event, "time_dt") or pick(event, "event_time")),
         severity=pick_text(event, "severity").lower() or "unknown",
-        passed=_VERDICTS.get((pick_text(event, "status_code") or pick_text(event, "compliance", "status")).lower()),
+        passed=_VERDICTS.get((pick_text(event, "compliance", "status") or pick_text(event, "status_code")).lower()),
         suppressed=pick(event, "status") == "Suppressed",
         controls=tuple(name for number in numbers if (name := f"iso27001:{number}") in load_controls()),
     )
