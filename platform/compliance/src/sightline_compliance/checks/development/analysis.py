@@ -10,9 +10,7 @@ from sightline_compliance.checking import Result, check
 from sightline_compliance.collectors.binding import Origin, Subject, bind
 from sightline_compliance.collectors.development.accepted_problems import Objection, Problem, conclude
 from sightline_compliance.collectors.development.analysers import check_tools, is_static, select_tools
-from sightline_compliance.collectors.development.input_files import (
-    expand,
-)
+from sightline_compliance.collectors.development.input_files import expand
 from sightline_compliance.collectors.development.product import compare_files, compare_repository
 from sightline_compliance.collectors.development.report_age import describe_time, describe_version
 from sightline_compliance.collectors.development.sarif import SEVERITIES, Run, read_sarif
@@ -24,10 +22,12 @@ def _bind_static(project: Project, runs: Sequence[tuple[str, Run]]) -> Iterator[
     tools = {run.tool for _, run in runs}
     yield from check_tools(project, tools)
     advice = "analyse the code that `development.source` names, and list its files in `artifacts`"
-    for name, run in (pair for pair in runs if pair[1].tool in select_tools(project, tools)):
+    for name, run in runs:
         subject, files = compare_repository(project, run.repository, run.commits), compare_files(project, run.files)
         subject = files if subject.own is None or files.own is False else subject
         failure, covered = run.failure and f"{run.tool} {run.failure}", len(run.files) if run.hosts else run.covered
+        if run.tool not in select_tools(project, tools):
+            subject, covered = Subject(own=True), 1  # Nothing is proven by it, but its findings must be current.
         yield from bind(project, Origin(name, run.time, subject, covered, advice, failure, run.commits))
 
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from sightline_compliance.checking import Result, check
@@ -91,10 +90,7 @@ def check_gitops(project: Project) -> Result:
     revisions = {env.summary.name: env.summary.revision for env in environments}
     unchecked = [env.summary.name for env in environments if env.summary.digests is None]
     facts = {"applications": applications, "revisions": revisions, "edits_not_checked": unchecked}
-    declared = [f"{name} has no digests that would show edits by hand: render it again" for name in unchecked]
-    return replace(
-        report_findings("gitops-deployment", list_eks_clusters(project), problems, **facts), declared=declared
-    )
+    return report_findings("gitops-deployment", list_eks_clusters(project), problems, **facts)
 
 
 @check(
@@ -134,7 +130,7 @@ def check_injection(project: Project) -> Result:
 @check(
     "deployment-gates",
     "Running system: every critical service has a deployment gate with a rule that can stop a deployment",
-    controls={"iso27001:A.8.32": "A change is held back while the service is unhealthy."},
+    controls={"iso27001:A.8.32": "A gate can hold a change back. That pipelines ask it is not shown."},
     fix="Generate gates with `sightline slo gates`, without a dry run, and push them.",
 )
 def check_gates(project: Project) -> Result:
