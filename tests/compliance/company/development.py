@@ -35,6 +35,8 @@ jobs:
         env:
           TITLE: ${{{{ github.event.pull_request.title }}}}
 """,
+    "SECURITY.md": "Report vulnerabilities to security@example.test.\n",
+    "renovate.json": '{"extends": ["config:recommended"]}\n',
     "Dockerfile": f"FROM python:3.11-slim@sha256:{'a' * 64}\nCOPY shop.py .\n",
     "requirements.txt": "".join(f"{name}=={version} --hash=sha256:{'b' * 64}\n" for name, version in PACKAGES.items()),
     "shop.py": 'import os\n\nTOKEN = os.environ["TOKEN"]\n',
@@ -220,6 +222,8 @@ VIOLATIONS = {
     "workflow-permissions": _replace(WORKFLOW, "{contents: read}", "write-all"),
     "workflow-injection": _replace(WORKFLOW, "$TITLE", "${{ env.TITLE }}"),
     "tracked-secrets": _replace("source/shop.py", 'os.environ["TOKEN"]', f'"ghp_{hashlib.sha256().hexdigest()[:36]}"'),
+    "dependency-updates": _replace("source/renovate.json", "}", ""),
+    "security-policy": _replace("source/SECURITY.md", "security@example.test", "us"),
     "code-owners": _replace("source/.github/CODEOWNERS", "* ", "*.py "),
     "branch-protection": _answer(RULES, lambda body, _now: body.pop()),
     "reviews-required": _answer(

@@ -211,7 +211,7 @@ def test_saved_responses_give_the_same_results_and_have_no_secrets(shop, monkeyp
     expected = {name: save(shop, bodies).run(name) for name in names}
     generate(shop.root / "key")
     head = {"version": "sightline/compliance/v1", "system": "shop", "keys": [{"public": "key.pub"}]}
-    shop.write({"compliance.yaml": head | {"development": shop.section}})
+    shop.write({"compliance.yaml": head | {"development": shop.section | {"source": "not-checked-out"}}})
     (shop.root / "github.json").unlink()
     monkeypatch.chdir(shop.root)
     monkeypatch.setattr(_options, "read_clock", lambda: shop.now)

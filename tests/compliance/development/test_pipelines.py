@@ -114,7 +114,7 @@ include:
 variables: {{GOOD: a{DIGEST}, BAD: {{value: "b:1"}}}}
 default: {{image: $GOOD, services: [{{name: "db:1"}}]}}
 .base: {{image: {{name: "${{BAD}}"}}}}
-test:
+spec:
   image: !reference [.base, image]
   script: [[pip install a]]
 """

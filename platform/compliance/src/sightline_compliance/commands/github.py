@@ -39,7 +39,7 @@ def command(out: Path, file: Path, *, as_json: bool) -> int:
     configuration = _options.require_configuration(file, console, as_json=as_json)
     development = configuration.spec.development
     live = replace(require(development.github, "development.github"), responses="")
-    project = Project(configuration.root, _options.read_clock(), os.environ, replace(development, github=live))
+    project = Project(configuration.root, _options.read_clock(), os.environ, replace(development, github=live, source=""))
     responses, refused = project.once(connect), {}
     with closing(responses):
         Repository(project).get()

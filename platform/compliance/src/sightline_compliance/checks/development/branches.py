@@ -124,10 +124,8 @@ def check_reviews(project: Project) -> Result:
     summary = f"{count_of(len(changes.pulls), 'pull request')} and {count_of(len(changes.direct), 'direct commit')}"
     summary += f" on {changes.branch} of {repository.label}"
     summary += f"; {len(earlier)} changed after an approval" if earlier else ""
-    period = format_duration(repository.settings.period)
-    return repository.conclude(
-        "reviews-given", summary, problems, period=period, approved_before_last_commit=shorten(earlier)
-    )
+    facts = {"period": format_duration(repository.settings.period), "approved_before_last_commit": shorten(earlier)}
+    return repository.conclude("reviews-given", summary, problems, **facts)
 
 
 def _find_approvals(repository: Repository, pull: Pull) -> dict[str, Any]:
@@ -168,9 +166,8 @@ def check_required(project: Project) -> Result:
     ]
     required = sorted({name for layer in protection.layers for name in layer.checks})
     summary = f"{count_of(len(names), 'security check')} on {protection.branch} of {repository.label}"
-    return repository.conclude(
-        "required-checks", summary, [*problems, *_doubt_names(project, names)], required=required
-    )
+    doubts = _doubt_names(project, names)
+    return repository.conclude("required-checks", summary, [*problems, *doubts], required=required)
 
 
 @check(

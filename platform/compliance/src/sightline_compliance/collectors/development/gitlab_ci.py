@@ -13,7 +13,7 @@ from sightline_compliance.collectors.development.workflows import Use
 from sightline_compliance.project.model import Project
 from sightline_core.typed_values import mapping, pick, pick_list, pick_text
 
-_NO_JOBS = frozenset({"cache", "image", "include", "services", "spec", "stages", "variables", "workflow"})
+_NO_JOBS = frozenset({"cache", "image", "include", "services", "stages", "variables", "workflow"})
 
 
 def list_gitlab_uses(project: Project) -> Iterator[Use]:
