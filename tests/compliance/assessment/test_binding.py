@@ -127,3 +127,16 @@ def test_no_control_needs_a_supplementary_check(small, use):
     """One that is not configured is left out."""
     use("scorecard", {})
     assert small.run()["controls"][REVIEW]["status"] == "proven"
+
+
+def test_suppressions_in_manifests_are_exceptions_until_they_end(configuration):
+    """Without an end, the check is declared."""
+    file = configuration.root / "operations/kubernetes/billing.yaml"
+    text, states = file.read_text(), []
+    for end in ("", " (until 2026-07-01)", " (until 2026-01-01)"):
+        note = f"metadata: {{annotations: {{sightline/suppress-KUBE010: a tag{end}}}, "
+        file.write_text(text.replace("metadata: {", note, 1))
+        (seen,) = observe(configuration, [configuration.checks["images-pinned"]], lambda: company.NOW, {})
+        states.append((len(seen.exceptions), bool(seen.declared)))
+    file.write_text(text)
+    assert states == [(1, True), (1, False), (0, False)]

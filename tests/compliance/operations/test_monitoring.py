@@ -4,6 +4,7 @@ from datetime import timedelta
 
 import pytest
 
+from sightline_compliance.checking import NotConfiguredError
 from sightline_core.errors import SightlineError
 from tests.compliance.operations.company import servers
 from tests.compliance.operations.company.servers import INCIDENTS, MONITORS, RULES, SLOS, change_answers
@@ -154,3 +155,23 @@ def test_an_slo_needs_a_valid_spec_and_a_scenario(root):
     write(root, "slos/billing.yaml", text.replace("99.5", "101"))
     with pytest.raises(SightlineError, match="have errors"):
         run("slos-defined", root)
+
+
+@pytest.mark.parametrize(
+    ("name", "key", "body"),
+    [
+        ("alerts-resolved", MONITORS, [QUIET | {"overall_state": "No Data"}]),
+        ("incidents-triaged", INCIDENTS, {"incidents": [servers.make_incident("new", NOW)]}),
+    ],
+)
+def test_a_pass_over_nothing_is_no_evidence(root, name, key, body):
+    """No monitor could have alerted, and nobody has given a verdict."""
+    answer(root, key, body)
+    with pytest.raises(NotConfiguredError, match="nothing to examine"):
+        run(name, root)
+
+
+def test_monitors_that_name_neither_environment_nor_service_are_declared(root):
+    """They may be those of another product."""
+    answer(root, MONITORS, [QUIET | {"tags": []}])
+    assert "add the tag `env`" in run("alerts-resolved", root).declared[0]

@@ -1,6 +1,7 @@
 """The checks of Vault, beyond their seeded violations."""
 
 import json
+import re
 from datetime import timedelta
 
 import pytest
@@ -38,7 +39,7 @@ def test_manifests_alone_can_fail_a_check_that_they_cannot_pass(root):
 def test_a_suppression_is_shown_until_it_expires(root):
     """Then the check of its subject fails."""
     assert "VLT104 of StatefulSet/vault" in run("vault-tls", root).facts["suppressed"][0]
-    writing.replace_text(root, VAULT, "monthly restart.", "monthly restart (until 2026-01-01)")
+    writing.replace_text(root, VAULT, "until 2027-12-31", "until 2026-01-01")
     assert "expired" in run("vault-tls", root).problems[0]
     assert run("vault-hardening", root).problems == []
 
@@ -111,3 +112,12 @@ def test_an_open_endpoint_is_no_problem_of_backups(root):
     """The checklist has both in one point."""
     writing.replace_text(root, VAULT, "disable_mlock = true", "disable_mlock = true\n    raw_storage_endpoint = true")
     assert ("VLT147" in run("vault-hardening", root).problems[0], run("vault-storage", root).problems) == (True, [])
+
+
+@pytest.mark.parametrize("name", ["vault-policies", "vault-token-lifetimes"])
+def test_a_spec_without_policies_and_roles_is_no_evidence_about_them(root, name):
+    """Nothing in it can be too broad."""
+    file = root / "operations/vault/spec.yaml"
+    file.write_text(re.sub(r"(?s)\npolicies:.*(?=\noperators:)", "", file.read_text()))
+    with pytest.raises(NotConfiguredError, match="nothing to examine"):
+        run(name, root)

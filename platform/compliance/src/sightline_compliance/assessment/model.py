@@ -193,10 +193,11 @@ class Verdict:
 
     @property
     def is_incomplete(self) -> bool:
-        """Whether it has no evidence, or is partly proven and lacks a check's result or a declaration of the rest."""
+        """Whether it has no evidence, or still needs a check's result or a declaration of what is not proven."""
         waiting = any(item.state in {State.NOT_CONFIGURED, State.NOT_RUN} for item in self.evidence)
         partial = self.status is Status.PARTLY_PROVEN and (waiting or not self.declarations)
-        return partial or self.status is Status.NO_EVIDENCE
+        undeclared = self.status is Status.DECLARED and waiting and not self.declarations
+        return partial or undeclared or self.status is Status.NO_EVIDENCE
 
     @property
     def remains(self) -> str:

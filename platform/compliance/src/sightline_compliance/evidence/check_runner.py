@@ -49,22 +49,14 @@ def observe(
 ) -> Iterator[Observation]:
     """Run the checks. The values of secret environment variables and logins in URLs are removed from what they say."""
     spec = configuration.spec
-    shared = Project(
-        configuration.root,
-        clock(),
-        environ,
-        spec.development,
-        spec.operations,
-        evidence=spec.evidence,
-        system=spec.system,
-    )
+    shared = Project(configuration.root, clock(), environ, spec.development, spec.operations, evidence=spec.evidence)
     secrets = [
         value for name, value in environ.items() if _SECRET_NAME.search(name) and len(value) >= _MIN_SECRET_LENGTH
     ]
     # If one secret is a part of another, the rest of the longer one must not remain.
     secrets.sort(key=len, reverse=True)
     for check in checks:
-        project, time = replace(shared, inputs={}), clock()
+        project, time = replace(shared, inputs={}, system=spec.system), clock()
         outcome, result = _run(check, project, secrets)
         problems = [_shorten(problem, _MAX_TEXT_LENGTH) for problem in result.problems[:_MAX_PROBLEMS]]
         if len(result.problems) > _MAX_PROBLEMS:
@@ -72,6 +64,7 @@ def observe(
         declared = [check.declared, *result.list_unproven(project.now.date())]
         if check.plugin and len(project.inputs) < 2:
             declared.append("the plug-in recorded no input: use `project.read` or `project.record`")
+        day = str(project.now.date())
         has_pass = outcome is CheckOutcome.PASSED or "declared" in result.controls.values()
         declared = [_shorten(text, _MAX_TEXT_LENGTH) for text in declared if text and has_pass]
         yield Observation(
@@ -86,7 +79,8 @@ def observe(
             inputs=_limit_inputs(project.inputs, secrets),
             configuration=configuration.digest,
             declared=tuple(declared[:_MAX_REASONS]),
-            exceptions=tuple(result.exceptions),
+            # For a built-in check, a suppression that has ended hides nothing.
+            exceptions=tuple(risk for risk in result.exceptions if check.plugin or (risk.expires or day) >= day),
             controls=result.controls,
         )
 

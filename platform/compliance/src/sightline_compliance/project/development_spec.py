@@ -109,7 +109,7 @@ class Tests:
         """Return the patterns of each kind of test, requirement and threat, by the path of their field."""
         kinds = ("security", "abuse", "fuzz", "regression", "stress")
         named = {(kind, name): own for kind in ("requirements", "threats") for name, own in getattr(self, kind).items()}
-        return {**{(kind,): getattr(self, kind) for kind in kinds}, **named}
+        return dict([*(((kind,), getattr(self, kind)) for kind in kinds), *named.items()])
 
 
 @spec_class

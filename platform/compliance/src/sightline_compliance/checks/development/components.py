@@ -6,12 +6,7 @@ from collections import Counter
 from typing import TYPE_CHECKING, Any
 
 from sightline_compliance.checking import Result, check
-from sightline_compliance.collectors.development.accepted_problems import (
-    OwnWord,
-    Problem,
-    conclude,
-    find_acceptance,
-)
+from sightline_compliance.collectors.development.accepted_problems import OwnWord, Problem, conclude
 from sightline_compliance.collectors.development.product import list_missing, list_shipped
 from sightline_compliance.collectors.development.sboms import bind_sboms, list_versions, read_sboms
 from sightline_compliance.project.model import Project, require
@@ -85,9 +80,7 @@ def check_licences(project: Project) -> Result:
     counts = Counter(text for texts in stated.values() for text in texts)
     refused = {text for text in counts if not _is_allowed(text, allowed, licensing)}
     problems = list(bind_sboms(project))
-    if unlisted := [
-        item for item in _list_unlisted(project) if not find_acceptance(project, "sbom-complete", item.where)
-    ]:
+    if unlisted := _list_unlisted(project):
         problems.append(OwnWord(f"{unlisted[0].text}: add it, or correct `development.dependencies.shipped`"))
     problems += [Problem(component.key, "states no licence") for component, texts in stated.items() if not texts]
     problems += [

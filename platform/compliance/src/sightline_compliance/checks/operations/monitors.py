@@ -137,12 +137,8 @@ def check_runbooks(project: Project) -> Result:
     problems += [f"{_name(item)} names none of the runbooks" for item in urgent if not pages & _list_pages(item)]
     if not urgent:
         problems.append("no monitor is urgent")
-    return Result(
-        f"{count_of(len(urgent), 'urgent monitor')}, {count_of(len(pages), 'runbook')}",
-        problems,
-        {},
-        _check_subject(project),
-    )
+    summary = f"{count_of(len(urgent), 'urgent monitor')}, {count_of(len(pages), 'runbook')}"
+    return Result(summary, problems, declared=_check_subject(project))
 
 
 @check(

@@ -78,8 +78,7 @@ def check_audit(project: Project) -> Result:
 def check_policies(project: Project) -> Result:
     """Report the findings about policies and accounts."""
     policies = {spec.name: [policy.name for policy in spec.policies] for spec in list_specs(project)}
-    result = report_findings("vault-policies", project, policies=policies)
-    return require_coverage(result, sum(map(len, policies.values())), "Vault's spec has no policy")
+    return _require_workloads(project, report_findings("vault-policies", project, policies=policies))
 
 
 @check(
@@ -95,9 +94,7 @@ def check_policies(project: Project) -> Result:
 def check_tokens(project: Project) -> Result:
     """Report roles with long-lived tokens."""
     roles = {f"{role.cluster}/{role.name}": role.max_ttl for spec in list_specs(project) for role in spec.roles}
-    return require_coverage(
-        report_findings("vault-token-lifetimes", project, max_ttl=roles), len(roles), "Vault's spec has no role"
-    )
+    return _require_workloads(project, report_findings("vault-token-lifetimes", project, max_ttl=roles))
 
 
 @check(
@@ -201,6 +198,14 @@ def check_drift(project: Project) -> Result:
     compared = {change.name: str(change.action) for change in planned.changes}
     project.record(f"the plan against {vault.address}", json.dumps(compared, sort_keys=True).encode())
     return Result(f"{count_of(len(compared), 'object')} at {vault.address}", problems, {"objects": compared})
+
+
+def _require_workloads(project: Project, result: Result) -> Result:
+    """Every spec has the roles of Vault's own jobs, which say nothing about the product."""
+    from sightline_vault.model.derived_names import ADMIN_ROLE, METRICS_ROLE, SNAPSHOT_ROLE
+
+    roles = {role.name for spec in list_specs(project) for role in spec.roles}
+    return require_coverage(result, len(roles - {ADMIN_ROLE, METRICS_ROLE, SNAPSHOT_ROLE}), "no workload has a role")
 
 
 def _connect(project: Project) -> VaultClient:

@@ -60,7 +60,10 @@ def match(text: str, pattern: str) -> bool:
 
 
 def conclude(project: Project, check: str, summary: str, problems: Iterable[Objection], **facts: Any) -> Result:
-    """Return the result of a check. Accepted and suppressed problems become its exceptions."""
+    """Return the result of a check. Accepted and suppressed problems become its exceptions.
+
+    `check` is its name in `development.accepted`, and empty if nothing of it can be accepted.
+    """
     left, declared, accepted = [], [], []
     for problem in dict.fromkeys(problems):
         if isinstance(problem, OwnWord):

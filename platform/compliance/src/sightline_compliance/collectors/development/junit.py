@@ -97,7 +97,7 @@ def _read_report(project: Project, name: str) -> Report:
 def _has_own_tests(project: Project, cases: list[Element]) -> bool:
     """Whether most tests are named after a file of the source code with its folder, or after a package of Go."""
     known = project.once(_list_test_names) if project.development.source else set()
-    names = [_SEPARATOR.split(case.get("file") or case.get("classname", "")) for case in cases]
+    names = [_SEPARATOR.split(case.get("file") or case.get("classname") or "") for case in cases]
     return 2 * sum(not known.isdisjoint([(parts[0],), *pairwise(parts)]) for parts in names) > len(names)
 
 

@@ -130,7 +130,7 @@ def _describe_findings(
                 for item in checks
             ]
             files += [item.file for item in checks if item.file]
-            files += [assessment.record] if assessment.record else []
+            files += [assessment.record] if assessment.record and verdict.declarations else []
         else:
             evidence = [
                 assessment.evidence[item.check.id] for item in verdict.evidence if item.state is not State.NOT_RUN
