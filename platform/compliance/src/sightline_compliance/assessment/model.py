@@ -261,7 +261,7 @@ class Assessment:
         controls: dict[tuple[str, AcceptedRisk], list[str]] = {}
         for name, verdict in self.verdicts.items():
             for item in verdict.evidence if verdict.status is not Status.NOT_APPLICABLE else ():
-                off = [AcceptedRisk("the check is switched off", item.detail)] * (item.state is State.SWITCHED_OFF)
+                off = [AcceptedRisk("the check is switched off", item.detail)] if item in verdict.switched_off else []
                 for risk in dict.fromkeys((*item.exceptions, *off)):
                     controls.setdefault((item.check.id, risk), []).append(name)
         return controls

@@ -9,9 +9,9 @@ from typing import Any
 from urllib.parse import quote
 
 from sightline_compliance.checking import NotConfiguredError, Result, check
-from sightline_compliance.collectors.binding import Origin, bind
 from sightline_compliance.collectors.development.accepted_problems import Objection, conclude, shorten
 from sightline_compliance.collectors.development.analysers import check_tools, select_tools
+from sightline_compliance.collectors.development.binding import Origin, bind
 from sightline_compliance.collectors.development.github import Repository
 from sightline_compliance.collectors.development.input_files import count_days, parse_time
 from sightline_compliance.collectors.development.product import compare_remotes

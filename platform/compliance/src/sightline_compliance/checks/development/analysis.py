@@ -7,9 +7,9 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 
 from sightline_compliance.checking import Result, check
-from sightline_compliance.collectors.binding import Origin, Subject, bind
 from sightline_compliance.collectors.development.accepted_problems import Objection, Problem, conclude
 from sightline_compliance.collectors.development.analysers import check_tools, is_static, select_tools
+from sightline_compliance.collectors.development.binding import Origin, Subject, bind
 from sightline_compliance.collectors.development.input_files import expand
 from sightline_compliance.collectors.development.product import compare_files, compare_repository
 from sightline_compliance.collectors.development.report_age import describe_time, describe_version

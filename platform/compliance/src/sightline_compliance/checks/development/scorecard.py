@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from sightline_compliance.checking import Result, check
-from sightline_compliance.collectors.binding import Origin, bind
 from sightline_compliance.collectors.development.accepted_problems import Problem, conclude_by_control
+from sightline_compliance.collectors.development.binding import Origin, bind
 from sightline_compliance.collectors.development.input_files import parse_time, read_json
 from sightline_compliance.collectors.development.product import compare_repository
 from sightline_compliance.project.model import Project, require

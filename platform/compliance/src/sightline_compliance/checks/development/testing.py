@@ -7,8 +7,8 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from sightline_compliance.checking import Check, Result, check
-from sightline_compliance.collectors.binding import Origin, bind
 from sightline_compliance.collectors.development.accepted_problems import Objection, conclude, match
+from sightline_compliance.collectors.development.binding import Origin, bind
 from sightline_compliance.collectors.development.coverage import read_coverage
 from sightline_compliance.collectors.development.input_files import expand
 from sightline_compliance.collectors.development.junit import read_reports

@@ -7,8 +7,8 @@ from collections.abc import Sequence
 from typing import Any
 
 from sightline_compliance.checking import Result, check
-from sightline_compliance.collectors.binding import bind
 from sightline_compliance.collectors.development.accepted_problems import Objection, Problem, conclude
+from sightline_compliance.collectors.development.binding import bind
 from sightline_compliance.collectors.development.input_files import count_days
 from sightline_compliance.collectors.development.report_age import check_time, describe_time
 from sightline_compliance.collectors.development.sarif import SEVERITIES

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections import Counter
 
 from sightline_compliance.checking import Result, check
-from sightline_compliance.collectors.binding import Origin, Subject, bind
 from sightline_compliance.collectors.development.accepted_problems import Objection, Problem, conclude_by_control
+from sightline_compliance.collectors.development.binding import Origin, Subject, bind
 from sightline_compliance.collectors.development.input_files import expand
 from sightline_compliance.collectors.development.sarif import SEVERITIES
 from sightline_compliance.collectors.operations.ocsf import Finding, read_findings

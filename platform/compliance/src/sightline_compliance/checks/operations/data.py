@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from sightline_compliance.checking import Result, check
-from sightline_compliance.collectors.binding import require_coverage
+from sightline_compliance.collectors.development.binding import require_coverage
 from sightline_compliance.collectors.operations.clusters import list_eks_clusters, list_environments, report_findings
 from sightline_compliance.project.model import Project
 from sightline_compliance.project.time_values import DAY

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from sightline_compliance.checking import Result, check
-from sightline_compliance.collectors.binding import require_coverage
+from sightline_compliance.collectors.development.binding import require_coverage
 from sightline_compliance.collectors.operations.datadog import find_settings, query_metric
 from sightline_compliance.project.model import Project, require
 from sightline_compliance.project.time_values import DAY

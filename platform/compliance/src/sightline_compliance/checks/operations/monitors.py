@@ -7,7 +7,7 @@ from pathlib import PurePosixPath
 from typing import TYPE_CHECKING, Any
 
 from sightline_compliance.checking import Result, check
-from sightline_compliance.collectors.binding import require_coverage
+from sightline_compliance.collectors.development.binding import require_coverage
 from sightline_compliance.collectors.operations.datadog import (
     connect,
     find_settings,

@@ -7,8 +7,8 @@ from datetime import datetime
 from typing import Any
 
 from sightline_compliance.checking import Result, check
-from sightline_compliance.collectors.binding import Origin, Subject, bind
 from sightline_compliance.collectors.development.accepted_problems import Objection, conclude
+from sightline_compliance.collectors.development.binding import Origin, Subject, bind
 from sightline_compliance.collectors.operations.snapshot_reports import load_keys, read_envelopes
 from sightline_compliance.collectors.operations.vault import list_specs
 from sightline_compliance.project.model import Project, require

@@ -6,7 +6,7 @@ import json
 from typing import TYPE_CHECKING
 
 from sightline_compliance.checking import Result, check
-from sightline_compliance.collectors.binding import require_coverage
+from sightline_compliance.collectors.development.binding import require_coverage
 from sightline_compliance.collectors.operations.findings import describe
 from sightline_compliance.collectors.operations.vault import list_specs, report_findings
 from sightline_compliance.project.model import Project, require

@@ -7,8 +7,8 @@ from dataclasses import dataclass
 from itertools import pairwise
 from typing import TYPE_CHECKING, Literal
 
-from sightline_compliance.collectors.binding import Origin, Subject, bind
 from sightline_compliance.collectors.development.accepted_problems import Objection
+from sightline_compliance.collectors.development.binding import Origin, Subject, bind
 from sightline_compliance.collectors.development.checkout import find_source
 from sightline_compliance.collectors.development.input_files import expand, parse_time, parse_xml, read_content
 from sightline_compliance.collectors.development.product import is_checked_out

@@ -6,7 +6,7 @@ import re
 from collections.abc import Collection, Iterable
 from urllib.parse import unquote
 
-from sightline_compliance.collectors.binding import Subject
+from sightline_compliance.collectors.development.binding import Subject
 from sightline_compliance.collectors.development.checkout import find_source, list_remotes
 from sightline_compliance.collectors.development.input_files import expand
 from sightline_compliance.collectors.development.lock_finder import find_locked

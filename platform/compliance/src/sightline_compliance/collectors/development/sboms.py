@@ -8,8 +8,8 @@ from dataclasses import replace
 from typing import TYPE_CHECKING
 from urllib.parse import unquote
 
-from sightline_compliance.collectors.binding import Origin, Subject, bind
 from sightline_compliance.collectors.development.accepted_problems import Objection, OwnWord
+from sightline_compliance.collectors.development.binding import Origin, Subject, bind
 from sightline_compliance.collectors.development.input_files import expand, parse_time, read_content
 from sightline_compliance.collectors.development.locks import is_lock
 from sightline_compliance.collectors.development.product import Versioned, compare_packages, is_named

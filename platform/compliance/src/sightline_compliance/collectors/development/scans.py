@@ -8,7 +8,7 @@ from dataclasses import dataclass, replace
 from datetime import UTC, datetime
 from typing import TYPE_CHECKING, Any
 
-from sightline_compliance.collectors.binding import Origin, Subject
+from sightline_compliance.collectors.development.binding import Origin, Subject
 from sightline_compliance.collectors.development.input_files import expand, parse_time, read_content, read_json
 from sightline_compliance.collectors.development.product import (
     Versioned,

@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from sightline_compliance.checking import NotConfiguredError, Result
-from sightline_compliance.collectors.binding import require_coverage
+from sightline_compliance.collectors.development.binding import require_coverage
 from sightline_compliance.collectors.operations.files import Texts, read_files
 from sightline_compliance.collectors.operations.findings import describe, find_code, list_suppressions, require_readable
 from sightline_compliance.project.model import Project, require
