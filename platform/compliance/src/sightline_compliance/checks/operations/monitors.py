@@ -7,7 +7,7 @@ from pathlib import PurePosixPath
 from typing import TYPE_CHECKING, Any
 
 from sightline_compliance.checking import Result, check
-from sightline_compliance.collectors.binding import require_coverage
+from sightline_compliance.collectors.development.binding import require_coverage
 from sightline_compliance.collectors.operations.datadog import (
     connect,
     find_settings,
@@ -137,12 +137,8 @@ def check_runbooks(project: Project) -> Result:
     problems += [f"{_name(item)} names none of the runbooks" for item in urgent if not pages & _list_pages(item)]
     if not urgent:
         problems.append("no monitor is urgent")
-    return Result(
-        f"{count_of(len(urgent), 'urgent monitor')}, {count_of(len(pages), 'runbook')}",
-        problems,
-        {},
-        _check_subject(project),
-    )
+    summary = f"{count_of(len(urgent), 'urgent monitor')}, {count_of(len(pages), 'runbook')}"
+    return Result(summary, problems, declared=_check_subject(project))
 
 
 @check(
