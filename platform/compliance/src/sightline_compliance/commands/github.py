@@ -37,9 +37,9 @@ def command(out: Path, file: Path, *, as_json: bool) -> int:
 
     console = Console.detect()
     configuration = _options.require_configuration(file, console, as_json=as_json)
-    development = configuration.spec.development
+    development = replace(configuration.spec.development, source="")  # saving needs no checkout
     live = replace(require(development.github, "development.github"), responses="")
-    project = Project(configuration.root, _options.read_clock(), os.environ, replace(development, github=live, source=""))
+    project = Project(configuration.root, _options.read_clock(), os.environ, replace(development, github=live))
     responses, refused = project.once(connect), {}
     with closing(responses):
         Repository(project).get()

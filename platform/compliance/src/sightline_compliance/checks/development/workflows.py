@@ -52,7 +52,7 @@ def _summarise(workflows: Sequence[Workflow]) -> str:
     "Pipelines name actions, includes and images by commit or digest, and have no known unpinned install command",
     controls={
         "ssdf:PO.3.2": "The actions, includes and images of jobs cannot be replaced by moving a tag.",
-        "samm:I-SB-2-A": "References and known install commands are pinned; other commands and called files are not read.",
+        "samm:I-SB-2-A": "References and known install commands are pinned; others and called files are not read.",
         "iso27001:A.5.21": "A publisher cannot replace an action, an include or a job's image that the pipeline names.",
     },
     fix="Write `OWNER/NAME@COMMIT` and `IMAGE@sha256:…`; install from a lock file, and verify downloads by checksum.",
