@@ -14,7 +14,9 @@ from sightline_compliance.checks.development import (
     branches,
     components,
     dependencies,
+    maintenance,
     releases,
+    scorecard,
     source,
     testing,
     vulnerabilities,
@@ -32,7 +34,9 @@ _MODULES = (
     branches,
     components,
     dependencies,
+    maintenance,
     releases,
+    scorecard,
     source,
     testing,
     vulnerabilities,
@@ -51,6 +55,7 @@ class Shop:
             (self.root / name).parent.mkdir(parents=True, exist_ok=True)
             text = content if isinstance(content, str | bytes) else json.dumps(content)
             (self.root / name).write_bytes(text if isinstance(text, bytes) else text.encode())
+            os.utime(self.root / name, (self.now.timestamp(),) * 2)
         self.section |= section
         return self
 

@@ -12,7 +12,7 @@ RULES = f"/rules/branches/main?{PAGE}"
 COMMITS = f"/commits?sha=main&{PAGE}"
 SETTINGS = {
     "repository": NAME,
-    "security_checks": ["analyse"],
+    "security_checks": ["CodeQL"],
     "environments": ["production"],
     "alerts": ["dependabot", "code-scanning", "secret-scanning"],
 }
@@ -47,7 +47,7 @@ def describe_repository(now):
     reviews = {"required_approving_review_count": 1, "dismiss_stale_reviews_on_push": True}
     rules = [
         {"type": "pull_request", "parameters": reviews},
-        {"type": "required_status_checks", "parameters": {"required_status_checks": [{"context": "analyse"}]}},
+        {"type": "required_status_checks", "parameters": {"required_status_checks": [{"context": "CodeQL"}]}},
         {"type": "deletion"},
         {"type": "non_fast_forward"},
     ]
@@ -76,7 +76,7 @@ def describe_repository(now):
         f"/keys?{PAGE}": [{"id": 4, "read_only": True}],
         f"/environments?{PAGE}": {"environments": [production]},
         f"/dependabot/alerts?state=open&{PAGE}": [alert | {"security_advisory": {"severity": "high"}}],
-        f"/code-scanning/analyses?{REF}&{PAGE}": [{"created_at": ago(now, 1), "error": ""}],
+        f"/code-scanning/analyses?{REF}&{PAGE}": [{"created_at": ago(now, 1), "error": "", "tool": {"name": "CodeQL"}}],
         f"/code-scanning/alerts?state=open&{REF}&{PAGE}": [alert | {"rule": {"security_severity_level": "medium"}}],
         f"/secret-scanning/alerts?state=open&hide_secret=true&{PAGE}": [],
         "/private-vulnerability-reporting": {"enabled": True},
@@ -89,7 +89,9 @@ def describe_repository(now):
         bodies |= {
             f"/commits/{sha(number)}/pulls?{PAGE}": [pull | {"base": {"ref": "main"}, "head": {"sha": head}}],
             f"/pulls/{number}/reviews?{PAGE}": [review | {"author_association": "MEMBER"}],
-            f"/commits/{head}/check-runs?{PAGE}": {"check_runs": [{"name": "analyse", "conclusion": "success"}]},
+            f"/commits/{head}/check-runs?{PAGE}": {
+                "check_runs": [{"name": "CodeQL", "conclusion": "success", "completed_at": ago(now, days + 1)}]
+            },
         }
     return bodies
 

@@ -105,6 +105,12 @@ class Tests:
         default_factory=dict
     )
 
+    def list_groups(self) -> dict[tuple[str, ...], Texts]:
+        """Return the patterns of each kind of test, requirement and threat, by the path of their field."""
+        kinds = ("security", "abuse", "fuzz", "regression", "stress")
+        named = {(kind, name): own for kind in ("requirements", "threats") for name, own in getattr(self, kind).items()}
+        return dict([*(((kind,), getattr(self, kind)) for kind in kinds), *named.items()])
+
 
 @spec_class
 class Analysis:
@@ -113,6 +119,18 @@ class Analysis:
     static: Annotated[Texts, Doc("Of tools that read the code.")] = ()
     dynamic: Annotated[Texts, Doc("Of tools that test the running application.")] = ()
     fail_on: Annotated[Literal["critical", "high", "medium", "low"], Doc("The least severity that fails.")] = "high"
+    tools: Annotated[Texts, Doc("The static tools that count, also in code scanning; by default well-known ones.")] = ()
+    targets: Annotated[Texts, Doc("The hosts at which dynamic tools test the product.")] = ()
+
+
+@spec_class
+class Scorecard:
+    """The results of OpenSSF Scorecard."""
+
+    results: Annotated[Text, Doc("The output of `scorecard --format json`, or of its API.")] = ""
+    min_score: Annotated[
+        Literal[1, 2, 3, 4, 5, 6, 7, 8, 9, 10], Doc("The score with which one of its checks passes.")
+    ] = 8
 
 
 @spec_class
@@ -122,6 +140,7 @@ class Accepted:
     check: Literal[
         "base-images",
         "branch-protection",
+        "cloud-findings",
         "code-owners",
         "dependency-age",
         "dependency-licences",
@@ -133,6 +152,7 @@ class Accepted:
         "reviews-given",
         "reviews-required",
         "sbom-complete",
+        "scorecard",
         "static-analysis",
         "tracked-secrets",
         "vulnerability-deadlines",
@@ -145,7 +165,10 @@ class Accepted:
         Doc("A pattern for the place with which a problem begins; `*` is any text."),
     ]
     reason: Annotated[str, Pattern(r"\s*\S[\s\S]*", why="it is empty", help="say why it is acceptable")]
-    expires: Annotated[date | None, AS_DAY, Doc("The last day on which it counts.")] = None
+    expires: Annotated[date | None, AS_DAY, Doc("The last day on which it counts. Without one, nothing is proven.")] = (
+        None
+    )
+    owner: Annotated[Text, Doc("Who answers for the risk.")] = ""
 
 
 @spec_class
@@ -160,4 +183,6 @@ class Development:
     vulnerabilities: Vulnerabilities = field(default_factory=Vulnerabilities)
     tests: Tests = field(default_factory=Tests)
     analysis: Analysis = field(default_factory=Analysis)
+    scorecard: Scorecard = field(default_factory=Scorecard)
+    aliases: Annotated[Texts, Doc("Other names of the product in SBOMs and scans, such as that of its image.")] = ()
     accepted: tuple[Accepted, ...] = ()

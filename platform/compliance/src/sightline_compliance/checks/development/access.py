@@ -30,7 +30,7 @@ def _read_organisation(repository: Repository) -> Any:
     "The organisation on GitHub requires two-factor authentication",
     controls={
         "ssdf:PO.5.1": "Access to the development platform needs a second factor.",
-        "iso27001:A.8.5": "Everybody with access to the source code signs in with a second factor.",
+        "iso27001:A.8.5": "Members and collaborators need a second factor; tokens and keys are not examined.",
     },
     fix="Require two-factor authentication in the organisation's settings. Only an owner's token can read that.",
 )
@@ -45,7 +45,7 @@ def check_two_factor(project: Project) -> Result:
         problems = ["the token may not see whether it is required"]
     else:
         problems = [] if required is True else ["it is not required"]
-    return Result(f"the owner of {repository.label}", problems)
+    return repository.conclude("two-factor", f"the owner of {repository.label}", problems)
 
 
 @check(
@@ -73,17 +73,19 @@ def check_access(project: Project) -> Result:
             problems.append(f"every member has {base} access" if base else "the token may not see the base permission")
     writers = sum(bool(pick(person, "permissions", "push")) for person in people)
     summary = f"{count_of(len(admins), 'administrator')} among {count_of(writers, 'writer')} of {repository.label}"
-    return Result(summary, shorten(problems), {"administrators": shorten(admins), "deploy_keys": len(keys)})
+    return repository.conclude(
+        "repository-access", summary, problems, administrators=shorten(admins), deploy_keys=len(keys)
+    )
 
 
 @check(
     "deployment-environments",
-    "A deployment to production needs another person's approval, and comes only from chosen branches",
+    "A deployment to a named environment needs another person's approval, and comes only from chosen branches",
     controls={
-        "ssdf:PO.5.1": "Other branches and unapproved jobs cannot reach the credentials of production.",
-        "samm:I-SD-1-A": "Only named people can let a deployment into production.",
-        "iso27001:A.8.31": "The pipeline separates production from development.",
-        "iso27001:A.8.19": "Software is installed in production only after authorisation.",
+        "ssdf:PO.5.1": "Other branches and unapproved jobs cannot reach the secrets of the named environments.",
+        "samm:I-SD-1-A": "Only named people can approve a job that uses these environments.",
+        "iso27001:A.8.31": "The environments that the project names as production take only chosen branches.",
+        "iso27001:A.8.19": "A deployment through these environments needs authorisation.",
     },
     fix="Require reviewers for the environment, prevent self-review and bypassing, and name its branches or tags.",
 )
@@ -95,7 +97,8 @@ def check_environments(project: Project) -> Result:
     problems = [
         f"{name}: {problem}" for name in names for problem in _check_environment(repository, known.get(name.lower()))
     ]
-    return Result(f"{count_of(len(names), 'environment')} of {repository.label}", problems)
+    summary = f"{count_of(len(names), 'environment')} of {repository.label}"
+    return repository.conclude("deployment-environments", summary, problems)
 
 
 def _check_environment(repository: Repository, environment: Any) -> Iterator[str]:

@@ -3,19 +3,18 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable
 from functools import cache, partial
 from typing import Any
 from urllib.parse import quote
 
 from sightline_compliance.checking import Result, check
-from sightline_compliance.collectors.development.accepted_problems import Problem, conclude, shorten
+from sightline_compliance.collectors.development.accepted_problems import Objection, OwnWord, Problem, shorten
+from sightline_compliance.collectors.development.analysers import is_static
 from sightline_compliance.collectors.development.branch_protection import read_protection
 from sightline_compliance.collectors.development.commit_reviews import Pull, read_changes
 from sightline_compliance.collectors.development.github import Repository
-from sightline_compliance.collectors.development.input_files import (
-    parse_time,
-)
+from sightline_compliance.collectors.development.github_batches import REVIEWS, RUNS
+from sightline_compliance.collectors.development.input_files import parse_time
 from sightline_compliance.project.model import Project, require
 from sightline_core.durations import format_duration
 from sightline_core.quantities import count_of
@@ -27,11 +26,17 @@ _RULES = {
     "deletion": "it can be deleted",
 }
 _DECISIONS = frozenset({"APPROVED", "CHANGES_REQUESTED", "DISMISSED"})
+_UNDATED = "passed at an unknown time"
 
 
 def _require_names(project: Project) -> tuple[str, ...]:
     settings = require(project.development.github, "development.github")
     return require(settings.security_checks, "development.github.security_checks")
+
+
+def _doubt_names(project: Project, names: tuple[str, ...]) -> list[Objection]:
+    text = "only the project says that `security_checks` test security: name one after its scanner, such as CodeQL"
+    return [] if any(is_static(project, name) for name in names) else [OwnWord(text)]
 
 
 @check(
@@ -54,7 +59,7 @@ def check_protection(project: Project) -> Result:
         for problem in protection.demand(lambda layer, rule=rule: rule in layer.rules, missing)  # type: ignore[misc]  # the default binds the variable
     ]
     rules = sorted({f"{layer.name}: {rule}" for layer in protection.layers for rule in layer.rules})
-    return conclude(project, "branch-protection", f"{protection.branch} of {repository.label}", problems, rules=rules)
+    return repository.conclude("branch-protection", f"{protection.branch} of {repository.label}", problems, rules=rules)
 
 
 @check(
@@ -77,7 +82,7 @@ def check_review_rules(project: Project) -> Result:
     ]
     most = max((layer.approvals for layer in protection.layers), default=0)
     summary = f"{protection.branch} of {repository.label} requires {count_of(most, 'approval')}"
-    return conclude(project, "reviews-required", summary, problems)
+    return repository.conclude("reviews-required", summary, problems)
 
 
 @check(
@@ -98,6 +103,7 @@ def check_reviews(project: Project) -> Result:
     earlier = []
     # Read once, and only if it is needed: each reading is hashed for the evidence.
     list_writers = cache(partial(_list_writers, repository))
+    repository.prefetch(REVIEWS, (pull.number for pull in changes.pulls))
     for pull in changes.pulls:
         approvals = _find_approvals(repository, pull)
         # Whoever can read can approve, also as `MEMBER` or `COLLABORATOR`.
@@ -110,17 +116,16 @@ def check_reviews(project: Project) -> Result:
         if len(approved) < least:
             why = f"; not counted, without write access now: {', '.join(readers)}" if readers else ""
             problems.append(Problem(f"#{pull.number}", f"was merged with {len(approved)} of {least} approvals{why}"))
-        elif pull.head not in approved:
+        elif approved.count(pull.head) < least:
             earlier.append(f"#{pull.number}")
+            # As under GitHub's rule for the most recent push, one approval of the last commit is enough.
+            if pull.head not in approved:
+                problems.append(Problem(f"#{pull.number}", "only an earlier commit than the merged one was approved"))
     summary = f"{count_of(len(changes.pulls), 'pull request')} and {count_of(len(changes.direct), 'direct commit')}"
-    return conclude(
-        project,
-        "reviews-given",
-        f"{summary} on {changes.branch} of {repository.label}",
-        problems,
-        period=format_duration(repository.settings.period),
-        approved_before_last_commit=shorten(earlier),
-    )
+    summary += f" on {changes.branch} of {repository.label}"
+    summary += f"; {len(earlier)} changed after an approval" if earlier else ""
+    facts = {"period": format_duration(repository.settings.period), "approved_before_last_commit": shorten(earlier)}
+    return repository.conclude("reviews-given", summary, problems, **facts)
 
 
 def _find_approvals(repository: Repository, pull: Pull) -> dict[str, Any]:
@@ -148,7 +153,7 @@ def _list_writers(repository: Repository) -> set[str]:
         "samm:I-SB-3-A": "A change that fails a security check is stopped.",
         "iso27001:A.8.25": "Security checks are a mandatory step of development.",
     },
-    fix="Add the check to the required status checks of the branch's ruleset.",
+    fix="Add the check to the required status checks of the branch's ruleset, or require its code scanning results.",
 )
 def check_required(project: Project) -> Result:
     """Look for each named check in the rules."""
@@ -161,52 +166,59 @@ def check_required(project: Project) -> Result:
     ]
     required = sorted({name for layer in protection.layers for name in layer.checks})
     summary = f"{count_of(len(names), 'security check')} on {protection.branch} of {repository.label}"
-    return conclude(project, "required-checks", summary, problems, required=required)
+    doubts = _doubt_names(project, names)
+    return repository.conclude("required-checks", summary, [*problems, *doubts], required=required)
 
 
 @check(
     "required-checks-passed",
-    "The security checks passed on every recent change",
+    "The security checks passed on every recent change before it was merged",
     controls={
         "ssdf:PO.4.2": "The pipeline records the result of each security check for each change.",
         "samm:V-ST-3-A": "Security tools ran in the pipeline on each change of the period.",
-        "iso27001:A.8.29": "Each change of the period passed the security tests.",
+        "iso27001:A.8.29": "The named security checks passed, or were skipped, before each merge.",
     },
-    fix="Run the check on the commit, and require it in the branch's ruleset.",
+    fix="Require the check in the branch's ruleset; test past changes now, and record that in `development.accepted`.",
 )
 def check_passed(project: Project) -> Result:
     """Read check runs and statuses. As on GitHub, a skipped check passes; but it must have run at least once."""
     names, repository = _require_names(project), Repository(project)
     changes = read_changes(repository)
-    # A merge queue runs the checks on the commit that it makes.
-    commits = {f"#{pull.number}": (pull.head, pull.merge) for pull in changes.pulls}
-    commits |= {sha[:12]: (sha, "") for sha in changes.direct}
-    problems: list[Problem | str] = []
+    repository.prefetch(RUNS, (pull.head for pull in changes.pulls))
+    problems = _doubt_names(project, names)
     counts: Counter[str] = Counter()
     for name in names:
-        outcomes = {where: _find_outcome(repository, shas, name) for where, shas in commits.items()}
+        outcomes = {f"#{pull.number}": _find_outcome(repository, pull, name) for pull in changes.pulls}
+        outcomes |= {sha[:12]: "is not known to have passed before this direct push" for sha in changes.direct}
         counts.update(outcomes.values())
-        problems += [
-            Problem(where, f"{name} {state}") for where, state in outcomes.items() if state in {"failed", "did not run"}
-        ]
+        good = {"passed", "skipped", _UNDATED}
+        problems += [Problem(where, f"{name} {state}") for where, state in outcomes.items() if state not in good]
         problems += [f"{name} was skipped on every change"] if set(outcomes.values()) == {"skipped"} else []
-    summary = f"{count_of(len(names), 'check')} on {count_of(len(commits), 'change')} of {repository.label}"
-    return conclude(project, "required-checks-passed", summary, problems, outcomes=dict(counts))
+    problems += [OwnWord("the responses lack the times of checks: save them again")] if counts[_UNDATED] else []
+    total = count_of(len(changes.pulls) + len(changes.direct), "change")
+    summary = f"{count_of(len(names), 'check')} on {total} of {repository.label}"
+    summary += "".join(f"; {counts[state]} {state}" for state in ("skipped", _UNDATED) if counts[state])
+    return repository.conclude("required-checks-passed", summary, problems, outcomes=dict(counts))
 
 
-def _find_outcome(repository: Repository, commits: Iterable[str], name: str) -> str:
+def _find_outcome(repository: Repository, pull: Pull, name: str) -> str:
+    """Return what was known of a check when the change was merged."""
     outcome = "did not run"
-    for sha in (quote(commit, safe="") for commit in commits if commit):
+    # A merge queue runs the checks on the commit that it makes.
+    for sha in (quote(commit, safe="") for commit in (pull.head, pull.merge) if commit):
         runs = repository.list_all(f"commits/{sha}/check-runs", "check_runs")
-        states = {pick_text(run, "conclusion") for run in runs if run.get("name") == name}
-        if not states:
-            statuses = repository.list_all(f"commits/{sha}/status", "statuses")
-            states = {pick_text(status, "state") for status in statuses if status.get("context") == name}
+        runs = [run for run in runs if run.get("name") == name]
+        ends = [(pick_text(run, "conclusion"), parse_time(run.get("completed_at"))) for run in runs] or [
+            (pick_text(status, "state"), parse_time(status.get("updated_at") or status.get("created_at")))
+            for status in repository.list_all(f"commits/{sha}/status", "statuses")
+            if status.get("context") == name
+        ]
+        states = {state.lower() for state, time in ends if state and (time is None or time <= pull.merged)}
         # A run is cancelled when a later one replaces it.
-        states = states - {"cancelled"} or states
-        if states - {"success", "skipped", "neutral"}:
+        if (states - {"cancelled"} or states) - {"success", "skipped", "neutral"}:
             return "failed"
         if "success" in states:
-            return "passed"
-        outcome = "skipped" if states else outcome
+            return "passed" if all(time for state, time in ends if state) else _UNDATED
+        if ends and outcome == "did not run":
+            outcome = "skipped" if states else "had not finished before the merge"
     return outcome

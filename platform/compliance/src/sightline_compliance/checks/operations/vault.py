@@ -6,6 +6,7 @@ import json
 from typing import TYPE_CHECKING
 
 from sightline_compliance.checking import Result, check
+from sightline_compliance.collectors.development.binding import require_coverage
 from sightline_compliance.collectors.operations.findings import describe
 from sightline_compliance.collectors.operations.vault import list_specs, report_findings
 from sightline_compliance.project.model import Project, require
@@ -77,7 +78,7 @@ def check_audit(project: Project) -> Result:
 def check_policies(project: Project) -> Result:
     """Report the findings about policies and accounts."""
     policies = {spec.name: [policy.name for policy in spec.policies] for spec in list_specs(project)}
-    return report_findings("vault-policies", project, policies=policies)
+    return _require_workloads(project, report_findings("vault-policies", project, policies=policies))
 
 
 @check(
@@ -93,7 +94,7 @@ def check_policies(project: Project) -> Result:
 def check_tokens(project: Project) -> Result:
     """Report roles with long-lived tokens."""
     roles = {f"{role.cluster}/{role.name}": role.max_ttl for spec in list_specs(project) for role in spec.roles}
-    return report_findings("vault-token-lifetimes", project, max_ttl=roles)
+    return _require_workloads(project, report_findings("vault-token-lifetimes", project, max_ttl=roles))
 
 
 @check(
@@ -197,6 +198,14 @@ def check_drift(project: Project) -> Result:
     compared = {change.name: str(change.action) for change in planned.changes}
     project.record(f"the plan against {vault.address}", json.dumps(compared, sort_keys=True).encode())
     return Result(f"{count_of(len(compared), 'object')} at {vault.address}", problems, {"objects": compared})
+
+
+def _require_workloads(project: Project, result: Result) -> Result:
+    """Every spec has the roles of Vault's own jobs, which say nothing about the product."""
+    from sightline_vault.model.derived_names import ADMIN_ROLE, METRICS_ROLE, SNAPSHOT_ROLE
+
+    roles = {role.name for spec in list_specs(project) for role in spec.roles}
+    return require_coverage(result, len(roles - {ADMIN_ROLE, METRICS_ROLE, SNAPSHOT_ROLE}), "no workload has a role")
 
 
 def _connect(project: Project) -> VaultClient:
