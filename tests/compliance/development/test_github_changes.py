@@ -64,7 +64,7 @@ def test_the_settings_of_another_repository_prove_nothing(shop):
     subprocess.run(["git", "-C", shop.root, "remote", "add", "origin", "https://example.test/a/b"], check=True)
     project = shop.open()
     for check in shop.checks.values():
-        if check.run.__module__.endswith(("access", "branches")):
+        if check.run.__module__.endswith(("access", "alerts", "branches")):
             assert check.run(project).declared == ["example/shop is no remote of `development.source`"], check.id
 
 

@@ -1,5 +1,6 @@
 """Checks of releases verify what they are shown."""
 
+import hashlib
 import json
 
 import pytest
@@ -8,6 +9,7 @@ from tests.compliance.company import development
 from tests.signing.forgeries.parties import KeyHolder
 from tests.signing.registry.memory import serve_registry
 from tests.signing.release.publisher import Publisher
+from tests.signing.verification.world import CONTENT, World, make_statement
 
 pytestmark = pytest.mark.slow
 CHECKS = ("release-signatures", "build-provenance", "sbom-signed")
@@ -21,6 +23,17 @@ def test_evidence_of_another_key_or_another_file_counts_for_nothing(name, shop):
         {"development/ci.pub": KeyHolder().pem} if name == "signing key" else {"development/release/shop.whl": "x"}
     )
     assert [check for check in CHECKS if not shop.problems(check)] == []
+
+
+def test_a_release_may_have_only_attestations_if_its_rule_says_so(shop):
+    """As npm's provenance, they have only its SHA-512."""
+    world = World(shop.root)
+    statement = make_statement("provenance", digest=f"sha512:{hashlib.sha512(CONTENT).hexdigest()}")
+    (shop.root / "app.bin.build.slsa").write_text(json.dumps(world.sign("alice", statement)))
+    shop.write({}, releases={"files": ["app.bin*"]})
+    for required in (True, False):
+        world.make_policy("alice", require_signature=required, attestations=[{"type": "provenance"}])
+        assert bool(shop.problems("release-signatures")) == required
 
 
 def test_a_file_is_not_its_own_second_build(shop):

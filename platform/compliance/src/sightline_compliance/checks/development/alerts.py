@@ -9,7 +9,7 @@ from typing import Any
 from urllib.parse import quote
 
 from sightline_compliance.checking import NotConfiguredError, Result, check
-from sightline_compliance.collectors.development.accepted_problems import Objection, conclude, shorten
+from sightline_compliance.collectors.development.accepted_problems import Objection
 from sightline_compliance.collectors.development.analysers import check_tools, select_tools
 from sightline_compliance.collectors.development.binding import Origin, bind
 from sightline_compliance.collectors.development.github import Repository
@@ -44,7 +44,7 @@ def _check_deadlines(
     for alert, severity in alerts:
         problems += _check_age(project, alert, f"alert {alert.get('number')} ({severity})", deadlines.find(severity))
     facts = {"open": dict(Counter(severity for _, severity in alerts))}
-    return conclude(project, "", f"{count_of(len(alerts), 'open alert')} in {repository.label}", problems, **facts)
+    return repository.conclude("", f"{count_of(len(alerts), 'open alert')} in {repository.label}", problems, **facts)
 
 
 @check(
@@ -129,7 +129,7 @@ def check_secret_scanning(project: Project) -> Result:
     )
     problems = [f"{name} is off" for name in off]
     problems += [f"alert {alert.get('number')} ({pick_text(alert, 'secret_type')}) is open" for alert in alerts]
-    return Result(f"{count_of(len(alerts), 'open alert')} in {repository.label}", shorten(problems))
+    return repository.conclude("", f"{count_of(len(alerts), 'open alert')} in {repository.label}", problems)
 
 
 @check(
@@ -157,4 +157,4 @@ def check_reporting(project: Project) -> Result:
     limit = project.development.vulnerabilities.deadlines.triage
     for report in waiting:
         problems += _check_age(project, report, f"the report {pick_text(report, 'ghsa_id')}", limit)
-    return Result(f"{count_of(len(waiting), 'report')} in triage in {repository.label}", shorten(problems))
+    return repository.conclude("", f"{count_of(len(waiting), 'report')} in triage in {repository.label}", problems)

@@ -20,7 +20,7 @@ if TYPE_CHECKING:
     from sightline_signing.provenance.requirements import Track
     from sightline_signing.verification.results import Verdict
 
-_EVIDENCE = (".sigstore.json", ".sigstore", ".bundle", ".jsonl")
+_EVIDENCE = (".sigstore.json", ".sigstore", ".bundle", ".jsonl", ".slsa", ".attestations.json")
 
 
 @dataclass(frozen=True, slots=True)
@@ -90,12 +90,13 @@ def _verify_file(project: Project, name: str, policy: Policy) -> Artifact:
     from sightline_signing.provenance.evidence import SlsaEvidence
     from sightline_signing.provenance.levels import find_levels
     from sightline_signing.verification.files import find_bundles, verify_file
+    from sightline_signing.verification.signed_bytes import File
 
     file, offline = project.root / name, project.development.releases.offline
     verdict = verify_file(file, policy, now=project.now, offline=offline)
     bundles = list(filter(Path.is_file, find_bundles(file, verdict.digest)))
     project.inputs.update({os.path.relpath(bundle, project.root): hash_file(bundle)[-64:] for bundle in bundles})
-    slsa = SlsaEvidence(policy, project.now, offline)
+    slsa = SlsaEvidence(policy, project.now, offline, artifact=File(file))
     slsa.add_files(() if verdict.digest in policy.spec.revoked else bundles)
     return Artifact(name, verdict, find_levels(verdict.digest, slsa).build)
 
@@ -112,8 +113,8 @@ def _verify_image(project: Project, name: str, policy: Policy) -> Artifact:
     if policy.find_image_rules(image.repository):
         evidence = fetch_evidence(image, project.environ)
         verdict = verify_evidence(image.repository, evidence, policy, now=project.now, offline=offline)
-        for bundle in () if verdict.digest in policy.spec.revoked else evidence.bundles:
-            slsa.add_text(bundle.content.decode(errors="replace"), bundle.where)
+        if verdict.digest not in policy.spec.revoked:
+            slsa.add_image(evidence, image.repository)
     else:
         # This refuses it without asking its registry.
         verdict = verify_image(image, policy, now=project.now, environ=project.environ, offline=offline)
