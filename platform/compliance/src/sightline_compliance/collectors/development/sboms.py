@@ -20,7 +20,7 @@ from sightline_core.typed_values import pick, pick_list, pick_text
 if TYPE_CHECKING:
     from sightline_signing.sbom.reader import Component, Sbom
 
-_NO_PACKAGES = frozenset({"file", "operating-system", "FILE", "OPERATING-SYSTEM"})
+_NO_PACKAGES = frozenset({"file", "operating-system"})
 
 
 def read_sboms(project: Project) -> dict[str, Sbom]:
@@ -74,10 +74,8 @@ def is_path(project: Project, name: str) -> bool:
 
 def _list_packages(sbom: Sbom) -> list[Component]:
     """Leave out the entries that scanners add for files, for the distribution, and for lock files."""
-    others = {
-        pick_text(entry, "name")
-        for entry in (*pick_list(sbom.document, "components"), *pick_list(sbom.document, "packages"))
-        if (kind := pick_text(entry, "type") or pick_text(entry, "primaryPackagePurpose")) in _NO_PACKAGES
-        or (kind.lower() == "application" and is_lock(pick_text(entry, "name")))
-    }
-    return [replace(item, key=unquote(item.key)) for item in sbom.components if item.purl or item.key not in others]
+    return [
+        replace(item, key=unquote(item.key))
+        for item in sbom.components
+        if item.purl or not (item.kind in _NO_PACKAGES or (item.kind == "application" and is_lock(item.key)))
+    ]
