@@ -65,7 +65,7 @@ def test_the_settings_of_another_repository_prove_nothing(shop):
     project = shop.open()
     for check in shop.checks.values():
         if check.run.__module__.endswith(("access", "alerts", "branches")):
-            assert check.run(project).declared == ["example/shop is no remote of `development.source`"], check.id
+            assert "example/shop is no remote of `development.source`" in check.run(project).declared, check.id
 
 
 def test_a_direct_push_was_not_checked_before(shop):

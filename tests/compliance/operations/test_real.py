@@ -8,6 +8,7 @@ from datetime import UTC, datetime
 
 import pytest
 
+from sightline_compliance.checking import NotConfiguredError
 from sightline_core.cli import run as run_command
 from sightline_secops.runtime.health import Health, build_series
 from tests.compliance.operations.company.writing import write
@@ -87,7 +88,10 @@ def test_the_checks_read_the_local_backend(root):
         call(address, "/api/local/v1/security/incidents/one/triage", verdict)
 
         def list_all():
-            return {name: found for name in LIVE if (found := list_problems(name, root))}
+            try:
+                return {name: found for name in LIVE if (found := list_problems(name, root))}
+            except NotConfiguredError as error:  # until the monitors are first evaluated
+                return {"no evidence": error}
 
         within(90, lambda: not list_all(), list_all)
         assert run("incidents-triaged", root, datetime.now(UTC)).facts["verdicts"] == {"attack": 1}
