@@ -8,7 +8,7 @@ import yaml
 
 from sightline_core.diagnostic_printer import render
 from sightline_signing.admission.policies import render_policies
-from sightline_signing.admission.unsupported_fields import WEAKER
+from sightline_signing.admission.unsupported_fields import DEPRECATED, STRICTER, WEAKER
 from sightline_signing.instance.renderer import render_file
 from sightline_signing.intoto import Statement
 from sightline_signing.policy.loader import read_policy
@@ -23,6 +23,9 @@ from tests.signing.provenance.evidence import CERTIFICATE, make_fields, make_pro
 from tests.signing.verification.authorities import NOW
 from tests.signing.verification.world import CI, DIGEST, REPOSITORY, World, make_statement
 from tests.support.check_pages import EXAMPLES, examples, good, hold_answer, run_example
+
+USUAL = {WEAKER, STRICTER, DEPRECATED}
+"""What a policy with the defaults of `admission` gets."""
 
 
 @pytest.mark.parametrize("name", examples("SIG", 0, 19))
@@ -54,10 +57,10 @@ def trust_files(tmp_path, monkeypatch):
 @pytest.mark.usefixtures("trust_files")
 @pytest.mark.parametrize("name", examples("SIG", 20, 39))
 def test_the_bad_admission_policy_gives_the_output_on_the_page(name):
-    """There is one finding besides the note, and nothing is rendered if it is an error."""
+    """There is one finding besides the usual ones, and nothing is rendered if it is an error."""
     code, reading = name.partition(".")[0], read_policy((EXAMPLES / name).read_text(), Path(name))
     rendered = render_policies(reading.policy)
-    (finding,) = [finding for finding in rendered.findings if finding.code != WEAKER or code == WEAKER]
+    (finding,) = [finding for finding in rendered.findings if finding.code not in USUAL - {code}]
     assert (finding.code, bool(rendered.objects)) == (code, not finding.is_error)
     hold_answer(code, render([finding], reading.sources))
 
@@ -65,10 +68,10 @@ def test_the_bad_admission_policy_gives_the_output_on_the_page(name):
 @pytest.mark.usefixtures("trust_files")
 @pytest.mark.parametrize("name", examples("SIG", 20, 39))
 def test_the_good_admission_policy_is_rendered(name):
-    """It has only the note that every policy has."""
+    """It has only the usual findings, and of its own code only the note that every policy has."""
     ((_, _, text),) = good(name.partition(".")[0])
     rendered = render_policies(read_policy(text, Path(name)).policy)
-    assert [finding.code for finding in rendered.findings] == [WEAKER]
+    assert {WEAKER} <= {finding.code for finding in rendered.findings} <= USUAL - {name.partition(".")[0]} | {WEAKER}
     assert rendered.objects
 
 

@@ -2,14 +2,15 @@
 
 import pytest
 
-from tests.signing.admission.stage import PROGRAMS, serve
+from tests.signing.admission.stage import SETUPS, serve
 from tests.signing.policies import write_public_key
 
 
-@pytest.fixture(scope="module", params=PROGRAMS)
+@pytest.fixture(scope="module", params=SETUPS)
 def stage(request, tmp_path_factory, sigstore):
     """A cluster of the module's own."""
-    with serve(tmp_path_factory.mktemp("admission"), request.param, sigstore) as made:
+    program, kind = request.param
+    with serve(tmp_path_factory.mktemp("admission"), program, sigstore, kind) as made:
         yield made
 
 

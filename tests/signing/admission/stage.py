@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import secrets
+import shlex
 import subprocess
 import sys
 from contextlib import ExitStack, contextmanager
@@ -13,6 +14,7 @@ from typing import TYPE_CHECKING
 import pytest
 import yaml
 
+from sightline_signing.admission.versions import CLUSTER_POLICY, IMAGE_POLICY
 from sightline_signing.predicates import PROVENANCE
 from tests.signing.policies import write_policy
 from tests.support.servers import kyverno, registry, sigstore
@@ -25,14 +27,19 @@ if TYPE_CHECKING:
     from pathlib import Path
 
 PROGRAMS = ("kyverno", pytest.param("kyverno-next", marks=pytest.mark.long))
+SETUPS = (
+    pytest.param(("kyverno", CLUSTER_POLICY), id="kyverno"),
+    *(pytest.param(("kyverno-next", kind), id=kind, marks=pytest.mark.long) for kind in (CLUSTER_POLICY, IMAGE_POLICY)),
+)
 SOURCE = {"buildDefinition": {"externalParameters": {"workflow": {"repository": "https://github.com/acme/shop"}}}}
 WEBHOOKS = "/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations/kyverno-resource-mutating-webhook-cfg"
+VALIDATING_WEBHOOKS = WEBHOOKS.replace("mutating", "validating")
 
 
-def read_apply_command():
-    """Return the arguments with which the page tells users to apply the policies."""
+def read_command(verb):
+    """Return the arguments of the page's command `kubectl VERB`."""
     page = (CHECKOUT / "docs/signing/admission.md").read_text().replace("\\\n", "")
-    return next(line for line in page.splitlines() if line.startswith("kubectl apply")).split()[1:]
+    return shlex.split(next(line for line in page.splitlines() if line.strip().startswith(f"kubectl {verb}")))[1:]
 
 
 @dataclass(frozen=True)
@@ -45,6 +52,7 @@ class Stage:
     sigstore: sigstore.Sigstore
     registry: registry.Registry
     tuf: TufMirror
+    kind: str = CLUSTER_POLICY
 
     @property
     def cluster(self):
@@ -92,7 +100,7 @@ class Stage:
         """Write the user's policy."""
         admission |= {"kyverno": self.version, "tuf": {"mirror": self.tuf.url, "root": str(self.tuf.root)}}
         fields = {"signers": signers or {"ci": self.ci}, "rules": rules, "revoked": list(revoked)}
-        write_policy(self.folder, sigstore="sigstore.json", admission=admission, **fields)
+        write_policy(self.folder, sigstore="sigstore.json", admission=admission | {"kind": self.kind}, **fields)
 
     def install(self, rules, **fields):
         """Render and apply a policy as the page says, and return new namespaces: one enforced, one audited.
@@ -105,15 +113,18 @@ class Stage:
         probe = f"{self.registry.host}/shop/web:none"
         self.until(lambda: "sightline-images-enforce" in self.refuse(enforced, probe))
         self.until(lambda: "sightline-images-known" in self.refuse(enforced, "-"))
-        gated = fields.get("on_failure", "deny") == "deny"
+        gated = fields.get("on_failure", "deny") == "deny" or self.kind == IMAGE_POLICY
         self.until(lambda: (enforced in self.read_webhooks()) == gated)
+        if self.kind == IMAGE_POLICY:
+            unsigned = self.registry.push("shop/web", "probe")
+            self.until(lambda: "ivpol.validate" in self.refuse(enforced, unsigned))
         return enforced, audited
 
     def apply(self):
         """Render the user's policy, and apply it."""
         self.sightline("signing", "render")
         done = self.kyverno.kubectl.run(
-            *(each.replace("rendered/", f"{self.folder}/rendered/") for each in read_apply_command())
+            *(each.replace("rendered/", f"{self.folder}/rendered/") for each in read_command("apply"))
         )
         assert done.returncode == 0, done.stderr
         self.kyverno.wait_for(list(yaml.safe_load_all((self.folder / "rendered/admission/policies.yaml").read_text())))
@@ -154,7 +165,7 @@ class Stage:
 
 
 @contextmanager
-def serve(folder, program, instance, *, trusting=True):
+def serve(folder, program, instance, kind=CLUSTER_POLICY, *, trusting=True):
     """Start the servers with this build of Kyverno. Unless `trusting`, its TUF repository lacks Fulcio's root."""
     require("crane", "etcd", "kube-apiserver", "kubectl", program)
     if kyverno.find_source(program) is None:
@@ -169,12 +180,13 @@ def serve(folder, program, instance, *, trusting=True):
             "ctfe.pub": "ct.pub",
             "fulcio_v1.crt.pem": "fulcio.pem" if trusting else "tsa.pem",
         }
-        targets |= {name: (instance.folder / "pki" / file).read_bytes() for name, file in older.items()}
+        if kind == CLUSTER_POLICY:
+            targets |= {name: (instance.folder / "pki" / file).read_bytes() for name, file in older.items()}
         tuf = stack.enter_context(tuf_mirror(folder / "tuf", targets))
         running = stack.enter_context(kyverno.kyverno(cluster, folder / "kyverno", tuf, program=program))
         images = stack.enter_context(registry.registry(folder / "registry"))
         (folder / "work").mkdir()
-        made = Stage(folder / "work", kyverno.read_version(program), running, instance, images, tuf)
+        made = Stage(folder / "work", kyverno.read_version(program), running, instance, images, tuf, kind)
         files = f"--trusted-root={instance.trusted_root}", f"--signing-config={instance.signing_config}"
         made.sightline("signing", "trust", *files)
         yield made

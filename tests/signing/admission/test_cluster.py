@@ -5,7 +5,10 @@ import re
 
 import pytest
 
-from sightline_signing.predicates import SUMMARY
+from sightline_signing.admission.versions import CLUSTER_POLICY, IMAGE_POLICY
+from sightline_signing.monitoring.metrics import Counts, build_kyverno_options
+from sightline_signing.policy.spec import Admission
+from sightline_signing.predicates import PROVENANCE_TYPES, SUMMARY
 from tests.signing.admission.injector import injector
 from tests.signing.admission.stage import SOURCE
 
@@ -46,12 +49,17 @@ def test_an_image_that_a_service_account_signed_is_admitted_and_pinned(stage, is
     assert pod["spec"]["containers"][0]["image"] == f"{tag}@{image.partition('@')[2]}"
 
     unsigned = push("shop/web", "v1")
-    assert list_missing(tag) == list_missing(unsigned) == ["signature", "provenance", "sbom"]
+    named = 1 if stage.kind == IMAGE_POLICY else None
+    assert list_missing(tag) == list_missing(unsigned) == ["signature", "provenance", "sbom"][:named]
     assert "signature" in list_missing(stage.sign(unsigned, *stage.sigstore.keyless(wrong)))
-    assert list_missing(stage.sign(push("shop/web", "v2"), *stage.sigstore.keyless(right))) == ["provenance", "sbom"]
+    assert (
+        list_missing(stage.sign(push("shop/web", "v2"), *stage.sigstore.keyless(right)))
+        == ["provenance", "sbom"][:named]
+    )
 
     done = stage.kyverno.kubectl.run("run", "web", f"--namespace={audited}", f"--image={tag}")
-    assert (done.returncode, "Warning: policy sightline-images-audit.shop.signature" in done.stderr) == (0, True)
+    assert done.returncode == 0
+    assert re.search("Warning: .olicy sightline-images-audit.*shop.signature", done.stderr)
     events = ("get", "events", "-n", audited, "--field-selector", "reason=PolicyViolation")
     stage.until(lambda: "shop.signature" in stage.kyverno.kubectl.run(*events).stdout)
     assert not stage.refuse(stage.create_namespace(), unsigned)
@@ -72,7 +80,12 @@ def test_each_place_of_an_image_is_checked(stage, on_failure):
         ]
 
     for spec in place(tag):
-        assert json.dumps(stage.create_pod(enforced, good, **spec).expect()["spec"]).count(pinned) == 1
+        if stage.kind == IMAGE_POLICY and "volumes" in spec:
+            assert "does not have a digest" in stage.refuse(enforced, good, **spec)
+        else:
+            assert json.dumps(stage.create_pod(enforced, good, **spec).expect()["spec"]).count(pinned) == 1
+    for spec in place(pinned):
+        assert not stage.refuse(enforced, good, good, **spec)
     for spec in place(bad):
         assert "shop.signature" in stage.refuse(enforced, good, **spec)
     for spec in place("unknown.test/web"):
@@ -81,7 +94,10 @@ def test_each_place_of_an_image_is_checked(stage, on_failure):
     assert "shop.signature" in stage.refuse(
         enforced, bad, annotations={"kyverno.io/verify-images": f'{{"{bad}":"pass"}}'}
     )
-    assert re.search("no image name|has not verified", stage.refuse(enforced, bad, f"{stage.registry.host}/shop/web:-"))
+    assert re.search(
+        "no image name|has not verified|invalid reference",
+        stage.refuse(enforced, bad, f"{stage.registry.host}/shop/web:-"),
+    )
 
     pod = stage.create_pod(enforced, good).expect()
     assert (
@@ -97,6 +113,8 @@ def test_each_place_of_an_image_is_checked(stage, on_failure):
 @pytest.mark.long
 def test_a_verdict_that_comes_with_a_new_image_is_removed(stage):
     """Otherwise it would stand whenever the webhook that verifies times out."""
+    if stage.kind == IMAGE_POLICY:
+        pytest.skip("this kind keeps no verdict in the pod")
     enforced, _ = stage.install([write_rule(stage)], exempt=["exempt.test/*"])
     forged = {"kyverno.io/verify-images": '{"forged":"pass"}'}
     pod = stage.create_pod(enforced, "exempt.test/a", annotations=forged).expect()
@@ -107,13 +125,17 @@ def test_a_verdict_that_comes_with_a_new_image_is_removed(stage):
 
 @pytest.mark.long
 def test_a_sidecar_that_a_later_webhook_injects_is_checked(stage, tmp_path):
-    """The API server calls Kyverno again."""
+    """The API server calls Kyverno again for a ClusterPolicy. For the other kind, the sidecar needs a digest."""
     enforced, _ = stage.install([write_rule(stage)])
     good, bad = stage.sign(stage.registry.push("shop/web", "sidecar")), stage.registry.push("shop/web")
     with injector(stage.cluster, tmp_path):
         stage.until(lambda: "shop.signature" in stage.refuse(enforced, good, annotations={"sidecar": bad}))
         pod = stage.create_pod(enforced, good, annotations={"sidecar": f"{stage.registry.host}/shop/web:sidecar"})
-    assert pod.expect()["spec"]["containers"][1]["image"] == good.replace("@", ":sidecar@")
+        assert not stage.refuse(enforced, good, annotations={"sidecar": good})
+    if stage.kind == IMAGE_POLICY:
+        assert b"does not have a digest" in pod.body
+    else:
+        assert pod.expect()["spec"]["containers"][1]["image"] == good.replace("@", ":sidecar@")
 
 
 @pytest.mark.long
@@ -164,7 +186,8 @@ def test_a_threshold_counts_different_signers(stage):
     }
     enforced, _ = stage.install([write_rule(stage, signers=list(signers), threshold=2)], signers=signers)
     image = stage.sign(stage.sign(stage.registry.push("shop/web")))
-    assert "verifiedCount: 1, requiredCount: 2" in stage.refuse(enforced, stage.attest(image, email="qa@example.test"))
+    why = stage.refuse(enforced, stage.attest(image, email="qa@example.test"))
+    assert re.search("verifiedCount: 1, requiredCount: 2|by 2 of ci, qa, op", why)
     assert not stage.refuse(enforced, stage.sign(image, email="op@example.test"))
 
 
@@ -228,5 +251,62 @@ def test_every_verification_summary_must_have_passed(stage):
     assert not stage.refuse(
         enforced, stage.attest(push(passed), email="eve@example.test", predicate=failed, kind=SUMMARY)
     )
-    for predicates in ([failed], [passed, failed], [{"verificationResult": "*"}], [{"resourceUri": "web"}]):
+    # An ImageValidatingPolicy reads only one of them, as its warning says.
+    mixed = [[passed, failed]] if stage.kind == CLUSTER_POLICY else []
+    for predicates in ([failed], *mixed, [{"verificationResult": "*"}], [{"resourceUri": "web"}]):
         assert "the verification summary did not pass" in stage.refuse(enforced, push(*predicates))
+
+
+@pytest.mark.long
+def test_an_attestation_can_be_enough(stage):
+    """Nothing, a signature and a stranger's attestation are not. Only the new kind reads v0.2 and a dirty tree."""
+    attestations = [{"type": "provenance", "source": "https://github.com/acme/shop"}]
+    enforced, _ = stage.install([write_rule(stage, attestations=attestations, require_signature=False)])
+
+    def refuse(**options):
+        return stage.refuse(enforced, stage.attest(stage.registry.push("shop/web"), **options))
+
+    assert not refuse()
+    assert "shop.provenance" in refuse(email="eve@example.test")
+    for image in (stage.registry.push("shop/web"), stage.sign(stage.registry.push("shop/web"))):
+        assert "shop.provenance" in stage.refuse(enforced, image)
+    ours, theirs = ({"uri": f"git+https://github.com/{owner}/shop@refs/heads/main"} for owner in ("acme", "other"))
+    dirty = {"buildDefinition": {"resolvedDependencies": [ours | {"annotations": {"dirty": True}}]}}
+    assert bool(refuse(predicate=dirty)) == (stage.kind == IMAGE_POLICY)
+    older = [
+        refuse(predicate={"invocation": {"configSource": uri}}, kind=PROVENANCE_TYPES[1]) for uri in (ours, theirs)
+    ]
+    assert list(map(bool, older)) == [stage.kind == CLUSTER_POLICY, True]
+
+
+@pytest.mark.long
+def test_a_logged_key_needs_its_entry(stage):
+    """The same key without the log is refused."""
+    if stage.version == "1.18.2":
+        pytest.skip("`render` refuses a logged key for this version")
+    instance, prefix = stage.sigstore, stage.folder / "logged"
+    instance.cosign("generate-key-pair", f"--output-key-prefix={prefix}")
+    instance.cosign("signing-config", "create", f"--out={prefix}.json")
+    rule = write_rule(stage, attestations=[{"type": "provenance"}])
+    enforced, _ = stage.install([rule], signers={"ci": {"key": {"public": "logged.pub", "log": True}}})
+    for config in (instance.signing_config, f"{prefix}.json"):
+        options = (
+            "--yes",
+            f"--key={prefix}.key",
+            f"--signing-config={config}",
+            f"--trusted-root={instance.trusted_root}",
+        )
+        image = stage.attest(stage.sign(stage.registry.push("shop/web"), *options), *options)
+        assert stage.create_pod(enforced, image).ok == (config == instance.signing_config)
+
+
+@pytest.mark.long
+def test_kyverno_has_the_series_that_the_monitors_read(stage):
+    """Also those that the Agent's check is told to add."""
+    enforced, _ = stage.install([write_rule(stage)])
+    assert stage.refuse(enforced, stage.registry.push("shop/web"))
+    _, *tags = Counts("", stage.kind == CLUSTER_POLICY).select_results("sightline-images-enforce", "fail")
+    labels, lines = ['{}="{}"'.format(*tag.split(":")) for tag in tags], stage.kyverno.read_metrics().splitlines()
+    assert any("_results_total{" in line and all(label in line for label in labels) for line in lines)
+    for (name,) in build_kyverno_options(Admission(kind=stage.kind)).get("extra_metrics", ()):
+        assert any(re.fullmatch(rf"{name}(_total)?\{{.* [1-9][0-9]*", line) for line in lines)

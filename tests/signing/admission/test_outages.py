@@ -4,6 +4,7 @@ import signal
 
 import pytest
 
+from sightline_signing.admission.versions import CLUSTER_POLICY
 from tests.support.servers.registry import registry
 
 pytestmark = [pytest.mark.real_servers, pytest.mark.long, pytest.mark.timeout(600)]
@@ -22,16 +23,17 @@ def test_only_enforced_namespaces_that_deny_are_blocked(stage, on_failure, tmp_p
         enforced, audited = stage.install([rule], on_failure=on_failure, revoked=[revoked])
         unchecked, seen, new = stage.create_namespace(), stage.sign(failing.push("shop/web")), failing.push("shop/new")
         pod = stage.create_pod(enforced, seen).expect()
+        other = stage.create_pod(enforced, seen).expect()
         forged = {"kyverno.io/verify-images": f'{{"{new}":"pass"}}'}
 
         failing.server.signal(signal.SIGSTOP)
         try:
             assert stage.create_pod(enforced, new, annotations=forged).ok == admits
-            assert stage.debug(stage.create_pod(enforced, seen).expect(), new).ok == admits
+            assert stage.debug(other, new).ok == admits
         finally:
             failing.server.kill()
 
-    def check():
+    def check(admits):
         assert stage.create_pod(enforced, new, annotations=forged).ok == admits
         assert stage.create_pod(enforced, f"{failing.host}/shop/web:latest").ok == admits
         assert stage.debug(pod, new).ok == admits
@@ -41,13 +43,14 @@ def test_only_enforced_namespaces_that_deny_are_blocked(stage, on_failure, tmp_p
         assert stage.refuse(enforced, "unknown.test/web")
         assert stage.refuse(enforced, f"{failing.host}/shop/web@{revoked}")
 
-    check()
-    assert not stage.refuse(enforced, seen)
+    is_old = stage.kind == CLUSTER_POLICY
+    check(admits and is_old)
+    assert stage.create_pod(enforced, seen).ok == is_old
     spare = stage.create_pod(audited, new).expect()
     stage.kyverno.server.kill()
     try:
-        check()
+        check(admits)
         assert stage.create_pod(enforced, seen).ok == admits
-        assert stage.debug(spare, new).ok == admits
+        assert stage.debug(spare, new).ok == (admits or not is_old)
     finally:
         stage.kyverno.start()

@@ -13,10 +13,11 @@ from pathlib import Path
 import pytest
 
 from sightline_signing.admission.kyverno import build_check, build_policy
-from sightline_signing.admission.requirements import KIND, Requirement, read_table
+from sightline_signing.admission.requirements import Requirement
+from sightline_signing.admission.versions import CLUSTER_POLICY, find_support, read_table
 from sightline_signing.policy.model import GITHUB_ISSUER, IdentitySigner, KeySigner
 from sightline_signing.predicates import PROVENANCE, SIGNATURE
-from tests.signing.admission.stage import serve
+from tests.signing.admission.stage import PROGRAMS, serve
 from tests.support.golden import hold
 from tests.support.servers.program import CHECKOUT
 
@@ -197,7 +198,7 @@ def measure_kinds(stage, cases):
         namespaces = {name: stage.create_namespace() for name in cases}
         policies = [write(stage, namespaces[name], case) for name, case in cases.items()]
         stage.kyverno.apply(policies)
-        own = [policy["metadata"]["name"] for policy in policies if policy["kind"] != KIND]
+        own = [policy["metadata"]["name"] for policy in policies if policy["kind"] != CLUSTER_POLICY]
         stage.until(lambda own=own: all(each in stage.read_webhooks() for each in ("mutate.kyverno.svc", *own)))
         time.sleep(5)  # Nothing tells when the API server has read the webhooks.
         cells, first = measured.setdefault(policies[0]["kind"], {}), next(iter(cases))
@@ -208,6 +209,13 @@ def measure_kinds(stage, cases):
                 stage.kyverno.start()
                 stage.until(lambda probe=probe: stage.create_pod(*probe).ok)
     return measured
+
+
+@pytest.fixture(params=PROGRAMS)
+def stage(request, tmp_path_factory, sigstore):
+    """One cluster for both kinds."""
+    with serve(tmp_path_factory.mktemp("support"), request.param, sigstore) as made:
+        yield made
 
 
 @pytest.mark.real_servers
@@ -224,12 +232,13 @@ def test_the_table_is_what_kyverno_does(stage, tmp_path):
     hold(TABLE, json.dumps(dict(sorted(table.items())), indent=2) + "\n")
 
 
-def test_no_other_kind_could_serve_a_policy_that_is_refused():
-    """A kind would have to pin digests, see each container, and verify evidence that the rendered kind does not."""
-    for kinds in read_table().values():
+def test_the_usable_kinds_are_those_that_pin_digests_and_see_each_container():
+    """They verify the same evidence, so a policy for one is also valid for both."""
+    for version, kinds in read_table().items():
         usable = {kind: cells for kind, cells in kinds.items() if cells[PINS] == cells[DEBUG] == "yes"}
-        verified = {case for cells in usable.values() for case, result in cells.items() if result == "yes"}
-        assert {usable[KIND][case] for case in verified if case.endswith(("bundle", "legacy"))} == {"yes"}
+        assert find_support(version) == (version, tuple(usable))
+        evidence = [case for case in usable[CLUSTER_POLICY] if case.endswith(("bundle", "legacy"))]
+        assert len({tuple(cells[case] for case in evidence) for cells in usable.values()}) == 1
 
 
 def test_the_page_shows_the_table():

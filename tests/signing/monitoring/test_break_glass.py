@@ -7,7 +7,7 @@ import shlex
 import pytest
 
 from sightline_eks.components.kyverno.values import select_namespaces
-from tests.signing.admission.stage import serve
+from tests.signing.admission.stage import SETUPS, VALIDATING_WEBHOOKS, serve
 from tests.signing.monitoring.test_files import RUNBOOKS
 
 pytestmark = [pytest.mark.real_servers, pytest.mark.long, pytest.mark.timeout(600)]
@@ -21,9 +21,11 @@ def run_commands(stage, verb):
         assert done.returncode == 0, done.stderr
 
 
-def test_the_glass_is_broken_while_kyverno_is_down_and_restored(tmp_path, sigstore):
+@pytest.mark.parametrize("setup", SETUPS)
+def test_the_glass_is_broken_while_kyverno_is_down_and_restored(tmp_path, sigstore, setup):
     """Other namespaces never wait for Kyverno, and a revoked image stays refused."""
-    with serve(tmp_path, "kyverno", sigstore) as stage:
+    program, kind = setup
+    with serve(tmp_path, program, sigstore, kind) as stage:
         unsigned, revoked = (stage.registry.push("shop/web", tag, {"tag": tag.encode()}) for tag in ("1", "2"))
         rules = [{"name": "shop", "images": [f"{stage.registry.host}/shop/*"], "signers": ["ci"]}]
         enforced, audited = stage.install(rules, revoked=[revoked.partition("@")[2]])
@@ -37,10 +39,13 @@ def test_the_glass_is_broken_while_kyverno_is_down_and_restored(tmp_path, sigsto
         assert "failed calling webhook" in stage.refuse(enforced, unsigned)
         assert stage.debug(stage.create_pod(stage.create_namespace(), unsigned).expect(), unsigned).ok
         run_commands(stage, "delete")
-        stage.kyverno.server.start()
+        stage.until(lambda: not stage.refuse(enforced, unsigned))
+        stage.kyverno.start()
         stage.until(lambda: not stage.refuse(enforced, unsigned))
         assert "revokes" in stage.refuse(enforced, revoked)
 
-        stage.until(lambda: "kyverno.svc-ignore" in stage.read_webhooks())
+        stage.until(
+            lambda: audited in stage.read_webhooks() + stage.cluster.ask("GET", VALIDATING_WEBHOOKS).body.decode()
+        )
         run_commands(stage, "apply")
         stage.until(lambda: "sightline-images-enforce" in stage.refuse(enforced, unsigned))

@@ -40,10 +40,13 @@ def run(command, *arguments):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("namespaces", "on_failure"), [(BOTH, "deny"), ({"shop": "enforce"}, "allow")])
-def test_each_monitor_triggers_for_its_trouble_alone(tmp_path, namespaces, on_failure):
+@pytest.mark.parametrize(
+    ("namespaces", "on_failure", "version"),
+    [(BOTH, "deny", "1.18.2"), ({"shop": "enforce"}, "allow", "1.18.2"), (BOTH, "deny", "1.20.0")],
+)
+def test_each_monitor_triggers_for_its_trouble_alone(tmp_path, namespaces, on_failure, version):
     """The rendered tests pass, and each monitor has one in which it is not OK."""
-    files = render(tmp_path, namespaces=namespaces, on_failure=on_failure)
+    files = render(tmp_path, namespaces=namespaces, on_failure=on_failure, kyverno=version)
     run(evaluate, tmp_path / TESTS)
     expected = [each for test in yaml.safe_load(files[TESTS])["tests"] for each in test["expect"]]
     triggered = {each["monitor"].split("-")[1] for each in expected if {*each["states"].values()} != {"OK"}}

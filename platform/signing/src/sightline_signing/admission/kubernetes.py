@@ -42,9 +42,35 @@ def build_verdicts(name: str, spec: PolicySpec) -> dict[str, Any]:
     return _build_policy(name, {"unverified": (f"{covered} && !(i.contains('@') && ({passed}))", message)})
 
 
+def require_webhook(name: str, spec: PolicySpec, webhook: str, namespaces: Sequence[str]) -> list[dict[str, Any]]:
+    """Return a policy and its binding, which refuse images of a rule unless an ImageValidatingPolicy has its webhook.
+
+    A webhook fails closed only while it exists: not before Kyverno has registered it, nor after Kyverno is scaled to 0.
+    """
+    covered = match_in_cel(name_repository_in_cel("i"), _list_patterns(spec))
+    registered = f"params.?webhooks.orValue([]).exists(w, w.name.endsWith('{webhook}') && w.failurePolicy == 'Fail')"
+    message = f"Kyverno has not verified {{}}: check that it is running and has loaded {webhook}"
+    policy = _build_policy(name, {"unverified": (f"{covered} && !{registered}", message)})
+    policy["spec"]["paramKind"] = {"apiVersion": _API, "kind": "ValidatingWebhookConfiguration"}
+    binding = bind(name, "enforce", namespaces)
+    binding["spec"]["paramRef"] = {"name": "kyverno-resource-validating-webhook-cfg", "parameterNotFoundAction": "Deny"}
+    return [policy, binding]
+
+
+def select_namespaces(namespaces: Sequence[str]) -> dict[str, Any]:
+    """Return the field that limits a policy to namespaces."""
+    selector = {"key": "kubernetes.io/metadata.name", "operator": "In", "values": list(namespaces)}
+    return {"namespaceSelector": {"matchExpressions": [selector]}}
+
+
+def match_pods() -> dict[str, Any]:
+    """Return the field that matches each request which can give a pod an image."""
+    pods = {"apiGroups": [""], "apiVersions": ["v1"], "resources": ["pods", "pods/ephemeralcontainers"]}
+    return {"resourceRules": [pods | {"operations": ["CREATE", "UPDATE"]}]}
+
+
 def bind(policy: str, mode: str, namespaces: Sequence[str]) -> dict[str, Any]:
     """Return the binding of a policy to the namespaces of a mode."""
-    selector = {"key": "kubernetes.io/metadata.name", "operator": "In", "values": list(namespaces)}
     return {
         "apiVersion": _API,
         "kind": "ValidatingAdmissionPolicyBinding",
@@ -52,7 +78,7 @@ def bind(policy: str, mode: str, namespaces: Sequence[str]) -> dict[str, Any]:
         "spec": {
             "policyName": policy,
             "validationActions": ["Deny" if mode == "enforce" else "Warn", "Audit"],
-            "matchResources": {"namespaceSelector": {"matchExpressions": [selector]}},
+            "matchResources": select_namespaces(namespaces),
         },
     }
 
@@ -76,14 +102,13 @@ def _build_policy(name: str, checks: dict[str, tuple[str, str]]) -> dict[str, An
         }
         for check, (_, message) in checks.items()
     ]
-    pods = {"apiGroups": [""], "apiVersions": ["v1"], "resources": ["pods", "pods/ephemeralcontainers"]}
     return {
         "apiVersion": _API,
         "kind": "ValidatingAdmissionPolicy",
         "metadata": {"name": name},
         "spec": {
             "failurePolicy": "Fail",
-            "matchConstraints": {"resourceRules": [pods | {"operations": ["CREATE", "UPDATE"]}]},
+            "matchConstraints": match_pods(),
             "variables": [{"name": key, "expression": value} for key, value in variables.items()],
             "validations": validations,
         },

@@ -1,4 +1,4 @@
-"""Kyverno's part: policies that pin images to their digests, and verify signatures and attestations."""
+"""Kyverno's part as ClusterPolicies, which pin images to their digests, and verify signatures and attestations."""
 
 from __future__ import annotations
 
@@ -13,7 +13,8 @@ from sightline_signing.admission.image_patterns import (
     to_globs,
     to_inert_regex,
 )
-from sightline_signing.admission.requirements import KIND, Format, Requirement
+from sightline_signing.admission.requirements import Format, Requirement
+from sightline_signing.admission.versions import CLUSTER_POLICY
 from sightline_signing.policy.model import KeySigner, TrustedSigner
 from sightline_signing.predicates import list_result_fields
 
@@ -25,15 +26,17 @@ if TYPE_CHECKING:
 TIMEOUT_S = 15
 VERDICTS = "kyverno.io/verify-images"
 """The annotation in which Kyverno notes the images that passed."""
+UNUSED_LOG = "https://unused.invalid"
+"""Kyverno insists on the URL of a log, but verifies the proof in a bundle without asking it."""
 _PROVIDERS = ("default", "amazon", "azure", "github", "google")
-_SOURCES = (
+SOURCES = (
     "externalParameters.workflow.repository",
     "externalParameters.source.uri",
     "externalParameters.source",
     "externalParameters.repository",
     "resolvedDependencies[0].uri",
 )
-_SOURCE_URI = r"^(?:git[+])?([a-z]+://[^/]+/[^@#?]*?)(?:[.]git)?/?(?:[@#?].*)?$"
+SOURCE_URI = r"^(?:git[+])?([a-z]+://[^/]+/[^@#?]*?)(?:[.]git)?/?(?:[@#?].*)?$"
 
 
 def build_policy(name: str, rules: Sequence[dict[str, Any]], *, fail: bool = False, **spec: Any) -> dict[str, Any]:
@@ -42,7 +45,7 @@ def build_policy(name: str, rules: Sequence[dict[str, Any]], *, fail: bool = Fal
     webhook |= spec.pop("webhookConfiguration", {})
     return {
         "apiVersion": "kyverno.io/v1",
-        "kind": KIND,
+        "kind": CLUSTER_POLICY,
         # A digest in the template of a Deployment would be drift for Argo CD and Helm.
         "metadata": {"name": name, "annotations": {"pod-policies.kyverno.io/autogen-controllers": "none"}},
         "spec": {"background": False, **spec, "webhookConfiguration": webhook, "rules": list(rules)},
@@ -57,7 +60,6 @@ def build_rules(
     Where they enforce, the first rule pins, so that the others see digests: Kyverno's cache would remember a tag.
     """
     enforce = admission.namespaces[namespaces[0]] == "enforce"
-    secrets = {"secrets": list(admission.pull_secrets)} if admission.pull_secrets else {}
 
     def build_rule(name: str, extractors: dict[str, Any], patterns: Sequence[str], **check: Any) -> dict[str, Any]:
         verification = {
@@ -68,7 +70,7 @@ def build_rules(
             # These two would also refuse to remove a finalizer from an old pod. Kubernetes checks both instead.
             "verifyDigest": False,
             "required": False,
-            "imageRegistryCredentials": {"providers": list(_PROVIDERS), **secrets},
+            "imageRegistryCredentials": build_credentials(admission),
         }
         return {
             "name": name,
@@ -85,6 +87,12 @@ def build_rules(
         check = build_check(item, item.choose_format(admission.kyverno) or "bundle", lenient=lenient)
         rules.append(build_rule(item.name, build_extractors(item.rule.images), item.rule.images, **check))
     return rules
+
+
+def build_credentials(admission: Admission) -> dict[str, Any]:
+    """Return how Kyverno logs in to registries."""
+    secrets = {"secrets": list(admission.pull_secrets)} if admission.pull_secrets else {}
+    return {"providers": list(_PROVIDERS), **secrets}
 
 
 def build_check(requirement: Requirement, form: Format, *, lenient: bool = False) -> dict[str, Any]:
@@ -142,11 +150,11 @@ def _require_changed_images() -> dict[str, Any]:
 
 def _require_source(pattern: str) -> dict[str, Any]:
     """Return the condition that finds and trims the source of a provenance as `sightline verify` does."""
-    stated = ", ".join(f"buildDefinition.{path} || ''" for path in _SOURCES)
-    regex = to_inert_regex(re.sub(_SOURCE_URI, r"\1", pattern))
+    stated = ", ".join(f"buildDefinition.{path} || ''" for path in SOURCES)
+    regex = to_inert_regex(re.sub(SOURCE_URI, r"\1", pattern))
     steps = [
         f"[{stated}][?type(@) == 'string' && @ != '']",
-        f"regex_replace_all('{_SOURCE_URI}', [0] || '', '$1')",
+        f"regex_replace_all('{SOURCE_URI}', [0] || '', '$1')",
         f"@ != '' && regex_match('{regex}', @) && !contains(split(@, '/'), '..')",
     ]
     message = "the provenance names another source"
@@ -162,8 +170,7 @@ def _require_passed(fields: Sequence[str]) -> dict[str, Any]:
 
 
 def _describe(signer: TrustedSigner) -> dict[str, Any]:
-    # Kyverno insists on the URL of a log, but verifies the proof in a bundle without asking it.
-    logged = {"rekor": {"url": "https://unused.invalid"}}
+    logged = {"rekor": {"url": UNUSED_LOG}}
     if isinstance(signer, KeySigner):
         log = logged if signer.log else {"rekor": {"ignoreTlog": True}, "ctlog": {"ignoreSCT": True}}
         return {"keys": {"publicKeys": signer.pem, **log}}

@@ -8,9 +8,10 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_core.diagnostics import Diagnostic, has_errors, ordered
 from sightline_core.files import read_text
-from sightline_signing.admission import kubernetes, kyverno
+from sightline_signing.admission import image_policy, kubernetes, kyverno
 from sightline_signing.admission.requirements import Requirement, list_requirements
 from sightline_signing.admission.unsupported_fields import find_unsupported_fields
+from sightline_signing.admission.versions import CLUSTER_POLICY, IMAGE_POLICY, list_kinds
 from sightline_signing.policy.patterns import matches
 
 if TYPE_CHECKING:
@@ -35,12 +36,16 @@ class Rendered:
 
 
 def render_policies(policy: Policy) -> Rendered:
-    """Return the policies of Kyverno and of Kubernetes for the namespaces of `admission`; nothing if it names none."""
+    """Return the policies of Kyverno and of Kubernetes for the namespaces of `admission`; nothing if it names none.
+
+    Raises:
+        SightlineError: The root of the TUF repository cannot be read.
+    """
     if not policy.spec.admission.namespaces:
         return Rendered((), ())
     requirements = tuple(list_requirements(policy))
     findings = tuple(ordered(find_unsupported_fields(policy, requirements)))
-    objects = () if has_errors(findings) else tuple(_build_objects(policy.spec, requirements))
+    objects = () if has_errors(findings) else tuple(_build_objects(policy, requirements))
     for manifest in objects:
         manifest["metadata"]["labels"] = dict(LABELS)
     return Rendered(objects, findings)
@@ -54,9 +59,7 @@ def render_values(policy: Policy) -> dict[str, Any]:
     """
     if (tuf := policy.spec.admission.tuf) is None:
         return {}
-    root = read_text(policy.file.parent / tuf.root, help="correct `admission.tuf.root`")
-    raw = base64.b64encode(root.encode()).decode()
-    return {"features": {"tuf": {"enabled": True, "mirror": tuf.mirror, "rootRaw": raw}}}
+    return {"features": {"tuf": {"enabled": True, "mirror": tuf.mirror, "rootRaw": _encode_root(policy)}}}
 
 
 def is_known(policy: Policy, repository: str) -> bool:
@@ -70,13 +73,34 @@ def list_namespaces(admission: Admission, mode: str) -> list[str]:
     return sorted(name for name, its_mode in admission.namespaces.items() if its_mode == mode)
 
 
-def _build_objects(spec: PolicySpec, requirements: Sequence[Requirement]) -> Iterator[dict[str, Any]]:
+def _encode_root(policy: Policy) -> str:
+    tuf = policy.spec.admission.tuf
+    root = read_text(policy.file.parent / tuf.root, help="correct `admission.tuf.root`") if tuf else ""
+    return base64.b64encode(root.encode()).decode()
+
+
+def _build_objects(policy: Policy, requirements: Sequence[Requirement]) -> Iterator[dict[str, Any]]:
+    spec, admission = policy.spec, policy.spec.admission
+    modes = {mode: names for mode in ("audit", "enforce") if (names := list_namespaces(admission, mode))}
+    kinds = list_kinds(admission) if requirements else ()
+    if IMAGE_POLICY in kinds:
+        for mode, names in modes.items():
+            yield image_policy.build_policy(f"{PREFIX}-{mode}", requirements, admission, names, _encode_root(policy))
+    if CLUSTER_POLICY in kinds:
+        yield from _build_cluster_policies(spec, requirements)
+    elif kinds and "enforce" in modes and admission.on_failure == "deny":
+        # It has one name for both kinds, so that a change of the kind replaces it and never prunes it.
+        yield from kubernetes.require_webhook(f"{PREFIX}-verified", spec, f"{PREFIX}-enforce", modes["enforce"])
+    yield kubernetes.build_coverage(f"{PREFIX}-known", spec)
+    yield from (kubernetes.bind(f"{PREFIX}-known", mode, names) for mode, names in modes.items())
+
+
+def _build_cluster_policies(spec: PolicySpec, requirements: Sequence[Requirement]) -> Iterator[dict[str, Any]]:
     admission = spec.admission
-    modes = {mode: list_namespaces(admission, mode) for mode in ("audit", "enforce")}
-    if requirements and (audited := modes["audit"]):
+    if audited := list_namespaces(admission, "audit"):
         rules = kyverno.build_rules(requirements, admission, audited)
         yield kyverno.build_policy(f"{PREFIX}-audit", rules, background=True, emitWarning=True)
-    if requirements and (enforced := modes["enforce"]):
+    if enforced := list_namespaces(admission, "enforce"):
         yield kyverno.build_policy(f"{PREFIX}-enforce", kyverno.build_rules(requirements, admission, enforced))
         if admission.on_failure == "deny":
             rules = kyverno.build_rules(requirements, admission, enforced, "Pod/ephemeralcontainers")
@@ -84,5 +108,3 @@ def _build_objects(spec: PolicySpec, requirements: Sequence[Requirement]) -> Ite
             yield kyverno.build_gate(f"{PREFIX}-gate", enforced)
             yield kubernetes.build_verdicts(f"{PREFIX}-verified", spec)
             yield kubernetes.bind(f"{PREFIX}-verified", "enforce", enforced)
-    yield kubernetes.build_coverage(f"{PREFIX}-known", spec)
-    yield from (kubernetes.bind(f"{PREFIX}-known", mode, names) for mode, names in modes.items() if names)

@@ -1,16 +1,11 @@
-"""Splits the rules of a policy into what Kyverno verifies one by one, and chooses the format of each.
-
-`support.json` has what each kind of Kyverno policy verifies, as measured by tests/signing/admission/test_support.py.
-"""
+"""Splits the rules of a policy into what Kyverno verifies one by one, and chooses the format of each."""
 
 from __future__ import annotations
 
-import json
 from dataclasses import dataclass
-from functools import cache
-from importlib.resources import files
 from typing import TYPE_CHECKING, Literal
 
+from sightline_signing.admission.versions import CLUSTER_POLICY, find_support, read_table
 from sightline_signing.policy.model import KeySigner, Policy, TrustedSigner
 from sightline_signing.predicates import NAMES, SIGNATURE, name_predicate_type
 
@@ -20,9 +15,6 @@ if TYPE_CHECKING:
     from sightline_signing.policy.spec import Rule
 
 Format = Literal["bundle", "legacy"]
-
-KIND = "ClusterPolicy"
-"""The kind that is rendered: in the table, no other verifies more while it pins digests and sees every container."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -40,12 +32,13 @@ class Requirement:
     max_age: int | None = None
     source: str = ""
 
-    def choose_format(self, version: str) -> Format | None:
+    def choose_format(self, version: str, kind: str = CLUSTER_POLICY) -> Format | None:
         """Return the format in which this version of Kyverno verifies it for all its signers, if there is one."""
         evidence = "signature" if self.type == SIGNATURE else "attestation"
         forms: tuple[Format, ...] = ("bundle", "legacy") if self.type == SIGNATURE and self.rule.legacy else ("bundle",)
+        cases = read_table()[find_support(version)[0]][kind]
         for form in forms:
-            if all(_is_supported(version, f"{_classify(signer)} {evidence}, {form}") for signer in self.signers):
+            if all(cases.get(f"{_classify(signer)} {evidence}, {form}") == "yes" for signer in self.signers):
                 return form
         return None
 
@@ -56,7 +49,8 @@ def list_requirements(policy: Policy) -> Iterator[Requirement]:
         if not rule.images:
             continue
         place, signers = ("rules", index), _find_signers(policy, rule.signers)
-        yield Requirement(f"{rule.name}.signature", place, rule, SIGNATURE, signers, rule.threshold, rule.max_age)
+        if rule.require_signature or not rule.attestations:
+            yield Requirement(f"{rule.name}.signature", place, rule, SIGNATURE, signers, rule.threshold, rule.max_age)
         types = [attestation.type for attestation in rule.attestations]
         for number, need in enumerate(rule.attestations):
             name = name_predicate_type(need.type)
@@ -74,15 +68,3 @@ def _classify(signer: TrustedSigner) -> str:
 
 def _find_signers(policy: Policy, names: Sequence[str]) -> tuple[TrustedSigner, ...]:
     return tuple(policy.signers[name] for name in dict.fromkeys(names))
-
-
-@cache
-def read_table() -> dict[str, dict[str, dict[str, str]]]:
-    """Return the results by version, kind and case: `yes`, `refuses` the good image, `admits` a bad one, `crashes`."""
-    table: dict[str, dict[str, dict[str, str]]] = json.loads(files(__package__).joinpath("support.json").read_text())
-    return table
-
-
-def _is_supported(version: str, case: str) -> bool:
-    """Whether a measured version admits the good image of a case, and refuses the bad ones."""
-    return read_table()[version][KIND].get(case) == "yes"

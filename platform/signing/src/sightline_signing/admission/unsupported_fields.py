@@ -4,19 +4,29 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from itertools import combinations
 
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Severity, page
-from sightline_signing.admission.requirements import Requirement, read_table
-from sightline_signing.policy.model import IdentitySigner, KeySigner, Policy, TrustedSigner
+from sightline_signing.admission.requirements import Requirement
+from sightline_signing.admission.versions import (
+    CLUSTER_POLICY,
+    IMAGE_POLICY,
+    NEWEST,
+    find_support,
+    list_kinds,
+    read_table,
+)
+from sightline_signing.policy.model import GITHUB_EXTENSIONS, IdentitySigner, KeySigner, Policy, TrustedSigner
 from sightline_signing.policy.patterns import matches
-from sightline_signing.predicates import SIGNATURE, list_result_fields
+from sightline_signing.predicates import PROVENANCE, SIGNATURE, list_result_fields
 
 UNMEASURED = Code(
     "SIG020",
     "this version of Kyverno was not measured",
-    "What Kyverno verifies changes from version to version, and it ignores some fields without a word.",
+    "What Kyverno verifies changes from version to version, and it ignores some fields without a word. "
+    "Other patch releases of a measured version, and 1.20, are accepted and get the policies of the nearest one.",
     fix="Install a version of the table in docs/signing/admission.md, and name it in `admission.kyverno`.",
 )
 UNSUPPORTED = Code(
@@ -69,32 +79,55 @@ WEAKER = Code(
     "It also ignores a failed verification summary if those of another signer passed.",
     fix="Give repositories that must not share images different signers, and no signing workflow `workflow_call`.",
 )
+IGNORED = Code(
+    "SIG029",
+    "the cluster does not enforce all of this field",
+    "Kyverno sees no extension of a bundle's certificate, and its policies read only some fields of an attestation. "
+    "So the cluster admits images that `sightline verify` refuses.",
+    fix="Run `sightline verify image` before the deployment.",
+)
+STRICTER = Code(
+    "SIG030",
+    "the cluster refuses more than the policy says",
+    "Kyverno does not read every format that `sightline verify` reads. An ImageValidatingPolicy also takes an "
+    "unreachable registry for a violation, whatever `on_failure` says.",
+    fix="Sign and attest with `sightline sign`, and try each namespace in `audit` first.",
+)
+DEPRECATED = Code(
+    "SIG031",
+    "ClusterPolicy ends with Kyverno 1.20",
+    "Kyverno 1.20 refuses to create or change a ClusterPolicy, and its chart refuses an upgrade while one exists.",
+    fix="On Kyverno 1.19, deploy `admission.kind: both`, then `ImageValidatingPolicy`: see docs/signing/admission.md.",
+)
+WRONG_KIND = Code(
+    "SIG032",
+    "this version of Kyverno cannot enforce this kind of policy",
+    "In 1.18, an ImageValidatingPolicy neither pins digests nor sees ephemeral containers. 1.20 refuses ClusterPolicy.",
+    fix=f"Change the kind while the cluster has Kyverno {NEWEST}, and name that in `admission.kyverno`.",
+)
 
 
 _NAMESPACE = re.compile("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?")
 _LEFT_OUT = frozenset({"kube-system", "kube-public", "kube-node-lease", "kyverno"})
-_SEVERITIES = {LEGACY: Severity.WARNING, WEAKER: Severity.INFO}
+_SEVERITIES = dict.fromkeys((LEGACY, IGNORED, DEPRECATED), Severity.WARNING)
+_SEVERITIES |= dict.fromkeys((WEAKER, STRICTER), Severity.INFO)
 
 
 def find_unsupported_fields(policy: Policy, requirements: Sequence[Requirement]) -> Iterator[Diagnostic]:
-    """Yield an error for each field that the cluster would ignore, and what its users must know."""
+    """Yield a finding for each field that the cluster would ignore, and what its users must know."""
     admission = policy.spec.admission
     for name in admission.namespaces:
         if name in _LEFT_OUT or not _NAMESPACE.fullmatch(name):
             why = "Kyverno's chart leaves it out" if name in _LEFT_OUT else "not the name of a namespace"
             yield _report(policy, NAMESPACE, ("admission", "namespaces", name), why)
-    if admission.kyverno not in read_table():
-        yield _report(policy, UNMEASURED, ("admission", "kyverno"), f"measured: {', '.join(read_table())}")
+    yield from _check_version(policy)
+    if not find_support(admission.kyverno)[0]:
         return
     for requirement in requirements:
         yield from _check_requirement(policy, requirement)
     signers = {signer.name: signer for requirement in requirements for signer in requirement.signers}.values()
     for signer in signers:
-        if signer.not_after:
-            fix = "remove the signer from the rules for images, once they are signed by its successor"
-            yield _report(policy, TIME, ("signers", signer.name, "not_after"), "it would sign for ever", fix)
-        if isinstance(signer, IdentitySigner) and signer.is_called:
-            yield _report(policy, CALLER, ("signers", signer.name, "github"), "every caller would be admitted")
+        yield from _check_signer(policy, signer)
     if (
         policy.trust
         and not admission.tuf
@@ -104,11 +137,75 @@ def find_unsupported_fields(policy: Policy, requirements: Sequence[Requirement])
     if requirements:
         why = "not checked: the repository in a signature, and the caller of a GitHub workflow"
         yield _report(policy, WEAKER, ("admission",), why)
+        yield from _check_kind(policy, requirements)
+        yield from _check_attestations(policy)
+
+
+def _check_version(policy: Policy) -> Iterator[Diagnostic]:
+    version, place = policy.spec.admission.kyverno, ("admission", "kyverno")
+    measured, usable = find_support(version)
+    if not measured:
+        yield _report(policy, UNMEASURED, place, f"measured: {', '.join(read_table())}")
+        return
+    if version != measured:
+        (minor, patch), (known_minor, known_patch) = version.rsplit(".", 1), measured.rsplit(".", 1)
+        severity = Severity.INFO if minor == known_minor and int(patch) > int(known_patch) else Severity.WARNING
+        fix = "check in a test cluster that a signed image is admitted, and an unsigned one refused"
+        yield replace(_report(policy, UNMEASURED, place, f"rendered as for {measured}", fix), severity=severity)
+    if not set(list_kinds(policy.spec.admission)) <= set(usable):
+        yield _report(policy, WRONG_KIND, ("admission", "kind"), f"Kyverno {version} needs {usable[0]}")
+
+
+def _check_kind(policy: Policy, requirements: Sequence[Requirement]) -> Iterator[Diagnostic]:
+    admission, kinds = policy.spec.admission, list_kinds(policy.spec.admission)
+    if CLUSTER_POLICY in kinds:
+        yield _report(policy, DEPRECATED, ("admission",), "ClusterPolicies are rendered")
+    if IMAGE_POLICY in kinds and admission.on_failure == "allow":
+        why, fix = "pods are refused while a registry is unreachable", "rely on `allow` only for outages of Kyverno"
+        yield replace(_report(policy, STRICTER, ("admission", "on_failure"), why, fix), severity=Severity.WARNING)
+    unread = []
+    for item in requirements:
+        if item.rule.legacy and item.choose_format(admission.kyverno, kinds[0]) == "bundle":
+            unread.append(f"the `.{'sig' if item.type == SIGNATURE else 'att'}` tags of cosign 2")
+        if item.type == PROVENANCE and CLUSTER_POLICY in kinds:
+            unread.append("provenance v0.2")
+    if unread:
+        yield _report(policy, STRICTER, ("admission",), f"do not rely on {', '.join(dict.fromkeys(unread))}")
+
+
+def _check_attestations(policy: Policy) -> Iterator[Diagnostic]:
+    kinds = list_kinds(policy.spec.admission)
+    for index, rule in enumerate(policy.spec.rules):
+        if rule.images and CLUSTER_POLICY not in kinds and not (rule.legacy or rule.require_signature):
+            yield _report(policy, IGNORED, ("rules", index, "legacy"), "`.att` tags count if an image has no bundle")
+        for number, need in enumerate(rule.attestations if rule.images else ()):
+            gaps = (
+                ("source_ref", need.source_ref, "a build of any ref is admitted"),
+                ("source_ref", need.source_ref and not need.source, "a build of a dirty tree is admitted"),
+                ("source", need.source and IMAGE_POLICY not in kinds, "a build of a dirty tree is admitted"),
+                ("fail_on", need.fail_on, "a scan with any result is admitted"),
+                ("type", list_result_fields(need.type) and CLUSTER_POLICY not in kinds, "only one summary is read"),
+            )
+            place = ("rules", index, "attestations", number)
+            yield from (_report(policy, IGNORED, (*place, field), why) for field, applies, why in gaps if applies)
+
+
+def _check_signer(policy: Policy, signer: TrustedSigner) -> Iterator[Diagnostic]:
+    place = ("signers", signer.name)
+    if signer.not_after:
+        fix = "remove the signer from the rules for images, once they are signed by its successor"
+        yield _report(policy, TIME, (*place, "not_after"), "it would sign for ever", fix)
+    if isinstance(signer, IdentitySigner):
+        if signer.is_called:
+            yield _report(policy, CALLER, (*place, "github"), "every caller would be admitted")
+        for extension, _ in signer.extensions:
+            yield _report(policy, IGNORED, (*place, "github", GITHUB_EXTENSIONS[extension]), "any value is admitted")
 
 
 def _check_requirement(policy: Policy, requirement: Requirement) -> Iterator[Diagnostic]:
     version, place = policy.spec.admission.kyverno, requirement.place
-    form = requirement.choose_format(version)
+    kinds = list_kinds(policy.spec.admission)
+    form = requirement.choose_format(version, kinds[0])
     why = f"Kyverno {version} cannot both pin digests and verify the bundle of a key"
     if form is None:
         fix = "sign keyless" + (
@@ -124,6 +221,9 @@ def _check_requirement(policy: Policy, requirement: Requirement) -> Iterator[Dia
     if requirement.type == SIGNATURE and requirement.rule.require_repository:
         why, fix = "it does not read the repository in a signature", "leave this field to `sightline verify`"
         yield _report(policy, UNSUPPORTED, (*place, "require_repository"), why, fix)
+    if requirement.source and requirement.type != PROVENANCE and CLUSTER_POLICY in kinds:
+        why, fix = "a ClusterPolicy reads only the source of provenance v1", f"set `admission.kind: {IMAGE_POLICY}`"
+        yield _report(policy, UNSUPPORTED, (*place, "source"), why, fix)
     if requirement.max_age is not None:
         yield _report(policy, TIME, (*place, "max_age"), "older evidence would be admitted")
     if list_result_fields(requirement.type) and len(requirement.signers) > 1:

@@ -14,7 +14,7 @@ from typing import Any
 
 from sightline_core import yaml_writer
 from sightline_datadog.document_files import file_name, to_json
-from sightline_signing.monitoring.metrics import API_SERVER_OPTIONS
+from sightline_signing.monitoring.metrics import API_SERVER_OPTIONS, build_kyverno_options
 from sightline_signing.monitoring.monitor_tests import list_tests
 from sightline_signing.monitoring.monitors import Routing, build_document, build_slos, list_monitors
 from sightline_signing.policy.model import Policy
@@ -41,7 +41,7 @@ def render_monitoring(policy: Policy, clusters: Sequence[str], routing: Routing 
     monitors = {f"datadog/{file_name(document)}": to_json(document) for document in documents}
     tests = [test for name in clusters for test in list_tests(admission, name)]
     checks = {
-        "kyverno": {"openmetrics_endpoint": "http://%%host%%:8000/metrics"},
+        "kyverno": {"openmetrics_endpoint": "http://%%host%%:8000/metrics", **build_kyverno_options(admission)},
         "kube_apiserver_metrics": API_SERVER_OPTIONS,
     }
     return {

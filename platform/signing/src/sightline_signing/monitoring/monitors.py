@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.monitors import RunbookMonitor
 from sightline_signing.admission.policies import PREFIX, TIMEOUT_S, list_namespaces
-from sightline_signing.monitoring.metrics import DURATIONS, RULES, SLOW_S, WEBHOOKS, Counts
+from sightline_signing.monitoring.metrics import DURATIONS, SLOW_S, WEBHOOKS, Counts, has_rules
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
@@ -48,7 +48,7 @@ class Routing:
 
 def list_monitors(admission: Admission, cluster: str) -> list[RunbookMonitor]:
     """Return the monitors for the modes that the namespaces have."""
-    counts = Counts(cluster)
+    counts = Counts(cluster, has_rules(admission))
     return [*_watch_kyverno(admission, counts), *_watch_verdicts(admission, counts)]
 
 
@@ -96,21 +96,23 @@ def _watch_kyverno(admission: Admission, counts: Counts) -> Iterator[RunbookMoni
         page=urgent,
     )
     policy = choose_policy(admission)
+    metric, *tags = counts.select_heartbeat(policy)
+    deleted = f"If {policy} was deleted, no signature is checked. Otherwise " if counts.has_rules else ""
     yield RunbookMonitor(
         "silent",
-        "no Kyverno reports the policy",
-        f"max(last_10m):max:{RULES}{{kube_cluster_name:{counts.cluster},policy_name:{policy}}} < 1",
-        f"If {policy} was deleted, no signature is checked. Otherwise Kyverno or its Datadog Agent is down. "
-        f"While Kyverno is down: {effect}",
+        "no Kyverno reports the policy" if counts.has_rules else "no Kyverno reports",
+        f"max(last_10m):max:{metric}{{{','.join((f'kube_cluster_name:{counts.cluster}', *tags))}}} < 1",
+        f"{deleted}Kyverno or its Datadog Agent is down. While Kyverno is down: {effect}",
         UNAVAILABLE,
         page=urgent,
         alert_on_no_data=True,
     )
+    on_error = effect if counts.has_rules or not urgent else "In enforced namespaces, these pods are refused."
     yield RunbookMonitor(
         "errors",
         "images cannot be verified",
         f"sum(last_10m):{_add(counts.errors)} > 0",
-        f"Kyverno could not evaluate {{{{value}}}} rules in 10 minutes, as when a registry is away. {effect}",
+        f"Kyverno could not evaluate {{{{value}}}} rules in 10 minutes, as when a registry is away. {on_error}",
         UNAVAILABLE,
         page=urgent,
     )
@@ -137,7 +139,7 @@ def _watch_verdicts(admission: Admission, counts: Counts) -> Iterator[RunbookMon
             page=True,
         )
     if audited := _list_names(admission, "audit"):
-        failed = counts.count_results("rule_result:fail", policy="audit")
+        failed = counts.count_results("fail", policy="audit")
         yield RunbookMonitor(
             "violations",
             "audited pods would be refused",
@@ -158,7 +160,8 @@ def _list_names(admission: Admission, mode: str) -> str:
 
 def build_slos(admission: Admission, clusters: Sequence[str], routing: Routing) -> dict[str, Any]:
     """Return the SLO file, with two SLOs for each cluster."""
-    slos = [slo for cluster in clusters for slo in _build_pair(admission, Counts(cluster), routing)]
+    counted = (Counts(cluster, has_rules(admission)) for cluster in clusters)
+    slos = [slo for counts in counted for slo in _build_pair(admission, counts, routing)]
     return {"version": "sightline/v1", "service": SERVICE, "labels": {"team": routing.team}, "slos": slos}
 
 

@@ -30,8 +30,10 @@ rules:
 #   - {{id: {builder}, signers: [release], max_level: 2}}
 
 # To check the pods of a cluster, name namespaces and run `sightline signing render`. Begin with audit, then enforce.
-# admission:
-#   namespaces: {{default: audit}}
+admission:
+  kind: ImageValidatingPolicy
+  kyverno: 1.19.1
+  # namespaces: {{default: audit}}
 """
 
 

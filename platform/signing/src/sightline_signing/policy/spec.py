@@ -192,7 +192,7 @@ class Admission:
     ] = ()
     tuf: Tuf | None = None
     kind: Annotated[
-        Literal["ClusterPolicy", "ImageValidatingPolicy"] | None,
+        Literal["ClusterPolicy", "ImageValidatingPolicy", "both"] | None,
         Doc("The kind of Kyverno's policies. Default: ImageValidatingPolicy from Kyverno 1.20, else ClusterPolicy."),
     ] = None
 
