@@ -11,6 +11,8 @@ rules:
       - {type: provenance, source: https://github.com/your.org/sightline}
       - {type: sbom}
 admission:
+  kind: ImageValidatingPolicy
+  kyverno: 1.19.1
   on_failure: deny
   # Other makers' images in the checked namespaces: the shop's stores, and Vault with its agent. images.lock pins them.
   exempt: [docker.io/library/postgres, docker.io/library/redis, docker.io/hashicorp/vault]

@@ -20,7 +20,8 @@ ECR = "999999999999.dkr.ecr.eu-west-1.amazonaws.com"
 def write(folder, namespaces, **fields):
     """Write a hub without `signing`, and nonprod with the sample policy and other fields."""
     copy_some(folder, hub={"signing": None}, nonprod={"signing": {"policy": "signing.yaml", "namespaces": namespaces}})
-    (folder / "signing.yaml").write_text(yaml.safe_dump(POLICY | fields))
+    admission = POLICY["admission"] | fields.get("admission", {})
+    (folder / "signing.yaml").write_text(yaml.safe_dump(POLICY | fields | {"admission": admission}))
     return folder
 
 
@@ -32,6 +33,13 @@ def test_each_environment_has_its_own_modes():
         assert names & {"sightline-images-audit", "sightline-images-enforce"} == {f"sightline-images-{mode}"}
         selector = component(env, "kyverno").release.values["config"]["webhooks"]["namespaceSelector"]
         assert [(each["operator"], each["values"]) for each in selector["matchExpressions"]] == [("In", [namespace])]
+
+
+def test_argo_cd_may_apply_the_new_kind_and_prune_the_old():
+    """A kind that no project allows would stay in the cluster."""
+    projects = component(environment("prod"), "projects").manifests["projects.yaml"]
+    allowed = [{entry["kind"] for entry in project["spec"].get("clusterResourceWhitelist", ())} for project in projects]
+    assert any({"ClusterPolicy", "ImageValidatingPolicy"} <= kinds for kinds in allowed)
 
 
 @pytest.mark.slow

@@ -39,8 +39,8 @@ slos:
   sli:
     events:
       datadog:
-        error_query: sum:kyverno.policy.results.count{kube_cluster_name:nonprod,policy_name:sightline-images-*,rule_execution_cause:admission_request,rule_result:error}.as_count()
-        total_query: sum:kyverno.policy.results.count{kube_cluster_name:nonprod,policy_name:sightline-images-*,rule_execution_cause:admission_request}.as_count()
+        error_query: sum:kyverno.image_policy.results.count{kube_cluster_name:nonprod,policy_name:sightline-images-*,execution_cause:admission_request,result:error}.as_count()
+        total_query: sum:kyverno.image_policy.results.count{kube_cluster_name:nonprod,policy_name:sightline-images-*,execution_cause:admission_request}.as_count()
   alerting:
     name: AdmissionVerification
     page_alert:

@@ -33,12 +33,12 @@ admissionController:
     image:
       defaultRegistry: ''
       repository: reg.kyverno.io/kyverno/kyvernopre
-      tag: v1.18.2
+      tag: v1.19.1
   container:
     image:
       defaultRegistry: ''
       repository: reg.kyverno.io/kyverno/kyverno
-      tag: v1.18.2
+      tag: v1.19.1
     resources:
       requests:
         cpu: 100m
@@ -50,7 +50,7 @@ reportsController:
   image:
     defaultRegistry: ''
     repository: reg.kyverno.io/kyverno/reports-controller
-    tag: v1.18.2
+    tag: v1.19.1
   nodeSelector:
     sightline.dev/node-group: system
   tolerations:

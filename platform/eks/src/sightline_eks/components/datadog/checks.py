@@ -5,7 +5,7 @@ https://docs.datadoghq.com/containers/guide/ad_identifiers/
 
 from __future__ import annotations
 
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING
 
 from sightline_core import yaml_writer
@@ -14,7 +14,7 @@ from sightline_eks.components.kyverno import values as kyverno
 from sightline_eks.model import argocd
 from sightline_eks.model.component import Flow, Json, Pods
 from sightline_eks.model.flow_peers import Peers
-from sightline_signing.monitoring.metrics import API_SERVER_OPTIONS
+from sightline_signing.monitoring.metrics import API_SERVER_OPTIONS, build_kyverno_options
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -118,7 +118,9 @@ _KYVERNO = Check("kyverno", kyverno.ADMISSION, "kyverno", kyverno.METRICS_PORT)
 def list_checks(env: Environment) -> tuple[Check, ...]:
     """Return the checks of the nodes' agents."""
     checks = _EVERYWHERE if env.spec.is_hub else (*_EVERYWHERE, _COPIED_CERTIFICATE)
-    return (*checks, _KYVERNO) if env.spec.signing else checks
+    if (policy := env.admission) is None:
+        return checks
+    return (*checks, replace(_KYVERNO, instance=build_kyverno_options(policy.spec.admission)))
 
 
 def list_flows(env: Environment) -> Iterator[Flow]:

@@ -15,6 +15,7 @@ from sightline_eks.model.component import Component, Flow, Namespace, PodRole, R
 from sightline_eks.model.flow_peers import HTTPS, Peers
 from sightline_eks.model.remote_hosts import list_ports
 from sightline_signing.admission.policies import render_policies
+from sightline_signing.admission.versions import CLUSTER_POLICY, IMAGE_POLICY, list_kinds
 from sightline_signing.policy.patterns import matches
 
 if TYPE_CHECKING:
@@ -45,7 +46,9 @@ def build(env: Environment) -> Iterator[Component]:
         pod_roles=tuple(PodRole(pods.name, NAME, pods.name, reading) for pods in (ADMISSION, REPORTS) if reading),
         kinds=(_addon.CRD, _addon.CLUSTER_ROLE, _addon.CLUSTER_ROLE_BINDING),
     )
-    yield Component(POLICIES, manifests={"policies.yaml": render_policies(policy).objects})
+    # Argo CD prunes only the kinds that its project allows, and a ClusterPolicy that is left blocks Kyverno 1.20.
+    former = (f"kyverno.io/{CLUSTER_POLICY}",) if IMAGE_POLICY in list_kinds(policy.spec.admission) else ()
+    yield Component(POLICIES, manifests={"policies.yaml": render_policies(policy).objects}, kinds=former)
 
 
 def _list_flows(env: Environment, policy: Policy) -> Iterator[Flow]:

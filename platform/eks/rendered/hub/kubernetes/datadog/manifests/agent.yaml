@@ -270,6 +270,9 @@ spec:
             init_config: {}
             instances:
             - openmetrics_endpoint: http://%%host%%:8000/metrics
+              extra_metrics:
+              - kyverno_image_validating_policy_results: image_policy.results
+              - kyverno_info: info
               tags:
               - kube_cluster_name:hub
     clusterAgent:

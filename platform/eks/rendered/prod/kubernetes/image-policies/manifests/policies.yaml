@@ -1,507 +1,99 @@
 # Rendered by `sightline eks render`: edit the specs instead.
 ---
-apiVersion: kyverno.io/v1
-kind: ClusterPolicy
+apiVersion: policies.kyverno.io/v1
+kind: ImageValidatingPolicy
 metadata:
   name: sightline-images-enforce
-  annotations:
-    pod-policies.kyverno.io/autogen-controllers: none
   labels:
     app.kubernetes.io/name: sightline-images
 spec:
-  background: false
+  validationActions:
+  - Deny
+  failurePolicy: Fail
   webhookConfiguration:
-    failurePolicy: Ignore
     timeoutSeconds: 15
-  rules:
-  - name: pin
-    match:
-      any:
-      - resources:
-          kinds:
-          - Pod
-          namespaces:
-          - shop
-          operations:
-          - CREATE
-          - UPDATE
-    preconditions:
-      all:
-      - key: '{{ [request.object.spec.containers || `[]`, request.object.spec.initContainers || `[]`, request.object.spec.ephemeralContainers || `[]`][].image == [request.oldObject.spec.containers || `[]`, request.oldObject.spec.initContainers || `[]`, request.oldObject.spec.ephemeralContainers || `[]`][].image }}'
-        operator: Equals
-        value: false
-    imageExtractors:
-      Pod:
-      - name: containers
-        path: /spec/containers/*/image
-      - name: initContainers
-        path: /spec/initContainers/*/image
-      - name: ephemeralContainers
-        path: /spec/ephemeralContainers/*/image
-      - name: volumes
-        path: /spec/volumes/*/image/reference
-    verifyImages:
-    - imageReferences:
-      - registry.example.com/platform/sightline-*:*
-      - registry.example.com/platform/sightline-*@*
-      failureAction: Enforce
-      mutateDigest: true
-      useCache: true
-      verifyDigest: false
-      required: false
-      imageRegistryCredentials:
-        providers:
-        - default
-        - amazon
-        - azure
-        - github
-        - google
-  - name: sightline.signature
-    match:
-      any:
-      - resources:
-          kinds:
-          - Pod
-          namespaces:
-          - shop
-          operations:
-          - CREATE
-          - UPDATE
-    preconditions:
-      all:
-      - key: '{{ [request.object.spec.containers || `[]`, request.object.spec.initContainers || `[]`, request.object.spec.ephemeralContainers || `[]`][].image == [request.oldObject.spec.containers || `[]`, request.oldObject.spec.initContainers || `[]`, request.oldObject.spec.ephemeralContainers || `[]`][].image }}'
-        operator: Equals
-        value: false
-    imageExtractors:
-      Pod:
-      - name: containers
-        path: /spec/containers/*/image
-        jmesPath: (regex_replace_all('(:[^/:@]*)?(@.*)?$', @, '') | regex_match('^([^/]*[.:][^/]*|localhost)/', @) && @ || join('', ['docker.io/', @]) | regex_replace_all('^(index|registry-1)[.]docker[.]io/', @, 'docker.io/') | regex_replace_all('^docker[.]io/([^/]+)$', @, 'docker.io/library/$1') | regex_match('^registry\.example\.com/platform/sightline-[^/]*$', @)) && @ || 'unmatched.invalid/image'
-      - name: initContainers
-        path: /spec/initContainers/*/image
-        jmesPath: (regex_replace_all('(:[^/:@]*)?(@.*)?$', @, '') | regex_match('^([^/]*[.:][^/]*|localhost)/', @) && @ || join('', ['docker.io/', @]) | regex_replace_all('^(index|registry-1)[.]docker[.]io/', @, 'docker.io/') | regex_replace_all('^docker[.]io/([^/]+)$', @, 'docker.io/library/$1') | regex_match('^registry\.example\.com/platform/sightline-[^/]*$', @)) && @ || 'unmatched.invalid/image'
-      - name: ephemeralContainers
-        path: /spec/ephemeralContainers/*/image
-        jmesPath: (regex_replace_all('(:[^/:@]*)?(@.*)?$', @, '') | regex_match('^([^/]*[.:][^/]*|localhost)/', @) && @ || join('', ['docker.io/', @]) | regex_replace_all('^(index|registry-1)[.]docker[.]io/', @, 'docker.io/') | regex_replace_all('^docker[.]io/([^/]+)$', @, 'docker.io/library/$1') | regex_match('^registry\.example\.com/platform/sightline-[^/]*$', @)) && @ || 'unmatched.invalid/image'
-      - name: volumes
-        path: /spec/volumes/*/image/reference
-        jmesPath: (regex_replace_all('(:[^/:@]*)?(@.*)?$', @, '') | regex_match('^([^/]*[.:][^/]*|localhost)/', @) && @ || join('', ['docker.io/', @]) | regex_replace_all('^(index|registry-1)[.]docker[.]io/', @, 'docker.io/') | regex_replace_all('^docker[.]io/([^/]+)$', @, 'docker.io/library/$1') | regex_match('^registry\.example\.com/platform/sightline-[^/]*$', @)) && @ || 'unmatched.invalid/image'
-    verifyImages:
-    - imageReferences:
-      - registry.example.com/platform/sightline-*:*
-      - registry.example.com/platform/sightline-*@*
-      failureAction: Enforce
-      mutateDigest: false
-      useCache: true
-      verifyDigest: false
-      required: false
-      imageRegistryCredentials:
-        providers:
-        - default
-        - amazon
-        - azure
-        - github
-        - google
-      type: SigstoreBundle
-      attestations:
-      - type: https://sigstore.dev/cosign/sign/v1
-        attestors:
-        - count: 1
-          entries:
-          - keyless:
-              issuerRegExp: ^https://token\.actions\.githubusercontent\.com$
-              subjectRegExp: ^https://github\.com/your\.org/sightline/\.github/workflows/release\.yml@refs/tags/v[^/]*$
-              rekor:
-                url: https://unused.invalid
-  - name: sightline.provenance
-    match:
-      any:
-      - resources:
-          kinds:
-          - Pod
-          namespaces:
-          - shop
-          operations:
-          - CREATE
-          - UPDATE
-    preconditions:
-      all:
-      - key: '{{ [request.object.spec.containers || `[]`, request.object.spec.initContainers || `[]`, request.object.spec.ephemeralContainers || `[]`][].image == [request.oldObject.spec.containers || `[]`, request.oldObject.spec.initContainers || `[]`, request.oldObject.spec.ephemeralContainers || `[]`][].image }}'
-        operator: Equals
-        value: false
-    imageExtractors:
-      Pod:
-      - name: containers
-        path: /spec/containers/*/image
-        jmesPath: (regex_replace_all('(:[^/:@]*)?(@.*)?$', @, '') | regex_match('^([^/]*[.:][^/]*|localhost)/', @) && @ || join('', ['docker.io/', @]) | regex_replace_all('^(index|registry-1)[.]docker[.]io/', @, 'docker.io/') | regex_replace_all('^docker[.]io/([^/]+)$', @, 'docker.io/library/$1') | regex_match('^registry\.example\.com/platform/sightline-[^/]*$', @)) && @ || 'unmatched.invalid/image'
-      - name: initContainers
-        path: /spec/initContainers/*/image
-        jmesPath: (regex_replace_all('(:[^/:@]*)?(@.*)?$', @, '') | regex_match('^([^/]*[.:][^/]*|localhost)/', @) && @ || join('', ['docker.io/', @]) | regex_replace_all('^(index|registry-1)[.]docker[.]io/', @, 'docker.io/') | regex_replace_all('^docker[.]io/([^/]+)$', @, 'docker.io/library/$1') | regex_match('^registry\.example\.com/platform/sightline-[^/]*$', @)) && @ || 'unmatched.invalid/image'
-      - name: ephemeralContainers
-        path: /spec/ephemeralContainers/*/image
-        jmesPath: (regex_replace_all('(:[^/:@]*)?(@.*)?$', @, '') | regex_match('^([^/]*[.:][^/]*|localhost)/', @) && @ || join('', ['docker.io/', @]) | regex_replace_all('^(index|registry-1)[.]docker[.]io/', @, 'docker.io/') | regex_replace_all('^docker[.]io/([^/]+)$', @, 'docker.io/library/$1') | regex_match('^registry\.example\.com/platform/sightline-[^/]*$', @)) && @ || 'unmatched.invalid/image'
-      - name: volumes
-        path: /spec/volumes/*/image/reference
-        jmesPath: (regex_replace_all('(:[^/:@]*)?(@.*)?$', @, '') | regex_match('^([^/]*[.:][^/]*|localhost)/', @) && @ || join('', ['docker.io/', @]) | regex_replace_all('^(index|registry-1)[.]docker[.]io/', @, 'docker.io/') | regex_replace_all('^docker[.]io/([^/]+)$', @, 'docker.io/library/$1') | regex_match('^registry\.example\.com/platform/sightline-[^/]*$', @)) && @ || 'unmatched.invalid/image'
-    verifyImages:
-    - imageReferences:
-      - registry.example.com/platform/sightline-*:*
-      - registry.example.com/platform/sightline-*@*
-      failureAction: Enforce
-      mutateDigest: false
-      useCache: true
-      verifyDigest: false
-      required: false
-      imageRegistryCredentials:
-        providers:
-        - default
-        - amazon
-        - azure
-        - github
-        - google
-      type: SigstoreBundle
-      attestations:
-      - type: https://slsa.dev/provenance/v1
-        attestors:
-        - count: 1
-          entries:
-          - keyless:
-              issuerRegExp: ^https://token\.actions\.githubusercontent\.com$
-              subjectRegExp: ^https://github\.com/your\.org/sightline/\.github/workflows/release\.yml@refs/tags/v[^/]*$
-              rekor:
-                url: https://unused.invalid
-        conditions:
-        - all:
-          - key: '{{ [buildDefinition.externalParameters.workflow.repository || '''', buildDefinition.externalParameters.source.uri || '''', buildDefinition.externalParameters.source || '''', buildDefinition.externalParameters.repository || '''', buildDefinition.resolvedDependencies[0].uri || ''''][?type(@) == ''string'' && @ != ''''] | regex_replace_all(''^(?:git[+])?([a-z]+://[^/]+/[^@#?]*?)(?:[.]git)?/?(?:[@#?].*)?$'', [0] || '''', ''$1'') | @ != '''' && regex_match(''^https://github\.com/your\.org/sightline$'', @) && !contains(split(@, ''/''), ''..'') }}'
-            operator: Equals
-            value: true
-            message: the provenance names another source
-  - name: sightline.sbom
-    match:
-      any:
-      - resources:
-          kinds:
-          - Pod
-          namespaces:
-          - shop
-          operations:
-          - CREATE
-          - UPDATE
-    preconditions:
-      all:
-      - key: '{{ [request.object.spec.containers || `[]`, request.object.spec.initContainers || `[]`, request.object.spec.ephemeralContainers || `[]`][].image == [request.oldObject.spec.containers || `[]`, request.oldObject.spec.initContainers || `[]`, request.oldObject.spec.ephemeralContainers || `[]`][].image }}'
-        operator: Equals
-        value: false
-    imageExtractors:
-      Pod:
-      - name: containers
-        path: /spec/containers/*/image
-        jmesPath: (regex_replace_all('(:[^/:@]*)?(@.*)?$', @, '') | regex_match('^([^/]*[.:][^/]*|localhost)/', @) && @ || join('', ['docker.io/', @]) | regex_replace_all('^(index|registry-1)[.]docker[.]io/', @, 'docker.io/') | regex_replace_all('^docker[.]io/([^/]+)$', @, 'docker.io/library/$1') | regex_match('^registry\.example\.com/platform/sightline-[^/]*$', @)) && @ || 'unmatched.invalid/image'
-      - name: initContainers
-        path: /spec/initContainers/*/image
-        jmesPath: (regex_replace_all('(:[^/:@]*)?(@.*)?$', @, '') | regex_match('^([^/]*[.:][^/]*|localhost)/', @) && @ || join('', ['docker.io/', @]) | regex_replace_all('^(index|registry-1)[.]docker[.]io/', @, 'docker.io/') | regex_replace_all('^docker[.]io/([^/]+)$', @, 'docker.io/library/$1') | regex_match('^registry\.example\.com/platform/sightline-[^/]*$', @)) && @ || 'unmatched.invalid/image'
-      - name: ephemeralContainers
-        path: /spec/ephemeralContainers/*/image
-        jmesPath: (regex_replace_all('(:[^/:@]*)?(@.*)?$', @, '') | regex_match('^([^/]*[.:][^/]*|localhost)/', @) && @ || join('', ['docker.io/', @]) | regex_replace_all('^(index|registry-1)[.]docker[.]io/', @, 'docker.io/') | regex_replace_all('^docker[.]io/([^/]+)$', @, 'docker.io/library/$1') | regex_match('^registry\.example\.com/platform/sightline-[^/]*$', @)) && @ || 'unmatched.invalid/image'
-      - name: volumes
-        path: /spec/volumes/*/image/reference
-        jmesPath: (regex_replace_all('(:[^/:@]*)?(@.*)?$', @, '') | regex_match('^([^/]*[.:][^/]*|localhost)/', @) && @ || join('', ['docker.io/', @]) | regex_replace_all('^(index|registry-1)[.]docker[.]io/', @, 'docker.io/') | regex_replace_all('^docker[.]io/([^/]+)$', @, 'docker.io/library/$1') | regex_match('^registry\.example\.com/platform/sightline-[^/]*$', @)) && @ || 'unmatched.invalid/image'
-    verifyImages:
-    - imageReferences:
-      - registry.example.com/platform/sightline-*:*
-      - registry.example.com/platform/sightline-*@*
-      failureAction: Enforce
-      mutateDigest: false
-      useCache: true
-      verifyDigest: false
-      required: false
-      imageRegistryCredentials:
-        providers:
-        - default
-        - amazon
-        - azure
-        - github
-        - google
-      type: SigstoreBundle
-      attestations:
-      - type: https://cyclonedx.org/bom
-        attestors:
-        - count: 1
-          entries:
-          - keyless:
-              issuerRegExp: ^https://token\.actions\.githubusercontent\.com$
-              subjectRegExp: ^https://github\.com/your\.org/sightline/\.github/workflows/release\.yml@refs/tags/v[^/]*$
-              rekor:
-                url: https://unused.invalid
----
-apiVersion: kyverno.io/v1
-kind: ClusterPolicy
-metadata:
-  name: sightline-images-debug
-  annotations:
-    pod-policies.kyverno.io/autogen-controllers: none
-  labels:
-    app.kubernetes.io/name: sightline-images
-spec:
-  background: false
-  webhookConfiguration:
-    failurePolicy: Fail
-    timeoutSeconds: 15
-  rules:
-  - name: pin
-    match:
-      any:
-      - resources:
-          kinds:
-          - Pod/ephemeralcontainers
-          namespaces:
-          - shop
-          operations:
-          - CREATE
-          - UPDATE
-    preconditions:
-      all:
-      - key: '{{ [request.object.spec.containers || `[]`, request.object.spec.initContainers || `[]`, request.object.spec.ephemeralContainers || `[]`][].image == [request.oldObject.spec.containers || `[]`, request.oldObject.spec.initContainers || `[]`, request.oldObject.spec.ephemeralContainers || `[]`][].image }}'
-        operator: Equals
-        value: false
-    imageExtractors:
-      Pod:
-      - name: containers
-        path: /spec/containers/*/image
-      - name: initContainers
-        path: /spec/initContainers/*/image
-      - name: ephemeralContainers
-        path: /spec/ephemeralContainers/*/image
-      - name: volumes
-        path: /spec/volumes/*/image/reference
-    verifyImages:
-    - imageReferences:
-      - registry.example.com/platform/sightline-*:*
-      - registry.example.com/platform/sightline-*@*
-      failureAction: Enforce
-      mutateDigest: true
-      useCache: true
-      verifyDigest: false
-      required: false
-      imageRegistryCredentials:
-        providers:
-        - default
-        - amazon
-        - azure
-        - github
-        - google
-  - name: sightline.signature
-    match:
-      any:
-      - resources:
-          kinds:
-          - Pod/ephemeralcontainers
-          namespaces:
-          - shop
-          operations:
-          - CREATE
-          - UPDATE
-    preconditions:
-      all:
-      - key: '{{ [request.object.spec.containers || `[]`, request.object.spec.initContainers || `[]`, request.object.spec.ephemeralContainers || `[]`][].image == [request.oldObject.spec.containers || `[]`, request.oldObject.spec.initContainers || `[]`, request.oldObject.spec.ephemeralContainers || `[]`][].image }}'
-        operator: Equals
-        value: false
-    imageExtractors:
-      Pod:
-      - name: containers
-        path: /spec/containers/*/image
-        jmesPath: (regex_replace_all('(:[^/:@]*)?(@.*)?$', @, '') | regex_match('^([^/]*[.:][^/]*|localhost)/', @) && @ || join('', ['docker.io/', @]) | regex_replace_all('^(index|registry-1)[.]docker[.]io/', @, 'docker.io/') | regex_replace_all('^docker[.]io/([^/]+)$', @, 'docker.io/library/$1') | regex_match('^registry\.example\.com/platform/sightline-[^/]*$', @)) && @ || 'unmatched.invalid/image'
-      - name: initContainers
-        path: /spec/initContainers/*/image
-        jmesPath: (regex_replace_all('(:[^/:@]*)?(@.*)?$', @, '') | regex_match('^([^/]*[.:][^/]*|localhost)/', @) && @ || join('', ['docker.io/', @]) | regex_replace_all('^(index|registry-1)[.]docker[.]io/', @, 'docker.io/') | regex_replace_all('^docker[.]io/([^/]+)$', @, 'docker.io/library/$1') | regex_match('^registry\.example\.com/platform/sightline-[^/]*$', @)) && @ || 'unmatched.invalid/image'
-      - name: ephemeralContainers
-        path: /spec/ephemeralContainers/*/image
-        jmesPath: (regex_replace_all('(:[^/:@]*)?(@.*)?$', @, '') | regex_match('^([^/]*[.:][^/]*|localhost)/', @) && @ || join('', ['docker.io/', @]) | regex_replace_all('^(index|registry-1)[.]docker[.]io/', @, 'docker.io/') | regex_replace_all('^docker[.]io/([^/]+)$', @, 'docker.io/library/$1') | regex_match('^registry\.example\.com/platform/sightline-[^/]*$', @)) && @ || 'unmatched.invalid/image'
-      - name: volumes
-        path: /spec/volumes/*/image/reference
-        jmesPath: (regex_replace_all('(:[^/:@]*)?(@.*)?$', @, '') | regex_match('^([^/]*[.:][^/]*|localhost)/', @) && @ || join('', ['docker.io/', @]) | regex_replace_all('^(index|registry-1)[.]docker[.]io/', @, 'docker.io/') | regex_replace_all('^docker[.]io/([^/]+)$', @, 'docker.io/library/$1') | regex_match('^registry\.example\.com/platform/sightline-[^/]*$', @)) && @ || 'unmatched.invalid/image'
-    verifyImages:
-    - imageReferences:
-      - registry.example.com/platform/sightline-*:*
-      - registry.example.com/platform/sightline-*@*
-      failureAction: Enforce
-      mutateDigest: false
-      useCache: true
-      verifyDigest: false
-      required: false
-      imageRegistryCredentials:
-        providers:
-        - default
-        - amazon
-        - azure
-        - github
-        - google
-      type: SigstoreBundle
-      attestations:
-      - type: https://sigstore.dev/cosign/sign/v1
-        attestors:
-        - count: 1
-          entries:
-          - keyless:
-              issuerRegExp: ^https://token\.actions\.githubusercontent\.com$
-              subjectRegExp: ^https://github\.com/your\.org/sightline/\.github/workflows/release\.yml@refs/tags/v[^/]*$
-              rekor:
-                url: https://unused.invalid
-  - name: sightline.provenance
-    match:
-      any:
-      - resources:
-          kinds:
-          - Pod/ephemeralcontainers
-          namespaces:
-          - shop
-          operations:
-          - CREATE
-          - UPDATE
-    preconditions:
-      all:
-      - key: '{{ [request.object.spec.containers || `[]`, request.object.spec.initContainers || `[]`, request.object.spec.ephemeralContainers || `[]`][].image == [request.oldObject.spec.containers || `[]`, request.oldObject.spec.initContainers || `[]`, request.oldObject.spec.ephemeralContainers || `[]`][].image }}'
-        operator: Equals
-        value: false
-    imageExtractors:
-      Pod:
-      - name: containers
-        path: /spec/containers/*/image
-        jmesPath: (regex_replace_all('(:[^/:@]*)?(@.*)?$', @, '') | regex_match('^([^/]*[.:][^/]*|localhost)/', @) && @ || join('', ['docker.io/', @]) | regex_replace_all('^(index|registry-1)[.]docker[.]io/', @, 'docker.io/') | regex_replace_all('^docker[.]io/([^/]+)$', @, 'docker.io/library/$1') | regex_match('^registry\.example\.com/platform/sightline-[^/]*$', @)) && @ || 'unmatched.invalid/image'
-      - name: initContainers
-        path: /spec/initContainers/*/image
-        jmesPath: (regex_replace_all('(:[^/:@]*)?(@.*)?$', @, '') | regex_match('^([^/]*[.:][^/]*|localhost)/', @) && @ || join('', ['docker.io/', @]) | regex_replace_all('^(index|registry-1)[.]docker[.]io/', @, 'docker.io/') | regex_replace_all('^docker[.]io/([^/]+)$', @, 'docker.io/library/$1') | regex_match('^registry\.example\.com/platform/sightline-[^/]*$', @)) && @ || 'unmatched.invalid/image'
-      - name: ephemeralContainers
-        path: /spec/ephemeralContainers/*/image
-        jmesPath: (regex_replace_all('(:[^/:@]*)?(@.*)?$', @, '') | regex_match('^([^/]*[.:][^/]*|localhost)/', @) && @ || join('', ['docker.io/', @]) | regex_replace_all('^(index|registry-1)[.]docker[.]io/', @, 'docker.io/') | regex_replace_all('^docker[.]io/([^/]+)$', @, 'docker.io/library/$1') | regex_match('^registry\.example\.com/platform/sightline-[^/]*$', @)) && @ || 'unmatched.invalid/image'
-      - name: volumes
-        path: /spec/volumes/*/image/reference
-        jmesPath: (regex_replace_all('(:[^/:@]*)?(@.*)?$', @, '') | regex_match('^([^/]*[.:][^/]*|localhost)/', @) && @ || join('', ['docker.io/', @]) | regex_replace_all('^(index|registry-1)[.]docker[.]io/', @, 'docker.io/') | regex_replace_all('^docker[.]io/([^/]+)$', @, 'docker.io/library/$1') | regex_match('^registry\.example\.com/platform/sightline-[^/]*$', @)) && @ || 'unmatched.invalid/image'
-    verifyImages:
-    - imageReferences:
-      - registry.example.com/platform/sightline-*:*
-      - registry.example.com/platform/sightline-*@*
-      failureAction: Enforce
-      mutateDigest: false
-      useCache: true
-      verifyDigest: false
-      required: false
-      imageRegistryCredentials:
-        providers:
-        - default
-        - amazon
-        - azure
-        - github
-        - google
-      type: SigstoreBundle
-      attestations:
-      - type: https://slsa.dev/provenance/v1
-        attestors:
-        - count: 1
-          entries:
-          - keyless:
-              issuerRegExp: ^https://token\.actions\.githubusercontent\.com$
-              subjectRegExp: ^https://github\.com/your\.org/sightline/\.github/workflows/release\.yml@refs/tags/v[^/]*$
-              rekor:
-                url: https://unused.invalid
-        conditions:
-        - all:
-          - key: '{{ [buildDefinition.externalParameters.workflow.repository || '''', buildDefinition.externalParameters.source.uri || '''', buildDefinition.externalParameters.source || '''', buildDefinition.externalParameters.repository || '''', buildDefinition.resolvedDependencies[0].uri || ''''][?type(@) == ''string'' && @ != ''''] | regex_replace_all(''^(?:git[+])?([a-z]+://[^/]+/[^@#?]*?)(?:[.]git)?/?(?:[@#?].*)?$'', [0] || '''', ''$1'') | @ != '''' && regex_match(''^https://github\.com/your\.org/sightline$'', @) && !contains(split(@, ''/''), ''..'') }}'
-            operator: Equals
-            value: true
-            message: the provenance names another source
-  - name: sightline.sbom
-    match:
-      any:
-      - resources:
-          kinds:
-          - Pod/ephemeralcontainers
-          namespaces:
-          - shop
-          operations:
-          - CREATE
-          - UPDATE
-    preconditions:
-      all:
-      - key: '{{ [request.object.spec.containers || `[]`, request.object.spec.initContainers || `[]`, request.object.spec.ephemeralContainers || `[]`][].image == [request.oldObject.spec.containers || `[]`, request.oldObject.spec.initContainers || `[]`, request.oldObject.spec.ephemeralContainers || `[]`][].image }}'
-        operator: Equals
-        value: false
-    imageExtractors:
-      Pod:
-      - name: containers
-        path: /spec/containers/*/image
-        jmesPath: (regex_replace_all('(:[^/:@]*)?(@.*)?$', @, '') | regex_match('^([^/]*[.:][^/]*|localhost)/', @) && @ || join('', ['docker.io/', @]) | regex_replace_all('^(index|registry-1)[.]docker[.]io/', @, 'docker.io/') | regex_replace_all('^docker[.]io/([^/]+)$', @, 'docker.io/library/$1') | regex_match('^registry\.example\.com/platform/sightline-[^/]*$', @)) && @ || 'unmatched.invalid/image'
-      - name: initContainers
-        path: /spec/initContainers/*/image
-        jmesPath: (regex_replace_all('(:[^/:@]*)?(@.*)?$', @, '') | regex_match('^([^/]*[.:][^/]*|localhost)/', @) && @ || join('', ['docker.io/', @]) | regex_replace_all('^(index|registry-1)[.]docker[.]io/', @, 'docker.io/') | regex_replace_all('^docker[.]io/([^/]+)$', @, 'docker.io/library/$1') | regex_match('^registry\.example\.com/platform/sightline-[^/]*$', @)) && @ || 'unmatched.invalid/image'
-      - name: ephemeralContainers
-        path: /spec/ephemeralContainers/*/image
-        jmesPath: (regex_replace_all('(:[^/:@]*)?(@.*)?$', @, '') | regex_match('^([^/]*[.:][^/]*|localhost)/', @) && @ || join('', ['docker.io/', @]) | regex_replace_all('^(index|registry-1)[.]docker[.]io/', @, 'docker.io/') | regex_replace_all('^docker[.]io/([^/]+)$', @, 'docker.io/library/$1') | regex_match('^registry\.example\.com/platform/sightline-[^/]*$', @)) && @ || 'unmatched.invalid/image'
-      - name: volumes
-        path: /spec/volumes/*/image/reference
-        jmesPath: (regex_replace_all('(:[^/:@]*)?(@.*)?$', @, '') | regex_match('^([^/]*[.:][^/]*|localhost)/', @) && @ || join('', ['docker.io/', @]) | regex_replace_all('^(index|registry-1)[.]docker[.]io/', @, 'docker.io/') | regex_replace_all('^docker[.]io/([^/]+)$', @, 'docker.io/library/$1') | regex_match('^registry\.example\.com/platform/sightline-[^/]*$', @)) && @ || 'unmatched.invalid/image'
-    verifyImages:
-    - imageReferences:
-      - registry.example.com/platform/sightline-*:*
-      - registry.example.com/platform/sightline-*@*
-      failureAction: Enforce
-      mutateDigest: false
-      useCache: true
-      verifyDigest: false
-      required: false
-      imageRegistryCredentials:
-        providers:
-        - default
-        - amazon
-        - azure
-        - github
-        - google
-      type: SigstoreBundle
-      attestations:
-      - type: https://cyclonedx.org/bom
-        attestors:
-        - count: 1
-          entries:
-          - keyless:
-              issuerRegExp: ^https://token\.actions\.githubusercontent\.com$
-              subjectRegExp: ^https://github\.com/your\.org/sightline/\.github/workflows/release\.yml@refs/tags/v[^/]*$
-              rekor:
-                url: https://unused.invalid
----
-apiVersion: kyverno.io/v1
-kind: ClusterPolicy
-metadata:
-  name: sightline-images-gate
-  annotations:
-    pod-policies.kyverno.io/autogen-controllers: none
-  labels:
-    app.kubernetes.io/name: sightline-images
-spec:
-  background: false
-  webhookConfiguration:
-    failurePolicy: Fail
-    timeoutSeconds: 15
-    matchConditions:
-    - name: enforced
-      expression: request.namespace in ['shop']
-    - name: new-images
-      expression: request.operation == 'CREATE' || (object.spec.?containers.orValue([]).map(c, c.?image.orValue('')) + object.spec.?initContainers.orValue([]).map(c, c.?image.orValue('')) + object.spec.?ephemeralContainers.orValue([]).map(c, c.?image.orValue('')) + object.spec.?volumes.orValue([]).map(v, has(v.image), v.image.?reference.orValue(''))) != (oldObject.spec.?containers.orValue([]).map(c, c.?image.orValue('')) + oldObject.spec.?initContainers.orValue([]).map(c, c.?image.orValue('')) + oldObject.spec.?ephemeralContainers.orValue([]).map(c, c.?image.orValue('')) + oldObject.spec.?volumes.orValue([]).map(v, has(v.image), v.image.?reference.orValue('')))
-  rules:
-  - name: remove-verdicts
-    match:
-      any:
-      - resources:
-          kinds:
-          - Pod
-          namespaces:
-          - shop
-          operations:
-          - CREATE
-          - UPDATE
-    mutate:
-      patchesJson6902: |
-        - op: remove
-          path: /metadata/annotations/kyverno.io~1verify-images
+  evaluation:
+    background:
+      enabled: false
+  matchConstraints:
+    resourceRules:
+    - apiGroups:
+      - ''
+      apiVersions:
+      - v1
+      resources:
+      - pods
+      - pods/ephemeralcontainers
+      operations:
+      - CREATE
+      - UPDATE
+    namespaceSelector:
+      matchExpressions:
+      - key: kubernetes.io/metadata.name
+        operator: In
+        values:
+        - shop
+  matchConditions:
+  - name: new-images
+    expression: size((object.spec.?containers.orValue([]).map(c, c.?image.orValue('')) + object.spec.?initContainers.orValue([]).map(c, c.?image.orValue('')) + object.spec.?ephemeralContainers.orValue([]).map(c, c.?image.orValue('')) + object.spec.?volumes.orValue([]).map(v, has(v.image), v.image.?reference.orValue(''))).filter(i, request.operation != 'UPDATE' || !(i in oldObject.spec.?containers.orValue([]).map(c, c.?image.orValue('')) + oldObject.spec.?initContainers.orValue([]).map(c, c.?image.orValue('')) + oldObject.spec.?ephemeralContainers.orValue([]).map(c, c.?image.orValue('')) + oldObject.spec.?volumes.orValue([]).map(v, has(v.image), v.image.?reference.orValue(''))))) > 0
+  matchImageReferences:
+  - expression: '[ref.find(''^[^@]*'').find(''^(.*/)?[^/:]*'')].map(r, r.matches(''^([^/]*[.:][^/]*|localhost)/'') ? r : ''docker.io/'' + r).map(r, r.matches(''^(index|registry-1)[.]docker[.]io/'') ? ''docker.io'' + r.find(''/.*'') : r).map(r, r.matches(''^docker[.]io/([^/]+)$'') ? ''docker.io/library'' + r.find(''/.*'') : r)[0].matches("^registry\\.example\\.com/platform/sightline-[^/]*$")'
+  images:
+  - name: containers
+    expression: '[]'
+  - name: initContainers
+    expression: '[]'
+  - name: ephemeralContainers
+    expression: '[]'
+  - name: added
+    expression: (object.spec.?containers.orValue([]).map(c, c.?image.orValue('')) + object.spec.?initContainers.orValue([]).map(c, c.?image.orValue('')) + object.spec.?ephemeralContainers.orValue([]).map(c, c.?image.orValue('')) + object.spec.?volumes.orValue([]).map(v, has(v.image), v.image.?reference.orValue(''))).filter(i, request.operation != 'UPDATE' || !(i in oldObject.spec.?containers.orValue([]).map(c, c.?image.orValue('')) + oldObject.spec.?initContainers.orValue([]).map(c, c.?image.orValue('')) + oldObject.spec.?ephemeralContainers.orValue([]).map(c, c.?image.orValue('')) + oldObject.spec.?volumes.orValue([]).map(v, has(v.image), v.image.?reference.orValue('')))).distinct()
+  validationConfigurations:
+    mutateDigest: true
+    verifyDigest: true
+    required: true
+  credentials:
+    providers:
+    - default
+    - amazon
+    - azure
+    - github
+    - google
+  attestors:
+  - name: release
+    cosign:
+      keyless:
+        identities:
+        - issuerRegExp: ^https://token\.actions\.githubusercontent\.com$
+          subjectRegExp: ^https://github\.com/your\.org/sightline/\.github/workflows/release\.yml@refs/tags/v[^/]*$
+      ctlog:
+        url: https://unused.invalid
+  attestations:
+  - name: type0
+    intoto:
+      type: https://sigstore.dev/cosign/sign/v1
+  - name: type1
+    intoto:
+      type: https://slsa.dev/provenance/v1
+  - name: type2
+    intoto:
+      type: https://slsa.dev/provenance/v0.2
+  - name: type3
+    intoto:
+      type: https://cyclonedx.org/bom
+  variables:
+  - name: refused0
+    expression: 'images.added.filter(i, [i.find(''^[^@]*'').find(''^(.*/)?[^/:]*'')].map(r, r.matches(''^([^/]*[.:][^/]*|localhost)/'') ? r : ''docker.io/'' + r).map(r, r.matches(''^(index|registry-1)[.]docker[.]io/'') ? ''docker.io'' + r.find(''/.*'') : r).map(r, r.matches(''^docker[.]io/([^/]+)$'') ? ''docker.io/library'' + r.find(''/.*'') : r)[0].matches("^registry\\.example\\.com/platform/sightline-[^/]*$") && ![''release''].exists(s, verifyAttestationSignatures(i, attestations.type0, [attestors[s]]) > 0))'
+  - name: refused1
+    expression: 'images.added.filter(i, [i.find(''^[^@]*'').find(''^(.*/)?[^/:]*'')].map(r, r.matches(''^([^/]*[.:][^/]*|localhost)/'') ? r : ''docker.io/'' + r).map(r, r.matches(''^(index|registry-1)[.]docker[.]io/'') ? ''docker.io'' + r.find(''/.*'') : r).map(r, r.matches(''^docker[.]io/([^/]+)$'') ? ''docker.io/library'' + r.find(''/.*'') : r)[0].matches("^registry\\.example\\.com/platform/sightline-[^/]*$") && ![''release''].exists(s, verifyAttestationSignatures(i, attestations.type1, [attestors[s]]) > 0 && [extractPayload(i, attestations.type1)].all(p, [regex.replace(([dyn(p.?predicate.?buildDefinition.?externalParameters.?workflow.?repository.orValue('''')), dyn(p.?predicate.?buildDefinition.?externalParameters.?source.?uri.orValue('''')), dyn(p.?predicate.?buildDefinition.?externalParameters.?source.orValue('''')), dyn(p.?predicate.?buildDefinition.?externalParameters.?repository.orValue('''')), dyn(p.?predicate.?buildDefinition.?resolvedDependencies[?0].?uri.orValue(''''))].filter(v, v != '''').filter(v, type(v) == string) + [''''])[0], "^(?:git[+])?([a-z]+://[^/]+/[^@#?]*?)(?:[.]git)?/?(?:[@#?].*)?$", r''\1'')].all(u, u != '''' && u.matches("^https://github\\.com/your\\.org/sightline$") && !(''..'' in u.split(''/''))) && [dyn(p.?predicate.?buildDefinition.?resolvedDependencies[?0].?annotations.?dirty.orValue(''''))].filter(v, v != '''').all(v, v == false)) || verifyAttestationSignatures(i, attestations.type2, [attestors[s]]) > 0 && [extractPayload(i, attestations.type2)].all(p, [regex.replace(([dyn(p.?predicate.?invocation.?configSource.?uri.orValue('''')), dyn(p.?predicate.?materials[?0].?uri.orValue(''''))].filter(v, v != '''').filter(v, type(v) == string) + [''''])[0], "^(?:git[+])?([a-z]+://[^/]+/[^@#?]*?)(?:[.]git)?/?(?:[@#?].*)?$", r''\1'')].all(u, u != '''' && u.matches("^https://github\\.com/your\\.org/sightline$") && !(''..'' in u.split(''/''))) && [dyn(p.?predicate.?buildDefinition.?resolvedDependencies[?0].?annotations.?dirty.orValue(''''))].filter(v, v != '''').all(v, v == false))))'
+  - name: refused2
+    expression: 'images.added.filter(i, [i.find(''^[^@]*'').find(''^(.*/)?[^/:]*'')].map(r, r.matches(''^([^/]*[.:][^/]*|localhost)/'') ? r : ''docker.io/'' + r).map(r, r.matches(''^(index|registry-1)[.]docker[.]io/'') ? ''docker.io'' + r.find(''/.*'') : r).map(r, r.matches(''^docker[.]io/([^/]+)$'') ? ''docker.io/library'' + r.find(''/.*'') : r)[0].matches("^registry\\.example\\.com/platform/sightline-[^/]*$") && ![''release''].exists(s, verifyAttestationSignatures(i, attestations.type3, [attestors[s]]) > 0))'
+  validations:
+  - expression: size(variables.refused0) == 0
+    messageExpression: '''sightline.signature: '' + variables.refused0[0] + '' lacks it by release'''
+  - expression: size(variables.refused1) == 0
+    messageExpression: '''sightline.provenance: '' + variables.refused1[0] + '' lacks it by release, or the provenance names another source or a dirty tree'''
+  - expression: size(variables.refused2) == 0
+    messageExpression: '''sightline.sbom: '' + variables.refused2[0] + '' lacks it by release'''
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
@@ -529,11 +121,14 @@ spec:
   - name: new
     expression: (object.spec.?containers.orValue([]).map(c, c.?image.orValue('')) + object.spec.?initContainers.orValue([]).map(c, c.?image.orValue('')) + object.spec.?ephemeralContainers.orValue([]).map(c, c.?image.orValue('')) + object.spec.?volumes.orValue([]).map(v, has(v.image), v.image.?reference.orValue(''))).filter(i, !(i in variables.old))
   - name: unverified
-    expression: 'variables.new.filter(i, [i.find(''^[^@]*'').find(''^(.*/)?[^/:]*'')].map(r, r.matches(''^([^/]*[.:][^/]*|localhost)/'') ? r : ''docker.io/'' + r).map(r, r.matches(''^(index|registry-1)[.]docker[.]io/'') ? ''docker.io'' + r.find(''/.*'') : r).map(r, r.matches(''^docker[.]io/([^/]+)$'') ? ''docker.io/library'' + r.find(''/.*'') : r)[0].matches("^registry\\.example\\.com/platform/sightline-[^/]*$") && !(i.contains(''@'') && (request.?subResource.orValue('''') != '''' || object.metadata.?annotations[?''kyverno.io/verify-images''].orValue('''').contains(i.find(''@.*'') + ''":"pass"''))))'
+    expression: 'variables.new.filter(i, [i.find(''^[^@]*'').find(''^(.*/)?[^/:]*'')].map(r, r.matches(''^([^/]*[.:][^/]*|localhost)/'') ? r : ''docker.io/'' + r).map(r, r.matches(''^(index|registry-1)[.]docker[.]io/'') ? ''docker.io'' + r.find(''/.*'') : r).map(r, r.matches(''^docker[.]io/([^/]+)$'') ? ''docker.io/library'' + r.find(''/.*'') : r)[0].matches("^registry\\.example\\.com/platform/sightline-[^/]*$") && !params.?webhooks.orValue([]).exists(w, w.name.endsWith(''sightline-images-enforce'') && w.failurePolicy == ''Fail''))'
   validations:
   - expression: size(variables.unverified) == 0
-    messageExpression: '''Kyverno has not verified '' + variables.unverified[0] + '': check that it is running and can reach the registry'''
+    messageExpression: '''Kyverno has not verified '' + variables.unverified[0] + '': check that it is running and has loaded sightline-images-enforce'''
     reason: Forbidden
+  paramKind:
+    apiVersion: admissionregistration.k8s.io/v1
+    kind: ValidatingWebhookConfiguration
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
@@ -553,6 +148,9 @@ spec:
         operator: In
         values:
         - shop
+  paramRef:
+    name: kyverno-resource-validating-webhook-cfg
+    parameterNotFoundAction: Deny
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy

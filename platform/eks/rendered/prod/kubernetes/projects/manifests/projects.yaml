@@ -67,6 +67,8 @@ spec:
     kind: ClusterPolicy
   - group: networking.k8s.io
     kind: IngressClass
+  - group: policies.kyverno.io
+    kind: ImageValidatingPolicy
   - group: rbac.authorization.k8s.io
     kind: ClusterRole
   - group: rbac.authorization.k8s.io
