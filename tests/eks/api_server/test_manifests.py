@@ -44,13 +44,18 @@ def test_a_pod_of_every_template_is_admitted(cluster, record_property):
     pods = list_pods(cluster)
     record_property("pods", len(pods))
     assert pods
-    # No Kyverno runs here, so an enforced namespace is closed to our own images, and to no others.
+    # While Kyverno has no webhook for the policy, an enforced namespace is closed to our own images, and to no others.
+    webhooks = {"metadata": {"name": "kyverno-resource-validating-webhook-cfg"}}
+    cluster.client.send("POST", "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations", webhooks)
     modes = cluster.env.spec.signing.namespaces if cluster.env.spec.signing else {}
     enforced = {name for name, mode in modes.items() if mode == "enforce"}
     ours = [pod for pod in pods if cluster.env.fleet.shared.registry in pod["spec"]["containers"][0]["image"]]
     refused = [pod for pod in ours if pod["metadata"]["namespace"] in enforced]
     # The API server loads a new admission policy with a delay.
-    wait_until(lambda: all(cluster.client.try_create(pod).complaints for pod in refused), "the admission policy")
+    wait_until(
+        lambda: all("not verified" in str(cluster.client.try_create(pod).complaints) for pod in refused),
+        "the admission policy",
+    )
     found = [(name_of(pod), text) for pod in pods for text in cluster.client.try_create(pod).complaints]
     unverified = [each for each in found if "Kyverno has not verified" in each[1]]
     assert [each for each in found if each not in unverified] == []

@@ -108,9 +108,9 @@ def check_table(table: Spec[Versions]) -> Iterator[Diagnostic]:
 
 
 @cache
-def read_builtin_versions() -> Versions:
-    """Return the table of this release."""
-    file = DATA / "versions.yaml"
+def read_builtin_versions(name: str = "versions.yaml") -> Versions:
+    """Return the table of this release, or another of its data files."""
+    file = DATA / name
     spec, findings = read_spec_text(Versions, file.read_text("utf-8"), str(file), Codes(INVALID), version=VERSION)
     if spec is None:
         raise ValueError(f"{findings[0].span}: {findings[0].message}")

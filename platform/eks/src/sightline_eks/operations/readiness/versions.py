@@ -100,6 +100,7 @@ def check_addons(step: VersionChange) -> Iterator[Reason]:
 def check_charts(step: VersionChange) -> Iterator[Reason]:
     """Compare the target with the minor versions that the makers of each chart support."""
     releases, builtin = (part.release for part in components_of(step.env)), read_builtin_versions()
+    starter = read_builtin_versions("starter/kyverno-versions.yaml")
     supported: list[str] = []
     silent: list[str] = []
     for name in sorted({release.chart for release in releases if release and not release.local}):
@@ -113,7 +114,10 @@ def check_charts(step: VersionChange) -> Iterator[Reason]:
             text = f"{name} {chart.version} supports {' to '.join(chart.kubernetes)}, not {step.target}"
             fix = "choose another version of it in versions.yaml: see docs/runbooks/eks/addon-update.md"
             # What this release deploys by itself is untested by the makers, but no reason to stop.
-            shipped = step.target in builtin.kubernetes and chart == builtin.charts.get(name)
+            shipped = step.target in builtin.kubernetes and chart in (
+                builtin.charts.get(name),
+                starter.charts.get(name),
+            )
             yield Reason("charts", "warning" if shipped else "fail", text, fix, step.place)
     if supported:
         yield Reason("charts", "ok", f"{step.target} is supported by {', '.join(supported)}")
