@@ -78,3 +78,14 @@ def test_what_only_the_cluster_refuses_is_said(folder, kind):
     said = " ".join(item.label for item in rendered.findings if item.code == "SIG030")
     assert "`.att`" in said
     assert (V02 in str(rendered.objects)) == ("v0.2" not in said) == ("unreachable" in said) == (kind == IMAGE_POLICY)
+
+
+def test_a_uri_names_one_version_of_provenance(folder):
+    """A ClusterPolicy cannot read the source of the older one."""
+
+    def render(uri, kind):
+        rule = {"attestations": [{"type": uri, "source": "https://github.com/acme/shop"}]}
+        return render_policies(make(folder, rule=rule, kyverno=NEWEST, kind=kind))
+
+    assert V02 not in str(render(V02.replace("v0.2", "v1"), IMAGE_POLICY).objects[0])
+    assert [item.code for item in render(V02, CLUSTER_POLICY).findings if item.is_error] == ["SIG021"]

@@ -20,7 +20,7 @@ from sightline_signing.admission.kubernetes import match_pods, select_namespaces
 from sightline_signing.admission.kyverno import SOURCE_URI, SOURCES, TIMEOUT_S, UNUSED_LOG, build_credentials
 from sightline_signing.admission.versions import IMAGE_POLICY
 from sightline_signing.policy.model import KeySigner, TrustedSigner
-from sightline_signing.predicates import PROVENANCE, PROVENANCE_TYPES, list_result_fields
+from sightline_signing.predicates import PROVENANCE, list_result_fields
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
@@ -39,7 +39,7 @@ def build_policy(
     enforce = admission.namespaces[namespaces[0]] == "enforce"
     patterns = list(dict.fromkeys(pattern for item in requirements for pattern in item.rule.images))
     signers = {signer.name: signer for item in requirements for signer in item.signers}
-    types = list(dict.fromkeys(uri for item in requirements for uri in _list_types(item)))
+    types = list(dict.fromkeys(uri for item in requirements for uri in (item.type, *item.older_types)))
     # This kind ignores the TUF repository in Kyverno's options.
     trust = {"tuf": {"mirror": admission.tuf.mirror, "root": {"data": tuf_root}}} if admission.tuf else {}
     spec = {
@@ -75,14 +75,10 @@ def build_policy(
     return {"apiVersion": "policies.kyverno.io/v1", "kind": IMAGE_POLICY, "metadata": {"name": name}, "spec": spec}
 
 
-def _list_types(requirement: Requirement) -> tuple[str, ...]:
-    return PROVENANCE_TYPES if requirement.type == PROVENANCE else (requirement.type,)
-
-
 def _list_refused(requirement: Requirement, types: list[str]) -> str:
     """Return the CEL for the new images of a rule that do not meet a requirement."""
     checks = []
-    for uri in _list_types(requirement):
+    for uri in (requirement.type, *requirement.older_types):
         evidence = f"i, attestations.type{types.index(uri)}"
         # `verifyImageSignatures` accepts any bundle, even an attestation. So a signature is asked for by its type.
         check = f"verifyAttestationSignatures({evidence}, [attestors[s]]) > 0"
@@ -102,13 +98,16 @@ def _list_conditions(requirement: Requirement, uri: str) -> Iterator[str]:
     if fields := list_result_fields(uri):
         yield f"{_list_values(fields)}.distinct() == ['PASSED']"
     if requirement.source:
-        paths = [f"buildDefinition.{path}" for path in SOURCES]
-        stated = _list_values(paths if uri == PROVENANCE else ["invocation.configSource.uri", "materials[0].uri"])
-        first = f"({stated}.filter(v, type(v) == string) + [''])[0]"
+        paths = [f"buildDefinition.{path}" for path in (*SOURCES, "externalParameters.source.repository")]
+        checkouts = ["buildDefinition.resolvedDependencies[0]"]
+        if uri != PROVENANCE:
+            checkouts = ["invocation.configSource", "materials[0]"]
+            paths = [f"{checkout}.uri" for checkout in checkouts]
+        first = f"({_list_values(paths)}.filter(v, type(v) == string) + [''])[0]"
         named = match_in_cel("u", [re.sub(SOURCE_URI, r"\1", requirement.source)])
         trimmed = f"regex.replace({first}, {json.dumps(SOURCE_URI)}, r'\\1')"
         yield f"[{trimmed}].all(u, u != '' && {named} && !('..' in u.split('/')))"
-        yield f"{_list_values(['buildDefinition.resolvedDependencies[0].annotations.dirty'])}.all(v, v == false)"
+        yield _list_values([f"{checkout}.annotations.dirty" for checkout in checkouts]) + ".all(v, v == false)"
 
 
 def _list_values(paths: Sequence[str]) -> str:

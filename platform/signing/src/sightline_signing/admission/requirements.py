@@ -31,6 +31,8 @@ class Requirement:
     threshold: int = 1
     max_age: int | None = None
     source: str = ""
+    older_types: tuple[str, ...] = ()
+    """Other predicate types that also meet it."""
 
     def choose_format(self, version: str, kind: str = CLUSTER_POLICY) -> Format | None:
         """Return the format in which this version of Kyverno verifies it for all its signers, if there is one."""
@@ -49,7 +51,7 @@ def list_requirements(policy: Policy) -> Iterator[Requirement]:
         if not rule.images:
             continue
         place, signers = ("rules", index), _find_signers(policy, rule.signers)
-        if rule.require_signature or not rule.attestations:
+        if rule.require_signature:
             yield Requirement(f"{rule.name}.signature", place, rule, SIGNATURE, signers, rule.threshold, rule.max_age)
         types = [attestation.type for attestation in rule.attestations]
         for number, need in enumerate(rule.attestations):
@@ -57,7 +59,10 @@ def list_requirements(policy: Policy) -> Iterator[Requirement]:
             if name not in NAMES or types.count(need.type) > 1:
                 name = f"attestation-{number + 1}"
             where, attesters = (*place, "attestations", number), _find_signers(policy, need.signers) or signers
-            yield Requirement(f"{rule.name}.{name}", where, rule, need.type, attesters, 1, need.max_age, need.source)
+            older = tuple(uri for uri in policy.list_types(need) if uri != need.type)
+            yield Requirement(
+                f"{rule.name}.{name}", where, rule, need.type, attesters, 1, need.max_age, need.source, older
+            )
 
 
 def _classify(signer: TrustedSigner) -> str:

@@ -13,7 +13,6 @@ from sightline_signing.admission.requirements import Requirement
 from sightline_signing.admission.versions import (
     CLUSTER_POLICY,
     IMAGE_POLICY,
-    NEWEST,
     find_support,
     list_kinds,
     read_table,
@@ -103,7 +102,7 @@ WRONG_KIND = Code(
     "SIG032",
     "this version of Kyverno cannot enforce this kind of policy",
     "In 1.18, an ImageValidatingPolicy neither pins digests nor sees ephemeral containers. 1.20 refuses ClusterPolicy.",
-    fix=f"Change the kind while the cluster has Kyverno {NEWEST}, and name that in `admission.kyverno`.",
+    fix="Change the kind while the cluster has Kyverno 1.19, and name that in `admission.kyverno`.",
 )
 
 
@@ -167,7 +166,7 @@ def _check_kind(policy: Policy, requirements: Sequence[Requirement]) -> Iterator
     for item in requirements:
         if item.rule.legacy and item.choose_format(admission.kyverno, kinds[0]) == "bundle":
             unread.append(f"the `.{'sig' if item.type == SIGNATURE else 'att'}` tags of cosign 2")
-        if item.type == PROVENANCE and CLUSTER_POLICY in kinds:
+        if item.older_types and CLUSTER_POLICY in kinds:
             unread.append("provenance v0.2")
     if unread:
         yield _report(policy, STRICTER, ("admission",), f"do not rely on {', '.join(dict.fromkeys(unread))}")
