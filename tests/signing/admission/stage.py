@@ -112,7 +112,8 @@ class Stage:
         self.apply()
         probe = f"{self.registry.host}/shop/web:none"
         self.until(lambda: "sightline-images-enforce" in self.refuse(enforced, probe))
-        self.until(lambda: "sightline-images-known" in self.refuse(enforced, "-"))
+        unknown = "unknown.test/web" if self.kind == IMAGE_POLICY else "-"
+        self.until(lambda: "sightline-images-known" in self.refuse(enforced, unknown))
         gated = fields.get("on_failure", "deny") == "deny" or self.kind == IMAGE_POLICY
         self.until(lambda: (enforced in self.read_webhooks()) == gated)
         if self.kind == IMAGE_POLICY:

@@ -11,6 +11,7 @@ from sightline_signing.policy.spec import Admission
 from sightline_signing.predicates import PROVENANCE_TYPES, SUMMARY
 from tests.signing.admission.injector import injector
 from tests.signing.admission.stage import SOURCE
+from tests.signing.sign.test_promotion import INDEX, describe
 
 pytestmark = [pytest.mark.real_servers, pytest.mark.timeout(600)]
 PROVENANCE = SOURCE | {"runDetails": {"builder": {"id": "https://example.test/builder"}}}
@@ -310,3 +311,21 @@ def test_kyverno_has_the_series_that_the_monitors_read(stage):
     assert any("_results_total{" in line and all(label in line for label in labels) for line in lines)
     for (name,) in build_kyverno_options(Admission(kind=stage.kind)).get("extra_metrics", ()):
         assert any(re.fullmatch(rf"{name}(_total)?\{{.* [1-9][0-9]*", line) for line in lines)
+
+
+@pytest.mark.long
+def test_the_limits_of_the_new_kind_refuse_signed_images(stage):
+    """An index without amd64, and a tag after a repeated one, as the page says. Digests may repeat."""
+    enforced, _ = stage.install([write_rule(stage)])
+    web, sidecar = (stage.sign(stage.registry.push("shop/web", tag)) for tag in "ab")
+    assert not stage.refuse(enforced, web, web, sidecar)
+    arm = describe(stage.registry.ask("GET", "shop/web/manifests/a")) | {
+        "platform": {"os": "linux", "architecture": "arm64"}
+    }
+    index = json.dumps({"schemaVersion": 2, "mediaType": INDEX, "manifests": [arm]}).encode()
+    stage.registry.ask("PUT", "shop/web/manifests/arm", index, INDEX)
+    image = stage.sign(f"{stage.registry.host}/shop/web@{describe(index)['digest']}")
+    assert stage.create_pod(enforced, image).ok == (stage.kind == CLUSTER_POLICY)
+    # Kyverno takes the containers in a random order.
+    tags = [f"{stage.registry.host}/shop/web:{tag}" for tag in "aaaab"]
+    assert all(stage.create_pod(enforced, *tags).ok for _ in range(20)) == (stage.kind == CLUSTER_POLICY)
