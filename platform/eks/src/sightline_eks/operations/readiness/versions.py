@@ -114,10 +114,8 @@ def check_charts(step: VersionChange) -> Iterator[Reason]:
             text = f"{name} {chart.version} supports {' to '.join(chart.kubernetes)}, not {step.target}"
             fix = "choose another version of it in versions.yaml: see docs/runbooks/eks/addon-update.md"
             # What this release deploys by itself is untested by the makers, but no reason to stop.
-            shipped = step.target in builtin.kubernetes and chart in (
-                builtin.charts.get(name),
-                starter.charts.get(name),
-            )
+            ours = builtin.charts.get(name), starter.charts.get(name)
+            shipped = step.target in builtin.kubernetes and chart in ours
             yield Reason("charts", "warning" if shipped else "fail", text, fix, step.place)
     if supported:
         yield Reason("charts", "ok", f"{step.target} is supported by {', '.join(supported)}")
