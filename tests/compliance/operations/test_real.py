@@ -79,7 +79,7 @@ def test_the_checks_read_the_local_backend(root):
         environ = {**os.environ, "DD_HOST": address, "XDG_CACHE_HOME": str(root / "cache")}
         subprocess.run(push, env=environ, check=True)
         counts = [("billing.good", 1, 999), ("billing.all", 1, 1000), ("vault.audit.events", 1, 7)]
-        send(address, *counts, ("ntp.offset", 3, -0.2))
+        send(address, *counts, ("billing.logins.failed", 1, 1), ("ntp.offset", 3, -0.2))
         now = time.time() - 30
         health = Health(now, {"vault": 7}, 0, {"vault": now}, in_shadow=False)
         call(address, "/api/v2/series", {"series": build_series(health, Health(now - 30), 0, "prod", now)})
