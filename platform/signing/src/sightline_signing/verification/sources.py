@@ -37,7 +37,7 @@ def check_ref(claim: Claim, pattern: str) -> None:
     # A job can check out another commit than that of the ref on which it runs.
     if commit and commit != (certified := claim.certificate.get("source_repository_digest", commit)):
         why = f"it is {quote(commit)}, but the job ran on {quote(certified)}"
-        raise RefusalError(codes.OTHER_SOURCE, "names another commit than its certificate", why)
+        raise RefusalError(codes.OTHER_SOURCE, "names another commit", why)
     stated = [ref for repository, ref in sources if repository == sources[0][0] and ref != commit]
     refs = [ref for ref in (*stated, claim.certificate.get("source_repository_ref")) if ref]
     if not refs:

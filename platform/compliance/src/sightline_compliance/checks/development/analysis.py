@@ -20,13 +20,14 @@ from sightline_core.quantities import count_of
 
 def _bind_static(project: Project, runs: Sequence[tuple[str, Run]]) -> Iterator[Objection]:
     tools = {run.tool for _, run in runs}
+    selected = select_tools(project, tools)
     yield from check_tools(project, tools)
     advice = "analyse the code that `development.source` names, and list its files in `artifacts`"
     for name, run in runs:
         subject, files = compare_repository(project, run.repository, run.commits), compare_files(project, run.files)
         subject = files if subject.own is None or files.own is False else subject
         failure, covered = run.failure and f"{run.tool} {run.failure}", len(run.files) if run.hosts else run.covered
-        if run.tool not in select_tools(project, tools):
+        if run.tool not in selected:
             subject, covered = Subject(own=True), 1  # Nothing is proven by it, but its findings must be current.
         yield from bind(project, Origin(name, run.time, subject, covered, advice, failure, run.commits))
 

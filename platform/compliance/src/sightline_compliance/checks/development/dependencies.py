@@ -160,7 +160,7 @@ def check_base_images(project: Project) -> Result:
                 why = "is chosen when it is built" if "$" in image else "has no digest"
                 problems.append(Problem(f"{name}:{line}", f"{image[:200]} {why}"))
     if not count and not problems:
-        raise NotConfiguredError("the Dockerfiles build on no image")
+        raise NotConfiguredError("the Dockerfiles use no base image")
     return conclude(
         project, "base-images", f"{count_of(count, 'image')} in {count_of(len(names), 'Dockerfile')}", problems
     )

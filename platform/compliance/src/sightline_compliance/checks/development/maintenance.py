@@ -64,6 +64,6 @@ def check_policy(project: Project) -> Result:
     texts = {name: read_text(project, source.locate(name)) for name in filter(_POLICY.fullmatch, source.files)}
     names = [name for name, text in texts.items() if not name.startswith("doc") or _ABOUT_REPORTS.search(text)]
     if not names:
-        raise NotConfiguredError(source.describe_lack("SECURITY.md; an organisation's default one is not read"))
+        raise NotConfiguredError(source.describe_lack("SECURITY.md (the organisation's default file is not checked)"))
     good = [name for name in names if _CONTACT.search(texts[name])]
     return Result(", ".join(good or names), [] if good else [f"{names[0]}: has no address or link for reports"])

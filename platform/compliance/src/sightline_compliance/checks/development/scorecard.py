@@ -44,7 +44,7 @@ def check_scorecard(project: Project) -> Result:
     scores = {pick_text(entry, "name"): pick(entry, "score") for entry in pick_list(document, "checks")}
     if not (repository and time and all(score in range(-1, 11) for score in scores.values())):
         why = "it needs `repo`, `date` and `checks` with scores"
-        raise SightlineError("not results of Scorecard", where=name, why=why, help="use `scorecard --format json`")
+        raise SightlineError("not a Scorecard report", where=name, why=why, help="use `scorecard --format json`")
     decided = [part for part in _CONTROLS if scores.get(part, -1) >= (least if part in _DETECTORS else 0)]
     subject = compare_repository(project, repository, [pick_text(document, "repo", "commit")])
     problems = list(bind(project, Origin(name, time, subject, len(decided), _ADVICE)))

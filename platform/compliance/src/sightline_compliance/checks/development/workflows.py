@@ -65,7 +65,7 @@ def check_pinned(project: Project) -> Result:
         workflows, invalid = project.once(read_workflows)
     except NotConfiguredError as error:
         if not uses:
-            raise NotConfiguredError(f"{error.message} or pipeline of GitLab", help=error.help) from None
+            raise NotConfiguredError(f"{error.message} or GitLab pipeline", help=error.help) from None
     else:
         uses += [use for workflow in workflows for use in workflow.list_uses()]
         places.append(_summarise(workflows))

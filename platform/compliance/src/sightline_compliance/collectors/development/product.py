@@ -101,7 +101,7 @@ def _is_same(*names: str) -> bool:
 
 def _list_repositories(project: Project) -> set[str]:
     github = project.development.github
-    return set(map(_name_repository, [*([github.repository] if github else []), *list_remotes(project)]))
+    return set(map(_name_repository, [*([github.repository] if github else []), *project.once(list_remotes)]))
 
 
 def _name_repository(address: str) -> str:
