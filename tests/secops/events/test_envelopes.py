@@ -11,6 +11,7 @@ import pytest
 from sightline_secops.events.chunk_parser import parse_bytes
 from sightline_secops.events.counts import Counts
 from sightline_secops.events.formats import decoder, envelopes
+from sightline_secops.events.formats.exports import PARTIAL_REPLY
 from sightline_secops.events.parser import AMBIGUOUS, parse_record
 from tests.secops.events.kit import ACCOUNT, START, USER, Run, attempt, audit, call, entry, lines, read, stamp
 from tests.secops.events.test_parser import list_paths
@@ -69,13 +70,16 @@ WRAPPED = {
     "Firehose to Lambda": ({"deliveryStreamArn": "x", "records": [{"recordId": "1", "data": PACKED}]}, PROD),
     "SNS to Lambda": ({"Records": [{"EventSubscriptionArn": "x", "Sns": SNS}]}, ""),
     "SNS to SQS": ({"Messages": [{"ReceiptHandle": "x", "Body": json.dumps(SNS)}]}, ""),
+    "SQS by boto3": ({"Messages": [{"ReceiptHandle": "x", "Body": LINE}], "ResponseMetadata": {}}, ""),
     "SQS to Lambda": ({"Records": [{"receiptHandle": "x", "body": LINE, "attributes": {}}]}, ""),
     "Logs Insights": ({"results": [ROW], "statistics": {}, "status": "Complete"}, PROD),
     "its console": ([{"@timestamp": stamp(1), "@message": audit(1)}], ""),
     "Lake": ({"QueryStatus": "FINISHED", "QueryResultRows": [[{"eventJson": LINE}]]}, ""),
+    "Lake, lower case": ({"QueryResultRows": [[{"eventid": "1"}, {"eventjson": LINE}]]}, ""),
     "Fluent Bit": ({"date": 1.5, "log": LINE, "cluster": "prod", "team": "a"}, "prod"),
     "Fluent Bit, CRI": ({"log": f"{stamp(1)} stdout F {LINE}"}, ""),
     "Fluent Bit, parsed": (audit(1, cluster_name="prod"), "prod"),
+    "a cluster's ARN": ({"log": LINE, "cluster": f"arn:aws:eks:eu-west-1:{ACCOUNT}:cluster/prod"}, PROD),
     "Fluentd": ({"message": LINE, "tag": "audit"}, ""),
     "Vector": ({"message": LINE, "source_type": "file", "file": "a", "host": "b"}, ""),
     "Filebeat": ({**BEAT, "message": LINE, "orchestrator": {"cluster": {"name": "prod"}}}, "prod"),
@@ -86,8 +90,13 @@ WRAPPED = {
     "OTLP, parsed": (otlp(audit(1)), "prod"),
     "Splunk's export": ({"preview": False, "result": {"_raw": LINE, "_time": "1", "auditID": "1", "level": "a"}}, ""),
     "Splunk's collector": ({"sourcetype": "a", "event": audit(1), "fields": {"cluster": "prod"}}, "prod"),
+    "Splunk's search": ({"preview": False, "init_offset": 0, "results": [{"_raw": LINE}]}, ""),
+    "Splunk's collector, no type": ({"time": 1, "event": audit(1)}, ""),
+    "Splunk's collector, shipped": ({"time": 1, "sourcetype": "a", "event": {"log": LINE}}, ""),
     "Loki's query": ({"status": "success", "data": {"resultType": "streams", "result": LOKI}}, "prod"),
     "Loki's push": ({"streams": LOKI}, "prod"),
+    "Loki's metadata": ({"streams": [{"stream": {}, "values": [["1", LINE, {"cluster": "prod"}]]}]}, "prod"),
+    "Loki's parser": ({"labels": {"level": "Metadata", "verb": "get"}, "line": LINE}, ""),
     "logcli": ({"labels": {}, "line": LINE, "timestamp": stamp(1)}, ""),
     "Datadog's archive": ({"_id": "1", "source": "kubernetes.audit", "message": LINE, "attributes": FORWARDED}, PROD),
     "Datadog's API": ({"data": [{"type": "log", "attributes": {"message": LINE, "tags": TAGS}}]}, "prod"),
@@ -101,6 +110,47 @@ def test_an_envelope_gives_its_event_and_cluster(form):
         events, reasons, _ = parse(content)
         assert [(event.actor, event.time, event.cluster) for event in events] == [("user-17", START + 1, cluster)]
         assert not reasons
+
+
+def test_a_partial_reply_gives_its_events_and_a_rejection():
+    for form, partial, whole in (
+        ("Elasticsearch", {"timed_out": True}, {"timed_out": False, "terminated_early": True}),
+        ("Elasticsearch", {"_shards": {"failed": 1}}, {"_shards": {"failed": 0, "skipped": 1}}),
+        ("Elasticsearch", {"_clusters": {"skipped": 1}}, {"_clusters": {"skipped": 0}}),
+        ("Splunk's search", {"preview": True}, {"messages": [{"type": "INFO"}]}),
+        ("Splunk's export", {"messages": [{"type": "WARN"}]}, {"preview": True, "lastrow": True}),
+        ("Loki's query", {"warnings": ["a"]}, {}),
+        ("Loki's push", {"dropped_entries": [{}]}, {"encodingFlags": []}),
+        ("Lake", {"QueryStatus": "TIMED_OUT"}, {"NextToken": "a"}),
+        ("Logs Insights", {"status": "Running"}, {}),
+        ("Datadog's API", {"meta": {"status": "timeout"}}, {"meta": {"status": "done"}}),
+    ):
+        for fields, expected in ((partial, [PARTIAL_REPLY]), (whole, [])):
+            reply = WRAPPED[form][0] | fields
+            for content in (reply, json.dumps(reply, indent=1), json.dumps(fields | reply, indent=1)):
+                events, reasons, _ = parse(content)
+                assert (len(events), reasons) == (1, expected), content
+
+
+def test_the_end_of_splunks_export_is_no_record():
+    assert parse({"preview": False, "lastrow": True})[2].read == 0
+
+
+def test_elastics_integrations_give_the_original_event():
+    for record, dataset, fields in (
+        (call(1), "aws.cloudtrail", {"event": {"original": json.dumps(call(1))}}),
+        (audit(1), "kubernetes.audit_logs", {"kubernetes": {"audit": audit(1)}}),
+        (entry(1), "hashicorp_vault.audit", {"hashicorp_vault": {"audit": entry(1)}}),
+    ):
+        document = {**BEAT, "data_stream": {"dataset": dataset}, "user": {}, "related": {}, **fields}
+        assert parse(document)[0] == [parse_record(record, "log:1")]
+
+
+def test_syslog_gives_its_events_and_other_lines_are_skipped():
+    header = f"<13>1 {stamp(1)} host vault 7 -"
+    for prefix in ("Jun  5 15:06:40 host vault[7]: ", f"{header} - ", f"{header} -  ", f'{header} [a b="c"] '):
+        events, reasons, counts = parse(f"{prefix}started\n{prefix}{LINE}\n{prefix}@cee: {VAULT}")
+        assert (len(events), reasons, counts.skipped) == (2, [], 1), prefix
 
 
 def test_what_a_user_may_have_typed_is_rejected():
@@ -117,6 +167,13 @@ def test_what_a_user_may_have_typed_is_rejected():
         {**BEAT, "message": LINE, "log": {"level": "info"}},
         {"_id": "1", "source": "python", "message": LINE},
         {"labels": {"severity_text": "INFO"}, "line": LINE},
+        {"labels": {"level": "Metadata", "severity_text": "INFO"}, "line": LINE},
+        {"stream": {}, "values": [["1", LINE, {"severity_text": "INFO"}]]},
+        {"stream": {}, "values": [["1", LINE, {"structuredMetadata": {"severity_text": "INFO"}}]]},
+        {"sourcetype": "a", "event": {"message": LINE, "severity": "INFO"}},
+        {**BEAT, "event": {"dataset": "shop", "original": LINE}, "user": {}},
+        {"_id": "1", "text": LINE},
+        f"<13>1 {stamp(1)} host shop - - - search for {LINE}",
         {"message": "received", "receiptHandle": "x", "body": LINE},
         {"level": "info", "message": json.dumps(attempt(1))},
         otlp(LINE, "shop"),
@@ -173,6 +230,7 @@ def test_an_unreadable_export_is_told_the_way():
         ({"QueryResultRows": [[{"eventName": "a"}]]}, "lookup-events"),
         ({"results": [[{"field": "@ptr", "value": "a"}]], "statistics": {}}, "@message"),
         ({"Records": [{"eventSource": "aws:s3", "eventName": "a", "eventTime": stamp(1), "s3": {}}]}, "s3://"),
+        ({"_id": "1", "_index": "a", "fields": {"message": [LINE]}}, "_source=true"),
         (OCSF | {"metadata": {}}, "original log"),
         (f"audit: [1.5, {LINE}]", "Format plain"),
         (b"\0\0\1\2" + decoder.zstd.compress(lines([otlp(LINE)])), "no `compression`"),

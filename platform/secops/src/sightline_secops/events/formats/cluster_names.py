@@ -6,6 +6,8 @@ import re
 from collections.abc import Mapping
 from typing import Any
 
+from sightline_secops.events.sources.aws_identity import CLUSTER_ARN
+
 NAME_FIELDS = ("cluster", "cluster_name", "clusterName", "kube_cluster_name", "k8s.cluster.name", "k8s_cluster_name")
 _GROUP_FIELDS = ("logGroup", "log_group", "@log", "cloudwatch.log.group.name")
 _ACCOUNT_FIELDS = ("owner", "account_id", "cloud.account.id")
@@ -32,7 +34,7 @@ def find_cluster(value: Mapping[str, Any], outer: str = "") -> str:
     group = _GROUP.search(_find_text(fields, *_GROUP_FIELDS))
     name = group[2] if group else _find_text(fields, *NAME_FIELDS)
     account = (group and group[1]) or _find_text(fields, *_ACCOUNT_FIELDS)
-    if arn := re.fullmatch(r"arn:[\w-]+:eks:[\w-]+:(\d{12}):cluster/(.+)", name):
+    if arn := CLUSTER_ARN.fullmatch(name):
         account, name = arn.groups()
     name = re.sub(r"[^\w./-]", "_", name[:115])
     return f"{account}/{name}" if name and "/" not in name and re.fullmatch(r"\d{12}", account) else name or outer

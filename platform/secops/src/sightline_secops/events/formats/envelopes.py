@@ -13,7 +13,7 @@ from sightline_core.typed_values import pick, pick_text
 from sightline_secops.events.counts import Rejected
 from sightline_secops.events.formats.cluster_names import find_cluster
 from sightline_secops.events.formats.decoder import Decoder
-from sightline_secops.events.formats.exports import open_export
+from sightline_secops.events.formats.exports import PARTIAL_REPLY, is_partial, open_export
 from sightline_secops.events.formats.json_text import MAX_VALUES, close_truncated, load
 from sightline_secops.events.formats.shippers import is_from_logger, open_shipped
 from sightline_secops.events.parser import find_source
@@ -25,7 +25,7 @@ LISTS = ("items", "events", "data", "Messages", "streams", "resourceLogs")
 common, so what else the object has must be in `BESIDE_LISTS`."""
 BESIDE_LISTS = frozenset(
     {"kind", "apiVersion", "metadata", "searchedLogStreams", "nextToken", "NextToken", "nextForwardToken"}
-    | {"nextBackwardToken", "meta", "links"}
+    | {"nextBackwardToken", "meta", "links", "ResponseMetadata", "dropped_entries", "encodingFlags"}
 )
 VAULT_PREFIX = r"[\w.-]{1,64}+|@cee: ?|\[?(?i:vault)[\w-]{0,64}+[\]:|]{0,2} ?"
 """Those prefixes of an audit device that no service would write before a user's text."""
@@ -99,6 +99,8 @@ class Unwrapper:
                 self.rejected.append(Rejected(origin, str(error)))
                 return
             if inner is not None:
+                if {"_raw", "log", "message"}.isdisjoint(value) and is_partial(value):  # a line may have any fields
+                    self.rejected.append(Rejected(origin, PARTIAL_REPLY))
                 self.add(inner, origin, find_cluster(value, cluster), time, depth + 1)
                 return
             # Shippers move the time to a field of their own.
@@ -117,8 +119,8 @@ class Unwrapper:
 
     def _open(self, value: dict[str, Any]) -> object:
         """Return the content of an envelope; None if the value is none. Raise a ValueError if it cannot be read."""
-        if "_raw" in value and "_time" in value:  # Splunk puts the line's fields beside it
-            return {"message": value["_raw"], "timestamp": value["_time"]}
+        if "_raw" in value and ("_time" in value or len(value) == 1):  # Splunk puts the line's fields beside it
+            return {"message": value["_raw"], "timestamp": value.get("_time")}
         if is_from_logger(value):
             return None
         if (line := open_shipped(value)) is not None:

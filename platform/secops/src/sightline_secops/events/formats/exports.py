@@ -14,6 +14,7 @@ READABLE_EXPORTS = (
     "export JSON: from Athena by `UNLOAD (SELECT * FROM …) TO 's3://…' WITH (format = 'JSON')`, from CloudTrail by "
     "`aws cloudtrail lookup-events`, from Logs Insights by `fields @timestamp, @message, @log`"
 )
+PARTIAL_REPLY = "the reply is unfinished or has warnings, so records may be missing; repeat the query"
 _PATHS = {
     "CloudTrailEvent": ("CloudTrailEvent",),  # lookup-events
     "eventJson": ("eventJson",),  # CloudTrail Lake
@@ -33,6 +34,7 @@ _NOTIFICATION = "a notification of a new object in S3 has no events; give s3://B
 _UNREADABLE = {
     "ResultSet": f"Athena's `get-query-results` has only texts; {READABLE_EXPORTS}",
     "@ptr": f"the result of Logs Insights has other fields than those of the log event; {READABLE_EXPORTS}",
+    "_index": "the hit has no `_source`; search with `_source=true`",
     "s3ObjectKey": _NOTIFICATION,
     "s3": _NOTIFICATION,
 }
@@ -58,22 +60,38 @@ def open_export(value: dict[str, Any]) -> object:
     return value["records"] if value.keys() == {"requestId", "timestamp", "records"} else None  # Firehose to HTTP
 
 
+def is_partial(reply: dict[str, Any]) -> bool:
+    """Return whether a log store says that its reply may lack records. That it has more pages does not count."""
+    if "_shards" in reply:  # `terminated_early` tells nothing: whole pages of a scroll have it too
+        lacking = [pick(reply, "_clusters", state) for state in ("skipped", "running", "partial", "failed")]
+        return any([reply.get("timed_out"), pick(reply, "_shards", "failed"), *lacking])
+    if "preview" in reply:  # in Splunk's export, which has no `results`, the final rows follow the previews
+        levels = {pick_text(message, "type") for message in pick_list(reply, "messages")}
+        return bool(levels & {"WARN", "ERROR", "FATAL"} or (reply["preview"] and "results" in reply))
+    if "statistics" in reply or "QueryStatus" in reply:  # Logs Insights, Lake
+        return reply.get("QueryStatus", reply.get("status")) not in ("FINISHED", "Complete", None)
+    notes = mapping(reply.get("meta", reply))  # Datadog, Loki
+    return bool(notes.get("warnings") or notes.get("dropped_entries") or notes.get("status") == "timeout")
+
+
 def _open_lake(result: dict[str, Any]) -> object:
-    rows = [
-        [cell for cell in pick_list(row) if pick(cell, "eventJson")] for row in pick_list(result, "QueryResultRows")
-    ]
-    if not all(rows):
-        raise ValueError(f"the columns of CloudTrail Lake are not JSON; {READABLE_EXPORTS}")
-    return [row[0] for row in rows]
+    table = map(pick_list, pick_list(result, "QueryResultRows"))
+    rows = [{name.lower(): text for cell in row for name, text in mapping(cell).items()} for row in table]
+    if not all("eventjson" in row for row in rows):
+        raise ValueError(f"Lake's result has no column `eventJson`; select it, or {READABLE_EXPORTS}")
+    return [{"eventJson": row["eventjson"]} for row in rows]
 
 
 def _open_loki(value: dict[str, Any]) -> object:
     if value.keys() <= {"status", "data", "warnings"} and pick(value, "data", "resultType") == "streams":
         return pick(value, "data", "result")
-    entries = pick_list(value, "values")
+    lines, entries = [], pick_list(value, "values")
     if value.keys() != {"stream", "values"} or not entries or any(len(pick_list(entry)) < 2 for entry in entries):
         return None
-    return [{"labels": value["stream"], "timestamp": entry[0], "line": entry[1]} for entry in entries]
+    for time, line, *rest in entries:
+        metadata = mapping(pick(rest[0], "structuredMetadata") or rest[0]) if rest else {}
+        lines.append({"labels": {**metadata, **mapping(value["stream"])}, "timestamp": time, "line": line})
+    return lines
 
 
 def _open_otlp(resource: dict[str, Any]) -> object:
@@ -112,7 +130,8 @@ def _read_otlp(value: object, depth: int) -> Any:
 
 _CONVERTERS: dict[str, Callable[[dict[str, Any]], object]] = {
     "detail-type": lambda event: event["detail"] if pick(event, "detail", "eventName") else None,
-    "_id": lambda log: None if "_source" in log else open_datadog(log),
+    "_id": lambda log: None if {"attributes", "message"}.isdisjoint(log) else open_datadog(log),
+    "lastrow": lambda end: [] if end.keys() <= {"preview", "lastrow"} else None,  # Splunk's export
     "attributes": lambda log: {"_id": "", **mapping(log["attributes"])} if log.get("type") == "log" else None,
     "data": _open_loki,
     "values": _open_loki,

@@ -6,13 +6,14 @@ What is read in one step depends only on the bytes from the position on, so a re
 from __future__ import annotations
 
 import re
+from contextlib import suppress
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 import orjson
 
 from sightline_secops.events.formats.cluster_names import find_cluster
 from sightline_secops.events.formats.envelopes import BESIDE_LISTS, LISTS, OWN_LISTS, VAULT_PREFIX
-from sightline_secops.events.formats.exports import READABLE_EXPORTS
+from sightline_secops.events.formats.exports import PARTIAL_REPLY, READABLE_EXPORTS, is_partial
 from sightline_secops.events.formats.json_text import (
     MAX_RECORD_BYTES,
     NESTED,
@@ -62,10 +63,11 @@ _BLANK_ASTRAY = re.compile(rb"(?:[\s\0,\]}]++|\xef\xbb\xbf)++")
 _BEGINNING = re.compile(rb'\{(?:\r?\n[ \t]{1,64}"| ?"[\w@.-]{1,64}")')
 """What the elements of a list probably all begin with: their indentation, or their first key."""
 _SCALAR = re.compile(STRING + rb"|[^,\]\n]++")
-_TIME = re.compile(rb"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\S*+ ")
+_TIME = re.compile(rb"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\S*+ |\w{3} [ \d]\d [\d:]{8} |<\d++>1 ")
 _PREFIX = re.compile(
     rb"(?:[\w.-]++ ++\| |\[pod/\S++ )?"
-    rb"(?:(?:\d{4}-\d\d-\d\dT\S++|\w{3} [ \d]\d [\d:]{8})(?:[ \t]\S++){0,2}?[ \t])?(%b)?(?=\{)" % VAULT_PREFIX.encode()
+    rb"(?:<\d++>1 (?:\S++ ){5}(?:-|(?:\[[^\]]*+\])++) ++|"  # RFC 5424
+    rb"(?:\d{4}-\d\d-\d\dT\S++|\w{3} [ \d]\d [\d:]{8})(?:[ \t]\S++){0,2}?[ \t])?(%b)?(?=\{)" % VAULT_PREFIX.encode()
 )
 """What Compose, kubectl, container runtimes, syslog and exports of CloudWatch Logs put before a line."""
 _FLUENT_BIT = re.compile(rb"\S++ \[\d++\.\d++, \{")
@@ -145,6 +147,8 @@ class JsonSplitter:
                 if limit - at < self._ahead and text.find(b"}", at, limit) < 0:
                     return False
                 position.astray = True
+            if trailer:
+                self._check_reply(b'{"":[' + trailer[0])
             position.lists, position.cluster = position.lists[:-1], ""
             buffer.advance(trailer.end() if trailer else at + 1)
             return True
@@ -183,8 +187,15 @@ class JsonSplitter:
         position.cluster = find_cluster(fields)
         position.lists += "]" if buffer.text[buffer.at] == ord("[") else "}"
         position.list_line, position.index = position.line, 0
+        self._check_reply(header[0] + b"]}")
         buffer.advance(header.end())
         return True
+
+    def _check_reply(self, members: bytes) -> None:
+        """Report it if the members before or after a list, given as an object, say that the list is partial."""
+        with suppress(ValueError):
+            if is_partial(load(members)[0]):
+                self._values.append((Broken(PARTIAL_REPLY), self._name_list()))
 
     def _take_elements(self, limit: int) -> bool:
         """Read many elements at once, up to a guessed beginning of one. If they are valid JSON, the guess was right."""

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from sightline_core.typed_values import pick, pick_list, pick_text
+from sightline_core.typed_values import mapping, pick, pick_list, pick_text
 from sightline_secops.events.formats.cluster_names import NAME_FIELDS
 from sightline_secops.events.parser import find_source
 
@@ -31,6 +31,8 @@ _SHIPPED_FIELDS = frozenset(
 )
 _FLUENT_SIGNATURES = frozenset({"date", "stream", "kubernetes", "container_id"})
 _AUDIT_SOURCES = frozenset({"kubernetes.audit", "cloudtrail", "vault", "vault-audit", "eks"})
+_ELASTIC_DATASETS = frozenset({"aws.cloudtrail", "hashicorp_vault.audit", "kubernetes.audit_logs"})
+_SPLUNK_FIELDS = frozenset({"event", "time", "host", "source", "sourcetype", "index", "fields"})
 
 
 def is_from_logger(value: dict[str, Any]) -> bool:
@@ -42,18 +44,22 @@ def open_shipped(value: dict[str, Any]) -> str | dict[str, Any] | None:
     """Return the line in a shipper's record, which the shipper may have parsed; None if it is not clearly one."""
     keys = value.keys()
     is_named = pick(value, "agent", "type") == "filebeat" or pick_text(value, "ddsource") in _AUDIT_SOURCES
+    dataset = pick_text(value, "data_stream", "dataset") or pick_text(value, "event", "dataset")
     if keys <= _PLAIN_FIELDS:
         lines = [value.get(key) for key in _LINES]
     elif keys <= {"line", "timestamp", "labels"}:  # Loki
         lines = [value.get("line")]
-    elif keys <= _SHIPPED_FIELDS and (is_named or not _SIGNATURES.isdisjoint(keys)):
+    elif keys <= _SPLUNK_FIELDS and isinstance(event := value.get("event"), dict):
+        return event if find_source(event) or not event.keys().isdisjoint(_LINES) else None
+    elif dataset in _ELASTIC_DATASETS or (keys <= _SHIPPED_FIELDS and (is_named or not _SIGNATURES.isdisjoint(keys))):
         lines = [pick(value, "event", "original"), pick(value, "kubernetes", "audit")]
-        lines += [value.get(key) for key in ("json", "message", "event", "log")]
+        lines += [pick(value, "hashicorp_vault", "audit"), *map(value.get, ("json", "message", "event", "log"))]
     elif isinstance(value.get("log"), str) and not _FLUENT_SIGNATURES.isdisjoint(keys) and "severity" not in keys:
         lines = [value["log"]]
     else:
         return None
-    if isinstance(labels := value.get("labels"), dict) and is_from_logger(labels):
+    labels = mapping(value.get("labels")).items()  # Loki's `| json` makes a label of an audit event's own level
+    if is_from_logger({key: text for key, text in labels if text not in ("Metadata", "Request", "RequestResponse")}):
         return None
     return next(
         (line for line in lines if isinstance(line, str) or (isinstance(line, dict) and find_source(line))), None

@@ -19,7 +19,7 @@ from sightline_secops.model.events import MAX_TEXT, SERVICE_ACCOUNT
 
 ISSUERS = frozenset({"AssumeRole", "AssumeRoleWithSAML", "AssumeRoleWithWebIdentity", "AssumeRoot"})
 IDENTITY_CENTER_TYPES = frozenset({"IdentityCenterUser", "Unknown"})
-_CLUSTER_ARN = re.compile(r"arn:[\w-]+:eks:[\w-]+:(\d+):cluster/(.+)")
+CLUSTER_ARN = re.compile(r"arn:[\w-]+:eks:[\w-]+:(\d{12}):cluster/(.+)")
 _NOBODY = frozenset({"HIDDEN_DUE_TO_SECURITY_REASONS", "anonymous", "ANONYMOUS_PRINCIPAL"})
 
 
@@ -161,6 +161,6 @@ def name_pod(record: Mapping[str, Any]) -> str:
         return ""
     values = {find_text(tag, "key"): find_text(tag, "value") for tag in tags}
     namespace, account = values.get("kubernetes-namespace"), values.get("kubernetes-service-account")
-    arn = _CLUSTER_ARN.fullmatch(values.get("eks-cluster-arn", ""))
+    arn = CLUSTER_ARN.fullmatch(values.get("eks-cluster-arn", ""))
     cluster = f"{arn[1]}/{arn[2]}/" if arn else ""
     return f"{cluster}{SERVICE_ACCOUNT}{namespace}:{account}"[:MAX_TEXT] if namespace and account else ""
