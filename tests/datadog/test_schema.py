@@ -5,12 +5,12 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-import yaml
 
 from sightline_datadog.documents import Kind
 from sightline_datadog.schema.build import build
 from sightline_datadog.schema.loader import FILE, ROOTS, schema
 from sightline_datadog.schema.validator import Mode
+from tests.support import fast_yaml
 from tests.support.conformance import conformance
 
 SPECIFICATION: dict[str, Any] = {
@@ -40,7 +40,7 @@ def test_the_compiled_specifications_are_up_to_date() -> None:
     """`vendor.json` is exactly what the builder writes for the release that it names."""
     folder = conformance("datadog", "openapi")
     loaded = {
-        version: yaml.load((folder / f"{version}-openapi.yaml").read_text(encoding="utf-8"), Loader=yaml.CSafeLoader)
+        version: fast_yaml.safe_load((folder / f"{version}-openapi.yaml").read_text(encoding="utf-8"))
         for version in ("v1", "v2")
     }
     assert FILE.read_text(encoding="utf-8") == build(schema().release, loaded)

@@ -9,6 +9,7 @@ import pytest
 import yaml
 
 from tests.eks.fleets import RENDERED
+from tests.support import fast_yaml
 
 
 def properties_of(kind):
@@ -18,7 +19,7 @@ def properties_of(kind):
 
 def find_object(component, kind, env="prod"):
     files = sorted((RENDERED / env / "kubernetes" / component / "manifests").iterdir())
-    manifests = (manifest for file in files for manifest in yaml.load_all(file.read_text(), yaml.CSafeLoader))
+    manifests = (manifest for file in files for manifest in fast_yaml.safe_load_all(file.read_text()))
     return next(manifest for manifest in manifests if manifest["kind"] == kind)
 
 

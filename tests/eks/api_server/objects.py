@@ -5,14 +5,12 @@ import os
 from functools import cache
 from pathlib import Path
 
-import yaml
-
 from sightline_core.typed_values import dig
 from sightline_eks.component_registry import components_of
 from sightline_eks.gitops import owner_files
 from sightline_kube.pods import GROUPS, TEMPLATES
+from tests.support import fast_yaml
 
-_LOADER = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
 _GENERATOR = {
     "Chart.yaml": "{apiVersion: v2, name: generator, version: 1.0.0}",
     "templates/results.yaml": """results:
@@ -24,7 +22,7 @@ _GENERATOR = {
 
 
 def load(text):
-    return [each for each in yaml.load_all(text, _LOADER) if each]
+    return [each for each in fast_yaml.safe_load_all(text) if each]
 
 
 def group_of(each):

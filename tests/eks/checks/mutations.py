@@ -27,6 +27,7 @@ from sightline_eks.checks.readers.rendered_env import read_rendered
 from sightline_eks.checks.runner import Options, check_budget, check_by_rules
 from sightline_eks.checks.tools import sightline
 from tests.eks.fleets import RENDERED
+from tests.support import fast_yaml
 from tests.support.check_pages import EXAMPLES, examples
 
 TODAY = dt.date(2026, 12, 26)
@@ -83,7 +84,7 @@ class Change:
 
 
 def load(path, text):
-    return [json.loads(text)] if path.endswith(".json") else list(filter(None, yaml.load_all(text, yaml.CSafeLoader)))
+    return [json.loads(text)] if path.endswith(".json") else list(filter(None, fast_yaml.safe_load_all(text)))
 
 
 def _find(documents, name):
@@ -148,6 +149,6 @@ CHANGES = [
     *(
         Change(each)
         for file in sorted((Path(__file__).parent / "changes").glob("*.yaml"))
-        for each in yaml.load(file.read_text(), yaml.CSafeLoader)
+        for each in fast_yaml.safe_load(file.read_text())
     ),
 ]

@@ -17,6 +17,7 @@ from tests.eks.applications.examples import BILLING, MANIFESTS
 from tests.eks.deployed_forms import THREE_CLUSTERS, TWO_CLUSTERS, build_fleet
 from tests.eks.fleets import component, copy_specs, environment, fleet_of, write_test_lock
 from tests.eks.gitops.helpers import descriptions_of, named, objects_of, require_upstream_charts
+from tests.support import fast_yaml
 from tests.support.servers import commands
 from tests.support.servers.fixtures import require
 
@@ -99,7 +100,7 @@ def test_each_pod_of_our_charts_is_declared(helm, kube_apiserver, tmp_path, name
     declared, namespace = component(env, part), f"gitops-{name}-{part}"
     chart = require_upstream_charts(declared.release.chart) / declared.release.chart
     done = helm.run("template", part, str(chart), "--values=-", stdin=yaml_writer.dump(declared.release.values))
-    objects = [each for each in yaml.load_all(done.stdout, yaml.CSafeLoader) if each]
+    objects = [each for each in fast_yaml.safe_load_all(done.stdout) if each]
     assert not {each["kind"] for each in objects} & {"Job", "NetworkPolicy"}
     kube_apiserver.namespace(namespace, "restricted")
     kube_apiserver.service_account(namespace, "default")

@@ -4,10 +4,9 @@ import hashlib
 import re
 from urllib.parse import quote_plus
 
-import yaml
-
 from sightline_core import yaml_writer
 from sightline_eks.components import shop
+from tests.support import fast_yaml
 from tests.support.servers.commands import kubectl
 
 _TEMPLATE = "vault.hashicorp.com/agent-inject-template-"
@@ -34,7 +33,7 @@ def kustomize(env, folder):
 
 def list_pods(text):
     """Return the pod templates of a build by the name of their workload."""
-    objects = yaml.load_all(text, yaml.CSafeLoader)
+    objects = fast_yaml.safe_load_all(text)
     return {
         each["metadata"]["name"]: each["spec"]["template"] for each in objects if "template" in each.get("spec", ())
     }

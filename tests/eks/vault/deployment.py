@@ -17,6 +17,7 @@ from sightline_vault.testing import KmsSeal, by_model
 from tests.eks.fleets import copy_specs, fleet_of, write_test_lock
 from tests.eks.vault import injector
 from tests.eks.vault.rendering import read_cluster_text, write_outputs, write_rendered
+from tests.support import fast_yaml
 from tests.support.servers import commands, kube_apiserver, vault_cluster
 from tests.support.servers.process import Server
 from tests.support.servers.program import need
@@ -50,7 +51,7 @@ class Deployment:
             texts = [_expect(self.kubectl.run("kustomize", str(folder)))]
         else:
             texts = [file.read_text() for file in sorted(folder.glob("*.yaml"))]
-        return [each for text in texts for each in yaml.load_all(text, yaml.CSafeLoader)]
+        return [each for text in texts for each in fast_yaml.safe_load_all(text)]
 
     def create(self, objects):
         _expect(self.kubectl.run("apply", "--server-side", "-f", "-", stdin=yaml.safe_dump_all(objects)))

@@ -21,6 +21,7 @@ from sightline_eks.vault.secrets_page import format_secrets
 from sightline_vault.model import Naming, read_spec
 from tests.eks.fleets import component, environment, sample
 from tests.eks.vault.rendering import CERTIFICATE, build_outputs
+from tests.support import fast_yaml
 from tests.support.paths import SIGHTLINE
 
 DIGEST = f"sha256:{'1' * 64}"
@@ -153,7 +154,7 @@ def test_helm_renders_the_chart_without_hooks(helm, tmp_path, deployed):
     part = build_vault("hub", "nonprod", "prod") if deployed else component(environment("hub"), "vault")
     text = run_helm(helm, part, tmp_path)
     assert not re.search("helm.sh/hook|argocd.argoproj.io", text)
-    objects = list(yaml.load_all(text, yaml.CSafeLoader))
+    objects = list(fast_yaml.safe_load_all(text))
     unscoped = {
         f"{each['apiVersion'].split('/')[0]}/{each['kind']}" for each in objects if "namespace" not in each["metadata"]
     }

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 from urllib.parse import urlsplit
 
-import yaml
+from tests.support import fast_yaml
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -75,7 +75,7 @@ class Recording:
 def recordings(folder: Path, *, every: bool = False) -> Iterator[Recording]:
     """Yield the conversations of our families (or `every`) below a folder, of vcrpy, of go-vcr or of Ruby's VCR."""
     for file in sorted(each for each in folder.rglob("*") if each.suffix in {".yaml", ".yml"}):
-        content = yaml.load(file.read_text(encoding="utf-8"), Loader=yaml.CSafeLoader)
+        content = fast_yaml.safe_load(file.read_text(encoding="utf-8"))
         items = _interactions(content)
         exchanges = tuple(_exchange(item) for item in items)
         if exchanges and (every or any(exchange.family for exchange in exchanges)):

@@ -12,6 +12,7 @@ import pytest
 import yaml
 
 from tests.slo.sloth.command import CRD, OPENSLO, SPEC, sloth
+from tests.support import fast_yaml
 from tests.support.golden import hold
 from tests.support.paths import SIGHTLINE
 
@@ -126,7 +127,7 @@ def test_a_killed_run_leaves_complete_files(tmp_path: Path) -> None:
         process.wait()
         for file in out.glob("*.yml"):
             text = file.read_text()
-            rules = yaml.load(text, yaml.CSafeLoader)
+            rules = fast_yaml.safe_load(text)
             assert len(rules["groups"]) == 3
             assert text.endswith("\n")
     subprocess.run(command, check=True)

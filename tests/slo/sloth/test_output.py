@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 import pytest
-import yaml
 from hypothesis import given
 from hypothesis import strategies as st
 
 from sightline_slo.sloth.go import formats
 from sightline_slo.sloth.output import scalars
 from sightline_slo.sloth.output.rule_files import sorted_keys
+from tests.support import fast_yaml
 
 
 @pytest.mark.parametrize(
@@ -107,7 +107,7 @@ def test_formatted_strings_can_be_read(text: str, column: int) -> None:
     if text in {"=", "<<"} or any(each in text for each in "\r\x85\u2028\u2029"):
         # libyaml makes line ends of these where a quoted text holds them as they are; YAML 1.1 types `=` and `<<`.
         return
-    (value,) = yaml.load(document, yaml.CSafeLoader).values()
+    (value,) = fast_yaml.safe_load(document).values()
     assert value == text or not isinstance(value, str)
 
 
