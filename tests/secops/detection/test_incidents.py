@@ -40,6 +40,13 @@ def test_an_attack_is_raised_after_a_minute_and_then_revised():
     assert (revised.id, revised.revision, revised.event_count) == (incident.id, 2, 2)
 
 
+@pytest.mark.parametrize("days", [2, 29, 31, 400])
+def test_the_last_attack_of_old_logs_needs_no_further_event(days):
+    detector, event = resume(), act(at(7, 0), "user-1", STOP)
+    detector.observe([event])
+    assert detector.advance(event.time + days * DAY) == tuple(run([event])) != ()
+
+
 def test_shares_are_recomputed_scores():
     """Each share is what the score loses without the signal, and the first is at least half."""
     seen = []

@@ -115,7 +115,9 @@ class Detector:
 
     def advance(self, now: float) -> tuple[Incident, ...]:
         """Return what is due at a time in the logs, although no event has come. Nothing is learned from it."""
-        self._review_due(self._state.clock.age_at(now))
+        clock = self._state.clock
+        # The clock does not believe a leap of months, but after old logs that is the time.
+        self._review_due(math.inf if now > (clock.time or now) + DAY else clock.age_at(now))
         return self._take()
 
     def finish(self) -> tuple[Incident, ...]:

@@ -12,7 +12,7 @@ from typing import Any
 
 import msgspec
 
-from sightline_secops.detection.clock import DAY, HOUR
+from sightline_secops.detection.clock import HOUR
 from sightline_secops.detection.detector import Detector
 from sightline_secops.events.counts import Counts
 from sightline_secops.events.limits import Limits
@@ -132,7 +132,7 @@ class Scorer:
             incidents += self._score(batch)
         # In old logs only events move the time, as in a replay. Live, a review must not wait for the next event.
         if until > now - HOUR:
-            incidents += self.detector.finish() if until > state.held.latest + DAY else self.detector.advance(until)
+            incidents += self.detector.advance(until)
         return incidents
 
     def _score(self, batch: list[Packed]) -> tuple[Incident, ...]:

@@ -16,9 +16,11 @@ from typing import TYPE_CHECKING, Any
 from sightline_core import atomic_files
 from sightline_core.errors import SightlineError
 from sightline_core.garbage_collector import collect_rarely
+from sightline_secops.detection.clock import DAY
 from sightline_secops.detection.detector import Detector
 from sightline_secops.events.limits import Limits
 from sightline_secops.events.stream import EventStream
+from sightline_secops.model.incidents import Incident
 from sightline_secops.model.settings import LIMITS
 from sightline_secops.runtime.feedback_journal import Journal
 from sightline_secops.runtime.finding_store import Finding, Outbox, delete_oldest, read_finding, save_finding
@@ -42,7 +44,10 @@ if TYPE_CHECKING:
 REJECTED_FILE = "rejected.jsonl"
 CHECKPOINT_EVERY_S = 30.0
 _WORK_PER_CHECKPOINT = 20
-"""The time between two checkpoints is at least this many times what the last one took."""
+"""The time between two checkpoints is at least this many times what the last one took.
+
+A newly raised incident does not wait for that in `watch`, since the budget allows only a few a day.
+"""
 _FEW_EVENTS = 200
 """After a smaller batch, the next may be a second away, and a checkpoint should not wait for it."""
 _BATCHES_AHEAD = 8
@@ -116,7 +121,7 @@ class Pipeline:
         self._feedback = self._journal.list_unrevoked()
         self._journal_error = self._problem = ""
         self._pending: dict[str, Finding] = {}
-        self._has_news = False
+        self._has_news = self._is_urgent = False
         self._first: float | None = state.read_note("first")
         self._events: Counter[str] = Counter()
         self.health = Health(newest=state.read_note("newest", {}))
@@ -141,6 +146,8 @@ class Pipeline:
         remote = self.stream if isinstance(self.stream, RemoteStream) else None
 
         def is_due() -> bool:
+            if self._is_urgent:
+                return True
             waited_s = time.monotonic() - saved_at
             is_old = waited_s >= CHECKPOINT_EVERY_S and self.stream.counts != saved_counts
             return (is_old or (self._options.follow and self._has_news)) and waited_s >= cost_s * _WORK_PER_CHECKPOINT
@@ -199,6 +206,7 @@ class Pipeline:
             incidents = self._detector.advance(self.stream.watermark)
         self._pending |= {incident.id: incident for incident in incidents}
         self._has_news |= bool(incidents)
+        self._is_urgent |= self._options.follow and any(map(self._is_newly_raised, incidents))
         self._take_matches()
         dropped, usage = self._count_dropped(), self._detector.profile_bytes / self.settings.max_profile_bytes
         self._warnings.check(dropped)
@@ -208,6 +216,13 @@ class Pipeline:
         age_s = max(newest.values(), default=0) - (self._first or 0)
         in_shadow = age_s < self.settings.shadow_s
         self.health = Health(self._clock(), dict(self._events), self.counts.broken, newest, in_shadow, dropped, usage)
+
+    def _is_newly_raised(self, incident: Incident) -> bool:
+        """A backlog's incidents do not count, because days of them come at once."""
+        if incident.status != "raised" or incident.end < self._clock() - DAY:
+            return False
+        saved = read_finding(self._state, incident.id)
+        return not isinstance(saved, Incident) or saved.status != "raised"
 
     def _read_feedback(self, batch: Sequence[Event]) -> list[Feedback]:
         try:
@@ -249,7 +264,7 @@ class Pipeline:
             state.write_note("first", self._first)
             state.write_note("newest", self.health.newest)
             state.write_note("rejected", list(self.rejected))
-        self._pending, self._has_news = {}, False
+        self._pending, self._has_news, self._is_urgent = {}, False, False
         if self.rejected:
             lines = (json.dumps({"version": 1, **record}) + "\n" for record in self.rejected)
             atomic_files.write_text(state.folder / REJECTED_FILE, "".join(lines))
