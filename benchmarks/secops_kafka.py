@@ -5,6 +5,7 @@
 It needs `make tools ARGS=kafka`. The generated company is in four scopes, and four topics of four partitions with one
 record in each message. Times are those of whole commands with all their threads and processes, without the broker.
 `replay` reads one plain file for each scope, and saves no state. The incidents of both must be equal.
+A virtual machine's speed drifts, so the time of `replay` is the mean of a run before the workers and one after.
 """
 
 from __future__ import annotations
@@ -39,17 +40,21 @@ def main() -> None:
         return
     with tempfile.TemporaryDirectory() as name, run_broker((folder := Path(name)) / "broker") as broker:
         messages = write_company(folder, options.events)
+        before = read_cpu_s()
+        expected = replay_scopes(folder)
+        replays = [read_cpu_s() - before]
         for workers in options.workers:
             before = read_cpu_s()
-            expected = replay_scopes(folder)
-            replay_s = read_cpu_s() - before
             with Group(broker, folder, f"bench-{workers}") as group:
                 group.config.write_text("")
                 group.send(messages)
                 for _ in range(workers):
                     group.start(*group.scopes, "--kafka-idle=30s")
                 group.finish(expected, within=900)
-            kafka_s = read_cpu_s() - before - replay_s
+            kafka_s = read_cpu_s() - before
+            replay_scopes(folder)
+            replays.append(read_cpu_s() - before - kafka_s)
+            replay_s = sum(replays[-2:]) / 2
             print(
                 f"workers: {workers}; {len(messages):,} events, {len(expected)} equal incidents; "
                 f"{kafka_s / len(messages) * 1e6:.0f} µs an event, replay {replay_s / len(messages) * 1e6:.0f} µs: "

@@ -48,6 +48,7 @@ def command(
     console = Console.detect()
     kafka = take_kafka_options(others, console.warn)  # before the imports, so that it names the extra that has all
     from sightline_core.durations import format_duration
+    from sightline_core.garbage_collector import pause_collection
     from sightline_core.shutdown import catch_stop
     from sightline_secops.commands._detection import choose_destinations, describe_counts, find_start, open_matcher
     from sightline_secops.model.incidents import Incident
@@ -66,7 +67,7 @@ def command(
     if kafka:
         # Quix imports a schema registry's client, which warns, and takes seconds to load this optional module.
         sys.modules.setdefault("rfc3987_syntax", None)  # type: ignore[arg-type]
-        with warnings.catch_warnings(record=True):
+        with warnings.catch_warnings(record=True), pause_collection():
             from sightline_secops.kafka.supervisor import run_worker
         from sightline_secops.kafka.worker import Worker
 

@@ -60,6 +60,7 @@ class Member(Application):  # type: ignore[misc]
         self.clear_state()
         self._worker, self._cluster, self._resources = worker, cluster, resources
         self._routers: dict[tuple[str, int], Router] = {}
+        self._offsets: dict[tuple[str, int], int] = {}
         self._stores: dict[int, Store] = {}
         self._runners: dict[int, ScopeRunner] = {}
         self._shared: dict[str, set[Entry]] = defaultdict(set)
@@ -116,9 +117,12 @@ class Member(Application):  # type: ignore[misc]
             raise KafkaException("this worker was out of touch for too long, and has lost its partitions")
 
     def _flush(self) -> None:
-        """Send what was read. It must precede every commit, which includes the offsets."""
+        """Send what was read, and store its offsets. It must precede every commit."""
         for router in self._routers.values():
             router.flush()
+        for (topic, partition), offset in self._offsets.items():
+            self._context.store_offset(topic, partition, offset)
+        self._offsets.clear()
 
     def _send(self, scope: str, message: Message) -> None:
         partition = self._worker.options.scopes.index(scope)
@@ -126,7 +130,8 @@ class Member(Application):  # type: ignore[misc]
 
     def _process_message(self, _: object) -> None:
         """Poll for one turn. Quix's own loop, with a row and a context for each message, is too slow."""
-        context, poll = self._context, self._context.consumer.poll
+        context, events_topic = self._context, self._cluster.events_topic
+        poll = context.consumer._consumer.poll  # noqa: SLF001 - saves two calls for each message
         while time.monotonic() < self._due and self._uncommitted_bytes < _MAX_UNCOMMITTED_BYTES:
             message = poll(0.2)
             self.check()
@@ -138,13 +143,13 @@ class Member(Application):  # type: ignore[misc]
                 continue
             if message.error():
                 raise KafkaException(message.error())
-            topic, partition, offset = message.topic(), message.partition(), message.offset()
-            context.store_offset(topic, partition, offset)
-            if topic == self._cluster.events_topic:
+            topic, partition = key = message.topic(), message.partition()
+            offset = self._offsets[key] = message.offset()
+            if topic == events_topic:
                 self._open_store(partition).append(message.value(), offset)
                 self._uncommitted_bytes += len(message)
             else:
-                self._routers[topic, partition].add(message.value() or b"null", offset)
+                self._routers[key].add(message.value() or b"null", offset)
         self._flush()
         if self._worker.stop.is_set():
             self.stop()

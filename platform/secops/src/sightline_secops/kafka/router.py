@@ -18,6 +18,9 @@ from sightline_secops.kafka.messages import MAX_BYTES, Batch, Progress, encode
 from sightline_secops.kafka.options import KafkaOptions
 
 _CHUNK_BYTES = 1 << 18
+_BATCH_RECORDS = 1000
+_MAX_LOADED = 64
+"""So many messages are objects at a time. More would not stay in the processor's cache."""
 
 
 @dataclass(slots=True)
@@ -31,8 +34,7 @@ class Router:
     send: Callable[[str, Batch], None]
     reject: Callable[[Rejected], None]
     clock: Callable[[], float]
-    _values: list[tuple[object, str]] = field(default_factory=list)
-    _parsed: list[ParseResult] = field(default_factory=list)
+    _messages: list[tuple[bytes, int]] = field(default_factory=list)
     _size: int = 0
     _rejected: int = 0
     _time: float = 0
@@ -41,31 +43,25 @@ class Router:
 
     def add(self, message: bytes, offset: int) -> None:
         """Take a message, which may have anything that a file may have."""
-        origin = f"{self.name}@{offset}"
-        try:
-            value, is_repaired = load(message)
-            self._values.append((value, origin))
-            self.counts.repaired += is_repaired
-        except ValueError:
-            self._parse_values()
-            for parsed in parse_bytes(message, origin, self.counts, self._reject, cluster=self.cluster):
-                self._parsed += parsed
-                if len(self._parsed) >= 500:
-                    self.flush()
+        self._messages.append((message, offset))
         self._size += len(message)
         if self._size >= _CHUNK_BYTES:
             self.flush()
 
     def flush(self) -> None:
         """Send all that was added. Rejected records have no scope, so the first one counts them."""
-        self._parse_values()
-        now = self.clock()
-        for scope, records in self._route(now).items() if self._parsed else ():
-            for data in self._pack(records):
-                self.send(scope, Batch(Progress(self.name, now, self._time), data))
+        parsed: list[ParseResult] = []
+        for results in self._parse_messages():
+            parsed += results
+            if len(parsed) >= _BATCH_RECORDS:
+                self._send_records(parsed)
+                parsed = []
+        if parsed:
+            self._send_records(parsed)
         if self._rejected:
-            self.send(self.options.scopes[0], Batch(Progress(self.name, now, self._time), rejected=self._rejected))
-        self._parsed, self._size, self._rejected = [], 0, 0
+            progress = Progress(self.name, self.clock(), self._time)
+            self.send(self.options.scopes[0], Batch(progress, rejected=self._rejected))
+        self._messages, self._size, self._rejected = [], 0, 0
 
     def report(self, position: int, end: int, now: float) -> None:
         """Tell all scopes the progress, given the next offset to read and the partition's end at the time `now`."""
@@ -79,23 +75,46 @@ class Router:
         for scope in self.options.scopes:
             self.send(scope, Batch(Progress(self.name, read_at, self._time, is_current, is_idle)))
 
-    def _parse_values(self) -> None:
-        if are_bare(self._values):
-            chunk = Chunk(self._values)  # type: ignore[arg-type]
+    def _parse_messages(self) -> Iterator[list[ParseResult]]:
+        values: list[tuple[object, str]] = []
+        for message, offset in self._messages:
+            origin = f"{self.name}@{offset}"
+            try:
+                value, is_repaired = load(message)
+            except ValueError:
+                yield self._parse_values(values)
+                yield from parse_bytes(message, origin, self.counts, self._reject, cluster=self.cluster)
+                values = []
+                continue
+            self.counts.repaired += is_repaired
+            values.append((value, origin))
+            if len(values) >= _MAX_LOADED:
+                yield self._parse_values(values)
+                values = []
+        yield self._parse_values(values)
+
+    def _parse_values(self, values: list[tuple[object, str]]) -> list[ParseResult]:
+        if are_bare(values):
+            chunk = Chunk(values)  # type: ignore[arg-type]
         else:
             inner = Unwrapper()
-            for value, origin in self._values:
+            for value, origin in values:
                 inner.add(value, origin)
             chunk = Chunk(inner.records, inner.rejected, repaired=inner.repaired, clusters=inner.clusters)
-        self._parsed += parse_chunk(chunk, self.counts, self._reject, cluster=self.cluster)
-        self._values = []
+        return parse_chunk(chunk, self.counts, self._reject, cluster=self.cluster)
 
-    def _route(self, now: float) -> dict[str, list[ParseResult]]:
-        times = clock_skew.correct([record.event.time for record in self._parsed], self._time or now, now, ordered=True)
+    def _send_records(self, parsed: list[ParseResult]) -> None:
+        now = self.clock()
+        for scope, records in self._route(parsed, now).items():
+            for data in self._pack(records):
+                self.send(scope, Batch(Progress(self.name, now, self._time), data))
+
+    def _route(self, parsed: list[ParseResult], now: float) -> dict[str, list[ParseResult]]:
+        times = clock_skew.correct([record.event.time for record in parsed], self._time or now, now, ordered=True)
         self._time, self._active_at = min(now, sorted(times)[(len(times) - 1) // 2]), now
         find_scope = cache(partial(self.options.find_scope, topic=self.name.partition("/")[0]))
         routed = defaultdict(list)
-        for record, time in zip(self._parsed, times, strict=True):
+        for record, time in zip(parsed, times, strict=True):
             event = record.event
             if time != event.time:
                 self.counts.wrong_clock += 1
