@@ -14,6 +14,8 @@ from typing import TYPE_CHECKING, Any, cast
 
 import pytest
 from hypothesis import settings
+from hypothesis.internal import charmap
+from hypothesis.internal.intervalsets import IntervalSet
 
 # Two busy cores make any one example slow: a deadline would fail what is right.
 settings.register_profile("sightline", deadline=None, derandomize=True)
@@ -39,10 +41,16 @@ VENDOR_PREFIXES = ("DD_", "DATADOG_", "OTEL_")
 
 
 def pytest_configure(config):
-    """In the quick suite, keep Hypothesis from parsing all our modules for constants. It has no setting for that."""
+    """In the quick suite, spare Hypothesis two slow preparations for which it has no settings.
+
+    It would parse all our modules for constants, and try each character to learn that UTF-8 lacks the surrogates.
+    """
     if config.getoption("--hypothesis-profile") == "quick":
         patch = pytest.MonkeyPatch()
         patch.setattr("hypothesis.internal.conjecture.providers.is_local_module_file", lambda _: False)
+        utf8 = IntervalSet([(0, 0xD7FF), (0xE000, sys.maxunicode)]), IntervalSet([])
+        compute = charmap.intervals_from_codec
+        patch.setattr(charmap, "intervals_from_codec", lambda codec: utf8 if codec == "utf-8" else compute(codec))
         config.add_cleanup(patch.undo)
 
 

@@ -203,6 +203,7 @@ def test_bodies_are_streamed(tmp_path: Path) -> None:
         pieces.close()
 
 
+@pytest.mark.slow
 def test_a_certificate_is_checked_against_the_authority_and_the_name(tmp_path: Path) -> None:
     """The name is the URL's host, or the one in the settings."""
     from tests.support.servers.tls import Authority

@@ -40,6 +40,7 @@ def test_help_names_the_mistake(text, line, help_):
     assert (finding.code, finding.span.line, finding.help) == ("CORE001", line, help_)
 
 
+@pytest.mark.slow
 def test_long_lines_are_read():
     """The patterns also work on a line of a megabyte."""
     _documents, [finding] = load_all("a: " + "b - " * 250_000 + ": c", "a.yaml")

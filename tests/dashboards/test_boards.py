@@ -37,6 +37,7 @@ def test_each_dashboard_equals_its_golden_file(key: str) -> None:
     hold(Path(__file__).parent / "golden" / f"{key}.json", dumps(document.body))
 
 
+@pytest.mark.slow
 @given(st.lists(st.lists(WIDGETS, min_size=1, max_size=9), min_size=1, max_size=4))
 def test_the_layout_keeps_all_widgets_without_overlaps(groups: list[list[Widget]]) -> None:
     """Widgets of any size are placed within the columns and keep their order."""

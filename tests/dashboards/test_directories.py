@@ -112,6 +112,7 @@ def test_a_title_that_is_taken_stops_no_other(remote: Remote, tmp_path: Path) ->
     assert set(read_boards(remote)) == {"manual", "vans"}
 
 
+@pytest.mark.slow
 def test_a_push_deletes_only_its_own_dashboards(remote: Remote, tmp_path: Path) -> None:
     """Two directories of one name and the shop's share a project; a plan against a snapshot agrees."""
     north, south = write_boards(tmp_path / "n/boards", "vans"), write_boards(tmp_path / "s/boards", "ships")

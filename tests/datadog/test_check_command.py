@@ -190,6 +190,7 @@ def test_an_empty_directory_is_exit_three(tmp_path: Path) -> None:
     assert run(str(tmp_path))[0] == 3
 
 
+@pytest.mark.slow
 def test_the_datadog_client_is_not_imported(tmp_path: Path) -> None:
     """Importing it takes a quarter of a second, and `check` does not need it."""
     (tmp_path / "monitor.m.json").write_text(json.dumps(MONITOR))

@@ -217,6 +217,7 @@ def spoilt(value: Any, data: st.DataObject) -> Any:
     return copy
 
 
+@pytest.mark.slow
 @given(st.data(), st.sampled_from(BODIES))
 def test_no_body_crashes_the_checks_or_the_plan(data: st.DataObject, whole: tuple[Kind, dict[str, Any]]) -> None:
     """Any JSON in any field leads to findings or a plan, never to an exception."""

@@ -28,6 +28,7 @@ def test_a_mark_is_read_back(kind: Kind, project: str, key: str, text: str) -> N
     assert read_mark(kind, {TEXT[kind]: without_mark(once[TEXT[kind]])}) is None
 
 
+@pytest.mark.slow
 @given(st.sampled_from(list(Kind)), KEYS, KEYS)
 def test_file_names_are_unique(kind: Kind, one: str, other: str) -> None:
     """Each key has its own file name, from which it can be read back."""

@@ -172,6 +172,7 @@ def test_user_texts_are_escaped(changes: list[Change], findings: list[Diagnostic
     assert text.count("\n<details>") == text.count("\n</details>")
 
 
+@pytest.mark.slow
 def test_a_plan_of_two_thousand_changes_fits() -> None:
     """The comment is within GitHub's limit, and its only deletion comes first."""
     body = {"message": "é😀" * 300}
@@ -207,6 +208,7 @@ def test_code_spans_cannot_be_closed_by_their_content() -> None:
     assert fenced(["```", "x"], "diff") == "````diff\n```\nx\n````"
 
 
+@pytest.mark.slow
 @settings(max_examples=15, deadline=None)
 @given(st.lists(CHANGES, max_size=8), st.lists(FINDINGS, max_size=3))
 def test_junit_failures_match_the_exit_code(changes: list[Change], findings: list[Diagnostic]) -> None:

@@ -67,6 +67,7 @@ def queryable(backend: Running, name: str) -> tuple[set[str], bool]:
     return TAGS - listed if found["exclude_tags_mode"] else listed, bool(found.get("include_percentiles"))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "existing", "body", "expected", "warning"),
     [

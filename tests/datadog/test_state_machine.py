@@ -399,6 +399,7 @@ def evaluations(drawn: list[tuple[State | None, State | None, int]], start: int 
     return made
 
 
+@pytest.mark.slow
 @given(LOOKS, RULES)
 def test_a_repeated_evaluation_changes_nothing(
     drawn: list[tuple[State | None, State | None, int]], rules: MonitorOptions
@@ -432,6 +433,7 @@ def test_every_notification_is_a_transition_or_a_renotification(
         group_states = moved.group_states
 
 
+@pytest.mark.slow
 @given(LOOKS, RULES, st.integers(1, 10**9))
 def test_a_shifted_clock_shifts_everything(
     drawn: list[tuple[State | None, State | None, int]], rules: MonitorOptions, by: int
@@ -448,6 +450,7 @@ def test_a_shifted_clock_shifts_everything(
         plain, shifted = first.group_states, second.group_states
 
 
+@pytest.mark.slow
 @given(LOOKS, RULES)
 def test_skipping_unchanged_groups_loses_nothing(
     drawn: list[tuple[State | None, State | None, int]], rules: MonitorOptions

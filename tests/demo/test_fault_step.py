@@ -44,6 +44,7 @@ def test_alert_cause_and_recovery(tmp_path: Path) -> None:
     assert f"{answer}\n{summary.REOPEN}" in summary.as_text([result], {"reopen": ""}, staying=False)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("result", "found"),
     [

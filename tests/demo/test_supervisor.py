@@ -88,6 +88,7 @@ def test_children_end_with_their_parent(supervisor: Supervisor, tmp_path: Path) 
     assert eventually(lambda: not lives(child))
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(not Path("/proc").is_dir(), reason="found by /proc")
 def test_a_child_with_a_session_of_its_own_ends_too(supervisor: Supervisor, tmp_path: Path) -> None:
     """A process that left the group (a browser, a daemon) is found by the run's ID in its environment."""
@@ -97,6 +98,7 @@ def test_a_child_with_a_session_of_its_own_ends_too(supervisor: Supervisor, tmp_
     assert eventually(lambda: not lives(child))
 
 
+@pytest.mark.slow
 def test_the_output_of_a_dead_process_is_in_the_error(supervisor: Supervisor, tmp_path: Path) -> None:
     """A process that dies while others are waited for fails the wait at once, with its output."""
     supervisor.start(spec(supervisor, tmp_path, SLEEPER, healthy=lambda: False, name="slow"))
@@ -127,6 +129,7 @@ def test_each_healthy_process_is_reported_once(supervisor: Supervisor, tmp_path:
     assert all(item.healthy_after_s is not None for item in supervisor.running)
 
 
+@pytest.mark.slow
 def test_an_interrupt_ends_a_command(supervisor: Supervisor, tmp_path: Path) -> None:
     """Ctrl-C during a long command ends the command as well."""
     threading.Timer(0.3, supervisor.interrupt.set).start()

@@ -106,6 +106,7 @@ def check_rendered(text, name, files):
     )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", [*examples("EKS", 20, 29), *examples("EKS", 300, 319)])
 def test_the_examples_of_access(name, files, tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)

@@ -40,6 +40,7 @@ def ask_about_parts(*parts):
     return analyse(Metrics(0, STEP, SIZE, (replace(add_series(list(parts)), key="", value=""), *parts)), Question())
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("start", [None, ONSET * STEP])
 @pytest.mark.parametrize(
     ("faults", "asked", "expected"),
@@ -72,6 +73,7 @@ def test_only_the_cause_is_named(faults, asked, expected, start):
     json.dumps(asdict(report), allow_nan=False)
 
 
+@pytest.mark.slow
 def test_noise_is_no_change():
     assert {analyse(build({}, seed=seed), Question()).verdict for seed in range(10)} == {"unchanged"}
 
@@ -100,6 +102,7 @@ def test_a_new_version_is_only_a_cause_if_it_is_bad(fault, tags):
     assert Event(ONSET * STEP, "deployment", "First request of web 2", "web") in report.timeline
 
 
+@pytest.mark.slow
 def test_cpu_usage_is_compared():
     gauge = GaugeSeries("bank", "pod", "kubernetes.cpu.usage.total", np.where(np.arange(SIZE) < ONSET, 1e8, 2e9))
     report = analyse(replace(build({}), gauges=(gauge,)), Question(start=ONSET * STEP))

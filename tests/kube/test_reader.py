@@ -173,6 +173,7 @@ KINDS = (
 )
 
 
+@pytest.mark.slow
 @given(st.lists(st.tuples(st.sampled_from(KINDS), JSON, JSON), min_size=1, max_size=3))
 def test_arbitrary_values_never_crash_the_checks(objects: list[tuple[str, object, object]]) -> None:
     texts = {}

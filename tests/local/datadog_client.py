@@ -6,13 +6,10 @@ import functools
 import importlib
 import inspect
 import json
-import pkgutil
 import re
 import warnings
-from typing import TYPE_CHECKING, Any
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
 
 VERSIONS = ("v1", "v2")
 
@@ -29,7 +26,6 @@ class Client:
         settings.api_key |= {"apiKeyAuth": "any", "appKeyAuth": "any"}
         self._unstable = settings.unstable_operations
         self._client: Any = datadog.ApiClient(settings)
-        self._families = {name: family for family in _families() for name in _named(family)}
 
     def close(self) -> None:
         """Close the connections."""
@@ -39,7 +35,7 @@ class Client:
         """Make a call; nothing in the answer may be of no type that the client knows."""
         if name in self._unstable:
             self._unstable[name] = True
-        family = self._families[version, name](self._client)
+        family = _find_family(version, name)(self._client)
         if body is not None:
             types = vars(family)[f"_{name}_endpoint"].params_map["body"]["openapi_types"]
             parameters["body"] = self._client.deserialize(json.dumps(body), types, True)  # noqa: FBT003 - its own signature
@@ -67,7 +63,7 @@ def shape(method: str, path: str) -> tuple[str, str]:
 def calls() -> dict[tuple[str, str], set[str]]:
     """Return the names of the client's calls by the shape of their route."""
     found: dict[tuple[str, str], set[str]] = {}
-    for family in _families():
+    for family in (_import_family(module) for version in VERSIONS for module in _read_modules(version)):
         for (_, name), settings in _named(family).items():
             found.setdefault(shape(settings["http_method"], settings["endpoint_path"]), set()).add(name)
     return found
@@ -84,16 +80,21 @@ def _named(family: Any) -> dict[tuple[str, str], dict[str, Any]]:
 
 
 @functools.cache
-def _families() -> tuple[Any, ...]:
+def _read_modules(version):
+    package = importlib.import_module(f"datadog_api_client.{version}.api")
+    files = sorted(Path(package.__path__[0]).glob("*_api.py"))
+    return {f"{package.__name__}.{file.stem}": file.read_text(encoding="utf-8") for file in files}
+
+
+@functools.cache
+def _find_family(version, call):
+    """Search the source, because importing all families takes seconds."""
+    *_, module = (module for module, text in _read_modules(version).items() if f" def {call}(" in text)
+    return _import_family(module)
+
+
+def _import_family(module):
     with warnings.catch_warnings():
         warnings.simplefilter("ignore")  # the client's docstrings hold escapes that Python warns of
-        return tuple(_found())
-
-
-def _found() -> Iterator[Any]:
-    for version in VERSIONS:
-        package = importlib.import_module(f"datadog_api_client.{version}.api")
-        for module in pkgutil.iter_modules(package.__path__, package.__name__ + "."):
-            for name, value in vars(importlib.import_module(module.name)).items():
-                if name.endswith("Api") and inspect.isclass(value):
-                    yield value
+        members = inspect.getmembers(importlib.import_module(module), inspect.isclass)
+    return next(family for _, family in members if family.__module__ == module)

@@ -161,6 +161,7 @@ def test_a_monitor_used_by_an_slo_is_not_deleted(backend: Running, vendor: Any) 
     backend.api("DELETE", f"/api/v1/monitor/{made['id']}")
 
 
+@pytest.mark.slow
 def test_dashboard_lifecycle(vendor: Any) -> None:
     """Create, get, list, update, delete; widgets get ids and keep them."""
     api = family("DashboardsApi")(vendor)

@@ -171,6 +171,7 @@ def test_a_part_of_a_guarded_alert_is_an_incident_only_with_that_alert(backend):
     assert list_alerts() == {first, second, whole}
 
 
+@pytest.mark.slow
 def test_an_slo_lists_its_alert_on_traffic_but_not_that_of_another_project(backend):
     count, tags = "sum:invoices.sent{*}.as_count()", ["slo:invoices", "sightline_project:prod"]
     slo = {"name": "Invoices", "type": "metric", "query": {"numerator": count, "denominator": count}, "tags": tags}

@@ -211,6 +211,7 @@ def test_events_are_listed_and_read(world: tuple[Running, Client]) -> None:
     refused(400, vendor, "v1", "list_events", start=now, end=now)
 
 
+@pytest.mark.slow
 def test_a_gate_is_evaluated(world: tuple[Running, Client], monkeypatch: pytest.MonkeyPatch) -> None:
     """In progress for the rule's duration, then passed; failed as soon as a matching monitor alerts."""
     backend, vendor = world

@@ -119,6 +119,7 @@ def test_powerpacks_and_notification_rules(vendor: Any) -> None:
     assert refused(404, family.get_monitor_notification_rule, rule.id) == ["Monitor Notification Rule not found"]
 
 
+@pytest.mark.slow
 def test_synthetics_tests(backend: Running, vendor: Any) -> None:
     """Create, get, list, search, pause, trigger, delete; its monitor comes and goes with it, its secrets stay away."""
     family = api(vendor, "v1", "synthetics_api", "SyntheticsApi")

@@ -46,6 +46,7 @@ def test_monitors_see_no_bad_events(backend, slo_id):
     assert states.all()[monitor_id].state == "OK"
 
 
+@pytest.mark.slow
 def test_the_console_and_the_api_show_no_bad_events(backend, slo_id):
     now = int(time.time())
     page = backend.api("GET", f"/api/local/v1/slos/{slo_id}")
@@ -56,6 +57,7 @@ def test_the_console_and_the_api_show_no_bad_events(backend, slo_id):
     assert {value for _, value in ratio["pointlist"] if value is not None} == {1}
 
 
+@pytest.mark.slow
 def test_a_transaction_sees_the_data_of_its_start_in_its_thread_only(store):
     with store.source.transaction(), ThreadPoolExecutor(1) as other_thread:
         add_fast_request(store)

@@ -86,6 +86,7 @@ def schedule(*recurrences: Any) -> dict[str, Any]:
     return body
 
 
+@pytest.mark.slow
 def test_the_start_of_an_active_downtime_cannot_change(vendor: Client) -> None:
     """Datadog refuses another; the end may change."""
     body = examples.downtime_v2()

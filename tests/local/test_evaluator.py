@@ -155,6 +155,7 @@ def test_each_group_has_its_own_state_and_notifications(world: World) -> None:
     assert world.group_states.groups("1") == {}
 
 
+@pytest.mark.slow
 def test_renotification_survives_a_restart(world: World) -> None:
     """The interval counts from the last notification, which is on disk."""
     world.monitor(1, options=options(renotify_interval=10))
@@ -206,6 +207,7 @@ def test_a_composite_goes_by_the_states_of_the_same_run(world: World) -> None:
     assert [world.state(number) for number in (1, 2, 3)] == ["ALERT"] * 3
 
 
+@pytest.mark.slow
 def test_long_windows_are_evaluated_less_often(world: World) -> None:
     """A run stands for one minute at Datadog, so a window of a day is evaluated in every tenth."""
     world.monitor(1, query="sum(last_1d):sum:hits{*}.as_count() > 5")

@@ -72,6 +72,7 @@ def test_the_key_is_required_and_a_failed_write_is_reported(tmp_path):
         assert backend.send("api", "PUT", path, b"x", dd_api_key="secret").status == 200
 
 
+@pytest.mark.slow
 def test_the_oldest_evidence_goes_first_also_after_a_restart(tmp_path, clock):
     clock.now = time.time()
     runs = [f"{number:032x}" for number in range(4)]
@@ -85,6 +86,7 @@ def test_the_oldest_evidence_goes_first_also_after_a_restart(tmp_path, clock):
     assert sorted(path.name for path in (tmp_path / "evidence").iterdir()) == runs[1:]
 
 
+@pytest.mark.slow
 def test_evidence_expires_with_the_logs(store, clock):
     old, new = "a" * 32, "b" * 32
     for run_id, hours in ((old, 2), (new, 47)):

@@ -279,6 +279,7 @@ def test_endless_headers_are_cut_off(world: World, start: bytes) -> None:
     is_whole(world.backend)
 
 
+@pytest.mark.slow
 def test_no_http_at_all_is_refused(world: World) -> None:
     """Bytes that are no request are answered 400 and the connection ends."""
     for sent in (b"\x16\x03\x01\x02\x00\x01\x00\x01\xfc\x03\x03", b"HELLO\r\n\r\n", b"GET \xff HTTP/1.1\r\n\r\n"):

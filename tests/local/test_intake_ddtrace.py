@@ -100,6 +100,7 @@ def test_statistics_become_hits_errors_and_a_latency(backend: Running) -> None:
     assert total(backend.store, f"count(v: v<=0.2):trace.flask.request{where}") == pytest.approx(0)
 
 
+@pytest.mark.slow
 def test_the_header_of_computed_stats_suppresses_counting(backend: Running) -> None:
     """With `true`, spans are stored but not counted."""
     for word, expected in (("true", None), ("yes", None), ("false", 1), ("0", 2)):
@@ -221,6 +222,7 @@ def test_links_events_and_structs_of_v04_are_the_tags_of_v05(backend: Running) -
         assert found["tags"]["llm"] == {"in": [1]}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("meta", "metrics", "counted"),
     [

@@ -69,6 +69,7 @@ def test_zeros_follow_a_count_for_five_minutes(store: Store, clock: Clock) -> No
     assert ask(store, "sum:paid{*}", 400) == {(): [0.1]}
 
 
+@pytest.mark.slow
 def test_a_rate_stays_one_when_old_slices_are_merged(store: Store, clock: Clock) -> None:
     """Maintenance keeps one value a minute of what is older than two days."""
     send(store, clock, *[f"hits:{6}|c"] * 10)
@@ -127,6 +128,7 @@ def test_names_and_tags_are_normalised(store: Store, clock: Clock) -> None:
     assert send(store, clock, "42:1|g", "a" * 201 + ":1|g", "a" * 200 + ":1|g").rejected == 2
 
 
+@pytest.mark.slow
 def test_all_intakes_normalise_alike(backend: Running) -> None:
     """Series of both versions, distributions and OTLP; only what passed the Agent has its host."""
     now, tags = backend.backend.now_s(), ["team:R&D Payments"]
@@ -185,6 +187,7 @@ def test_types_of_series_decide_what_a_query_returns(backend: Running) -> None:
         assert found.points == ((now, expected),), text
 
 
+@pytest.mark.slow
 def test_a_released_database_keeps_its_counts(tmp_path: Path, clock: Clock) -> None:
     """Its tables are changed once; what it counted adds up with what comes after."""
     first = Store.open(tmp_path, clock=clock)

@@ -110,6 +110,7 @@ def test_large_batches_are_stored(backend):
     assert (backend.count("spans"), backend.count("logs")) == (40_000, 1000)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("encode", "decode"), [(pack, decode_v04), (dumps, lambda body: parse(ExportTraceServiceRequest, body, JSON))]
 )

@@ -96,6 +96,7 @@ def test_connection_cut_before_or_after_processing(api: Running) -> None:
         assert len(named(api, kind)) == kept
 
 
+@pytest.mark.slow
 def test_random_faults_are_reproducible(api: Running) -> None:
     """With a probability of 0.5, the same seed hits the same requests."""
     seen = []

@@ -26,6 +26,7 @@ def chain(trace, at, *spans):
     ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("sort", "field"), [("time", "start"), ("duration", "duration_ms")])
 def test_pages_have_each_trace_once_despite_ties(store, sort, field):
     write(store, [{"trace_lo": 2**64 - n, "at": NOW - n % 3, "duration_ns": n % 4 * MS} for n in range(1, 24)])
@@ -51,6 +52,7 @@ def test_the_caller_of_a_trace_is_not_a_missing_parent(store):
     assert (trace["external_parents"], trace["missing_parents"]) == ([f"{90:016x}"], [f"{91:016x}"])
 
 
+@pytest.mark.slow
 def test_rates_are_over_the_time_with_traffic(store):
     ages = {
         "new": [*range(1, 61)] * 2,
@@ -65,6 +67,7 @@ def test_rates_are_over_the_time_with_traffic(store):
     assert {row["service"]: row["silent_s"] for row in later} == {"new": 100, "restarted": 100, "sparse": 0, "once": 0}
 
 
+@pytest.mark.slow
 def test_the_origin_of_a_request_is_no_handled_error_and_no_parallel_call(store):
     spans = chain(
         1, NOW, {"error": True, "duration_ns": 1000 * MS}, {"service": "profile"}, {"service": "cache", "error": True}

@@ -125,6 +125,7 @@ def test_a_time_range_is_kept_or_refused(filled: Running) -> None:
     assert "460 days" in read(filled, "journeys", **{"from": 1})["errors"][0]
 
 
+@pytest.mark.slow
 def test_attributes_of_many_rows_are_estimated_and_ids_left_out(store: Store) -> None:
     keep_logs(store, [{"attributes": {"id": number, "late": number >= 4000}} for number in range(5000)])
     facets = {facet["key"]: facet for facet in find_log_facets(store, LogFilter())["facets"]}

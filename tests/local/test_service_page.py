@@ -23,6 +23,7 @@ def test_overlapping_calls_share_their_time_within_the_request(store):
     assert (page["time_ms"], [edge["from"] for edge in page["callers"]]) == (1001, ["bank"])
 
 
+@pytest.mark.slow
 def test_versions_deployments_and_errors_of_one_environment(store):
     def fail(trace, message, **more):
         span = {"version": "2", "error": True, "tags": json.dumps({"error.message": message}), **more}

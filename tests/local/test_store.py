@@ -47,6 +47,7 @@ def test_opening_a_locked_store_names_the_holder(store: Store) -> None:
     assert str(store.directory) in refused.value.where
 
 
+@pytest.mark.slow
 def test_a_closed_store_can_be_opened_again(tmp_path: Path) -> None:
     """Closing writes what is left and gives the directory back."""
     first = Store.open(tmp_path, clock=Clock())
@@ -57,6 +58,7 @@ def test_a_closed_store_can_be_opened_again(tmp_path: Path) -> None:
     second.close()
 
 
+@pytest.mark.slow
 def test_reset_empties_a_folder_that_cannot_be_removed(tmp_path: Path) -> None:
     """A plain folder is removed; a link, like a mount point, is only emptied."""
     for name, link in (("own", "own"), ("elsewhere", "link")):
@@ -142,6 +144,7 @@ def test_a_corrupt_database_is_an_error_with_advice(tmp_path: Path, content: byt
     Store.open(tmp_path).close()
 
 
+@pytest.mark.slow
 def test_tables_of_another_version_are_not_touched(tmp_path: Path) -> None:
     """A file of a future version is refused and not rewritten."""
     Store.open(tmp_path).close()
@@ -153,6 +156,7 @@ def test_tables_of_another_version_are_not_touched(tmp_path: Path) -> None:
     assert "99" in refused.value.why
 
 
+@pytest.mark.slow
 def test_expired_rows_are_deleted(store: Store, clock: Clock) -> None:
     """Spans and logs go after their hours, slices only after more than ninety days."""
     columns, records = SpanColumns(), LogColumns()
@@ -207,6 +211,7 @@ def test_compaction_changes_no_number(tmp_path: Path) -> None:
     store.close()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("tags", [(), ("a",), ("a:b", "c:d,e", 'f:"g"', "h:'i'", "ü:\n")])
 def test_series_keep_their_tags_over_a_restart(tmp_path: Path, tags: tuple[str, ...]) -> None:
     """None, one, several, with whatever signs in them: the same series has the same number afterwards."""
@@ -220,6 +225,7 @@ def test_series_keep_their_tags_over_a_restart(tmp_path: Path, tags: tuple[str, 
         assert total(second, "sum:hits{*}") == 5
 
 
+@pytest.mark.slow
 def test_rejected_rows_do_not_block_the_writer(
     store: Store, monkeypatch: pytest.MonkeyPatch, caplog: pytest.LogCaptureFixture
 ) -> None:

@@ -90,6 +90,7 @@ def test_a_condition_with_a_threshold_of_three_digits_is_exact(
         assert total(store, f"count(v: v{sign}{limit}):{name}{{*}}") == expected, (sign, limit)
 
 
+@pytest.mark.slow
 def test_a_threshold_inside_a_senders_bucket_is_interpolated(store: Store) -> None:
     """Half of the way through the bucket, half of its values; beyond the last bound, none below."""
     series = store.index.intern("lasted", "distribution", ()) or 0

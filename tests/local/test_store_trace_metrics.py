@@ -36,6 +36,7 @@ def test_entry_spans_become_hits_errors_and_durations(store: Store) -> None:
     assert store.index.find("trace.sqlite.query.hits") == []
 
 
+@pytest.mark.slow
 def test_a_second_batch_adds_to_the_same_series(store: Store) -> None:
     """Operations are known from the table, also after a restart of the writer's memory."""
     for _ in range(3):

@@ -8,6 +8,7 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 from typing import TYPE_CHECKING
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -61,6 +62,7 @@ def test_a_key_belongs_to_one_request(shop: Shop) -> None:
     assert shop.sums_charged() == 1
 
 
+@pytest.mark.slow
 def test_concurrent_requests_with_one_key_place_one_order(shop: Shop) -> None:
     ready = threading.Barrier(8)
 
@@ -76,6 +78,7 @@ def test_concurrent_requests_with_one_key_place_one_order(shop: Shop) -> None:
     assert shop.orders.kpis() == ACCEPTED
 
 
+@pytest.mark.slow
 def test_a_cart_is_ordered_once_whatever_the_key(shop: Shop) -> None:
     """Two tabs that pay the same cart are one purchase: the second is told that the cart is closed."""
     ready = threading.Barrier(6)
@@ -91,6 +94,7 @@ def test_a_cart_is_ordered_once_whatever_the_key(shop: Shop) -> None:
     assert shop.sums_charged() == 1
 
 
+@pytest.mark.slow
 def test_a_decline_is_final_for_its_key_but_not_for_the_cart(shop: Shop) -> None:
     refused = require_problem(shop.buy(card=BROKE), 402)
     assert (refused["type"], refused["reason"]) == ("/problems/card-declined", "insufficient_funds")
@@ -100,6 +104,7 @@ def test_a_decline_is_final_for_its_key_but_not_for_the_cart(shop: Shop) -> None
     assert shop.orders.kpis()["shop.orders.placed", "accepted"] == 1
 
 
+@pytest.mark.slow
 def test_the_charge_is_the_sum_of_the_lines(shop: Shop) -> None:
     shop.fill("c2", {**MUG, "quantity": 3}, {**MUG, "product_id": "pot", "price": 5990, "quantity": 1})
     shop.carts["c2"]["total"] = 1
@@ -107,6 +112,7 @@ def test_the_charge_is_the_sum_of_the_lines(shop: Shop) -> None:
     assert shop.payment_peer.calls("POST")[0].body["amount"] == 3 * 990 + 5990
 
 
+@pytest.mark.slow
 def test_the_kind_of_traffic_is_authentic(shop: Shop) -> None:
     """A customer who claims to be a load test counts as a customer; the real load test does not."""
     forged = traffic_tokens.create_token("load", "guessed", 2_000_000_000)

@@ -61,6 +61,7 @@ def test_a_failed_payment_charges_nothing_and_may_be_tried_again(shop: Shop) -> 
     assert shop.orders.kpis()["shop.checkout.started",] == 1
 
 
+@pytest.mark.slow
 def test_a_charge_whose_answer_was_lost_is_an_order(shop: Shop) -> None:
     """The connection broke after the charge: the orders ask, learn that it was made, and accept."""
     shop.trouble = "late"
@@ -70,6 +71,7 @@ def test_a_charge_whose_answer_was_lost_is_an_order(shop: Shop) -> None:
     assert len(shop.payment_peer.calls("DELETE")) == 1
 
 
+@pytest.mark.slow
 def test_a_payment_that_never_arrived_is_cancelled(shop: Shop) -> None:
     """So that it cannot be charged later."""
     shop.trouble = "lost"
@@ -100,6 +102,7 @@ def test_a_payment_is_looked_up_after_an_invalid_response(shop: Shop) -> None:
     assert len(shop.payment_peer.calls("DELETE")) == 1
 
 
+@pytest.mark.slow
 def test_an_order_stays_pending_while_its_payment_is_unknown(shop: Shop) -> None:
     shop.trouble = "gone"
     problem = require_problem(shop.buy(), 503)
@@ -108,6 +111,7 @@ def test_an_order_stays_pending_while_its_payment_is_unknown(shop: Shop) -> None
     assert require_problem(shop.buy("k2"), 409)["type"] == "/problems/in-progress"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("before", ["late", "lost"])
 def test_a_retry_resolves_an_unknown_payment_with_one_charge(shop: Shop, before: str) -> None:
     shop.trouble = before
@@ -121,6 +125,7 @@ def test_a_retry_resolves_an_unknown_payment_with_one_charge(shop: Shop, before:
     assert shop.orders.kpis()["shop.orders.placed", "accepted"] == 1
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("charged", "state"), [("authorised", "accepted"), ("", "failed"), ("declined", "rejected")])
 def test_an_abandoned_order_is_settled_by_its_payment(shop: Shop, settler: Settler, charged: str, state: str) -> None:
     shop.trouble = "gone"
@@ -137,6 +142,7 @@ def test_an_abandoned_order_is_settled_by_its_payment(shop: Shop, settler: Settl
     assert settler.sweep() == 0
 
 
+@pytest.mark.slow
 def test_settling_waits_for_the_payments(shop: Shop, settler: Settler, clock: Clock) -> None:
     """While they are gone nothing is decided, and nothing forgotten."""
     shop.trouble = "gone"
@@ -148,6 +154,7 @@ def test_settling_waits_for_the_payments(shop: Shop, settler: Settler, clock: Cl
     assert settler.sweep() == 1
 
 
+@pytest.mark.slow
 def test_a_database_that_fails_after_the_charge_loses_no_order(
     shop: Shop, settler: Settler, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -166,6 +173,7 @@ def test_a_database_that_fails_after_the_charge_loses_no_order(
     assert shop.sums_charged() == 1
 
 
+@pytest.mark.slow
 def test_a_request_that_died_is_taken_over(shop: Shop, clock: Clock) -> None:
     """After the claim has run out, the same key goes on with the same payment."""
     database = Database(shop.orders.settings.database_url)

@@ -30,6 +30,7 @@ def test_a_good_card_is_charged_once_however_often_it_is_asked(payments: Service
     assert payments.kpis() == {("shop.payments.attempted", "cardnet"): 1}
 
 
+@pytest.mark.slow
 def test_concurrent_requests_with_one_key_charge_once(payments: Service) -> None:
     ready = threading.Barrier(8)
 

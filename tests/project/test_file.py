@@ -76,6 +76,7 @@ def test_a_spec_of_the_same_name_is_no_project_and_a_project_no_spec(cli):
     assert "1 SLO in 1 file" in cli("slo check .").text
 
 
+@pytest.mark.slow
 def test_nothing_defaults_to_the_shop(cli):
     write_parts()
     write_project()
@@ -99,6 +100,7 @@ def test_the_examples_of_the_manual_match_the_reader_and_the_schema(cli):
 OWNER = st.fixed_dictionaries({}, optional={"project": st.sampled_from(["a", "billing-b", "billing-${env}"])})
 
 
+@pytest.mark.slow
 @given(st.dictionaries(st.sampled_from("abc"), OWNER, min_size=2), st.lists(OWNER, min_size=1, max_size=2))
 def test_no_valid_project_shares_a_name_between_environments(environments, parts):
     text = yaml.safe_dump({"environments": environments, "slos": [{"path": "slos", **part} for part in parts]})

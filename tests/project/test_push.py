@@ -104,6 +104,7 @@ def test_dashboards_of_another_repository_stay(cli):
     assert cli("push --json", 1).codes == ["DASH005"]
 
 
+@pytest.mark.slow
 def test_an_empty_part_does_not_empty_its_name(cli):
     write_parts()
     write_project(THREE_NAMES)
@@ -151,6 +152,7 @@ def test_two_names_that_need_one_metric_both_keep_their_tags(cli, backend):
     assert sorted(backend.call("GET", path)["data"]["attributes"]["tags"]) == ["a", "b", "host"]
 
 
+@pytest.mark.slow
 def test_a_monitor_that_datadog_refuses_stops_the_push(cli, backend, monkeypatch):
     write_parts()
     write_project()
@@ -163,6 +165,7 @@ def test_a_monitor_that_datadog_refuses_stops_the_push(cli, backend, monkeypatch
     assert "DDP010" in cli("datadog plan monitors --project billing --allow-changes --json", 1).codes
 
 
+@pytest.mark.slow
 def test_only_changed_monitors_are_validated_and_no_verdict_is_a_warning(cli, api, backend):
     write_monitor()
     write_monitor("same")

@@ -161,6 +161,7 @@ JSON = st.recursive(
 )
 
 
+@pytest.mark.slow
 @settings(deadline=None)
 @given(st.dictionaries(st.sampled_from(["text", "number", "id", "other"]), JSON, max_size=4))
 def test_no_json_breaks_a_service(service: Service, sent: dict[str, Any]) -> None:

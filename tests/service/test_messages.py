@@ -188,6 +188,7 @@ def test_a_database_outage_causes_no_dead_letters(database: Database, broker: Br
     assert broker.redis.xlen(f"{stream}.dead") == 0
 
 
+@pytest.mark.slow
 def test_keys_of_handled_messages_expire_after_a_week(database: Database, broker: Broker, stream: str) -> None:
     consumer = Consumer(
         database, SHARED_TABLES, broker, stream=stream, group="g", key=lambda found: found.id, handle=lambda *_: None

@@ -290,6 +290,7 @@ def test_a_statement_needs_subjects_with_digests(subjects: tuple[intoto.Subject,
         intoto.Statement(subjects, PREDICATE, {}).dump()
 
 
+@pytest.mark.slow
 def test_the_command_does_not_load_the_library() -> None:
     """`sightline --help` imports neither this package nor `cryptography`."""
     script = (

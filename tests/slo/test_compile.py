@@ -61,6 +61,7 @@ def test_the_output_is_reproducible() -> None:
     assert outputs[0] == (Path(__file__).parent / "golden" / "shop.json").read_bytes()
 
 
+@pytest.mark.slow
 def test_the_output_can_be_pushed(tmp_path: Path) -> None:
     """`sightline datadog push` reads the same documents from the directory."""
     assert run(["slo", "compile", str(SHOP), "--out", str(tmp_path / "out")]) == 0

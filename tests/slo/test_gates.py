@@ -6,6 +6,8 @@ import json
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
+import pytest
+
 from sightline_core.cli import run
 from sightline_datadog.checks import check
 from sightline_datadog.document_files import read
@@ -17,7 +19,6 @@ from tests.support.golden import hold
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    import pytest
 
 GOLDEN = Path(__file__).parent / "golden" / "gates.json"
 NATIVE = """\
@@ -63,6 +64,7 @@ def test_the_gates_of_the_shop(capsys: pytest.CaptureFixture[str]) -> None:
     hold(GOLDEN, capsys.readouterr().out)
 
 
+@pytest.mark.slow
 def test_they_go_with_the_monitors_that_they_name(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     """Beside what `compile --out` writes nothing is missing or wrong; another environment takes nothing away."""
     build = str(tmp_path / "build")

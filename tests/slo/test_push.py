@@ -54,6 +54,7 @@ def test_pushed_objects_have_an_ownership_mark(backend: Backend, caller: Caller,
     assert all(f"sightline:{caller.project}:monitor:pay-success-" in monitor["message"] for monitor in monitors)
 
 
+@pytest.mark.slow
 def test_changes_are_made_in_the_order_in_which_they_depend(backend: Backend, caller: Caller, file: Path) -> None:
     """A new period goes to the SLO before its monitors; what is gone goes last, monitors before their SLO."""
     file.write_text(spec("a") + spec("b").partition("slos:\n")[2])
@@ -90,6 +91,7 @@ def test_a_foreign_object_of_the_same_name_is_left_alone_until_adopted(
     assert caller("plan", file) == 0
 
 
+@pytest.mark.slow
 def test_an_object_deleted_between_plan_and_push_is_refused_and_healed_by_the_next(
     backend: Backend, caller: Caller, file: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:

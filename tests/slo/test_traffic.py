@@ -77,6 +77,7 @@ def test_datadog_alerts_for_missing_points_and_for_zeros(silence):
     assert last == [("http.route:a",)]
 
 
+@pytest.mark.slow
 @settings(derandomize=True, max_examples=20)
 @given(st.lists(st.sampled_from([None, None, 3]), min_size=9, max_size=30), st.integers(1, 4), st.booleans())
 def test_scenarios_agree_with_the_compiled_monitor(counts, minutes, delayed):

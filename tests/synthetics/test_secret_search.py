@@ -38,6 +38,7 @@ def test_exactly_the_secret_is_replaced_under_escapes():
         assert redactor.text("".join(parts)) == parts[0] + REDACTED + parts[2]
 
 
+@pytest.mark.slow
 def test_any_secret_is_found_in_any_combination():
     rng, other = random.Random(2), Redactor([SECRET])
     for _ in range(100):

@@ -68,6 +68,7 @@ def test_requests_beyond_the_limit_of_routes_still_count():
     assert (counted.total(), counted["other", "5xx"], counted["/0", "5xx"]) == (MAX_ROUTES + 11, 10, 2)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("status", "status_class"), [("101 Switching", "2xx"), ("999 Denied", "5xx")])
 def test_an_unusual_status_and_a_failing_route_function_lose_no_request(status, status_class):
     app, counted = instrument(answer(status), route=lambda environ: environ["missing"])

@@ -63,6 +63,7 @@ def test_an_authentic_but_unknown_kind_is_a_customer() -> None:
     assert traffic_tokens.verify(token, KEY, NOW) == "customer"
 
 
+@pytest.mark.slow
 @given(st.text(max_size=200))
 def test_no_text_raises(token: str) -> None:
     """Whatever a header holds, the answer is a kind."""

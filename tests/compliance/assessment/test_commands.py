@@ -117,6 +117,7 @@ def list_changes(small, *points):
     return {change["id"]: change["direction"] for change in small.ask("diff", *points)["changes"]}
 
 
+@pytest.mark.slow
 def test_diff_finds_regressions_between_runs_and_times(small):
     """Also those that only time causes."""
     small.record()
@@ -141,6 +142,7 @@ def test_hiding_a_failure_is_no_improvement(small):
     assert list_changes(small) == {"restore": "regression", BACKUP: "other", REVIEW: "regression"}
 
 
+@pytest.mark.slow
 def test_a_failing_check_leaves_only_by_a_signed_justification(small):
     """Without its configuration the control is partly proven; switching it off is a regression, and stays noted."""
     small.set_problems(restore=["broken"])
@@ -159,6 +161,7 @@ def test_a_failing_check_leaves_only_by_a_signed_justification(small):
     assert small.call("run", "restore") == 2
 
 
+@pytest.mark.slow
 def test_deleting_the_code_of_a_failing_check_proves_nothing(small):
     """It counts as not configured until it is switched off."""
     small.set_problems(restore=["broken"])

@@ -57,6 +57,7 @@ def test_secrets_are_removed(small, monkeypatch):
     assert ("not-for-evidence" in text, "hidden" in text, "https://***@b" in text) == (False, False, True)
 
 
+@pytest.mark.slow
 def test_a_huge_result_is_cut(small):
     """The observation says so, and still verifies."""
     result = "Result('\\ud800' * 9999, 'x' * 5, {'a': 'b' * 300_000})"

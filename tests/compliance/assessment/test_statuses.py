@@ -66,6 +66,7 @@ def test_evidence_is_stale_after_its_max_age(small):
     assert small.states() == {"backup": "stale", "restore": "passed", "review": "passed"}
 
 
+@pytest.mark.slow
 def test_a_longer_max_age_must_be_signed(small):
     """A shorter one applies at once."""
     small.record()
@@ -77,6 +78,7 @@ def test_a_longer_max_age_must_be_signed(small):
     assert "2 checks last ran with another compliance.yaml than run 2" in small.err
 
 
+@pytest.mark.slow
 def test_a_past_time_sees_only_the_runs_until_then(small):
     """Before the first one there is nothing."""
     small.record()
@@ -87,6 +89,7 @@ def test_a_past_time_sees_only_the_runs_until_then(small):
     assert small.call("status", "--at", "2026-06-15") == 3
 
 
+@pytest.mark.slow
 def test_a_declaration_counts_through_its_last_day(small):
     """And not before its date."""
     small.wait(days=-15)
@@ -108,6 +111,7 @@ def test_statements_count_only_when_a_run_has_signed_them(small):
     assert (control["status"], control["reason"]) == ("not-applicable", "excluded, although failed: review")
 
 
+@pytest.mark.slow
 def test_a_changed_document_is_reported(small):
     """--strict fails for it, also after a run, until the declaration is renewed."""
     small.record()

@@ -86,6 +86,7 @@ def test_only_an_anchor_shows_that_the_newest_runs_were_removed(failing):
     assert failing.call("status", "--anchor", anchor) == 1
 
 
+@pytest.mark.slow
 def test_a_run_of_another_branch_does_not_fit(failing, tmp_path_factory):
     """It has the right key, system and number, but the next run does not follow it."""
     kept = shutil.move(failing.evidence / "000003", tmp_path_factory.mktemp("kept"))
@@ -107,6 +108,7 @@ def test_evidence_of_another_system_or_key_is_rejected(small):
     assert (small.status(POLICY), "unknown keys" in small.err) == ("no-evidence", True)
 
 
+@pytest.mark.slow
 def test_future_evidence_is_rejected(small):
     """Also with --at, and after that time has come if a later run has shown the clock to be wrong."""
     small.wait(days=2)
@@ -143,6 +145,7 @@ def test_verifying_needs_no_private_key_and_no_code_of_the_project(small):
     assert (small.status(REVIEW), small.err, small.call("verify")) == ("proven", "", 0)
 
 
+@pytest.mark.slow
 def test_the_oldest_runs_may_be_removed_but_nothing_added(failing):
     """`verify` says both."""
     shutil.rmtree(failing.evidence / "000001")
@@ -154,6 +157,7 @@ def test_the_oldest_runs_may_be_removed_but_nothing_added(failing):
     assert len(failing.ask("verify")["problems"]) == 3
 
 
+@pytest.mark.slow
 def test_strict_sees_damage_to_observations_that_no_longer_count(failing):
     """Also to a signature alone. The history of a check comes from the records, and stays true."""
     failing.set_problems(review=[])
@@ -180,6 +184,7 @@ def test_no_damaged_byte_turns_a_failure_into_a_pass(failing):
         file.write_bytes(whole)
 
 
+@pytest.mark.slow
 def test_concurrent_runs_form_one_history(small):
     """Each gets its own number."""
     configuration = load_configuration(small.root / "compliance.yaml", for_run=True).configuration

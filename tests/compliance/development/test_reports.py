@@ -60,6 +60,7 @@ def test_a_report_of_another_commit_or_of_unknown_age_fails(shop):
         assert len(shop.problems("tests-pass")) == count
 
 
+@pytest.mark.slow
 def test_a_report_must_be_newer_than_the_commit(shop):
     """By its own time and by that of its file, unless it names the commit. Committing the evidence does not count."""
     commit = shop.write({"a.py": "a", ".gitignore": "*.xml\n*.sarif\nlcov"}, source=".").commit()

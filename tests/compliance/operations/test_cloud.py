@@ -58,6 +58,7 @@ def test_the_older_format_of_security_hub_is_refused(tmp_path):
         run(tmp_path, {"Findings": [{"SchemaVersion": "2018-10-08"}]})
 
 
+@pytest.mark.slow
 def test_a_value_of_another_type_hides_no_failure_of_another_finding(tmp_path):
     """Nor does it crash the check."""
     chance = random.Random(1)

@@ -147,6 +147,7 @@ def test_late_and_reopened_incidents_count(root):
     assert run("incidents-triaged", root).problems == expected
 
 
+@pytest.mark.slow
 def test_an_slo_needs_a_valid_spec_and_a_scenario(root):
     """A spec with errors hides its SLOs, so no check of them passes."""
     text = (root / "operations/slos/billing.yaml").read_text()

@@ -53,12 +53,14 @@ def test_the_login_of_a_url_in_a_parameter_is_hidden():
     assert without_credentials("http://host/?next=http://me:pw@other") == "http://host/?next=http://other"
 
 
+@pytest.mark.slow
 @SEEDED
 @given(st.text("a1@/:%?#[]&=", max_size=12).filter(lambda password: "://" not in password))
 def test_any_password_in_a_message_is_masked(password):
     assert mask_logins(f"no redis://me:x{password}@host/0 here") == "no redis://***@host/0 here"
 
 
+@pytest.mark.slow
 @SEEDED
 @given(PIECES)
 def test_no_login_remains_in_any_text(text):
@@ -66,6 +68,7 @@ def test_no_login_remains_in_any_text(text):
     assert not re.search(r"://[^/?#]*@", without_credentials(f"http://{text}"))
 
 
+@pytest.mark.slow
 @SEEDED
 @given(PIECES.map("http://a{}".format).filter(is_http_url))
 def test_a_valid_url_keeps_its_host(url):
@@ -73,6 +76,7 @@ def test_a_valid_url_keeps_its_host(url):
     assert urlsplit(remove_login(url)).hostname == urlsplit(without_credentials(url)).hostname == urlsplit(url).hostname
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("piece", ["://a:b/", "://", "a:", "?", "?key", "key"])
 def test_long_input_is_unchanged(piece):
     """With quadratic backtracking, this would take minutes."""

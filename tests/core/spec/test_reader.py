@@ -165,6 +165,7 @@ VALUES = st.recursive(
 )
 
 
+@pytest.mark.slow
 @given(VALUES)
 def test_the_schema_accepts_what_the_reader_accepts(value: object) -> None:
     """So editors and commands agree."""

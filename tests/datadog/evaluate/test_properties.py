@@ -64,6 +64,7 @@ def burning(bad: Sequence[float], total: Sequence[float], target: float = 99.0) 
     return evaluate({"type": "slo alert", "query": query}, here, NOW).groups[()]
 
 
+@pytest.mark.slow
 @given(bad=st.lists(st.integers(0, 50), min_size=60, max_size=60), at=st.integers(0, 59), extra=st.integers(1, 50))
 @settings(max_examples=30)
 def test_more_errors_never_lower_a_burn_rate(bad: list[int], at: int, extra: int) -> None:
@@ -75,6 +76,7 @@ def test_more_errors_never_lower_a_burn_rate(bad: list[int], at: int, extra: int
     assert SEVERITY[other.state] >= SEVERITY[one.state]
 
 
+@pytest.mark.slow
 @given(bad=st.lists(st.integers(0, 50), min_size=60, max_size=60), factor=st.sampled_from([0.5, 2.0, 64.0]))
 @settings(max_examples=30)
 def test_a_burn_rate_does_not_know_how_much_traffic_there_is(bad: list[int], factor: float) -> None:

@@ -39,6 +39,7 @@ def test_it_comes_when_dateutil_says(rule: str, zone: str) -> None:
     assert list(occurrences(rule, first, zone, start, end)) == [int(each.timestamp()) for each in wanted]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "rule",
     [

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import ast
 import re
 from pathlib import Path
 
@@ -28,8 +27,7 @@ def test_every_behaviour_names_its_evidence() -> None:
 def test_every_named_test_is_there(named: str) -> None:
     """A file beside this one, and a test in it."""
     path, _, name = named.partition("::")
-    tree = ast.parse((HERE / path).resolve().read_text())
-    assert name in {node.name for node in tree.body if isinstance(node, ast.FunctionDef)}
+    assert f"\ndef {name}(" in (HERE / path).resolve().read_text()
 
 
 def test_it_says_that_no_recording_holds_a_burn_rate() -> None:

@@ -82,6 +82,7 @@ def test_a_missing_entry_and_an_identity_provider_are_found(files):
     ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("added", "expected"),
     [

@@ -29,6 +29,7 @@ def report(env):
     return [(x.code, lines[x.span.line - 1][x.span.column - 1 :].strip("'"), x.help) for x in found]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("grants", "fields", "marked", "fix"),
     [

@@ -127,6 +127,7 @@ def test_the_hub_leaves_a_spoke_to_its_agent_and_has_no_credentials_in_git():
         assert set(secret["stringData"]) == {"name", "server"}
 
 
+@pytest.mark.slow
 def test_a_hub_without_spokes_admits_nobody(tmp_path):
     """Empty lists do not turn into "all"."""
     copy_specs(tmp_path)

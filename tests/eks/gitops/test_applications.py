@@ -40,6 +40,7 @@ def test_components_and_projects_come_from_the_revision_and_the_pin_from_main():
     assert revisions["gitops"] == revisions["nonprod"] == revisions["nonprod-projects"] == "main"
 
 
+@pytest.mark.slow
 def test_a_pinned_hub_still_reads_the_pins_from_a_branch(changed):
     """Otherwise it would never see its next pin."""
     revisions = list_revisions(changed.hub)

@@ -127,6 +127,7 @@ def test_only_what_is_too_early_is_tried_again(why, attempts):
     assert len(times) == attempts
 
 
+@pytest.mark.slow
 def test_connect_forwards_a_local_port_to_the_endpoint(folder):
     """The context has that port, the endpoint's name and the profile."""
     code, out, _ = run("connect", folder, "--env", "hub", "--profile", "admin", "--dry-run")

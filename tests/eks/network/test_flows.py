@@ -28,6 +28,7 @@ def test_each_dropped_or_widened_rule_is_noticed(name):
     assert proof.unnoticed == 0
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ENVIRONMENTS)
 def test_no_pod_reaches_the_instance_metadata_or_another_environment(name):
     """Only Vault's servers, whose policies are in their chart, talk to other clusters' API servers."""

@@ -84,6 +84,7 @@ def test_several_environments_need_one_run_each(monkeypatch, capsys):
     assert "--env hub --profile PROFILE" in capsys.readouterr().err
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("account", "profile", "message"),
     [(None, None, "no AWS credentials"), (None, "x", "unknown AWS profile"), ("3" * 12, None, "cannot reach AWS")],

@@ -80,6 +80,7 @@ def test_the_hubs_components_leave_vaults_own_roles_alone():
     assert "metrics" in component(environment("hub"), "vault").release.values["arguments"]
 
 
+@pytest.mark.slow
 def test_an_environment_that_is_not_deployed_is_left_out_and_named():
     """Vault works for the others, and deploying it changes neither policies nor servers."""
     part, whole = build_vault("hub", "nonprod"), build_vault("hub", "nonprod", "prod")

@@ -87,6 +87,7 @@ def test_a_mistake_is_one_error_at_its_place(text, code, column):
     assert (spec, place(findings)) == (None, [(code, 2, column)])
 
 
+@pytest.mark.slow
 def test_loading_reports_the_findings_with_the_users_file(tmp_path):
     """So no command renders a spec with errors."""
     reading = load(copy_specs(tmp_path, vault={"nodes": 4}))

@@ -18,6 +18,7 @@ def test_perfect_ranking():
     assert measure_values(range(40, 0, -1), ["a", "b", "c"] + [""] * 37) == (1, 1, 1, 2)
 
 
+@pytest.mark.slow
 def test_equal_scores_are_chance():
     """A constant score earns what chance does, wherever the attacks stand."""
     first, last = ["a", "b"] + [""] * 98, [""] * 98 + ["a", "b"]

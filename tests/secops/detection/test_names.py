@@ -94,6 +94,7 @@ def test_a_service_of_aws_is_no_network(service):
         assert (address in {incident.actor for incident in detect(None, denials)}) == expected
 
 
+@pytest.mark.slow
 def test_an_earlier_state_keeps_its_habits():
     """Usual work raises nothing, also in the weekly folder; later, a new folder does."""
     (incident,) = detect(UNNAMED, [*work(10, 25), *download(25 * DAY, "payroll/")])

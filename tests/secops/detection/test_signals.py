@@ -222,6 +222,7 @@ def test_credential_stuffing_is_one_incident():
     assert incident.reasons[0].text.startswith("60 accounts were denied in one hour")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("hour", ["busy", "mistyped", "first"])
 def test_what_is_no_credential_stuffing(hour):
     """Many denials with as many more successes, denials of those who then get in, and an hour without a past."""

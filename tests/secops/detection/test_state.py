@@ -51,6 +51,7 @@ def test_batches_and_snapshots_change_nothing():
     assert replay(EVENTS, range(3, len(EVENTS), 9)) == whole
 
 
+@pytest.mark.slow
 def test_a_snapshot_keeps_an_open_wave():
     """Credential stuffing is interrupted before and after it becomes an incident."""
     events = sorted([*SHOP, *sign_ins(8, 7, 60, outcome="denied", first=20_000)])

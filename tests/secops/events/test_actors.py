@@ -198,6 +198,7 @@ def test_short_lived_names_become_their_workload(tmp_path):
     assert [event.actor for event in read(tmp_path, records).events] == ["system:node", POD, POD]
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("small_buffer")
 def test_sessions_in_use_outlive_those_that_are_not(tmp_path):
     """The table is bounded; a forgotten session falls back to its role."""

@@ -283,6 +283,7 @@ def test_decompression_is_bounded(monkeypatch):
     assert (len(events), "exceeds" in reasons[0]) == (1, True)
 
 
+@pytest.mark.slow
 def test_any_type_in_any_field_raises_nothing_and_hides_no_record():
     chance = random.Random(1)
     for value in (ATHENA, OCSF, *(value for value, _ in WRAPPED.values())):

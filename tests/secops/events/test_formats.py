@@ -75,6 +75,7 @@ CODINGS = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("count", [2, 250])
 @pytest.mark.parametrize("form", FORMS)
 def test_each_form_gives_the_same_events(tmp_path, form, count):
@@ -230,6 +231,7 @@ def test_a_compression_bomb_is_given_up(tmp_path):
     assert "bomb" in run.rejected[-1].reason
 
 
+@pytest.mark.slow
 def test_damage_anywhere_raises_nothing(tmp_path):
     """With random bytes changed in any form, the counts add up, and the damage stays near its place."""
     chance = random.Random(1)

@@ -72,6 +72,7 @@ def test_the_records_of_a_request_are_one_event(tmp_path):
     assert inspected == [*records[2:], stages[1]]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("second", [-START, 30 * DAY, NOW - START + DAY, 74 * 365 * DAY])
 def test_a_wrong_clock_moves_nothing(tmp_path, second):
     """Wherever the record stands, it gets its neighbour's time."""
@@ -112,6 +113,7 @@ def test_one_event_far_ahead_makes_no_others_late(tmp_path):
     assert read(tmp_path, [call(3), call(4)], saved=first.saved).counts.late == 0
 
 
+@pytest.mark.slow
 def test_every_snapshot_continues_exactly(tmp_path, monkeypatch):
     """Events, rejects and counts are those of the uninterrupted run."""
     monkeypatch.setattr(discovery, "_MAX_LISTED_FILES", 3)

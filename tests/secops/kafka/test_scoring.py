@@ -60,6 +60,7 @@ def make_batches(rng):
         yield rng.choice(queues).pop(0)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(3))
 def test_any_order_of_arrival_and_any_crashes_give_the_incidents_of_replay(seed, tmp_path, capsys):
     rng, values, found = random.Random(seed), Values(), {}

@@ -96,6 +96,7 @@ def test_vault_actions_have_no_chosen_names(segments, kind, depth):
     assert "CHOSEN" not in name_action("read", "/".join(segments), kind, mount)
 
 
+@pytest.mark.slow
 @settings(max_examples=100, derandomize=True, deadline=None)
 @given(st.sampled_from(SOURCES), st.text("aB :/.2", max_size=12), st.booleans())
 def test_any_action_has_a_meaning(source, action, writes):

@@ -70,6 +70,7 @@ def test_explain_shows_an_incident_and_an_actor(capsys, found):
     assert (code, f"did you mean `{found['id']}`" in err) == (2, True)
 
 
+@pytest.mark.slow
 def test_rejected_lines_are_kept_up_to_a_limit(capsys, log, tmp_path):
     """The file has the places of the last ones, and none of their text."""
     with log.open("a") as file:
@@ -132,6 +133,7 @@ def test_feedback_on_an_incident_is_as_narrow_as_the_incident(capsys, found):
     assert given["places"] == ["111122223333/eu-west-1"]
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("found")
 def test_feedback_needs_author_reason_scope_and_expiry(capsys):
     """Nothing is written without one of them."""
@@ -149,6 +151,7 @@ def test_feedback_needs_author_reason_scope_and_expiry(capsys):
     assert secops(capsys, "feedback", "list", "--all")[1] == "no feedback\n"
 
 
+@pytest.mark.slow
 def test_sigma_matches_are_apart_from_incidents(capsys, log, found):
     """`replay` and `sigma run` find the same ones, and a duplicate counts once."""
     pytest.importorskip("sigma", reason="the extra `sigma` is not in this environment")

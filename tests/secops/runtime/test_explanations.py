@@ -31,6 +31,7 @@ def test_replay_warns_once_of_all_late_events(capsys):
     assert "late" not in secops(capsys, "replay", "old", *STATE)[2]
 
 
+@pytest.mark.slow
 def test_watching_warns_of_late_events_while_it_runs_and_gives_their_total_at_the_end(capsys):
     """A second batch of them is no reason for another warning."""
     secops(capsys, "replay", write(Path("new"), routine(10, START + 9 * DAY)), *STATE)

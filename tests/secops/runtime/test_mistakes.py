@@ -95,6 +95,7 @@ def test_an_input_without_files_is_named_and_the_counts_are_those_of_the_run(cap
     assert (err.count("no log file"), "nothing: no log file" in err) == (1, True)
 
 
+@pytest.mark.slow
 def test_watching_warns_once_of_an_input_without_files(tmp_path):
     """It goes on, as the first file may still come."""
     Path("nothing").mkdir()

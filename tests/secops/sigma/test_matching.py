@@ -99,6 +99,7 @@ def test_both_conventions_of_kubernetes(tmp_path, selection):
     assert match(rules, records, "cloudtrail") == []
 
 
+@pytest.mark.slow
 def test_a_broad_rule_floods_nothing(tmp_path):
     """Further actors of a day share one match, also after a restart, and no event is lost."""
     rules, _ = load(tmp_path, rule({"a": "x"}))

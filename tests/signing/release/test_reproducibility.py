@@ -65,6 +65,7 @@ def test_other_bytes_are_never_equal(compare, first, second, found):
     assert compare(first, second) == (1, [found])
 
 
+@pytest.mark.slow
 def test_a_huge_header_or_member_is_not_held_in_memory(compare):
     """Each expands to 32 MiB."""
     zeros = gzip.compress(bytes(2**20)) * 32

@@ -91,6 +91,7 @@ def test_no_change_of_a_legacy_signature_is_accepted(world):
     ]
 
 
+@pytest.mark.slow
 def test_no_signed_statement_crashes(world):
     """Whatever a trusted signer puts into one, it is refused without the digest or the type."""
     policy, statement = world.make_policy("alice"), make_statement(annotations={"signed-at": NOW.isoformat()})

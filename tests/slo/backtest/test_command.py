@@ -41,6 +41,7 @@ def test_the_table_has_one_line_per_slo(past: Path, file: Path, capsys: pytest.C
     assert page.startswith("  page   2026-01-02 21:25 UTC for 45 min (fast, medium), 2.31 % of the budget")
 
 
+@pytest.mark.slow
 def test_two_versions_are_compared_on_one_history(
     past: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:

@@ -206,6 +206,7 @@ def prometheus():
         yield server
 
 
+@pytest.mark.slow
 def test_prometheus_is_queried_within_its_limit_of_points(prometheus: MockServer) -> None:
     """Ten days are 14,400 points: two questions a query, for the rates of the SLI's own queries."""
     source = Prometheus(prometheus.url, NOON, NOON + 10 * 86400)

@@ -126,6 +126,7 @@ def test_json_holds_the_same_numbers(capsys: pytest.CaptureFixture[str]) -> None
     assert everything["page"]["detection_s"] == pytest.approx(259.2)
 
 
+@pytest.mark.slow
 def test_one_chart_is_of_one_slo(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     """A pattern that names several is refused; a key that is not there is answered with the nearest."""
     assert run(["slo", "explain", "*", str(SHOP), "--svg", str(tmp_path / "x.svg")]) == 2

@@ -80,6 +80,7 @@ def test_numbers_without_a_unit_get_advice_to_add_one() -> None:
     ]
 
 
+@pytest.mark.slow
 def test_the_schema_accepts_a_valid_spec() -> None:
     """It is a valid JSON Schema itself."""
     jsonschema.Draft202012Validator.check_schema(SCHEMA)

@@ -155,6 +155,7 @@ def test_terraform_references_resources() -> None:
     assert corrections["pay-http-1"]["rrule"] == "FREQ=DAILY;COUNT=3"
 
 
+@pytest.mark.slow
 def test_openslo_output_can_be_read(tmp_path: Path) -> None:
     """The shop's SLOs have the same queries after the conversion to OpenSLO v1 and back."""
     assert run(["slo", "compile", str(SHOP), "--backend", "openslo", "-o", str(tmp_path)]) == 0

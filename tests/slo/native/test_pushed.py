@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
+import pytest
+
 from tests.slo.native.texts import slo
 
 if TYPE_CHECKING:
     from pathlib import Path
-
-    import pytest
 
     from tests.slo.backend import Backend
     from tests.slo.caller import Caller
@@ -29,6 +29,7 @@ def test_a_guard_is_pushed_as_a_composite_monitor(backend: Backend, caller: Call
     assert caller("plan", file) == 0
 
 
+@pytest.mark.slow
 def test_maintenance_is_pushed_as_corrections(
     backend: Backend, caller: Caller, file: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:

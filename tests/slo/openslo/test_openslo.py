@@ -152,6 +152,7 @@ def plain(slo: Slo) -> Slo:
     )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("sources", [{"a.yaml": NATIVE}, read([str(SHOP)])], ids=["every-indicator", "the-shop"])
 def test_exported_slos_can_be_read(sources: dict[str, str]) -> None:
     """Each SLO is the same as before, for the backend of the export."""

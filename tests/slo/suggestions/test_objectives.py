@@ -48,6 +48,7 @@ def test_five_percent_of_the_budget_pages_in_a_peak_hour():
     assert proposal.windows[0].burn_rate < 0.05 * total.sum() / 60_000 < 14.4
 
 
+@pytest.mark.slow
 @settings(derandomize=True)
 @given(st.lists(st.tuples(st.floats(0, 1), st.integers(1, 10**7)), min_size=1, max_size=40))
 def test_only_the_loosest_objective_can_be_missed(steps):

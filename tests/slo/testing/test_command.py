@@ -42,6 +42,7 @@ def test_specs_without_tests_are_exit_3(file: Path, capsys: pytest.CaptureFixtur
     assert capsys.readouterr().err == "no scenarios under `tests:`; boundary tests passed\n"
 
 
+@pytest.mark.slow
 def test_a_low_score_is_exit_1(file: Path, capsys: pytest.CaptureFixture[str]) -> None:
     """The message names the minimum and its option; `--least` is the former name of `--min-score`."""
     file.write_text(spec(more=SCENARIO.replace("PAGE", "22m..23m")))

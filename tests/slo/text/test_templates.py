@@ -38,6 +38,7 @@ def test_templates_of_the_user_stay_templates_if_they_are_valid(where):
     assert "function `of` is not defined" in finding.message
 
 
+@pytest.mark.slow
 def test_templates_of_datadog_only_matter_to_prometheus():
     """Without it, they are fine."""
     text = slo(more="    alerting: {notify: ['@a'], annotations: {summary: '{{#is_alert}}x{{/is_alert}}'}}\n")

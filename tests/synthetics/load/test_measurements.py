@@ -40,6 +40,7 @@ def test_a_time_on_the_grid_stays() -> None:
     assert [timings.percentile(percent) for percent in (1, 50)] == [1.1, 1549]
 
 
+@pytest.mark.slow
 def test_a_long_run_needs_no_more_memory() -> None:
     """A day with ever new names and errors; nothing is lost from the sums, nor from an endpoint with a threshold."""
     rng, tally = random.Random(1), Tally(frozenset({"GET /late"}))

@@ -22,6 +22,7 @@ def test_another_seed_gives_other_visits() -> None:
     assert [visit(1, n, Mix()) for n in range(20)] != [visit(2, n, Mix()) for n in range(20)]
 
 
+@pytest.mark.slow
 def test_visits_have_the_shares_of_the_mix() -> None:
     """Over many visits, each kind and the declined cards have about their share."""
     plans = [visit(3, number, Mix()) for number in range(5000)]

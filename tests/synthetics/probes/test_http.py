@@ -146,6 +146,7 @@ def test_a_loop_of_redirects(run: Run, fields: str, cause: Cause, requests: int)
     assert len(site.seen) == requests
 
 
+@pytest.mark.slow
 def test_own_ca_and_client_certificate(run: Run, authority: Authority) -> None:
     authority.issue("client", ["probe"])
     client = "client_certificate: {cert_file: client.crt, key_file: client.key}"

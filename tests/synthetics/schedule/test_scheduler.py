@@ -137,6 +137,7 @@ def test_maintenance_is_recorded_also_without_a_runner(world: World) -> None:
     assert [slot.note for slot in world.skipped[:3]] == ["upgrade"] * 3
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("before", "after"), [(60, 3600), (3600, 60), (60, 70)])
 def test_a_changed_interval_misses_nothing(world: World, before: int, after: int) -> None:
     runner = world.start("a", [replace(BUY, every_s=before)])
@@ -168,6 +169,7 @@ def test_a_clock_that_goes_back_a_little_repeats_nothing(world: World) -> None:
     assert [take(world, each, second) for each in (runner, world.start("b", [BUY])) for second in (1, 61)] == [None] * 4
 
 
+@pytest.mark.slow
 def test_a_clock_that_goes_far_back_does_not_stop_the_check(world: World) -> None:
     """Not even if a runner was lost with a lease that now lies a day ahead."""
     runner = world.start("a", [BUY])

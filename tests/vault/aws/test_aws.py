@@ -71,6 +71,7 @@ def test_each_policy_is_a_file_with_placeholders() -> None:
     assert max(map(len, render_aws(moving(hub(), "k" * 250)))) < 100
 
 
+@pytest.mark.slow
 def test_s3_is_reached_by_its_regional_name(monkeypatch: pytest.MonkeyPatch) -> None:
     """Only that name resolves to the interface endpoint that the network policies allow. No request is sent."""
     from sightline_vault.snapshots.aws import client

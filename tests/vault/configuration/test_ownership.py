@@ -105,6 +105,7 @@ def test_init_refuses_overlapping_mounts_before_it_connects(tmp_path, capsys):
     assert capsys.readouterr().err.count("error[VLT207]") == 2
 
 
+@pytest.mark.slow
 @settings(max_examples=50, derandomize=True)
 @given(st.lists(st.lists(st.sampled_from(["a", "ab"]), min_size=1, max_size=3).map("/".join), max_size=5))
 def test_mounts_overlap_if_one_is_a_prefix_of_the_other(mounts):

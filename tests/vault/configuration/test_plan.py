@@ -301,6 +301,7 @@ def test_the_plan_as_text() -> None:
 NAMES = st.text('abc/*+_-#"\\ {}é', min_size=1, max_size=12)
 
 
+@pytest.mark.slow
 @settings(max_examples=50)
 @given(st.dictionaries(NAMES, st.sets(st.sampled_from(["read", "list", "sudo", "deny"]), min_size=1), max_size=4))
 def test_a_policy_is_read_as_it_was_written(paths: dict[str, set[str]]) -> None:

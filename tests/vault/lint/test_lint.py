@@ -219,6 +219,7 @@ def test_a_volume_without_a_proper_name_mounts_nothing() -> None:
     assert {finding.code for finding in run_lint(yaml.safe_dump_all(documents)).findings} >= before
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("text", ["\n" * 1_000_000, 'storage "raft" {}' + "\n" * 1_000_000], ids=["nothing", "HCL"])
 def test_blank_lines_take_linear_time(text: str) -> None:
     """With quadratic backtracking, a million of them would take hours."""

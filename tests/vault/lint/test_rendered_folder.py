@@ -52,6 +52,7 @@ def test_the_folder_has_no_finding(text: str, tmp_path: Path) -> None:
     assert "skipped" not in done.stderr
 
 
+@pytest.mark.slow
 def test_the_score_names_what_the_spec_asks_for() -> None:
     """The UI, the missing replica, the policy `admin` and generate-root; also with the folder beside the spec."""
     result = lint({"cluster.yaml": SPECS["wishes"], "values.yaml": rendered(SPECS["wishes"])["values.yaml"]}, TODAY)
@@ -88,12 +89,14 @@ def test_a_change_by_hand_is_found(name: str, before: str, after: str, code: str
     assert {(each.span and each.span.file, each.severity) for each in found} == {(f"rendered/{name}", Severity.ERROR)}
 
 
+@pytest.mark.slow
 def test_the_page_shows_a_change() -> None:
     """With the path and the position of the value."""
     files = edited((EXAMPLES / "VLT165.yaml").read_text(), "values.yaml", "maxUnavailable: 2", "maxUnavailable: 3")
     hold_answer("VLT165", render(lint(files, TODAY).findings, files))
 
 
+@pytest.mark.slow
 def test_formatting_is_no_change() -> None:
     """Comments and indentation do not change what is installed."""
     assert (
@@ -120,6 +123,7 @@ def test_monitors_of_an_older_version_are_no_change(before, after, codes):
     assert [finding.code for finding in lint(files, TODAY).findings] == codes
 
 
+@pytest.mark.slow
 def test_the_output_of_an_older_version_is_one_warning() -> None:
     """Its copy of the spec lacks today's fields."""
     files = edited(MINIMAL, "values.yaml", "  unauthenticated_generate_root: false\n", "")

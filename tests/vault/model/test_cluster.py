@@ -143,6 +143,7 @@ def test_a_file_that_is_not_a_spec_is_reported(text: str) -> None:
     assert findings
 
 
+@pytest.mark.slow
 @settings(max_examples=60)
 @given(
     st.recursive(

@@ -28,6 +28,7 @@ def read(document):
     return spec, [(lines[finding.span.line - 1].split(":")[0].strip(" -"), finding.message) for finding in findings]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("path", "value", "taken"),
     [

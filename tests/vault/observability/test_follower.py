@@ -124,6 +124,7 @@ def test_a_line_longer_than_a_chunk_is_one_line(log: Path, follower: Callable[[]
     assert read_all(follower()) == [b"1", long, b"2"]
 
 
+@pytest.mark.slow
 def test_writers_rotations_and_restarts_in_any_order_lose_and_repeat_nothing(
     log: Path, follower: Callable[[], Follower]
 ) -> None:

@@ -93,6 +93,7 @@ def test_an_invalid_line_becomes_an_error_record(line: bytes) -> None:
     assert (record["outcome"], record["message"]) == ("unknown", "not an audit event")
 
 
+@pytest.mark.slow
 def test_the_second_device_on_standard_output_gives_types_and_the_servers_log_alone() -> None:
     """The Agent's rules leave of an event its type, also of one in pieces, and of the log all."""
     looked_for, chance = secrets(), random.Random(3)

@@ -98,6 +98,7 @@ class Simulated:
         self.back[pod] = self.delays[len(self.deleted) % len(self.delays)]
 
 
+@pytest.mark.slow
 @settings(max_examples=50)
 @given(
     st.sampled_from([3, 5, 7]).flatmap(

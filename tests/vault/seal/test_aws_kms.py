@@ -38,6 +38,7 @@ def test_each_kms_fault_is_classified_without_retries(monkeypatch: pytest.Monkey
     assert len(drills) == 5
 
 
+@pytest.mark.slow
 def test_credentials_that_come_later_are_found(monkeypatch: pytest.MonkeyPatch) -> None:
     """Pod Identity may be late, so the check after a failure creates a new client."""
     for name in CREDENTIALS:

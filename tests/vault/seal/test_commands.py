@@ -5,6 +5,8 @@ from __future__ import annotations
 import json
 from typing import TYPE_CHECKING
 
+import pytest
+
 from sightline_core.cli import run
 from sightline_core.exit_codes import ExitCode
 from tests.support.mock_server import MockServer
@@ -16,8 +18,6 @@ from tests.vault.chart.clusters import HUB
 
 if TYPE_CHECKING:
     from pathlib import Path
-
-    import pytest
 
 
 def test_a_probe_of_a_denied_key_exits_1(
@@ -36,6 +36,7 @@ def test_a_probe_of_a_denied_key_exits_1(
     assert (output["kms"]["key"], output["kms"]["failure"]) == ("alias/sightline-vault-hub-seal", "denied")
 
 
+@pytest.mark.slow
 def test_exit_codes_of_reload_once(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     """Up to date; outdated without a process to signal; a mismatched pair; no file; no server."""
     authority = Authority(tmp_path)

@@ -43,6 +43,7 @@ def test_good_keys_are_sent_whole() -> None:
     assert "\n" not in keys[0].encoded
 
 
+@pytest.mark.slow
 def test_an_unusable_key_is_reported_with_the_reason() -> None:
     """Broken, two in one, secret, expired, revoked, unable to encrypt, of a version that Vault does not read."""
     ada = person("ada", validity_s=3600)

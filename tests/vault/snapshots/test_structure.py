@@ -106,6 +106,7 @@ def test_the_headers_bytes_that_no_sum_covers_are_covered_by_the_manifest() -> N
         assert [each.code for each in check(iter([changed]), "here", manifest, KMS).findings] == [MANIFEST_MISMATCH]
 
 
+@pytest.mark.slow
 def test_every_corruption_is_detected() -> None:
     """A lean sample of the 1,000 that a real server's snapshot is made into; most without the manifest's help."""
     whole, other = snapshot(kms=KMS), snapshot(2, KMS)
