@@ -173,6 +173,8 @@ def test_what_a_user_may_have_typed_is_rejected():
         {"sourcetype": "a", "event": {"message": LINE, "severity": "INFO"}},
         {**BEAT, "event": {"dataset": "shop", "original": LINE}, "user": {}},
         {"_id": "1", "text": LINE},
+        {"detail-type": "forwarded", "detail": LINE},
+        {"msg": "forwarded", "data": {"type": "response", "request": {"operation": "read", "client_token": "x"}}},
         f"<13>1 {stamp(1)} host shop - - - search for {LINE}",
         {"message": "received", "receiptHandle": "x", "body": LINE},
         {"level": "info", "message": json.dumps(attempt(1))},

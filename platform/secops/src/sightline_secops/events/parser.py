@@ -23,6 +23,7 @@ _AUDIT_WORDS = (
     (b"user_identity", b"cloudtrail"),
     (b"mount_type", b"operation"),
     (b"remote_address", b"operation"),
+    (b"client_token", b"operation"),
     (b"protoPayload", b"methodName"),
     (b"authentication", b"evt"),
     (b'"H4sI', b"AAA"),
@@ -83,6 +84,8 @@ def parse_linked(record: Mapping[str, Any], origin: str) -> ParseResult | None:
     if source is not None:
         return _PARSERS[source](record, origin)
     if any(key in record for key in _NOT_CALLS):
+        if isinstance(detail := record.get("detail"), str) and has_audit_record(detail.encode()):
+            raise ValueError(AMBIGUOUS)
         return None
     try:
         text = orjson.dumps(record)
