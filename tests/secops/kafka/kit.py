@@ -98,7 +98,7 @@ class Group(ExitStack):
         """Wait for these incidents, and a little for any others; then stop the workers."""
         deadline = time.monotonic() + within
         while self.list_incidents() != expected and time.monotonic() < deadline:
-            assert any(worker.running for worker in self.workers)
+            assert any(worker.running for worker in self.workers), self.workers[-1].log.read_text()[-2000:]
             time.sleep(2)
         time.sleep(8)
         assert self.list_incidents() == expected

@@ -91,6 +91,17 @@ def test_a_worker_outlasts_a_crash_of_the_broker(group, company):
     group.finish(expected)
 
 
+def test_a_worker_outlasts_a_broker_that_stalls_at_its_start(group):
+    worker = group.start()
+    worker.until(lambda: f"{group.name}.scopes" in group.admin.list_topics(timeout=30).topics, 120)
+    group.broker.server.signal(signal.SIGSTOP)
+    try:
+        wait_for(worker, "trying again")
+    finally:
+        group.broker.server.signal(signal.SIGCONT)
+    wait_for(worker, "scoring the scope")
+
+
 def test_the_documented_acls_suffice_with_tls_and_sasl(group):
     from confluent_kafka.admin import AclBinding
 

@@ -112,6 +112,8 @@ class Cluster:
             replicas = len(known[self._topics[0]].partitions[0].replicas)
             topic = NewTopic(name, partitions, replicas, config=config | {"retention.bytes": "-1"})
             error = self._admin.create_topics([topic], request_timeout=TIMEOUT_S)[name].exception()
+            if error and error.args[0].name().endswith("TIMED_OUT"):
+                raise error
             if error and error.args[0].code() != KafkaError.TOPIC_ALREADY_EXISTS:
                 help_text = f"allow this user to create it, or create it with {partitions} partitions and {config}"
                 raise SightlineError("cannot create a topic", where=name, why=error.args[0].str(), help=help_text)

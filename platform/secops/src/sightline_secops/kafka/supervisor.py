@@ -19,6 +19,8 @@ from sightline_secops.kafka.worker import Worker
 from sightline_secops.runtime.state import lock_folder
 
 _RETRY_S = 5
+_MAX_START_RETRIES = 3
+"""A busy broker may answer, and still miss a timeout while it creates a group's topics."""
 
 
 class _Warnings(logging.Handler):
@@ -42,6 +44,7 @@ def run_worker(worker: Worker) -> None:
     logging.getLogger("quixstreams").handlers = [_Warnings(logging.WARNING)]
     cluster = Cluster(worker.options, worker.run.inputs)
     member: Member | None = None
+    retries = 0
 
     def stop(_: int) -> None:
         worker.stop.set()
@@ -61,8 +64,9 @@ def run_worker(worker: Worker) -> None:
                     member.check()
             except (KafkaException, QuixException) as error:
                 why, where = str(error.__cause__ or error), worker.options.brokers
-                if member is None or "authoriz" in why.lower():
-                    help_text = "check the ACLs of the topics, the group and its transactions"
+                if (member is None and retries == _MAX_START_RETRIES) or "authoriz" in why.lower():
+                    help_text = "check the brokers' logs, and the ACLs of the topics, the group and its transactions"
                     raise SightlineError("cannot use Kafka", where=where, why=why, help=help_text) from error
-                worker.console.warn(f"Kafka: {why}; continuing from the last commit")
+                retries += 1
+                worker.console.warn(f"Kafka: {why}; {'continuing from the last commit' if member else 'trying again'}")
                 worker.stop.wait(_RETRY_S)
