@@ -7,17 +7,10 @@ import logging
 import time
 from collections.abc import Callable, Sequence
 from contextlib import closing
+from itertools import islice
 from typing import Any
 
-from confluent_kafka import (
-    Consumer,
-    ConsumerGroupTopicPartitions,
-    IsolationLevel,
-    KafkaError,
-    KafkaException,
-    Producer,
-    TopicPartition,
-)
+from confluent_kafka import Consumer, IsolationLevel, KafkaError, KafkaException, Producer, TopicPartition
 from confluent_kafka.admin import AdminClient, NewTopic, OffsetSpec
 
 from sightline_core.errors import SightlineError
@@ -91,21 +84,30 @@ class Cluster:
 
     def _check_group(self) -> None:
         """Refuse another application's group, whose partitions and offsets a worker would take."""
-        group, admin = self._options.group, self._admin
-        request = [ConsumerGroupTopicPartitions(group)]
-        for _ in range(TIMEOUT_S):
-            answer = admin.list_consumer_group_offsets(request, request_timeout=TIMEOUT_S)[group]
-            # The group's coordinator may be starting or moving.
-            if not (error := answer.exception()) or "COORDINATOR" not in error.args[0].name():
-                break
-            time.sleep(1)
-        if answer.result().topic_partitions and not (
-            self._scopes_topic in admin.list_topics(timeout=TIMEOUT_S).topics and self._read_scopes()
-        ):
-            why = f"the topic {self._scopes_topic} is missing or empty"
+        # The second look is for workers that start at once.
+        if not self._has_scopes() and self._has_offsets() and not self._has_scopes():
+            group, why = self._options.group, f"the topic {self._scopes_topic} is missing or empty"
             raise SightlineError(
                 "the group has another application's offsets", where=group, why=why, help="change --kafka-group"
             )
+
+    def _has_scopes(self) -> bool:
+        return self._scopes_topic in self._admin.list_topics(timeout=TIMEOUT_S).topics and bool(self._read_scopes())
+
+    def _has_offsets(self) -> bool:
+        """Ask as a consumer: the admin client crashes while the coordinator starts or moves (librdkafka#5040)."""
+        topics = self._admin.list_topics(timeout=TIMEOUT_S).topics
+        partitions = (TopicPartition(name, number) for name, topic in topics.items() for number in topic.partitions)
+        with self._open_consumer() as consumer:
+            while batch := list(islice(partitions, 1000)):
+                if any(part.offset >= 0 for part in consumer.committed(batch, TIMEOUT_S)):
+                    return True
+        return False
+
+    def _open_consumer(self) -> closing[Any]:
+        """Return one that neither joins the group nor commits."""
+        own = {"group.id": self._options.group, "enable.auto.commit": False, "enable.partition.eof": True}
+        return closing(Consumer(self._config | own))
 
     def _create(self, name: str, partitions: int, config: dict[str, str]) -> None:
         while name not in (known := self._admin.list_topics(timeout=TIMEOUT_S).topics):
@@ -122,9 +124,8 @@ class Cluster:
             raise SightlineError(f"the topic's number of partitions is not {partitions}", where=name, help=START_AGAIN)
 
     def _read_scopes(self) -> list[dict[str, str]]:
-        own = {"group.id": self._options.group, "enable.auto.commit": False, "enable.partition.eof": True}
         history = []
-        with closing(Consumer(self._config | own)) as consumer:
+        with self._open_consumer() as consumer:
             consumer.assign([TopicPartition(self._scopes_topic, 0, 0)])
             while (message := consumer.poll(TIMEOUT_S)) is not None and not message.error():
                 if message.key() != b"sightline":
