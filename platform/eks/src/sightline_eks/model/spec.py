@@ -264,7 +264,14 @@ class Secops:
     memory_gib: Annotated[Count, Doc("The memory of the detector's pod.")] = 2
     options: Annotated[
         tuple[
-            Annotated[str, Pattern(r"--(?!state)[a-z-]+(=[\w.]+)?", help="write --NAME=VALUE, but not --state")], ...
+            Annotated[
+                str,
+                Pattern(
+                    r"--(?!state)[a-z-]+(=[\w.]+)?",
+                    help="write --NAME=VALUE with only letters, digits, _ and . in VALUE; not --state",
+                ),
+            ],
+            ...,
         ],
         Doc("Further options of `sightline secops watch`, such as --budget=5."),
     ] = ()
