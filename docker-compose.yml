@@ -196,6 +196,7 @@ services:
     environment:
       DD_HOST: http://127.0.0.1:4280
       DD_API_KEY: ${SIGHTLINE_API_KEY:-local}
+      SIGHTLINE_API_KEY: ${SIGHTLINE_API_KEY:-local}
     depends_on:
       backend: {condition: service_healthy}
       kafka: {condition: service_healthy}

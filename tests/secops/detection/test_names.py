@@ -47,10 +47,10 @@ def test_only_a_clusters_own_actors_get_its_name():
     """Naming it again changes nothing, and EKS Pod Identity gives the same name."""
     users = (ROBOT, "system:node:a", "user-1", "arn:aws:iam::1:role/ci")
     results = [parse_linked(request("", 0, user, "list pods")[1], "") for user in users]
-    actors = [in_cluster(in_cluster(result, "1/prod"), "other").event.actor for result in results]
-    assert actors == [f"1/prod/{ROBOT}", "1/prod/system:node", *users[2:]]
+    actors = [in_cluster(in_cluster(result, "111122223333/prod"), "other").event.actor for result in results]
+    assert actors == [f"111122223333/prod/{ROBOT}", "111122223333/prod/system:node", *users[2:]]
     tags = {
-        "eks-cluster-arn": "arn:aws:eks:eu-west-1:1:cluster/prod",
+        "eks-cluster-arn": "arn:aws:eks:eu-west-1:111122223333:cluster/prod",
         "kubernetes-namespace": "shop",
         "kubernetes-service-account": "deployer",
     }

@@ -35,7 +35,7 @@ def test_mistakes_are_refused(capsys, monkeypatch, words, error):
 def test_the_narrowest_member_decides():
     options = KafkaOptions("", "", parse_scopes(["a=1/web", "b=web", "c=1, 3", "d=topic:t", "e=*"], ["t"]), 1)
     assert [options.find_scope(owner, "t") for owner in ("1/web", "3/web", "1/api", "3", "")] == list("abccd")
-    assert options.find_scope("", "other") == "e"
+    assert options.find_scope("", "other") is None
 
 
 def test_properties_keep_their_values_and_errors_quote_none():

@@ -33,6 +33,7 @@ function Detail({ page, done }: { page: IncidentPage; done: () => void }): JSX.E
           <Fact name="State"><StateBadges row={incident} /></Fact>
           <Fact name={`Actor (${incident.kind})`}>{incident.actor}</Fact>
           <Fact name="Peer group">{incident.group}</Fact>
+          {incident.scope && <Fact name="Scope">{incident.scope}</Fact>}
           <Fact name="First event (UTC)"><Utc at={incident.start} /></Fact>
           <Fact name="Last event (UTC)"><Utc at={incident.end} /></Fact>
           <Fact name="Events">{exact(incident.event_count)}</Fact>

@@ -53,6 +53,7 @@ export interface IncidentRow {
   actor: string;
   kind: string;
   group: string;
+  scope?: string;
   start: number;
   end: number;
   title: string;

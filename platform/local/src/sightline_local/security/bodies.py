@@ -79,9 +79,10 @@ class Incident(Struct, frozen=True):
 
 
 class Delivery(Struct, frozen=True):
-    """New and revised incidents."""
+    """New and revised incidents, and their scope if the detector runs on Kafka."""
 
     incidents: Annotated[list[Incident], Meta(max_length=100)]
+    scope: Text = ""
 
 
 class Signed(Struct, frozen=True, forbid_unknown_fields=True):

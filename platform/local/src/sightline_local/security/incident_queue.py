@@ -31,10 +31,10 @@ class IncidentQueue:
         self._capacity = capacity
         self._lock = threading.Lock()
 
-    def receive(self, incidents: Sequence[Incident]) -> int:
+    def receive(self, incidents: Sequence[Incident], scope: str = "") -> int:
         """Store the incidents that are new or revised, and return their number."""
         with self._lock:
-            stored = sum(self._store(incident) for incident in incidents)
+            stored = sum(self._store(incident, scope) for incident in incidents)
             known = self._objects.all(_INCIDENT)
             if len(known) > self._capacity:
                 # The sort is stable: of those that nobody waits for, the oldest go first.
@@ -83,6 +83,15 @@ class IncidentQueue:
         """Return all feedback that was ever given, the oldest first."""
         return self._objects.all(_FEEDBACK)
 
+    def list_attacks(self) -> list[Body]:
+        """Return the verdicts of `attack`, each with its `incident`; of one incident, the oldest first."""
+        return [
+            verdict | {"incident": body["summary"]["id"]}
+            for body in self._objects.all(_INCIDENT)
+            for verdict in body["verdicts"]
+            if verdict["verdict"] == "attack"
+        ]
+
     def revoke(self, feedback_id: str, signed: Signed) -> None:
         """End feedback before it expires."""
         entry = self._objects.get(_FEEDBACK, feedback_id)
@@ -91,11 +100,11 @@ class IncidentQueue:
         if not entry["revoked"]:
             self._objects.put(_FEEDBACK, feedback_id, entry | {"revoked": True, "revocation": self._sign(signed)})
 
-    def _store(self, incident: Incident) -> bool:
+    def _store(self, incident: Incident, scope: str) -> bool:
         known = self._objects.get(_INCIDENT, incident.id)
         if known and known["summary"]["revision"] >= incident.revision:
             return False
-        fields: dict[str, Any] = msgspec.to_builtins(incident)
+        fields: dict[str, Any] = msgspec.to_builtins(incident) | ({"scope": scope} if scope else {})
         body = (known or {"received_at": self._clock(), "verdicts": []}) | {
             "summary": {name: value for name, value in fields.items() if name not in _DETAILS},
             # As text, because all objects are kept in memory.

@@ -28,7 +28,7 @@ def routes(backend: Backend) -> list[Route]:
 
     async def receive(request: Request) -> Response:
         delivery = await _read(request, Delivery)
-        return respond({"stored": await run_in_threadpool(queue.receive, delivery.incidents)})
+        return respond({"stored": await run_in_threadpool(queue.receive, delivery.incidents, delivery.scope)})
 
     def list_incidents(request: Request) -> Response:
         query = request.query_params
@@ -42,7 +42,7 @@ def routes(backend: Backend) -> list[Route]:
         return await run_in_threadpool(show, request)
 
     def list_feedback(_request: Request) -> Response:
-        return respond({"feedback": queue.list_feedback()})
+        return respond({"feedback": queue.list_feedback(), "attacks": queue.list_attacks()})
 
     async def revoke(request: Request) -> Response:
         await run_in_threadpool(queue.revoke, request.path_params["id"], await _read(request, Signed))

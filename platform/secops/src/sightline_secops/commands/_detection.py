@@ -9,7 +9,7 @@ from contextlib import closing, contextmanager
 from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
-from sightline_core.http_client import is_http_url, require_encryption
+from sightline_core.http_client import is_http_url, require_encryption, secret_variable
 from sightline_core.installation import require_extra
 from sightline_core.quantities import count_of
 from sightline_datadog.settings import resolve
@@ -43,7 +43,9 @@ def choose_destinations(console_url: str | None, *, datadog: bool) -> Destinatio
             raise SightlineError("invalid URL", where="--console", help="use one such as http://127.0.0.1:4280")
         require_encryption(console_url, "incidents", where="--console")
     target = resolve(os.environ, both_keys=False) if datadog else None
-    return Destinations(target, (console_url or "").rstrip("/"), os.environ.get("DD_ENV", "").strip() or "none")
+    key = secret_variable(os.environ, "SIGHTLINE_API_KEY") if console_url else ""
+    env = os.environ.get("DD_ENV", "").strip() or "none"
+    return Destinations(target, (console_url or "").rstrip("/"), env, console_key=key or "local")
 
 
 def find_start(since_s: float | None) -> float | None:

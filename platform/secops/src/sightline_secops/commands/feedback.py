@@ -142,9 +142,14 @@ def revoke(*, name: str, author: str, reason: str, folder: Path, as_json: bool) 
 
 def _open_journal(folder: Path) -> Journal:
     from sightline_secops.runtime.feedback_journal import Journal
-    from sightline_secops.runtime.state import require_state
+    from sightline_secops.runtime.state import is_of_stopped_worker, require_state
 
     require_state(folder)
+    if is_of_stopped_worker(folder):
+        Console.detect().warn(
+            f"{folder}: its worker is stopped, so the feedback here may be outdated, and changes have no effect until "
+            "it starts; use the folder of the worker that scores the scope"
+        )
     return Journal(folder)
 
 

@@ -30,9 +30,12 @@ class KafkaOptions:
         return sorted(set(self.members.values()))
 
     def find_scope(self, owner: str, topic: str) -> str | None:
-        """Return the scope of an account, or of a cluster's `NAME` or `ACCOUNT/NAME`. The narrowest member decides."""
+        """Return the scope of an account, or of a cluster's `NAME` or `ACCOUNT/NAME`. The narrowest member decides.
+
+        None means that only `*` can take it.
+        """
         account, _, cluster = owner.partition("/")
-        return next(filter(None, map(self.members.get, (owner, cluster, account, f"topic:{topic}", "*"))), None)
+        return next(filter(None, map(self.members.get, (owner, cluster, account, f"topic:{topic}"))), None)
 
 
 def parse_scopes(texts: Sequence[str], topics: Sequence[str]) -> dict[str, str]:

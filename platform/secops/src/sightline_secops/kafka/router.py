@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
-from functools import cache, partial
+from functools import cache
 
 from sightline_secops.events import clock_skew
 from sightline_secops.events.chunk_parser import parse_bytes, parse_chunk
@@ -19,13 +19,17 @@ from sightline_secops.kafka.options import KafkaOptions
 
 _CHUNK_BYTES = 1 << 18
 _BATCH_RECORDS = 1000
+_MAX_UNLISTED = 1000
 _MAX_LOADED = 64
 """So many messages are objects at a time. More would not stay in the processor's cache."""
 
 
 @dataclass(slots=True)
 class Router:
-    """Reads the partition `name`, and gives `send` each batch with its scope. `counts.events` is what was sent."""
+    """Reads the partition `name`, and gives `send` each batch with its scope. `counts.events` is what was sent.
+
+    `unlisted` gets the accounts and clusters that fell to `*`, with an empty name for a cluster that has none.
+    """
 
     name: str
     cluster: str
@@ -34,6 +38,7 @@ class Router:
     send: Callable[[str, Batch], None]
     reject: Callable[[Rejected], None]
     clock: Callable[[], float]
+    unlisted: set[str] = field(default_factory=set)
     _messages: list[tuple[bytes, int]] = field(default_factory=list)
     _size: int = 0
     _rejected: int = 0
@@ -112,7 +117,7 @@ class Router:
     def _route(self, parsed: list[ParseResult], now: float) -> dict[str, list[ParseResult]]:
         times = clock_skew.correct([record.event.time for record in parsed], self._time or now, now, ordered=True)
         self._time, self._active_at = min(now, sorted(times)[(len(times) - 1) // 2]), now
-        find_scope = cache(partial(self.options.find_scope, topic=self.name.partition("/")[0]))
+        find_scope = cache(self._find_scope)
         routed = defaultdict(list)
         for record, time in zip(parsed, times, strict=True):
             event = record.event
@@ -120,12 +125,19 @@ class Router:
                 self.counts.wrong_clock += 1
                 record.event = event._replace(time=time)
             owner = event.place.partition("/")[0] if event.source == "cloudtrail" else event.cluster
-            if scope := find_scope(owner):
+            if scope := find_scope(owner, event.source):
                 routed[scope].append(record)
             else:
                 self.counts.broken += 1
                 self._reject(Rejected(event.origin, f"{owner or 'its topic'} is in no --scope"))
         return routed
+
+    def _find_scope(self, owner: str, source: str) -> str | None:
+        if scope := self.options.find_scope(owner, self.name.partition("/")[0]):
+            return scope
+        if (owner or source == "kubernetes") and len(self.unlisted) < _MAX_UNLISTED:
+            self.unlisted.add(owner)
+        return self.options.members.get("*")
 
     def _pack(self, records: list[ParseResult]) -> Iterator[bytes]:
         if len(data := encode(records)) <= MAX_BYTES:

@@ -24,6 +24,8 @@ from sightline_secops.runtime.state import State
 
 _WORK_PER_SNAPSHOT = 20
 """A snapshot is taken when scoring has taken this many times the last one's CPU time. A successor repeats that."""
+_WAIT_PER_SNAPSHOT, _MIN_WAIT_S = 200, 30
+"""A quiet scope takes one by the clock, after this many times as long, so that `explain` knows its actors."""
 _MAX_WAIT_S = 600
 _SAVED_ROWS = {
     "notes": "SELECT * FROM notes WHERE name = 'created'",
@@ -48,12 +50,13 @@ class ScopeRunner:
         self._reported = self._count()
         self._warned: dict[str, int] = {}
         self._saved_version: object = None
-        self._work_left_s = self._warned_at = 0.0
-        self._deleted = 0
+        self._work_left_s = self._snapshot_due = self._warned_at = 0.0
+        self._deleted = self._saved_events = 0
         with state.change():
             for table in _SAVED_ROWS:
                 state.database.execute(f"DELETE FROM {table}")  # noqa: S608 - a constant
             state.write_note("created", time.time())
+            state.write_note("scope", name)
             for table, row in msgspec.json.Decoder().decode_lines(store.read_snapshot(b"findings")):
                 if table in _SAVED_ROWS:
                     state.database.execute(f"REPLACE INTO {table} VALUES ({','.join('?' * len(row))})", row)  # noqa: S608
@@ -74,11 +77,8 @@ class ScopeRunner:
             new = [incident for incident in latest.values() if self._keep(incident)]
             if new:
                 self._deleted += delete_oldest(self._state, (DEFAULTS | scorer.state.options)["max_findings"])
-            if self._work_left_s <= 0:
-                began = time.process_time()
-                self._state.write_snapshot("detector", scorer.save())
-                self._state.write_note("settings", asdict(scorer.settings))
-                self._work_left_s = (time.process_time() - began) * _WORK_PER_SNAPSHOT
+            if self._work_left_s <= 0 or (began >= self._snapshot_due and scorer.events.total() > self._saved_events):
+                self._save_snapshot()
         self.save_findings()
         self._check_health(time.time())
         return new, incidents is not None
@@ -92,6 +92,14 @@ class ScopeRunner:
             self._store.write_snapshot(b"findings", (msgspec.json.encode(row) + b"\n" for row in rows))
             self._saved_version = version
         self._store.save_head()
+
+    def _save_snapshot(self) -> None:
+        began = time.process_time()
+        self._state.write_snapshot("detector", self.scorer.save())
+        self._state.write_note("settings", asdict(self.scorer.settings))
+        cost_s = time.process_time() - began
+        self._work_left_s, self._saved_events = cost_s * _WORK_PER_SNAPSHOT, self.scorer.events.total()
+        self._snapshot_due = time.monotonic() + max(_MIN_WAIT_S, cost_s * _WAIT_PER_SNAPSHOT)
 
     def _keep(self, incident: Incident) -> bool:
         if (known := read_finding(self._state, incident.id)) and known.revision >= incident.revision:

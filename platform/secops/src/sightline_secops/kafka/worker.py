@@ -44,6 +44,8 @@ class Worker:
         self.counts = {topic: Counts() for topic in run.inputs}
         self._journals = {scope: Journal(folder / scope) for scope in options.scopes}
         self._rejected: deque[Rejected] = deque(maxlen=MAX_REJECTED_RECORDS)
+        self._unlisted = {topic: set[str]() for topic in run.inputs}
+        self._reported_owners = {""}
         self._warned: set[str] = set()
         self._broken, self._started = 0, time.monotonic()
 
@@ -55,7 +57,8 @@ class Worker:
     def open_router(self, topic: str, partition: int, send: Callable[[str, Batch], None]) -> Router:
         """Return the router of a partition of the logs."""
         name, cluster = f"{topic}/{partition}", self.run.clusters.get(topic) or self.run.clusters.get("", "")
-        return Router(name, cluster, self.options, self.counts[topic], send, self._rejected.append, time.time)
+        counts, unlisted = self.counts[topic], self._unlisted[topic]
+        return Router(name, cluster, self.options, counts, send, self._rejected.append, time.time, unlisted)
 
     @contextmanager
     def open_scope(self, number: int, store: Store) -> Iterator[ScopeRunner]:
@@ -68,7 +71,7 @@ class Worker:
         with lock_folder(folder), open_state(folder, create=True) as state:
             runner = ScopeRunner(name, store, state, self._to.channels, warn)
             self.console.note(f"scoring the scope {name}; `explain` and `feedback` take --state {folder}")
-            with deliver_in_background(folder, replace(self._to, tags=(f"scope:{name}",)), lambda: runner.health, warn):
+            with deliver_in_background(folder, replace(self._to, scope=name), lambda: runner.health, warn):
                 yield runner
             runner.save_findings()
 
@@ -103,9 +106,20 @@ class Worker:
             self.console.warn(f"records rejected: {new}, such as {last.origin}: {last.reason}; see {path}")
         for topic in topics:
             if not self.counts[topic].events and time.monotonic() - self._started > 20 * self.options.idle_s:
-                self._warn_once(f"{topic}: no event so far in this worker's partitions; check that it is an audit log")
+                self._warn_once(f"{topic}: this worker has had no event since it started; check what writes to it")
             if self.counts[topic].wrong_clock:
                 self._warn_once(f"{topic}: records with an impossible time got that of others; check the clocks")
+            self._report_unlisted(topic)
+
+    def _report_unlisted(self, topic: str) -> None:
+        """Say what `*` takes, since it would hide a misspelt member."""
+        if len(self.options.scopes) > 1 and (scope := self.options.members.get("*")):
+            if "" in self._unlisted[topic]:
+                advice = f"give --cluster NAME={topic}"
+                self._warn_once(f"{topic}: Kubernetes events name no cluster, so the scope {scope} gets them; {advice}")
+            if owners := self._unlisted[topic] - self._reported_owners:
+                self._reported_owners |= owners
+                self.console.note(f"{topic}: the scope {scope} gets {', '.join(sorted(owners))} by `*`")
 
     def _warn_once(self, text: str) -> None:
         if text not in self._warned:

@@ -13,7 +13,7 @@ import threading
 import time
 from collections.abc import Callable, Iterator
 from contextlib import closing, contextmanager
-from dataclasses import asdict, dataclass
+from dataclasses import asdict, dataclass, field
 from pathlib import Path
 from typing import Any
 
@@ -48,18 +48,30 @@ _MAX_LOGGED_STEPS = 20
 
 @dataclass(frozen=True, slots=True)
 class Destinations:
-    """Where findings go: Datadog's API or the local backend's, and the URL of a console. The rest are tags."""
+    """Where findings go: Datadog's API or the local backend's, and a console. `env` and `scope` are tags."""
 
     datadog: Target | None = None
     console: str = ""
     env: str = "none"
-    tags: tuple[str, ...] = ()
+    scope: str = ""
+    console_key: str = field(default="local", repr=False)
+
+    @property
+    def tags(self) -> tuple[str, ...]:
+        """The tags besides `env`."""
+        return (f"scope:{self.scope}",) if self.scope else ()
 
     @property
     def channels(self) -> list[Channel]:
         """The channels of the outbox that are emptied."""
         channels: list[Channel] = ["logs", "events"] if self.datadog else []
         return [*channels, "console"] if self.console else channels
+
+
+class _Attack(msgspec.Struct, frozen=True):
+    incident: str
+    author: str
+    at: float
 
 
 class OutboxSender:
@@ -74,7 +86,7 @@ class OutboxSender:
         self._outbox = Outbox(state)
         self._journal = Journal(state.folder)
         # Each connects at its first request. The console never gets Datadog's key.
-        self._console = Connection(Target(to.console, "local", "local"), clock)
+        self._console = Connection(Target(to.console, to.console_key, "local"), clock)
         self._datadog = Connection(to.datadog, clock) if to.datadog else self._console
         self._http = HttpClient("the console", connect_s=5, environment_proxy=not is_loopback(to.console))
         self._due: dict[str, float] = {}
@@ -138,7 +150,7 @@ class OutboxSender:
     def _send_batch(self, channel: Channel, items: list[Item]) -> Answer:
         if channel == "console":
             connection, url = self._console, f"{self._to.console}{_CONSOLE}/incidents"
-            body = msgspec.json.encode({"incidents": [item.finding for item in items]})
+            body = msgspec.json.encode({"incidents": [item.finding for item in items], "scope": self._to.scope})
         else:
             connection, url = self._datadog, f"{self._datadog.logs_host}/api/v2/logs"
             body = msgspec.json.encode([build_log(item, self._to.env, self._clock(), *self._to.tags) for item in items])
@@ -163,16 +175,27 @@ class OutboxSender:
 
     def _copy_feedback(self) -> Answer:
         try:
-            response = self._http.request("GET", f"{self._to.console}{_CONSOLE}/feedback")
+            headers = {"DD-API-KEY": self._to.console_key}
+            response = self._http.request("GET", f"{self._to.console}{_CONSOLE}/feedback", headers=headers)
             if not response.ok:
-                return Answer(SendResult.AWAY, f"the console answers {response.status}")
-            for entry in msgspec.json.decode(response.data, type=dict[str, list[dict[str, Any]]])["feedback"]:
+                advice = "; put its key into SIGHTLINE_API_KEY" if response.status == 403 else ""
+                return Answer(SendResult.AWAY, f"the console answers {response.status}{advice}")
+            lists = msgspec.json.decode(response.data, type=dict[str, list[dict[str, Any]]])
+            for entry in lists["feedback"]:
                 self._copy_one(msgspec.convert(entry, Feedback), revoked=entry.get("revoked") is True)
+            self._revoke_for_attacks(msgspec.convert(lists.get("attacks", []), list[_Attack]))
         except SightlineError as error:
             return Answer(SendResult.AWAY, ": ".join(filter(None, (error.message, error.where, error.why))))
         except (msgspec.DecodeError, KeyError, UnicodeError, RecursionError) as error:
             return Answer(SendResult.AWAY, f"invalid response of the console: {error}")
         return Answer(SendResult.TAKEN)
+
+    def _revoke_for_attacks(self, attacks: list[_Attack]) -> None:
+        """The console revokes only its own feedback, as it does not know that of the command line."""
+        latest = {attack.incident: attack for attack in attacks}
+        for feedback in self._journal.list_unrevoked():
+            if (attack := latest.get(feedback.incident)) and feedback.start < attack.at:
+                self._journal.revoke(feedback, attack.author, "marked as an attack in the console", self._clock())
 
     def _copy_one(self, feedback: Feedback, *, revoked: bool) -> None:
         now, known = self._clock(), self._journal.read().get(feedback.id)

@@ -8,7 +8,7 @@ import os
 import sqlite3
 import zlib
 from collections.abc import Iterator
-from contextlib import closing, contextmanager
+from contextlib import closing, contextmanager, suppress
 from pathlib import Path
 from typing import Any
 
@@ -62,6 +62,11 @@ def require_state(folder: Path) -> None:
     """Raise a `SightlineError` unless a detector has used the folder."""
     if not os.path.isfile(folder / DATABASE):  # noqa: PTH113 - also false if it may not be read
         help_text = "name the folder of `watch` or `replay --state` with --state"
+        with suppress(OSError):
+            if inner := sorted(
+                str(file.parent) for depth in ("*", "*/*") for file in folder.glob(f"{depth}/{DATABASE}")
+            ):
+                help_text = f"give --state one of: {', '.join(inner[:10])}"
         raise SightlineError("no state of a detector", where=str(folder), help=help_text)
 
 
@@ -93,6 +98,15 @@ def open_state(folder: Path, *, create: bool = False) -> Iterator[State]:
     except sqlite3.Error as error:
         help_text = f"free some space if the disk is full; otherwise {_RESTORE}"
         raise SightlineError("cannot use the state", where=str(folder), why=str(error), help=help_text) from error
+
+
+def is_of_stopped_worker(folder: Path) -> bool:
+    """Return whether it is a scope's folder of a Kafka worker that is not running, and so does not lock its parent."""
+    with suppress(SightlineError), open_state(folder) as state:
+        if state.read_note("scope"):
+            with lock_folder(folder.resolve().parent):
+                return True
+    return False
 
 
 def _is_emptied(folder: Path) -> bool:
