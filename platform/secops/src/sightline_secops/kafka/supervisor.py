@@ -65,7 +65,7 @@ def run_worker(worker: Worker) -> None:
             except (KafkaException, QuixException) as error:
                 why, where = str(error.__cause__ or error), worker.options.brokers
                 if (member is None and retries == _MAX_START_RETRIES) or "authoriz" in why.lower():
-                    help_text = "check the brokers' logs, and the ACLs of the topics, the group and its transactions"
+                    help_text = "check the ACLs of the topics, the group and its transactions, and the brokers' logs"
                     raise SightlineError("cannot use Kafka", where=where, why=why, help=help_text) from error
                 retries += 1
                 worker.console.warn(f"Kafka: {why}; {'continuing from the last commit' if member else 'trying again'}")
