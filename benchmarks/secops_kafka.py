@@ -45,7 +45,7 @@ def main() -> None:
         replays = [read_cpu_s() - before]
         for workers in options.workers:
             before = read_cpu_s()
-            with Group(broker, folder, f"bench-{workers}") as group:
+            with Group(broker, folder, f"bench-{len(replays)}") as group:
                 group.config.write_text("")
                 group.send(messages)
                 for _ in range(workers):

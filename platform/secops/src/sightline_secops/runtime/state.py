@@ -63,9 +63,8 @@ def require_state(folder: Path) -> None:
     if not os.path.isfile(folder / DATABASE):  # noqa: PTH113 - also false if it may not be read
         help_text = "name the folder of `watch` or `replay --state` with --state"
         with suppress(OSError):
-            if inner := sorted(
-                str(file.parent) for depth in ("*", "*/*") for file in folder.glob(f"{depth}/{DATABASE}")
-            ):
+            files = [*folder.glob(f"*/{DATABASE}"), *folder.glob(f"*/*/{DATABASE}")]
+            if inner := sorted(str(file.parent) for file in files):
                 help_text = f"give --state one of: {', '.join(inner[:10])}"
         raise SightlineError("no state of a detector", where=str(folder), help=help_text)
 
