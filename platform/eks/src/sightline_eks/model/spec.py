@@ -268,7 +268,7 @@ class Secops:
                 str,
                 Pattern(
                     r"--(?!state)[a-z-]+(=[\w.]+)?",
-                    help="write --NAME=VALUE with only letters, digits, _ and . in VALUE; not --state",
+                    help="write --NAME=VALUE; VALUE may contain letters, digits, `_` and `.`; --state is not allowed",
                 ),
             ],
             ...,

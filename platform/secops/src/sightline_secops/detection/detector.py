@@ -116,7 +116,7 @@ class Detector:
     def advance(self, now: float) -> tuple[Incident, ...]:
         """Return what is due at a time in the logs, although no event has come. Nothing is learned from it."""
         clock = self._state.clock
-        # The clock does not believe a leap of months, but after old logs that is the time.
+        # `age_at` ignores a jump of over 30 days, so the last case of older logs would never be due.
         self._review_due(math.inf if now > (clock.time or now) + DAY else clock.age_at(now))
         return self._take()
 
