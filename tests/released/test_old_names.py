@@ -1,9 +1,10 @@
-"""Calls in the style of 862d970 still work."""
+"""Calls in the style of 862d970 and 5abf7925 still work."""
 
 # mypy: disable-error-code="call-arg"
 
 from __future__ import annotations
 
+from contextvars import ContextVar
 from types import SimpleNamespace
 from typing import TYPE_CHECKING, Any
 
@@ -20,14 +21,16 @@ from sightline_datadog.transport import ClientTransport
 from sightline_demo import stack
 from sightline_local import reads
 from sightline_local.store import Store
-from sightline_service import outbox
+from sightline_service import broker, outbox
 from sightline_service.consumer import Consumer
 from sightline_service.database import Database
 from sightline_service.faults import Faults
 from sightline_service.kpis import SqlKpiStore
 from sightline_service.tables import Kit
+from sightline_telemetry import ids, signals, threads
 from sightline_vault import rollout
 from tests.demo.stage import Backend, Clock, stage
+from tests.support.redis import redis_server
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -89,3 +92,44 @@ def test_reads_formats_and_the_transport_take_old_names():
     assert formats.chosen("auto", {"GITHUB_ACTIONS": "true"}) == "github"
     policy = RetryPolicy()
     assert ClientTransport(resolve({}), patience=policy)._retry is policy
+
+
+@pytest.mark.slow
+def test_a_broker_answers_while_redis_runs():
+    with redis_server() as (url, _):
+        queue = broker.connect(SimpleNamespace(redis_url=url))
+        assert broker.answers(broker=queue) is True
+    assert broker.answers(queue) is False
+    queue.redis.close()
+
+
+@pytest.mark.parametrize(
+    ("kind", "datadog_type", "prometheus_names"),
+    [
+        ("counter", "count", ("wait_seconds_total",)),
+        ("gauge", "gauge", ("wait_seconds",)),
+        ("distribution", "distribution", ("wait_seconds_bucket", "wait_seconds_count", "wait_seconds_sum")),
+    ],
+)
+def test_an_instrument_has_its_type_and_series_names(kind, datadog_type, prometheus_names):
+    instrument = signals.Instrument("wait", "s", kind, "", {})
+    assert (instrument.datadog_type, instrument.prometheus_names) == (datadog_type, prometheus_names)
+
+
+@pytest.mark.parametrize(("create", "bits"), [(ids.new_trace_id, 128), (ids.new_span_id, 64)])
+def test_new_ids_use_all_bits_and_are_never_zero(create, bits, monkeypatch):
+    created = {create() for _ in range(100)}
+    assert (len(created), max(created).bit_length()) == (100, bits)
+    monkeypatch.setattr("secrets.randbits", lambda _: 0)
+    assert create() == 1
+
+
+def test_a_context_thread_has_the_context_of_its_creation():
+    tenant = ContextVar("tenant")
+    seen = []
+    tenant.set("first")
+    thread = threads.context_thread(lambda: seen.append(tenant.get()), name="mailer")
+    tenant.set("second")
+    thread.start()
+    thread.join()
+    assert (seen, thread.name, thread.daemon) == (["first"], "mailer", True)

@@ -24,3 +24,7 @@ def is_available(broker: Broker) -> bool:
         return bool(broker.redis.ping())
     except redis.RedisError:
         return False
+
+
+answers = is_available
+"""The former name of `is_available`."""

@@ -4,6 +4,7 @@ OpenTelemetry writes 32 and 16 lower-case hex digits. Datadog writes span IDs in
 decimal below 2^64 and in hex above. Our logs always have 32 hex digits, so that one search finds all of them.
 """
 
+import secrets
 from dataclasses import dataclass
 
 _LOW_64 = (1 << 64) - 1
@@ -38,3 +39,13 @@ class SpanIds:
         """The high 64 bits of the trace ID in hex (`_dd.p.tid`); empty for a 64-bit trace ID."""
         high = self.trace_id[:16]
         return "" if high == "0" * 16 else high
+
+
+def new_trace_id() -> int:
+    """Return a random 128-bit trace ID, not 0."""
+    return secrets.randbits(128) or 1
+
+
+def new_span_id() -> int:
+    """Return a random 64-bit span ID, not 0."""
+    return secrets.randbits(64) or 1

@@ -44,9 +44,21 @@ class Instrument:
         return self.name
 
     @property
+    def datadog_type(self) -> str:
+        """The metric type at Datadog."""
+        return {"counter": "count", "distribution": "distribution", "gauge": "gauge"}[self.kind]
+
+    @property
     def prometheus_name(self) -> str:
         """The name in Prometheus 3 after OTLP ingestion, without `_bucket` for a histogram."""
         return prometheus_name(self.name, self.unit, self.kind)
+
+    @property
+    def prometheus_names(self) -> tuple[str, ...]:
+        """All its series names in Prometheus."""
+        if self.kind == "distribution":
+            return tuple(self.prometheus_name + suffix for suffix in ("_bucket", "_count", "_sum"))
+        return (self.prometheus_name,)
 
     @property
     def max_series(self) -> int:
