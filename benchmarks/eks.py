@@ -16,6 +16,7 @@ import tempfile
 import time
 from pathlib import Path
 
+MAXRSS_PER_MB = 1024 * 1024 if sys.platform == "darwin" else 1024
 SPECS = str(Path(__file__).resolve().parents[1] / "platform/eks")
 LIMIT_S = 15
 SYNTHESIZE = """
@@ -36,7 +37,7 @@ def measure(command: list[str]) -> tuple[float, float, float]:
     process.returncode = os.waitstatus_to_exitcode(status)
     if process.returncode != 0:
         raise SystemExit(f"{' '.join(command)} ended with {process.returncode}")
-    return time.perf_counter() - began, usage.ru_utime + usage.ru_stime, usage.ru_maxrss / 1024
+    return time.perf_counter() - began, usage.ru_utime + usage.ru_stime, usage.ru_maxrss / MAXRSS_PER_MB
 
 
 def report(what: str, command: list[str], rounds: int) -> float:

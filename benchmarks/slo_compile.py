@@ -19,6 +19,7 @@ import time
 from dataclasses import dataclass
 from pathlib import Path
 
+MAXRSS_PER_MB = 1024 * 1024 if sys.platform == "darwin" else 1024
 SIGHTLINE = str(Path(sys.executable).with_name("sightline"))
 CPU_RATIO, MEMORY_MB, HELP_S = 0.6, 200, 0.2
 
@@ -77,7 +78,7 @@ def cost(command: list[str]) -> Cost:
     process.returncode = os.waitstatus_to_exitcode(status)
     if process.returncode != 0:
         raise SystemExit(f"{' '.join(command)} ended with {process.returncode}")
-    return Cost(usage.ru_utime + usage.ru_stime, wall_s, usage.ru_maxrss / 1024)
+    return Cost(usage.ru_utime + usage.ru_stime, wall_s, usage.ru_maxrss / MAXRSS_PER_MB)
 
 
 def best(costs: list[Cost]) -> Cost:

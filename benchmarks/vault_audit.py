@@ -25,6 +25,7 @@ from sightline_vault.dogstatsd import Dogstatsd
 from sightline_vault.observability.audit.follower import Follower
 from sightline_vault.observability.audit.shipper import DENIED, Lines, Shipper, count_events
 
+MAXRSS_PER_MB = 1024 * 1024 if sys.platform == "darwin" else 1024
 WANTED_PER_S = 2000
 
 
@@ -49,7 +50,7 @@ def main() -> None:
             shipper = Shipper(log, follower, scrubber(), Lines(out, print), Dogstatsd(""))
             shipped = shipper.drain()
         ship_s = time.process_time() - began
-        grown = (resource.getrusage(resource.RUSAGE_SELF).ru_maxrss - before) / 1024
+        grown = (resource.getrusage(resource.RUSAGE_SELF).ru_maxrss - before) / MAXRSS_PER_MB
         text = out.read_text()
         leaked = sum(text.count(each) for each in secrets())
         counts = count_events(json.loads(line) for line in text.splitlines())

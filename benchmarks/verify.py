@@ -11,6 +11,7 @@ import sys
 import tempfile
 from pathlib import Path
 
+MAXRSS_PER_MB = 1024 * 1024 if sys.platform == "darwin" else 1024
 ROOT = Path(__file__).resolve().parents[1]
 sys.path.insert(0, str(ROOT))
 
@@ -65,7 +66,7 @@ def measure(command: list[str], folder: Path) -> tuple[float, float]:
     with subprocess.Popen(command, cwd=folder, env={"HOME": str(folder)}, stdout=quiet, stderr=quiet) as process:
         _, status, usage = os.wait4(process.pid, 0)
     assert status == 0, command
-    return usage.ru_utime + usage.ru_stime, usage.ru_maxrss / 1024
+    return usage.ru_utime + usage.ru_stime, usage.ru_maxrss / MAXRSS_PER_MB
 
 
 if __name__ == "__main__":

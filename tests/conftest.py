@@ -15,6 +15,7 @@ from typing import TYPE_CHECKING, Any, cast
 import pytest
 from hypothesis import settings
 from hypothesis.internal import charmap
+from hypothesis.internal.entropy import deterministic_PRNG
 from hypothesis.internal.intervalsets import IntervalSet
 
 # Two busy cores make any one example slow: a deadline would fail what is right.
@@ -57,6 +58,9 @@ def pytest_configure(config):
 @pytest.hookimpl(wrapper=True)
 def pytest_collection():
     """Hide modules and collected tests from the garbage collector, which would scan them for a second each time."""
+    # On first use, Hypothesis asks the collector who holds its generator, and warns if that object is hidden.
+    with deterministic_PRNG():
+        pass
     gc.disable()
     try:
         return (yield)

@@ -49,9 +49,9 @@ def test_unread_and_unacknowledged_messages_wait():
 
 
 @pytest.mark.slow
-def test_orders_wait_while_redis_is_dead_and_ship_when_it_returns_empty(tmp_path_factory):
+def test_orders_wait_while_redis_is_dead_and_ship_when_it_returns_empty(tmp_path_factory, socket_folder):
     folder = tmp_path_factory.mktemp("q")
-    url = f"unix://{folder}/sock"
+    url = f"unix://{socket_folder}/sock"
     broker = Broker(redis.Redis.from_url(url))
     database = Database(f"sqlite:///{folder}/orders.db")
     database.create(METADATA)
@@ -59,7 +59,7 @@ def test_orders_wait_while_redis_is_dead_and_ship_when_it_returns_empty(tmp_path
 
     @contextmanager
     def empty_redis():
-        with subprocess.Popen(arguments(tmp_path_factory.mktemp("redis"), folder / "sock")) as server:
+        with subprocess.Popen(arguments(tmp_path_factory.mktemp("redis"), socket_folder / "sock")) as server:
             try:
                 wait_for(lambda: is_available(broker))
                 yield

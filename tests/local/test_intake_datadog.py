@@ -37,10 +37,10 @@ def model(name: str) -> Any:
 
 
 @pytest.fixture(scope="module")
-def both(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Running]:
+def both(tmp_path_factory: pytest.TempPathFactory, socket_folder: Path) -> Iterator[Running]:
     """A backend that also listens on a Unix socket and follows files."""
     folder = tmp_path_factory.mktemp("sockets")
-    with running(folder / "data", dogstatsd_socket=folder / "dsd.sock", tails=(str(folder / "*.log"),)) as found:
+    with running(folder / "data", dogstatsd_socket=socket_folder / "dsd.sock", tails=(str(folder / "*.log"),)) as found:
         found.addresses["folder"] = str(folder)
         yield found
 
@@ -110,6 +110,7 @@ def test_garbage_on_a_socket_is_counted_and_the_next_line_is_read(both: Running,
     family = socket.AF_INET if kind == "udp" else socket.AF_UNIX
     where: Any = ("127.0.0.1", both.port("dogstatsd")) if kind == "udp" else both.addresses["dogstatsd_socket"]
     with socket.socket(family, socket.SOCK_DGRAM) as sender:
+        sender.setsockopt(socket.SOL_SOCKET, socket.SO_SNDBUF, 1 << 18)  # on macOS, this limits a datagram's size
         for data in GARBAGE:
             sender.sendto(data, where)
         sender.sendto(f"alive.{kind}:1|c".encode(), where)

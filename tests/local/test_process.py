@@ -127,6 +127,7 @@ def test_a_corrupt_file_fails_the_start_with_advice(tmp_path: Path, name: str) -
 
 
 @pytest.mark.extended
+@pytest.mark.skipif(not hasattr(resource, "prlimit"), reason="only Linux can change the limits of another process")
 def test_a_full_disk_is_reported_and_loses_nothing(tmp_path: Path) -> None:
     """Health turns red, the queue fills and refuses; with room again all that was acknowledged is stored."""
 

@@ -12,6 +12,7 @@ import structlog
 
 from sightline_telemetry import get_logger, logs
 from sightline_telemetry.settings import Settings
+from tests.support.systems import needs_dev_full
 
 
 @pytest.fixture(autouse=True)
@@ -28,6 +29,7 @@ def _lines(path: Path) -> list[dict[str, Any]]:
     return [json.loads(line) for line in path.read_text().splitlines()]
 
 
+@needs_dev_full
 def test_a_full_disk_does_not_raise_and_is_reported_later(tmp_path: Path) -> None:
     """The number of lost lines is logged once writing works again."""
     path = tmp_path / "service.jsonl"

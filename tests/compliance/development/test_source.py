@@ -4,6 +4,7 @@ import base64
 import hashlib
 import shutil
 import subprocess
+import sys
 
 import pytest
 
@@ -177,6 +178,7 @@ def test_all_that_a_workflow_runs_must_be_pinned(shop):
     assert found == ["invalid", "a/short@abc1234", "node:22", "a/b/c.yml@main", "a/inner@v1"]
 
 
+@pytest.mark.skipif(sys.platform != "linux", reason="the report's commands need GNU sha256sum")
 def test_an_auditor_can_compute_the_inputs_again(shop):
     """With the commands of the report. Committed evidence is not source code, and may be missing."""
     commit = shop.write({"a.py": "a", "b/é c.py": "b", "evidence/000001/run.dsse.json": "{}"}, source=".").commit()

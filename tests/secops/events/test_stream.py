@@ -188,7 +188,8 @@ def test_odd_files_in_a_folder_harm_nothing(tmp_path):
     (tmp_path / "self").symlink_to("self")
     os.mkfifo(tmp_path / "pipe")
     (tmp_path / "empty").touch()
-    (tmp_path / os.fsdecode(b"\xff")).write_bytes(lines([call(1)]))
+    name = "ÿ" if sys.platform == "darwin" else os.fsdecode(b"\xff")  # macOS stores only names in UTF-8
+    (tmp_path / name).write_bytes(lines([call(1)]))
     run = Run(tmp_path)
     assert run.ids == [1]
     assert [each.origin for each in run.rejected] == [f"{tmp_path}/self"]

@@ -3,7 +3,6 @@
 import gzip
 import json
 import re
-import socket
 from pathlib import Path
 
 import pytest
@@ -15,6 +14,7 @@ from tests.secops.vault_set.recording import format_time
 from tests.secops.vault_set.scenario import list_modules, load_scenarios
 from tests.secops.vault_set.world import DAY, DAYS
 from tests.support.servers import program
+from tests.support.systems import require_loopback_address
 
 PUBLISHED = Path(__file__).parents[3] / "tests/secops/datasets/vault"
 
@@ -62,9 +62,6 @@ def test_published_set(module):
 @pytest.mark.parametrize("module", list_modules())
 def test_scenarios_on_a_real_vault(module, tmp_path):
     """With another seed, and a thin routine."""
-    try:
-        socket.create_server(("127.20.1.11", 0)).close()
-    except OSError:
-        pytest.skip("needs all of 127.0.0.0/8 on loopback, as Linux has it")
+    require_loopback_address("127.20.1.11")
     make_set(module, tmp_path / "set", tmp_path / "vault", seed=2, load=0.03)
     check_set(tmp_path / "set", module)

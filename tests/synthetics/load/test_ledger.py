@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING
 import pytest
 
 from sightline_synthetics.load.visit_ledger import Fact, Ledger, Totals, add_up, read_totals
+from tests.support.systems import needs_dev_full
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -71,6 +72,7 @@ def test_an_incomplete_line_is_only_counted(torn: str) -> None:
     assert (found.visits, found.torn_lines, found.orders) == (1, 1, 0)
 
 
+@needs_dev_full
 def test_entries_lost_on_a_full_disk_are_counted(tmp_path: Path) -> None:
     """The visits go on."""
     path = tmp_path / "ledger"

@@ -16,6 +16,7 @@ from sightline_vault.render.values import values
 from sightline_vault.testing import KmsSeal, by_model
 from tests.support.servers.fixtures import require
 from tests.support.servers.vault_cluster import vault_cluster
+from tests.support.systems import require_loopback_address
 from tests.vault.chart.clusters import HUB, hub
 
 ANNOTATION = "service.beta.kubernetes.io/aws-load-balancer-proxy-protocol"
@@ -71,6 +72,7 @@ def read_logged_address(cluster, node, log, source, header=b""):
 @pytest.mark.parametrize("is_upgrade", [False, True])
 def test_real_servers_join_serve_everyone_and_log_the_client(tmp_path, moto, is_upgrade):
     require("vault")
+    require_loopback_address(BALANCER)
     balancer = LoadBalancer(("vault.example",), ("192.0.2.1/32", f"{BALANCER}/32"))
     accepting = by_model(hub(proxy_protocol="accept", load_balancer=balancer))
     seal, log = KmsSeal(moto.url, moto.create_key()), tmp_path / "audit.log"

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 
 from tests.support.servers.fixtures import require
+from tests.support.systems import needs_dev_full
 from tests.vault.observability.backend import call, pushed, serving, started, states, within
 from tests.vault.observability.events import CANARY, HUB, hub
 
@@ -40,6 +41,7 @@ def cluster(tmp_path: Path, moto: Moto) -> Iterator[VaultCluster]:
         yield made
 
 
+@needs_dev_full
 def test_an_audit_device_that_fails_pages_before_vault_stops_and_when_it_does(
     cluster: VaultCluster, backend: dict[str, str], tmp_path: Path
 ) -> None:

@@ -14,11 +14,11 @@ import ssl
 import subprocess
 import time
 from collections import Counter
-from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
+import psutil
 import pytest
 
 from sightline_core.cli import run
@@ -220,14 +220,10 @@ def test_a_drill_that_is_killed_leaves_no_server_and_its_state_is_swept(made: Es
     assert list(made.folder.glob("drill-*")) == []
 
 
-def servers_of(folder: Path) -> list[str]:
+def servers_of(folder: Path) -> list[int]:
     """Return the ids of the processes that run by a configuration in a drill's folder."""
-    found = []
-    for each in Path("/proc").glob("[0-9]*/cmdline"):
-        with suppress(OSError):
-            if f"{folder}/drill-" in each.read_text():
-                found.append(each.parent.name)
-    return found
+    processes = psutil.process_iter(["cmdline"])
+    return [process.pid for process in processes if f"{folder}/drill-" in " ".join(process.info["cmdline"] or ())]
 
 
 def within(seconds: float, check: Callable[[], object]) -> bool:

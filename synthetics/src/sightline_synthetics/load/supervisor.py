@@ -102,7 +102,7 @@ def _follow(process: subprocess.Popen[bytes], link: socket.socket, watch: _Watch
         for number in watch.signals[forwarded:]:
             forwarded += 1
             watch.deadline = min(watch.deadline, now + _UNANSWERED_SIGNAL_S)
-            with suppress(ProcessLookupError):
+            with suppress(ProcessLookupError, PermissionError):  # macOS refuses a group whose processes have ended
                 (os.killpg if worker else os.kill)(process.pid, number)
         # Of several workers, the first process only waits for the others, and SIGTERM ends it before them.
         if process.poll() is not None and not (worker and watch.signals):

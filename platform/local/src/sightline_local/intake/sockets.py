@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from sightline_local.intake.counters import Counter
 
 _LOG = logging.getLogger(__name__)
-_BUFFER = 8 * 1024 * 1024
+_BUFFER_SIZES = (8 * 1024 * 1024, 4 * 1024 * 1024, 1024 * 1024)
 _MAX_DATAGRAM_BYTES = 65536
 
 
@@ -28,8 +28,11 @@ class DatagramReader:
     def __init__(
         self, bound: socket.socket, take: Callable[[bytes, Counter], None], counter: Counter, name: str
     ) -> None:
-        # The kernel limits the size to net.core.rmem_max.
-        bound.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, _BUFFER)
+        # Linux cuts a size to net.core.rmem_max, but macOS and the BSDs may refuse one that is too large.
+        for size in _BUFFER_SIZES:
+            with contextlib.suppress(OSError):
+                bound.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, size)
+                break
         bound.settimeout(0.25)
         self._socket = bound
         self._take = take

@@ -143,6 +143,9 @@ def _build_rotation(shipper: Shipper, max_mib: int, keep: int, pid: int | None) 
     from sightline_vault.observability.audit import rotation
     from sightline_vault.seal.sighup import find_servers
 
+    if not pid:
+        find_servers()  # fail now, and not after the log was renamed
+
     def rotate() -> None:
         stamp = f"{datetime.now(UTC):%Y%m%dT%H%M%S.%fZ}"
         if rotation.rotate(shipper.path, max_mib << 20, stamp) or rotation.needs_reopen(shipper.path):

@@ -6,11 +6,19 @@ import os
 import signal
 from pathlib import Path
 
+from sightline_core.errors import SightlineError
+
 PROGRAMS = ("vault", "bao")
 
 
 def find_servers(proc: Path = Path("/proc")) -> list[int]:
-    """Return the process IDs of `vault server` and `bao server`."""
+    """Return the process IDs of `vault server` and `bao server`.
+
+    Raises:
+        SightlineError: The system has no /proc, as macOS.
+    """
+    if not proc.is_dir():
+        raise SightlineError("cannot find the server's process", why=f"this system has no {proc}", help="use --pid")
     pids = []
     for folder in proc.iterdir():
         if not folder.name.isdigit():

@@ -11,11 +11,14 @@ import datetime as dt
 import hashlib
 import os
 import secrets
+import shutil
+import tempfile
 import time
 from collections.abc import Callable, Mapping
+from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
-from typing import BinaryIO, cast
+from typing import BinaryIO
 
 from sightline_core.errors import SightlineError
 from sightline_core.http_client.retry_policy import RetryPolicy, no_jitter
@@ -156,19 +159,39 @@ def open_unnamed_file(folder: Path) -> BinaryIO:
     `tempfile.TemporaryFile` uses O_EXCL, so its files cannot get a name later.
 
     Raises:
-        OSError: The folder cannot be written, or the file system does not support O_TMPFILE.
+        OSError: The folder cannot be written.
     """
-    return cast("BinaryIO", os.fdopen(os.open(folder, os.O_TMPFILE | os.O_RDWR | os.O_CLOEXEC, 0o600), "w+b"))
+    # Only Linux has the flag, and not on every file system: NFS lacks it.
+    if hasattr(os, "O_TMPFILE"):
+        with suppress(OSError):
+            return os.fdopen(os.open(folder, os.O_TMPFILE | os.O_RDWR | os.O_CLOEXEC, 0o600), "w+b")
+    descriptor, name = tempfile.mkstemp(dir=folder)
+    Path(name).unlink()
+    return os.fdopen(descriptor, "w+b")
 
 
 def link_file(file: BinaryIO, path: Path) -> None:
-    """Give the complete file a name.
+    """Give the complete file a name. Without O_TMPFILE or /proc, a private copy of it gets the name.
 
     Raises:
         FileExistsError: The path exists; it is not changed.
-        OSError: The path is on another file system, or cannot be written.
+        OSError: The path cannot be written.
     """
     file.flush()
+    try:
+        _link_descriptor(file, path)
+    except FileExistsError:
+        raise
+    except OSError:
+        with tempfile.NamedTemporaryFile(dir=path.parent, prefix=f".{path.name}.", suffix=".tmp") as copy:
+            file.seek(0)
+            shutil.copyfileobj(file, copy)
+            copy.flush()
+            os.fsync(copy.fileno())
+            os.link(copy.name, path)
+
+
+def _link_descriptor(file: BinaryIO, path: Path) -> None:
     # With a directory descriptor, Python calls linkat(2). link(2) does not follow the symbolic links in this folder.
     descriptors = os.open("/proc/self/fd", os.O_RDONLY | os.O_DIRECTORY)
     try:

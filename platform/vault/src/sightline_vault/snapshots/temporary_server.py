@@ -19,7 +19,7 @@ import subprocess
 import tempfile
 import time
 from collections.abc import Callable, Iterator, Mapping
-from contextlib import contextmanager, suppress
+from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import BinaryIO, TypeVar
@@ -135,8 +135,8 @@ def run_temporary_server(
     _create_audit_folders(spec)
     _delete_leftovers(folder)
     place = Path(tempfile.mkdtemp(prefix=f"{_PREFIX}{os.getpid()}-", dir=folder)).absolute()
-    process: subprocess.Popen[bytes] | None = None
-    try:
+    with ExitStack() as cleanup:
+        cleanup.callback(shutil.rmtree, place, ignore_errors=True)
         crt, key = _write_certificate(place, now)
         api, cluster = _free_ports()
         config, log = place / "server.json", place / "server.log"
@@ -146,25 +146,35 @@ def run_temporary_server(
         # it (`handleAuditLogSetup` in vault/audit.go). Vault has no devices in its configuration.
         config.write_text(text(replace(spec, audit=()), 0, _places(place, api, cluster, (crt, key), environ)))
         env = {name: value for name, value in environ.items() if name.startswith(_PASSED)} | {"HOME": str(place)}
-        with log.open("wb") as out:
-            process = subprocess.Popen(  # noqa: S603 - the program that the caller names
-                [str(program), "server", f"-config={config}"],
-                cwd=place,
-                env=env,
-                stdin=subprocess.DEVNULL,
-                stdout=out,
-                stderr=subprocess.STDOUT,
-                preexec_fn=_end_with_parent,  # noqa: PLW1509 - one system call, and no lock is taken
-            )
+        process = _start([str(program), "server", f"-config={config}"], env, log, cleanup)
         client = VaultClient(Connection((f"https://127.0.0.1:{api}",), crt), retry=ONCE)
         server = TemporaryServer(client, "", process, log)
         _initialise(server)
         yield server
-    finally:
-        if process is not None:
-            process.kill()
-            process.wait()
-        shutil.rmtree(place, ignore_errors=True)
+
+
+def _start(command: list[str], env: Mapping[str, str], log: Path, cleanup: ExitStack) -> subprocess.Popen[bytes]:
+    """Start a process in the folder of its log. It ends with `cleanup`, or when this process is killed."""
+    has_prctl = hasattr(ctypes.CDLL(None), "prctl")
+    with log.open("wb") as out:
+        process = subprocess.Popen(  # noqa: S603 - the program that the caller names
+            command,
+            cwd=log.parent,
+            env=env,
+            stdin=subprocess.DEVNULL,
+            stdout=out,
+            stderr=subprocess.STDOUT,
+            preexec_fn=_end_with_parent if has_prctl else None,  # noqa: PLW1509 - one system call, and no lock is taken
+        )
+    cleanup.enter_context(process)
+    cleanup.callback(process.kill)
+    if not has_prctl:
+        # Only Linux has it. Elsewhere a shell reads a pipe, which is closed however this process ends.
+        script = ["/bin/sh", "-c", f"read line; kill -9 {process.pid}"]
+        watcher = subprocess.Popen(script, stdin=subprocess.PIPE, start_new_session=True)  # noqa: S603 - a fixed script
+        cleanup.enter_context(watcher)
+        cleanup.callback(watcher.kill)
+    return process
 
 
 def _create_audit_folders(spec: VaultClusterSpec) -> None:
@@ -235,8 +245,17 @@ def _delete_leftovers(folder: Path) -> None:
     """Delete the files of drills that were killed, as they contain the data of a cluster."""
     for leftover in folder.glob(f"{_PREFIX}*-*"):
         pid = leftover.name.removeprefix(_PREFIX).partition("-")[0]
-        if pid.isdigit() and not Path(f"/proc/{pid}").exists():
+        if pid.isdigit() and _has_ended(int(pid)):
             shutil.rmtree(leftover, ignore_errors=True)
+
+
+def _has_ended(pid: int) -> bool:
+    try:
+        os.kill(pid, 0)
+    except (OSError, OverflowError) as error:
+        # Other errors mean a process of another user, or a number that is no process ID.
+        return isinstance(error, ProcessLookupError)
+    return False
 
 
 def _free_ports() -> tuple[int, int]:
