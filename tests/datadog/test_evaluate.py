@@ -77,6 +77,13 @@ def test_no_events_are_no_data() -> None:
     assert evaluate_alert(Numbers()).state is State.NO_DATA
 
 
+def test_an_empty_short_window_burns_nothing() -> None:
+    """The alert ends when the traffic stops, although the long window still burns."""
+    result = evaluate_alert(Numbers({BAD: [(NOW - 3000, 500)], TOTAL: [(NOW - 3000, 1000)]}))
+    assert result.values["long"]["burn_rate"] == pytest.approx(500)
+    assert result.state is State.OK
+
+
 def test_a_counter_that_never_ticked_is_zero_not_a_gap() -> None:
     """No bad event was ever counted: that is a burn rate of 0."""
     result = evaluate_alert(Numbers({TOTAL: [(NOW - 60, 10)]}))

@@ -6,6 +6,7 @@ import json
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
+import click
 import pytest
 
 from sightline_core.console import Console
@@ -35,9 +36,10 @@ def remote(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Remote:
     return made
 
 
-def at_a_terminal(monkeypatch: pytest.MonkeyPatch, says: Callable[[], bool]) -> None:
+def at_a_terminal(monkeypatch: pytest.MonkeyPatch, says: Callable[[], str]) -> None:
+    """Answer the real prompt with the line that `says` returns."""
     monkeypatch.setattr("sys.stdin.isatty", lambda: True, raising=False)
-    monkeypatch.setattr("click.confirm", lambda *_, **__: says())
+    monkeypatch.setattr("click.termui.visible_prompt_func", lambda _: says())
 
 
 def test_without_a_terminal_yes_is_required(remote: Remote) -> None:
@@ -52,9 +54,9 @@ def test_without_a_terminal_yes_is_required(remote: Remote) -> None:
 def test_a_plan_that_became_stale_is_refused(remote: Remote, monkeypatch: pytest.MonkeyPatch) -> None:
     """If the remote state changes before the answer, nothing is applied."""
 
-    def meanwhile() -> bool:
+    def meanwhile() -> str:
         remote.request("POST", "/api/v1/slo", body=slo().body)
-        return True
+        return "y"
 
     at_a_terminal(monkeypatch, meanwhile)
     with pytest.raises(SightlineError, match="remote state changed"):
@@ -64,9 +66,18 @@ def test_a_plan_that_became_stale_is_refused(remote: Remote, monkeypatch: pytest
 
 def test_a_confirmed_plan_is_applied(remote: Remote, monkeypatch: pytest.MonkeyPatch) -> None:
     """If nothing changed in the meantime, a yes at the terminal is enough."""
-    at_a_terminal(monkeypatch, lambda: True)
+    at_a_terminal(monkeypatch, lambda: "y")
     assert run_push(REQUEST, Console.detect()) == 0
     assert remote.writes == 2
+
+
+@pytest.mark.parametrize("answer", ["n", "no", ""])
+def test_a_declined_plan_changes_nothing(remote: Remote, monkeypatch: pytest.MonkeyPatch, answer: str) -> None:
+    """Enter alone declines, too. Vault and EKS ask with the same function."""
+    at_a_terminal(monkeypatch, lambda: answer)
+    with pytest.raises(click.Abort):
+        run_push(REQUEST, Console.detect())
+    assert remote.writes == 0
 
 
 @pytest.mark.parametrize(("visible", "on_stderr"), [(True, 0), (False, 1)])
@@ -79,7 +90,7 @@ def test_the_user_sees_the_plan_once(
     visible: bool,
 ) -> None:
     """The question does not repeat a plan that stdout shows; if stdout is a file, it needs the plan beside it."""
-    at_a_terminal(monkeypatch, lambda: True)
+    at_a_terminal(monkeypatch, lambda: "y")
     console = Console.detect()
     console.results_visible = visible
     assert run_push(REQUEST, console) == 0

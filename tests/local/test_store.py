@@ -58,6 +58,14 @@ def test_a_closed_store_can_be_opened_again(tmp_path: Path) -> None:
     second.close()
 
 
+@pytest.mark.parametrize("answer", ["n", ""])
+def test_a_declined_reset_deletes_nothing(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, answer: str) -> None:
+    (tmp_path / "config.sqlite").touch()
+    monkeypatch.setattr("click.termui.visible_prompt_func", lambda _: answer)
+    assert run(["local", "reset", "--data", str(tmp_path)]) == 130
+    assert (tmp_path / "config.sqlite").exists()
+
+
 @pytest.mark.slow
 def test_reset_empties_a_folder_that_cannot_be_removed(tmp_path: Path) -> None:
     """A plain folder is removed; a link, like a mount point, is only emptied."""

@@ -17,18 +17,60 @@ from sightline_investigation.spans.duckdb_tables import MS, Database
 from sightline_investigation.spans.findings import SUPPORTING_SCORE, Finding, score_shares
 
 _QUANTILES = {0.5: "median", 0.75: "p75", 0.9: "p90", 0.95: "p95", 0.98: "p98", 0.995: "p99.5"}
+_MEDIAN = 0.5
+
+# The size of a rise, where 1 is enough for a cause. The values here and below were tuned on recorded incidents, so
+# run benchmarks/investigate.py and investigate_nezha.py after changing one.
+_MIN_RATIO = 2.5
+"""The factor of a rise whose size is 1."""
+_TAIL = 0.9
+_MIN_TAIL_RATIO = 4
+"""The same for the quantiles from `_TAIL` on, which vary more."""
+_NOISE_MS = 5
+"""Added to both sides of a ratio, so that a rise from 1 to 3 ms is small."""
+_SHARE_OF_TRACE = 0.1
+"""Also added to both sides: time that is small beside its whole trace matters less."""
+_MIN_ADDED_SHARE = 0.5
+"""A median that adds this share to its whole trace has the size 1, whatever its own factor."""
+_MIN_TRACE_MS = 100
+"""For that rule, a shorter trace counts as this long."""
+_MAX_ADDED_SIZE = 1.5
+"""The largest size that this rule gives."""
+
+# The evidence that a rise is not chance.
 _MIN_SLOW = 3
+"""Fewer slow traces than this prove nothing."""
+_MAX_BURST_SHARE = 0.25
+"""If slow traces fall into a smaller share of the seconds with traffic, each such second counts only once."""
 _MIN_LASTING_SHARE = 0.8
-_MAX_PAUSE_RATIO = 30
+"""A rise is lasting if this share of the traces is slow, from the first slow one on."""
+_LASTING_SIZE = 1.2
+"""Beyond this size, the evidence of a lasting rise is weighted in proportion to the size."""
+_PASSING_SIZE = 3
+"""The size at which the evidence of any other rise has the weight 1."""
+_MIN_PASSING_WEIGHT = 0.7
+"""The weight of that evidence for the smallest sizes."""
 _PAUSE_WEIGHT = 0.7
 """The weight of evidence inside a service, where garbage collection and throttling delay several requests."""
-_NOISE_MS = 5
-_SHARE_OF_TRACE = 0.1
-"""Time that is small beside its whole trace matters less."""
-_MIN_RATIO, _MIN_TAIL_RATIO, _TAIL = 2.5, 4, 0.9
+_MAX_PAUSE_RATIO = 30
+"""A rise by this factor is too large for such a pause, and keeps its weight."""
+
+# The score, and the service that gets it.
+_SIZE_EXPONENT = 1.5
+"""Sizes are logarithms; this power sets large rises further apart from small ones."""
 _MAX_SCORE = 9
 """Below that of errors: a call that times out is slow, too."""
+_MIN_QUANTILE_GAIN = 1.25
+"""A lower quantile describes more requests. Once it names a cause, a higher one must beat it by this factor."""
+_COST_EXPONENT = 0.25
+"""A rise that costs a sixteenth of the time of the costliest keeps half of its score above `MIN_SCORE`."""
+_ALL_TIME_SCORE = 5
+"""The score of a part without a baseline that takes all the time; so a fifth of the time names a cause."""
 _MIN_SERVICES = 4
+"""With fewer services, a common slowdown cannot be told from a fault in some of them."""
+_MIN_SIMILAR_RISE = 0.25
+"""Another connection counts as slow, too, if it rose by this share of a slow one's rise."""
+
 _TIMES = f"""
 CREATE TABLE times AS
 WITH own AS (FROM spans WHERE counted AND peer IS NULL),
@@ -92,7 +134,8 @@ def compare_durations(sample: Database, *, name_slowest: bool) -> tuple[list[Fin
     costs = {s.key: max(sum(s.after) - len(s.after) * median(s.before), 1) for s in compared if s.key in by_key}
     for key, finding in by_key.items():
         score = finding.change.score
-        score = min(score, MIN_SCORE + max(score - MIN_SCORE, 0) * (costs[key] / max(costs.values())) ** 0.25)
+        weight = (costs[key] / max(costs.values())) ** _COST_EXPONENT
+        score = min(score, MIN_SCORE + max(score - MIN_SCORE, 0) * weight)
         by_key[key] = replace(finding, change=replace(finding.change, score=score))
     findings = list(_assign(compared, by_key))
     if name_slowest:
@@ -100,7 +143,8 @@ def compare_durations(sample: Database, *, name_slowest: bool) -> tuple[list[Fin
         for series in listed:
             if len(series.before) < _MIN_SLOW and series.part != "store":
                 now = median(series.after)
-                findings.append(_describe(series, 0.5, (None, now), now, 5 * sum(series.after) / total))
+                score = _ALL_TIME_SCORE * sum(series.after) / total
+                findings.append(_describe(series, _MEDIAN, (None, now), now, score))
     return findings, common[0]
 
 
@@ -113,7 +157,7 @@ def _find_common_factors(compared: Sequence[_Series]) -> list[float]:
     if len(ratios) < _MIN_SERVICES:
         return [1.0] * len(_QUANTILES)
     by_service = [np.median(factors, axis=0) for factors in ratios.values()]
-    return [max(float(factor), 1) for factor in np.quantile(by_service, 0.5, axis=0, method="lower")]
+    return [max(float(factor), 1) for factor in np.quantile(by_service, _MEDIAN, axis=0, method="lower")]
 
 
 def _compare(series: _Series, common: Sequence[float]) -> Finding | None:
@@ -126,26 +170,28 @@ def _compare(series: _Series, common: Sequence[float]) -> Finding | None:
         floor = (_NOISE_MS + _SHARE_OF_TRACE * series.trace_ms) * factor
         ratio = (now + floor) / (expected + floor)
         size = math.log(ratio, _MIN_RATIO if quantile < _TAIL else _MIN_TAIL_RATIO)
-        if quantile == 0.5:
+        if quantile == _MEDIAN:
             # Half as much again is a lot, if this part is most of the trace.
-            size = max(size, min(2 * (now - expected) / max(series.trace_ms, 100, expected), 1.5))
+            added_share = (now - expected) / max(series.trace_ms, _MIN_TRACE_MS, expected)
+            size = max(size, min(added_share / _MIN_ADDED_SHARE, _MAX_ADDED_SIZE))
         if size < SUPPORTING_SCORE:
             continue
+        # A trace is slow from the geometric mean of the old and the new level on.
         slow_ms = (expected + floor) * math.sqrt(ratio) - floor
         slow = after >= slow_ms
         # One pause delays many requests at once.
         bursts = len(set(seconds[slow])) / len(set(seconds))
-        count = min(int(slow.sum()), len(set(seconds[slow]))) if bursts < 0.25 else int(slow.sum())
+        count = min(int(slow.sum()), len(set(seconds[slow]))) if bursts < _MAX_BURST_SHARE else int(slow.sum())
         earlier = int((before * factor >= slow_ms).sum())
         if count < _MIN_SLOW or count / len(after) <= earlier / len(before):
             continue
         # Chance explains a few slower requests, but hardly that all are much slower from some time on.
         lasting = slow[slow.argmax() :].mean() >= _MIN_LASTING_SHARE or slow[-_MIN_SLOW - 1 :].all()
-        weight = max(size / 1.2, 1) if lasting else max(size / 3, 0.7)
+        weight = max(size / _LASTING_SIZE, 1) if lasting else max(size / _PASSING_SIZE, _MIN_PASSING_WEIGHT)
         weight *= _PAUSE_WEIGHT if series.part == "self" and ratio < _MAX_PAUSE_RATIO else 1
         evidence = score_shares(earlier, len(before), count, len(after)) * weight
-        score = min(size**1.5, evidence, _MAX_SCORE)
-        if score > best_score * (1.25 if best_score >= MIN_SCORE else 1):
+        score = min(size**_SIZE_EXPONENT, evidence, _MAX_SCORE)
+        if score > best_score * (_MIN_QUANTILE_GAIN if best_score >= MIN_SCORE else 1):
             best, best_score = _describe(series, quantile, (usual, now), slow_ms, score), score
     return best
 
@@ -179,7 +225,7 @@ def _assign(compared: Sequence[_Series], by_key: dict[int, Finding]) -> Iterator
             change = replace(change, suffers_from=tuple(store for store in shared if series.service in shared[store]))
         elif series.part in {"network", "external"}:
             at_caller, at_callee = (
-                sum(rises.get(key, 0) >= rises[series.key] / 4 for key in connections[end])
+                sum(rises.get(key, 0) >= rises[series.key] * _MIN_SIMILAR_RISE for key in connections[end])
                 for end in (series.other, series.service)
             )
             if at_caller > at_callee and 2 * at_caller > len(connections[series.other]):
