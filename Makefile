@@ -74,9 +74,10 @@ test-promtool: install # the rules of each kind of SLI, and every exported test 
 test-isolated: install browser # the tests of each extra in an environment with only that extra
 	@$(BROWSER) $(CLEAN) $(PY) .make/isolated $(ARGS)
 
-lint: install ## ruff, mypy, import-linter, deptry
+lint: install ## ruff, mypy, import-linter, deptry, and Biome for the console
 	@.venv/bin/ruff format --check --quiet $(SOURCES) || { echo "run: make format" >&2; exit 1; }
 	@.venv/bin/ruff check --quiet $(SOURCES)
+	@$(PY) .make/console lint
 	@.venv/bin/lint-imports --no-cache
 	@.venv/bin/deptry --no-ansi $(PACKAGES)
 	@$(MAKE) --no-print-directory types
@@ -84,9 +85,10 @@ lint: install ## ruff, mypy, import-linter, deptry
 types: install # mypy, strict, on the source
 	@.venv/bin/mypy --num-workers $(MYPY_WORKERS) --no-error-summary $(PACKAGES)
 
-format: install ## format the code, and apply the fixes of ruff
+format: install ## format the code, and apply the fixes of ruff and Biome
 	@.venv/bin/ruff format --quiet $(SOURCES)
 	@.venv/bin/ruff check --fix --quiet $(SOURCES)
+	@$(PY) .make/console format
 
 docs: install ## build the manual as a site, strictly (ARGS=serve shows it)
 	@$(PY) .make/docs $(ARGS)

@@ -1,10 +1,11 @@
 // Bundles the console: one script, one style sheet, one page, all of them files of the backend.
 import { build } from "esbuild";
 import { copyFileSync, mkdirSync, readFileSync, readdirSync, rmSync } from "node:fs";
+import { fileURLToPath } from "node:url";
 import { gzipSync } from "node:zlib";
 
 const MOST_SCRIPT = 100 * 1024;
-const out = new URL("../src/sightline_local/console/static/", import.meta.url).pathname;
+const out = fileURLToPath(new URL("../src/sightline_local/console/static/", import.meta.url));
 
 rmSync(out, { recursive: true, force: true });
 mkdirSync(out, { recursive: true });
@@ -27,5 +28,5 @@ if (size > MOST_SCRIPT) {
   console.error(`error: the scripts are ${size} bytes gzipped, above the budget of ${MOST_SCRIPT}`);
   process.exit(1);
 }
-copyFileSync("src/icon.svg", out + "icon.svg");
-copyFileSync("src/index.html", out + "index.html");
+copyFileSync("src/icon.svg", `${out}icon.svg`);
+copyFileSync("src/index.html", `${out}index.html`);

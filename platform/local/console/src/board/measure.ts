@@ -1,5 +1,13 @@
 // Runs the requests of a widget, with the values of the board's variables.
-import { type Question, type ValueRow, chooseInterval, labelOf, querySeries, queryUnit, queryValues } from "../data/series.ts";
+import {
+  type Question,
+  type ValueRow,
+  chooseInterval,
+  labelOf,
+  querySeries,
+  queryUnit,
+  queryValues,
+} from "../data/series.ts";
 import type { Board, BoardFormula, BoardQuery, BoardRequest, Definition, Unit } from "../data/types.ts";
 import { CURRENCY_CODES, NO_UNIT } from "../data/units.ts";
 import type { Timeseries } from "../ui/groups.tsx";
@@ -51,7 +59,10 @@ function splitQueries(text: string): string[] {
 }
 
 function buildQuestion(request: BoardRequest, { variables, from, to }: Selection): Question {
-  const legacy: BoardQuery[] = splitQueries(request.q ?? "").map((query) => ({ query, aggregator: request.aggregator ?? "avg" }));
+  const legacy: BoardQuery[] = splitQueries(request.q ?? "").map((query) => ({
+    query,
+    aggregator: request.aggregator ?? "avg",
+  }));
   const queries = (request.queries ?? legacy).map((query, at) => ({
     name: `query${at + 1}`,
     data_source: "metrics",
@@ -60,20 +71,37 @@ function buildQuestion(request: BoardRequest, { variables, from, to }: Selection
     ...(query.search && { search: { query: fillVariables(query.search.query ?? "", variables) } }),
   }));
   if (queries.length === 0) throw new Error("This widget has no supported query.");
-  const findAlias = (at: number) => request.metadata?.find((entry) => entry.expression.trim() === legacy[at]?.query)?.alias_name;
-  const formulas = request.formulas?.length ? request.formulas : queries.map((query, at) => ({ formula: query.name, alias: findAlias(at) || query.query || query.name }));
-  return { queries, formulas: formulas.map((formula) => ({ ...formula, formula: fillVariables(formula.formula, variables) })), from, to };
+  const findAlias = (at: number) =>
+    request.metadata?.find((entry) => entry.expression.trim() === legacy[at]?.query)?.alias_name;
+  const formulas = request.formulas?.length
+    ? request.formulas
+    : queries.map((query, at) => ({ formula: query.name, alias: findAlias(at) || query.query || query.name }));
+  return {
+    queries,
+    formulas: formulas.map((formula) => ({ ...formula, formula: fillVariables(formula.formula, variables) })),
+    from,
+    to,
+  };
 }
 
 /** The label and unit of a formula: the widget's own unit, or else that of its metrics. */
-async function describe(formula: BoardFormula, question: Question, definition: Definition, signal: AbortSignal): Promise<Values["columns"][number]> {
+async function describe(
+  formula: BoardFormula,
+  question: Question,
+  definition: Definition,
+  signal: AbortSignal,
+): Promise<Values["columns"][number]> {
   const label = formula.alias ?? formula.formula;
   const given = formula.number_format?.unit;
-  if (given?.unit_name) return { label, unit: { ...NO_UNIT, name: given.unit_name, per: given.per_unit_name ?? "" }, suffix: "" };
+  if (given?.unit_name)
+    return { label, unit: { ...NO_UNIT, name: given.unit_name, per: given.per_unit_name ?? "" }, suffix: "" };
   const suffix = given?.label ?? definition.custom_unit;
   if (suffix && CURRENCY_CODES.has(suffix)) return { label, unit: { ...NO_UNIT, name: suffix }, suffix: "" };
   if (suffix) return { label, unit: NO_UNIT, suffix };
-  const whole = formula.formula.replace(/[A-Za-z_]\w*/g, (name) => question.queries.find((query) => query.name === name)?.query ?? name);
+  const whole = formula.formula.replace(
+    /[A-Za-z_]\w*/g,
+    (name) => question.queries.find((query) => query.name === name)?.query ?? name,
+  );
   return { label, unit: await queryUnit(whole, signal), suffix: "" };
 }
 
@@ -84,33 +112,58 @@ function describeAll(question: Question, definition: Definition, signal: AbortSi
 /** The tags that a query is grouped by, in its own order. */
 function listGroupKeys(query: BoardQuery): string[] {
   if (Array.isArray(query.group_by)) return query.group_by.map((group) => group.facet);
-  return /\bby\s*\{([^}]*)/.exec(query.query ?? "")?.[1]?.split(",").map((key) => key.trim()) ?? [];
+  return (
+    /\bby\s*\{([^}]*)/
+      .exec(query.query ?? "")?.[1]
+      ?.split(",")
+      .map((key) => key.trim()) ?? []
+  );
 }
 
-export async function measureValues(definition: Definition, selection: Selection, signal: AbortSignal): Promise<Values> {
+export async function measureValues(
+  definition: Definition,
+  selection: Selection,
+  signal: AbortSignal,
+): Promise<Values> {
   const request = definition.requests?.[0] ?? {};
   const question = buildQuestion(request, selection);
   // A top list or a sunburst has the groups of all queries of a `q` as its rows.
   if (!request.queries && question.queries.length > 1 && ["toplist", "sunburst"].includes(definition.type)) {
-    const parts = await Promise.all(splitQueries(request.q ?? "").map((q) => measureValues({ ...definition, requests: [{ ...request, q }] }, selection, signal)));
+    const parts = await Promise.all(
+      splitQueries(request.q ?? "").map((q) =>
+        measureValues({ ...definition, requests: [{ ...request, q }] }, selection, signal),
+      ),
+    );
     const sameUnit = new Set(parts.map((part) => JSON.stringify(part.columns[0]?.unit))).size === 1;
     return {
       columns: [(sameUnit && parts[0]?.columns[0]) || { label: "", unit: NO_UNIT, suffix: "" }],
-      rows: parts.flatMap((part) => part.rows.map((row) => ({ ...row, tags: [`query:${part.columns[0]?.label}`, ...row.tags] }))),
+      rows: parts.flatMap((part) =>
+        part.rows.map((row) => ({ ...row, tags: [`query:${part.columns[0]?.label}`, ...row.tags] })),
+      ),
     };
   }
   const [columns, rows] = await Promise.all([describeAll(question, definition, signal), queryValues(question, signal)]);
   const keys = listGroupKeys(question.queries[0] ?? {});
   const position = (tag: string) => keys.indexOf(tag.slice(0, tag.indexOf(":")));
-  return { columns, rows: rows.map((row) => ({ ...row, tags: row.tags.toSorted((one, other) => position(one) - position(other)) })) };
+  return {
+    columns,
+    rows: rows.map((row) => ({ ...row, tags: row.tags.toSorted((one, other) => position(one) - position(other)) })),
+  };
 }
 
-export async function measureSeries(definition: Definition, selection: Selection, signal: AbortSignal): Promise<Timeseries> {
+export async function measureSeries(
+  definition: Definition,
+  selection: Selection,
+  signal: AbortSignal,
+): Promise<Timeseries> {
   const questions = (definition.requests ?? []).map((request) => buildQuestion(request, selection));
   const interval = chooseInterval({ ...selection, queries: questions.flatMap((question) => question.queries) });
   const several = questions.flatMap((question) => question.formulas).length > 1;
   const answers = questions.map(async (question) => {
-    const [columns, found] = await Promise.all([describeAll(question, definition, signal), querySeries(question, interval, signal)]);
+    const [columns, found] = await Promise.all([
+      describeAll(question, definition, signal),
+      querySeries(question, interval, signal),
+    ]);
     return found.map((series) => {
       const { label = "", unit = NO_UNIT, suffix = "" } = columns[series.formula] ?? {};
       const words = [(several || series.tags.length === 0) && label, labelOf(series.tags)];

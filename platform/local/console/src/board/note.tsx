@@ -13,13 +13,19 @@ export function Note({ content }: { content: string }): JSX.Element {
   return (
     <>
       {error && <p class="unknown">{error.message}</p>}
-      <p class="note" aria-busy={!error}>{content}</p>
+      <p class="note" aria-busy={!error}>
+        {content}
+      </p>
     </>
   );
 }
 
 export function ImageLink({ url }: { url: string }): JSX.Element {
-  const label = `Image: ${url.startsWith("data:") ? "embedded" : url.split(/[?#]/)[0]?.split("/").findLast(Boolean) ?? "no address"}`;
+  const label = `Image: ${url.startsWith("data:") ? "embedded" : (url.split(/[?#]/)[0]?.split("/").findLast(Boolean) ?? "no address")}`;
   if (!/^https?:\/\//i.test(url)) return <p class="unknown">{label} (only shown in Datadog)</p>;
-  return <a href={url} title={url} target="_blank" rel="noopener noreferrer">{label}</a>;
+  return (
+    <a href={url} title={url} target="_blank" rel="noopener noreferrer">
+      {label}
+    </a>
+  );
 }

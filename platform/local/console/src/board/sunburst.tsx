@@ -36,15 +36,23 @@ function buildSlices(rows: ValueRow[], parent?: Slice): Slice[] {
   return groups.flatMap(([label, members], at) => {
     const slice = { label, depth, start, value: sum(members), hue: parent?.hue ?? at };
     start += slice.value;
-    return [slice, ...buildSlices(members.filter((row) => row.tags.length > depth + 1), slice)];
+    return [
+      slice,
+      ...buildSlices(
+        members.filter((row) => row.tags.length > depth + 1),
+        slice,
+      ),
+    ];
   });
 }
 
 /** A sector of a ring; `from` and `to` are turns, clockwise from the top. */
 function drawSector(from: number, to: number, inner: number, outer: number): string {
-  const point = (turns: number, radius: number) => `${radius * Math.sin(2 * Math.PI * turns)} ${-radius * Math.cos(2 * Math.PI * turns)}`;
+  const point = (turns: number, radius: number) =>
+    `${radius * Math.sin(2 * Math.PI * turns)} ${-radius * Math.cos(2 * Math.PI * turns)}`;
   // In two halves, since one arc cannot be a whole circle.
-  const arc = (end: number, radius: number, sweep: number) => [(from + to) / 2, end].map((turns) => `A${radius} ${radius} 0 0 ${sweep} ${point(turns, radius)}`).join("");
+  const arc = (end: number, radius: number, sweep: number) =>
+    [(from + to) / 2, end].map((turns) => `A${radius} ${radius} 0 0 ${sweep} ${point(turns, radius)}`).join("");
   return `M${point(from, outer)}${arc(to, outer, 1)}L${point(to, inner)}${arc(from, inner, 0)}Z`;
 }
 
@@ -53,7 +61,10 @@ export function Sunburst({ data, definition }: Props): JSX.Element {
   const groups = selectRows({ data, definition }, Infinity);
   // Several formulas are the innermost ring.
   const parts = data.columns.flatMap((column, at) =>
-    groups.map((row) => ({ tags: data.columns.length > 1 ? [`formula:${column.label}`, ...row.tags] : row.tags, values: [row.values[at] ?? 0] })),
+    groups.map((row) => ({
+      tags: data.columns.length > 1 ? [`formula:${column.label}`, ...row.tags] : row.tags,
+      values: [row.values[at] ?? 0],
+    })),
   );
   const rows = parts.filter((row) => sum([row]) > 0);
   if (rows.length === 0) return <p class="muted">No value is above 0.</p>;
@@ -66,16 +77,33 @@ export function Sunburst({ data, definition }: Props): JSX.Element {
     <div class="rings">
       <svg viewBox="-50 -50 100 100" aria-hidden="true">
         {slices.map(({ label, depth, start, value, hue }, at) => (
-          <path key={at} class={`hue${hue}`} opacity={0.7 ** depth} d={drawSector(start / total, (start + value) / total, HOLE_RADIUS + depth * width, HOLE_RADIUS + (depth + 1) * width)}>
-            <title>{label}: {show(value)}</title>
+          <path
+            key={at}
+            class={`hue${hue}`}
+            opacity={0.7 ** depth}
+            d={drawSector(
+              start / total,
+              (start + value) / total,
+              HOLE_RADIUS + depth * width,
+              HOLE_RADIUS + (depth + 1) * width,
+            )}
+          >
+            <title>
+              {label}: {show(value)}
+            </title>
           </path>
         ))}
       </svg>
       <ul tabIndex={0} aria-label={definition.title || "Shares"}>
-        {!definition.hide_total && <li><span>Total</span> <b>{show(total)}</b> <small /></li>}
+        {!definition.hide_total && (
+          <li>
+            <span>Total</span> <b>{show(total)}</b> <small />
+          </li>
+        )}
         {slices.map(({ label, depth, value, hue }, at) => (
           <li key={at} style={{ paddingLeft: `${depth}em` }}>
-            <i class={`hue${hue}`} /> <span>{label}</span> <b>{show(value)}</b> <small>{percent((100 * value) / total, 1)}</small>
+            <i class={`hue${hue}`} /> <span>{label}</span> <b>{show(value)}</b>{" "}
+            <small>{percent((100 * value) / total, 1)}</small>
           </li>
         ))}
         {omitted > 0 && <li class="muted">Without {plural(omitted, "group")} below 0 or beyond the widget's limit.</li>}

@@ -15,7 +15,11 @@ export interface Props {
 const TOP_ROWS = 10;
 const TABLE_ROWS = 100;
 
-export function format(value: number | null | undefined, column: Values["columns"][number] | undefined, digits?: number): string {
+export function format(
+  value: number | null | undefined,
+  column: Values["columns"][number] | undefined,
+  digits?: number,
+): string {
   if (value === null || value === undefined || !column) return NONE;
   return `${quantity(value, column.unit, digits)} ${column.suffix}`.trim();
 }
@@ -34,7 +38,12 @@ export function selectRows({ data, definition }: Props, usual: number): Values["
 
 export function QueryValue({ data, definition }: Props): JSX.Element {
   const value = data.rows[0]?.values[0] ?? null;
-  if (value === null) return <p class="value"><small>No data</small></p>;
+  if (value === null)
+    return (
+      <p class="value">
+        <small>No data</small>
+      </p>
+    );
   const digits = Math.min(Math.max(definition.precision ?? 2, 0), 10);
   const [number = "", unit] = format(value, data.columns[0], digits).split(/\s(.*)/s);
   return (
@@ -72,16 +81,22 @@ export function QueryTable(props: Props): JSX.Element {
           <tr>
             <th scope="col">{rows[0]?.tags.map((tag) => tag.split(":")[0]).join(", ") || "Group"}</th>
             {columns.map((column, at) => (
-              <th key={at} scope="col" class="num">{column.label}</th>
+              <th key={at} scope="col" class="num">
+                {column.label}
+              </th>
             ))}
           </tr>
         </thead>
         <tbody>
           {rows.map((row) => (
             <tr key={row.tags.join()}>
-              <th scope="row" class="wrap">{labelOf(row.tags) || "all"}</th>
+              <th scope="row" class="wrap">
+                {labelOf(row.tags) || "all"}
+              </th>
               {columns.map((column, at) => (
-                <td key={at} class="num">{format(row.values[at], column)}</td>
+                <td key={at} class="num">
+                  {format(row.values[at], column)}
+                </td>
               ))}
             </tr>
           ))}

@@ -110,7 +110,11 @@ function Measured<T>(props: {
 function TimeseriesView({ data, definition }: { data: Timeseries; definition: Definition }): JSX.Element {
   const marks = (definition.markers ?? []).flatMap((marker) => {
     const value = Number(/^y\s*=\s*(\S+)$/.exec(marker.value)?.[1]);
-    const colour = marker.display_type?.startsWith("error") ? "--bad" : marker.display_type?.startsWith("warning") ? "--warn-fill" : "--muted";
+    const colour = marker.display_type?.startsWith("error")
+      ? "--bad"
+      : marker.display_type?.startsWith("warning")
+        ? "--warn-fill"
+        : "--muted";
     return Number.isFinite(value) ? [{ value, label: marker.label || marker.value, colour }] : [];
   });
   const bars = definition.requests?.[0]?.display_type === "bars";
@@ -123,7 +127,9 @@ function SloWidget({ id }: { id: string }): JSX.Element {
   if (!row) return <p class="muted">{live.data ? `SLO ${id} not found.` : "…"}</p>;
   return (
     <div class="slo-widget">
-      <p class="value">{percent(row.sli, 2)} <small>good in {coverage(row)}</small></p>
+      <p class="value">
+        {percent(row.sli, 2)} <small>good in {coverage(row)}</small>
+      </p>
       <p>
         <a href={link(["slos", row.id])}>target {percent(row.target, 3)}</a> <SloBadge row={row} />{" "}
         {row.alerting.length > 0 && <Badge state="ALERT" text={plural(row.alerting.length, "alert")} />}

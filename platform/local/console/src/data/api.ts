@@ -27,7 +27,11 @@ export async function ask<T>(path: string, signal?: AbortSignal, body?: object):
   if (response.ok) return (await response.json()) as T;
   if (response.status === 403) throw new AskError(403, "A key is required: open the console once with /?key=…");
   const refusal = ((await response.json().catch(() => null)) ?? {}) as { errors?: string[] };
-  throw new AskError(response.status, refusal.errors?.join("; ") || `The backend responded with status ${response.status}`, refusal);
+  throw new AskError(
+    response.status,
+    refusal.errors?.join("; ") || `The backend responded with status ${response.status}`,
+    refusal,
+  );
 }
 
 /** Append parameters to a path, without empty ones. */

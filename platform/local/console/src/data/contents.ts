@@ -36,7 +36,8 @@ async function load(opening: boolean): Promise<void> {
     services.value = names.toSorted();
     environments.value = envs;
     // A console that is already open stays at the present when data stops: that may be the outage.
-    if (opening || dataEnd.value !== null) dataEnd.value = last !== null && (!received || now - last > OLD_MS) ? last : null;
+    if (opening || dataEnd.value !== null)
+      dataEnd.value = last !== null && (!received || now - last > OLD_MS) ? last : null;
   } catch {
     // The pages report a backend that cannot be reached.
   }

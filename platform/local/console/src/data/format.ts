@@ -24,7 +24,11 @@ export function exact(value: number | null | undefined, digits?: number): string
 
 /** A length of time in its largest whole unit: "5 min", "90 s". */
 export function period(seconds: number): string {
-  const sizes: [number, string][] = [[86_400, "d"], [3600, "h"], [60, "min"]];
+  const sizes: [number, string][] = [
+    [86_400, "d"],
+    [3600, "h"],
+    [60, "min"],
+  ];
   const [size, unit] = sizes.find(([size]) => seconds % size === 0) ?? [1, "s"];
   return `${seconds / size} ${unit}`;
 }
@@ -34,7 +38,8 @@ const formats: Intl.NumberFormat[] = [];
 const significant = new Intl.NumberFormat("en-US", { maximumSignificantDigits: 3 });
 
 function trim(value: number, digits: number): string {
-  return (formats[digits] ??= new Intl.NumberFormat("en-US", { maximumFractionDigits: digits })).format(value);
+  formats[digits] ??= new Intl.NumberFormat("en-US", { maximumFractionDigits: digits });
+  return formats[digits].format(value);
 }
 
 export function percent(value: number | null | undefined, digits = 2): string {
@@ -79,7 +84,9 @@ export function moment(atMs: number | null, withMs = false): string {
   if (atMs === null) return NONE;
   const at = new Date(atMs);
   const time = clock(atMs, withMs);
-  return at.toDateString() === new Date().toDateString() ? time : `${at.toLocaleDateString("en-GB", { day: "numeric", month: "short" })} ${time}`;
+  return at.toDateString() === new Date().toDateString()
+    ? time
+    : `${at.toLocaleDateString("en-GB", { day: "numeric", month: "short" })} ${time}`;
 }
 
 export function full(atMs: number): string {
@@ -95,7 +102,7 @@ export function ago(atMs: number | null): string {
   return `${Math.floor(seconds / 86400)} d`;
 }
 
-export function plural(value: number, one: string, many = one + "s"): string {
+export function plural(value: number, one: string, many = `${one}s`): string {
   return `${exact(value)} ${value === 1 ? one : many}`;
 }
 

@@ -49,7 +49,8 @@ export function useLive<T>(
       } catch (error) {
         if (stopped || mine.signal.aborted) return;
         failures += 1;
-        const told = error instanceof AskError ? error : new AskError(0, error instanceof Error ? error.message : String(error));
+        const told =
+          error instanceof AskError ? error : new AskError(0, error instanceof Error ? error.message : String(error));
         // Another question's answer must not pass for this one's.
         const gone = (told.status >= 400 && told.status < 500) || state.value.key !== key;
         state.value = { key, at: state.value.at, data: gone ? null : state.value.data, error: told, stale: true };
@@ -96,5 +97,7 @@ export function useHeld<T>(key: string, value: T | null): { value: T | null; rel
 function reading(): boolean {
   const focused = document.activeElement;
   const selected = window.getSelection()?.toString() !== "";
-  return window.scrollY > 60 || selected || !!focused?.closest("[data-rows]") || !!document.querySelector("[data-open]");
+  return (
+    window.scrollY > 60 || selected || !!focused?.closest("[data-rows]") || !!document.querySelector("[data-open]")
+  );
 }

@@ -29,7 +29,7 @@ window.addEventListener("hashchange", () => {
 });
 
 export function link(path: string[], query: Query = {}): string {
-  return withQuery("#/" + path.map(encodeURIComponent).join("/"), query);
+  return withQuery(`#/${path.map(encodeURIComponent).join("/")}`, query);
 }
 
 /** Change some of the query, keep the rest; with `replace` no step back leads to what was before. */

@@ -30,7 +30,9 @@ const MAX_POINTS = 90;
 
 /** The seconds between the points of a chart: what a query's `.rollup()` says, or what suits the time range. */
 export function chooseInterval({ queries, from, to }: Omit<Question, "formulas">): number {
-  const rollups = queries.flatMap((query) => [...(query.query ?? "").matchAll(/\.rollup\([^)\d]*(\d+)/g)].map((match) => Number(match[1])));
+  const rollups = queries.flatMap((query) =>
+    [...(query.query ?? "").matchAll(/\.rollup\([^)\d]*(\d+)/g)].map((match) => Number(match[1])),
+  );
   if (rollups.length > 0) return Math.max(Math.min(...rollups), 10);
   return INTERVALS.find((interval) => (to - from) / 1000 / interval <= MAX_POINTS) ?? 86_400;
 }
@@ -43,11 +45,11 @@ async function post<T>(kind: string, attributes: object, signal: AbortSignal): P
 export async function querySeries(question: Question, interval: number, signal: AbortSignal): Promise<Series[]> {
   // The first interval is asked for whole: a part of it would look like a rise.
   const from = question.from - (question.from % (interval * 1000));
-  const found = await post<{ series: { group_tags: string[]; query_index: number }[]; times: number[]; values: (number | null)[][] }>(
-    "timeseries",
-    { ...question, from, interval: interval * 1000 },
-    signal,
-  );
+  const found = await post<{
+    series: { group_tags: string[]; query_index: number }[];
+    times: number[];
+    values: (number | null)[][];
+  }>("timeseries", { ...question, from, interval: interval * 1000 }, signal);
   return found.series.map((series, row) => ({
     formula: series.query_index,
     tags: series.group_tags,
@@ -58,7 +60,9 @@ export async function querySeries(question: Question, interval: number, signal: 
 export async function queryValues(question: Question, signal: AbortSignal): Promise<ValueRow[]> {
   const { columns } = await post<{ columns: Column[] }>("scalar", question, signal);
   return (columns[0]?.values ?? []).map((_, row) => ({
-    tags: columns.flatMap((column) => (column.type === "group" ? [`${column.name}:${column.values[row]?.join(", ")}`] : [])),
+    tags: columns.flatMap((column) =>
+      column.type === "group" ? [`${column.name}:${column.values[row]?.join(", ")}`] : [],
+    ),
     values: columns.flatMap((column) => (column.type === "number" ? [column.values[row] ?? null] : [])),
   }));
 }

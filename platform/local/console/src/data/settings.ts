@@ -25,7 +25,7 @@ export function isDark(): boolean {
 }
 
 function paint(): void {
-  document.documentElement.dataset["theme"] = isDark() ? "dark" : "light";
+  document.documentElement.dataset.theme = isDark() ? "dark" : "light";
   painted.value = painted.peek() + 1;
 }
 

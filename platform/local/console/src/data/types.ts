@@ -265,7 +265,16 @@ export type NodeKind = "service" | "database" | "queue" | "external";
 export interface ServiceMap {
   /** `service` is unique; `name` is what an investigation calls the node. */
   nodes: { service: string; name: string; kind: NodeKind; requests: number; errors: number; unanswered: number }[];
-  edges: { from: string; to: string; from_kind: NodeKind; to_kind: NodeKind; calls: number; errors: number; unanswered: number; p95_ms: number }[];
+  edges: {
+    from: string;
+    to: string;
+    from_kind: NodeKind;
+    to_kind: NodeKind;
+    calls: number;
+    errors: number;
+    unanswered: number;
+    p95_ms: number;
+  }[];
 }
 
 export interface EventRow {

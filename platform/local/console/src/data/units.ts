@@ -5,7 +5,14 @@ import type { Unit } from "./types.ts";
 export const NO_UNIT: Unit = { name: "", per: "", currency: "" };
 
 const table = <T>(entries: Record<string, T>): Map<string, T> => new Map(Object.entries(entries));
-const MILLISECONDS = table({ nanosecond: 1e-6, microsecond: 1e-3, millisecond: 1, second: 1000, minute: 60_000, hour: 3_600_000 });
+const MILLISECONDS = table({
+  nanosecond: 1e-6,
+  microsecond: 1e-3,
+  millisecond: 1,
+  second: 1000,
+  minute: 60_000,
+  hour: 3_600_000,
+});
 const BYTES = table({ byte: 1, kibibyte: 2 ** 10, mebibyte: 2 ** 20, gibibyte: 2 ** 30, tebibyte: 2 ** 40 });
 const CURRENCIES = table({ dollar: "USD", euro: "EUR", pound: "GBP", yen: "JPY" });
 export const CURRENCY_CODES = new Set(Intl.supportedValuesOf("currency"));

@@ -43,7 +43,9 @@ function Charts({ charts, report, colour }: { charts: Series[]; report: Report; 
           lines={[{ label: title, values, colour, kind: "step" }]}
           show={FORMATS[unit]}
           height={110}
-          markers={[{ at: report.onset ?? report.window.start, label: report.onset === null ? "window starts" : "onset" }]}
+          markers={[
+            { at: report.onset ?? report.window.start, label: report.onset === null ? "window starts" : "onset" },
+          ]}
         />
       ))}
     </div>
@@ -54,7 +56,10 @@ export function CausePanel({ cause, rank, report }: { cause: RankedCause; rank: 
   const { service, trace, log } = cause;
   const scope = { env: report.env, from: report.window.start, to: report.window.end };
   return (
-    <Panel title={`${rank === 0 ? "Likely cause" : "Also possible"}: ${cause.title}`} class={`cause incident${rank === 0 ? "" : " warn"}`}>
+    <Panel
+      title={`${rank === 0 ? "Likely cause" : "Also possible"}: ${cause.title}`}
+      class={`cause incident${rank === 0 ? "" : " warn"}`}
+    >
       <div class="halves">
         <div>
           <Changes changes={cause.changes} />
@@ -74,13 +79,32 @@ export function CausePanel({ cause, rank, report }: { cause: RankedCause; rank: 
           </dl>
           {log && (
             <blockquote class={log?.level === "info" && !trace?.error ? "plain" : ""}>
-              <span class="muted"><Time at={log.at} /> {log.service} {log.level}</span> {log.message}
+              <span class="muted">
+                <Time at={log.at} /> {log.service} {log.level}
+              </span>{" "}
+              {log.message}
             </blockquote>
           )}
           <p>
-            {trace && <a class="button primary" href={link(["traces", trace.trace_id], { span: trace.span_id })}>Open the trace</a>}
-            {log && <a class="button" href={link(["logs"], log.trace_id ? { trace_id: log.trace_id } : { service: log.service, ...scope })}>Open the logs</a>}
-            <a class="button" href={link(["services", service], { ...scope, from: report.baseline?.start ?? scope.from })}>Open the service</a>
+            {trace && (
+              <a class="button primary" href={link(["traces", trace.trace_id], { span: trace.span_id })}>
+                Open the trace
+              </a>
+            )}
+            {log && (
+              <a
+                class="button"
+                href={link(["logs"], log.trace_id ? { trace_id: log.trace_id } : { service: log.service, ...scope })}
+              >
+                Open the logs
+              </a>
+            )}
+            <a
+              class="button"
+              href={link(["services", service], { ...scope, from: report.baseline?.start ?? scope.from })}
+            >
+              Open the service
+            </a>
           </p>
         </div>
         <Charts charts={cause.charts} report={report} colour="--bad-fill" />
@@ -89,11 +113,24 @@ export function CausePanel({ cause, rank, report }: { cause: RankedCause; rank: 
   );
 }
 
-export function ImpactPanel({ impact: { service, before, after, charts }, report }: { impact: Impact; report: Report }): JSX.Element {
-  const compare = (text: string, unit: Unit, read: (requests: Requests) => number | null): Change => ({ text, unit, before: before && read(before), after: read(after) });
+export function ImpactPanel({
+  impact: { service, before, after, charts },
+  report,
+}: {
+  impact: Impact;
+  report: Report;
+}): JSX.Element {
+  const compare = (text: string, unit: Unit, read: (requests: Requests) => number | null): Change => ({
+    text,
+    unit,
+    before: before && read(before),
+    after: read(after),
+  });
   const changes = [
     compare("requests", "per_second", (requests) => requests.per_second),
-    compare(`failed requests (${exact(after.errors)} of ${exact(after.count)})`, "ratio", ({ count, errors }) => (count > 0 ? errors / count : null)),
+    compare(`failed requests (${exact(after.errors)} of ${exact(after.count)})`, "ratio", ({ count, errors }) =>
+      count > 0 ? errors / count : null,
+    ),
     compare("mean duration", "ms", (requests) => requests.latency_ms),
   ];
   return (

@@ -28,7 +28,15 @@ export interface RankedCause {
   changes: Change[];
   path: string[];
   tags: { key: string; value: string; bad: number; others: number }[];
-  trace: { trace_id: string; span_id: string; service: string; resource: string; at: number; duration_ms: number; error: string } | null;
+  trace: {
+    trace_id: string;
+    span_id: string;
+    service: string;
+    resource: string;
+    at: number;
+    duration_ms: number;
+    error: string;
+  } | null;
   log: { at: number; service: string; level: string; message: string; trace_id: string } | null;
   charts: Series[];
 }

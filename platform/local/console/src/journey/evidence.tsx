@@ -22,8 +22,15 @@ export function Evidence({ page }: { page: RunPage }): JSX.Element {
           {none && !problem && <p class="muted">The runner saved no evidence of this run.</p>}
           {absent.length > 0 && (
             <>
-              <p class="muted">These files are on the runner, but not here: they are still on their way, are larger than 32 MiB, or have expired.</p>
-              <ul class="mono">{absent.map(([name, path]) => <li key={name}>{path}</li>)}</ul>
+              <p class="muted">
+                These files are on the runner, but not here: they are still on their way, are larger than 32 MiB, or
+                have expired.
+              </p>
+              <ul class="mono">
+                {absent.map(([name, path]) => (
+                  <li key={name}>{path}</li>
+                ))}
+              </ul>
             </>
           )}
         </Panel>
@@ -37,7 +44,9 @@ function size({ size: bytes }: EvidenceFile): string {
 }
 
 function Try({ runId, name, files }: { runId: string; name: string; files: EvidenceFile[] }): JSX.Element {
-  const [screenshot, log, har, trace] = ["screenshot.png", "console.log", "network.har", "trace.zip"].map((each) => files.find((file) => file.name === `${name}/${each}`));
+  const [screenshot, log, har, trace] = ["screenshot.png", "console.log", "network.har", "trace.zip"].map((each) =>
+    files.find((file) => file.name === `${name}/${each}`),
+  );
   const address = (file: EvidenceFile): string => `${LOCAL}/runs/${runId}/evidence/${file.name}`;
   const label = name.replace("-", " ");
   return (
@@ -50,14 +59,28 @@ function Try({ runId, name, files }: { runId: string; name: string; files: Evide
         )}
         <div class="files">
           <p class="downloads">
-            {trace && <a class="button" href={address(trace)} download>Download the trace <span class="muted">{size(trace)}</span></a>}
-            {har && <a class="button" href={address(har)} download>Download the HAR <span class="muted">{size(har)}</span></a>}
-            {log?.truncated && <a class="button" href={address(log)} download>Download the console log <span class="muted">{size(log)}</span></a>}
+            {trace && (
+              <a class="button" href={address(trace)} download>
+                Download the trace <span class="muted">{size(trace)}</span>
+              </a>
+            )}
+            {har && (
+              <a class="button" href={address(har)} download>
+                Download the HAR <span class="muted">{size(har)}</span>
+              </a>
+            )}
+            {log?.truncated && (
+              <a class="button" href={address(log)} download>
+                Download the console log <span class="muted">{size(log)}</span>
+              </a>
+            )}
           </p>
           {trace && (
             <>
               <h3>Open the trace in Playwright's viewer</h3>
-              <pre class="code excerpt command">playwright show-trace {runId.slice(0, 8)}-{name}-trace.zip</pre>
+              <pre class="code excerpt command">
+                playwright show-trace {runId.slice(0, 8)}-{name}-trace.zip
+              </pre>
             </>
           )}
           {log && (

@@ -19,17 +19,30 @@ const CAUSE_CHOICES: [string, string][] = [
 export function Runs({ journey, range }: { journey: Journey; range: Range }): JSX.Element {
   const query = place.value.query;
   const filters = { env: journey.env, cause: query.get("cause"), location: query.get("location") };
-  const { live, rows, waiting, release, more, problem } = usePaged<{ runs: RunRow[]; next: string | null }, RunRow>(JSON.stringify([filters, range]), {
-    path: (cursor) => withQuery(`${LOCAL}/journeys/${encodeURIComponent(journey.name)}/runs`, { ...filters, ...moments(range), cursor, limit: 25 }),
-    rows: (page) => page.runs,
-    next: (page) => page.next,
-    identity: (row) => row.run_id,
-  });
+  const { live, rows, waiting, release, more, problem } = usePaged<{ runs: RunRow[]; next: string | null }, RunRow>(
+    JSON.stringify([filters, range]),
+    {
+      path: (cursor) =>
+        withQuery(`${LOCAL}/journeys/${encodeURIComponent(journey.name)}/runs`, {
+          ...filters,
+          ...moments(range),
+          cursor,
+          limit: 25,
+        }),
+      rows: (page) => page.runs,
+      next: (page) => page.next,
+      identity: (row) => row.run_id,
+    },
+  );
   return (
     <Panel title="Runs">
       <Filters label="Runs">
         <Choice name="cause" label="Cause" options={CAUSE_CHOICES} />
-        <Choice name="location" label="Location" options={[["", "any"], ...journey.locations.map(({ name }): [string, string] => [name, name])]} />
+        <Choice
+          name="location"
+          label="Location"
+          options={[["", "any"], ...journey.locations.map(({ name }): [string, string] => [name, name])]}
+        />
       </Filters>
       <Loaded live={live}>
         {() =>
@@ -41,11 +54,17 @@ export function Runs({ journey, range }: { journey: Journey; range: Range }): JS
               <ol class="runs" data-rows>
                 {rows.map((row) => (
                   <li key={row.run_id}>
-                    <a href={link(["runs", row.run_id])}><Time at={row.at} /></a>
+                    <a href={link(["runs", row.run_id])}>
+                      <Time at={row.at} />
+                    </a>
                     <CauseBadge cause={row.cause} />
                     <span class="one-line">{row.location}</span>
                     <span class="num">{ms(row.duration_ms)}</span>
-                    {row.error && <span class="one-line" title={row.error}>{row.error}</span>}
+                    {row.error && (
+                      <span class="one-line" title={row.error}>
+                        {row.error}
+                      </span>
+                    )}
                   </li>
                 ))}
               </ol>

@@ -26,10 +26,17 @@ function describe(counts: number[]): string {
 }
 
 /** `pick` returns the address of a bar's runs. It is for the mouse; the list of runs has the same as filters. */
-export function Timeline(props: { bars: number[][]; period: Period; pick: (from: number, to: number) => string }): JSX.Element {
+export function Timeline(props: {
+  bars: number[][];
+  period: Period;
+  pick: (from: number, to: number) => string;
+}): JSX.Element {
   const { first_bar, bar_ms } = props.period;
   const sums = WORDS.map((_, at) => props.bars.reduce((sum, bar) => sum + (bar[at] ?? 0), 0));
-  const label = `${plural(sums.reduce((sum, count) => sum + count), "run")} over time; ${describe(sums)}`;
+  const label = `${plural(
+    sums.reduce((sum, count) => sum + count),
+    "run",
+  )} over time; ${describe(sums)}`;
   return (
     <div class="timeline pick" role="img" aria-label={label}>
       {props.bars.map((bar, at) => {

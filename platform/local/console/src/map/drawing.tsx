@@ -23,21 +23,41 @@ window.addEventListener("resize", () => {
 });
 
 /** The items on the path, then those with the most errors, then the most traffic, in their original order. */
-function selectBusiest<T extends { errors: number; unanswered: number }>(items: T[], limit: number, onPath: Set<object>, traffic: (item: T) => number): T[] {
+function selectBusiest<T extends { errors: number; unanswered: number }>(
+  items: T[],
+  limit: number,
+  onPath: Set<object>,
+  traffic: (item: T) => number,
+): T[] {
   const weight = (item: T): number => (onPath.has(item) ? Number.MAX_VALUE : Math.max(item.errors, item.unanswered));
-  const kept = new Set(items.toSorted((one, other) => weight(other) - weight(one) || traffic(other) - traffic(one)).slice(0, limit));
+  const kept = new Set(
+    items.toSorted((one, other) => weight(other) - weight(one) || traffic(other) - traffic(one)).slice(0, limit),
+  );
   return items.filter((item) => kept.has(item));
 }
 
 /** `path` has the names to highlight, callers first. `env` is passed on to the pages of services. */
-export function Drawing({ map, range, path = [], env }: { map: ServiceMap; range: Range; path?: string[]; env?: string | null }): JSX.Element {
+export function Drawing({
+  map,
+  range,
+  path = [],
+  env,
+}: {
+  map: ServiceMap;
+  range: Range;
+  path?: string[];
+  env?: string | null;
+}): JSX.Element {
   const onPath = findPath(map, path);
   const nodes = selectBusiest(map.nodes, MAX_NODES, onPath, (node) => node.requests);
   const positions = new Map(nodes.map((node, at) => [node.service, at]));
   const between = map.edges.filter((edge) => positions.has(edge.from) && positions.has(edge.to));
   const edges = selectBusiest(between, MAX_EDGES, onPath, (edge) => edge.calls);
   const calls = edges.map((edge): [number, number] => [positions.get(edge.from) ?? 0, positions.get(edge.to) ?? 0]);
-  const [across, down] = useMemo(() => [layOut(nodes.length, calls, false), layOut(nodes.length, calls, true)] as const, [nodes.length, calls.join()]);
+  const [across, down] = useMemo(
+    () => [layOut(nodes.length, calls, false), layOut(nodes.length, calls, true)] as const,
+    [nodes.length, calls.join()],
+  );
   const fits = across.width * 0.85 <= Math.min(windowWidth.value, 1480) - MARGINS;
   const placed = fits || across.width < down.width ? across : down;
   const busiest = Math.max(...edges.map((edge) => edge.calls), 1);
@@ -51,20 +71,42 @@ export function Drawing({ map, range, path = [], env }: { map: ServiceMap; range
           role="group"
           aria-label="Services and their calls"
         >
-          <marker id="arrow" viewBox="0 0 8 8" refX="7" refY="4" markerWidth="9" markerHeight="9" markerUnits="userSpaceOnUse" orient="auto">
+          <marker
+            id="arrow"
+            viewBox="0 0 8 8"
+            refX="7"
+            refY="4"
+            markerWidth="9"
+            markerHeight="9"
+            markerUnits="userSpaceOnUse"
+            orient="auto"
+          >
             <polygon points="0,0 8,4 0,8" />
           </marker>
           {edges.map((edge, at) => (
-            <g key={`${edge.from} ${edge.to}`} class={`edge${edge.errors > 0 ? " error" : ""}${onPath.has(edge) ? " on-path" : ""}`}>
+            <g
+              key={`${edge.from} ${edge.to}`}
+              class={`edge${edge.errors > 0 ? " error" : ""}${onPath.has(edge) ? " on-path" : ""}`}
+            >
               <title>{`${edge.from} → ${edge.to}: ${plural(edge.calls, "call")}`}</title>
-              <path d={placed.edges[at]?.path} stroke-width={1.2 + (2 * edge.calls) / busiest} marker-end="url(#arrow)" />
+              <path
+                d={placed.edges[at]?.path}
+                stroke-width={1.2 + (2 * edge.calls) / busiest}
+                marker-end="url(#arrow)"
+              />
               <text x={placed.edges[at]?.label.x} y={placed.edges[at]?.label.y} dy="4" text-anchor="middle">
                 {edge.errors > 0 ? `${ratio(edge.errors / edge.calls)} fail` : ms(edge.p95_ms)}
               </text>
             </g>
           ))}
           {nodes.map((node, at) => (
-            <Node key={node.service} node={node} centre={placed.nodes[at] ?? { x: 0, y: 0 }} query={{ env, ...rangeQuery(range) }} onPath={onPath.has(node)} />
+            <Node
+              key={node.service}
+              node={node}
+              centre={placed.nodes[at] ?? { x: 0, y: 0 }}
+              query={{ env, ...rangeQuery(range) }}
+              onPath={onPath.has(node)}
+            />
           ))}
         </svg>
       </Scroll>
@@ -91,10 +133,16 @@ function Node({ node, centre, query, onPath }: NodeProps): JSX.Element {
   const failed = node.errors + (isService ? node.unanswered : 0);
   const label = `${node.service}: ${plural(node.requests, "request")}, ${plural(node.errors, "error")}${node.unanswered > 0 ? `, ${plural(node.unanswered, "unanswered call")}` : ""}`;
   return (
-    <a href={link(["services", node.service], query)} class={`node${isService ? "" : " peer"}${failed > 0 ? " error" : ""}${onPath ? " on-path" : ""}`} aria-label={label}>
+    <a
+      href={link(["services", node.service], query)}
+      class={`node${isService ? "" : " peer"}${failed > 0 ? " error" : ""}${onPath ? " on-path" : ""}`}
+      aria-label={label}
+    >
       <rect x={x} y={y} width={BOX.width} height={BOX.height} rx={isService ? 8 : 18} />
       <title>{label}</title>
-      {isService && <rect class={`hue${hue(node.service)}`} x={x} y={y + 8} width="4" height={BOX.height - 16} rx="2" />}
+      {isService && (
+        <rect class={`hue${hue(node.service)}`} x={x} y={y + 8} width="4" height={BOX.height - 16} rx="2" />
+      )}
       <text x={x + 12} y={y + 21} class="title">
         {node.service.length > LONGEST_NAME ? `${node.service.slice(0, LONGEST_NAME - 1)}…` : node.service}
       </text>

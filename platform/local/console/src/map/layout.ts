@@ -17,7 +17,14 @@ export interface Layout {
 /** Lay out services from left to right, or `down`; calls are pairs of their positions. */
 export function layOut(services: number, calls: [number, number][], down: boolean): Layout {
   const graph = new Graph();
-  graph.setGraph({ rankdir: down ? "TB" : "LR", ranksep: down ? 56 : 44, nodesep: down ? 14 : 28, edgesep: 16, marginx: 4, marginy: 8 });
+  graph.setGraph({
+    rankdir: down ? "TB" : "LR",
+    ranksep: down ? 56 : 44,
+    nodesep: down ? 14 : 28,
+    edgesep: 16,
+    marginx: 4,
+    marginy: 8,
+  });
   for (let at = 0; at < services; at += 1) graph.setNode(`n${at}`, { ...BOX });
   for (const [from, to] of calls) graph.setEdge(`n${from}`, `n${to}`, { ...LABEL, labelpos: "c" });
   layout(graph);

@@ -11,7 +11,14 @@ export interface Suggestion {
 
 const MAX_SUGGESTIONS = 12;
 const AGGREGATORS = ["avg", "sum", "min", "max", "count", "p50", "p75", "p90", "p95", "p99"];
-const MODIFIERS = [".as_count()", ".as_rate()", ".rollup(avg, 60)", ".rollup(sum, 60)", ".rollup(max, 60)", ".fill(zero)"];
+const MODIFIERS = [
+  ".as_count()",
+  ".as_rate()",
+  ".rollup(avg, 60)",
+  ".rollup(sum, 60)",
+  ".rollup(max, 60)",
+  ".fill(zero)",
+];
 
 /** The query that people usually want of a metric: counts are added, gauges averaged, distributions at p95. */
 export function defaultQuery({ name, type }: Metric): string {
@@ -30,7 +37,11 @@ export function suggest(text: string, caret: number, metrics: Metric[], tags: Me
   const typedBy = (pattern: RegExp): string => pattern.exec(before)?.[0] ?? "";
 
   /** Replace `typed` before the caret, and the rest of its word after it. */
-  function offer(typed: string, rest: string, options: { label: string; note: string; insert?: string; closing?: string }[]): Suggestion[] {
+  function offer(
+    typed: string,
+    rest: string,
+    options: { label: string; note: string; insert?: string; closing?: string }[],
+  ): Suggestion[] {
     const wanted = typed.replaceAll("*", "").trim().toLowerCase();
     const start = before.slice(0, before.length - typed.length);
     const position = (label: string): number => label.toLowerCase().indexOf(wanted);
@@ -38,7 +49,12 @@ export function suggest(text: string, caret: number, metrics: Metric[], tags: Me
       .filter((option) => position(option.label) >= 0)
       .sort((one, other) => Math.sign(position(one.label)) - Math.sign(position(other.label)))
       .slice(0, MAX_SUGGESTIONS)
-      .map(({ label, note, insert = label, closing = "" }) => ({ label, note, text: start + insert + closing + rest, caret: start.length + insert.length }))
+      .map(({ label, note, insert = label, closing = "" }) => ({
+        label,
+        note,
+        text: start + insert + closing + rest,
+        caret: start.length + insert.length,
+      }))
       .filter((suggestion) => suggestion.text !== text);
   }
 
@@ -49,13 +65,27 @@ export function suggest(text: string, caret: number, metrics: Metric[], tags: Me
     const [key, value] = word.split(/:(.*)/s);
     if (value !== undefined) {
       const values = tags.find((tag) => tag.key === key)?.values ?? [];
-      return offer(value, rest, values.map((label) => ({ label, note: "value", closing })));
+      return offer(
+        value,
+        rest,
+        values.map((label) => ({ label, note: "value", closing })),
+      );
     }
     const colon = /\bby\s*\{[^}]*$/.test(before) ? "" : ":";
-    return offer(word, rest, tags.map((tag) => ({ label: tag.key, note: "tag", insert: tag.key + colon, closing })));
+    return offer(
+      word,
+      rest,
+      tags.map((tag) => ({ label: tag.key, note: "tag", insert: tag.key + colon, closing })),
+    );
   }
-  if (/[})]\.\w*$/.test(before)) return offer(typedBy(/\.\w*$/), after, MODIFIERS.map((label) => ({ label, note: "modifier" })));
-  if (/\}\s+b?y?$/.test(before)) return offer(typedBy(/\w*$/), after, [{ label: "by", note: "group", insert: "by {", closing: "}" }]);
+  if (/[})]\.\w*$/.test(before))
+    return offer(
+      typedBy(/\.\w*$/),
+      after,
+      MODIFIERS.map((label) => ({ label, note: "modifier" })),
+    );
+  if (/\}\s+b?y?$/.test(before))
+    return offer(typedBy(/\w*$/), after, [{ label: "by", note: "group", insert: "by {", closing: "}" }]);
   if (/[})]\s*$/.test(before)) return [];
   const word = typedBy(/[\w.]*$/);
   if (/^\d/.test(word)) return [];
@@ -86,7 +116,12 @@ export function filterBy(text: string, key: string, value: string): string {
 /** Add a tag to the groups of the first metric of a query, or remove it. */
 export function groupBy(text: string, key: string): string {
   return text.replace(/\}(?:\s*by\s*\{([^}]*)\})?/, (_whole, inner: string | undefined) => {
-    const keys = new Set(inner?.split(",").map((name) => name.trim()).filter(Boolean));
+    const keys = new Set(
+      inner
+        ?.split(",")
+        .map((name) => name.trim())
+        .filter(Boolean),
+    );
     if (!keys.delete(key)) keys.add(key);
     return keys.size > 0 ? `} by {${[...keys].join(",")}}` : "}";
   });

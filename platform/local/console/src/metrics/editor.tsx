@@ -13,7 +13,15 @@ export function useTags(name: string | undefined): MetricTag[] {
   return (!live.stale && live.data?.tags) || [];
 }
 
-export function QueryEditor({ query, metrics, run }: { query: string; metrics: Metric[]; run: (query: string) => void }): JSX.Element {
+export function QueryEditor({
+  query,
+  metrics,
+  run,
+}: {
+  query: string;
+  metrics: Metric[];
+  run: (query: string) => void;
+}): JSX.Element {
   const input = useRef<HTMLInputElement>(null);
   const draft = useSignal({ text: query, caret: 0, open: false, active: -1 });
   const { text, caret, open, active } = draft.value;
@@ -24,7 +32,12 @@ export function QueryEditor({ query, metrics, run }: { query: string; metrics: M
   const suggestions = open ? suggest(text, caret, metrics, tags) : [];
 
   function read(): void {
-    draft.value = { text: input.current?.value ?? "", caret: input.current?.selectionStart ?? 0, open: true, active: -1 };
+    draft.value = {
+      text: input.current?.value ?? "",
+      caret: input.current?.selectionStart ?? 0,
+      open: true,
+      active: -1,
+    };
   }
   function close(): void {
     draft.value = { ...draft.value, open: false, active: -1 };
@@ -78,11 +91,25 @@ export function QueryEditor({ query, metrics, run }: { query: string; metrics: M
         onBlur={close}
         onKeyDown={handleKey}
       />
-      <button type="submit" class="button primary">Run</button>
+      <button type="submit" class="button primary">
+        Run
+      </button>
       {/* Pressing a suggestion must not take the focus from the field. */}
-      <ul id="suggestions" role="listbox" aria-label="Suggestions" hidden={suggestions.length === 0} onMouseDown={(event) => event.preventDefault()}>
+      <ul
+        id="suggestions"
+        role="listbox"
+        aria-label="Suggestions"
+        hidden={suggestions.length === 0}
+        onMouseDown={(event) => event.preventDefault()}
+      >
         {suggestions.map((suggestion, at) => (
-          <li key={suggestion.text} id={`suggestion-${at}`} role="option" aria-selected={at === active} onClick={() => accept(suggestion)}>
+          <li
+            key={suggestion.text}
+            id={`suggestion-${at}`}
+            role="option"
+            aria-selected={at === active}
+            onClick={() => accept(suggestion)}
+          >
             <code>{suggestion.label}</code> <span class="muted nowrap">{suggestion.note}</span>
           </li>
         ))}

@@ -12,7 +12,8 @@ export function explainMistake(query: string, metrics: Metric[], tags: MetricTag
   const groups = /\bby\s*\{([^}]*)\}/.exec(query)?.[1]?.match(/[^,\s]+/g) ?? [];
   const missing = groups.find((group) => group !== "*" && !tags.some((tag) => tag.key === group.toLowerCase()));
   if (missing && tags.length > 0) return `${metric.name} has no tag ${missing}.`;
-  if (/(^|[\s(])p\d[\d.]*:/.test(query) && metric.type !== "distribution") return `Percentiles require a distribution; ${metric.name} is a ${metric.type}.`;
+  if (/(^|[\s(])p\d[\d.]*:/.test(query) && metric.type !== "distribution")
+    return `Percentiles require a distribution; ${metric.name} is a ${metric.type}.`;
   if (metric.type === "rate" && !/\.as_(count|rate)\(/.test(query)) {
     return "This rate leaves out intervals without data. Add .as_count() for totals, or .as_rate() for the rate over all time.";
   }

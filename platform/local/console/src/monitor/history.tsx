@@ -20,17 +20,25 @@ interface Values {
   line_count: number;
 }
 
-export function History(props: { id: number; measurement: Measurement; evidence: Evidence; range: Range }): JSX.Element {
+export function History(props: {
+  id: number;
+  measurement: Measurement;
+  evidence: Evidence;
+  range: Range;
+}): JSX.Element {
   const { measurement, evidence } = props;
   const { critical, warning, unit } = measurement;
   const path = withQuery(`${LOCAL}/monitors/${props.id}/history`, windowQuery(props.range));
   const live = useLive<Values>(path, () => path, 10_000);
   const marks: Mark[] = [{ value: critical, label: `alert ${describeThreshold(measurement, critical)}` }];
-  if (warning !== null) marks.push({ value: warning, label: `warning ${describeThreshold(measurement, warning)}`, colour: "--warn-fill" });
+  if (warning !== null)
+    marks.push({ value: warning, label: `warning ${describeThreshold(measurement, warning)}`, colour: "--warn-fill" });
   return (
     <Loaded live={live}>
       {({ seconds, lines, line_count }) => {
-        const colours = chooseColours(lines.map((line) => (evidence.service && lines.length === 1 ? [`service:${evidence.service}`] : line.group)));
+        const colours = chooseColours(
+          lines.map((line) => (evidence.service && lines.length === 1 ? [`service:${evidence.service}`] : line.group)),
+        );
         return (
           <>
             <Chart
@@ -47,10 +55,18 @@ export function History(props: { id: number; measurement: Measurement; evidence:
               marks={marks}
               height={220}
               onPick={(second) => {
-                location.hash = tracesOf({ ...evidence, from: (second - measurement.window.length_s) * 1000, to: second * 1000 });
+                location.hash = tracesOf({
+                  ...evidence,
+                  from: (second - measurement.window.length_s) * 1000,
+                  to: second * 1000,
+                });
               }}
             />
-            {line_count > lines.length && <p class="muted">{lines.length} of {plural(line_count, "group")} are shown, firing ones first.</p>}
+            {line_count > lines.length && (
+              <p class="muted">
+                {lines.length} of {plural(line_count, "group")} are shown, firing ones first.
+              </p>
+            )}
           </>
         );
       }}

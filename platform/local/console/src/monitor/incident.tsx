@@ -16,7 +16,10 @@ function titleOf({ cause, service, slos, alerts }: Incident): string {
 export function IncidentCard({ incident }: { incident: Incident }): JSX.Element {
   const { cause, slos, alerts } = incident;
   return (
-    <article class={`panel incident ${incident.state === "WARN" ? "warn" : ""}`} aria-label={`Incident: ${titleOf(incident)}`}>
+    <article
+      class={`panel incident ${incident.state === "WARN" ? "warn" : ""}`}
+      aria-label={`Incident: ${titleOf(incident)}`}
+    >
       <header>
         <h2>
           <Badge state={incident.state} text={incident.state === "WARN" ? "Warning" : "Incident"} /> {titleOf(incident)}
@@ -37,7 +40,9 @@ export function IncidentCard({ incident }: { incident: Incident }): JSX.Element 
                   {shown.map((slo) => (
                     <li key={slo.id}>
                       <a href={link(["slos", slo.id])}>{slo.name}</a>
-                      <span class="muted nowrap">since <Time at={slo.since} /></span>
+                      <span class="muted nowrap">
+                        since <Time at={slo.since} />
+                      </span>
                     </li>
                   ))}
                 </ul>
@@ -54,7 +59,11 @@ export function IncidentCard({ incident }: { incident: Incident }): JSX.Element 
 }
 
 export function Investigate(subject: { incident?: string; monitor?: string; slo?: string }): JSX.Element {
-  return <a class="button primary" href={link(["investigation"], { ...subject })}>Investigate</a>;
+  return (
+    <a class="button primary" href={link(["investigation"], { ...subject })}>
+      Investigate
+    </a>
+  );
 }
 
 export function CauseView({ cause }: { cause: Cause }): JSX.Element {
@@ -62,7 +71,10 @@ export function CauseView({ cause }: { cause: Cause }): JSX.Element {
   return (
     <div class="cause">
       <Changes changes={cause.changes} />
-      <OriginView origin={cause} label={!cause.trace_id ? "since" : slow ? `${ms(cause.duration_ms)} at` : "first error at"} />
+      <OriginView
+        origin={cause}
+        label={!cause.trace_id ? "since" : slow ? `${ms(cause.duration_ms)} at` : "first error at"}
+      />
       {cause.latest && <OriginView origin={cause.latest} label="latest error at" />}
     </div>
   );
@@ -80,11 +92,17 @@ function OriginView({ origin, label }: { origin: Origin; label: string }): JSX.E
           {label} <Time at={origin.at} />
         </span>
       </p>
-      {(origin.log || origin.error) && <blockquote>{origin.log ? <LogText log={origin.log} spanError={origin.error} /> : origin.error}</blockquote>}
+      {(origin.log || origin.error) && (
+        <blockquote>{origin.log ? <LogText log={origin.log} spanError={origin.error} /> : origin.error}</blockquote>
+      )}
       {origin.trace_id && (
         <p>
-          <a class="button" href={link(["traces", origin.trace_id], { span: origin.span_id })}>Open the trace</a>
-          <a class="button" href={link(["logs"], { trace_id: origin.trace_id })}>Logs of the trace</a>
+          <a class="button" href={link(["traces", origin.trace_id], { span: origin.span_id })}>
+            Open the trace
+          </a>
+          <a class="button" href={link(["logs"], { trace_id: origin.trace_id })}>
+            Logs of the trace
+          </a>
         </p>
       )}
     </>

@@ -23,7 +23,9 @@ export function MonitorRows({ rows }: { rows: MonitorRow[] }): JSX.Element {
               </div>
               <span>
                 {describeState(row)}
-                {row.at !== null && Date.now() - row.at > RECENT_MS && <span class="muted"> (evaluated {ago(row.at)} ago)</span>}
+                {row.at !== null && Date.now() - row.at > RECENT_MS && (
+                  <span class="muted"> (evaluated {ago(row.at)} ago)</span>
+                )}
               </span>
               <span class="muted">{row.since !== null && `for ${ago(row.since)}`}</span>
             </li>

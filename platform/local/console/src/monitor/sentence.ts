@@ -11,7 +11,13 @@ const COMPARATORS: Record<Measurement["comparator"], [string, (value: number, th
   "==": ["equal to", (value, threshold) => value === threshold],
   "!=": ["not equal to", (value, threshold) => value !== threshold],
 };
-const AGGREGATORS: Record<string, string> = { sum: "", count: "", avg: " on average", min: " at the lowest", max: " at the highest" };
+const AGGREGATORS: Record<string, string> = {
+  sum: "",
+  count: "",
+  avg: " on average",
+  min: " at the lowest",
+  max: " at the highest",
+};
 const CURRENT: Record<string, string> = { "1h": "this hour", "1d": "today", "1mo": "this month" };
 
 export function describeThreshold(measurement: Measurement, threshold: number): string {
@@ -22,7 +28,8 @@ function describeComparison(measurement: Measurement, value: number, state: Stat
   const { critical, warning, unit } = measurement;
   const passes = COMPARATORS[measurement.comparator][1];
   if (passes(value, critical)) return `, ${describeThreshold(measurement, critical)}`;
-  const recovery = state === "ALERT" ? measurement.critical_recovery : state === "WARN" ? measurement.warning_recovery : null;
+  const recovery =
+    state === "ALERT" ? measurement.critical_recovery : state === "WARN" ? measurement.warning_recovery : null;
   const warns = state !== "ALERT" && warning !== null && passes(value, warning);
   if (!warns && recovery !== null) return `; recovers at ${amount(recovery, unit, exact)}`;
   return `${warns ? `, ${describeThreshold(measurement, warning)}` : ""}; alerts ${describeThreshold(measurement, critical)}`;
@@ -33,7 +40,8 @@ export function describeState({ measurement, state, reason }: Omit<GroupState, "
   if (!measurement || reason.startsWith("incomplete")) return reason;
   const { value, unit, window, aggregator } = measurement;
   const time = CURRENT[window.cumulative] ?? `in ${period(window.length_s)}`;
-  if (measurement.counted_as_zero) return `No data ${time}, which this monitor counts as 0${describeComparison(measurement, 0, state)}`;
+  if (measurement.counted_as_zero)
+    return `No data ${time}, which this monitor counts as 0${describeComparison(measurement, 0, state)}`;
   if (value === null) return reason.replace(/^no/, "No");
   const measured = `${quantity(value, unit)}${AGGREGATORS[aggregator] ?? ` (${aggregator})`} ${time}`;
   const subject = window.shift_s ? `A change of ${measured} against ${period(window.shift_s)} before` : measured;

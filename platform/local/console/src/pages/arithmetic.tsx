@@ -6,7 +6,15 @@ import type { Burn, BurnWindow, SloStatus } from "../data/types.ts";
 import { Badge } from "../ui/parts.tsx";
 import { Scroll } from "../ui/scroll.tsx";
 
-function Value({ name, children, tone = "" }: { name: string; children: ComponentChildren; tone?: string }): JSX.Element {
+function Value({
+  name,
+  children,
+  tone = "",
+}: {
+  name: string;
+  children: ComponentChildren;
+  tone?: string;
+}): JSX.Element {
   return (
     <span class={`term ${tone}`}>
       <b>{children}</b>
@@ -85,7 +93,9 @@ function Row({ window, burn }: { window: BurnWindow; burn: Burn }): JSX.Element 
       <td class="num">÷ {exact(window.total)}</td>
       <td class="num">= {ratio(window.error_ratio)}</td>
       <td class="num">÷ {percent(burn.budget * 100, 3)}</td>
-      <td class={`num strong ${over ? "bad-text" : ""}`}>= {window.burn_rate === null ? NONE : `${exact(window.burn_rate, 2)}×`}</td>
+      <td class={`num strong ${over ? "bad-text" : ""}`}>
+        = {window.burn_rate === null ? NONE : `${exact(window.burn_rate, 2)}×`}
+      </td>
       <td class="num">
         {window.burn_rate === null ? "" : over ? "> " : "≤ "}
         {burn.threshold}

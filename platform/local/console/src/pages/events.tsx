@@ -44,11 +44,7 @@ function Row({ row }: { row: EventRow }): JSX.Element {
       </div>
       <div class="mark">{row.state ? <Badge state={row.state} /> : <span class="badge none">{row.kind}</span>}</div>
       <div class="what">
-        {row.monitor_id ? (
-          <a href={link(["monitors", row.monitor_id])}>{row.title}</a>
-        ) : (
-          <strong>{row.title}</strong>
-        )}
+        {row.monitor_id ? <a href={link(["monitors", row.monitor_id])}>{row.title}</a> : <strong>{row.title}</strong>}
         <p>{row.text}</p>
       </div>
     </li>

@@ -18,22 +18,49 @@ import { Heading } from "../ui/shell.tsx";
 const REFRESH_MS = 15_000;
 
 const toRange = ({ start, end }: Period): Range => ({ window: Math.ceil((end - start) / 1000), from: start, to: end });
-const describe = (period: Period | null): string => (period ? `${moment(period.start)} – ${moment(period.end)}` : "none");
+const describe = (period: Period | null): string =>
+  period ? `${moment(period.start)} – ${moment(period.end)}` : "none";
 
 export function InvestigationPage(): JSX.Element {
   const { query } = place.value;
   // An incident is always a current one, also beside old data.
-  const { monitor, slo, incident, service, env, from, to = incident ? null : dataEnd.value, window } = Object.fromEntries(query);
+  const {
+    monitor,
+    slo,
+    incident,
+    service,
+    env,
+    from,
+    to = incident ? null : dataEnd.value,
+    window,
+  } = Object.fromEntries(query);
   const live = useLive<Report>(
     `${query} ${to}`,
-    () => withQuery(`${LOCAL}/investigation`, { monitor, slo, incident, service, env, to, from: from ?? (window && Number(to ?? Date.now()) - Number(window) * 1000) }),
+    () =>
+      withQuery(`${LOCAL}/investigation`, {
+        monitor,
+        slo,
+        incident,
+        service,
+        env,
+        to,
+        from: from ?? (window && Number(to ?? Date.now()) - Number(window) * 1000),
+      }),
     REFRESH_MS,
   );
-  const crumb: [string, string] = monitor ? ["Monitor", link(["monitors", monitor])] : slo ? ["SLO", link(["slos", slo])] : ["Overview", "#/"];
+  const crumb: [string, string] = monitor
+    ? ["Monitor", link(["monitors", monitor])]
+    : slo
+      ? ["SLO", link(["slos", slo])]
+      : ["Overview", "#/"];
   return (
     <>
       <Heading title="Investigation" crumb={crumb}>
-        {(from || window) && <button type="button" onClick={() => setQuery({ from: null, to: null, window: null })}>Find the onset</button>}
+        {(from || window) && (
+          <button type="button" onClick={() => setQuery({ from: null, to: null, window: null })}>
+            Find the onset
+          </button>
+        )}
         <RangePicker range={live.data && !window ? toRange(live.data.window) : rangeOf(query, 900)} />
       </Heading>
       {!(monitor || slo || incident) && (
@@ -52,7 +79,11 @@ function Answer({ report }: { report: Report }): JSX.Element {
   const missing = report.missing.length > 0 && (
     <Panel title="Not compared, or only in part">
       <dl class="pairs">
-        {report.missing.map(({ signal, reason }) => <Fact key={signal + reason} name={signal}>{reason}</Fact>)}
+        {report.missing.map(({ signal, reason }) => (
+          <Fact key={signal + reason} name={signal}>
+            {reason}
+          </Fact>
+        ))}
       </dl>
     </Panel>
   );
@@ -71,7 +102,9 @@ function Answer({ report }: { report: Report }): JSX.Element {
         <>
           <Panel>
             {report.verdict === "unchanged" ? (
-              <Empty title="Nothing changed in what was compared">If the problem is older than the baseline, choose a time range that starts with it.</Empty>
+              <Empty title="Nothing changed in what was compared">
+                If the problem is older than the baseline, choose a time range that starts with it.
+              </Empty>
             ) : (
               <Empty title="No answer: too little data to compare" />
             )}
@@ -79,7 +112,9 @@ function Answer({ report }: { report: Report }): JSX.Element {
           {missing}
         </>
       )}
-      {report.causes.map((cause, rank) => <CausePanel key={cause.service} cause={cause} rank={rank} report={report} />)}
+      {report.causes.map((cause, rank) => (
+        <CausePanel key={cause.service} cause={cause} rank={rank} report={report} />
+      ))}
       <Limited items={report.impact} limit={2}>
         {(shown) => shown.map((impact) => <ImpactPanel key={impact.service} impact={impact} report={report} />)}
       </Limited>
@@ -91,7 +126,8 @@ function Answer({ report }: { report: Report }): JSX.Element {
               <dl class="pairs">
                 {shown.map(({ at, kind, text, service }, index) => (
                   <Fact key={index} name={moment(at)}>
-                    <b>{kind}</b> {!text.includes(service) && `${service}: `}{text}
+                    <b>{kind}</b> {!text.includes(service) && `${service}: `}
+                    {text}
                   </Fact>
                 ))}
               </dl>
@@ -106,10 +142,22 @@ function Answer({ report }: { report: Report }): JSX.Element {
 
 function PathMap({ report, path }: { report: Report; path: string[] }): JSX.Element {
   const range = toRange(report.window);
-  const live = useLive<ServiceMap>(`${report.env} ${range.from} ${place.value.query}`, () => withQuery(`${LOCAL}/service-map`, { env: report.env, ...windowQuery(range) }), REFRESH_MS);
+  const live = useLive<ServiceMap>(
+    `${report.env} ${range.from} ${place.value.query}`,
+    () => withQuery(`${LOCAL}/service-map`, { env: report.env, ...windowQuery(range) }),
+    REFRESH_MS,
+  );
   return (
     <Panel title="Path to the cause">
-      <Loaded live={live}>{(map) => (map.nodes.length > 0 ? <Drawing map={map} range={range} path={path} env={report.env} /> : <Empty title="No requests in the window" />)}</Loaded>
+      <Loaded live={live}>
+        {(map) =>
+          map.nodes.length > 0 ? (
+            <Drawing map={map} range={range} path={path} env={report.env} />
+          ) : (
+            <Empty title="No requests in the window" />
+          )
+        }
+      </Loaded>
     </Panel>
   );
 }

@@ -18,7 +18,10 @@ import { Heading } from "../ui/shell.tsx";
 
 export function JourneyPage({ name }: { name: string }): JSX.Element {
   const range = rangeOf(place.value.query, 3600);
-  const path = withQuery(`${LOCAL}/journeys/${encodeURIComponent(name)}`, { env: place.value.query.get("env"), ...windowQuery(range) });
+  const path = withQuery(`${LOCAL}/journeys/${encodeURIComponent(name)}`, {
+    env: place.value.query.get("env"),
+    ...windowQuery(range),
+  });
   const live = useLive<JourneyDetail>(path, () => path);
   return (
     <>
@@ -36,8 +39,9 @@ function Detail({ page, range }: { page: JourneyDetail; range: Range }): JSX.Ele
     <>
       {journey.state === "stopped" && (
         <p class="notice spaced">
-          Its runs have stopped: the last one was {ago(journey.last.at)} ago, and one is due every {period(journey.every_s)}. Check that{" "}
-          <code>sightline journeys serve</code> is running and can reach this backend.
+          Its runs have stopped: the last one was {ago(journey.last.at)} ago, and one is due every{" "}
+          {period(journey.every_s)}. Check that <code>sightline journeys serve</code> is running and can reach this
+          backend.
         </p>
       )}
       <Summary page={page} />
@@ -64,17 +68,31 @@ function Summary({ page }: { page: JourneyDetail }): JSX.Element {
   return (
     <div class="headline">
       <dl>
-        <Fact name="State now"><StateBadge state={journey.state} /></Fact>
+        <Fact name="State now">
+          <StateBadge state={journey.state} />
+        </Fact>
         <Fact name="Availability">
           <span class="big">{availability(journey.availability)}</span>
-          <span class="muted">{exact(journey.good)} of {plural(journey.good + journey.bad, "run")}</span>
+          <span class="muted">
+            {exact(journey.good)} of {plural(journey.good + journey.bad, "run")}
+          </span>
         </Fact>
         <Fact name="Flaky">{exact(journey.flaky)}</Fact>
         <Fact name="Without an answer">{exact(journey.no_answer)}</Fact>
-        <Fact name="Duration">{ms(journey.p50_ms)} <span class="muted">p95 {ms(journey.p95_ms)}</span></Fact>
+        <Fact name="Duration">
+          {ms(journey.p50_ms)} <span class="muted">p95 {ms(journey.p95_ms)}</span>
+        </Fact>
         <Fact name="Schedule">every {period(journey.every_s)}</Fact>
         <Fact name="Environment">
-          {page.envs.filter(Boolean).map((env) => (env === journey.env ? <span key={env}>{env}</span> : <a key={env} href={link(["journeys", journey.name], { ...query, env, location: null })}>{env}</a>))}
+          {page.envs.filter(Boolean).map((env) =>
+            env === journey.env ? (
+              <span key={env}>{env}</span>
+            ) : (
+              <a key={env} href={link(["journeys", journey.name], { ...query, env, location: null })}>
+                {env}
+              </a>
+            ),
+          )}
         </Fact>
         <Fact name="Owner">{journey.owner}</Fact>
         <Fact name="Runbook">{journey.runbook && <Runbook url={journey.runbook} />}</Fact>
@@ -94,9 +112,19 @@ function Locations({ page }: { page: JourneyDetail }): JSX.Element {
             <StateBadge state={each.state} />
             <div>
               <span class="strong">{each.name}</span>
-              {each.last ? <a class="sub" href={link(["runs", each.last.run_id])}>last run {ago(each.last.at)} ago</a> : <span class="sub">no runs</span>}
+              {each.last ? (
+                <a class="sub" href={link(["runs", each.last.run_id])}>
+                  last run {ago(each.last.at)} ago
+                </a>
+              ) : (
+                <span class="sub">no runs</span>
+              )}
             </div>
-            <Timeline bars={each.timeline} period={page} pick={(from, to) => link(["journeys", name], { env, location: each.name, from, to })} />
+            <Timeline
+              bars={each.timeline}
+              period={page}
+              pick={(from, to) => link(["journeys", name], { env, location: each.name, from, to })}
+            />
             <span class={each.bad ? "num bad-text" : "num"}>{availability(each.availability)}</span>
           </li>
         ))}
@@ -109,12 +137,27 @@ function Locations({ page }: { page: JourneyDetail }): JSX.Element {
 }
 
 function Durations({ page }: { page: JourneyDetail }): JSX.Element {
-  const grid = (column: 1 | 2) => onGrid(page.from / 1000, (page.to - 1) / 1000, page.bar_ms / 1000, page.durations.map((row) => [row[0], row[column]]));
+  const grid = (column: 1 | 2) =>
+    onGrid(
+      page.from / 1000,
+      (page.to - 1) / 1000,
+      page.bar_ms / 1000,
+      page.durations.map((row) => [row[0], row[column]]),
+    );
   const lines: Line[] = [
     { label: "p95", values: grid(2).values, colour: "--hue1", kind: "line" },
     { label: "median", values: grid(1).values, colour: "--accent", kind: "line" },
   ];
-  return <Chart label="Duration of runs with an answer" seconds={grid(1).seconds} until={page.to} lines={lines} show={ms} height={170} />;
+  return (
+    <Chart
+      label="Duration of runs with an answer"
+      seconds={grid(1).seconds}
+      until={page.to}
+      lines={lines}
+      show={ms}
+      height={170}
+    />
+  );
 }
 
 function Monitors({ name, env }: { name: string; env: string }): JSX.Element {

@@ -22,16 +22,21 @@ export function LogsPage(): JSX.Element {
   const query = place.value.query;
   const trace = query.get("trace_id");
   const range = rangeOf(query, 3600);
-  const filters = Object.fromEntries(["q", "env", "service", "level", "trace_id"].map((name) => [name, query.get(name)]));
+  const filters = Object.fromEntries(
+    ["q", "env", "service", "level", "trace_id"].map((name) => [name, query.get(name)]),
+  );
   // For a single trace, show its lines of any time.
   const bounds = (): { from?: number; to?: number } => (trace && !query.has("from") ? {} : moments(range));
   const question = JSON.stringify([filters, range]);
-  const { live, rows, waiting, release, more, problem } = usePaged<Page & { invalid?: Invalid }, Page["logs"][number]>(question, {
-    path: (before) => withQuery(`${LOCAL}/logs`, { ...filters, ...bounds(), before, limit: PAGE }),
-    rows: (page) => page.logs,
-    next: (page) => page.next,
-    identity: (row) => row.id,
-  });
+  const { live, rows, waiting, release, more, problem } = usePaged<Page & { invalid?: Invalid }, Page["logs"][number]>(
+    question,
+    {
+      path: (before) => withQuery(`${LOCAL}/logs`, { ...filters, ...bounds(), before, limit: PAGE }),
+      rows: (page) => page.logs,
+      next: (page) => page.next,
+      identity: (row) => row.id,
+    },
+  );
   return (
     <>
       <Heading title="Logs">
@@ -41,7 +46,11 @@ export function LogsPage(): JSX.Element {
         <TextFilter name="q" label="Search" placeholder="words or key:value" wide />
         <EnvChoice />
         <ServiceChoice />
-        <Choice name="level" label="Level" options={[["", "any"], ...LEVELS.map((each): [string, string] => [each, each])]} />
+        <Choice
+          name="level"
+          label="Level"
+          options={[["", "any"], ...LEVELS.map((each): [string, string] => [each, each])]}
+        />
         <TextFilter name="trace_id" label="Trace ID" placeholder="any" />
       </Filters>
       {trace && (
@@ -49,12 +58,22 @@ export function LogsPage(): JSX.Element {
           Showing the lines of one trace. <a href={link(["traces", trace])}>Open the trace</a>
         </p>
       )}
-      <Results live={live} question={question} facetsPath={() => withQuery(`${LOCAL}/facets/logs`, { ...filters, ...bounds() })} noun="line" example="@size:[10 TO 99]">
+      <Results
+        live={live}
+        question={question}
+        facetsPath={() => withQuery(`${LOCAL}/facets/logs`, { ...filters, ...bounds() })}
+        noun="line"
+        example="@size:[10 TO 99]"
+      >
         {(data) =>
           rows.length === 0 ? (
             <Panel>
               <Empty title="No log line matches the filter">Try a longer time range or fewer filters.</Empty>
-              {query.has("level") && <button type="button" class="more" onClick={() => setQuery({ level: null })}>Show all levels</button>}
+              {query.has("level") && (
+                <button type="button" class="more" onClick={() => setQuery({ level: null })}>
+                  Show all levels
+                </button>
+              )}
             </Panel>
           ) : (
             <Panel>
@@ -93,7 +112,12 @@ function Line({ row }: { row: LogRow }): JSX.Element {
         <Time at={row.at} ms />
         <span class={`level ${row.level}`}>{row.level}</span>
         <ServiceName name={row.service} />
-        <span class="message" onClick={() => window.getSelection()?.toString() || (open.value = !open.value)}>
+        <span
+          class="message"
+          onClick={() => {
+            if (!window.getSelection()?.toString()) open.value = !open.value;
+          }}
+        >
           <LogText log={row} />
         </span>
         {row.trace_id ? (
@@ -131,7 +155,11 @@ function Histogram({ page, range }: { page: Page; range: Range }): JSX.Element |
           <span
             key={at}
             title={`${moment(at)}: ${plural(count, "line")}, ${plural(bad, "error")}`}
-            style={{ left: share(at), width: `calc(${share(first + width)} - 1px)`, height: `${(count / most) * 100}%` }}
+            style={{
+              left: share(at),
+              width: `calc(${share(first + width)} - 1px)`,
+              height: `${(count / most) * 100}%`,
+            }}
             onClick={() => setQuery({ from: at, to: at + width, window: null })}
           >
             <i style={{ height: `${(bad / count) * 100}%` }} />

@@ -38,7 +38,17 @@ export function MapPage(): JSX.Element {
               <Panel>
                 <Drawing map={map} range={range} env={env} />
               </Panel>
-              <Table title="Calls" rows={map.edges} names={2} columns={{ From: linkTo("from"), To: linkTo("to"), ...CALLS, "No answer": (edge) => count(edge.unanswered) }} />
+              <Table
+                title="Calls"
+                rows={map.edges}
+                names={2}
+                columns={{
+                  From: linkTo("from"),
+                  To: linkTo("to"),
+                  ...CALLS,
+                  "No answer": (edge) => count(edge.unanswered),
+                }}
+              />
             </>
           )
         }

@@ -33,14 +33,21 @@ export function MetricsPage(): JSX.Element {
         {({ metrics }) => {
           const first = metrics.find((metric) => metric.name === used[0]);
           const mistake = explainMistake(query, metrics, tags);
-          const runTyped = (text: string): void => run(metrics.filter((metric) => metric.name === text).map(defaultQuery)[0] ?? text);
+          const runTyped = (text: string): void =>
+            run(metrics.filter((metric) => metric.name === text).map(defaultQuery)[0] ?? text);
           return (
             <div class="explorer">
               <div>
                 <Panel>
                   <QueryEditor query={query} metrics={metrics} run={runTyped} />
                   {mistake && <p class="notice">{mistake}</p>}
-                  {query ? <Result query={query} range={range} /> : <Empty title="Select a metric, or type a query">Tab completes names, tags and values. Enter runs the query.</Empty>}
+                  {query ? (
+                    <Result query={query} range={range} />
+                  ) : (
+                    <Empty title="Select a metric, or type a query">
+                      Tab completes names, tags and values. Enter runs the query.
+                    </Empty>
+                  )}
                 </Panel>
                 {first && <Tags metric={first} tags={tags} query={query} />}
               </div>
@@ -58,27 +65,48 @@ function Result({ query, range }: { query: string; range: Range }): JSX.Element 
     const question = { queries: [{ data_source: "metrics", query }], formulas: [], ...moments(range) };
     const interval = chooseInterval(question);
     const [found, unit] = await Promise.all([querySeries(question, interval, signal), queryUnit(query, signal)]);
-    return { ...question, interval, series: found.map((series) => ({ ...series, unit, label: labelOf(series.tags) || "value" })) };
+    return {
+      ...question,
+      interval,
+      series: found.map((series) => ({ ...series, unit, label: labelOf(series.tags) || "value" })),
+    };
   });
-  if (live.error?.status === 400) return <div class="failed" role="alert">{live.error.message}</div>;
+  if (live.error?.status === 400)
+    return (
+      <div class="failed" role="alert">
+        {live.error.message}
+      </div>
+    );
   return <Loaded live={live}>{(data) => <GroupChart label="Result of the query" data={data} height={280} />}</Loaded>;
 }
 
 function Tags({ metric, tags, query }: { metric: Metric; tags: MetricTag[]; query: string }): JSX.Element {
   return (
-    <Panel title={`Tags of ${metric.name}`} aside={<span class="muted nowrap">{[metric.type, metric.unit].filter(Boolean).join(", ")}</span>}>
-      <p class="muted">{metric.description} Select a tag to group by it, or a value to filter by it. Select it again to undo that.</p>
+    <Panel
+      title={`Tags of ${metric.name}`}
+      aside={<span class="muted nowrap">{[metric.type, metric.unit].filter(Boolean).join(", ")}</span>}
+    >
+      <p class="muted">
+        {metric.description} Select a tag to group by it, or a value to filter by it. Select it again to undo that.
+      </p>
       <dl class="pairs metric-tags">
         {tags.map(({ key, values, count }) => (
           <div key={key}>
             <dt>
-              <button type="button" aria-label={`Group by ${key}`} onClick={() => run(groupBy(query, key))}>{key}</button>
+              <button type="button" aria-label={`Group by ${key}`} onClick={() => run(groupBy(query, key))}>
+                {key}
+              </button>
             </dt>
             <dd>
               <Limited items={values} limit={20}>
                 {(shown) =>
                   shown.map((value) => (
-                    <button key={value} type="button" aria-label={`Filter by ${key}:${value}`} onClick={() => run(filterBy(query, key, value))}>
+                    <button
+                      key={value}
+                      type="button"
+                      aria-label={`Filter by ${key}:${value}`}
+                      onClick={() => run(filterBy(query, key, value))}
+                    >
                       {value || "(no value)"}
                     </button>
                   ))
@@ -95,19 +123,25 @@ function Tags({ metric, tags, query }: { metric: Metric; tags: MetricTag[]; quer
 
 function Names({ metrics, current }: { metrics: Metric[]; current: Metric | undefined }): JSX.Element {
   const address = Object.fromEntries(place.value.query);
-  const found = metrics.filter((metric) => metric.name.toLowerCase().includes(address["q"]?.toLowerCase() ?? ""));
+  const found = metrics.filter((metric) => metric.name.toLowerCase().includes(address.q?.toLowerCase() ?? ""));
   return (
     <Panel title={plural(found.length, "metric")}>
       <Filters label="Metrics">
         <TextFilter name="q" label="Search" placeholder="name of a metric" wide />
       </Filters>
-      {metrics.length === 0 && <Empty title="No metrics yet">Send them with DogStatsD, OpenTelemetry or Datadog's API.</Empty>}
+      {metrics.length === 0 && (
+        <Empty title="No metrics yet">Send them with DogStatsD, OpenTelemetry or Datadog's API.</Empty>
+      )}
       <Limited items={found} limit={100}>
         {(shown) => (
           <ul class="metric-names">
             {shown.map((metric) => (
               <li key={metric.name}>
-                <a href={link(["metrics"], { ...address, query: defaultQuery(metric) })} aria-current={metric === current} onClick={() => window.scrollTo(0, 0)}>
+                <a
+                  href={link(["metrics"], { ...address, query: defaultQuery(metric) })}
+                  aria-current={metric === current}
+                  onClick={() => window.scrollTo(0, 0)}
+                >
                   {metric.name}
                 </a>
                 <span class="muted nowrap">{metric.type}</span>

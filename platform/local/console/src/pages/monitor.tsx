@@ -74,7 +74,11 @@ function Detail({ page }: { page: Page }): JSX.Element {
           {page.group.length > 0 && `${page.group.join(", ")}: `}
           {describeState(page)}
         </p>
-        {measurement ? <History id={monitor.id} measurement={measurement} evidence={page.evidence} range={range} /> : <Values page={page} />}
+        {measurement ? (
+          <History id={monitor.id} measurement={measurement} evidence={page.evidence} range={range} />
+        ) : (
+          <Values page={page} />
+        )}
       </Panel>
       {page.cause && (
         <Panel title={`Likely cause: ${page.cause.title}`}>
@@ -86,11 +90,22 @@ function Detail({ page }: { page: Page }): JSX.Element {
         <Transitions page={page} />
       </Panel>
       <div class="halves">
-        <Panel title="Query" aside={page.metric_query && <a href={link(["metrics"], { query: page.metric_query })}>Open in the metrics explorer</a>}>
+        <Panel
+          title="Query"
+          aside={
+            page.metric_query && (
+              <a href={link(["metrics"], { query: page.metric_query })}>Open in the metrics explorer</a>
+            )
+          }
+        >
           <pre class="code">{page.monitor.query}</pre>
         </Panel>
         <Panel title="Message">
-          {page.monitor.message ? <pre class="code">{page.monitor.message}</pre> : <p class="muted">This monitor has no message.</p>}
+          {page.monitor.message ? (
+            <pre class="code">{page.monitor.message}</pre>
+          ) : (
+            <p class="muted">This monitor has no message.</p>
+          )}
         </Panel>
       </div>
       <Tags tags={page.monitor.tags} />
@@ -120,18 +135,38 @@ function Groups({ page }: { page: Page }): JSX.Element {
 function describeTransition({ values, reason, to, group }: Transition, current: Measurement | null): string {
   const { value, threshold } = values;
   const measured = current && typeof value === "number" && threshold === current.critical && !reason.startsWith("no ");
-  const text = describeState({ state: to, reason, measurement: measured ? { ...current, value, counted_as_zero: false } : null });
+  const text = describeState({
+    state: to,
+    reason,
+    measurement: measured ? { ...current, value, counted_as_zero: false } : null,
+  });
   return group.length > 0 ? `${group.join(", ")}: ${text}` : text;
 }
 
 /** The numbers of the last evaluation; for burn-rate alerts, with their calculation. */
 function Values({ page }: { page: Page }): JSX.Element | null {
   const values = page.evaluation.values;
-  const { long, short, threshold, target } = values as { long?: BurnWindow; short?: BurnWindow; threshold?: number; target?: number };
+  const { long, short, threshold, target } = values as {
+    long?: BurnWindow;
+    short?: BurnWindow;
+    threshold?: number;
+    target?: number;
+  };
   if (long && short && threshold !== undefined && target !== undefined) {
     const budget = Math.round((1 - target / 100) * 1e9) / 1e9;
     const { id, name, query } = page.monitor;
-    const burn = { monitor_id: id, monitor_name: name, query, threshold, target, budget, state: page.state, since: page.since, long, short };
+    const burn = {
+      monitor_id: id,
+      monitor_name: name,
+      query,
+      threshold,
+      target,
+      budget,
+      state: page.state,
+      since: page.since,
+      long,
+      short,
+    };
     return <BurnSum burn={burn} bare />;
   }
   const rows = Object.entries(values);

@@ -17,14 +17,26 @@ export function MonitorsPage(): JSX.Element {
   const state = place.value.query.get("state") ?? "";
   const wanted = (place.value.query.get("q") ?? "").toLowerCase();
   const passes = (row: MonitorRow): boolean =>
-    (!state || row.state === state) && [row.name, row.reason, row.slo_name, row.service, ...row.tags].join(" ").toLowerCase().includes(wanted);
+    (!state || row.state === state) &&
+    [row.name, row.reason, row.slo_name, row.service, ...row.tags].join(" ").toLowerCase().includes(wanted);
   return (
     <>
       <Heading title="Monitors" />
       <Filters label="Monitors">
         <TextFilter name="q" label="Search" placeholder="name, reason or tag" wide />
-        <Choice name="state" label="State" options={[["", "any"], ...ORDER.map((each): [string, string] => [each, each.toLowerCase()])]} />
-        <Choice name="by" label="Group by" options={[["", "SLO or service"], ["service", "service"]]} />
+        <Choice
+          name="state"
+          label="State"
+          options={[["", "any"], ...ORDER.map((each): [string, string] => [each, each.toLowerCase()])]}
+        />
+        <Choice
+          name="by"
+          label="Group by"
+          options={[
+            ["", "SLO or service"],
+            ["service", "service"],
+          ]}
+        />
       </Filters>
       <Loaded live={live}>
         {(data) => (
@@ -45,7 +57,9 @@ export function MonitorsPage(): JSX.Element {
 function Groups({ rows, filtered }: { rows: MonitorRow[]; filtered: boolean }): JSX.Element {
   if (rows.length === 0) return <Empty title="No monitor matches the filter" />;
   const sloOf = (row: MonitorRow): string | null => (place.value.query.get("by") === "service" ? null : row.slo_name);
-  const sorted = rows.toSorted((one, other) => ORDER.indexOf(one.state) - ORDER.indexOf(other.state) || one.name.localeCompare(other.name));
+  const sorted = rows.toSorted(
+    (one, other) => ORDER.indexOf(one.state) - ORDER.indexOf(other.state) || one.name.localeCompare(other.name),
+  );
   const groups = new Map<string, [MonitorRow, ...MonitorRow[]]>();
   for (const row of sorted) {
     const key = sloOf(row) ? `slo ${row.slo_id}` : `service ${row.service ?? ""}`;
@@ -62,12 +76,28 @@ function Groups({ rows, filtered }: { rows: MonitorRow[]; filtered: boolean }): 
           const summary = (
             <>
               <Badge state={worst.state} />
-              <b>{sloOf(worst) ? `SLO ${worst.slo_name}` : worst.service ? <ServiceName name={worst.service} /> : "Without a service"}</b>
-              <span class="muted nowrap">{same < members.length && `${same} of `}{plural(members.length, "monitor")}</span>
+              <b>
+                {sloOf(worst) ? (
+                  `SLO ${worst.slo_name}`
+                ) : worst.service ? (
+                  <ServiceName name={worst.service} />
+                ) : (
+                  "Without a service"
+                )}
+              </b>
+              <span class="muted nowrap">
+                {same < members.length && `${same} of `}
+                {plural(members.length, "monitor")}
+              </span>
             </>
           );
           return (
-            <Fold key={key} class="fold monitor-group" summary={summary} open={filtered || rows.length <= FEW || !["OK", "NO DATA"].includes(worst.state)}>
+            <Fold
+              key={key}
+              class="fold monitor-group"
+              summary={summary}
+              open={filtered || rows.length <= FEW || !["OK", "NO DATA"].includes(worst.state)}
+            >
               <MonitorRows rows={members} />
             </Fold>
           );

@@ -54,14 +54,19 @@ export function OverviewPage(): JSX.Element {
 }
 
 function SecurityIncidents(): JSX.Element {
-  const live = useLive<{ incidents: IncidentRow[] }>("open security incidents", () => `${LOCAL}/security/incidents?open=true`);
+  const live = useLive<{ incidents: IncidentRow[] }>(
+    "open security incidents",
+    () => `${LOCAL}/security/incidents?open=true`,
+  );
   return (
     <Loaded live={live}>
-      {({ incidents }) => incidents.length > 0 && (
-        <Panel title={plural(incidents.length, "open security incident")} aside={<a href="#/security">Queue</a>}>
-          <IncidentRows rows={incidents.toSorted(byScore).slice(0, 3)} />
-        </Panel>
-      )}
+      {({ incidents }) =>
+        incidents.length > 0 && (
+          <Panel title={plural(incidents.length, "open security incident")} aside={<a href="#/security">Queue</a>}>
+            <IncidentRows rows={incidents.toSorted(byScore).slice(0, 3)} />
+          </Panel>
+        )
+      }
     </Loaded>
   );
 }
@@ -134,7 +139,11 @@ function Services({ services, range }: { services: Service[]; range: Range }): J
                 <Spark values={each.spark} service={each.service} />
               </td>
               <td class="num" title={`${plural(each.requests, "request")} in ${ms(each.active_s * 1000)} with traffic`}>
-                {each.silent_s ? <Badge state="WARN" text={`none for ${ms(each.silent_s * 1000)}`} /> : rate(each.rate_per_s)}
+                {each.silent_s ? (
+                  <Badge state="WARN" text={`none for ${ms(each.silent_s * 1000)}`} />
+                ) : (
+                  rate(each.rate_per_s)
+                )}
               </td>
               <td class="num">
                 {each.errors > 0 ? (

@@ -14,14 +14,19 @@ import { Heading } from "../ui/shell.tsx";
 const YOUNG_MS = 900_000;
 const MEANINGS: Record<RunCause, string> = {
   passed: "The target did what was expected.",
-  flaky: "The first try failed without an error answer from the target, and the second one passed. The run counts as good.",
+  flaky:
+    "The first try failed without an error answer from the target, and the second one passed. The run counts as good.",
   failed: "The target failed.",
   runner_fault: "The runner failed, which says nothing about the target. The run does not count for the availability.",
-  script_error: "The journey's own code failed, which says nothing about the target. The run does not count for the availability.",
+  script_error:
+    "The journey's own code failed, which says nothing about the target. The run does not count for the availability.",
 };
 const REASONS = new Map([
   ["status", "The target answered with an error status."],
-  ["refusal", "The target did not answer: its name is unknown, the connection was refused or reset, or its certificate is invalid."],
+  [
+    "refusal",
+    "The target did not answer: its name is unknown, the connection was refused or reset, or its certificate is invalid.",
+  ],
   ["cors", "The browser blocked a request, because the target's CORS policy does not allow it."],
   ["content", "The target answered, but the expected content was wrong or missing."],
   ["slowness", "The target was too slow."],
@@ -38,8 +43,15 @@ export function RunPage({ id }: { id: string }): JSX.Element {
   const trace = live.data?.traced && live.data.details?.trace_id;
   return (
     <>
-      <Heading title={run ? `Run at ${moment(run.at)}` : "Run"} crumb={run ? [run.journey, link(["journeys", run.journey], { env: run.env })] : ["Journeys", "#/journeys"]}>
-        {trace && <a class="button" href={link(["traces", trace])}>Trace of the run</a>}
+      <Heading
+        title={run ? `Run at ${moment(run.at)}` : "Run"}
+        crumb={run ? [run.journey, link(["journeys", run.journey], { env: run.env })] : ["Journeys", "#/journeys"]}
+      >
+        {trace && (
+          <a class="button" href={link(["traces", trace])}>
+            Trace of the run
+          </a>
+        )}
       </Heading>
       <Loaded live={live}>{(page) => <Detail page={page} />}</Loaded>
     </>
@@ -53,8 +65,12 @@ function Detail({ page }: { page: Page }): JSX.Element {
     <>
       <div class="headline">
         <dl>
-          <Fact name="Cause"><CauseBadge cause={run.cause} /></Fact>
-          <Fact name="Started"><Time at={run.at} /></Fact>
+          <Fact name="Cause">
+            <CauseBadge cause={run.cause} />
+          </Fact>
+          <Fact name="Started">
+            <Time at={run.at} />
+          </Fact>
           <Fact name="Duration">{ms(run.duration_ms)}</Fact>
           <Fact name="Runner stalled">{!!details?.stalled_ms && ms(details.stalled_ms)}</Fact>
           <Fact name="Tries">{details?.tries}</Fact>
@@ -67,7 +83,11 @@ function Detail({ page }: { page: Page }): JSX.Element {
           <Fact name="Runbook">{check.runbook && <Runbook url={check.runbook} />}</Fact>
         </dl>
       </div>
-      {!details && <p class="notice spaced">The steps and the evidence of this run have expired with the logs. Its result is kept longer.</p>}
+      {!details && (
+        <p class="notice spaced">
+          The steps and the evidence of this run have expired with the logs. Its result is kept longer.
+        </p>
+      )}
       <div class={blamed && details ? "halves" : ""}>
         <Outcome page={page} />
         {blamed && details && <FailingService page={page} />}

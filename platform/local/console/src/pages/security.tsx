@@ -23,7 +23,17 @@ export function SecurityPage(): JSX.Element {
       <Heading title="Security" />
       <Filters label="Incidents">
         <TextFilter name="q" label="Search" placeholder="actor, address, resource, action, technique or ID" wide />
-        <Choice name="verdict" label="Verdict" options={[["", "open"], ["attack", "attack"], ["expected", "expected"], ["false-positive", "false positive"], ["any", "any"]]} />
+        <Choice
+          name="verdict"
+          label="Verdict"
+          options={[
+            ["", "open"],
+            ["attack", "attack"],
+            ["expected", "expected"],
+            ["false-positive", "false positive"],
+            ["any", "any"],
+          ]}
+        />
         <Choice name="status" label="Status" options={[["", "raised"], ...OTHERS, ["any", "any"]]} />
       </Filters>
       <Loaded live={live}>{({ incidents }) => <Queue incidents={incidents} />}</Loaded>
@@ -35,7 +45,10 @@ export function SecurityPage(): JSX.Element {
 function passes(row: IncidentRow): boolean {
   const query = place.value.query;
   const verdict = row.open ? "" : row.triage?.verdict;
-  return [row.status, "any"].includes(query.get("status") || "raised") && [verdict, "any"].includes(query.get("verdict") ?? "");
+  return (
+    [row.status, "any"].includes(query.get("status") || "raised") &&
+    [verdict, "any"].includes(query.get("verdict") ?? "")
+  );
 }
 
 /** Links to what the default filter hides, but somebody may have to look at. */
@@ -44,14 +57,20 @@ function Others({ incidents }: { incidents: IncidentRow[] }): JSX.Element {
   const attacks = incidents.filter((row) => row.triage?.verdict === "attack").length;
   return (
     <span class="badges">
-      {attacks > 0 && <a class="button" href={link(["security"], { q, verdict: "attack", status: "any" })}>Attacks: {exact(attacks)}</a>}
+      {attacks > 0 && (
+        <a class="button" href={link(["security"], { q, verdict: "attack", status: "any" })}>
+          Attacks: {exact(attacks)}
+        </a>
+      )}
       {Object.entries(SILENT).map(([status, [name, why]]) => {
         const open = incidents.filter((row) => row.open && row.status === status);
         const critical = open.filter((row) => row.severity === "critical").length;
-        return open.length > 0 && (
-          <a key={status} class="button" title={why} href={link(["security"], { q, status })}>
-            {name}: {exact(open.length)} {critical > 0 && <span class="bad-text">({exact(critical)} critical)</span>}
-          </a>
+        return (
+          open.length > 0 && (
+            <a key={status} class="button" title={why} href={link(["security"], { q, status })}>
+              {name}: {exact(open.length)} {critical > 0 && <span class="bad-text">({exact(critical)} critical)</span>}
+            </a>
+          )
         );
       })}
     </span>
@@ -63,7 +82,11 @@ function Statuses(): JSX.Element {
     <Fold summary="What the statuses mean" open={(place.value.query.get("status") || "raised") !== "raised"}>
       <dl class="pairs statuses">
         <Fact name="Raised">It got a part of the day's budget of incidents. Only this status notifies.</Fact>
-        {Object.values(SILENT).map(([name, why, advice]) => <Fact key={name} name={name}>{why} {advice}</Fact>)}
+        {Object.values(SILENT).map(([name, why, advice]) => (
+          <Fact key={name} name={name}>
+            {why} {advice}
+          </Fact>
+        ))}
       </dl>
     </Fold>
   );

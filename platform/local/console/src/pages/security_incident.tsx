@@ -13,7 +13,10 @@ import { Heading } from "../ui/shell.tsx";
 
 export function SecurityIncidentPage({ id }: { id: string }): JSX.Element {
   const changes = useSignal(0);
-  const live = useLive<IncidentPage>(`incident ${id} ${changes.value}`, () => `${LOCAL}/security/incidents/${encodeURIComponent(id)}`);
+  const live = useLive<IncidentPage>(
+    `incident ${id} ${changes.value}`,
+    () => `${LOCAL}/security/incidents/${encodeURIComponent(id)}`,
+  );
   return (
     <>
       <Heading title={live.data?.incident.title ?? "Incident"} crumb={["Security", "#/security"]} />
@@ -29,26 +32,46 @@ function Detail({ page, done }: { page: IncidentPage; done: () => void }): JSX.E
     <>
       <div class="headline">
         <dl>
-          <Fact name="Severity"><SignBadge look={SEVERITIES[incident.severity]} /></Fact>
-          <Fact name="State"><StateBadges row={incident} /></Fact>
+          <Fact name="Severity">
+            <SignBadge look={SEVERITIES[incident.severity]} />
+          </Fact>
+          <Fact name="State">
+            <StateBadges row={incident} />
+          </Fact>
           <Fact name={`Actor (${incident.kind})`}>{incident.actor}</Fact>
           <Fact name="Peer group">{incident.group}</Fact>
           {incident.scope && <Fact name="Scope">{incident.scope}</Fact>}
-          <Fact name="First event (UTC)"><Utc at={incident.start} /></Fact>
-          <Fact name="Last event (UTC)"><Utc at={incident.end} /></Fact>
+          <Fact name="First event (UTC)">
+            <Utc at={incident.start} />
+          </Fact>
+          <Fact name="Last event (UTC)">
+            <Utc at={incident.end} />
+          </Fact>
           <Fact name="Events">{exact(incident.event_count)}</Fact>
-          <Fact name="Score">{formatScore(incident.score)} <span class="muted">high from 100, critical from 400</span></Fact>
+          <Fact name="Score">
+            {formatScore(incident.score)} <span class="muted">high from 100, critical from 400</span>
+          </Fact>
           <Fact name="ID">{incident.id}</Fact>
         </dl>
       </div>
-      {silent && <p class="notice spaced"><strong>{silent[0]}.</strong> {silent[1]} {silent[2]}</p>}
-      {incident.open && incident.triage && <p class="notice spaced">More events have joined this incident since its verdict.</p>}
+      {silent && (
+        <p class="notice spaced">
+          <strong>{silent[0]}.</strong> {silent[1]} {silent[2]}
+        </p>
+      )}
+      {incident.open && incident.triage && (
+        <p class="notice spaced">More events have joined this incident since its verdict.</p>
+      )}
       <div class="halves">
         <Reasons incident={incident} />
         <Background incident={incident} />
       </div>
       <Timeline incident={incident} />
-      {related.length > 0 && <Panel title="Other incidents of this actor"><IncidentRows rows={related} /></Panel>}
+      {related.length > 0 && (
+        <Panel title="Other incidents of this actor">
+          <IncidentRows rows={related} />
+        </Panel>
+      )}
       <Triage page={page} done={done} />
       <FeedbackList entries={page.feedback} done={done} />
     </>
@@ -74,15 +97,21 @@ function Reasons({ incident }: { incident: Incident }): JSX.Element {
 function Background({ incident }: { incident: Incident }): JSX.Element {
   return (
     <div>
-      <Panel title="Next step"><p>{incident.next_step}</p></Panel>
+      <Panel title="Next step">
+        <p>{incident.next_step}</p>
+      </Panel>
       <Panel title="What is normal for this actor">
-        {incident.profile.map((sentence) => <p key={sentence}>{sentence}</p>)}
+        {incident.profile.map((sentence) => (
+          <p key={sentence}>{sentence}</p>
+        ))}
       </Panel>
       {incident.techniques.length > 0 && (
         <Panel title="ATT&CK techniques">
           <ul class="techniques">
             {incident.techniques.map((technique) => (
-              <li key={technique.id + technique.tactic}><TechniqueLink technique={technique} /> <span class="muted">{technique.tactic}</span></li>
+              <li key={technique.id + technique.tactic}>
+                <TechniqueLink technique={technique} /> <span class="muted">{technique.tactic}</span>
+              </li>
             ))}
           </ul>
         </Panel>

@@ -84,7 +84,12 @@ function Detail({ page, among }: { page: Page; among: Parameters<typeof link>[1]
           <Table
             title="Operations"
             rows={page.resources}
-            columns={{ Operation: (row) => <a href={link(["traces"], { ...among, q: resourceTerm(row.resource) })}>{row.resource}</a>, ...REQUESTS }}
+            columns={{
+              Operation: (row) => (
+                <a href={link(["traces"], { ...among, q: resourceTerm(row.resource) })}>{row.resource}</a>
+              ),
+              ...REQUESTS,
+            }}
           />
         </>
       )}
@@ -95,10 +100,18 @@ function Detail({ page, among }: { page: Page; among: Parameters<typeof link>[1]
 function Charts({ page }: { page: Page }): JSX.Element {
   const end = Math.floor(page.now / 1000) - 1;
   const column = (pick: (point: Page["points"][number]) => number): (number | null)[] =>
-    onGrid(end - page.window_s, end, page.width_s, page.points.map((point) => [point[0], pick(point)])).values;
+    onGrid(
+      end - page.window_s,
+      end,
+      page.width_s,
+      page.points.map((point) => [point[0], pick(point)]),
+    ).values;
   const { seconds } = onGrid(end - page.window_s, end, page.width_s, []);
   const failed = column((point) => point[2]);
-  const markers = page.deployments.map(({ at, version, source }) => ({ at, label: `${source === "dora" ? "deployment" : "version"} ${version ?? ""}` }));
+  const markers = page.deployments.map(({ at, version, source }) => ({
+    at,
+    label: `${source === "dora" ? "deployment" : "version"} ${version ?? ""}`,
+  }));
   const open = (second: number, error: boolean): void => {
     const [from, to] = [second * 1000, (second + page.width_s) * 1000];
     location.hash = link(["traces"], { service: page.service, env: place.value.query.get("env"), error, from, to });
@@ -126,7 +139,14 @@ function Charts({ page }: { page: Page }): JSX.Element {
           seconds={seconds}
           until={page.now}
           markers={markers}
-          lines={[{ label: "failed", values: column((point) => (100 * point[2]) / point[1]), colour: "--bad-fill", kind: "line" }]}
+          lines={[
+            {
+              label: "failed",
+              values: column((point) => (100 * point[2]) / point[1]),
+              colour: "--bad-fill",
+              kind: "line",
+            },
+          ]}
           show={(value) => percent(value, 1)}
           least={1}
           onPick={(second) => open(second, true)}

@@ -55,7 +55,9 @@ function Detail({ page }: { page: Page }): JSX.Element {
         <dl>
           <div>
             <dt>State</dt>
-            <dd><SloBadge row={row} /></dd>
+            <dd>
+              <SloBadge row={row} />
+            </dd>
           </div>
           <div>
             <dt>Firing alerts</dt>
@@ -83,7 +85,13 @@ function Detail({ page }: { page: Page }): JSX.Element {
           <div class="grow">
             <dt>Error budget left</dt>
             <dd class="big">
-              {isYoung(row) ? <small>Not known yet: only {coverage(row)}, of {row.timeframe}</small> : percent(row.budget_remaining, 1)}
+              {isYoung(row) ? (
+                <small>
+                  Not known yet: only {coverage(row)}, of {row.timeframe}
+                </small>
+              ) : (
+                percent(row.budget_remaining, 1)
+              )}
               {row.budget_remaining !== null && !isYoung(row) && (
                 <Meter value={row.budget_remaining} tone={budgetTone(row.budget_remaining)} label="Error budget left" />
               )}
@@ -100,9 +108,11 @@ function Detail({ page }: { page: Page }): JSX.Element {
             <Panel title={dataEnd.value === null ? "Current burn rates" : `Burn rates at ${moment(dataEnd.value)}`}>
               {page.burn.length === 0 && <p class="muted">This SLO has no burn-rate monitor.</p>}
               <div class="burns">
-                {page.burn.toSorted((one, other) => other.threshold - one.threshold).map((burn) => (
-                  <BurnSum key={burn.monitor_id} burn={burn} />
-                ))}
+                {page.burn
+                  .toSorted((one, other) => other.threshold - one.threshold)
+                  .map((burn) => (
+                    <BurnSum key={burn.monitor_id} burn={burn} />
+                  ))}
               </div>
             </Panel>
             {status && (
@@ -116,7 +126,13 @@ function Detail({ page }: { page: Page }): JSX.Element {
               <Recent page={page} />
             </Panel>
             <Panel title={`Error budget left over ${coverage(row)}`}>
-              {isYoung(row) ? <Fold summary="Too little data for a budget. Show it anyway"><Budget page={page} /></Fold> : <Budget page={page} />}
+              {isYoung(row) ? (
+                <Fold summary="Too little data for a budget. Show it anyway">
+                  <Budget page={page} />
+                </Fold>
+              ) : (
+                <Budget page={page} />
+              )}
             </Panel>
           </div>
         </div>
@@ -130,8 +146,18 @@ function Recent({ page }: { page: Page }): JSX.Element {
   const { interval_s, points } = page.series;
   // Until now, not until the last point, so that missing data is visible.
   const end = Math.floor((page.evidence?.to ?? Date.now()) / 1000) - interval_s;
-  const total = onGrid(end - HOUR_S + interval_s, end, interval_s, points.map(([at, , all]) => [at, all]));
-  const good = onGrid(end - HOUR_S + interval_s, end, interval_s, points.map(([at, fine]) => [at, fine]));
+  const total = onGrid(
+    end - HOUR_S + interval_s,
+    end,
+    interval_s,
+    points.map(([at, , all]) => [at, all]),
+  );
+  const good = onGrid(
+    end - HOUR_S + interval_s,
+    end,
+    interval_s,
+    points.map(([at, fine]) => [at, fine]),
+  );
   const bad = total.values.map((all, at) => (all === null ? null : all - (good.values[at] ?? 0)));
   const evidence = page.evidence;
   return (
@@ -159,7 +185,9 @@ function Budget({ page }: { page: Page }): JSX.Element {
     <Chart
       label="Error budget left"
       seconds={page.budget_series.map(([at]) => at)}
-      lines={[{ label: "budget left", values: page.budget_series.map(([, left]) => left), colour: "--accent", kind: "step" }]}
+      lines={[
+        { label: "budget left", values: page.budget_series.map(([, left]) => left), colour: "--accent", kind: "step" },
+      ]}
       show={(value) => `${Math.round(value)} %`}
       least={100}
       gaps={false}

@@ -28,25 +28,43 @@ export function StatusPage(): JSX.Element {
   return (
     <>
       <Heading title="Status page" crumb={["Journeys", "#/journeys"]}>
-        <a class="button primary" href={file} download="status.html">Export as HTML</a>
+        <a class="button primary" href={file} download="status.html">
+          Export as HTML
+        </a>
       </Heading>
       <Filters label="Status page">
         <TextFilter name="title" label="Title" placeholder="Service status" wide />
         <TextFilter name="tag" label="Tag" placeholder="any" />
         <TextFilter name="env" label="Environment" placeholder="any" />
-        <Choice name="days" label="History" options={[["1", "24 hours"], ["7", "7 days"], ["", "30 days"], ["90", "90 days"]]} />
+        <Choice
+          name="days"
+          label="History"
+          options={[
+            ["1", "24 hours"],
+            ["7", "7 days"],
+            ["", "30 days"],
+            ["90", "90 days"],
+          ]}
+        />
       </Filters>
       <Loaded live={live}>
         {(status) => (
           <Panel class="status">
-            {status.journeys.length > 0 ? <Preview status={status} /> : query["tag"] || query["env"] ? <Empty title="No journey matches the filter" /> : <NoJourneys />}
+            {status.journeys.length > 0 ? (
+              <Preview status={status} />
+            ) : query.tag || query.env ? (
+              <Empty title="No journey matches the filter" />
+            ) : (
+              <NoJourneys />
+            )}
           </Panel>
         )}
       </Loaded>
       <Panel title="Publish it" class="status">
         <p class="muted">
-          The export is one file without scripts or requests. It has the names and figures above and nothing else. To keep a copy up to date, let a cron
-          job fetch this URL, or run <code>sightline local status-page</code> with the same title and filters.
+          The export is one file without scripts or requests. It has the names and figures above and nothing else. To
+          keep a copy up to date, let a cron job fetch this URL, or run <code>sightline local status-page</code> with
+          the same title and filters.
         </p>
         <pre class="code excerpt command">{location.origin + file}</pre>
       </Panel>
@@ -68,20 +86,34 @@ function Preview({ status }: { status: Status }): JSX.Element {
   return (
     <>
       <h2>{status.title}</h2>
-      <p class={`badge overall ${tone}`}><span aria-hidden="true">{sign}</span> {status.headline}</p>
+      <p class={`badge overall ${tone}`}>
+        <span aria-hidden="true">{sign}</span> {status.headline}
+      </p>
       <Limited items={status.journeys} limit={100}>
         {(shown) => (
           <ul class="systems">
             {shown.map(({ name, state, history, availability: share }) => (
               <li key={name}>
-                <p><span class="strong">{name}</span> <SignBadge look={STATES[state]} /></p>
-                <div class="timeline" role="img" aria-label={`Failures in ${history.filter(([, bad]) => bad).length} of ${history.length} ${unit}`}>
+                <p>
+                  <span class="strong">{name}</span> <SignBadge look={STATES[state]} />
+                </p>
+                <div
+                  class="timeline"
+                  role="img"
+                  aria-label={`Failures in ${history.filter(([, bad]) => bad).length} of ${history.length} ${unit}`}
+                >
                   {history.map(([good, bad], at) => (
-                    <i key={at} class={bad ? (good ? "mixed" : "bad") : good ? "good" : "none"} title={`${nameBar(at)}: ${describeShare(good + bad ? good / (good + bad) : null)}`} />
+                    <i
+                      key={at}
+                      class={bad ? (good ? "mixed" : "bad") : good ? "good" : "none"}
+                      title={`${nameBar(at)}: ${describeShare(good + bad ? good / (good + bad) : null)}`}
+                    />
                   ))}
                 </div>
                 <div class="timeline-axis">
-                  <span>{history.length} {unit} ago</span>
+                  <span>
+                    {history.length} {unit} ago
+                  </span>
                   <span>{describeShare(share)}</span>
                   <span>Now</span>
                 </div>

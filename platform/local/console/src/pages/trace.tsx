@@ -31,7 +31,8 @@ export function TracePage({ id }: { id: string }): JSX.Element {
   // Late spans are shown on request, so that rows do not move while they are read.
   if (live.data && shown.current?.trace_id !== live.data.trace_id) shown.current = live.data;
   const page = shown.current;
-  const late = live.data && page ? live.data.spans.length + live.data.logs.length - page.spans.length - page.logs.length : 0;
+  const late =
+    live.data && page ? live.data.spans.length + live.data.logs.length - page.spans.length - page.logs.length : 0;
   const root = page?.spans[0];
   return (
     <>
@@ -153,7 +154,11 @@ function Toolbar({ tree, view, logs }: { tree: Tree; view: View; logs: number })
       <button type="button" onClick={() => view.collapseAll(tree)}>
         Collapse all
       </button>
-      <button type="button" title="Or drag over the timeline. Keys on a row: z; w and s zoom, a and d move" onClick={() => view.zoomToSpan(tree)}>
+      <button
+        type="button"
+        title="Or drag over the timeline. Keys on a row: z; w and s zoom, a and d move"
+        onClick={() => view.zoomToSpan(tree)}
+      >
         Zoom to span
       </button>
       <button type="button" title="Key on a row: Esc" disabled={!view.zoom.value} onClick={() => view.resetZoom()}>

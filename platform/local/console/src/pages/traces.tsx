@@ -20,7 +20,10 @@ export function TracesPage(): JSX.Element {
   const range = rangeOf(query, 3600);
   const filters = Object.fromEntries(FILTERS.map((name) => [name, query.get(name)]));
   const question = JSON.stringify([filters, range]);
-  const { live, rows, waiting, release, more, problem } = usePaged<{ traces: TraceRow[]; next: string | null; invalid?: Invalid }, TraceRow>(question, {
+  const { live, rows, waiting, release, more, problem } = usePaged<
+    { traces: TraceRow[]; next: string | null; invalid?: Invalid },
+    TraceRow
+  >(question, {
     path: (cursor) => withQuery(`${LOCAL}/traces`, { ...filters, ...moments(range), cursor, limit: 100 }),
     rows: (page) => page.traces,
     next: (page) => page.next,
@@ -37,24 +40,51 @@ export function TracesPage(): JSX.Element {
         <EnvChoice />
         <ServiceChoice />
         <TextFilter name="route" label="Route" placeholder="/v1/orders" />
-        <Choice name="error" label="Outcome" options={[["", "any"], ["true", "failed"], ["false", "succeeded"]]} />
+        <Choice
+          name="error"
+          label="Outcome"
+          options={[
+            ["", "any"],
+            ["true", "failed"],
+            ["false", "succeeded"],
+          ]}
+        />
         <TextFilter name="min_ms" label="Minimum duration, ms" placeholder="0" number />
         <Choice
           name="traffic"
           label="Traffic"
-          options={[["", "any"], ["customer", "customer"], ["synthetic", "synthetic"], ["load", "load"]]}
+          options={[
+            ["", "any"],
+            ["customer", "customer"],
+            ["synthetic", "synthetic"],
+            ["load", "load"],
+          ]}
         />
       </Filters>
-      <Results live={live} question={question} facetsPath={() => withQuery(`${LOCAL}/facets/traces`, { ...filters, ...moments(range) })} noun="span" example="@duration:>250ms">
+      <Results
+        live={live}
+        question={question}
+        facetsPath={() => withQuery(`${LOCAL}/facets/traces`, { ...filters, ...moments(range) })}
+        noun="span"
+        example="@duration:>250ms"
+      >
         {() =>
           rows.length === 0 ? (
             <Panel>
               <Empty title="No trace matches the filter">Try a longer time range or fewer filters.</Empty>
-              {query.has("error") && <button type="button" class="more" onClick={() => setQuery({ error: null })}>Show all outcomes</button>}
+              {query.has("error") && (
+                <button type="button" class="more" onClick={() => setQuery({ error: null })}>
+                  Show all outcomes
+                </button>
+              )}
             </Panel>
           ) : (
             <Panel
-              title={more ? `The ${byDuration ? "longest" : "newest"} ${plural(rows.length, "trace")}` : plural(rows.length, "trace")}
+              title={
+                more
+                  ? `The ${byDuration ? "longest" : "newest"} ${plural(rows.length, "trace")}`
+                  : plural(rows.length, "trace")
+              }
             >
               <Waiting count={waiting} release={release} />
               <Scatter rows={rows} />
@@ -84,6 +114,7 @@ function Scatter({ rows }: { rows: TraceRow[] }): JSX.Element {
       <span class="least">{ms(10 ** low)}</span>
       <div class="dots">
         {rows.map((row) => (
+          // biome-ignore lint/a11y/useAnchorContent: the chart is hidden from screen readers, and the table has the links
           <a
             key={row.trace_id}
             href={link(["traces", row.trace_id])}
@@ -161,7 +192,11 @@ function Outcome({ row }: { row: TraceRow }): JSX.Element {
   return (
     <>
       {row.error ? <span class="bad-text">▲ error{status}</span> : <span class="muted">ok{status}</span>}
-      {row.fault && <span class="fault" title="Injected fault">{row.fault}</span>}
+      {row.fault && (
+        <span class="fault" title="Injected fault">
+          {row.fault}
+        </span>
+      )}
     </>
   );
 }

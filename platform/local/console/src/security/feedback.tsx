@@ -12,7 +12,13 @@ export function FeedbackList({ entries, done }: { entries: Feedback[]; done: () 
   return (
     <Panel title="Feedback">
       <Limited items={entries.toReversed()} limit={20}>
-        {(shown) => <ul class="list feedback">{shown.map((entry) => <Entry key={entry.id} entry={entry} done={done} />)}</ul>}
+        {(shown) => (
+          <ul class="list feedback">
+            {shown.map((entry) => (
+              <Entry key={entry.id} entry={entry} done={done} />
+            ))}
+          </ul>
+        )}
       </Limited>
     </Panel>
   );
@@ -26,11 +32,17 @@ function Entry({ entry, done }: { entry: Feedback; done: () => void }): JSX.Elem
       <SignBadge look={active ? ["ok", "Active", "✓"] : ["none", entry.revoked ? "Revoked" : "Expired", "○"]} />{" "}
       <a href={link(["security", entry.incident])}>{entry.actor}</a>
       <dl class="pairs">
-        <Fact name="Actions"><code>{entry.actions.join(", ")}</code></Fact>
+        <Fact name="Actions">
+          <code>{entry.actions.join(", ")}</code>
+        </Fact>
         <Fact name="Places">{entry.places.filter(Boolean).join(", ")}</Fact>
         <Fact name="Marks">{entry.marks.join(", ")}</Fact>
-        <Fact name="Expires"><Utc at={entry.expires} /> UTC</Fact>
-        <Fact name="Why">{entry.reason} ({entry.author})</Fact>
+        <Fact name="Expires">
+          <Utc at={entry.expires} /> UTC
+        </Fact>
+        <Fact name="Why">
+          {entry.reason} ({entry.author})
+        </Fact>
         <Fact name="Revoked">{revocation && `${revocation.note} (${revocation.author})`}</Fact>
       </dl>
       {active && (

@@ -32,14 +32,35 @@ export function SignedForm(props: {
       {props.children}
       <label>
         <span>Why</span>
-        <textarea required maxLength={2000} rows={2} value={note.value} onInput={(event) => (note.value = event.currentTarget.value)} />
+        <textarea
+          required
+          maxLength={2000}
+          rows={2}
+          value={note.value}
+          onInput={(event) => (note.value = event.currentTarget.value)}
+        />
       </label>
       <label>
         <span>Your name</span>
-        <input type="text" required maxLength={200} autocomplete="name" value={author.value} onInput={(event) => (author.value = event.currentTarget.value)} />
+        <input
+          type="text"
+          required
+          maxLength={200}
+          autocomplete="name"
+          value={author.value}
+          onInput={(event) => (author.value = event.currentTarget.value)}
+        />
       </label>
-      {problem.value && <p class="bad-text" role="alert">{problem.value}</p>}
-      <div><button type="submit" class="button primary" disabled={sending.value}>{props.button}</button></div>
+      {problem.value && (
+        <p class="bad-text" role="alert">
+          {problem.value}
+        </p>
+      )}
+      <div>
+        <button type="submit" class="button primary" disabled={sending.value}>
+          {props.button}
+        </button>
+      </div>
     </form>
   );
 }

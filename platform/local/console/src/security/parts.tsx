@@ -37,20 +37,39 @@ export const SILENT: Partial<Record<Status, [string, string, string]>> = {
 /** A time in UTC, as in audit logs and in the detector's sentences. */
 export function Utc({ at, date = true }: { at: number; date?: boolean }): JSX.Element {
   const text = full(at * 1000);
-  return <time class="nowrap" dateTime={text}>{text.slice(date ? 0 : 11, 19).replace("T", " ")}</time>;
+  return (
+    <time class="nowrap" dateTime={text}>
+      {text.slice(date ? 0 : 11, 19).replace("T", " ")}
+    </time>
+  );
 }
 
 export function TechniqueLink({ technique: { id, name } }: { technique: Technique }): JSX.Element {
-  if (!/^T\d{4}(\.\d{3})?$/.test(id)) return <span>{id} {name}</span>;
-  return <a href={`https://attack.mitre.org/techniques/${id.replace(".", "/")}/`} target="_blank" rel="noreferrer">{id} {name}</a>;
+  if (!/^T\d{4}(\.\d{3})?$/.test(id))
+    return (
+      <span>
+        {id} {name}
+      </span>
+    );
+  return (
+    <a href={`https://attack.mitre.org/techniques/${id.replace(".", "/")}/`} target="_blank" rel="noreferrer">
+      {id} {name}
+    </a>
+  );
 }
 
 export function StateBadges({ row }: { row: IncidentRow }): JSX.Element {
   const silent = SILENT[row.status];
   return (
     <span class="badges">
-      <SignBadge look={row.triage && !row.open ? VERDICTS[row.triage.verdict] : ["odd", row.triage ? "Reopened" : "Open", "?"]} />
-      {silent && <span class="badge none" title={silent[1]}>{silent[0]}</span>}
+      <SignBadge
+        look={row.triage && !row.open ? VERDICTS[row.triage.verdict] : ["odd", row.triage ? "Reopened" : "Open", "?"]}
+      />
+      {silent && (
+        <span class="badge none" title={silent[1]}>
+          {silent[0]}
+        </span>
+      )}
     </span>
   );
 }
@@ -76,12 +95,20 @@ export function IncidentRows({ rows }: { rows: IncidentRow[] }): JSX.Element {
                 <p class="muted score">score {formatScore(row.score)}</p>
               </div>
               <div class="what">
-                <a class="strong" href={link(["security", row.id])}>{row.title}</a>
+                <a class="strong" href={link(["security", row.id])}>
+                  {row.title}
+                </a>
                 <p class="muted">
-                  {[row.id, plural(row.event_count, "event"), ...row.techniques.slice(0, 2).map(({ id, name }) => `${id} ${name}`)].join(" · ")}
+                  {[
+                    row.id,
+                    plural(row.event_count, "event"),
+                    ...row.techniques.slice(0, 2).map(({ id, name }) => `${id} ${name}`),
+                  ].join(" · ")}
                 </p>
               </div>
-              <div><Utc at={row.start} /> <span class="muted">UTC</span></div>
+              <div>
+                <Utc at={row.start} /> <span class="muted">UTC</span>
+              </div>
               <StateBadges row={row} />
             </li>
           ))}

@@ -11,10 +11,16 @@ export function Timeline({ incident }: { incident: Incident }): JSX.Element {
   const omitted = incident.event_count - steps.reduce((sum, step) => sum + step.count, 0);
   const day = (step?: Step): string => (step ? full(step.start * 1000).slice(0, 10) : "");
   return (
-    <Panel title="Timeline" aside={<span class="muted">Times in UTC. The steps with the highest scores are bold.</span>}>
+    <Panel
+      title="Timeline"
+      aside={<span class="muted">Times in UTC. The steps with the highest scores are bold.</span>}
+    >
       <ol class="acts">
         {steps.map((step, at) => (
-          <li key={`${step.start} ${step.action} ${step.outcome} ${step.event_id}`} class={step.score > 0 && step.score >= highest / 2 ? "key" : ""}>
+          <li
+            key={`${step.start} ${step.action} ${step.outcome} ${step.event_id}`}
+            class={step.score > 0 && step.score >= highest / 2 ? "key" : ""}
+          >
             {day(step) !== day(steps[at - 1]) && <h3>{day(step)}</h3>}
             <Fold class="act" summary={<Summary step={step} />}>
               <Details step={step} />
@@ -38,16 +44,27 @@ function Summary({ step }: { step: Step }): JSX.Element {
       <Utc at={step.start} date={false} />
       <span>
         <span class="badges">
-          <span class="does">{step.does}{step.count > 1 && `, ${exact(step.count)} times`}</span>
+          <span class="does">
+            {step.does}
+            {step.count > 1 && `, ${exact(step.count)} times`}
+          </span>
           {step.outcome !== "ok" && <span class="badge warn">{step.outcome}</span>}
           {step.first_seen && <span class="badge odd">not a habit</span>}
-          {step.marks.map((mark) => <span key={mark} class="badge bad">{mark}</span>)}
+          {step.marks.map((mark) => (
+            <span key={mark} class="badge bad">
+              {mark}
+            </span>
+          ))}
         </span>
-        <span class="muted line"><code>{step.action}</code> {listTargets(step, 3)}</span>
+        <span class="muted line">
+          <code>{step.action}</code> {listTargets(step, 3)}
+        </span>
         {step.parameters && <code class="line">{step.parameters}</code>}
       </span>
       <span class="muted where">
-        <span class="line">{step.source} {step.place}</span>
+        <span class="line">
+          {step.source} {step.place}
+        </span>
         {step.address && <span class="line">from {step.address}</span>}
       </span>
     </>
@@ -65,12 +82,24 @@ function Details({ step }: { step: Step }): JSX.Element {
     <dl class="pairs">
       <Fact name="Last event">{step.count > 1 && <Utc at={step.end} />}</Fact>
       <Fact name="Targets">{step.target_count > 3 && listTargets(step, Infinity)}</Fact>
-      <Fact name="Technique">{step.technique && <><TechniqueLink technique={step.technique} /> ({step.technique.tactic})</>}</Fact>
+      <Fact name="Technique">
+        {step.technique && (
+          <>
+            <TechniqueLink technique={step.technique} /> ({step.technique.tactic})
+          </>
+        )}
+      </Fact>
       <Fact name="Through">{step.via.join(" → ")}</Fact>
       <Fact name="User agent">{step.agent}</Fact>
       <Fact name="Score">{exact(step.score)}</Fact>
       <Fact name="Event ID">{step.event_id && <code>{step.event_id}</code>}</Fact>
-      <Fact name="Record">{step.origin && <><code>{step.origin}</code> <span class="muted">{explainOrigin(step.origin)}</span></>}</Fact>
+      <Fact name="Record">
+        {step.origin && (
+          <>
+            <code>{step.origin}</code> <span class="muted">{explainOrigin(step.origin)}</span>
+          </>
+        )}
+      </Fact>
     </dl>
   );
 }

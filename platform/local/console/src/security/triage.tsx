@@ -38,16 +38,30 @@ export function Triage({ page: { incident, verdicts }, done }: { page: IncidentP
       <ul class="list verdicts" aria-live="polite">
         {verdicts.map((each) => (
           <li key={each.at}>
-            <SignBadge look={VERDICTS[each.verdict]} /> {each.note} <span class="muted">{each.author}, <Utc at={each.at} /> UTC</span>
+            <SignBadge look={VERDICTS[each.verdict]} /> {each.note}{" "}
+            <span class="muted">
+              {each.author}, <Utc at={each.at} /> UTC
+            </span>
           </li>
         ))}
       </ul>
-      <SignedForm path={`${LOCAL}/security/incidents/${encodeURIComponent(incident.id)}/triage`} button="Save verdict" fields={fields} done={saved}>
+      <SignedForm
+        path={`${LOCAL}/security/incidents/${encodeURIComponent(incident.id)}/triage`}
+        button="Save verdict"
+        fields={fields}
+        done={saved}
+      >
         <fieldset>
           <legend>What is it?</legend>
           {MEANINGS.map(([verdict, meaning]) => (
             <label key={verdict}>
-              <input type="radio" name="verdict" required checked={chosen.value?.verdict === verdict} onChange={() => (chosen.value = { verdict, revision: incident.revision })} />{" "}
+              <input
+                type="radio"
+                name="verdict"
+                required
+                checked={chosen.value?.verdict === verdict}
+                onChange={() => (chosen.value = { verdict, revision: incident.revision })}
+              />{" "}
               <b>{VERDICTS[verdict][1]}</b>: {meaning}
             </label>
           ))}
@@ -57,14 +71,22 @@ export function Triage({ page: { incident, verdicts }, done }: { page: IncidentP
             <legend>Do not alert again on these actions of this actor, whatever their target</legend>
             {[...new Set(incident.timeline.map((step) => step.action))].map((action) => (
               <label key={action}>
-                <input type="checkbox" checked={actions.value.includes(action)} onChange={(event) => toggle(action, event.currentTarget.checked)} />{" "}
+                <input
+                  type="checkbox"
+                  checked={actions.value.includes(action)}
+                  onChange={(event) => toggle(action, event.currentTarget.checked)}
+                />{" "}
                 <code>{action}</code> <span class="muted">{listPlaces(incident.timeline, action)}</span>
               </label>
             ))}
             <label>
               Expires after{" "}
               <select value={days.value} onChange={(event) => (days.value = Number(event.currentTarget.value))}>
-                {[1, 7, 30, 90].map((each) => <option key={each} value={each}>{each === 1 ? "1 day" : `${each} days`}</option>)}
+                {[1, 7, 30, 90].map((each) => (
+                  <option key={each} value={each}>
+                    {each === 1 ? "1 day" : `${each} days`}
+                  </option>
+                ))}
               </select>
             </label>
           </fieldset>

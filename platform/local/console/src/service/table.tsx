@@ -34,9 +34,20 @@ export function linkTo(end: "from" | "to"): (edge: Edge) => JSX.Element {
 }
 
 /** A panel with a table, whose first `names` columns are text. */
-export function Table<T>(props: { title: string; rows: T[]; columns: Columns<NoInfer<T>>; names?: number; note?: ComponentChildren }): JSX.Element {
+export function Table<T>(props: {
+  title: string;
+  rows: T[];
+  columns: Columns<NoInfer<T>>;
+  names?: number;
+  note?: ComponentChildren;
+}): JSX.Element {
   const { title, rows, columns, names = 1, note } = props;
-  if (rows.length === 0) return <Panel title={title}><p class="muted">None in this time range.</p></Panel>;
+  if (rows.length === 0)
+    return (
+      <Panel title={title}>
+        <p class="muted">None in this time range.</p>
+      </Panel>
+    );
   return (
     <Panel title={title} aside={note}>
       <Limited items={rows} limit={50}>
@@ -45,13 +56,25 @@ export function Table<T>(props: { title: string; rows: T[]; columns: Columns<NoI
             <table class="rows">
               <thead>
                 <tr>
-                  {Object.keys(columns).map((name, at) => <th scope="col" class={at < names ? "" : "num"}>{name}</th>)}
+                  {Object.keys(columns).map((name, at) => (
+                    <th scope="col" class={at < names ? "" : "num"}>
+                      {name}
+                    </th>
+                  ))}
                 </tr>
               </thead>
               <tbody>
                 {shown.map((row) => (
                   <tr>
-                    {Object.values(columns).map((show, at) => (at < names ? <th scope="row" class={names > 1 ? "" : "wrap"}>{show(row)}</th> : <td class="num">{show(row)}</td>))}
+                    {Object.values(columns).map((show, at) =>
+                      at < names ? (
+                        <th scope="row" class={names > 1 ? "" : "wrap"}>
+                          {show(row)}
+                        </th>
+                      ) : (
+                        <td class="num">{show(row)}</td>
+                      ),
+                    )}
                   </tr>
                 ))}
               </tbody>

@@ -23,6 +23,14 @@ export interface ServicePage {
   deployments: { at: number; version: string | null; source: "spans" | "dora" }[];
   callers: Edge[];
   dependencies: (Edge & { time_ms: number })[];
-  error_groups: { error: string; resource: string; traces: number; first: number; last: number; trace_id: string; span_id: string }[];
+  error_groups: {
+    error: string;
+    resource: string;
+    traces: number;
+    first: number;
+    last: number;
+    trace_id: string;
+    span_id: string;
+  }[];
   more_error_groups: boolean;
 }

@@ -9,16 +9,32 @@ import { Badge, ServiceName } from "../ui/parts.tsx";
 import { Scroll } from "../ui/scroll.tsx";
 import type { Item, Node } from "./tree.ts";
 
-const FIRST = ["error.type", "error.message", "error.msg", "error.stack", "http.response.status_code", "http.status_code", "http.route"];
+const FIRST = [
+  "error.type",
+  "error.message",
+  "error.msg",
+  "error.stack",
+  "http.response.status_code",
+  "http.status_code",
+  "http.route",
+];
 
 const STACKS = ["error.stack", "exception.stacktrace", "exception"];
 
-const withoutStacks = (values: Record<string, unknown>): Record<string, unknown> => Object.fromEntries(Object.entries(values).filter(([key]) => !STACKS.includes(key)));
+const withoutStacks = (values: Record<string, unknown>): Record<string, unknown> =>
+  Object.fromEntries(Object.entries(values).filter(([key]) => !STACKS.includes(key)));
 
 /** The error and stack trace of a span or log line, as wide as the waterfall. */
 export function ErrorPanel({ item }: { item: Item }): JSX.Element | null {
   const values = item.kind === "span" ? item.node.span.tags : item.log.attributes;
-  const read = (keys: string[]): string[] => [...new Set(keys.map((key) => values[key]).filter(Boolean).map(text))];
+  const read = (keys: string[]): string[] => [
+    ...new Set(
+      keys
+        .map((key) => values[key])
+        .filter(Boolean)
+        .map(text),
+    ),
+  ];
   const message = read(["error.type", "exception.type", "error.message", "error.msg", "exception.message"]).join(": ");
   const stack = read(STACKS).join("\n");
   if (!message && !stack) return null;
@@ -61,7 +77,9 @@ function SpanDetail({ node, page }: { node: Node; page: TracePage }): JSX.Elemen
         <Pair name="span ID" value={span.span_id} />
       </dl>
       <p class="links">
-        <a href={link(["traces"], { service: span.service, q: resourceTerm(span.resource), from: from - 840_000, to })}>Similar traces</a>
+        <a href={link(["traces"], { service: span.service, q: resourceTerm(span.resource), from: from - 840_000, to })}>
+          Similar traces
+        </a>
         <a href={link(["logs"], { service: span.service, from, to })}>Logs at this time</a>
       </p>
       {logs.length > 0 && (

@@ -9,7 +9,10 @@ export function dragToZoom(down: MouseEvent, waterfall: HTMLElement, view: View)
   const box = (down.target as Element).closest(".line, .ticks")?.getBoundingClientRect();
   if (!box || down.button !== 0) return;
   const part = (x: number): number => Math.min(Math.max((x - box.left) / box.width, 0), 1);
-  const range = ({ clientX }: MouseEvent): [number, number] => [part(Math.min(down.clientX, clientX)), part(Math.max(down.clientX, clientX))];
+  const range = ({ clientX }: MouseEvent): [number, number] => [
+    part(Math.min(down.clientX, clientX)),
+    part(Math.max(down.clientX, clientX)),
+  ];
   const shade = (move: MouseEvent): void => {
     const [start, end] = range(move);
     waterfall.style.setProperty("--dragged", `0 ${100 - end * 100}% 0 ${start * 100}%`);

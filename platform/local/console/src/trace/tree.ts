@@ -40,7 +40,16 @@ const offsetOf = (item: Item): number => (item.kind === "span" ? item.node.span.
 export function grow(page: TracePage): Tree {
   const nodes = new Map<string, Node>();
   for (const span of page.spans) {
-    const node = { id: span.span_id, span, parent: null, items: [], errorsBelow: 0, spansBelow: 0, selfNs: 0, depth: 0 };
+    const node = {
+      id: span.span_id,
+      span,
+      parent: null,
+      items: [],
+      errorsBelow: 0,
+      spansBelow: 0,
+      selfNs: 0,
+      depth: 0,
+    };
     nodes.set(span.span_id, node);
   }
   const roots: Item[] = [];
@@ -130,7 +139,8 @@ export function rowsOf(tree: Tree, shown: Shown): Row[] {
   push(tree.roots, null, 1);
   for (let row = left.pop(); row; row = left.pop()) {
     rows.push(row);
-    if (row.item.kind === "span" && !shown.collapsed.has(row.id)) push(row.item.node.items, row.item.node, row.level + 1);
+    if (row.item.kind === "span" && !shown.collapsed.has(row.id))
+      push(row.item.node.items, row.item.node, row.level + 1);
   }
   return rows;
 }
@@ -161,7 +171,9 @@ export function shares(tree: Tree): [string, number][] {
     sums.set(node.span.service, (sums.get(node.span.service) ?? 0) + node.selfNs);
     all += node.selfNs;
   }
-  return [...sums].map(([name, ns]): [string, number] => [name, all ? ns / all : 0]).sort((one, other) => other[1] - one[1]);
+  return [...sums]
+    .map(([name, ns]): [string, number] => [name, all ? ns / all : 0])
+    .sort((one, other) => other[1] - one[1]);
 }
 
 export function searchText(span: Span): string {

@@ -115,7 +115,10 @@ export class View {
   /** Answer a key on the tree; returns whether it meant anything. */
   key(event: KeyboardEvent, tree: Tree, rows: Row[], page: number): boolean {
     if (event.ctrlKey || event.metaKey || event.altKey) return false;
-    const index = Math.max(0, rows.findIndex((row) => row.id === this.active.value));
+    const index = Math.max(
+      0,
+      rows.findIndex((row) => row.id === this.active.value),
+    );
     const row = rows[index];
     if (!row) return false;
     const go = (to: number): void => {

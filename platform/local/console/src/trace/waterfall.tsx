@@ -18,7 +18,10 @@ export function Waterfall({ tree, view }: { tree: Tree; view: View }): JSX.Eleme
   const height = useSignal(560);
   const rowHeight = narrow.matches ? 46 : 28;
   const rows = useMemo(() => view.rows(tree), [tree, view.collapsed.value, view.logs.value]);
-  const activeIndex = Math.max(0, rows.findIndex((row) => row.id === view.active.value));
+  const activeIndex = Math.max(
+    0,
+    rows.findIndex((row) => row.id === view.active.value),
+  );
   const moved = view.moved.value;
 
   useEffect(() => {
@@ -163,7 +166,11 @@ function SpanName({ row, open, below }: { row: Row; open: boolean; below: boolea
       <span class="resource" title={span.resource}>
         {span.resource}
       </span>
-      {span.error && <span class="flag bad-text">▲<span class="word"> error</span></span>}
+      {span.error && (
+        <span class="flag bad-text">
+          ▲<span class="word"> error</span>
+        </span>
+      )}
       {below && !open && (
         <span class="flag muted">
           {errorsBelow > 0 && <span class="bad-text">▲ {plural(errorsBelow, "error")} in </span>}
@@ -195,5 +202,10 @@ function Bar({ row: { item }, visible }: { row: Row; visible: Zoom }): JSX.Eleme
   if (start > 100) return <span class="outside later">later ›</span>;
   if (item.kind === "log") return <i class={`tick ${item.log.level}`} style={{ left: `${start}%` }} />;
   const left = Math.max(start, 0);
-  return <i class={`bar hue${hue(item.node.span.service)}`} style={{ left: `${left}%`, width: `max(2px, ${Math.min(end, 100) - left}%)` }} />;
+  return (
+    <i
+      class={`bar hue${hue(item.node.span.service)}`}
+      style={{ left: `${left}%`, width: `max(2px, ${Math.min(end, 100) - left}%)` }}
+    />
+  );
 }

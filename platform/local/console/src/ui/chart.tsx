@@ -14,7 +14,8 @@ const DELIVERY_MS = 15_000;
 const NAMED_MARKERS = 3;
 
 const stepOf = ({ seconds }: ChartProps): number => (seconds[1] ?? 0) - (seconds[0] ?? 0);
-const hasValue = ({ lines }: ChartProps, index: number): boolean => lines.some((line) => (line.values[index] ?? null) !== null);
+const hasValue = ({ lines }: ChartProps, index: number): boolean =>
+  lines.some((line) => (line.values[index] ?? null) !== null);
 
 /** The number of intervals whose data is complete. */
 function countComplete(props: ChartProps): number {
@@ -28,9 +29,12 @@ export function Chart(props: ChartProps): JSX.Element {
   const complete = countComplete(props);
   const first = props.seconds.findIndex((_, index) => index >= complete && hasValue(props, index - 1));
   const drawn = first < 0 ? props.seconds.length : first;
-  if (!props.seconds.some((_, index) => hasValue(props, index))) return <div class="chart-empty">No data in this time range.</div>;
+  if (!props.seconds.some((_, index) => hasValue(props, index)))
+    return <div class="chart-empty">No data in this time range.</div>;
   const lines = props.lines.map((line) => ({ ...line, values: line.values.slice(0, drawn) }));
-  const markers = (props.markers ?? []).filter(({ at }) => at / 1000 >= (props.seconds[0] ?? 0) && at / 1000 <= (props.seconds.at(-1) ?? 0) + stepOf(props));
+  const markers = (props.markers ?? []).filter(
+    ({ at }) => at / 1000 >= (props.seconds[0] ?? 0) && at / 1000 <= (props.seconds.at(-1) ?? 0) + stepOf(props),
+  );
   return (
     <figure class="chart" aria-label={props.label}>
       <Plot {...props} seconds={props.seconds.slice(0, drawn)} lines={lines} markers={markers} complete={complete} />
@@ -70,7 +74,8 @@ function Plot(props: ChartProps & { complete: number }): JSX.Element {
   }, [props.seconds, props.lines]);
 
   // Values at moments, such as a monitor's, show the newest even if it is missing: an older one would pass for current.
-  const index = at.value ?? props.seconds.findLastIndex((_, position) => props.until === undefined || hasValue(props, position));
+  const index =
+    at.value ?? props.seconds.findLastIndex((_, position) => props.until === undefined || hasValue(props, position));
   return (
     <>
       <figcaption>
@@ -106,7 +111,10 @@ function Plot(props: ChartProps & { complete: number }): JSX.Element {
 const MOST_ROWS = 130;
 
 function Numbers(props: ChartProps & { complete: number }): JSX.Element {
-  const rows = props.seconds.map((second, index) => ({ second, index })).reverse().slice(0, MOST_ROWS);
+  const rows = props.seconds
+    .map((second, index) => ({ second, index }))
+    .reverse()
+    .slice(0, MOST_ROWS);
   return (
     <Scroll label={`${props.label}: numbers`}>
       <table>
@@ -123,7 +131,10 @@ function Numbers(props: ChartProps & { complete: number }): JSX.Element {
         <tbody>
           {rows.map(({ second, index }) => (
             <tr key={second}>
-              <td>{moment(second * 1000)}{index >= props.complete && " (incomplete)"}</td>
+              <td>
+                {moment(second * 1000)}
+                {index >= props.complete && " (incomplete)"}
+              </td>
               {props.lines.map((line) => (
                 <td key={line.label} class="num">
                   {shown((line.told ?? line.values)[index], line.show ?? props.show)}
@@ -146,7 +157,12 @@ function data(props: ChartProps): uPlot.AlignedData {
 }
 
 /** Lay points out on an even grid: an interval without a point is null, not zero and not skipped. */
-export function onGrid(from: number, to: number, interval: number, points: Iterable<[number, number | null]>): {
+export function onGrid(
+  from: number,
+  to: number,
+  interval: number,
+  points: Iterable<[number, number | null]>,
+): {
   seconds: number[];
   values: (number | null)[];
 } {

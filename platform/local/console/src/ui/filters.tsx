@@ -31,12 +31,24 @@ export function Choice(props: { name: string; label: string; options: [string, s
 }
 
 export function ServiceChoice(): JSX.Element {
-  return <Choice name="service" label="Service" options={[["", "any"], ...services.value.map((name): [string, string] => [name, name])]} />;
+  return (
+    <Choice
+      name="service"
+      label="Service"
+      options={[["", "any"], ...services.value.map((name): [string, string] => [name, name])]}
+    />
+  );
 }
 
 /** Sets `env` in the address. Use it inside `Filters`. */
 export function EnvChoice(): JSX.Element {
-  return <Choice name="env" label="Environment" options={[["", "any"], ...environments.value.map((name): [string, string] => [name, name])]} />;
+  return (
+    <Choice
+      name="env"
+      label="Environment"
+      options={[["", "any"], ...environments.value.map((name): [string, string] => [name, name])]}
+    />
+  );
 }
 
 /** A text that is looked for a moment after the last key, or at once with Enter. */

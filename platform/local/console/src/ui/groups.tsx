@@ -40,22 +40,35 @@ export interface Timeseries {
   to: number;
 }
 
-export function GroupChart(props: { label: string; data: Timeseries; height: number; bars?: boolean; marks?: Mark[] }): JSX.Element {
+export function GroupChart(props: {
+  label: string;
+  data: Timeseries;
+  height: number;
+  bars?: boolean;
+  marks?: Mark[];
+}): JSX.Element {
   const { series, interval, from, to } = props.data;
-  const peaks = new Map(series.map((line) => [line, line.points.reduce((peak, [, value]) => Math.max(peak, Math.abs(value ?? 0)), 0)]));
-  const highest = new Set(series.toSorted((one, other) => (peaks.get(other) ?? 0) - (peaks.get(one) ?? 0)).slice(0, MAX_LINES));
+  const peaks = new Map(
+    series.map((line) => [line, line.points.reduce((peak, [, value]) => Math.max(peak, Math.abs(value ?? 0)), 0)]),
+  );
+  const highest = new Set(
+    series.toSorted((one, other) => (peaks.get(other) ?? 0) - (peaks.get(one) ?? 0)).slice(0, MAX_LINES),
+  );
   const shown = series.filter((line) => highest.has(line));
   const colours = chooseColours(shown.map((line) => line.tags));
   const grid = (points: Series["points"]) => onGrid(from / 1000, (to - 1) / 1000, interval, points);
   const sameUnit = new Set(shown.map((line) => JSON.stringify(line.unit))).size === 1;
   const unit = (sameUnit && shown[0]?.unit) || NO_UNIT;
-  const lines = shown.map((line, at): Line => ({
-    label: line.label,
-    values: grid(line.points).values,
-    colour: colours[at] ?? "--accent",
-    kind: "line",
-    show: (value) => (shown.length > 2 ? amount(value, line.unit) : `${quantity(value, line.unit)} ${line.suffix ?? ""}`.trim()),
-  }));
+  const lines = shown.map(
+    (line, at): Line => ({
+      label: line.label,
+      values: grid(line.points).values,
+      colour: colours[at] ?? "--accent",
+      kind: "line",
+      show: (value) =>
+        shown.length > 2 ? amount(value, line.unit) : `${quantity(value, line.unit)} ${line.suffix ?? ""}`.trim(),
+    }),
+  );
   return (
     <>
       <Chart
@@ -67,7 +80,11 @@ export function GroupChart(props: { label: string; data: Timeseries; height: num
         height={props.height}
         marks={props.marks ?? []}
       />
-      {series.length > MAX_LINES && <p class="muted">The highest {MAX_LINES} of {plural(series.length, "series", "series")} are shown.</p>}
+      {series.length > MAX_LINES && (
+        <p class="muted">
+          The highest {MAX_LINES} of {plural(series.length, "series", "series")} are shown.
+        </p>
+      )}
     </>
   );
 }

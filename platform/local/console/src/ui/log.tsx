@@ -14,7 +14,9 @@ const TRACEBACK = ["exception", "exc_info", "exception.stacktrace", "error.stack
 /** The first of some attributes that has a simple value; a name with dots may also be nested. */
 function findAttribute(log: LogRow, names: string[]): string {
   for (const name of names) {
-    const nested = name.split(".").reduce<unknown>((inner, key) => (inner as Record<string, unknown> | null)?.[key], log.attributes);
+    const nested = name
+      .split(".")
+      .reduce<unknown>((inner, key) => (inner as Record<string, unknown> | null)?.[key], log.attributes);
     const value = log.attributes[name] ?? nested;
     if (value && typeof value !== "object") return text(value);
   }
@@ -23,7 +25,9 @@ function findAttribute(log: LogRow, names: string[]): string {
 
 /** Why something failed: by the line's attributes, by the end of its traceback, or else by the error of its span. */
 function findReason(log: LogRow, spanError: string): string[] {
-  const exception = findAttribute(log, TRACEBACK).split("\n").findLast((line) => /^[\w.]+(: |$)/.test(line));
+  const exception = findAttribute(log, TRACEBACK)
+    .split("\n")
+    .findLast((line) => /^[\w.]+(: |$)/.test(line));
   const own = [findAttribute(log, KIND), findAttribute(log, DETAIL) || (exception ?? "")].filter(Boolean);
   const failed = ["error", "critical"].includes(log.level) || Number(findAttribute(log, STATUS)) >= 500;
   const parts = own.length === 0 && failed ? spanError.split(/: (.*)/s) : own;

@@ -104,7 +104,13 @@ export function Failed({ error, stale }: { error: AskError; stale: boolean }): J
 }
 
 /** Show what was answered; or that it is awaited; or why there is nothing. */
-export function Loaded<T>({ live, children }: { live: Live<T>; children: (data: T) => ComponentChildren }): JSX.Element {
+export function Loaded<T>({
+  live,
+  children,
+}: {
+  live: Live<T>;
+  children: (data: T) => ComponentChildren;
+}): JSX.Element {
   return (
     <>
       {live.error && <Failed error={live.error} stale={live.data !== null} />}
@@ -122,7 +128,12 @@ export function Loaded<T>({ live, children }: { live: Live<T>; children: (data: 
 }
 
 /** A disclosure whose content is only rendered while it is open. `open` holds until the reader chooses. */
-export function Fold(props: { summary: ComponentChildren; open?: boolean; class?: string; children: ComponentChildren }): JSX.Element {
+export function Fold(props: {
+  summary: ComponentChildren;
+  open?: boolean;
+  class?: string;
+  children: ComponentChildren;
+}): JSX.Element {
   const chosen = useSignal<boolean | null>(null);
   const open = chosen.value ?? props.open ?? false;
   const toggle = (event: Event): void => {
@@ -138,7 +149,15 @@ export function Fold(props: { summary: ComponentChildren; open?: boolean; class?
 }
 
 /** The first items of a long list, and a button for more. */
-export function Limited<T>({ items, limit, children }: { items: T[]; limit: number; children: (shown: T[]) => ComponentChildren }): JSX.Element {
+export function Limited<T>({
+  items,
+  limit,
+  children,
+}: {
+  items: T[];
+  limit: number;
+  children: (shown: T[]) => ComponentChildren;
+}): JSX.Element {
   const shown = useSignal(limit);
   return (
     <>
@@ -153,10 +172,22 @@ export function Limited<T>({ items, limit, children }: { items: T[]; limit: numb
 }
 
 /** The button that loads the next page of a list. */
-export function NextPage({ label, more, problem }: { label: string; more: (() => Promise<void>) | null; problem: string }): JSX.Element {
+export function NextPage({
+  label,
+  more,
+  problem,
+}: {
+  label: string;
+  more: (() => Promise<void>) | null;
+  problem: string;
+}): JSX.Element {
   return (
     <>
-      {problem && <p class="bad-text" role="alert">{problem}</p>}
+      {problem && (
+        <p class="bad-text" role="alert">
+          {problem}
+        </p>
+      )}
       {more && (
         <button type="button" class="more" onClick={() => void more()}>
           {label}
@@ -193,7 +224,16 @@ export function Spark({ values, service }: { values: number[]; service: string }
     <svg class="spark" viewBox="0 0 100 24" preserveAspectRatio="none" aria-hidden="true">
       {values.map((value, at) => {
         const height = value === 0 ? 0 : Math.max((value / most) * 23, 1.5);
-        return <rect key={at} class={`hue${hue(service)}`} x={at * width} y={24 - height} width={width * 0.72} height={height} />;
+        return (
+          <rect
+            key={at}
+            class={`hue${hue(service)}`}
+            x={at * width}
+            y={24 - height}
+            width={width * 0.72}
+            height={height}
+          />
+        );
       })}
     </svg>
   );

@@ -46,11 +46,7 @@ export interface ChartProps {
 
 const FONT = "11px system-ui, sans-serif";
 
-export function options(
-  latest: { current: ChartProps },
-  width: number,
-  at: { value: number | null },
-): uPlot.Options {
+export function options(latest: { current: ChartProps }, width: number, at: { value: number | null }): uPlot.Options {
   const style = getComputedStyle(document.documentElement);
   const colour = (name: string): string => style.getPropertyValue(name).trim();
   const props = latest.current;
@@ -84,8 +80,17 @@ export function options(
       },
     },
     axes: [
-      { ...axis, size: 26, space: 64, values: (_plot, splits, _index, _space, step) => splits.map((each) => tick(each, step)) },
-      { ...axis, size: (_plot, labels) => 14 + 6.6 * Math.max(4, ...(labels ?? []).map((label) => label.length)), values: (_plot, splits) => splits.map((each) => latest.current.show(each)) },
+      {
+        ...axis,
+        size: 26,
+        space: 64,
+        values: (_plot, splits, _index, _space, step) => splits.map((each) => tick(each, step)),
+      },
+      {
+        ...axis,
+        size: (_plot, labels) => 14 + 6.6 * Math.max(4, ...(labels ?? []).map((label) => label.length)),
+        values: (_plot, splits) => splits.map((each) => latest.current.show(each)),
+      },
     ],
     series: [
       {},
@@ -103,7 +108,9 @@ export function options(
           width: bars ? 0 : 1.6,
           spanGaps: false,
           ...(paths ? { paths } : {}),
-          ...(bars ? { fill: stroke, points: { show: false } } : { points: { show: false, fill: stroke, filter: findLonePoints } }),
+          ...(bars
+            ? { fill: stroke, points: { show: false } }
+            : { points: { show: false, fill: stroke, filter: findLonePoints } }),
           ...(line.kind === "step" ? { fill: `color-mix(in srgb, ${stroke} 14%, transparent)` } : {}),
         };
       }),
@@ -117,9 +124,18 @@ export function options(
       draw: [
         (plot) => {
           const { left, top, width, height } = plot.bbox;
-          for (const mark of latest.current.marks ?? []) drawDashes(plot, left, plot.valToPos(mark.value, "y", true), width, 0, colour(mark.colour ?? "--bad"));
+          for (const mark of latest.current.marks ?? [])
+            drawDashes(plot, left, plot.valToPos(mark.value, "y", true), width, 0, colour(mark.colour ?? "--bad"));
           // A marker in the last, incomplete interval is drawn at the edge.
-          for (const { at } of latest.current.markers ?? []) drawDashes(plot, Math.min(plot.valToPos(at / 1000, "x", true), left + width), top, 0, height, colour("--text"));
+          for (const { at } of latest.current.markers ?? [])
+            drawDashes(
+              plot,
+              Math.min(plot.valToPos(at / 1000, "x", true), left + width),
+              top,
+              0,
+              height,
+              colour("--text"),
+            );
         },
       ],
       setCursor: [

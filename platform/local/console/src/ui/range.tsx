@@ -14,7 +14,9 @@ export function RangePicker({ range }: { range: Range }): JSX.Element {
     const to = moments(range).to + sign * length;
     // Within a tenth of its length from the newest data, the range follows the data again.
     const latest = to > (dataEnd.value ?? Date.now()) - length / 10;
-    setQuery(latest && sign > 0 ? { window: range.window, from: null, to: null } : { window: null, from: to - length, to });
+    setQuery(
+      latest && sign > 0 ? { window: range.window, from: null, to: null } : { window: null, from: to - length, to },
+    );
   };
   return (
     <div class="range" role="group" aria-label="Time window">
@@ -23,7 +25,9 @@ export function RangePicker({ range }: { range: Range }): JSX.Element {
           {moment(range.from)} – {moment(range.to)}
         </span>
       )}
-      <button type="button" aria-label="Earlier" title="Earlier" onClick={() => shift(-1)}>‹</button>
+      <button type="button" aria-label="Earlier" title="Earlier" onClick={() => shift(-1)}>
+        ‹
+      </button>
       {WINDOWS.map(([seconds, label]) => (
         <button
           key={seconds}
@@ -34,8 +38,12 @@ export function RangePicker({ range }: { range: Range }): JSX.Element {
           {label}
         </button>
       ))}
-      <button type="button" aria-expanded={editing.value} onClick={() => (editing.value = !editing.value)}>Custom</button>
-      <button type="button" aria-label="Later" title="Later" disabled={!fixed} onClick={() => shift(1)}>›</button>
+      <button type="button" aria-expanded={editing.value} onClick={() => (editing.value = !editing.value)}>
+        Custom
+      </button>
+      <button type="button" aria-label="Later" title="Later" disabled={!fixed} onClick={() => shift(1)}>
+        ›
+      </button>
       {editing.value && <Custom key={String(place.value.query)} range={range} close={() => (editing.value = false)} />}
     </div>
   );
@@ -43,11 +51,16 @@ export function RangePicker({ range }: { range: Range }): JSX.Element {
 
 /** Two moments in the time zone of the browser. */
 function Custom({ range, close }: { range: Range; close: () => void }): JSX.Element {
-  const write = (at: number): string => (new Date(at - new Date(at).getTimezoneOffset() * 60_000).toJSON() ?? "").slice(0, 19);
+  const write = (at: number): string =>
+    (new Date(at - new Date(at).getTimezoneOffset() * 60_000).toJSON() ?? "").slice(0, 19);
   const fields = { From: useSignal(write(moments(range).from)), To: useSignal(write(moments(range).to)) };
   const from = Date.parse(fields.From.value);
   const to = Date.parse(fields.To.value);
-  const problem = !(from > 0 && to > 0) ? "Enter two dates with times." : from >= to ? "The start must be before the end." : "";
+  const problem = !(from > 0 && to > 0)
+    ? "Enter two dates with times."
+    : from >= to
+      ? "The start must be before the end."
+      : "";
   const apply = (event: Event): void => {
     event.preventDefault();
     setQuery({ window: null, from, to });
@@ -58,11 +71,20 @@ function Custom({ range, close }: { range: Range; close: () => void }): JSX.Elem
       {Object.entries(fields).map(([label, field]) => (
         <label key={label} class="wide">
           <span>{label} (local time)</span>
-          <input type="datetime-local" step={1} value={field.value} onInput={(event) => (field.value = event.currentTarget.value)} />
+          <input
+            type="datetime-local"
+            step={1}
+            value={field.value}
+            onInput={(event) => (field.value = event.currentTarget.value)}
+          />
         </label>
       ))}
-      <button type="submit" disabled={problem !== ""}>Apply</button>
-      <span class="bad-text" role="status">{problem}</span>
+      <button type="submit" disabled={problem !== ""}>
+        Apply
+      </button>
+      <span class="bad-text" role="status">
+        {problem}
+      </span>
     </form>
   );
 }

@@ -26,7 +26,9 @@ export function Results<Page extends { invalid?: Invalid }>(props: {
   children: (page: Page) => ComponentChildren;
 }): JSX.Element {
   const { live } = props;
-  const facets = useLive<{ total: number; facets: Facet[] }>(props.question, props.facetsPath, (data) => (data?.total ? FACETS_EVERY_MS : 5000));
+  const facets = useLive<{ total: number; facets: Facet[] }>(props.question, props.facetsPath, (data) =>
+    data?.total ? FACETS_EVERY_MS : 5000,
+  );
   const search = place.value.query.get("q") ?? "";
   const refused = live.error?.body.invalid as Invalid | undefined;
   const invalid = refused ?? (live.stale ? undefined : live.data?.invalid);
@@ -35,21 +37,42 @@ export function Results<Page extends { invalid?: Invalid }>(props: {
     <>
       <p class="syntax">
         Syntax:
-        {['"a phrase"', "service:(web OR db*)", "-status:error", "@attribute:value", props.example].map((each) => <code key={each}>{each}</code>)}
+        {['"a phrase"', "service:(web OR db*)", "-status:error", "@attribute:value", props.example].map((each) => (
+          <code key={each}>{each}</code>
+        ))}
       </p>
       {invalid && (
         <div class="failed mistaken" role="alert">
           {invalid.message}. {!refused && "Showing matches of the exact text."}
-          <code>{part(0, invalid.start)}<mark>{part(invalid.start, invalid.end)}</mark>{part(invalid.end)}</code>
+          <code>
+            {part(0, invalid.start)}
+            <mark>{part(invalid.start, invalid.end)}</mark>
+            {part(invalid.end)}
+          </code>
         </div>
       )}
       {!refused && (
         <div class="results">
-          <div><Loaded live={live}>{props.children}</Loaded></div>
-          <Fold class="facets panel" open={window.innerWidth > 1020} summary={facets.data ? `Facets of ${plural(facets.data.total, props.noun)}` : "Facets"}>
+          <div>
+            <Loaded live={live}>{props.children}</Loaded>
+          </div>
+          <Fold
+            class="facets panel"
+            open={window.innerWidth > 1020}
+            summary={facets.data ? `Facets of ${plural(facets.data.total, props.noun)}` : "Facets"}
+          >
             {!live.error && (
               <Loaded live={facets}>
-                {(data) => data.facets.map((facet, index) => <Values key={facet.key} facet={facet} open={index < OPEN_FACETS} search={invalid ? phrase(search) : search} />)}
+                {(data) =>
+                  data.facets.map((facet, index) => (
+                    <Values
+                      key={facet.key}
+                      facet={facet}
+                      open={index < OPEN_FACETS}
+                      search={invalid ? phrase(search) : search}
+                    />
+                  ))
+                }
               </Loaded>
             )}
           </Fold>
@@ -67,11 +90,24 @@ function Values({ facet, open, search }: { facet: Facet; open: boolean; search: 
         const only = term(facet.key, value);
         return (
           <div key={value}>
-            <button type="button" class="quiet" title={only} aria-pressed={terms.includes(only)} onClick={() => setQuery({ q: toggleTerm(search, only) })}>
-              <span>{value}</span> {facet.estimated && "≈"}{count(rows)}
+            <button
+              type="button"
+              class="quiet"
+              title={only}
+              aria-pressed={terms.includes(only)}
+              onClick={() => setQuery({ q: toggleTerm(search, only) })}
+            >
+              <span>{value}</span> {facet.estimated && "≈"}
+              {count(rows)}
             </button>
-            <button type="button" class="quiet" title="Exclude" onClick={() => setQuery({ q: toggleTerm(search, `-${only}`) })}>
-              <span aria-hidden="true">−</span><span class="hidden">Exclude {only}</span>
+            <button
+              type="button"
+              class="quiet"
+              title="Exclude"
+              onClick={() => setQuery({ q: toggleTerm(search, `-${only}`) })}
+            >
+              <span aria-hidden="true">−</span>
+              <span class="hidden">Exclude {only}</span>
             </button>
           </div>
         );

@@ -24,7 +24,11 @@ const PAGES: [string, string][] = [
   ["dashboards", "Dashboards"],
 ];
 /** Pages without an entry of their own, and the entry that they belong to. */
-const PARENTS = new Map([["services", ""], ["runs", "journeys"], ["status", "journeys"]]);
+const PARENTS = new Map([
+  ["services", ""],
+  ["runs", "journeys"],
+  ["status", "journeys"],
+]);
 
 export function total(counters: Counters): Counter {
   const sum: Counter = { received: 0, stored: 0, dropped: 0, rejected: 0 };
@@ -39,6 +43,7 @@ export function Shell({ children }: { children: ComponentChildren }): JSX.Elemen
   const here = PARENTS.get(first) ?? first;
   return (
     <div class="shell">
+      {/* biome-ignore lint/a11y/useValidAnchor: a skip link, which must not replace the route after the # */}
       <a class="skip" href="#main" onClick={skip}>
         Skip to the page
       </a>
@@ -77,9 +82,12 @@ function OldData(): JSX.Element | null {
   return (
     <p class="notice old-data">
       <span>
-        The newest data is from {moment(dataEnd.value)}, {ago(dataEnd.value)} ago. Time ranges end there; states of monitors are current.
+        The newest data is from {moment(dataEnd.value)}, {ago(dataEnd.value)} ago. Time ranges end there; states of
+        monitors are current.
       </span>
-      <button type="button" onClick={() => (dataEnd.value = null)}>Go to now</button>
+      <button type="button" onClick={() => (dataEnd.value = null)}>
+        Go to now
+      </button>
     </p>
   );
 }
