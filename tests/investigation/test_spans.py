@@ -97,6 +97,11 @@ CASES = {
         web(bank(logs=[("info", "done", ("status", "declined"))]), status_code=402),
         "bank reports status: declined more often",
     ),
+    "other outcome, in a renamed field": (
+        web(bank(logs=[("info", "done", ("status", "paid"))])),
+        web(bank(logs=[("info", "done", ("status_", "declined"))]), status_code=402),
+        "bank reports status: declined more often",
+    ),
     "refusals": (HEALTHY, web(bank(status_code=429), **GAVE_UP), "bank answers with status 429"),
     "stopped consumer": (web(send(MAIL)), web(send()), "mail does not process its messages"),
     "late consumer": (web(send(MAIL)), web(send(MAIL | {"wait": 4000})), "Messages wait for mail"),

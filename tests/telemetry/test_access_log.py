@@ -37,7 +37,7 @@ def write(text="/"):
 @given(
     st.text() | st.sampled_from(["/a@example.com", "/4242424242424242", '"\\']),
     st.sampled_from([None, SpanIds.of(1, 2)]),
-    st.dictionaries(st.sampled_from(["team", "env", "status", "trace_id"]), st.text()),
+    st.dictionaries(st.sampled_from(["team", "env", "status", "severity", "trace_id"]), st.text()),
 )
 def test_both_ways_give_the_same_line(configure, text, ids, tags):
     lines = configure(ids, tags=tuple(tags.items()))

@@ -14,6 +14,7 @@ import structlog
 
 from sightline_telemetry import get_logger, logs
 from sightline_telemetry.settings import Settings
+from tests.telemetry.scripts import run_script, write_examples
 
 STANDARD = {"timestamp", "level", "logger", "message", "service", "env", "version"} | {
     f"dd.{name}" for name in ("service", "env", "version")
@@ -148,3 +149,59 @@ def test_processors_of_the_program_are_kept(tmp_path: Path) -> None:
         structlog.reset_defaults()
     found = [json.loads(line) for line in path.read_text().splitlines()]
     assert [_fields(line) for line in found] == [{"order_id": 1, "region": "eu"}] * 2
+
+
+@pytest.mark.parametrize(
+    ("level", "given", "written"),
+    [
+        ("error", {"status": 503}, {"status_": 503}),
+        ("error", {"status": "error"}, {"status": "error"}),
+        ("error", {"status": 503, "status_": 1}, {"status__": 503, "status_": 1}),
+        ("warning", {"status": 404, "severity": "high"}, {"status_": 404, "severity_": "high"}),
+        ("info", {"status": "authorised"}, {"status_": "authorised"}),
+        ("info", {"status": 0}, {"status_": 0}),
+        ("info", {"status": 503, "severity": "critical"}, {"status": 503, "severity": "critical"}),
+        ("info", {"status": None, "severity": "critical"}, {"status": None, "severity_": "critical"}),
+    ],
+)
+def test_a_field_is_renamed_only_if_it_would_change_the_status(lines, level, given, written):
+    getattr(get_logger("pay"), level)("argument", **given)
+    getattr(get_logger("pay").bind(**given), level)("bound")
+    getattr(logging.getLogger("pay"), level)("extra", extra=given)
+    getattr(logging.getLogger("pay"), level)(given)
+    with structlog.contextvars.bound_contextvars(**given):
+        getattr(get_logger("pay"), level)("context")
+    assert [(line["level"], _fields(line)) for line in lines()] == [(level, written)] * 5
+
+
+def test_a_tag_does_not_hide_an_exception(lines, tmp_path):
+    logs.configure(Settings("shop", log_file=str(tmp_path / "service.jsonl"), tags=(("status", "beta"),)), lambda: None)
+    get_logger("pay").info("paid")
+    get_logger("pay").exception("failed", exc_info=False)
+    assert [(line["level"], line.get("status"), line.get("status_")) for line in lines()] == [
+        ("info", "beta", None),
+        ("error", None, "beta"),
+    ]
+
+
+@pytest.mark.parametrize(
+    ("number", "name", "written"),
+    [
+        (40, "EXCEPTION", ("error", "EXCEPTION")),
+        (45, "Level 45", ("error", "Level 45")),
+        (25, "AUDIT", ("info", "AUDIT")),
+        (15, "FINE", ("debug", "FINE")),
+        (25, "NOTICE", ("notice", None)),
+        (5, "TRACE", ("trace", None)),
+    ],
+)
+def test_a_programs_own_level_gets_a_name_that_datadog_reads_rightly(lines, number, name, written):
+    logging.getLogger().handle(logging.makeLogRecord({"name": "pay", "levelno": number, "levelname": name}))
+    assert [(line["level"], line.get("level_name")) for line in lines()] == [written]
+
+
+@pytest.mark.slow
+def test_the_example_of_the_manual_prints_its_line(tmp_path):
+    page = (Path(__file__).parents[2] / "docs/telemetry/logs.md").read_text()
+    output = run_script(write_examples(page, tmp_path)["pay.py"], tmp_path, {"SIGHTLINE_ENV": "demo"})
+    assert output[output.index('"level"') :] in page

@@ -176,6 +176,11 @@ def status(url: str, *, as_json: bool) -> int:
             console.out(f"warning: Datadog's Agent would count {amount} of {name!r}")
         if counters.get("agent_differences"):
             console.out("help: set OTEL_EXPORTER_OTLP_METRICS_TEMPORALITY_PREFERENCE=delta for the sender")
+        for hidden in counters.get("hidden_levels", ()):
+            logs = f"{count_of(hidden['records'], 'log')} of {hidden['service']!r}"
+            console.out(f"warning: in {logs}, `{hidden['field']}` turns {hidden['level']} into {hidden['status']}")
+        if counters.get("hidden_levels"):
+            console.out("help: Datadog takes a log's status from that field; rename it, or give it the level's name")
     return ExitCode.FAILED if dropped else ExitCode.OK
 
 

@@ -7,6 +7,7 @@ import logging
 from dataclasses import dataclass
 from typing import Any
 
+from sightline_core.log_status import CRITICAL_STATUSES, to_status
 from sightline_telemetry import scrub
 from sightline_telemetry.ids import SpanIds
 
@@ -17,6 +18,14 @@ _STANDARD = frozenset({*vars(logging.makeLogRecord({})), "message", "asctime", "
 # What `ddtrace` adds to records if `DD_LOGS_INJECTION` is set: each line has these fields already.
 _INJECTED = frozenset({"dd.service", "dd.env", "dd.version", "dd.trace_id", "dd.span_id"})
 _RENDERED = frozenset({"event", "exc_info", "exception", "stack_info", "stack"})
+# The lowest number of each standard level, its name, and the statuses that a program's own name for it may have.
+_LEVELS = (
+    (logging.CRITICAL, "critical", CRITICAL_STATUSES),
+    (logging.ERROR, "error", ("error",)),
+    (logging.WARNING, "warning", ("warning",)),
+    (logging.INFO, "info", ("info", "notice", "ok")),
+    (logging.NOTSET, "debug", ("debug",)),
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -42,9 +51,10 @@ def to_event(record: logging.LogRecord) -> dict[str, Any]:
     }
     event = {f"{key}_" if key in _RENDERED else key: value for key, value in fields.items()}
     event["event"] = message
-    event[ORIGIN] = Origin(
-        record.created, record.levelname.lower(), record.name, ids if isinstance(ids, SpanIds) else None
-    )
+    level = _choose_level(record)
+    if level != record.levelname.lower():
+        event.setdefault("level_name", record.levelname)
+    event[ORIGIN] = Origin(record.created, level, record.name, ids if isinstance(ids, SpanIds) else None)
     if record.exc_info:
         event["exc_info"] = record.exc_info
     elif record.exc_text:  # a record that was pickled, such as by a SocketHandler
@@ -52,6 +62,16 @@ def to_event(record: logging.LogRecord) -> dict[str, Any]:
     if record.stack_info:
         event["stack"] = record.stack_info
     return event
+
+
+def _choose_level(record: logging.LogRecord) -> str:
+    """Return the level's name, or the standard one for its number if Datadog would misread it: `SEVERE` as `ok`."""
+    name = record.levelname.lower()
+    if isinstance(record.levelno, int):  # `makeLogRecord` leaves it None
+        for number, standard_name, statuses in _LEVELS:
+            if record.levelno >= number:
+                return name if to_status(name) in statuses else standard_name
+    return name
 
 
 def _read_message(record: logging.LogRecord) -> tuple[str, dict[str, Any]]:

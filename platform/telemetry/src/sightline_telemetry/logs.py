@@ -18,6 +18,7 @@ from typing import Any, cast
 import structlog
 from structlog.types import EventDict, Processor
 
+from sightline_core.log_status import protect_level
 from sightline_telemetry import log_records, request_scope, scrub
 from sightline_telemetry.ids import SpanIds
 from sightline_telemetry.log_records import Origin
@@ -155,6 +156,7 @@ class EventFormatter:
             line[name] = scrub.field(name, value)
         for key, value in self.tags.items():
             line.setdefault(key, value)
+        protect_level(line)
         return line
 
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from sightline_core.log_status import ERROR_STATUSES
 from sightline_investigation.model import Change
 from sightline_investigation.spans.duckdb_tables import Database
 from sightline_investigation.spans.findings import Finding, score_rates
@@ -18,17 +19,19 @@ _VARIABLE = r"[\w-]*\d[\w.:-]*|=[^\s,;)\]}]+|\S+@\S+"
 _WORD = r"\pL[\pL_./-]*"
 _EMPTY_FIELD = r'"([^"]{1,40})": ?(?:0|""|\[\])[,}]'
 _OUTCOME = r'"[\w.]{0,20}(?:status|outcome|result|reason|state)": ?"[a-zA-Z_]{2,30}"'
-_SEVERITY = r"""CASE WHEN level IN ('error', 'critical', 'fatal') THEN 2 WHEN level LIKE 'warn%' THEN 1
-    WHEN regexp_matches(left(message, 120), '\b(ERROR|FATAL|SEVERE|CRITICAL)\b|(level|severity)\W{1,4}(error|fatal)')
+# The telemetry library renames `status` for some values and levels. That is no change of the outcome.
+_ORIGINAL_FIELDS = """replace(attributes, '"status_":', '"status":')"""
+_SEVERITY = rf"""CASE WHEN level IN {ERROR_STATUSES} OR level = 'fatal' THEN 2 WHEN level LIKE 'warn%' THEN 1
+    WHEN regexp_matches(left(message, 120), '\b(ERROR|FATAL|SEVERE|CRITICAL)\b|(level|severity)\W{{1,4}}(error|fatal)')
         THEN 2
-    WHEN regexp_matches(left(message, 120), '\bWARN(ING)?\b|(level|severity)\W{1,4}warn') THEN 1 ELSE 0 END"""
+    WHEN regexp_matches(left(message, 120), '\bWARN(ING)?\b|(level|severity)\W{{1,4}}warn') THEN 1 ELSE 0 END"""
 _TRACED = "trace_lo IS NOT NULL AND span_id IS NOT NULL AND service IN (SELECT service FROM totals)"
 _SELECTED = f"if({_TRACED}, trace_lo IN (SELECT trace_lo FROM chosen), {select_period('at_ns')})"
 _COPY = f"""
 SELECT at_ns, service, level, left(message, 400) AS message, trace_lo, trace_hi, span_id, reference,
     {_TRACED} AS traced, {select_window("at_ns")} AS during, if({_TRACED}, 1, $untraced) AS weight,
     regexp_extract_all(attributes, '{_EMPTY_FIELD}', 1) AS empty_fields,
-    regexp_extract_all(attributes, '{_OUTCOME}') AS outcomes
+    regexp_extract_all({_ORIGINAL_FIELDS}, '{_OUTCOME}') AS outcomes
 FROM input_logs WHERE {_SELECTED}
     AND if({_TRACED}, hash(trace_lo) % $traced, hash(at_ns, message) % $untraced) = 0
 """

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING
 import numpy as np
 
 from sightline_core.errors import SightlineError
+from sightline_core.log_status import ERROR_STATUSES
 from sightline_core.suggestions import did_you_mean
 from sightline_investigation.model import Gap, Question, Window
 from sightline_investigation.onset import find_split
@@ -41,7 +42,7 @@ WITH traced AS (
 logged AS (
     SELECT service, (at_ns - $start) // $step AS slot, count(*) AS warnings FROM input_logs
     WHERE NOT reference AND {IN_ENV} AND at_ns >= $start AND at_ns < $end
-        AND level IN ('warn', 'warning', 'error', 'critical') GROUP BY ALL)
+        AND (level IN {ERROR_STATUSES} OR level LIKE 'warn%') GROUP BY ALL)
 SELECT service, list([slot, requests, spans, errors, refused + coalesce(warnings, 0), logarithms, total])
 FROM traced LEFT JOIN logged USING (service, slot) GROUP BY service
 ORDER BY list_contains($services, service) DESC, sum(errors) DESC, sum(requests) DESC, service LIMIT {_MAX_SERVICES}

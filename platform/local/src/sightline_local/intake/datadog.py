@@ -115,7 +115,7 @@ class DatadogIntake:
         columns = LogColumns()
         now = time.time_ns()
         for record in records:
-            log_records.append(columns, _expand(record), service="unknown", now_ns=now)
+            log_records.append(columns, _expand(record), service="unknown", now_ns=now, tags=_read_log_tags(record))
         await store_logs(self._store, columns, counter)
         return {}
 
@@ -257,9 +257,9 @@ def _tags(tags: list[str], host: str) -> tuple[str, ...]:
 
 
 def _expand(record: dict[str, Any]) -> dict[str, Any]:
-    """Return a record with the tags of `ddtags` and the fields of a JSON message as attributes, like Datadog."""
+    """Return a record without `ddtags`, and with the fields of a JSON message as attributes, like Datadog."""
     expanded = dict(record)
-    tags = expanded.pop("ddtags", None)
+    expanded.pop("ddtags", None)
     message = expanded.get("message")
     if isinstance(message, str) and message.startswith("{"):
         check_json(message.encode())
@@ -269,10 +269,14 @@ def _expand(record: dict[str, Any]) -> dict[str, Any]:
             inner = None
         if isinstance(inner, dict):
             del expanded["message"]
+            if log_records.find_levels(inner):
+                expanded.pop("status", None)  # the Agent's default for the stream, such as `info` for standard output
             expanded = {**expanded, **inner}
-    if isinstance(tags, str):
-        for tag in tags.split(",", _MAX_TAGS)[:_MAX_TAGS]:
-            key, colon, value = normalize_tag(tag.strip()).partition(":")
-            if colon:
-                expanded.setdefault(key, value)
     return expanded
+
+
+def _read_log_tags(record: dict[str, Any]) -> list[str]:
+    tags = record.get("ddtags")
+    if not isinstance(tags, str):
+        return []
+    return [normalize_tag(tag.strip()) for tag in tags.split(",", _MAX_TAGS)[:_MAX_TAGS]]

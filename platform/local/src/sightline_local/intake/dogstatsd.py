@@ -159,14 +159,10 @@ class Dogstatsd:
             record |= {"dogstatsd": "service check", "check": texts[1], "check_status": int(texts[2])}
             host = next((field[2:] for field in fields if field.startswith("h:")), "")
             record["host"] = host or _read_host(_read_tags(fields))
-        for tag in _read_tags(fields):
-            key, colon, value = tag.partition(":")
-            if colon and key not in record:
-                record[key] = value
         for field in fields:
             if field.startswith("d:") and _SECONDS.fullmatch(field[2:]):
                 record["timestamp"] = int(field[2:])
-        log_records.append(records, record, service="unknown", now_ns=int(now * 1e9))
+        log_records.append(records, record, service="unknown", now_ns=int(now * 1e9), tags=_read_tags(fields))
         return True
 
 

@@ -107,11 +107,7 @@ class EventIntake:
     async def _save(self, records: Sequence[tuple[dict[str, Any], Sequence[str], float]]) -> None:
         columns = LogColumns()
         for record, tags, at in records:
-            for tag in tags:
-                key, colon, value = tag.partition(":")
-                if colon and key not in record:
-                    record[key] = value
-            log_records.append(columns, {**record, "timestamp": at}, service="unknown", now_ns=int(at * 1e9))
+            log_records.append(columns, {**record, "timestamp": at}, service="unknown", now_ns=int(at * 1e9), tags=tags)
         await store_logs(self._store, columns, self._counter)
 
 

@@ -7,6 +7,7 @@ a truncated file is read from its start. An incomplete last line is read when it
 
 from __future__ import annotations
 
+import codecs
 import glob
 import os
 import threading
@@ -147,7 +148,7 @@ class Tail:
             return 0
         columns = LogColumns()
         now = int(self._clock() * 1e9)
-        lines = data[: end - 1].split(b"\n")
+        lines = data[: end - 1].removeprefix(codecs.BOM_UTF8).split(b"\n")
         if file.skipping:
             del lines[0]
         for line in lines:

@@ -7,30 +7,23 @@ and OpenTelemetry's instrumentation writes `… [trace_id=… span_id=… resour
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable
 from contextlib import suppress
 from datetime import UTC, datetime
 from typing import Any
 
 import orjson
 
+from sightline_core.log_status import STATUS_FIELDS, to_status
 from sightline_local.intake.ids import MAX_TIME_NS, parse_decimal_id, parse_span_id, parse_trace_id
 from sightline_local.store.arrow_batches import LogColumns
+from sightline_local.store.hidden_levels import HiddenLevel
 from sightline_local.store.schema import LOG_COLUMNS
 
 _TIME = ("timestamp", "@timestamp", "time", "date", "ts")
-_LEVEL = ("level", "status", "severity", "levelname")
+_LEVEL = (*STATUS_FIELDS, "levelname")  # at Datadog, the last needs a pipeline
 _MESSAGE = ("message", "msg", "event", "log")
-_LEVELS = {
-    "warn": "warning",
-    "err": "error",
-    "fatal": "critical",
-    "crit": "critical",
-    "emerg": "critical",
-    "alert": "critical",
-    "notice": "info",
-    "ok": "info",
-    "trace": "debug",
-}
+_MORE_PRECISE = {("emergency", "critical"), ("emergency", "alert"), ("info", "notice")}
 _MAX_MESSAGE = 256 * 1024
 _DECIMAL = re.compile(r"[0-9]{1,30}(?:\.[0-9]{0,30})?")
 _TOO_NESTED = '{"sightline.left_out":"attributes nested too deep"}'
@@ -44,15 +37,24 @@ _LOGGER = re.compile(r"\[([^\]\s]+)\]")
 _NAMES = {"resource.service.name": "service"}
 
 
-def append(columns: LogColumns, record: dict[str, Any], *, service: str, now_ns: int) -> None:
+def append(columns: LogColumns, record: dict[str, Any], *, service: str, now_ns: int, tags: Iterable[str] = ()) -> None:
     """Append a record; `service` and `now_ns` are the defaults for its service and time.
 
-    Fields that have a column are removed from the attributes, except for IDs.
+    Fields that have a column are removed from the attributes, except for IDs. `tags` (`key:value`) become
+    attributes too, but never decide the status.
     """
+    levels = find_levels(record)
+    record = dict(record)
+    for tag in tags:
+        key, colon, value = tag.partition(":")
+        if colon:
+            record.setdefault(key, value)
+    has_level = "level" in record
     record = _with_fields_of_text(record)
+    if not has_level and "level" in record:
+        levels = {"level": record["level"]}  # a pipeline's parser overrides the status that the shipper gave the text
     rest = dict(record)
     at = _parse_time(_pop_first(rest, _TIME), now_ns)
-    level = _text(_pop_first(rest, _LEVEL) or "info").lower()
     message = _pop_first(rest, _MESSAGE)
     own = rest.pop("service", None)
     dd = rest.get("dd")
@@ -62,10 +64,13 @@ def append(columns: LogColumns, record: dict[str, Any], *, service: str, now_ns:
     )
     span = parse_span_id(record.get("span_id")) or parse_decimal_id(record.get("dd.span_id") or nested.get("span_id"))
     env = record.get("env") or record.get("dd.env") or nested.get("env")
+    service = _text(own or record.get("dd.service") or nested.get("service") or service)
+    status = choose_status(columns, service, levels)
+    _pop_first(rest, tuple(name for name in reversed(levels) if _repeats(levels[name], status)))
     values = (
         at,
-        _text(own or record.get("dd.service") or nested.get("service") or service),
-        _LEVELS.get(level, level)[:20],
+        service,
+        status,
         _text(message)[:_MAX_MESSAGE],
         trace[0] if trace else None,
         trace[1] if trace else None,
@@ -73,8 +78,33 @@ def append(columns: LogColumns, record: dict[str, Any], *, service: str, now_ns:
         None if env is None else _text(env),
         _json(rest) or _TOO_NESTED,
     )
-    for name, value in zip(LOG_COLUMNS, values, strict=True):
-        getattr(columns, name).append(value)
+    for name, cell in zip(LOG_COLUMNS, values, strict=True):
+        getattr(columns, name).append(cell)
+
+
+def find_levels(record: dict[str, Any]) -> dict[str, Any]:
+    """Return the fields that can give a record its status, in the order in which Datadog reads them."""
+    if isinstance(syslog := record.get("syslog"), dict):
+        record = {"syslog.severity": syslog.get("severity"), **record}
+    return {name: record[name] for name in _LEVEL if record.get(name) not in (None, "")}
+
+
+def choose_status(columns: LogColumns, service: str, levels: dict[str, Any]) -> str:
+    """Return the status by the first of `levels`, and note in `columns` if the last, the logger's own, differs."""
+    if not levels:
+        return "info"
+    field, *others = levels
+    status = to_status(levels[field])
+    level = to_status(levels[others[-1]]) if others else status
+    # OTLP has one number for several statuses: Python's CRITICAL is its FATAL, and syslog's NOTICE an INFO.
+    if level != status and not (field == "severity_text" and (level, status) in _MORE_PRECISE):
+        columns.hidden_levels.append(HiddenLevel(service, field, level, status))
+    return status
+
+
+def _repeats(value: object, status: str) -> bool:
+    """Whether a value says no more than the status, as `WARN` does, but not `200` or `cancelled`."""
+    return isinstance(value, str) and status.startswith(value.lower())
 
 
 def _with_fields_of_text(record: dict[str, Any]) -> dict[str, Any]:

@@ -2,18 +2,21 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 import orjson
 
+from sightline_core.log_status import STATUS_FIELDS
 from sightline_local.intake.ids import MAX_TIME_NS
+from sightline_local.intake.log_records import choose_status
 from sightline_local.intake.otlp_common import check_shared_text, read_attributes, read_identity, to_json
 from sightline_local.store.arrow_batches import LogColumns
 
 if TYPE_CHECKING:
     from opentelemetry.proto.collector.logs.v1.logs_service_pb2 import ExportLogsServiceRequest
 
-_LEVELS = ("info", "debug", "debug", "info", "warning", "error", "critical")
+_LEVELS = ("trace", "debug", "info", "warn", "error", "fatal")
+_NUMBERS_PER_LEVEL = 4
 
 
 def decode_logs(request: ExportLogsServiceRequest, now_ns: int) -> tuple[LogColumns, int]:
@@ -40,7 +43,8 @@ def decode_logs(request: ExportLogsServiceRequest, now_ns: int) -> tuple[LogColu
                 body = to_json(record.body)
                 columns.at_ns.append(at)
                 columns.service.append(service)
-                columns.level.append(_level(record.severity_text, record.severity_number))
+                levels = _find_levels(own, record.severity_text, record.severity_number)
+                columns.level.append(choose_status(columns, service, levels))
                 columns.message.append(body if isinstance(body, str) else orjson.dumps(body).decode())
                 columns.trace_lo.append(int.from_bytes(record.trace_id[8:16], "big") or None)
                 columns.trace_hi.append(int.from_bytes(record.trace_id[:8], "big") or None)
@@ -50,7 +54,19 @@ def decode_logs(request: ExportLogsServiceRequest, now_ns: int) -> tuple[LogColu
     return columns, refused
 
 
-def _level(text: str, number: int) -> str:
-    if 0 < number <= 24:
-        return _LEVELS[(number - 1) // 4 + 1]
-    return text.lower()[:20] or "info"
+def _find_levels(attributes: dict[str, Any], text: str, number: int) -> dict[str, Any]:
+    """Return what can give a record its status, in the order of the Agent's `opentelemetry-mapping-go/otlp/logs`.
+
+    Unlike in JSON, the last such attribute wins, and its name may have capitals.
+    """
+    levels = {
+        name: value
+        for name, value in reversed(attributes.items())
+        if name.lower() in STATUS_FIELDS and value not in (None, "")
+    }
+    if text:
+        levels["severity_text"] = text
+    if number:
+        index = max(number - 1, 0) // _NUMBERS_PER_LEVEL
+        levels["severity_number"] = _LEVELS[index] if index < len(_LEVELS) else "error"
+    return levels

@@ -6,6 +6,7 @@ from collections import defaultdict
 from collections.abc import Iterable
 from typing import Any, NamedTuple
 
+from sightline_core.log_status import ERROR_STATUSES
 from sightline_investigation.spans.sample import SPAN_ERROR
 from sightline_local.reads.logs import COLUMNS, log_row
 from sightline_local.reads.sql_conditions import hex_id
@@ -78,7 +79,7 @@ def describe_spans(store: Store, spans: set[Span]) -> dict[Span, dict[str, Any]]
     traces = _list_traces(span.trace for span in spans)
     records = store.rows(
         f"SELECT DISTINCT ON (trace_lo, service) trace_lo, service, {COLUMNS} FROM logs WHERE trace_lo IN ({traces}) "  # noqa: S608 - only integers
-        "AND level IN ('critical', 'error', 'warning', 'warn') ORDER BY level LIKE 'warn%', at_ns"
+        f"AND (level IN {ERROR_STATUSES} OR level LIKE 'warn%') ORDER BY level LIKE 'warn%', at_ns"
     )
     logs = {row[:2]: log_row(row[2:]) for row in records}
     described = {}

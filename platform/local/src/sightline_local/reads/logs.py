@@ -8,6 +8,7 @@ from typing import Any
 
 import orjson
 
+from sightline_core.log_status import CRITICAL_STATUSES, ERROR_STATUSES
 from sightline_investigation.spans.sample import SPAN_ERROR
 from sightline_local.intake.ids import parse_trace_id
 from sightline_local.reads.sql_conditions import Where, hex_id
@@ -19,7 +20,12 @@ from sightline_local.store import Store
 _BARS = 60
 # The access log is written just after the span has ended.
 _AFTER_REQUEST_NS = 20_000_000
-_LEVELS = {"error": ("error", "critical"), "warning": ("warning", "warn")}
+_LEVELS = {
+    "critical": CRITICAL_STATUSES,
+    "error": ERROR_STATUSES,
+    "warning": ("warning", "warn"),
+    "info": ("info", "notice", "ok"),
+}
 COLUMNS = "at_ns, service, level, message, trace_lo, trace_hi, span_id, attributes"
 
 
@@ -30,7 +36,7 @@ class LogFilter:
     Attributes:
         q: a search in Datadog's syntax; words are looked for in the message and the attributes.
         service: name of the service.
-        level: `error` includes `critical`.
+        level: `error` and `critical` include the more severe statuses, and `info` includes `notice` and `ok`.
         trace_id: 32 or 16 hexadecimal digits, or decimal.
         from_ms: start, inclusive (Unix milliseconds).
         to_ms: end, exclusive (Unix milliseconds).
@@ -128,7 +134,7 @@ def _histogram(store: Store, wanted: LogFilter, where: Where) -> list[list[int]]
         end = high // 1_000_000 + 1 if end is None else end
     width = max((end - start + _BARS - 1) // _BARS, 1)
     rows = store.rows(
-        "SELECT (at_ns // 1000000 - ?) // ? AS bar, count(*), count_if(level IN ('error', 'critical')) "  # noqa: S608 - as above
+        f"SELECT (at_ns // 1000000 - ?) // ? AS bar, count(*), count_if(level IN {ERROR_STATUSES}) "  # noqa: S608 - as above
         f"FROM logs WHERE {where} AND at_ns < ? GROUP BY bar ORDER BY bar",
         [start, width, *where.parameters, end * 1_000_000],
     )

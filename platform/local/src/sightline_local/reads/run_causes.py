@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
+from sightline_core.log_status import ERROR_STATUSES
 from sightline_local.intake.ids import parse_span_id, parse_trace_id
 from sightline_local.reads.failure_origins import Children, Span, describe_spans, find_origin, load_children
 from sightline_local.reads.logs import COLUMNS, log_row
@@ -78,7 +79,7 @@ def _choose_span(
 
 def _find_error_log(store: Store, trace: int) -> dict[str, Any] | None:
     rows = store.rows(
-        f"SELECT {COLUMNS} FROM logs WHERE trace_lo = ? AND service <> ? AND level IN ('critical', 'error') "  # noqa: S608 - only constants
+        f"SELECT {COLUMNS} FROM logs WHERE trace_lo = ? AND service <> ? AND level IN {ERROR_STATUSES} "  # noqa: S608 - only constants
         "ORDER BY at_ns LIMIT 1",
         (trace, SERVICE),
     )

@@ -11,6 +11,7 @@ from typing import Any
 
 from arro3.core import Array, DataType, RecordBatch
 
+from sightline_local.store.hidden_levels import HiddenLevel
 from sightline_local.store.schema import LOG_COLUMNS, SPAN_COLUMNS
 
 _TEXT = DataType.utf8()
@@ -154,7 +155,7 @@ class SpanColumns:
 class LogColumns:
     """Log records, column by column."""
 
-    __slots__ = LOG_COLUMNS
+    __slots__ = (*LOG_COLUMNS, "hidden_levels")
 
     at_ns: list[int]
     service: list[str]
@@ -167,6 +168,7 @@ class LogColumns:
     attributes: list[str]
 
     def __init__(self) -> None:
+        self.hidden_levels: list[HiddenLevel] = []
         for name in LOG_COLUMNS:
             setattr(self, name, [])
 

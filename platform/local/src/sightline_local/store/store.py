@@ -16,6 +16,7 @@ from sightline_core.errors import SightlineError
 from sightline_local.store import maintenance, schema
 from sightline_local.store.arrow_batches import LogColumns, SpanColumns
 from sightline_local.store.events import StoreEvents
+from sightline_local.store.hidden_levels import HiddenLevels
 from sightline_local.store.journey_evidence import Evidence
 from sightline_local.store.lock import DirectoryLock
 from sightline_local.store.metric_buffer import MetricBuffer
@@ -54,6 +55,7 @@ class Store:
     ) -> None:
         self.directory = directory
         self.clock = clock
+        self.hidden_levels = HiddenLevels()
         self._lock = lock
         self._connection = connection
         self._retention = retention
@@ -178,7 +180,10 @@ class Store:
 
     def offer_logs(self, columns: LogColumns, offsets: Mapping[str, tuple[str, int]] | None = None) -> bool:
         """Queue log records, and by path the (identity, position) up to which their files are read."""
-        return self._writer.offer_logs(columns.to_batch(), offsets)
+        taken = self._writer.offer_logs(columns.to_batch(), offsets)
+        if taken:
+            self.hidden_levels.add(columns.hidden_levels)
+        return taken
 
     def offsets(self) -> dict[str, tuple[str, int]]:
         """Return by path the (identity, position) up to which each file is read."""

@@ -62,10 +62,11 @@ class TelemetryPages:
         kept = {"lost": store.lost, "failed_writes": failures, "last_failure": last_failure}
         runs = self._backend.runs.as_data()
         intake = self._backend.intake
-        differences = intake.agent_counts.differences()
-        return respond(
-            {"protocols": intake.counters(), "store": kept, "evaluator": runs, "agent_differences": differences}
-        )
+        warnings = {
+            "agent_differences": intake.agent_counts.differences(),
+            "hidden_levels": store.hidden_levels.as_data(),
+        }
+        return respond({"protocols": intake.counters(), "store": kept, "evaluator": runs, **warnings})
 
     def trace(self, request: Request) -> Response:
         """Return one trace with its logs, by full ID or by its low 64 bits in hexadecimal or decimal."""

@@ -65,7 +65,9 @@ def add_examples(api: Api, app: str, report: Report, cause: Cause, callers: Sequ
     traces = {span.trace_id for span in spans or () if normalize_tag(f"r:{span.resource}")[2:] == change.operation}
     # The shortest of nested spans is nearest to the origin.
     span = min(spans or (), key=lambda s: (s.trace_id not in traces, not s.error, s.duration_ms), default=None)
-    search = build_search(f"{scope} status:(emergency OR critical OR error OR warn)", report.window, _CANDIDATES)
+    search = build_search(
+        f"{scope} status:(emergency OR alert OR critical OR error OR warn)", report.window, _CANDIDATES
+    )
     logs = api.read(_LOGS, lambda body: list(map(_parse_log, body["data"])), body=search) or []
     counts = Counter(log.message for log in logs)
     log = max(logs, key=lambda log: (not log.level.startswith("warn"), counts[log.message]), default=None)
