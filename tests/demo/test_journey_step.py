@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
+import pytest
+
 from sightline_core.errors import SightlineError
 from sightline_core.json_output import dumps, envelope
 from sightline_demo import summary
@@ -13,8 +15,6 @@ from tests.demo.stage import Backend, Clock, stage
 
 if TYPE_CHECKING:
     from pathlib import Path
-
-    import pytest
 
 
 def test_a_journey_that_cannot_run_fails(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -29,9 +29,10 @@ def test_a_journey_that_cannot_run_fails(tmp_path: Path, monkeypatch: pytest.Mon
     assert result.why_not == "the journey runs: error: browser not found"
 
 
-def test_without_a_browser_the_step_is_skipped(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+@pytest.mark.parametrize("message", ["Chromium not found", "Chromium lacks system libraries"])
+def test_without_a_browser_the_step_is_skipped(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, message: str) -> None:
     """The other steps run; the summary says what to install."""
-    error = SightlineError(s4_journey.NO_BROWSER, help="install Chromium")
+    error = SightlineError(message, help="install Chromium")
     answer = dumps(envelope(None, [error.diagnostic()]))
     monkeypatch.setattr(Supervisor, "run", lambda *_arguments, **_named: Completed(2, answer, error.frame()))
     with stage(Backend(Clock()), tmp_path) as (context, _):

@@ -109,6 +109,20 @@ def test_without_a_browser_the_error_says_what_to_install(tmp_path):
     assert "playwright install" in errors
 
 
+@pytest.mark.slow
+def test_a_browser_without_its_libraries_is_an_error_that_says_what_to_install(tmp_path, site):
+    """As Playwright's download is for a user who cannot install system packages."""
+    browser = tmp_path / "chromium"
+    message = "error while loading shared libraries: libnss3.so"
+    browser.write_text(f"#!/bin/sh\necho '{message}: cannot open shared object file' >&2\nexit 127")
+    browser.chmod(0o755)
+    process = start(tmp_path, "home", "--target", site.url, SIGHTLINE_CHROMIUM=str(browser))
+    _, errors = process.communicate()
+    assert process.returncode == 2
+    assert f"error: Chromium lacks system libraries\n  = why: {message}" in errors
+    assert "playwright install-deps" in errors
+
+
 @pytest.mark.parametrize("target", ["http://[", "http://", "ftp://x", "x", "http://h:99999", "http://h:port"])
 def test_an_invalid_target_is_an_error(target, capsys):
     assert cli.run(["journeys", "run", "buy", "--target", target]) == 2

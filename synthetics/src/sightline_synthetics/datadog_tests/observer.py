@@ -31,6 +31,7 @@ from sightline_synthetics.datadog_tests.locators import Element, locate
 from sightline_synthetics.datadog_tests.python_trace import PythonTrace, find_journey_frame, is_journey_code
 from sightline_synthetics.datadog_tests.translation import translate
 from sightline_synthetics.datadog_tests.variables import Values
+from sightline_synthetics.library_internals import require_internals
 
 _CLASSES = (
     "Page", "Frame", "Locator", "Keyboard", "Mouse", "Touchscreen", "ElementHandle", "BrowserContext",
@@ -52,6 +53,11 @@ class Observer:
     """The observer of `run_observed`. Its `data` are the journey's steps as Datadog takes them, without secrets."""
 
     def __init__(self, visit: Any) -> None:
+        # Before the journey runs: it could catch a later error, and its test would then lack a step.
+        locator = visit.page.locator("html")
+        require_internals("playwright", locator, "_impl_obj._selector", "_impl_obj._frame.parent_frame")
+        require_internals("playwright", sync_api.expect(locator), "_impl_obj._actual_locator")
+        require_internals("playwright", visit.context, "_impl_obj._options")
         self._visit = visit
         self._events: list[Event] = []
         self._responses: list[tuple[object, ResponsePart]] = []

@@ -23,6 +23,7 @@ from sightline_synthetics.journeys.trace_headers import Origins
 from sightline_synthetics.journeys.verdicts import evaluate_try
 from sightline_synthetics.journeys.visit import BrowserVisit
 from sightline_synthetics.journeys.worker_messages import NOT_RECORDED, Channel, Done, TryRequest
+from sightline_synthetics.library_internals import UnsupportedVersionError
 from sightline_synthetics.results import STOPPED, Cause
 from sightline_synthetics.secret_values import Redactor, guess_secrets
 
@@ -127,10 +128,10 @@ class Attempt:
         """Find out what an exception of the journey means, unless it has already failed."""
         if self._seen.failure:
             return
-        if isinstance(error, BrowserMissingError):
-            self._done = Done(error=error)
         errors = failures.flatten(error)
         error, exhausted = errors[0], self.visit.exhausted
+        if isinstance(error, BrowserMissingError | UnsupportedVersionError):
+            self._done = Done(error=error)
         failure = diagnosis.describe_failure(error, self.visit, self.network, self._watchdog)
         message = "\n".join(failures.summarise(part, self._redactor.text) for part in errors[:_MAX_ERRORS])
         if exhausted and failure.window_s and exhausted.message not in message:

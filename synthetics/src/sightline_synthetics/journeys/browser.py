@@ -5,6 +5,7 @@ from __future__ import annotations
 import base64
 import hashlib
 import os
+import re
 import shlex
 import shutil
 import signal
@@ -36,6 +37,8 @@ _LAST_BLOCKED_PORT = 10_080
 """Chromium refuses some ports up to this one, even if they are the target's."""
 
 _HANDSHAKE_TIMEOUT_S = 5.0
+_NO_LIBRARIES = re.compile("Host system is missing dependencies|error while loading shared libraries: [^:]+")
+"""The messages of Playwright and of the system's loader."""
 
 
 class BrowserMissingError(SightlineError):
@@ -65,6 +68,13 @@ def require_browser(path: str) -> None:
     if not Path(path).is_file() and not any(shell.is_dir() for shell in shells):
         install = f"{shlex.quote(sys.executable)} -m playwright install --only-shell chromium"
         raise BrowserMissingError("Chromium not found", help=f"install Chromium or Chrome, or run: {install}")
+
+
+def require_libraries(launch_error: str) -> None:
+    """Raise SightlineError if a launch failed for lack of system libraries, which Playwright's download omits."""
+    if match := _NO_LIBRARIES.search(launch_error):
+        install = f"{shlex.quote(sys.executable)} -m playwright install-deps chromium"
+        raise BrowserMissingError("Chromium lacks system libraries", why=match[0], help=f"as root, run: {install}")
 
 
 def require_device(device: str, devices: Collection[str]) -> None:

@@ -5,11 +5,10 @@ from __future__ import annotations
 import os
 import re
 from contextlib import ExitStack, suppress
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, get_type_hints
 from urllib.parse import unquote, urlsplit
 
-from playwright.sync_api import APIRequest, Browser, BrowserType, Locator, Page, sync_playwright
-from playwright.sync_api._generated import Tracing
+from playwright.sync_api import APIRequest, Browser, BrowserContext, BrowserType, Error, Locator, Page, sync_playwright
 
 from sightline_core.http_client import Tls, find_origin
 from sightline_core.outputs.urls import remove_login
@@ -20,6 +19,7 @@ from sightline_synthetics.journeys.browser import (
     find_executable,
     pin_keys,
     require_browser,
+    require_libraries,
 )
 from sightline_synthetics.journeys.patches import wrap
 from sightline_synthetics.journeys.trace_headers import HeaderInjection, Origins
@@ -28,7 +28,8 @@ from sightline_synthetics.journeys.worker_messages import Channel, Launched
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from playwright.sync_api import APIRequestContext, BrowserContext
+    from playwright.sync_api import APIRequestContext
+    from playwright.sync_api._generated import Tracing
 
     from sightline_synthetics.journeys.model import Journey
     from sightline_synthetics.journeys.visit import BrowserVisit
@@ -70,8 +71,9 @@ class Session:
         wrap(APIRequest, "new_context", self._open_client)
         wrap(Locator, "fill", self._fill)
         wrap(Page, "fill", self._fill)
-        wrap(Tracing, "start", self._start_trace)
-        wrap(Tracing, "stop", self._stop_trace)
+        tracing = get_type_hints(vars(BrowserContext)["tracing"].fget)["return"]  # the class has no public name
+        wrap(tracing, "start", self._start_trace)
+        wrap(tracing, "stop", self._stop_trace)
         wrap(type(sync_playwright()), "__exit__", self._stop_driver)
 
     def begin(self, journey: Journey, target: str, visit: BrowserVisit) -> None:
@@ -129,7 +131,11 @@ class Session:
                 require_browser(kind.executable_path)
         options.setdefault("env", {name: value for name, value in os.environ.items() if "proxy" not in name.lower()})
         options |= {"args": [*self.arguments, *(options.get("args") or ())], "headless": True}
-        opened = launch(kind, *args, **options)
+        try:
+            opened = launch(kind, *args, **options)
+        except Error as error:
+            require_libraries(error.message)
+            raise
         browser = opened if isinstance(opened, Browser) else opened.browser
         devtools = browser.new_browser_cdp_session()
         processes = devtools.send("SystemInfo.getProcessInfo")["processInfo"]

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import hashlib
 import json
+import sys
 import time
-from contextlib import nullcontext, suppress
+from contextlib import AbstractContextManager, nullcontext, suppress
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
-from playwright._impl import _assertions
-from playwright.sync_api import sync_playwright
+from playwright.sync_api import expect, sync_playwright
 
 from sightline_core.atomic_files import write_bytes
 from sightline_core.errors import SightlineError
@@ -32,8 +32,6 @@ if TYPE_CHECKING:
 
 
 START_TIMEOUT_S = 30.0
-# pytest-playwright gathers the errors of `expect.soft` in the same way; there is no public one.
-_gather_soft_errors = getattr(_assertions, "_soft_scope", nullcontext)
 
 
 @dataclass(frozen=True, slots=True)
@@ -121,6 +119,20 @@ class FunctionRunner:
             self._browser, self._arguments = self._playwright.chromium.launch(), self._session.arguments
         attempt.visit.context = self._browser.new_context(**{**device, **journey.context, **state})
         attempt.visit.page = attempt.visit.context.new_page()
+
+
+def _gather_soft_errors() -> AbstractContextManager[Any]:
+    """Return a context whose value lists the errors of `expect.soft`, or is None if they are raised at once."""
+    try:
+        # pytest-playwright gathers them in the same way; there is no public one.
+        from playwright._impl._assertions import _soft_scope
+    except ImportError:
+        # Failures that nobody gathers could be lost. Early versions have no soft assertions.
+        if getattr(expect, "soft", expect) is not expect:
+            vars(expect)["soft"] = expect
+            sys.stderr.write("warning: with this Playwright, `expect.soft` stops a journey at its first failure\n")
+        return nullcontext()
+    return _soft_scope()
 
 
 def _call(attempt: Attempt, login: _KeptLogin | None) -> None:

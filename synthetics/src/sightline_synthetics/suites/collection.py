@@ -17,7 +17,6 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import pytest
-from _pytest.skipping import evaluate_skip_marks, evaluate_xfail_marks
 
 from sightline_core.diagnostics import Diagnostic, Span
 from sightline_core.quantities import count_of
@@ -25,6 +24,7 @@ from sightline_synthetics.codes import COLLECTED, LEFT_OUT
 from sightline_synthetics.journeys.discovery import report_unusable
 from sightline_synthetics.journeys.model import FIXTURES, Journey, SuiteTest, journey
 from sightline_synthetics.journeys.worker_messages import Collect, Collected
+from sightline_synthetics.library_internals import require_internals
 from sightline_synthetics.secret_values import Redactor, guess_secrets
 from sightline_synthetics.suites.session import SuiteSession
 
@@ -166,6 +166,8 @@ def is_own_fixture(fixture: pytest.FixtureDef[Any]) -> bool:
 
 def _explain_omission(item: pytest.Item) -> str:
     """Return why a test is no journey; nothing if it is one."""
+    from _pytest.skipping import evaluate_skip_marks, evaluate_xfail_marks  # `SuiteSession` has checked them
+
     if not isinstance(item, pytest.Function):
         return "not a Python function"
     skip, xfail = evaluate_skip_marks(item), evaluate_xfail_marks(item)
@@ -190,6 +192,7 @@ def _uses_playwright(item: pytest.Function) -> bool:
 
 
 def _list_fixtures(item: pytest.Function) -> dict[str, pytest.FixtureDef[Any]]:
+    require_internals("pytest", item, "_fixtureinfo.name2fixturedefs")
     definitions = item._fixtureinfo.name2fixturedefs  # noqa: SLF001 - only the names are public
     return {name: fixtures[-1] for name, fixtures in definitions.items() if fixtures}
 

@@ -10,7 +10,6 @@ import time
 from typing import TYPE_CHECKING, Any
 
 import pytest
-from _pytest.runner import runtestprotocol
 from playwright.sync_api import APIResponse, Response, Route, expect
 
 from sightline_core.errors import SightlineError
@@ -122,6 +121,8 @@ class Execution:
     @pytest.hookimpl(tryfirst=True)
     def pytest_runtest_protocol(self, item: pytest.Item, nextitem: pytest.Item) -> bool:
         """Run a test once, and report it to no other plugin."""
+        from _pytest.runner import runtestprotocol  # `SuiteSession` has checked it
+
         runtestprotocol(item, log=False, nextitem=nextitem)
         return True
 

@@ -11,12 +11,17 @@ from pathlib import Path
 from types import ModuleType
 from typing import Any
 
+import _pytest
 import pytest
 
 from sightline_core.diagnostics import Diagnostic
 from sightline_core.outputs.urls import remove_login
 from sightline_synthetics.journeys.discovery import IMPORT_TIMEOUT_S, JourneyFiles, limit_time, report_unusable
+from sightline_synthetics.library_internals import UnsupportedVersionError, require_internals
 from sightline_synthetics.suites.layout import read_layout
+
+with suppress(ImportError):  # `SuiteSession.run` reports it
+    import _pytest.skipping
 
 # These come with Sightline. ddtrace's would report each run as a CI test, and locust's takes the option `--host`.
 _BLOCKED_PLUGINS = ("ddtrace", "ddtrace.pytest_bdd", "ddtrace.pytest_benchmark", "locust")
@@ -32,6 +37,7 @@ _OVERRIDES = {
     "maxfail": 0,
     "log_file": os.devnull,
 }
+_INTERNALS = ("runner.runtestprotocol", "skipping.evaluate_skip_marks", "skipping.evaluate_xfail_marks")
 _FIX = "make `python -m pytest --collect-only` work in Sightline's environment; options go into PYTEST_ADDOPTS"
 
 
@@ -69,6 +75,7 @@ class SuiteSession:
             *([f"--base-url={remove_login(target)}"] if target else []),
         ]
         with self._stack, suppress(Exception, SystemExit), self._noting_errors():
+            require_internals("pytest", _pytest, *_INTERNALS)
             pytest.main(arguments, plugins=[self, plugin])
 
     def pytest_addoption(self, parser: pytest.Parser) -> None:
@@ -94,6 +101,7 @@ class SuiteSession:
         """Override the options, and give the session a cache of its own and no terminal."""
         self.wants_traces = config.getoption("tracing", "off") != "off"
         vars(config.option).update(_OVERRIDES)
+        require_internals("pytest", config, "_inicache")
         config._inicache["cache_dir"] = str(self._scratch / "cache")  # noqa: SLF001 - `-o` fails without its plugin
         for file in self._loose:
             config.addinivalue_line("python_files", glob.escape(str(file)))
@@ -102,10 +110,11 @@ class SuiteSession:
             return (yield)
 
     @pytest.hookimpl(wrapper=True)
-    def pytest_collection(self) -> Generator[None, Any, Any]:
+    def pytest_collection(self, session: pytest.Session) -> Generator[None, Any, Any]:
         """Show what the tests print."""
         sys.stdout = sys.stderr
         with self._noting_errors():
+            require_internals("pytest", session, "_setupstate.teardown_exact")
             return (yield)
 
     @pytest.hookimpl(tryfirst=True)
@@ -149,5 +158,7 @@ class SuiteSession:
         message = f"pytest stopped: {type(error).__name__}: {str(error).rpartition(': error: ')[2]}"
         finding = report_unusable(" ".join(message.split()), self.files.locate_exception(error), _FIX)
         finding = self.files.report_import(file, error) if file else finding
+        if isinstance(error, UnsupportedVersionError):
+            finding = report_unusable(error.message, None, error.help)
         if finding not in self.errors:
             self.errors.append(finding)

@@ -14,13 +14,14 @@ from sightline_demo.supervisor import Completed
 TITLE = "a browser searches, adds to cart and checks out"
 TIMEOUT_S = 240.0
 NO_BROWSER = "Chromium not found"
-"""The command's message if there is no browser; the step is skipped then."""
+NO_LIBRARIES = "Chromium lacks system libraries"
+"""The command's messages if no browser can run; the step is skipped then."""
 
 
 def run(context: RunContext) -> StepResult:
     """Run all journeys and probes against the storefront, and print their results."""
     done, answer = _run_journeys(context, "--all")
-    if any(finding["message"] == NO_BROWSER for finding in answer.get("diagnostics", ())):
+    if any(finding["message"] in {NO_BROWSER, NO_LIBRARIES} for finding in answer.get("diagnostics", ())):
         return StepResult(4, TITLE, (), skipped=_last_output(done.stderr))
     results = answer.get("data")
     if not results:  # the command failed without a result
