@@ -220,7 +220,7 @@ def test_an_unknown_key_is_not_reported_as_a_change(signer: FileSigner, other: F
         (b'{"payload":"*","payloadType":"t","signatures":[{"sig":""}]}', "`payload` is not base64"),
         (b'{"payload":"","payloadType":"t","signatures":[{"sig":7}]}', "signatures[0].sig"),
         (b'{"payload":"","payloadType":"t","signatures":["x"]}', "signatures[0]"),
-        (b"[" * 100_000, "recursion"),
+        (b"[" * 1_000_000, "while decoding a JSON array"),
     ],
 )
 def test_invalid_envelopes(content: bytes, why: str) -> None:

@@ -56,7 +56,8 @@ def _answers(url: str) -> bool:
 @contextmanager
 def _run_embedded() -> Iterator[str]:
     # As root the wheel runs the server as a user of its own, to whom pytest's folders are closed.
-    folder = Path(tempfile.mkdtemp(prefix="sightline-postgres-"))
+    # TMPDIR may be too long for the server's socket.
+    folder = Path(tempfile.mkdtemp(prefix="sightline-postgres-", dir="/tmp"))
     folder.chmod(0o755)
     try:
         with warnings.catch_warnings():

@@ -36,7 +36,7 @@ def _run_container() -> Iterator[str]:
 @contextmanager
 def _run_embedded() -> Iterator[str]:
     # A Unix socket's path has 107 bytes at most; pytest's folders lie deeper.
-    with tempfile.TemporaryDirectory(prefix="sightline-") as name:
+    with tempfile.TemporaryDirectory(prefix="sightline-", dir="/tmp") as name:
         socket = Path(name) / "redis.sock"
         command = [sys.executable, "-m", "sightline_service.redis", "--data", f"{name}/data", "--socket", str(socket)]
         server = subprocess.Popen(command, stdout=subprocess.DEVNULL)

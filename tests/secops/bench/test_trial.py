@@ -126,7 +126,7 @@ def test_summary(try_incidents):
         ('{"version": "v0", "episodes": []}', "$.version"),
         ('{"version": "sightline/secops-truth/v1", "episodes": [], "budget": 0}', "$.budget"),
         ('{"version": "sightline/secops-truth/v1", "episodes": [{"name": "a", "kind": "b"}]}', "$.episodes[0]"),
-        ('{"credit": ' + "[" * 100_000, "recursion"),
+        ('{"credit": ' + "[" * 1_000_000, "while deserializing"),
     ],
     ids=["syntax", "version", "budget", "events", "nesting"],
 )

@@ -68,7 +68,7 @@ def test_a_window_needs_one_match_in_each_list(tmp_path: Path, fields: str, *, a
     [
         ("duration: 1h", "exactly one of `start`, `at`"),
         ("start: 2027-01-09, duration: 1d", "invalid date and time"),
-        ("start: 2027-02-30 10:00, duration: 1d", "day is out of range"),
+        ("start: 2027-02-30 10:00, duration: 1d", "`2027-02-30 10:00`: day"),
         ("start: 2027-01-09 22:00", "exactly one of `end`, `duration`"),
         ("start: 2027-01-09 22:00, end: 2027-01-09 02:00", "does not end after"),
         ("start: 2027-01-09 22:00, duration: 1h, days: [mon]", "cannot have `days`"),

@@ -8,6 +8,7 @@ from flask import request
 
 from sightline_catalog.store import Store
 from sightline_service.app import make_app
+from sightline_service.background import Background
 from sightline_service.database import OUTAGES, Database
 from sightline_service.faults import Faults
 from sightline_service.problems import invalid, not_found
@@ -33,6 +34,7 @@ def create(settings: ServiceSettings) -> Flask:
     app, telemetry = make_app(settings, __package__ or "", {"database": database.is_available}, outages=OUTAGES)
     telemetry.instrument_engine(database.engine)
     store = Store(database)
+    Background(app).at_end(database.dispose)
     faults = Faults((SLOW_QUERY, N_PLUS_ONE, EMPTY_RESULTS), settings.admin_token)
     app.register_blueprint(faults.blueprint())
 
