@@ -1,18 +1,30 @@
 """Runs the programs of `apps` on their real servers, and reads what they have sent."""
 
+import http.client
 import json
 import os
+import secrets
 import signal
+import socket
 import subprocess
 import sys
+import time
 from collections import Counter
-from contextlib import contextmanager, suppress
+from contextlib import closing, contextmanager, suppress
 from pathlib import Path
 
 from opentelemetry.proto.metrics.v1.metrics_pb2 import AGGREGATION_TEMPORALITY_DELTA
 
+from sightline_telemetry import traffic_tokens
+from tests.support.servers.fixtures import require
+from tests.support.servers.program import need
+from tests.support.service import wait_for
+from tests.telemetry.receivers import receiver
 from tests.telemetry.scripts import environment
 
+GUNICORN = "gunicorn --bind 127.0.0.1:{port}"
+UVICORN = "uvicorn --host 127.0.0.1 --port {port} --timeout-worker-healthcheck 60"
+UWSGI_END = 30  # the exit code of a worker without a master
 KEY = "a-traffic-key"
 LAUNCHERS = {"ddtrace": "ddtrace-run", "otel": "opentelemetry-instrument"}
 
@@ -52,13 +64,47 @@ def running(command, folder, state, mode, **variables):
                 os.killpg(process.pid, signal.SIGKILL)
 
 
+def get(port, path, traffic="load"):
+    """Send a marked request in a new trace, and return its ID."""
+    trace = secrets.token_hex(16)
+    token = traffic_tokens.create_token(traffic, KEY, int(time.time()) + 600)
+    headers = {"traceparent": f"00-{trace}-00000000000000aa-01", traffic_tokens.HEADER: token}
+    with closing(http.client.HTTPConnection("127.0.0.1", port, timeout=60)) as connection:
+        connection.request("GET", f"{path}&trace={trace}", headers=headers)
+        with suppress(http.client.IncompleteRead):
+            connection.getresponse().read()
+    return trace
+
+
+@contextmanager
+def serving(command, folder, mode, **variables):
+    with socket.create_server(("127.0.0.1", 0)) as probe:
+        port = probe.getsockname()[1]
+
+    def answers():
+        assert process.poll() is None
+        with suppress(ConnectionError):
+            return get(port, "/healthz?")
+
+    with receiver() as state, running(command.format(port=port), folder, state, mode, **variables) as process:
+        wait_for(answers, 60)
+        yield state, process, port
+
+
+def find_uwsgi():
+    """Return the start of uWSGI's command, for `serving`."""
+    require("uwsgi")
+    options = "--http-socket 127.0.0.1:{port} --need-app --die-on-term --disable-logging"
+    return f"{need('uwsgi')} --virtualenv {sys.prefix} {options}"
+
+
 def stop(folder, *processes):
     """Send SIGTERM, let what is held go on, and wait for the end."""
     for process in processes:
         process.terminate()
     (folder / "signalled").touch()
     for process in processes:
-        assert process.wait(40) in {0, -signal.SIGTERM}
+        assert process.wait(40) in {0, -signal.SIGTERM, UWSGI_END}
 
 
 def read_log(folder, **fields):

@@ -1,22 +1,14 @@
 """Django, FastAPI and plain apps on gunicorn and uvicorn, stopped by SIGTERM."""
 
-import http.client
-import secrets
 import socket
-import time
 from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import closing, contextmanager, suppress
 
 import pytest
 
-from sightline_telemetry import traffic_tokens
 from tests.support.service import wait_for
-from tests.telemetry.receivers import receiver
-from tests.telemetry.servers import KEY, LAUNCHERS, count, read_log, running, stop
+from tests.telemetry.servers import GUNICORN, LAUNCHERS, UVICORN, count, get, read_log, serving, stop
 
-GUNICORN = "gunicorn --bind 127.0.0.1:{port}"
-UVICORN = "uvicorn --host 127.0.0.1 --port {port} --timeout-worker-healthcheck 60"
 SERVERS = {
     "django-wsgi": f"{GUNICORN} --workers 2 --threads 2 django_app:wsgi",
     "django-preload": f"{GUNICORN} --workers 2 --preload django_app:wsgi",
@@ -43,33 +35,6 @@ CASES = [
     for server in SERVERS
     for setup in SETUPS
 ]
-
-
-def get(port, path):
-    """Send a request of a load test in a new trace, and return its ID."""
-    trace = secrets.token_hex(16)
-    token = traffic_tokens.create_token("load", KEY, int(time.time()) + 600)
-    headers = {"traceparent": f"00-{trace}-00000000000000aa-01", traffic_tokens.HEADER: token}
-    with closing(http.client.HTTPConnection("127.0.0.1", port, timeout=60)) as connection:
-        connection.request("GET", f"{path}&trace={trace}", headers=headers)
-        with suppress(http.client.IncompleteRead):
-            connection.getresponse().read()
-    return trace
-
-
-@contextmanager
-def serving(command, folder, mode, **variables):
-    with socket.create_server(("127.0.0.1", 0)) as probe:
-        port = probe.getsockname()[1]
-
-    def answers():
-        assert process.poll() is None
-        with suppress(ConnectionError):
-            return get(port, "/healthz?")
-
-    with receiver() as state, running(command.format(port=port), folder, state, mode, **variables) as process:
-        wait_for(answers, 60)
-        yield state, process, port
 
 
 @pytest.mark.parametrize(("server", "mode", "launcher"), CASES)

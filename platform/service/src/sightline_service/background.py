@@ -6,7 +6,7 @@ import atexit
 import threading
 from typing import TYPE_CHECKING
 
-from sightline_telemetry import get_logger
+from sightline_telemetry import _uwsgi, get_logger
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -38,9 +38,12 @@ class Background:
                     _log.exception("background work failed", work=name)
                     self._stop.wait(RETRY_S)
 
-        thread = threading.Thread(target=keep_running, name=name, daemon=True)
-        self._threads.append(thread)
-        thread.start()
+        def start() -> None:
+            thread = threading.Thread(target=keep_running, name=name, daemon=True)
+            self._threads.append(thread)
+            thread.start()
+
+        _uwsgi.run_in_worker(start)
 
     def every(self, name: str, seconds: float, work: Callable[[], object]) -> None:
         """Call `work` at this interval."""

@@ -41,6 +41,7 @@ from sightline_telemetry.telemetry import (
     record_fault,
     set_attribute,
     span,
+    suppress_tracing,
     traffic_of,
 )
 from sightline_telemetry.tracing import RemoteContext, SpanHandle
@@ -78,5 +79,6 @@ __all__ = [
     "set_attribute",
     "signals",
     "span",
+    "suppress_tracing",
     "traffic_of",
 ]

@@ -6,15 +6,16 @@ from typing import Any
 
 import structlog
 
+from sightline_telemetry import _callers, traffic_tokens
 from sightline_telemetry import request_scope as scopes
-from sightline_telemetry import traffic_tokens
 from sightline_telemetry.request import Reporter, Request
+from sightline_telemetry.settings import CALLER_TIMEOUT_S
 from sightline_telemetry.wsgi import ENVIRON_KEY, FindRoute
 
 CLIENT_CLOSED = 499
 """nginx' status for a request whose client has left before the response."""
-TIMEOUT_S = 4.0
-"""A client that leaves after waiting so long has timed out. Otherwise, a hanging view would count as good."""
+TIMEOUT_S = CALLER_TIMEOUT_S
+"""The default of `Settings.caller_timeout_s`."""
 _TRAFFIC = traffic_tokens.HEADER.encode()
 _BODIES = frozenset({"http.response.body", "http.response.pathsend", "http.response.zerocopysend"})
 
@@ -51,6 +52,7 @@ class AsgiMiddleware:
             app = self._traced
         exchange = _Exchange(request, receive, send, access_log=self._access_log)
         context = tracing.use_context(None) if is_stale and request.entry is None else nullcontext()
+        _callers.watch(request, _callers.find_asgi_check(), access_log=self._access_log)
         with scopes.enter(request), context if request.traced else tracing.suppress_tracing():
             try:
                 await app(scope, exchange.receive, exchange.send)
@@ -59,6 +61,7 @@ class AsgiMiddleware:
                     request.fail(error)
                 raise
             finally:
+                _callers.release(request)
                 request.finish(access_log=self._access_log)
 
     def _read_request(self, scope: Any) -> Request:
@@ -105,8 +108,10 @@ class _Exchange:
         if message["type"] == "http.disconnect":
             self.disconnected = True
             if not self._started:
-                timed_out = self._uploaded and self._request.elapsed_s >= TIMEOUT_S
-                self._request.status = 504 if timed_out else CLIENT_CLOSED
+                request = self._request
+                request.status = CLIENT_CLOSED
+                if self._uploaded and request.traced and request.elapsed_s >= request.reporter.caller_timeout_s:
+                    request.time_out(access_log=self._access_log)
         elif not message.get("more_body"):
             self._uploaded = True
         return message
@@ -121,6 +126,7 @@ class _Exchange:
             if request.status >= 500 and request.owns_span and request.entry and (error := sys.exception()):
                 request.entry.record_error(error)
             request.name_span()
+            _callers.release(request)
         try:
             await self._send(message)
         except OSError:

@@ -38,6 +38,20 @@ class Message:
 Handler = Callable[[Message], None]
 
 
+class _UntracedClient:
+    """A client of Redis whose commands have no spans: messages have their own, and polling needs none."""
+
+    def __init__(self, client: Any) -> None:
+        self._client = client
+
+    def __getattr__(self, name: str) -> Any:
+        def call(*args: Any, **options: Any) -> Any:
+            with telemetry.suppress_tracing():
+                return getattr(self._client, name)(*args, **options)
+
+        return call
+
+
 class Broker:
     """Publishes and consumes messages."""
 
@@ -78,7 +92,7 @@ class Broker:
             ) as span,
         ):
             entry = {**fields, **telemetry.inject()}
-            message_id = _text(self.redis.xadd(stream, entry, maxlen=max_length, approximate=True))
+            message_id = _text(_UntracedClient(self.redis).xadd(stream, entry, maxlen=max_length, approximate=True))
             span.set_attribute("messaging.message.id", message_id)
             return message_id
 
@@ -102,7 +116,8 @@ class Broker:
         `max_deliveries`. If the connection is lost, it reconnects; if the group is lost, it creates it again.
         While `paused` returns true, no new read starts.
         """
-        loop = _ConsumerLoop(self.redis, self.relation, stream, group, consumer, handler, claim_idle_ms, max_deliveries)
+        client = _UntracedClient(self.redis)
+        loop = _ConsumerLoop(client, self.relation, stream, group, consumer, handler, claim_idle_ms, max_deliveries)
         while not stop.is_set():
             if paused():
                 stop.wait(0.1)
@@ -120,12 +135,13 @@ class Broker:
 
     def peek(self, stream: str, group: str) -> Mapping[str, str] | None:
         """Return the fields of the oldest message that the group has not read or not acknowledged, if there is one."""
+        client = _UntracedClient(self.redis)
         start = "-"  # a group that does not exist yet will read everything
-        for info in self.redis.xinfo_groups(stream) if self.redis.exists(stream) else ():
+        for info in client.xinfo_groups(stream) if client.exists(stream) else ():
             if _text(info["name"]) == group:
-                pending = self.redis.xpending(stream, group)["min"]
+                pending = client.xpending(stream, group)["min"]
                 start = _text(pending) if pending else f"({_text(info['last-delivered-id'])}"
-        for _, values in _parse_entries(self.redis.xrange(stream, min=start, count=1)):
+        for _, values in _parse_entries(client.xrange(stream, min=start, count=1)):
             return {key: value for key, value in values.items() if key not in CARRIER_KEYS}
         return None
 

@@ -12,8 +12,10 @@ from sightline_telemetry.logs import dumps, get_logger
 from sightline_telemetry.metrics import Metrics
 from sightline_telemetry.request_scope import Scope
 from sightline_telemetry.routes import is_health_check
+from sightline_telemetry.settings import CALLER_TIMEOUT_S
 from sightline_telemetry.tracing import SpanHandle, Tracing
 
+_GATEWAY_TIMEOUT = 504
 _LOGGER = "sightline.request"
 _FIELDS = frozenset(
     {"timestamp", "level", "logger", "message", "trace_id", "dd.trace_id", "span_id", "dd.span_id"}
@@ -73,11 +75,14 @@ def _encode_constants(formatter: logs.EventFormatter, method: str, route: str, t
 class Reporter:
     """Records the finished requests of a process."""
 
-    def __init__(self, tracing: Tracing, metrics: Metrics, traffic_key: str) -> None:
+    def __init__(
+        self, tracing: Tracing, metrics: Metrics, traffic_key: str, caller_timeout_s: float = CALLER_TIMEOUT_S
+    ) -> None:
+        self.caller_timeout_s = caller_timeout_s
         self.tracing = tracing
         self.traffic_key = traffic_key
         self.has_app = False
-        self._metrics = metrics
+        self.metrics = metrics
         self._find_series = cache(self._bind_series)
         self._routes: set[str] = set()
         self._lock = threading.Lock()
@@ -87,24 +92,25 @@ class Reporter:
     def report(self, request: "Request", seconds: float, *, access_log: bool) -> None:
         """Record the metrics of a request and log it."""
         route = request.route or signals.UNMATCHED
+        status = _GATEWAY_TIMEOUT if request.timed_out else request.status
         count, record = self._find_series(
             route if route in self._routes else self._admit(route),
             request.method if request.method in signals.METHODS else "_OTHER",
-            min(max(request.status // 100, 2), 5),
+            min(max(status // 100, 2), 5),
             request.traffic,
         )
         record(seconds)
         count(1)
         if access_log:
             self._access_log.write(
-                request, method=request.method, route=route, path=request.path, status=request.status, seconds=seconds
+                request, method=request.method, route=route, path=request.path, status=status, seconds=seconds
             )
 
     def _bind_series(self, route: str, method: str, hundreds: int, kind: str) -> tuple[Callable[[float], None], ...]:
         common = {"http.route": route, "http.request.method": method, "status_class": f"{hundreds}xx", "traffic": kind}
         return (
-            self._metrics.bind(signals.HTTP_REQUESTS, {**common, "outcome": "bad" if hundreds == 5 else "good"}),
-            self._metrics.bind(signals.HTTP_DURATION, common),
+            self.metrics.bind(signals.HTTP_REQUESTS, {**common, "outcome": "bad" if hundreds == 5 else "good"}),
+            self.metrics.bind(signals.HTTP_DURATION, common),
         )
 
     def _admit(self, route: str) -> str:
@@ -125,6 +131,7 @@ class Request(request_scope.Scope):
     mount = ""
     routed = False
     finished = False
+    timed_out = False
     is_asgi = False
     owns_span = False
 
@@ -136,7 +143,8 @@ class Request(request_scope.Scope):
         self.path = path
         self.route_finders: list[Callable[[], str | None]] = []
         self._baggage = baggage
-        self._reporter = reporter
+        self.reporter = reporter
+        self._reported = threading.Lock()
         self._started = time.perf_counter()
 
     @property
@@ -157,26 +165,30 @@ class Request(request_scope.Scope):
         if not self.routed:
             self.route, self.routed = self.mount + route, True
             if self.entry is None:  # a span that is not sampled has not announced its start
-                self.adopt(self._reporter.tracing.entry())
+                self.adopt(self.reporter.tracing.entry())
 
     def offer_route(self, find: Callable[[Any], str | None] | None, source: Any) -> None:
         """Ask `find(source)` for the route if no router has set one by the start of the response."""
         if find is not None and not self.mount:
             self.route_finders.append(partial(find, source))
 
-    def name_span(self) -> None:
-        """Settle the route and name the span by it. Spans of the team's own setup keep the names that monitors use."""
-        while self.route_finders and not self.routed:
+    def _find_route(self) -> None:
+        for find in self.route_finders[::-1]:
             try:
-                if route := self.route_finders.pop()():
+                if not self.routed and (route := find()):
                     self.route, self.routed = route, True
             except Exception:  # noqa: BLE001 - telemetry must not fail a request
                 get_logger(__name__).exception("cannot find the route of the request")
+
+    def name_span(self) -> None:
+        """Settle the route and name the span by it. Spans of the team's own setup keep the names that monitors use."""
+        if not self.routed:
+            self._find_route()
         self.route_finders.clear()  # they refer to the environment, which refers to this request
         if self.owns_span and self.entry is not None:
             self.owns_span = False
             method = self.method if self.method in signals.METHODS else "HTTP"
-            self._reporter.tracing.rename(self.entry, f"{method} {self.route}".rstrip())
+            self.reporter.tracing.rename(self.entry, f"{method} {self.route}".rstrip())
             if self.route:
                 self.entry.set_attribute("http.route", self.route)
 
@@ -186,11 +198,22 @@ class Request(request_scope.Scope):
         vars(error)["sightline_ids"] = self.ids  # the server logs it after the request
 
     def finish(self, *, access_log: bool) -> None:
-        """Report the request, once."""
-        finished, self.finished = self.finished, True
-        if self.traced and not finished:
+        """End the request, and report it unless that is done."""
+        self.finished = True
+        if self.traced:
             self.name_span()
-            self._reporter.report(self, self.elapsed_s, access_log=access_log)
+            self._report(access_log=access_log)
+
+    def time_out(self, *, access_log: bool) -> None:
+        """Report the request now as a gateway timeout, though its view may go on. Any thread may call it."""
+        self.timed_out = True
+        with request_scope.enter(self):
+            self._find_route()
+            self._report(access_log=access_log)
+
+    def _report(self, *, access_log: bool) -> None:
+        if self._reported.acquire(blocking=False):
+            self.reporter.report(self, self.elapsed_s, access_log=access_log)
 
 
 def current_request() -> Request | None:

@@ -12,6 +12,7 @@ from typing import Literal, get_args
 from urllib.parse import unquote, urlsplit
 
 from sightline_core.errors import SightlineError
+from sightline_telemetry import _internal_hosts
 from sightline_telemetry.secret_variables import read_secret
 
 _GRPC_PORT, _HTTP_PORT = 4317, 4318
@@ -19,6 +20,8 @@ _IDENTITY = frozenset(
     {"service", "env", "version", "service.name", "service.version"}
     | {"deployment.environment", "deployment.environment.name"}
 )
+
+CALLER_TIMEOUT_S = 4.0
 
 Mode = Literal["none", "otel", "ddtrace"]
 MODES: tuple[Mode, ...] = get_args(Mode)
@@ -127,7 +130,8 @@ class Settings:
     `dogstatsd`: `udp://host:port` or `unix:///path`. `log_file`: empty = standard output. `traffic_key`: empty = all
     traffic counts as customer traffic. `strict_signals`: undeclared metrics raise instead of being dropped. `tags` are
     added to spans, metrics and log lines. `traces_url` and `metrics_url`: empty = below `otlp_url`.
-    `kpi_host`: the host of KPIs over DogStatsD; empty = that of the agent.
+    `kpi_host`: the host of KPIs over DogStatsD; empty = that of the agent. `traffic_hosts`: those that get the mark of
+    test traffic, besides internal ones. `caller_timeout_s`: a request whose caller is gone after so long is bad.
     """
 
     service: str
@@ -146,6 +150,8 @@ class Settings:
     traces_url: str = ""
     metrics_url: str = ""
     kpi_host: str = ""
+    traffic_hosts: tuple[str, ...] = ()
+    caller_timeout_s: float = CALLER_TIMEOUT_S
 
     @property
     def traces_endpoint(self) -> str:
@@ -196,6 +202,7 @@ def from_env(service: str = "", environ: Mapping[str, str] | None = None) -> Set
     default = Settings(service)  # a class with slots has no class attributes for its defaults
     name = env.get("SIGHTLINE_ENV") or standard.env or default.env
     own_otlp = env.get("SIGHTLINE_OTLP_URL", "").rstrip("/")
+    caller_timeout = env.get("SIGHTLINE_CALLER_TIMEOUT") or str(CALLER_TIMEOUT_S)
     return Settings(
         service=service,
         version=env.get("SIGHTLINE_VERSION") or standard.version or default.version,
@@ -213,6 +220,8 @@ def from_env(service: str = "", environ: Mapping[str, str] | None = None) -> Set
         traces_url="" if own_otlp else standard.traces_url,
         metrics_url="" if own_otlp else standard.metrics_url,
         kpi_host=env.get("SIGHTLINE_KPI_HOST", ""),
+        traffic_hosts=_internal_hosts.parse_hosts(env.get(_internal_hosts.VARIABLE, "")),
+        caller_timeout_s=_seconds(caller_timeout, "SIGHTLINE_CALLER_TIMEOUT", what="timeout of callers"),
     )
 
 
@@ -223,14 +232,14 @@ def _read_interval(env: Mapping[str, str], otel_ms: str, default: float) -> floa
     return default if own is None else _seconds(own, "SIGHTLINE_METRICS_INTERVAL")
 
 
-def _seconds(text: str, variable: str, *, unit_s: float = 1.0) -> float:
+def _seconds(text: str, variable: str, *, unit_s: float = 1.0, what: str = "interval of metrics") -> float:
     try:
         seconds = float(text) * unit_s
     except ValueError:
         seconds = 0.0
     if not 0.1 <= seconds <= 3600:  # also False for `nan`
         raise SightlineError(
-            "invalid interval of metrics: use 0.1 to 3600 seconds",
+            f"invalid {what}: use 0.1 to 3600 seconds",
             where=f"{variable}={text}",
             why="" if unit_s == 1 else "this variable is in milliseconds",
             help="set it to a number in this range, or unset it",

@@ -4,12 +4,12 @@ import os
 import threading
 import time
 from collections.abc import Callable, Mapping, Sequence
-from contextlib import AbstractContextManager, suppress
+from contextlib import AbstractContextManager, nullcontext, suppress
 from dataclasses import replace
 from multiprocessing import current_process
 from typing import TYPE_CHECKING, Any
 
-from sightline_telemetry import logs, request_scope, shutdown, traffic_tokens
+from sightline_telemetry import _uwsgi, logs, request_scope, shutdown, traffic_tokens
 from sightline_telemetry.frameworks import hooks, web
 from sightline_telemetry.http_client import HttpClient, TokenSource
 from sightline_telemetry.ids import SpanIds
@@ -65,11 +65,10 @@ class Telemetry:
         self.settings = settings
         self.tracing = tracing
         self.metrics = Metrics(meter, Checker(strict=settings.strict_signals))
-        self.http = HttpClient(
-            tracing, TokenSource(settings.traffic_key, request_scope.traffic, time.time, CALL_TOKEN_S)
-        )
+        self.call_token = TokenSource(settings.traffic_key, request_scope.traffic, time.time, CALL_TOKEN_S)
+        self.http = HttpClient(tracing, self.call_token)
         self.carrier_token = TokenSource(settings.traffic_key, request_scope.traffic, time.time, CARRIER_TOKEN_S)
-        self.reporter = Reporter(tracing, self.metrics, settings.traffic_key)
+        self.reporter = Reporter(tracing, self.metrics, settings.traffic_key, settings.caller_timeout_s)
         self._relays: list[KpiRelay] = []
         self._stopped = threading.Lock()
 
@@ -160,8 +159,7 @@ def configure(
 ) -> Telemetry:
     """Start the telemetry of `service`; what is not given comes from environment variables, except for the mode.
 
-    Call it once per process, before creating the app and the engine. With gunicorn, call it in the worker, such
-    as in an app factory: threads and sockets do not survive the fork. A second call with equal settings returns the
+    Call it once per process, before creating the app and the engine. A second call with equal settings returns the
     same telemetry; ddtrace cannot be started again with other settings.
     """
     given = {"version": version, "env": env}
@@ -185,12 +183,14 @@ def start(settings: Settings) -> Telemetry:
     with _lock:
         if _active is not None and _active.settings == settings:
             return _active
+        logs.configure(settings, current_ids)  # first, for the warnings of the tracer's start
         tracing, meter = create_tracing_and_meter(settings)
         _active = Telemetry(settings, tracing, meter)
-        logs.configure(settings, current_ids)
         _pass_to_children(ChildSettings(_inherit, settings))
         shutdown.at_exit(_active.shutdown)
-        if settings.mode != "none":
+        if _uwsgi.find_server() is not None:  # it handles the signals
+            _uwsgi.install(shutdown.finish)
+        elif settings.mode != "none":
             shutdown.handle_sigterm()
         hooks.install(active)
         return _active
@@ -228,6 +228,11 @@ def span(
 ) -> AbstractContextManager[SpanHandle]:
     """Run the block in a span, a child of `parent` or of the current span."""
     return active().tracing.span(name, kind=kind, attributes=attributes, parent=parent, links=links)
+
+
+def suppress_tracing() -> AbstractContextManager[None]:
+    """Send no spans for the queries and calls in the block, such as those that poll."""
+    return nullcontext() if _active is None else _active.tracing.suppress_tracing()
 
 
 def set_attribute(key: str, value: AttributeValue) -> None:

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Any
 
 import structlog
 
-from sightline_telemetry import request_scope, traffic_tokens
+from sightline_telemetry import _callers, _uwsgi, request_scope, traffic_tokens
 from sightline_telemetry.request import Reporter, Request, current_request
 
 if TYPE_CHECKING:
@@ -36,6 +36,7 @@ class RequestMiddleware:
         if outer is not None and (outer.is_asgi or environ.get(ENVIRON_KEY) is outer):
             outer.offer_route(self._route, environ)
             return self.app(environ, start_response)  # wrapped twice, or mounted in another app
+        _uwsgi.ensure_started()
         structlog.contextvars.clear_contextvars()  # left by the last request of this thread
         token, baggage = environ.get(traffic_tokens.WSGI_KEY), environ.get("HTTP_BAGGAGE", "")
         request = Request(self._reporter, environ["REQUEST_METHOD"], environ.get("PATH_INFO", ""), token, baggage)
@@ -44,6 +45,7 @@ class RequestMiddleware:
         request.offer_route(self._route, environ)
         request_scope.push(request)
         environ[ENVIRON_KEY] = request
+        _callers.watch(request, _callers.find_wsgi_check(environ), access_log=self._access_log)
         tracing, app = self._reporter.tracing, self.app
         if self._traced is not None and request.traced:
             if outer is None:  # else the span is that of a response which was never closed
@@ -53,10 +55,12 @@ class RequestMiddleware:
         def start(status: str, headers: list[tuple[str, str]], exc_info: Any = None) -> Any:
             request.status = int(status[:3])
             request.name_span()
+            _callers.release(request)
             return start_response(status, headers, exc_info) if exc_info else start_response(status, headers)
 
         def finish() -> None:
             try:
+                _callers.release(request)
                 request.finish(access_log=self._access_log)
             finally:
                 request_scope.pop(request)

@@ -1,5 +1,6 @@
 """What is done when a library is imported, and the hooks of servers and thread pools."""
 
+import weakref
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from functools import cache, partial
@@ -7,8 +8,9 @@ from typing import Any
 
 from wrapt import register_post_import_hook
 
-from sightline_telemetry import logs, request_scope, shutdown
-from sightline_telemetry.frameworks import jobs, web
+from sightline_telemetry import _callers, logs, request_scope, shutdown
+from sightline_telemetry._compatibility import tolerate
+from sightline_telemetry.frameworks import _http_clients, jobs, web
 from sightline_telemetry.frameworks.patches import Active, around
 
 # A function that runs for each request: its module, class and name, and the protocol of the app.
@@ -36,10 +38,16 @@ def install(active: Active) -> None:
         "starlette.routing": lambda _, module: web.patch_routes(module.Route, module.Mount),
         "fastapi.routing": lambda _, module: web.patch_routes(module.APIRoute),
         "uvicorn.server": _patch_uvicorn,
+        "http.client": _http_clients.patch_http_client,
+        "httpcore": _http_clients.patch_httpcore,
+        "httpcore2": _http_clients.patch_httpcore,
+        "aiohttp": _http_clients.patch_aiohttp,
         **{server[0]: partial(_warn_without_app, *server[1:]) for server in _SERVERS},
     }
     for name, hook in hooks.items():
         register_post_import_hook(partial(_run_hook, hook, active), name)
+    for name in ("h11_impl", "httptools_impl", "zttp_impl"):
+        register_post_import_hook(partial(_run_hook, _expose_cycle, active), f"uvicorn.protocols.http.{name}")
 
     # Not the whole context: frameworks keep things in it that threads must not share.
     @around(ThreadPoolExecutor, "submit")
@@ -58,10 +66,15 @@ def install(active: Active) -> None:
 
 
 def _run_hook(hook: Callable[[Active, Any], None], active: Active, module: Any) -> None:
-    try:
+    with tolerate(module.__name__):
         hook(active, module)
-    except (AttributeError, ImportError) as error:  # another version: the program must still start
-        logs.get_logger(__name__).warning("library not instrumented", library=module.__name__, reason=str(error))
+
+
+def _expose_cycle(_active: Active, module: Any) -> None:
+    @around(module.RequestResponseCycle, "run_asgi")
+    async def run(original: Any, cycle: Any, *args: Any, **kwargs: Any) -> None:
+        _callers.uvicorn_cycle.set(weakref.ref(cycle))
+        await original(cycle, *args, **kwargs)
 
 
 def _patch_uvicorn(active: Active, module: Any) -> None:

@@ -4,6 +4,7 @@ import functools
 from collections.abc import Callable, Mapping
 from typing import Any, Protocol
 
+from sightline_telemetry.http_client import TokenSource
 from sightline_telemetry.request import Reporter
 from sightline_telemetry.settings import Settings
 from sightline_telemetry.tracing import Tracing
@@ -16,6 +17,7 @@ class ProcessTelemetry(Protocol):
     settings: Settings
     tracing: Tracing
     reporter: Reporter
+    call_token: TokenSource
 
     def instrument_wsgi(self, app: Any) -> Any:
         """Return the WSGI app with the middleware."""

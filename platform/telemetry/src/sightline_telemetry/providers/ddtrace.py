@@ -1,4 +1,4 @@
-"""Mode `ddtrace`: Datadog's tracer with its Flask, SQLAlchemy and urllib3 integrations.
+"""Mode `ddtrace`: Datadog's tracer with its integrations of Flask, databases and HTTP clients.
 
 ddtrace reads its configuration from environment variables on import, so they are set before. Service, environment and
 version are those of all other telemetry; other variables that are set already are kept.
@@ -8,12 +8,15 @@ import logging
 import os
 import sys
 from collections.abc import Iterator, Mapping, MutableMapping, Sequence
-from contextlib import AbstractContextManager, contextmanager, nullcontext
+from contextlib import contextmanager
 from typing import TYPE_CHECKING, Any
 
 from wrapt import register_post_import_hook
 
+from sightline_telemetry import _uwsgi, request_scope
+from sightline_telemetry._compatibility import tolerate
 from sightline_telemetry.ids import SpanIds
+from sightline_telemetry.providers._ddtrace_clients import CALLS, STORES, list_enabled, suppressed, unwrap_driver
 from sightline_telemetry.request import current_request
 from sightline_telemetry.settings import Settings
 from sightline_telemetry.shutdown import run_limited
@@ -111,14 +114,14 @@ class DdTracing:
         imported = "ddtrace" in sys.modules
         prepare(settings)
         import ddtrace
-        from ddtrace.internal import core
         from ddtrace.propagation.http import HTTPPropagator
         from ddtrace.trace import tracer
 
         from sightline_telemetry.providers.ddtrace_cleanup import remove_exit_handlers, remove_unneeded_wrappers
         from sightline_telemetry.providers.ddtrace_scrub import ScrubbingFilter
 
-        remove_exit_handlers()
+        with tolerate("ddtrace", "spans of a graceful shutdown may be lost"):
+            remove_exit_handlers()
         logging.getLogger("ddtrace.internal.writer.writer").addFilter(is_worth_logging)
         self._settings = settings
         self._process = os.getpid()
@@ -129,12 +132,35 @@ class DdTracing:
             ddtrace.config.env = settings.env
             ddtrace.config.version = settings.version
             tracer.set_tags(dict(settings.tags))
-        # `configure` replaces the program's own filters.
-        filters = tracer._span_aggregator.user_processors  # noqa: SLF001 - no public way
-        tracer.configure(trace_processors=[*filters, ScrubbingFilter()])
-        core.on("trace.span_start", _adopt)
-        ddtrace.patch(flask=True, urllib3=True)
+        # A program that has imported ddtrace may have enabled integrations, and keeps all of their spans.
+        self._owns_drivers = not imported
+        ScrubbingFilter(owns_clients=not imported).install(tracer, keep_others=imported)
+        with tolerate("ddtrace", "spans of requests without a route may lack the kind of traffic"):
+            from ddtrace.internal import core
+
+            core.on("trace.span_start", _adopt)
+        ddtrace.patch(raise_errors=False, flask=True, urllib3=True, **dict.fromkeys(list_enabled(STORES + CALLS), True))
         register_post_import_hook(remove_unneeded_wrappers, "flask")  # runs after the hook of `patch`
+        register_post_import_hook(self._bridge_otel, "opentelemetry.trace")
+        if _uwsgi.is_master():
+            _uwsgi.run_in_worker(self._start_in_worker)
+
+    def _bridge_otel(self, _module: object) -> None:
+        with tolerate("ddtrace", "spans of OpenTelemetry's API are not sent"):
+            from sightline_telemetry.providers import _ddtrace_otel
+
+            _ddtrace_otel.install(self)
+
+    def _start_in_worker(self) -> None:
+        """Run ddtrace's hooks of a fork, as its own support of uWSGI does."""
+        if self._process == os.getpid():  # without a master, the first worker is not forked
+            return
+        self._process = os.getpid()
+        with tolerate("ddtrace", "traces of uWSGI's workers may be lost or mixed up without `lazy-apps`"):
+            from ddtrace.internal import forksafe
+
+            if not forksafe.is_fork_child():
+                forksafe.ddtrace_after_in_child()
 
     @contextmanager
     def span(
@@ -177,9 +203,19 @@ class DdTracing:
         span = self._tracer.current_root_span()
         return _Handle(span) if span is not None else None
 
-    def suppress_tracing(self) -> AbstractContextManager[None]:
-        """Do nothing: the trace filter drops the traces of health checks."""
-        return nullcontext()
+    @contextmanager
+    def suppress_tracing(self) -> Iterator[None]:
+        """Give the spans of the block traces of their own, which the trace filter drops."""
+        scope = request_scope.current()
+        if scope is not None and not scope.traced:  # a health check, which the filter recognises
+            yield
+            return
+        token = suppressed.set(True)
+        try:
+            with self.use_context(None):
+                yield
+        finally:
+            suppressed.reset(token)
 
     def inject(self, carrier: dict[str, str]) -> None:
         """Write W3C and Datadog headers."""
@@ -271,6 +307,8 @@ class DdTracing:
         from ddtrace.contrib.sqlalchemy import trace_engine
 
         trace_engine(engine, service=self._settings.service)
+        if self._owns_drivers:
+            unwrap_driver(engine)  # faster than dropping the driver's spans
 
     def add_propagation_headers(self, headers: dict[str, str]) -> None:
         """Do nothing: the urllib3 integration writes the headers."""

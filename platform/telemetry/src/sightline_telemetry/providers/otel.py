@@ -3,10 +3,11 @@
 import os
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
-from functools import cache
+from functools import cache, partial
 from typing import TYPE_CHECKING, Any
 
 from opentelemetry import propagate, trace
+from opentelemetry.exporter.otlp.proto.http.trace_exporter import OTLPSpanExporter
 from opentelemetry.instrumentation.utils import suppress_instrumentation
 from opentelemetry.metrics import NoOpMeterProvider, get_meter_provider
 from opentelemetry.sdk.resources import Resource
@@ -14,6 +15,9 @@ from opentelemetry.sdk.trace import SpanProcessor, TracerProvider
 from opentelemetry.sdk.trace.export import BatchSpanProcessor
 from opentelemetry.trace import Link, Span, SpanKind, Status, StatusCode
 
+from sightline_telemetry import _uwsgi
+from sightline_telemetry._compatibility import tolerate
+from sightline_telemetry.frameworks.patches import around
 from sightline_telemetry.ids import SpanIds
 from sightline_telemetry.logs import get_logger
 from sightline_telemetry.propagation import OtelContext
@@ -129,18 +133,15 @@ class OtelTracing(OtelContext):
     def __init__(self, settings: Settings, instance: str) -> None:
         # The instrumentations read this variable once, when the first of them starts.
         os.environ.setdefault("OTEL_SEMCONV_STABILITY_OPT_IN", "http,database")
-        from opentelemetry.exporter.otlp.proto.http.trace_exporter import OTLPSpanExporter
-
         self._provider = TracerProvider(resource=resource(settings, instance), shutdown_on_exit=False)
-        exporter = OTLPSpanExporter(endpoint=settings.traces_endpoint, timeout=5)
-        self._processor = _Processor(ScrubbingExporter(exporter))
-        self._provider.add_span_processor(self._processor)
+        self._processor: _Processor | None = None
+        _uwsgi.run_in_worker(partial(self._start_export, settings))
         self._tracer = self._provider.get_tracer("sightline_telemetry")
         super().__init__()
         propagate.set_global_textmap(self._propagator)
         self._no_metrics = NoOpMeterProvider()
         self._providers: dict[str, Any] = {"tracer_provider": self._provider, "meter_provider": self._no_metrics}
-        self._instrument_urllib3()
+        self._instrument_libraries()
         if isinstance(theirs := trace.get_tracer_provider(), TracerProvider):
             theirs.add_span_processor(_Adopter())
 
@@ -237,6 +238,11 @@ class OtelTracing(OtelContext):
         usage = self._no_metrics.get_meter("sightline_telemetry").create_up_down_counter("db.client.connections.usage")
         SummaryTracer(self._provider.get_tracer("sightline_telemetry.sqlalchemy"), engine, usage)  # type: ignore[no-untyped-call]  # as above
 
+        @around(engine, "raw_connection")
+        def connect(original: Any) -> Any:
+            with suppress_instrumentation():  # the pool's pings would have spans of the driver
+                return original()
+
     def add_propagation_headers(self, headers: dict[str, str]) -> None:
         """Do nothing: the urllib3 instrumentation writes the headers."""
 
@@ -249,12 +255,18 @@ class OtelTracing(OtelContext):
     def shutdown(self, timeout_s: float) -> None:
         """Export the buffered spans and stop."""
         # No flush before it: the SDK's has no time limit, and `shutdown` exports the remaining spans.
-        self._processor.timeout_s = timeout_s
+        if self._processor is not None:
+            self._processor.timeout_s = timeout_s
         self._provider.shutdown()
         if isinstance(theirs := trace.get_tracer_provider(), TracerProvider):  # it has the parents of our spans
             run_limited(theirs.force_flush, timeout_s)
 
-    def _instrument_urllib3(self) -> None:
+    def _start_export(self, settings: Settings) -> None:
+        exporter = OTLPSpanExporter(endpoint=settings.traces_endpoint, timeout=5)
+        self._processor = _Processor(ScrubbingExporter(exporter))
+        self._provider.add_span_processor(self._processor)
+
+    def _instrument_libraries(self) -> None:
         from opentelemetry.instrumentation.urllib3 import URLLib3Instrumentor
 
         calls = CallNames()
@@ -264,6 +276,13 @@ class OtelTracing(OtelContext):
             span.set_attribute("resource.name", calls.name(request.method, request.url))
 
         self._instrument(URLLib3Instrumentor, request_hook=name_call)
+        with tolerate("opentelemetry-api", "spans of clients or of OpenTelemetry's API are not sent"):
+            from sightline_telemetry.providers import _otel_api, _otel_clients
+
+            _otel_clients.install(self._provider, calls)
+            _otel_api.set_default_tracer(
+                cache(lambda *scope: _otel_api.TracerWrapper(self._provider.get_tracer(*scope)))
+            )
 
     def _instrument(self, instrumentor: Any, **options: Any) -> None:
         # They are singletons, and creating one again would reset it.

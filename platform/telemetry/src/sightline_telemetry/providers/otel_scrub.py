@@ -41,7 +41,7 @@ def scrub_span(span: ReadableSpan) -> ReadableSpan:
         parent=span.parent,
         resource=span.resource,
         attributes=_attributes(span.attributes),
-        events=[Event(event.name, _attributes(event.attributes), event.timestamp) for event in span.events],
+        events=[Event(scrub.text(event.name), _attributes(event.attributes), event.timestamp) for event in span.events],
         links=[Link(link.context, _attributes(link.attributes)) for link in span.links],
         kind=span.kind,
         status=Status(span.status.status_code, scrub.text(span.status.description))

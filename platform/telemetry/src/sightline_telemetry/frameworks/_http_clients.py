@@ -1,0 +1,76 @@
+"""Passes the mark of test traffic to a team's own hosts, and the trace context where no integration has added it.
+
+The hooks are at the layer that writes a single request. So each redirect is checked by itself, and no mark stays in
+headers that the program uses again.
+"""
+
+from collections.abc import Iterable
+from typing import Any
+from urllib.parse import urlsplit
+
+from sightline_telemetry import request_scope, traffic_tokens
+from sightline_telemetry._compatibility import tolerate
+from sightline_telemetry._internal_hosts import is_internal
+from sightline_telemetry.frameworks.patches import Active, around
+
+_CONTEXT_HEADERS = frozenset({"traceparent", "x-datadog-trace-id"})
+_EFFECT = "calls do not pass the mark of test traffic on"
+
+
+def _find_missing_headers(active: Active, host: str, names: Iterable[str]) -> dict[str, str]:
+    scope = request_scope.current()
+    if scope is None:
+        return {}
+    telemetry = active()
+    if not is_internal(host, telemetry.settings.traffic_hosts):
+        return {}
+    present = {name.lower() for name in names}
+    headers: dict[str, str] = {}
+    if scope.traced and present.isdisjoint(_CONTEXT_HEADERS):
+        telemetry.tracing.inject(headers)
+    if token := telemetry.call_token():
+        headers[traffic_tokens.HEADER] = token
+    return {name: value for name, value in headers.items() if name not in present}
+
+
+def patch_http_client(active: Active, module: Any) -> None:
+    """Hook into `http.client`, on which urllib, urllib3 and requests are built."""
+
+    @around(module.HTTPConnection, "endheaders")
+    def send(original: Any, connection: Any, *args: Any, **kwargs: Any) -> Any:
+        with tolerate(module.__name__, _EFFECT):
+            lines = connection._buffer  # noqa: SLF001 - no public way
+            if lines and request_scope.current() is not None:
+                target = lines[0].split()[1].decode("latin-1")
+                host = connection._tunnel_host or connection.host  # noqa: SLF001 - no public way
+                if not target.startswith("/"):  # a whole URL, for a proxy
+                    host = urlsplit(target).hostname or ""
+                names = (line.partition(b":")[0].decode("latin-1") for line in lines[1:])
+                for name, value in _find_missing_headers(active, host, names).items():
+                    connection.putheader(name, value)
+        return original(connection, *args, **kwargs)
+
+
+def patch_httpcore(active: Active, module: Any) -> None:
+    """Hook into httpcore, on which httpx is built."""
+
+    def send(original: Any, pool: Any, request: Any) -> Any:
+        with tolerate(module.__name__, _EFFECT):
+            names = (name.decode("latin-1") for name, _ in request.headers)
+            missing = _find_missing_headers(active, request.url.host.decode("latin-1"), names)
+            request.headers = [*request.headers, *((name.encode(), value.encode()) for name, value in missing.items())]
+        return original(pool, request)
+
+    around(module.ConnectionPool, "handle_request")(send)
+    around(module.AsyncConnectionPool, "handle_async_request")(send)
+
+
+def patch_aiohttp(active: Active, module: Any) -> None:
+    """Hook into aiohttp's client."""
+
+    @around(module.ClientRequest, "send")
+    def send(original: Any, request: Any, *args: Any, **kwargs: Any) -> Any:
+        with tolerate(module.__name__, _EFFECT):
+            if request.method != "CONNECT":
+                request.headers.update(_find_missing_headers(active, request.url.raw_host, request.headers))
+        return original(request, *args, **kwargs)
