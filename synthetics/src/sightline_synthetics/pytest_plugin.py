@@ -14,6 +14,8 @@ from sightline_synthetics.secret_values import read_secret
 if TYPE_CHECKING:
     from playwright.sync_api import Page
 
+__all__ = ["pytest_configure", "visit"]
+
 VISIT = pytest.StashKey[Any]()
 
 

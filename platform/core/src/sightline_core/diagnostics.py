@@ -11,6 +11,8 @@ from dataclasses import dataclass, field
 from enum import StrEnum
 from functools import lru_cache
 
+__all__ = ["Diagnostic", "Related", "Severity", "Span"]
+
 
 class Severity(StrEnum):
     """The severity of a finding; the members are sorted from the most severe."""

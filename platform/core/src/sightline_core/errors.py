@@ -6,6 +6,8 @@ from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Severity, page
 from sightline_core.outputs import log
 
+__all__ = ["SightlineError"]
+
 ENVIRONMENT = Code(
     "CORE005",
     "error of the environment",

@@ -21,6 +21,8 @@ from typing import Any, Generic, ParamSpec, TypeVar
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Related, Severity, Span, page
 
+__all__ = ["Finding", "rule"]
+
 P = ParamSpec("P")
 T = TypeVar("T")
 

@@ -14,6 +14,8 @@ from sightline_kube.podsecurity.control_model import Profile
 from sightline_kube.reader import read_bundle
 from sightline_kube.rules import rules
 
+__all__ = ["CheckResult", "check_manifests", "judge"]
+
 
 @dataclass(frozen=True, slots=True)
 class CheckResult:

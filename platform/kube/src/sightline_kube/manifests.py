@@ -15,6 +15,8 @@ if TYPE_CHECKING:
     from sightline_core.diagnostics import Span
     from sightline_core.yaml_document import Located
 
+__all__ = ["Bundle", "Manifest"]
+
 DEFAULT_NAMESPACE = "default"
 
 CLUSTER_SCOPED = frozenset(

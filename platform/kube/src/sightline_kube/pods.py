@@ -13,6 +13,8 @@ if TYPE_CHECKING:
     from sightline_core.diagnostics import Span
     from sightline_kube.manifests import Bundle, Manifest
 
+__all__ = ["PodTemplate", "templates"]
+
 TEMPLATES: Mapping[str, Path] = {
     "Pod": (),
     "PodTemplate": ("template",),

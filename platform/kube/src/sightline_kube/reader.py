@@ -12,6 +12,8 @@ from sightline_core.typed_values import Path, dig
 from sightline_core.yaml_document import Located, load_all
 from sightline_kube.manifests import Bundle, Manifest
 
+__all__ = ["read_bundle"]
+
 NO_OBJECT = Code(
     "KUBE001",
     "not a Kubernetes object",

@@ -22,6 +22,8 @@ from sightline_synthetics.load.shopper import Shopper
 from sightline_synthetics.load.visit_ledger import Fact
 from sightline_synthetics.load.visits import visit
 
+__all__ = ["Customer"]
+
 ENTRY = "sightline_ledger"
 
 configure(rate=2)

@@ -14,6 +14,8 @@ from sightline_kube.flows.unused_rules import Baseline, diagnostics, mutants
 from sightline_kube.manifests import Bundle
 from sightline_kube.reader import read_bundle
 
+__all__ = ["Proof", "prove", "prove_bundle"]
+
 
 @dataclass(frozen=True, slots=True)
 class Proof:

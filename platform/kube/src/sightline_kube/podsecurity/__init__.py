@@ -23,6 +23,8 @@ if TYPE_CHECKING:
     from sightline_kube.manifests import Bundle, Manifest
     from sightline_kube.pods import PodTemplate
 
+__all__ = ["Profile", "violations"]
+
 VERSION = "v1.36"
 
 

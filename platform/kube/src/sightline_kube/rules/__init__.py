@@ -16,6 +16,8 @@ if TYPE_CHECKING:
     from sightline_core.diagnostics import Related, Span
     from sightline_kube.manifests import Bundle, Manifest
 
+__all__ = ["Finding", "collected"]
+
 
 @cache
 def rules() -> Sequence[core.Rule[[Bundle], core.Finding]]:

@@ -32,6 +32,8 @@ if TYPE_CHECKING:
     from sightline_secops.model.incidents import Incident, Status
     from sightline_secops.model.settings import Settings
 
+__all__ = ["Detector"]
+
 _REVIEW_DELAY, _REVISION_INTERVAL = MINUTE, 30 * MINUTE
 # A case whose strongest event scores less hardly reaches the floor.
 _MIN_REVIEW_SCORE = 3.0

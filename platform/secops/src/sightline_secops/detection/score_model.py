@@ -6,6 +6,8 @@ import math
 from collections.abc import Sequence
 from typing import NamedTuple
 
+__all__ = ["remove_signal", "score_evidence"]
+
 NOTABLE = 1.0
 """Events with a lower score are routine, and join no incident."""
 

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
+__all__ = ["Settings"]
+
 LIMITS = {
     "max_profile_bytes": "profiles or parts of them",
     "max_habits": "habits",
