@@ -19,6 +19,8 @@ from sightline_compliance.collecting.operations.access import read_review
 from sightline_compliance.project.loading import load_configuration
 from sightline_compliance.project.model import Project
 from sightline_compliance.project.values import parse_time
+from sightline_core.project.reader import read_project
+from sightline_drills.spec import read_drills
 from sightline_eks.assembly import components_of
 from sightline_eks.loading import load
 from sightline_local.config.database import Database
@@ -36,27 +38,31 @@ from sightline_signing.policy.loading import load_policy
 from sightline_signing.release.manifest import parse_manifest
 from sightline_synthetics.delivery.items import State
 from sightline_synthetics.delivery.spool import Spool
+from sightline_synthetics.load.baseline import read_baseline
 from sightline_synthetics.load.ledger import add_up
+from sightline_synthetics.load.settings import LoadSettings
 from sightline_synthetics.probes.loading import load_probes
 from sightline_synthetics.schedule.heartbeats import StoredHeartbeats
 from sightline_synthetics.schedule.ledger import Ledger
 from sightline_synthetics.schedule.maintenance import load_maintenance
 from sightline_synthetics.schedule.storage import Storage, parse_url
+from tests.released.releases import list_earlier
+from tests.released.scopes import read_scope
 from tests.support import service
 
 AT = "2026-11-25T10:00:00+00:00"
 NOW = int(parse_time(AT).timestamp())
 """When the data was written, as far as its writer takes a clock."""
 RUN = "ab" * 16
-FIRST = Path(__file__).parent / "stored"
 
 
 @contextmanager
-def unpacked(release):
-    """Work in a copy of a release's files. Those that it wrote as 862d970 did are kept only once, in `stored/`."""
+def unpacked(release, parts=("inputs", "stored")):
+    """Work in a copy of a release's files. They replace those of the earlier releases."""
     with tempfile.TemporaryDirectory() as name, chdir(name):
-        for source in (FIRST, release / "inputs", release / "stored"):
-            shutil.copytree(source, name, dirs_exist_ok=True)
+        for folder in (*list_earlier(release), release):
+            for source in filter(Path.exists, (folder / part for part in parts)):
+                shutil.copytree(source, name, dirs_exist_ok=True)
         for file in list(Path().rglob("*.gz")):
             file.with_suffix("").write_bytes(gzip.decompress(file.read_bytes()))
             file.unlink()
@@ -109,6 +115,31 @@ def _read_specs():
         "needs": read_needs(Path("needs.yaml").read_text(), "needs.yaml")[0],
         "release": parse_manifest(Path("signed/release/shop.release.json").read_bytes(), "manifest"),
     }
+
+
+def _read_project():
+    found = {}
+    for name in ("project.yaml", "project-fields.yaml"):
+        project, findings = read_project(Path(name).read_text(), Path(name))
+        assert project, findings
+        found[f"{name} parts"] = [(part.area, part.path, part.owner, part.spec) for part in project.parts]
+        found[f"{name} environments"] = [
+            (env.name, env.variables, [gate for gate, _ in env.gates]) for env in project.environments
+        ]
+    drills, findings = read_drills(Path("drills.yaml").read_text(), "drills.yaml")
+    assert drills, findings
+    return found | {"drills": drills.value}
+
+
+def _read_external_hub():
+    fleet = load(Path("eks-external")).fleet
+    hub = fleet.external
+    return {"hub": [fleet.shared, hub.vault, hub.argocd], "eks": [env.spec for env in fleet.environments]}
+
+
+def _read_baseline():
+    baseline = read_baseline(LoadSettings(baseline="baseline.json"), 1, "")
+    return {"endpoints": baseline.endpoints, "seconds": baseline.seconds}
 
 
 def _read_backend():
@@ -180,4 +211,8 @@ READERS = {
     "services": _read_services,
     "journeys": _read_journeys,
     "detector": _read_detector,
+    "project": _read_project,
+    "external-hub": _read_external_hub,
+    "baseline": _read_baseline,
+    "scope": read_scope,
 }

@@ -6,6 +6,8 @@ from pathlib import Path
 
 import tests.conftest  # noqa: F401 - it refuses connections to other machines
 from tests.released import read_stored, record_commands, record_names, record_outputs, record_python, write_stored
+from tests.released.public_names import list_public
+from tests.released.releases import find_file, list_earlier
 
 PARTS = ("stored", "contents", "outputs", "names")
 
@@ -30,7 +32,16 @@ def record(folder, parts):
         (folder / "commands.json").write_text(record_commands.as_text())
         for name, find in record_names.LISTS.items():
             write(name, sorted(find()))
-        write("python.txt", record_python.record(record_names.ROOT))
+        write("python.txt", record_python.record(list_public(record_names.ROOT)))
+    remove_unchanged(folder)
+
+
+def remove_unchanged(folder):
+    """Delete the files that equal those of the release before."""
+    for file in filter(Path.is_file, list(folder.rglob("*"))):
+        earlier = find_file(list_earlier(folder)[-1], file.relative_to(folder))
+        if earlier and earlier.read_bytes() == file.read_bytes():
+            file.unlink()
 
 
 if __name__ == "__main__":

@@ -17,8 +17,8 @@ from sightline_core.cli import sightline
 from sightline_core.exit_codes import ExitCode
 from sightline_synthetics.schedule.health_server import listening
 from tests.local import kit, world
+from tests.released.public_names import find_modules
 from tests.released.record_commands import below, commands
-from tests.released.record_python import parse_modules
 from tests.support import service
 
 ROOT = Path(sightline_core.__file__).parents[4]
@@ -90,8 +90,8 @@ def list_variables():
     """
     named = {
         f"{variable} in {module.partition('.')[0]}"
-        for module, tree in parse_modules(ROOT).items()
-        for variable in _list_named_variables(tree)
+        for module, file in find_modules(ROOT).items()
+        for variable in _list_named_variables(ast.parse(file.read_text()))
     }
     return named | {
         f"{variable} {words} {max(param.opts, key=len)}"

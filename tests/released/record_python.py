@@ -1,4 +1,4 @@
-"""The Python names that a manual, an example or an `__all__` offers, with their arguments.
+"""Describes Python names with their arguments and members.
 
 As a script, it prints the lines of the given records that no longer hold.
 """
@@ -10,80 +10,52 @@ import os
 import pkgutil
 import re
 import sys
+from functools import cache
 from pathlib import Path
 
-_EXAMPLES = ("tests/checks/examples/**/*.py", "synthetics/journeys/*.py", "synthetics/load/*.py", "*/src/*/boards/*.py")
-_MANUALS = ("README.md", "docs/**/*.md", "[a-z]*/README.md", "platform/*/README.md", "tests/checks/*.md")
-_UNPATCHED = {"LOCUST_SKIP_MONKEY_PATCH": "1"}
-"""Otherwise, importing locust after `ssl` fails."""
-_IMPORT = re.compile(r"from (sightline_[\w.]+) import (\([^)]*\)|[\w, ]+)")
-
-
-def parse_modules(root):
-    """Return the syntax tree of each module of a checkout."""
-    return {
-        ".".join(file.relative_to(source).with_suffix("").parts).removesuffix(".__init__"): ast.parse(file.read_text())
-        for source in (*root.glob("[a-z]*/src"), *root.glob("[a-z]*/*/src"))
-        for file in source.glob("sightline_*/**/*.py")
-    }
-
-
-def list_definitions(tree):
-    """Return the public functions and classes of a module."""
-    return [node.name for node in tree.body if isinstance(node, ast.FunctionDef | ast.ClassDef) and node.name[0] != "_"]
-
-
-def list_offered(root):
-    """Yield the offered names, and some words that only look like one."""
-    modules = parse_modules(root)
-    for module, tree in modules.items():
-        for node in tree.body:
-            if isinstance(node, ast.Assign) and ast.unparse(node.targets[0]) == "__all__":
-                yield from (f"{module}.{name}" for name in ast.literal_eval(node.value))
-    files = [file for pattern in (*_EXAMPLES, *_MANUALS) for file in root.glob(pattern)]
-    for file in (*files, Path(__file__).with_name("python_names.txt")):
-        text = file.read_text()
-        names = re.findall(r"\bsightline_\w+(?:[.:]\w+)+", _IMPORT.sub("", text))
-        names += [f"{module}.{name}" for module, part in _IMPORT.findall(text) for name in re.findall(r"\w+", part)]
-        # A manual that imports from a module also offers the other names of it that it mentions.
-        words = set(re.findall(r"`(\w+)", text))
-        for module in {module for module, _ in _IMPORT.findall(text)} & modules.keys():
-            names += [f"{module}.{name}" for name in list_definitions(modules[module]) if name in words]
-        for name in names:
-            yield name.replace(":", ".")
-            if name in modules:
-                yield from (f"{name}.{member}" for member in list_definitions(modules[name]))
-        if file.suffix == ".md":
-            packages = {*re.findall(r"sightline_\w+", text), *(path.name for path in file.parent.glob("src/*"))}
-            yield from _list_mentioned(
-                text, {key: tree for key, tree in modules.items() if key.split(".")[0] in packages}
-            )
-
-
-def _list_mentioned(text, modules):
-    """Yield what a manual names without its package: `call(`, `Class`, `module.name`, or `visit.step` for `Visit`."""
-    code = " ".join(re.findall(r"`([^`\n]+)`", text))
-    words = set(re.findall(r"(?<![.\w])\w+(?=\()|(?<=@)\w+|\b[A-Z]\w+|\b\w+_\w+", code))
-    pairs = set(re.findall(r"\b(\w+)\.(?!py|md|json|yaml)(?=(\w+))", code))
-    words |= {owner.capitalize() for owner, _ in pairs}
-    for module, tree in modules.items():
-        last = module.rpartition(".")[2]
-        yield from (f"{module}.{name}" for name in list_definitions(tree) if name in words or (last, name) in pairs)
+_PROTOCOLS = {"__call__", "__enter__", "__exit__", "__aenter__", "__aexit__", "__iter__", "__len__", "__getitem__"}
+_ENVIRONMENT = {
+    "LOCUST_SKIP_MONKEY_PATCH": "1",
+    "DD_TRACE_AGENT_URL": "unix:///nonexistent/agent.sock",
+    "DD_INSTRUMENTATION_TELEMETRY_ENABLED": "false",
+    "DD_REMOTE_CONFIGURATION_ENABLED": "false",
+    "DD_CRASHTRACKING_ENABLED": "false",
+}
+"""Otherwise, importing locust after `ssl` fails, and importing ddtrace reports to the machine's agent."""
 
 
 def resolve(name):
-    """Return what a name stands for; None for a field without a default. Raise `AttributeError` or `ImportError`."""
+    """Return what a name stands for; None for an attribute of instances. Raise `AttributeError` or `ImportError`."""
     parent, _, last = name.rpartition(".")
+    if not parent:
+        return pkgutil.resolve_name(name)
     owner = resolve(parent) if "." in parent and parent not in sys.modules else pkgutil.resolve_name(parent)
     if inspect.isclass(owner) and last in _list_members(owner):
         return getattr(owner, last, None)
     return getattr(owner, last) if hasattr(owner, last) else pkgutil.resolve_name(name)
 
 
+@cache
 def _list_members(kind):
     own = [base for base in kind.__mro__ if base.__module__.startswith("sightline_")]
-    names = {name for base in own for name in (*vars(base), *inspect.get_annotations(base))}
-    return sorted(name for name in names if not name.startswith("_"))
+    names = {name for base in own for name in (*vars(base), *inspect.get_annotations(base), *_list_assigned(base))}
+    return sorted(name for name in names if not name.startswith("_") or name in _PROTOCOLS)
+
+
+def _list_assigned(kind):
+    """Yield the attributes that the methods of a class set on `self`."""
+    for definition in _parse_classes(kind.__module__):
+        if definition.name == kind.__name__:
+            for node in ast.walk(definition):
+                is_assigned = isinstance(node, ast.Attribute) and isinstance(node.ctx, ast.Store)
+                if is_assigned and ast.unparse(node.value) == "self":
+                    yield node.attr
+
+
+@cache
+def _parse_classes(module):
+    tree = ast.parse(inspect.getsource(sys.modules[module]))
+    return [node for node in ast.walk(tree) if isinstance(node, ast.ClassDef)]
 
 
 def describe_arguments(value):
@@ -99,17 +71,14 @@ def describe_arguments(value):
     return str(inspect.Signature(bare))
 
 
-def record(root):
+def record(names, *, with_members=True):
     """Return a line for each name and method. The other members of a class follow its arguments."""
-    os.environ.update(_UNPATCHED)
+    os.environ.update(_ENVIRONMENT)
     lines, seen = [], set()
-    for name in sorted(set(list_offered(root))):
-        try:
-            value = resolve(name)
-        except (AttributeError, ImportError, ValueError):
-            continue
+    for name in sorted(names):
+        value = resolve(name)
         members = {}
-        if inspect.isclass(value) and value not in seen:
+        if with_members and inspect.isclass(value) and value not in seen:
             seen.add(value)
             members = {member: describe_arguments(getattr(value, member, None)) for member in _list_members(value)}
         attributes = "".join(f" .{member}" for member, arguments in members.items() if not arguments)
@@ -149,6 +118,6 @@ def list_breaks(lines):
 
 
 if __name__ == "__main__":
-    os.environ.update(_UNPATCHED)
+    os.environ.update(_ENVIRONMENT)
     recorded = [line for file in sys.argv[1:] for line in Path(file).read_text().splitlines()]
     sys.stdout.writelines(f"{message}\n" for message in list_breaks(recorded))

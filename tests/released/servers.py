@@ -1,12 +1,18 @@
 """What the commands of each transcript need besides the stored data. All servers are the test's own."""
 
+import time
 from dataclasses import replace
 from unittest import mock
 
 from sightline_compliance.commands import _options
 from sightline_compliance.project.time_values import parse_time
+from sightline_local.store.arrow_batches import SpanColumns
 from sightline_vault.render.yaml_format import spec_text
 from tests.datadog.github_server import GitHubServer
+from tests.eks.fleets import copy_specs
+from tests.eks.live.company import open_account
+from tests.eks.live.running_cluster import serve_cluster
+from tests.investigation.test_command import write_requests
 from tests.local import kit
 from tests.released.read_stored import AT, NOW
 from tests.support.servers.moto import moto
@@ -14,14 +20,22 @@ from tests.support.servers.program import need, variable
 from tests.support.servers.registry import registry
 from tests.vault.snapshots.estates import estate
 
-PROGRAMS = {"vault": ("vault",), "signing": ("cosign", "crane")}
+PROGRAMS = {"vault": ("vault",), "signing": ("cosign", "crane"), "cluster": ("etcd", "kube-apiserver", "kubectl")}
 """The real programs of a transcript."""
 PROGRAM_VARIABLES = [variable(name) for names in PROGRAMS.values() for name in names]
 
 
 def start(transcript, folder, stack):
     """Start the servers of a transcript, and return the variables for its commands."""
-    return {"vault": _start_vault, "signing": _start_signing}.get(transcript, _start_local)(folder, stack)
+    starters = {
+        "account": _start_account,
+        "cluster": _start_cluster,
+        "incidents": _start_incidents,
+        "project": _start_project,
+        "signing": _start_signing,
+        "vault": _start_vault,
+    }
+    return starters.get(transcript, _start_local)(folder, stack)
 
 
 def _start_local(folder, stack):
@@ -32,6 +46,54 @@ def _start_local(folder, stack):
     # The keys must not depend on the optional programs of a machine.
     missing = {variable(name): "" for name in ("kubectl", "helm", "kubeconform", "cfn-lint", "checkov", "kyverno")}
     return {"DD_HOST": backend.addresses["api"], **github.environ, **missing}
+
+
+def _start_project(folder, stack):
+    (folder / "project.yaml").rename(folder / "sightline.yaml")
+    return _start_local(folder, stack)
+
+
+def _start_incidents(folder, stack):
+    """A backend in which `stock` has become slow, and `billing` has requests and two monitors."""
+    backend = stack.enter_context(kit.running(folder / "live", evaluate_every_s=0.5))
+    now = int(time.time())
+    for body in write_requests(now, 120):
+        assert backend.send("otlp", "POST", "/v1/traces", body, content_type="application/json").status == 200
+    (folder / "traces").mkdir()
+    (folder / "traces/shop.jsonl").write_bytes(b"".join(write_requests(NOW, 120)))
+    spans = SpanColumns()
+    for _ in range(60):
+        kit.add_span(spans, service="billing", env="prod", at=now - 70)
+    assert backend.store.offer_spans(spans)
+    for signal in ("errors", "disk"):
+        backend.api("POST", "/api/v1/series", {"series": [{"metric": f"billing.{signal}", "points": [[now - 90, 0]]}]})
+        monitor = {
+            "name": f"billing {signal}",
+            "type": "query alert",
+            "query": f"max(last_10m):max:billing.{signal}{{*}} > 1",
+            "message": "@pagerduty-billing",
+            "tags": ["team:billing", f"signal:{signal}"],
+            "options": {"require_full_window": False},
+        }
+        backend.api("POST", "/api/v1/monitor", monitor)
+    backend.store.flush()
+    kit.until(lambda: all(monitor["overall_state"] == "OK" for monitor in backend.api("GET", "/api/v1/monitor")))
+    # A variable would make the time a string.
+    drills = folder / "drills.yaml"
+    drills.write_text(drills.read_text().replace("MINUTE_AGO", str(now - 60)))
+    return {"DD_HOST": backend.addresses["api"], "SLOW_SINCE": str(now - 120), "NOW": str(now)}
+
+
+def _start_account(folder, stack):
+    account = stack.enter_context(open_account())
+    account.build_network()
+    account.write_specs(folder / "live")
+    return {}
+
+
+def _start_cluster(folder, stack):
+    stack.enter_context(serve_cluster(copy_specs(folder / "live/specs"), "nonprod", folder / "live"))
+    return {"KUBECONFIG": str(folder / "live/kubeconfig"), "SIGHTLINE_KUBECTL": need("kubectl")}
 
 
 def _start_vault(folder, stack):

@@ -73,7 +73,8 @@ def test_learnt_is_the_former_name_of_runtime_values() -> None:
 
 @pytest.mark.slow
 def test_python_names_accept_their_released_arguments(tmp_path: Path) -> None:
-    command = [sys.executable, "-I", HERE / "record_python.py", *HERE.rglob("python.txt")]
+    records = [*HERE.rglob("python.txt"), *HERE.rglob("python_samples.txt")]
+    command = [sys.executable, "-I", HERE / "record_python.py", *records]
     assert subprocess.check_output(command, cwd=tmp_path, text=True).splitlines() == []
 
 

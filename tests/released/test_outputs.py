@@ -1,14 +1,19 @@
 """Commands keep their exit codes, the keys and types of their JSON, and the variables that they read."""
 
 import json
-from pathlib import Path
 
 import pytest
 
 from tests.released.comparing import list_losses, parse
+from tests.released.releases import FOLDERS, HERE, find_file, list_earlier
 from tests.support.servers.fixtures import require
 
-RELEASE = Path(__file__).parent / "5abf7925"
+TIERS = {
+    "benchmarks": pytest.mark.long,
+    "cluster": pytest.mark.real_servers,
+    "signing": pytest.mark.real_servers,
+    "vault": pytest.mark.real_servers,
+}
 NOT_RECORDED = {
     "compliance github": "needs GitHub's API for a whole repository; the file that it writes is stored",
     "demo": "runs the whole shop for minutes",
@@ -23,27 +28,26 @@ NOT_RECORDED = {
 
 @pytest.mark.timeout(600)
 @pytest.mark.parametrize(
-    "name",
+    "file",
     [
-        pytest.param("local", marks=pytest.mark.slow),
-        pytest.param("benchmarks", marks=pytest.mark.long),
-        pytest.param("signing", marks=pytest.mark.real_servers),
-        pytest.param("vault", marks=pytest.mark.real_servers),
+        pytest.param(file, marks=TIERS.get(file.stem, pytest.mark.slow), id=f"{file.parents[1].name}-{file.stem}")
+        for file in sorted(HERE.glob("*/outputs/*.txt"))
     ],
 )
-def test_commands_return_what_they_returned(name):
+def test_commands_return_what_they_returned(file):
     from tests.released.record_outputs import replay
     from tests.released.servers import PROGRAMS
 
-    require(*PROGRAMS.get(name, ()))
-    file = RELEASE / f"outputs/{name}.txt"
+    require(*PROGRAMS.get(file.stem, ()))
     assert list_losses(file.read_text(), replay(file)) == []
 
 
-def test_each_json_command_is_recorded_or_has_a_reason():
+@pytest.mark.parametrize("release", FOLDERS[1:], ids=lambda folder: folder.name)
+def test_each_json_command_is_recorded_or_has_a_reason(release):
     """A run that returned no data is no record of a command's keys."""
-    commands = json.loads((RELEASE / "commands.json").read_text())
-    runs = [run for file in RELEASE.glob("outputs/*.txt") for run in parse(file.read_text())]
+    commands = json.loads(find_file(release, "commands.json").read_text())
+    files = [file for folder in (*list_earlier(release), release) for file in folder.glob("outputs/*.txt")]
+    runs = [run for file in files for run in parse(file.read_text())]
     recorded = [line for line, facts in runs if facts & {("json", "data=object"), ("json", "data=list")}]
     offered = [words for words, command in commands.items() if "--json" in command["options"]]
     assert {words for words in offered if not any(line.startswith(f"{words} ") for line in recorded)} == set(

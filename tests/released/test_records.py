@@ -1,12 +1,15 @@
 """The comparisons see each kind of break, and the records have nothing private."""
 
 import gzip
+import os
 from pathlib import Path
+from unittest import mock
 
 import pytest
 
 from tests.released.comparing import list_differences, list_losses
-from tests.released.record_python import accepts, list_breaks
+from tests.released.record_python import accepts, list_breaks, record
+from tests.released.releases import FOLDERS
 
 HERE = Path(__file__).parent
 
@@ -51,3 +54,15 @@ def test_no_record_has_a_private_key_or_a_path_of_a_machine():
         if file.is_file() and file.suffix not in {".py", ".pyc"}:
             content = gzip.decompress(file.read_bytes()) if file.suffix == ".gz" else file.read_bytes()
             assert [mark for mark in marks if mark in content] == [], file
+
+
+def test_each_recorded_release_is_listed():
+    assert {file.parent for file in HERE.rglob("python.txt")} == set(FOLDERS)
+
+
+def test_a_class_is_recorded_with_its_methods_and_the_attributes_of_its_instances():
+    name = "sightline_core.errors.SightlineError"
+    with mock.patch.dict(os.environ):
+        lines = record([name])
+    assert {".help", ".message", ".where", ".why"} <= set(lines[0].split())
+    assert f"{name}.frame(self)" in lines

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import gzip
 import json
+from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -31,6 +32,7 @@ from sightline_vault.seal import record
 from sightline_vault.snapshots import manifest
 from tests.local.kit import Clock, total
 from tests.released.comparing import list_differences
+from tests.released.releases import FOLDERS, find_file
 from tests.support.service import running
 from tests.vault.configuration.test_plan import as_wanted
 
@@ -44,10 +46,15 @@ if TYPE_CHECKING:
 STORED = Path(__file__).parent / "stored"
 
 
-def each_release(name: str) -> pytest.MarkDecorator:
-    """Run a test with each folder `stored` that has this file."""
-    folders = [file.parent for file in sorted(STORED.parent.glob(f"**/stored/{name}"))]
-    return pytest.mark.parametrize("stored", folders, ids=lambda folder: folder.parent.name)
+def each_release(*names: str) -> pytest.MarkDecorator:
+    """Run a test for each release that changed one of these files. Its argument `stored` finds a file by name."""
+    releases = [folder for folder in FOLDERS if any((folder / "stored" / name).exists() for name in names)]
+    finders = [partial(find_stored, release) for release in releases]
+    return pytest.mark.parametrize("stored", finders, ids=[release.name for release in releases])
+
+
+def find_stored(release: Path, name: str) -> Path:
+    return find_file(release, f"stored/{name}")
 
 
 def unpack(name: str, folder: Path) -> Path:
@@ -79,59 +86,61 @@ def test_a_vault_cluster_is_read_whole() -> None:
     assert written == yaml.safe_load(text)
 
 
-def test_the_vault_cluster_of_5abf7925_is_read_whole() -> None:
+@each_release("cluster.yaml")
+def test_a_vault_cluster_loses_nothing(stored) -> None:
     """Written again, it has all that it had."""
-    text = (STORED.parent / "5abf7925/stored/cluster.yaml").read_text()
+    text = stored("cluster.yaml").read_text()
     spec, findings = read_spec(text, "cluster.yaml")
     assert spec is not None, findings
     assert list(list_differences(yaml.safe_load(text), yaml.safe_load(spec_text(spec)))) == []
 
 
-@each_release("flows.json")
-def test_declared_flows_still_hold(stored: Path) -> None:
+@each_release("flows.json", "policies.json")
+def test_declared_flows_still_hold(stored) -> None:
     """Those of `sightline/flows/v1` match the policies of the same cluster."""
-    assert run(["kube", "flows", str(stored / "policies.json"), "--declared", str(stored / "flows.json")]) == 0
+    assert run(["kube", "flows", str(stored("policies.json")), "--declared", str(stored("flows.json"))]) == 0
 
 
 @each_release("datadog-plan.json")
-def test_a_saved_plan_of_datadog_objects_is_read_whole(stored: Path) -> None:
+def test_a_saved_plan_of_datadog_objects_is_read_whole(stored) -> None:
     """Written again, it is the same file."""
-    text = (stored / "datadog-plan.json").read_text()
+    text = stored("datadog-plan.json").read_text()
     saved = planfile.from_text(text, "plan", json.loads(text)["plan"]["target"])
     assert isinstance(saved, planfile.Saved), saved
     assert planfile.to_text(saved) == text
 
 
-def test_a_snapshot_of_datadog_objects_is_read_whole() -> None:
+@each_release("datadog-snapshot.json")
+def test_a_snapshot_of_datadog_objects_is_read_whole(stored) -> None:
     """Written again, it is the same file."""
-    text = (STORED / "datadog-snapshot.json").read_text()
+    text = stored("datadog-snapshot.json").read_text()
     assert snapshot.to_text(snapshot.from_text(text, "snapshot")) == text
 
 
-@each_release("vault-plan.json")
-def test_a_saved_plan_of_vault_is_applicable(stored: Path) -> None:
+@each_release("vault-plan.json", "cluster.yaml")
+def test_a_saved_plan_of_vault_is_applicable(stored) -> None:
     """Nothing has changed since, so nothing speaks against applying it."""
     made = PlanInputs("text", "c1", prune=False, destroy=())
-    spec, _ = read_spec((stored / "cluster.yaml").read_text(), "cluster.yaml")
+    spec, _ = read_spec(stored("cluster.yaml").read_text(), "cluster.yaml")
     assert (
-        find_stale((stored / "vault-plan.json").read_text(), made, plan(DesiredState(spec), as_wanted().reading()))
-        == []
+        find_stale(stored("vault-plan.json").read_text(), made, plan(DesiredState(spec), as_wanted().reading())) == []
     )
 
 
 @each_release("signer.pub")
-def test_a_manifest_of_a_vault_snapshot_is_verified(stored: Path) -> None:
+def test_a_manifest_of_a_vault_snapshot_is_verified(stored) -> None:
     """By the key that signed it, with the secret that was written before."""
-    verifier = load_verifier(stored / "signer.pub")
-    found = manifest.read((stored / "snapshot.manifest.json").read_bytes(), [verifier], "manifest")
+    verifier = load_verifier(stored("signer.pub"))
+    found = manifest.read(stored("snapshot.manifest.json").read_bytes(), [verifier], "manifest")
     assert (found.cluster_id, found.index, found.canary) == ("c1", 89, manifest.Canary("secret/canary", "0" * 64))
 
 
-def test_the_record_of_an_initialisation_is_read_whole() -> None:
+@each_release("initialisation.json")
+def test_the_record_of_an_initialisation_is_read_whole(stored) -> None:
     """Written again, it is the same file."""
-    found = record.read(STORED / "initialisation.json")
+    found = record.read(stored("initialisation.json"))
     assert found is not None
-    assert found.text() == (STORED / "initialisation.json").read_text()
+    assert found.text() == stored("initialisation.json").read_text()
 
 
 def test_the_local_backend_opens_its_telemetry(tmp_path: Path) -> None:

@@ -9,7 +9,7 @@ import shutil
 import sqlite3
 import tempfile
 import time
-from contextlib import chdir, closing
+from contextlib import chdir, closing, redirect_stdout
 from dataclasses import replace
 from datetime import UTC, datetime
 from pathlib import Path
@@ -44,11 +44,13 @@ from tests.compliance import company
 from tests.datadog import mixed
 from tests.datadog.organisation import Organisation
 from tests.datadog.test_plan import ALL, HERE, planned, push
+from tests.eks.live.company import open_account
 from tests.fulfilment.conftest import Worker
 from tests.local import examples, kit, run_records
 from tests.local.world import filled, ids_of, routes
 from tests.orders.shop import open_shop
-from tests.released.read_stored import AT, FIRST, NOW, RUN
+from tests.released.read_stored import AT, NOW, RUN, unpacked
+from tests.released.scopes import write_scope
 from tests.slo.native.texts import FULL
 from tests.support.redis import redis_server
 from tests.support.servers.program import need
@@ -215,6 +217,24 @@ def write_detector(out: Path, folder: Path) -> None:
         assert run(["secops", "feedback", "add", *scope, "--author=analyst-1", "--reason=Rotation"]) == 0
     keep(out / "secops-state", folder / "secops-state/state.db")
     shutil.copy(folder / "secops-state/feedback.jsonl", out / "secops-state")
+    write_scope(folder / "scopes", folder / "secops-state")
+    keep(out / "scopes", folder / "scopes/prod.msgpack")
+    keep(out / "scopes/prod", folder / "scopes/prod/state.db")
+
+
+def write_external_hub(out: Path) -> None:
+    """The specs of two clusters in an existing VPC, with an application, and with Vault and Argo CD elsewhere."""
+    with open_account() as account:
+        account.build_network()
+        account.write_specs(out)
+    (out / "signing.yaml").unlink()
+
+
+def write_baseline(out: Path, folder: Path) -> None:
+    """The report of a load test, which a later one takes as `--baseline`."""
+    with kit.running(folder / "target") as target, (out / "baseline.json").open("w") as report, redirect_stdout(report):
+        command = f"load run -f locustfile.py --target {target.addresses['api']} --users 1 --visits 40 --json"
+        assert run(command.split()) == 0
 
 
 def write_compliance(out: Path, folder: Path) -> None:
@@ -257,20 +277,18 @@ def keep(out: Path, *files: Path) -> None:
 
 
 def write_all(out: Path) -> None:
-    """Replace a folder by the data of all formats, except the files that equal those of 862d970."""
+    """Replace a folder by the data of all formats."""
     shutil.rmtree(out, ignore_errors=True)
     out.mkdir()
     write_specs(out)
     write_plans(out)
     write_vault(out)
-    with tempfile.TemporaryDirectory() as name:
-        folder = shutil.copytree(out.parent / "inputs", Path(name) / "work")
+    with unpacked(out.parent, ["inputs"]) as folder:
         write_local(out, folder / "local")
         write_services(out, folder)
         write_journeys(out, folder)
         write_detector(out, folder)
         write_compliance(out / "compliance", folder / "compliance")
         write_signed(out / "signed", folder / "signed")
-    for file in FIRST.iterdir():
-        if (out / file.name).read_bytes() == file.read_bytes():
-            (out / file.name).unlink()
+        write_external_hub(out / "eks-external")
+        write_baseline(out, folder)
