@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import subprocess
+import sys
 import tempfile
 from typing import TYPE_CHECKING
 
@@ -133,3 +135,11 @@ def test_ids_are_never_used_twice(tmp_path: Path) -> None:
         clock.now += RETENTION_S + 1
         kpis.forget(clock.now)
     database.dispose()
+
+
+@pytest.mark.slow
+def test_the_guide_prints_what_it_shows(tmp_path: Path, pytestconfig: pytest.Config) -> None:
+    page = (pytestconfig.rootpath / "docs/telemetry/kpis.md").read_text()
+    script = page.split("```python\n")[1].partition("```")[0]
+    printed = subprocess.check_output([sys.executable, "-c", script], cwd=tmp_path, text=True)
+    assert f"$ python bookings.py\n{printed}```" in page

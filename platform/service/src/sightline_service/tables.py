@@ -13,7 +13,7 @@ class SharedTables:
     """Adds these tables to the metadata of a service.
 
     Attributes:
-        kpi_outbox: one row per KPI increment.
+        kpi_outbox: one row per KPI increment. On PostgreSQL its ID is negative until a relay has seen it.
         kpi_cursor: one row: the ID of the last row sent, and when the outbox was created.
         kpi_total: the total of each series up to the cursor.
         kpi_lease: one row: the relay that may send, and until when.

@@ -12,6 +12,7 @@ This module has the protocols of the store (implemented in `sightline_service.kp
 `kpi_dogstatsd`), and the relay between them.
 """
 
+import json
 import threading
 import time
 import uuid
@@ -19,6 +20,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Protocol
 
+from sightline_telemetry import _uwsgi, metric_registry
 from sightline_telemetry.logs import get_logger
 from sightline_telemetry.process_names import process_name
 
@@ -27,6 +29,7 @@ LEASE_S = 10.0
 """After this time a relay on another machine counts as dead; longer than the timeout of any transport."""
 _LEASE_POLL_S = 0.05
 _FINAL_LEASE_WAIT_S = 2.0
+_MAX_TOTAL = 2**63 - 1
 
 _log = get_logger(__name__)
 
@@ -69,7 +72,7 @@ class KpiStore(Protocol):
     """The outbox. Each method is one transaction.
 
     Rows must become visible in the order of their IDs, or the cursor would skip some. SQLite has a single writer;
-    PostgreSQL assigns IDs before the commit, so a writer must hold a lock until then (`pg_advisory_xact_lock`).
+    PostgreSQL assigns IDs before the commit, so there a row must get its final ID after it has been committed.
     """
 
     def created_at(self) -> float:
@@ -132,6 +135,20 @@ def add_rows(totals: Mapping[Series, int], rows: Iterable[KpiRow]) -> dict[Serie
     return result
 
 
+def _countable(totals: Mapping[Series, int], rows: Iterable[KpiRow]) -> list[KpiRow]:
+    """Leave out the rows whose total cannot be saved, which would hold up all later rows for ever."""
+    running = dict(totals)
+    kept = []
+    for row in rows:
+        series = row.series
+        total = running.get(series, 0) + row.value
+        fits = series in running or len(json.dumps(series.attributes)) <= metric_registry.MAX_KPI_ATTRIBUTES
+        if fits and total <= _MAX_TOTAL:
+            running[series] = total
+            kept.append(row)
+    return kept
+
+
 class KpiRelay:
     """Sends the rows of a store through a transport, in a background thread."""
 
@@ -180,9 +197,8 @@ class KpiRelay:
         return taken
 
     def start(self) -> None:
-        """Start the background thread."""
-        self._thread = threading.Thread(target=self._run, name="kpi-relay", daemon=True)
-        self._thread.start()
+        """Start the background thread; under uWSGI, in each worker."""
+        _uwsgi.run_in_worker(self._start_thread)
 
     def stop(self, timeout_s: float = 3.0) -> None:
         """Send the remaining rows within `timeout_s` and stop the thread."""
@@ -190,6 +206,10 @@ class KpiRelay:
         if self._thread is not None:
             self._thread.join(timeout_s)
         self._transport.close()
+
+    def _start_thread(self) -> None:
+        self._thread = threading.Thread(target=self._run, name="kpi-relay", daemon=True)
+        self._thread.start()
 
     def _refresh_is_due(self) -> bool:
         return self._clock() - self._refreshed >= self._refresh_s and bool(self._store.totals())
@@ -208,26 +228,40 @@ class KpiRelay:
     def _send(self, expires: float) -> int:
         cursor, totals = self._store.cursor(), self._store.totals()
         rows = self._store.read_after(cursor, self._batch)
-        after = add_rows(totals, rows)
+        counted = _countable(totals, rows)
+        after = add_rows(totals, counted)
         if self._store.cursor() != cursor or self._clock() >= expires:
             return 0  # the lease has expired: another relay may have sent newer totals
         if not rows:
             if self._refresh_is_due() and self._transport.refresh(self._store, totals):
                 self._refreshed = self._clock()
             return 0
-        if not self._transport.send(self._store, rows, after):
+        if counted and not self._transport.send(self._store, counted, after):
             return 0
-        touched = {row.series for row in rows}
+        touched = {row.series for row in counted}
         self._store.advance(rows[-1].id, {series: after[series] for series in touched})
+        if lost := len(rows) - len(counted):
+            _log.error("kpis lost", count=lost, reason="the attributes are too long, or the total exceeds 64 bits")
         return len(rows)
+
+    def _run_round(self, *, last: bool) -> None:
+        # Not part of `KpiStore`, which others implement.
+        if upkeep := getattr(self._store, "_before_relay_round", None):
+            upkeep()
+        if last:
+            # Wait for a relay that may have read before this process wrote its last row.
+            self.drain(_FINAL_LEASE_WAIT_S)
+            return
+        # A busy service always has new rows. Sending them without a pause would take its CPU.
+        while self.step() >= self._batch:
+            pass
 
     def _run(self) -> None:
         failing = False
         while True:
             last = self._stop.is_set()
             try:
-                # At the end, wait for a relay that may have read before this process wrote its last row.
-                self.drain(_FINAL_LEASE_WAIT_S if last else 0.0)
+                self._run_round(last=last)
                 failing = False
             except Exception as error:  # noqa: BLE001 - continue after any error of the store or the receiver
                 if not failing:

@@ -8,7 +8,6 @@ follows a baseline: the total before, as a point whose time is its start time, w
 Unlike a delta, this can be sent twice: the baseline has the time of the first unsent row, and is then dropped as late.
 """
 
-import os
 import time
 from collections import defaultdict
 from collections.abc import Callable, Mapping, Sequence
@@ -31,6 +30,7 @@ from opentelemetry.util.re import parse_env_headers
 from sightline_core.errors import SightlineError
 from sightline_core.http_client import HttpClient, Tls
 from sightline_telemetry import metric_registry
+from sightline_telemetry._otlp_variables import prefers_deltas, read_variable
 from sightline_telemetry.kpi import KpiRow, KpiStore, Series, add_rows
 from sightline_telemetry.settings import Settings
 
@@ -45,9 +45,9 @@ class OtlpKpiTransport:
         self._service = settings.service
         self._env = settings.env
         self._clock = clock
-        self._headers = parse_env_headers(_variable("HEADERS"), liberal=True)
+        self._headers = parse_env_headers(read_variable("HEADERS"), liberal=True)
         self._http = HttpClient(timeout_s=timeout_s, tls=_tls())
-        self._with_baselines = _variable("TEMPORALITY_PREFERENCE").strip().lower() in {"delta", "lowmemory"}
+        self._with_baselines = prefers_deltas()
 
     def send(self, store: KpiStore, rows: Sequence[KpiRow], totals: Mapping[Series, int]) -> bool:
         """Post the totals of the series that `rows` change."""
@@ -87,13 +87,8 @@ class OtlpKpiTransport:
         return response.ok or response.status == tolerated
 
 
-def _variable(name: str) -> str:
-    """Read a variable of OpenTelemetry's exporters, such as `OTEL_EXPORTER_OTLP_HEADERS`."""
-    return os.environ.get(f"OTEL_EXPORTER_OTLP_METRICS_{name}") or os.environ.get(f"OTEL_EXPORTER_OTLP_{name}", "")
-
-
 def _tls() -> Tls:
-    authority, certificate, key = (_variable(name) for name in ("CERTIFICATE", "CLIENT_CERTIFICATE", "CLIENT_KEY"))
+    authority, certificate, key = (read_variable(name) for name in ("CERTIFICATE", "CLIENT_CERTIFICATE", "CLIENT_KEY"))
     return Tls(
         ca_file=Path(authority) if authority else None,
         certificate=Path(certificate) if certificate else None,

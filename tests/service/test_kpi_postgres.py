@@ -1,0 +1,186 @@
+"""On PostgreSQL, a KPI neither fails nor blocks the transaction that it counts."""
+
+import secrets
+import socket
+
+import pytest
+from opentelemetry.proto.collector.metrics.v1.metrics_service_pb2 import ExportMetricsServiceRequest
+from sqlalchemy import event, make_url
+from sqlalchemy.exc import DBAPIError
+from werkzeug import Response
+
+from sightline_telemetry.kpi import KpiRelay
+from sightline_telemetry.kpi_dogstatsd import DogstatsdKpiTransport
+from sightline_telemetry.kpi_otlp import OtlpKpiTransport
+from sightline_telemetry.settings import Settings
+from tests.service.kit import Clock, made
+from tests.service.kpi_kit import CARTS, count
+from tests.support.mock_server import MockServer
+
+pytestmark = pytest.mark.slow
+
+
+@pytest.fixture(params=["psycopg", "psycopg2"])
+def team(postgres_team, request):
+    postgres_team.url = postgres_team.url.replace("+psycopg", f"+{request.param}")
+    postgres_team.engine = postgres_team.connect()
+    return postgres_team
+
+
+@pytest.mark.parametrize("level", ["read committed", "repeatable read", "serializable"])
+def test_open_transactions_wait_for_nobody_and_late_commits_count(team, level):
+    team.sql(f"ALTER DATABASE {make_url(team.url).database} SET default_transaction_isolation = '{level}'")
+    store = team.start()
+    engine = team.connect()
+    with engine.connect() as late, engine.connect() as undone, engine.connect() as early:
+        late.exec_driver_sql("SELECT * FROM fact")
+        early.exec_driver_sql("INSERT INTO fact VALUES (1)")
+        for connection, value in ((late, 1), (undone, 10), (early, 100)):
+            store.record(connection, CARTS, value)
+        early.commit()
+        assert count(store) == 100  # a serializable reader would now make `late` fail
+        undone.rollback()
+        store.record(late, CARTS)
+        late.commit()
+    assert (count(store), team.losses()) == (102, [])
+
+
+@pytest.mark.parametrize("options", [{}, {"isolation_level": "AUTOCOMMIT"}, {"stream_results": True}, {"yield_per": 5}])
+def test_a_locked_table_loses_only_the_kpi_and_settings_are_kept(team, options):
+    store = team.start()
+    engine = team.connect(connect_args={"options": "-c lock_timeout=77s"}, execution_options=options)
+    with engine.begin() as connection:
+        with team.engine.begin() as migration:
+            migration.exec_driver_sql("LOCK TABLE kpi_outbox")
+            store.record(connection, CARTS, 10)
+        store.record(connection, CARTS)
+        assert connection.exec_driver_sql("SELECT current_setting('lock_timeout')").scalar() == "77s"
+    assert (count(store), team.losses()) == (1, [1])
+
+
+def test_only_the_first_kpi_waits_for_a_locked_table(team):
+    store = team.start()
+    waits = []
+    with team.engine.begin() as migration, team.engine.begin() as connection:
+        event.listen(connection, "before_cursor_execute", lambda *call: waits.append(call[3].get("wait")))
+        migration.exec_driver_sql("LOCK TABLE kpi_outbox")
+        store.record(connection, CARTS)
+        store.record(connection, CARTS)
+    assert list(filter(None, waits)) == ["500", "1"]
+
+
+def test_a_transaction_begun_by_hand_in_autocommit_is_not_committed(team):
+    store = team.start()
+    with team.connect(isolation_level="AUTOCOMMIT").connect() as connection:
+        store.record(connection, CARTS)
+        assert count(store) == 1
+        connection.exec_driver_sql("BEGIN")
+        store.record(connection, CARTS)
+        connection.exec_driver_sql("ROLLBACK")
+    assert count(store) == 1
+
+
+def test_a_read_only_transaction_goes_on(team):
+    store = team.start()
+    with team.engine.begin() as connection:
+        connection.exec_driver_sql("SET TRANSACTION READ ONLY")
+        store.record(connection, CARTS)
+        assert connection.exec_driver_sql("SELECT 1").scalar() == 1
+    assert team.losses() == [1]
+
+
+def test_an_aborted_transaction_is_not_hidden(team):
+    store = team.start()
+    with team.engine.connect() as connection:
+        with pytest.raises(DBAPIError):
+            connection.exec_driver_sql("SELECT 1 / 0")
+        with pytest.raises(DBAPIError, match="transaction is aborted"):
+            store.record(connection, CARTS)
+
+
+def test_a_connection_lost_during_the_insert_is_not_hidden(team):
+    store = team.start()
+    with team.engine.connect() as connection:
+        pid = connection.exec_driver_sql("SELECT pg_backend_pid()").scalar()
+
+        @event.listens_for(connection, "before_cursor_execute")
+        def disconnect(_connection, _cursor, statement, *_):
+            if statement.startswith("INSERT"):
+                team.sql(f"SELECT pg_terminate_backend({pid}, 30000)")
+
+        with pytest.raises(DBAPIError, match="INSERT INTO kpi_outbox"):
+            store.record(connection, CARTS)
+
+
+def test_many_kpis_use_few_subtransactions_and_the_next_transaction_is_guarded_again(team):
+    store = team.start()
+    with team.engine.connect() as connection:
+        with connection.begin():
+            for _ in range(100):
+                store.record(connection, CARTS)
+            assert connection.exec_driver_sql("SHOW lock_timeout").scalar() == "0"
+        assert team.sql("SELECT count(DISTINCT xmin::text) FROM kpi_outbox") < 32
+        assert count(store) == 100
+        team.sql("DROP TABLE kpi_outbox")
+        store.record(connection, CARTS)
+    assert team.losses() == [1]
+
+
+def test_a_role_that_may_not_create_counts_and_one_that_may_not_insert_goes_on(team):
+    team.start()
+    role = f"service_{secrets.token_hex(6)}"
+    team.sql(f"CREATE ROLE {role}; REVOKE CREATE ON SCHEMA public FROM PUBLIC")
+    team.stack.callback(team.sql, f"DROP OWNED BY {role}; DROP ROLE {role}")
+    team.sql(f"GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA public TO {role}")
+    team.sql(f"GRANT USAGE ON kpi_outbox_id_seq TO {role}")
+    url = make_url(team.url).update_query_dict({"options": f"-c role={role}"}).render_as_string(hide_password=False)
+    store = team.start(url)
+    for _ in range(2):
+        with team.connect(url).begin() as connection:
+            store.record(connection, CARTS)
+            connection.exec_driver_sql("INSERT INTO fact VALUES (1)")
+        assert count(store) == 1
+        team.sql(f"REVOKE INSERT ON kpi_outbox FROM {role}")
+    assert (team.facts(), team.losses()) == (2, [1])
+
+
+def relay_a_late_commit(team, clock, transport):
+    """Send 10 and, a minute later, 100; then 1, which was recorded before both."""
+    _, store = made(team.url, clock)
+    team.stack.callback(store.close)
+    team.stack.callback(transport.close)
+    relay = KpiRelay(store, transport)
+    with team.engine.begin() as late:
+        store.record(late, CARTS)
+        for value in (10, 100):
+            store.add(CARTS, value)
+            assert relay.step() == 1
+            clock.now += 60
+    assert relay.step() == 1
+
+
+def test_a_late_commit_corrects_its_own_bucket(postgres_team):
+    with socket.socket(type=socket.SOCK_DGRAM) as agent:
+        agent.bind(("127.0.0.1", 0))
+        agent.settimeout(30)
+        settings = Settings("shop", dogstatsd=f"udp://127.0.0.1:{agent.getsockname()[1]}")
+        relay_a_late_commit(postgres_team, Clock(1000), DogstatsdKpiTransport(settings))
+        lines = [agent.recv(2000).decode().split("|") for _ in range(3)]
+    assert {line[-1]: line[0] for line in lines} == {"T1000": f"{CARTS}:11", "T1060": f"{CARTS}:100"}
+
+
+def test_the_baseline_of_a_late_commit_is_not_late(postgres_team, monkeypatch):
+    """An Agent would drop it, and count again what another Agent has counted since."""
+    monkeypatch.setenv("OTEL_EXPORTER_OTLP_METRICS_TEMPORALITY_PREFERENCE", "delta")
+    points = []
+
+    def respond(request):
+        for resource in ExportMetricsServiceRequest.FromString(request.data).resource_metrics:
+            points.extend(resource.scope_metrics[0].metrics[0].sum.data_points)
+        return Response()
+
+    clock = Clock()
+    with MockServer(respond, method="POST") as server:
+        relay_a_late_commit(postgres_team, clock, OtlpKpiTransport(Settings("shop", otlp_url=server.url), clock=clock))
+    points.sort(key=lambda point: point.time_unix_nano)
+    assert [point.as_int for point in points] == [0, 10, 10, 110, 110, 111]

@@ -1,0 +1,125 @@
+"""Replicas of d3369c5d and of today share a PostgreSQL database, and the backend counts each commit once."""
+
+import os
+import re
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+from sightline_core.loopback import without_vendor_env
+from tests.service.kpi_kit import CARTS, count
+from tests.support.service import wait_for
+
+pytestmark = pytest.mark.slow
+ROOT = Path(__file__).parents[2]
+RELEASE = "d3369c5d"
+REPLICA = """
+import sys, time
+from concurrent.futures import ThreadPoolExecutor
+from sqlalchemy import create_engine
+from sightline_service import kpis as module
+from sightline_telemetry import configure_from_env
+
+telemetry = configure_from_env("shop")
+kpis = module.start_kpis(sys.argv[1])
+engine = create_engine(sys.argv[1])
+
+def begin():
+    connection = engine.connect()
+    connection.exec_driver_sql("INSERT INTO fact VALUES (1)")
+    kpis.record(connection, "shop.carts.created")
+    return connection
+
+def order(number):
+    with begin() as connection:
+        time.sleep(number % 3 * 0.02)
+        connection.commit() if number % 5 else connection.rollback()
+
+def commit_40():
+    with ThreadPoolExecutor(4) as pool:
+        list(pool.map(order, range(50)))
+
+print(module.__file__, flush=True)
+for line in sys.stdin:
+    exec(line)
+    print("done", flush=True)
+"""
+
+
+@pytest.fixture(scope="module")
+def old_path(tmp_path_factory):
+    if subprocess.run(["git", "cat-file", "-e", RELEASE], cwd=ROOT, check=False).returncode:
+        pytest.skip(f"optional: this clone lacks the commit {RELEASE}: run `git fetch --unshallow`")
+    folder = tmp_path_factory.mktemp("release")
+    archive = folder / "source.zip"
+    for package in ("core", "telemetry", "service"):
+        subprocess.run(["git", "archive", "-o", archive, f"{RELEASE}:platform/{package}/src"], cwd=ROOT, check=True)
+        shutil.unpack_archive(archive, folder)
+    return str(folder)
+
+
+def start_replica(team, path="", **variables):
+    environ = {**without_vendor_env(os.environ), "PYTHONPATH": path, "SIGHTLINE_LOG_FILE": os.devnull, **variables}
+    command = [sys.executable, "-c", REPLICA, team.url]
+    replica = subprocess.Popen(command, env=environ, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+    team.stack.enter_context(replica)
+    team.stack.callback(replica.kill)
+    assert replica.stdout.readline().startswith(path or "/")
+    return replica
+
+
+def tell(code, *replicas):
+    for replica in replicas:
+        print(code, file=replica.stdin, flush=True)
+    for replica in replicas:
+        assert replica.stdout.readline() == "done\n"
+
+
+@pytest.mark.parametrize("mode", ["otel", "ddtrace"])
+def test_upgrade_kill_and_rollback(postgres_team, old_path, local_backend, mode):
+    team = postgres_team
+    variables = {
+        "SIGHTLINE_TELEMETRY": mode,
+        "SIGHTLINE_OTLP_URL": local_backend.otlp,
+        "DD_TRACE_AGENT_URL": local_backend.agent,
+        "DD_DOGSTATSD_URL": f"udp://{local_backend.dogstatsd}",
+    }
+
+    def expect(total):
+        assert team.facts() == total
+        wait_for(lambda: team.sql("SELECT total FROM kpi_total") == total, 60)
+        wait_for(lambda: local_backend.sum_points(f"sum:{CARTS}{{*}}.as_count()") == total, 60)
+
+    old = start_replica(team, old_path, **variables)
+    tell("commit_40()", old)
+    new = start_replica(team, **variables)
+    killed = start_replica(team, **variables)
+    tell("late = begin()", new, killed)
+    tell("commit_40()", old, new, killed)
+    killed.kill()
+    expect(160)
+    tell("late.commit()", new)
+    expect(161)
+    tell("commit_40(); telemetry.shutdown(60)", new)
+    tell("commit_40()", old)
+    expect(241)
+
+    # With only an old relay left, the guide's statement hands over what new writers have recorded.
+    tell("commit_40()", old, new)
+    [statement] = re.findall(r"```sql\nBEGIN;(.*?)COMMIT;", (ROOT / "docs/telemetry/kpis.md").read_text(), re.DOTALL)
+    team.sql(statement)
+    expect(321)
+
+
+def test_an_open_transaction_of_an_old_writer_holds_up_neither_writers_nor_the_relay(postgres_team, old_path):
+    old = start_replica(postgres_team, old_path)
+    tell("telemetry.shutdown(60); order(1); late = begin()", old)
+    store = postgres_team.start()
+    with postgres_team.engine.begin() as connection:
+        store.record(connection, CARTS, 10)
+    assert [row.value for row in store.read_after(0, 10)] == [1]
+    tell("late.commit()", old)
+    assert count(store) == 12
