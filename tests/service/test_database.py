@@ -4,13 +4,15 @@ from __future__ import annotations
 
 import time
 from concurrent.futures import ThreadPoolExecutor
+from importlib import import_module
 from typing import TYPE_CHECKING
 
 import pytest
-from sqlalchemy import event, insert, select, text, update
+from sqlalchemy import NullPool, create_engine, event, insert, make_url, select, text, update
 
 from sightline_service.database import Database
 from tests.service.kit import FACT, METADATA, SHARED_TABLES, made, roll_back_after
+from tests.support.service import running, wait_for
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -84,3 +86,19 @@ def test_an_unreachable_database_is_not_available() -> None:
     database = Database("postgresql+psycopg://nobody@127.0.0.1:1/none")
     assert not database.is_available()
     database.dispose()
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", ["cart", "catalog", "fulfilment", "orders", "payments"])
+def test_a_sample_service_starts_while_its_database_is_down(name, postgres_url, tmp_path):
+    server = make_url(postgres_url).set(database="postgres")
+    allow = f"ALTER DATABASE {make_url(postgres_url).database} ALLOW_CONNECTIONS"
+    peers = dict.fromkeys(("cart", "catalog", "payments"), "http://unused.test")
+    create = import_module(f"sightline_{name}.app").create
+    with create_engine(server, isolation_level="AUTOCOMMIT", poolclass=NullPool).connect() as admin:
+        admin.exec_driver_sql(f"{allow} false")
+        with running(name, create, tmp_path, database_url=postgres_url, peers=peers) as service:
+            assert service.client.get("/readyz").get_json(force=True)["checks"]["database"] is False
+            admin.exec_driver_sql(f"{allow} true")
+            assert service.client.get("/readyz").get_json(force=True)["checks"]["database"] is True
+            wait_for(lambda: service.rows("SELECT * FROM product" if name == "catalog" else "SELECT * FROM kpi_cursor"))

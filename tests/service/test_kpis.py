@@ -142,4 +142,4 @@ def test_the_guide_prints_what_it_shows(tmp_path: Path, pytestconfig: pytest.Con
     page = (pytestconfig.rootpath / "docs/telemetry/kpis.md").read_text()
     script = page.split("```python\n")[1].partition("```")[0]
     printed = subprocess.check_output([sys.executable, "-c", script], cwd=tmp_path, text=True)
-    assert f"$ python bookings.py\n{printed}```" in page
+    assert f"$ python3 bookings.py\n{printed}```" in page

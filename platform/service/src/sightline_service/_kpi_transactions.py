@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any
 
 from sqlalchemy import Connection, text
 
-from sightline_telemetry import get_logger
+from sightline_telemetry import get_logger, suppress_tracing
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
@@ -116,12 +116,14 @@ class Writer:
 
     def _write_to_postgresql(self, execute: Execute, row: Row) -> None:
         row = {**row, "id": pending_id()}
-        used, timeout, _ = execute(_LIMIT_WAIT, most=MAX_SAVEPOINTS, wait=str(self._wait_ms))
+        with suppress_tracing():  # a trace shows only the INSERT
+            used, timeout, _ = execute(_LIMIT_WAIT, most=MAX_SAVEPOINTS, wait=str(self._wait_ms))
         if used >= MAX_SAVEPOINTS:
             # This transaction has written to the table, so nobody can drop, alter or lock it until the commit.
             execute(self._insert, **row)
             return
-        execute("SAVEPOINT sightline_kpi")
+        with suppress_tracing():
+            execute("SAVEPOINT sightline_kpi")
         try:
             statement = f"{self._insert} RETURNING {_RESTORE_WAIT}, {_COUNT_SAVEPOINT}"
             execute(statement, timeout=timeout, used=str(used + 1), **row)
@@ -131,7 +133,8 @@ class Writer:
             if _sqlstate(error) in _TIMEOUTS:
                 self._wait_ms = 1  # a table that stays locked must not delay every transaction
             raise NotRecordedError(error) from error
-        execute("RELEASE SAVEPOINT sightline_kpi")
+        with suppress_tracing():
+            execute("RELEASE SAVEPOINT sightline_kpi")
         self._wait_ms = LOCK_WAIT_MS
 
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import time
-from contextlib import contextmanager
+from contextlib import contextmanager, nullcontext
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -15,9 +15,10 @@ from sqlalchemy.pool import QueuePool
 
 from sightline_core.errors import SightlineError
 from sightline_service import forks
+from sightline_telemetry import _uwsgi, get_logger, suppress_tracing
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
+    from collections.abc import Callable, Iterator, Mapping
 
     from sqlalchemy import Connection, Engine, MetaData
 
@@ -43,6 +44,7 @@ class Database:
                 help="use the URL of an SQLite file, `sqlite:///PATH`, or of PostgreSQL, `postgresql+psycopg://…`",
             )
         self.sqlite = parsed.get_backend_name() == "sqlite"
+        self._in_memory = self.sqlite and parsed.database in {None, "", ":memory:"}
         if self.sqlite and parsed.database:
             Path(parsed.database).parent.mkdir(parents=True, exist_ok=True)
         options: dict[str, Any] = {"poolclass": QueuePool, "pool_size": pool, "max_overflow": 2, "pool_timeout": 10}
@@ -51,20 +53,36 @@ class Database:
         self.engine = self._engine(url, options)
         self._untraced = self._engine(url, {**options, "pool_size": 2})
         self._inherited: list[object] = []
+        self._pending: tuple[tuple[MetaData, Callable[[Connection], None] | None], ...] = ()
         forks.register(self)
 
     @contextmanager
     def read(self, *, traced: bool = True) -> Iterator[Connection]:
         """Return a connection for reading; each statement sees what is committed."""
-        engine = self.engine if traced else self._untraced
-        with forks.use(), engine.connect().execution_options(isolation_level="AUTOCOMMIT") as connection:
+        with (
+            self._use(traced=traced) as engine,
+            engine.connect().execution_options(isolation_level="AUTOCOMMIT") as connection,
+        ):
             yield connection
 
     @contextmanager
     def write(self, *, traced: bool = True) -> Iterator[Connection]:
         """Return a connection in a transaction, committed at the end or rolled back on an exception."""
-        with forks.use(), (self.engine if traced else self._untraced).begin() as connection:
+        with self._use(traced=traced) as engine, engine.begin() as connection:
             yield connection
+
+    @contextmanager
+    def _use(self, *, traced: bool) -> Iterator[Engine]:
+        engine = self.engine if traced else self._untraced
+        try:
+            with forks.use(), nullcontext() if traced else suppress_tracing():  # the driver has spans of its own
+                if self._pending:
+                    self._prepare_pending()
+                yield engine
+        finally:
+            # uWSGI forks without Python's hooks, and its workers must not share a connection.
+            if _uwsgi.is_master() and not self._in_memory:
+                engine.dispose()
 
     def dispose(self) -> None:
         """Close the idle connections."""
@@ -73,7 +91,7 @@ class Database:
 
     def before_fork(self) -> None:
         """Close the idle connections to SQLite."""
-        if self.sqlite and self.engine.url.database not in {None, "", ":memory:"}:
+        if self.sqlite and not self._in_memory:
             self.dispose()
 
     def after_fork_in_child(self) -> None:
@@ -100,9 +118,36 @@ class Database:
     def create(self, metadata: MetaData) -> None:
         """Create missing tables. Several processes may do so at the same time."""
         with self.write(traced=False) as connection:
-            if not self.sqlite:
-                connection.execute(text(f"SELECT pg_advisory_xact_lock({_SCHEMA_LOCK})"))
-            metadata.create_all(connection)
+            self._create(connection, metadata)
+
+    def prepare(self, metadata: MetaData, fill: Callable[[Connection], None] | None = None) -> None:
+        """Like `create`, but while PostgreSQL is unavailable, warn and try again at each `read` and `write`.
+
+        `fill` runs in the same transaction, in one process at a time. It must be safe to repeat.
+        """
+        self._pending += ((metadata, fill),)
+        try:
+            with self._use(traced=False):
+                pass
+        except OperationalError as error:
+            if self.sqlite:
+                raise
+            get_logger(__name__).warning("starting without the database", reason=str(error.orig))
+
+    def _prepare_pending(self) -> None:
+        pending = self._pending
+        with suppress_tracing(), self._untraced.begin() as connection:
+            for metadata, fill in pending:
+                self._create(connection, metadata)
+                if fill is not None:
+                    fill(connection)
+        if self._pending is pending:
+            self._pending = ()
+
+    def _create(self, connection: Connection, metadata: MetaData) -> None:
+        if not self.sqlite:
+            connection.execute(text(f"SELECT pg_advisory_xact_lock({_SCHEMA_LOCK})"))
+        metadata.create_all(connection)
 
     def is_available(self) -> bool:
         """Whether the database responds."""

@@ -12,7 +12,7 @@ import time
 from contextlib import contextmanager
 from typing import TYPE_CHECKING, Any
 
-from sqlalchemy import MetaData, delete, func, insert, inspect, literal, make_url, or_, select, text, update
+from sqlalchemy import MetaData, delete, func, insert, inspect, literal, or_, select, text, update
 from sqlalchemy.exc import SQLAlchemyError
 
 from sightline_core.renamed_arguments import renamed_arguments
@@ -63,8 +63,6 @@ def start_kpis(url: str) -> SqlKpiStore:
         url: a SQLAlchemy URL of SQLite or PostgreSQL.
     """
     store = SqlKpiStore(GuestDatabase(url), SharedTables(MetaData()))
-    if make_url(url).database not in {None, "", ":memory:"}:
-        store.close()  # uWSGI forks without Python's hooks, and its workers must not share a connection
     active().kpi_relay(store).start()
     return store
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import asdict, dataclass
 from typing import TYPE_CHECKING
 
-from sqlalchemy import BigInteger, Column, Integer, MetaData, String, Table, delete, insert, select, text
+from sqlalchemy import BigInteger, Column, Connection, Integer, MetaData, String, Table, delete, insert, select, text
 
 if TYPE_CHECKING:
     from sightline_service.database import Database
@@ -79,13 +79,14 @@ class Store:
 
     def __init__(self, database: Database) -> None:
         self.database = database
-        database.create(METADATA)
+        database.prepare(METADATA, self._replace_products)
+
+    def _replace_products(self, connection: Connection) -> None:
         rows = [{**asdict(product), "position": position} for position, product in enumerate(PRODUCTS)]
-        with database.write(traced=False) as connection:
-            # Replicas may start at the same time.
-            database.serialise(connection, "products")
-            connection.execute(delete(PRODUCT))
-            connection.execute(insert(PRODUCT), rows)
+        # Replicas may start at the same time.
+        self.database.serialise(connection, "products")
+        connection.execute(delete(PRODUCT))
+        connection.execute(insert(PRODUCT), rows)
 
     def search(self, words: str, limit: int) -> list[dict[str, object]]:
         """Return the products whose name or description contains every word."""

@@ -31,7 +31,7 @@ class Store:
 
     def __init__(self, database: Database) -> None:
         self.database = database
-        database.create(METADATA)
+        database.prepare(METADATA)
         self.kpis = SqlKpiStore(database, SHARED_TABLES)
 
     def ship(self, connection: Connection, order_id: str, lines: str) -> float:

@@ -133,7 +133,7 @@ class Store:
     def __init__(self, database: Database, clock: Callable[[], float] = time.time) -> None:
         self.database = database
         self._clock = clock
-        database.create(METADATA)
+        database.prepare(METADATA)
         self.kpis = SqlKpiStore(database, SHARED_TABLES, clock)
 
     def find(self, order_id: str) -> Order | None:

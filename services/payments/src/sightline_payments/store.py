@@ -55,7 +55,7 @@ class Store:
 
     def __init__(self, database: Database) -> None:
         self.database = database
-        database.create(METADATA)
+        database.prepare(METADATA)
         self.kpis = SqlKpiStore(database, SHARED_TABLES)
 
     def find(self, key: str) -> Payment | None:
