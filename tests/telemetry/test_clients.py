@@ -67,7 +67,7 @@ def run(request, tmp_path_factory, _postgres_server, redis_url):
 
 
 def read_statement(span):
-    return span.attributes.get("db.query.text") or span.attributes.get("db.statement") or span.resource
+    return str(span.attributes.get("db.query.text") or span.attributes.get("db.statement") or span.resource)
 
 
 def read_marks(headers):

@@ -13,7 +13,8 @@ from sightline_core.loopback import without_vendor_env
 from tests.support.intakes import LocalBackend
 from tests.support.paths import SIGHTLINE
 from tests.support.service import wait_for
-from tests.telemetry.scripts import run_script, write_examples
+from tests.telemetry.receivers import receiver
+from tests.telemetry.scripts import environment, run_script, write_examples
 
 PAGE = (Path(__file__).parents[2] / "docs/telemetry/README.md").read_text()
 EXPORTS = dict(re.findall(r"^export (\w+)=(\S+)$", PAGE, re.MULTILINE))
@@ -67,3 +68,12 @@ def test_the_slo_and_the_dashboard_have_data(tmp_path: Path, local_backend: Loca
     assert status["slo_id"] == slo["id"]
     queries = [widget["requests"][0]["queries"][0]["query"] for widget in (number, chart)]
     wait_for(lambda: [local_backend.sum_points(query) for query in queries] == [3, 3])
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("mode", ["otel", "ddtrace"])
+def test_the_example_of_traces_sends_three_spans(mode, tmp_path):
+    files = write_examples((Path(__file__).parents[2] / "docs/telemetry/traces.md").read_text(), tmp_path)
+    with receiver() as state:
+        output = run_script(files["price.py"], tmp_path, environment(state, mode, DD_SERVICE="bookings"))
+    assert [f"trace {span.trace_id}\n" for span in state.spans()] == [output] * 3

@@ -59,6 +59,18 @@ def test_the_tracer_s_variables_switch_integrations_off(mode, variables, tmp_pat
     assert [span.resource for span in state.spans()] == ["job"]
 
 
+@pytest.mark.parametrize(
+    ("before", "after", "sent"),
+    [("", "", []), ("patch(sqlite3=True)", "", ["SELECT 1"]), ("", "patch(sqlite3=True)", ["SELECT 1"])],
+)
+def test_an_integration_of_the_program_keeps_its_spans_outside_of_traces(before, after, sent, tmp_path):
+    work = "import sqlite3\nsqlite3.connect(':memory:').execute('SELECT 1')"
+    (tmp_path / "query.py").write_text(f"from ddtrace import patch\n{before}\n{CONFIGURE}{after}\n{work}")
+    with receiver() as state, running("python query.py", tmp_path, state, "ddtrace") as process:
+        assert process.wait(100) == 0
+    assert [span.resource for span in state.spans()] == sent
+
+
 POLL = """
 import os, redis, time
 from sightline_service.kpis import start_kpis
@@ -105,7 +117,7 @@ def hide(owner, hidden):
 
 def hide_modules():
     def load(name, *args, original=builtins.__import__, **options):
-        if name.startswith("ddtrace.internal") and is_ours():
+        if name.startswith(("ddtrace.internal", "ddtrace._")) and is_ours():
             raise ImportError(name)
         return original(name, *args, **options)
     builtins.__import__ = load

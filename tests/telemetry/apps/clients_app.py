@@ -65,6 +65,8 @@ def connect(driver):
 def query(driver):
     with closing(connect(driver)) as connection:
         connection.cursor().execute("SELECT 1 AS wanted")
+        if driver != "sqlite3":
+            connection.cursor().execute(b"SELECT 'ann@example.com'")
     return ""
 
 
@@ -133,6 +135,7 @@ async def decorated():
 def own():
     with tracer.start_as_current_span("outer", kind=trace.SpanKind.SERVER) as outer:
         outer.record_exception(ValueError("no mail to ann@example.com"))
+        outer.set_attribute("guests", [{"mail": "ann@example.com"}])
         link = trace.Link(outer.get_span_context(), {"mail": "ann@example.com"})
         with trace.use_span(tracer.start_span("manual", links=[link]), end_on_exit=True):
             asyncio.run(decorated())

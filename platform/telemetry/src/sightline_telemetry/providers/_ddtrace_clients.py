@@ -8,7 +8,9 @@ from collections.abc import Mapping
 from contextvars import ContextVar
 from typing import Any
 
+from sightline_telemetry._compatibility import tolerate
 from sightline_telemetry.frameworks.patches import around
+from sightline_telemetry.settings import parse_tags
 
 STORES = (
     *("sqlite3", "psycopg", "asyncpg", "aiopg", "mysql", "mysqldb", "pymysql", "aiomysql", "mariadb", "pyodbc"),
@@ -21,20 +23,54 @@ CALLS = ("httpx", "httpx2", "aiohttp", "grpc", "botocore", "consul", "algoliasea
 """Without requests, whose calls have the span of urllib3."""
 suppressed = ContextVar("sightline_suppressed", default=False)
 """Whether the traces that end now are dropped."""
+_BY_COMPONENT = {"sqlite": "sqlite3", "aiohttp_client": "aiohttp"}
+_BY_DRIVER = {"pysqlite": "sqlite3", "psycopg2": "psycopg"}
+_added: set[str] = set()
+"""The integrations that only Sightline has enabled. Monitors may depend on the spans of the others as they are."""
 
 
-def list_enabled(names: tuple[str, ...], environ: Mapping[str, str] = os.environ) -> list[str]:
-    """Return the integrations that no variable of ddtrace switches off."""
-    pairs = (pair.partition(":") for pair in environ.get("DD_PATCH_MODULES", "").replace(",", " ").split())
-    modules = {name: value for name, _, value in pairs}
-    values = {name: modules.get(name, environ.get(f"DD_TRACE_{name.upper()}_ENABLED", "true")) for name in names}
-    return [name for name, value in values.items() if value.lower() in {"true", "1"}]
+def enable() -> None:
+    """Enable the integrations that no variable of ddtrace switches off."""
+    import ddtrace
+
+    names = [name for name in STORES + CALLS if _is_enabled(name, os.environ)]
+    with tolerate("ddtrace", "queries outside of a trace are not sent"):
+        from ddtrace import _monkey
+
+        names = [name for name in names if name not in _monkey._get_patched_modules()]  # noqa: SLF001 - no public way
+
+        # It runs for each integration that is enabled, by whichever function of ddtrace.
+        @around(_monkey, "_on_import_factory")
+        def notice(original: Any, *args: Any, **options: Any) -> Any:
+            _added.difference_update(args[:1])
+            return original(*args, **options)
+
+    ddtrace.patch(raise_errors=False, **dict.fromkeys(names, True))
+    _added.update(names)
+
+
+def _is_enabled(name: str, environ: Mapping[str, str]) -> bool:
+    modules = parse_tags(environ.get("DD_PATCH_MODULES", ""))
+    return modules.get(name, environ.get(f"DD_TRACE_{name.upper()}_ENABLED", "true")).lower() in {"true", "1"}
+
+
+def is_added_store(component: str) -> bool:
+    """Whether spans of this component are those of a store that the program has not asked for."""
+    name = _BY_COMPONENT.get(component, component)
+    return name in _added and name in STORES
+
+
+def is_named(component: str) -> bool:
+    """Whether Sightline sets the resource of this component's HTTP calls."""
+    return component == "urllib3" or _BY_COMPONENT.get(component, component) in _added
 
 
 def unwrap_driver(engine: Any) -> None:
-    """Give an engine of SQLAlchemy the driver's own connections, without ddtrace's proxy and its spans."""
+    """Give a traced engine of SQLAlchemy connections without ddtrace's proxy, whose spans would only be dropped."""
 
     @around(engine.dialect, "connect")
     def connect(original: Any, *args: Any, **options: Any) -> Any:
         connection = original(*args, **options)
+        if _BY_DRIVER.get(engine.driver, engine.driver) not in _added:
+            return connection
         return getattr(connection, "__wrapped__", connection)

@@ -16,7 +16,7 @@ from wrapt import register_post_import_hook
 from sightline_telemetry import _uwsgi, request_scope
 from sightline_telemetry._compatibility import tolerate
 from sightline_telemetry.ids import SpanIds
-from sightline_telemetry.providers._ddtrace_clients import CALLS, STORES, list_enabled, suppressed, unwrap_driver
+from sightline_telemetry.providers import _ddtrace_clients as clients
 from sightline_telemetry.request import current_request
 from sightline_telemetry.settings import Settings
 from sightline_telemetry.shutdown import run_limited
@@ -132,14 +132,13 @@ class DdTracing:
             ddtrace.config.env = settings.env
             ddtrace.config.version = settings.version
             tracer.set_tags(dict(settings.tags))
-        # A program that has imported ddtrace may have enabled integrations, and keeps all of their spans.
-        self._owns_drivers = not imported
-        ScrubbingFilter(owns_clients=not imported).install(tracer, keep_others=imported)
+        ScrubbingFilter().install(tracer, keep_others=imported)
         with tolerate("ddtrace", "spans of requests without a route may lack the kind of traffic"):
             from ddtrace.internal import core
 
             core.on("trace.span_start", _adopt)
-        ddtrace.patch(raise_errors=False, flask=True, urllib3=True, **dict.fromkeys(list_enabled(STORES + CALLS), True))
+        ddtrace.patch(raise_errors=False, flask=True, urllib3=True)
+        clients.enable()
         register_post_import_hook(remove_unneeded_wrappers, "flask")  # runs after the hook of `patch`
         register_post_import_hook(self._bridge_otel, "opentelemetry.trace")
         if _uwsgi.is_master():
@@ -210,12 +209,12 @@ class DdTracing:
         if scope is not None and not scope.traced:  # a health check, which the filter recognises
             yield
             return
-        token = suppressed.set(True)
+        token = clients.suppressed.set(True)
         try:
             with self.use_context(None):
                 yield
         finally:
-            suppressed.reset(token)
+            clients.suppressed.reset(token)
 
     def inject(self, carrier: dict[str, str]) -> None:
         """Write W3C and Datadog headers."""
@@ -307,8 +306,7 @@ class DdTracing:
         from ddtrace.contrib.sqlalchemy import trace_engine
 
         trace_engine(engine, service=self._settings.service)
-        if self._owns_drivers:
-            unwrap_driver(engine)  # faster than dropping the driver's spans
+        clients.unwrap_driver(engine)
 
     def add_propagation_headers(self, headers: dict[str, str]) -> None:
         """Do nothing: the urllib3 integration writes the headers."""

@@ -7,12 +7,11 @@ from ddtrace.trace import TraceFilter
 from sightline_telemetry import _uwsgi, request_scope, scrub
 from sightline_telemetry._compatibility import warn_once
 from sightline_telemetry.frameworks.patches import around
-from sightline_telemetry.providers._ddtrace_clients import STORES, suppressed
+from sightline_telemetry.providers import _ddtrace_clients as clients
 from sightline_telemetry.providers.call_names import CallNames
 from sightline_telemetry.routes import from_template, is_health_check
 
 _OWN_ROOTS = frozenset({"wsgi.request", "asgi.request"})
-_HTTP_CLIENTS = frozenset({"httpx", "httpx2", "aiohttp_client"})
 # Tags set by ddtrace that never contain user input.
 _SAFE_TAGS = frozenset(
     {
@@ -36,12 +35,9 @@ _SAFE_TAGS = frozenset(
 class ScrubbingFilter(TraceFilter):  # type: ignore[misc]  # ddtrace ships no types that mypy strict accepts
     """Drops unwanted spans, scrubs all others, and names calls, and routes as in the metrics."""
 
-    def __init__(self, *, owns_clients: bool = False) -> None:
-        """`owns_clients`: Sightline has enabled their integrations, so no monitor depends on their spans yet."""
+    def __init__(self) -> None:
         super().__init__()
         self._calls = CallNames()
-        self._named_clients = {"urllib3", *_HTTP_CLIENTS} if owns_clients else {"urllib3"}
-        self._polling_clients = {"sqlite", *STORES} if owns_clients else set()
         self._lost_filters = False
 
     def install(self, tracer: Any, *, keep_others: bool) -> None:
@@ -69,7 +65,7 @@ class ScrubbingFilter(TraceFilter):  # type: ignore[misc]  # ddtrace ships no ty
 
         They may be of several requests: ddtrace holds a trace back until all of its spans in this process have ended.
         """
-        if self._lost_filters or suppressed.get() or _uwsgi.is_master():  # sending would start a thread there
+        if self._lost_filters or clients.suppressed.get() or _uwsgi.is_master():  # sending would start a thread there
             return None
         try:
             return self._process(trace)
@@ -86,9 +82,9 @@ class ScrubbingFilter(TraceFilter):  # type: ignore[misc]  # ddtrace ships no ty
             if root.span_type == "web":
                 if is_health_check(root.get_tag("flask.url_rule")):
                     continue
-            elif in_health_check or (not root.parent_id and root.get_tag("component") in self._polling_clients):
+            elif in_health_check or (not root.parent_id and clients.is_added_store(root.get_tag("component"))):
                 continue
-            if span.resource == span.name and span.get_tag("component") in self._named_clients:
+            if span.span_type == "http" and span.resource == span.name and clients.is_named(span.get_tag("component")):
                 span.resource = self._calls.name(span.get_tag("http.method") or "", span.get_tag("http.url") or "")
             _scrub_span(span)
             if span.span_type == "sql" and span.name.endswith(".query") and not span.get_tag("db.system"):
@@ -123,7 +119,8 @@ def _drop_doubled_queries(trace: list[Any]) -> list[Any]:
 
 
 def _scrub_span(span: Any) -> None:
-    resource, name = span.resource, span.name
+    resource = scrub.as_text(span.resource)  # drivers also take statements as bytes
+    name = span.name
     if (cleaned := scrub.text(resource)) != resource:
         span.resource = cleaned
     if (cleaned := scrub.text(name)) != name:

@@ -64,7 +64,11 @@ def _value(key: str, value: AttributeValue) -> AttributeValue:
     if isinstance(value, str):
         return scrub.attribute(key, value)
     if isinstance(value, (list, tuple)):
-        return [scrub.attribute(key, item) if isinstance(item, str) else item for item in value]
+        return [item if isinstance(item, (int, float)) else _value(key, item) for item in value]
+    if isinstance(value, bytes):  # such as a statement of psycopg2
+        return scrub.attribute(key, scrub.as_text(value))
+    if isinstance(value, dict):
+        return _attributes(value)
     if isinstance(value, (int, float)) and value > scrub.MIN_CARD_NUMBER:
         return scrub.number(key, value)
     return value
