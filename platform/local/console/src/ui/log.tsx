@@ -6,7 +6,7 @@ import type { LogRow } from "../data/types.ts";
 // The names that Sightline, OpenTelemetry and Datadog use.
 const METHOD = ["method", "http.request.method", "http.method"];
 const ROUTE = ["route", "http.route", "path", "url.path", "http.url_details.path"];
-const STATUS = ["status", "status_code", "http.response.status_code", "http.status_code"];
+const STATUS = ["status", "status_", "status_code", "http.response.status_code", "http.status_code"];
 const KIND = ["reason", "failure_reason", "problem", "error.kind", "error.type", "exception.type"];
 const DETAIL = ["detail", "error.message", "exception.message", "error"];
 const TRACEBACK = ["exception", "exc_info", "exception.stacktrace", "error.stack"];
@@ -29,7 +29,8 @@ function findReason(log: LogRow, spanError: string): string[] {
     .split("\n")
     .findLast((line) => /^[\w.]+(: |$)/.test(line));
   const own = [findAttribute(log, KIND), findAttribute(log, DETAIL) || (exception ?? "")].filter(Boolean);
-  const failed = ["error", "critical"].includes(log.level) || Number(findAttribute(log, STATUS)) >= 500;
+  const failed =
+    ["error", "critical", "alert", "emergency"].includes(log.level) || Number(findAttribute(log, STATUS)) >= 500;
   const parts = own.length === 0 && failed ? spanError.split(/: (.*)/s) : own;
   return parts.filter((part) => !log.message.includes(part));
 }
