@@ -14,6 +14,7 @@ jobs:
       - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
         with:
           persist-credentials: false
+          fetch-depth: 0 # some tests run the code of earlier releases
       - uses: ./.github/actions/tools
         with:
           cache: all
@@ -40,6 +41,7 @@ jobs:
       - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
         with:
           persist-credentials: false
+          fetch-depth: 0 # some tests run the code of earlier releases
       - uses: ./.github/actions/tools
         with:
           cache: all
