@@ -41,7 +41,9 @@ def test_the_first_dashboard(backend: Backend, tmp_path: Path, monkeypatch: pyte
         Path(name).write_text(text)
     commands = [line.split() for line in re.findall(r"^sightline (.*)", PAGE, re.MULTILINE)]
     assert [run(command) for command in [*commands, commands[2]]] == [0, 0, 1, 0, 0]
-    backend.counts("bookings.confirmed", ["env:dev"], [(int(time.time()) - ago, 2) for ago in (100, 400, 700)])
+    backend.counts(
+        "bookings.confirmed", ["env:dev", "traffic:customer"], [(int(time.time()) - ago, 2) for ago in (100, 400, 700)]
+    )
     (listed,) = backend.ask("/api/v1/dashboard")["dashboards"]
     group = backend.ask(f"/api/v1/dashboard/{listed['id']}")["widgets"][0]["definition"]
     until(lambda: read_value(backend, group["widgets"][0]["definition"]) == [6])
