@@ -4,7 +4,7 @@ They are kept in memory; KPIs, which must survive a crash, use the outbox instea
 """
 
 from collections.abc import Callable, Mapping
-from typing import Protocol
+from typing import Protocol, cast
 
 from sightline_telemetry.metric_checks import Checker
 from sightline_telemetry.signals import Instrument, InstrumentKind
@@ -48,7 +48,11 @@ class Metrics:
     def bind(self, instrument: Instrument, attributes: Mapping[str, str]) -> Callable[[float], None]:
         """Return a function that records values of one series, which is checked only now."""
         checked = self.checker.check(instrument.name, instrument.kind, 0, attributes, kpi=False)
-        return lambda value: self._meter.emit(checked[0], value, checked[1]) if checked else None
+        if checked is None:
+            return lambda _: None
+        if bind := getattr(self._meter, "bind", None):  # optional: it prepares the series once
+            return cast("Callable[[float], None]", bind(*checked))
+        return lambda value: self._meter.emit(checked[0], value, checked[1])
 
     def flush(self, timeout_s: float = 5.0) -> None:
         """Send the buffered values."""

@@ -50,7 +50,7 @@ class DatadogPropagator(TextMapPropagator):
     ) -> Context:
         """Return the context with the carrier's Datadog IDs, unless it already has a valid span."""
         context = Context() if context is None else context
-        if trace.get_current_span(context).get_span_context().is_valid:
+        if not getter.get(carrier, TRACE_ID) or trace.get_current_span(context).get_span_context().is_valid:
             return context
 
         def one(key: str) -> str:

@@ -157,7 +157,7 @@ class Request(request_scope.Scope):
         if self.entry is None and entry is not None and self.traced:
             self.entry, self.ids = entry, entry.ids
             entry.set_attribute("sightline.traffic", self.traffic)
-            if run_id := load_runs.read_run_id(self._baggage):
+            if self._baggage and (run_id := load_runs.read_run_id(self._baggage)):
                 entry.set_attribute(load_runs.KEY, run_id)
 
     def set_route(self, route: str) -> None:
@@ -199,6 +199,8 @@ class Request(request_scope.Scope):
 
     def finish(self, *, access_log: bool) -> None:
         """End the request, and report it unless that is done."""
+        if self.finished:
+            return
         self.finished = True
         if self.traced:
             self.name_span()

@@ -56,6 +56,7 @@ _LONG = re.compile(rf"\d(?:{_BETWEEN}?\d){{12}}")
 _NO_DIGIT = re.compile(r"%20|\D")
 _HEX = frozenset("0123456789abcdefABCDEF-")
 _HEX_LETTERS = frozenset("abcdefABCDEF")
+_MIN_CARD_DIGITS = 13
 _ID_LENGTH = 24  # hex digits of this length are a trace ID or a UUID, not a card number
 _MAX_CLEAN, _MAX_CLEAN_LENGTH = 4096, 256
 _clean: set[str] = set()  # most texts recur, such as hosts and routes; one with a secret is never kept
@@ -81,7 +82,7 @@ def _scrub(value: str) -> str:
         value = _KEYED.sub(TOKEN, _TRAFFIC.sub(TOKEN, _JWT.sub(TOKEN, value)))
     if "@" in value or "%40" in value:
         value = _EMAIL.sub(EMAIL, value)
-    if _LONG.search(value):
+    if len(value) >= _MIN_CARD_DIGITS and _LONG.search(value):
         value = _remove_cards(value)
     return value
 
@@ -122,7 +123,9 @@ def attribute(key: str, value: str) -> str:
     """Scrub the value of an attribute: fields known to be IDs or times are kept, secrets replaced."""
     if key in KNOWN_NUMERIC:
         return value
-    return SECRET if _is_secret(key) else text(value)
+    if _is_secret(key):
+        return SECRET
+    return value if value in _clean else text(value)
 
 
 @lru_cache(maxsize=1024)

@@ -26,7 +26,8 @@ def instrument_flask(app: Any, reporter: Reporter, *, access_log: bool) -> None:
     def enter() -> None:
         request, rule = current_request(), flask.request.url_rule
         if request is not None:
-            request.adopt(reporter.tracing.entry())
+            if request.entry is None:
+                request.adopt(reporter.tracing.entry())
             if rule is not None:
                 request.set_route(routes.from_template(rule.rule))
                 if request.entry is not None:

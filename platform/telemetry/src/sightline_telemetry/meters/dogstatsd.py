@@ -7,6 +7,7 @@ import logging
 import time
 from collections.abc import Callable, Mapping
 from contextlib import suppress
+from functools import partial
 from typing import Any
 from urllib.parse import urlsplit
 
@@ -86,13 +87,17 @@ class DogstatsdMeter:
 
     def emit(self, instrument: Instrument, value: float, attributes: Mapping[str, str]) -> None:
         """Add a value to the buffer."""
+        self.bind(instrument, attributes)(value)
+
+    def bind(self, instrument: Instrument, attributes: Mapping[str, str]) -> Callable[[float], None]:
+        """Return a function that adds values of one series to the buffer."""
+        name = instrument.datadog_name
         tags = [f"{key}:{text}" for key, text in attributes.items()]
         if instrument.kind == "counter":
-            self._client.increment(instrument.datadog_name, value, tags=tags)
-        elif instrument.kind == "distribution":
-            self._client.distribution(instrument.datadog_name, round(value, 6), tags=tags)
-        else:
-            self._client.gauge(instrument.datadog_name, value, tags=tags)
+            return partial(self._client.increment, name, tags=tags)
+        if instrument.kind == "distribution":
+            return lambda value: self._client.distribution(name, round(value, 6), tags=tags)
+        return partial(self._client.gauge, name, tags=tags)
 
     def flush(self, timeout_s: float) -> None:
         """Send the buffered values."""

@@ -1,5 +1,6 @@
 """Scrubs ddtrace's spans before they are encoded, and drops those of health checks, polling and doubled queries."""
 
+from functools import lru_cache
 from typing import Any
 
 from ddtrace.trace import TraceFilter
@@ -74,27 +75,31 @@ class ScrubbingFilter(TraceFilter):  # type: ignore[misc]  # ddtrace ships no ty
             return None
 
     def _process(self, trace: list[Any]) -> list[Any] | None:
-        held = request_scope.current()
-        in_health_check = held is not None and not held.traced
         kept = []
-        for span in _drop_doubled_queries(trace) if len(trace) > 1 else trace:
-            root = _find_root(span, trace)
-            if root.span_type == "web":
-                if is_health_check(root.get_tag("flask.url_rule")):
-                    continue
-            elif in_health_check or (not root.parent_id and clients.is_added_store(root.get_tag("component"))):
+        last_root = None
+        is_wanted = is_own = False
+        engine_queries = set()
+        for span in trace:
+            if (root := _find_root(span, trace)) is not last_root:
+                last_root = root
+                is_wanted = _is_wanted(root)
+                is_own = root.name in _OWN_ROOTS
+            if not is_wanted:
                 continue
-            if span.span_type == "http" and span.resource == span.name and clients.is_named(span.get_tag("component")):
+            if (span_type := span.span_type) == "sql":
+                if span.get_tag("component") == "sqlalchemy":
+                    engine_queries.add(span.span_id)
+                elif span.parent_id in engine_queries:
+                    continue  # the driver's span of the same query
+                _set_database_system(span)
+            elif span_type == "http" and span.resource == span.name and clients.is_named(span.get_tag("component")):
                 span.resource = self._calls.name(span.get_tag("http.method") or "", span.get_tag("http.url") or "")
             _scrub_span(span)
-            if span.span_type == "sql" and span.name.endswith(".query") and not span.get_tag("db.system"):
-                system = span.name.removesuffix(".query")  # the SQLAlchemy integration has it only there
-                span.set_tag("db.system", "postgresql" if system == "postgres" else system)
             if rule := span.get_tag("flask.url_rule"):
                 route = from_template(rule)
                 span.set_tag("http.route", route)
                 span.resource = f"{span.get_tag('http.method') or root.get_tag('http.method')} {route}"
-            if span is not root and root.name in _OWN_ROOTS and span.get_tag("span.kind") == "server":
+            if is_own and span is not root and span.get_tag("span.kind") == "server":
                 span.set_tag("span.kind", "internal")  # `wsgi.start_response` or a mounted app: not a second request
             kept.append(span)
         return kept or None
@@ -108,26 +113,39 @@ def _find_root(span: Any, trace: list[Any]) -> Any:
         return trace[0]
 
 
-def _drop_doubled_queries(trace: list[Any]) -> list[Any]:
-    """Leave out the driver's span of a statement that has the span of SQLAlchemy's integration."""
-    queries = {span.span_id for span in trace if span.span_type == "sql" and span.get_tag("component") == "sqlalchemy"}
-    if not queries:
-        return trace
-    return [
-        span for span in trace if span.parent_id not in queries or span.span_type != "sql" or span.span_id in queries
-    ]
+def _is_wanted(root: Any) -> bool:
+    """False for the local root span of a health check or of polling."""
+    if root.span_type == "web":
+        return not is_health_check(root.get_tag("flask.url_rule"))
+    scope = request_scope.current()
+    if scope is not None and not scope.traced:
+        return False
+    return bool(root.parent_id) or not clients.is_added_store(root.get_tag("component"))
+
+
+def _set_database_system(span: Any) -> None:
+    if span.name.endswith(".query") and not span.get_tag("db.system"):
+        system = span.name.removesuffix(".query")  # the SQLAlchemy integration has it only there
+        span.set_tag("db.system", "postgresql" if system == "postgres" else system)
+
+
+@lru_cache(maxsize=256)
+def _list_unsafe_tags(*keys: str) -> list[str]:
+    return [key for key in keys if key not in _SAFE_TAGS and not key.startswith("_dd.")]
 
 
 def _scrub_span(span: Any) -> None:
-    resource = scrub.as_text(span.resource)  # drivers also take statements as bytes
+    resource = span.resource
+    if not isinstance(resource, str):  # drivers also take statements as bytes
+        resource = scrub.as_text(resource)
     name = span.name
     if (cleaned := scrub.text(resource)) != resource:
         span.resource = cleaned
     if (cleaned := scrub.text(name)) != name:
         span.name = cleaned
-    for key, value in span.get_tags().items():
-        if key in _SAFE_TAGS or key.startswith("_dd."):
-            continue
+    tags = span.get_tags()
+    for key in _list_unsafe_tags(*tags):
+        value = tags[key]
         cleaned = scrub.attribute(key, value)
         if cleaned != value:
             span.set_tag(key, cleaned)

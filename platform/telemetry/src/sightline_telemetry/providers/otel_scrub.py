@@ -57,18 +57,20 @@ def _attributes(attributes: Mapping[str, AttributeValue] | None) -> dict[str, At
     if not attributes:
         return {}
     plain = getattr(attributes, "copy", lambda: attributes)()  # the SDK's mapping is slow to iterate
-    return {key: _value(key, value) for key, value in plain.items()}
+    return {
+        key: scrub.attribute(key, value) if type(value) is str else _value(key, value) for key, value in plain.items()
+    }
 
 
 def _value(key: str, value: AttributeValue) -> AttributeValue:
     if isinstance(value, str):
         return scrub.attribute(key, value)
+    if isinstance(value, (int, float)):
+        return scrub.number(key, value) if value > scrub.MIN_CARD_NUMBER else value
     if isinstance(value, (list, tuple)):
         return [item if isinstance(item, (int, float)) else _value(key, item) for item in value]
     if isinstance(value, bytes):  # such as a statement of psycopg2
         return scrub.attribute(key, scrub.as_text(value))
     if isinstance(value, dict):
         return _attributes(value)
-    if isinstance(value, (int, float)) and value > scrub.MIN_CARD_NUMBER:
-        return scrub.number(key, value)
     return value
