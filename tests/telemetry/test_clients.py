@@ -122,3 +122,11 @@ def test_a_program_s_own_spans_are_nested_and_scrubbed(run):
         assert sum(span.kind == "server" for span in spans.values()) == 1
         assert b"ann@" not in run.state.every_byte()
         assert b"no mail to [email]" in run.state.every_byte()
+
+
+def test_without_a_tracer_a_call_gets_only_the_mark(tmp_path):
+    with serving(f"{GUNICORN} clients_app:app", tmp_path, "none") as (state, _, port):
+        get(port, f"/call/httpx?url={state.url}/peer")
+    [headers] = state.called
+    assert traffic_tokens.verify(headers[traffic_tokens.HEADER], KEY, time.time()) == "load"
+    assert "traceparent" not in headers

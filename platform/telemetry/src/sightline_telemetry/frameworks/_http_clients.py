@@ -26,7 +26,8 @@ def _find_missing_headers(active: Active, host: str, names: Iterable[str]) -> di
         return {}
     present = {name.lower() for name in names}
     headers: dict[str, str] = {}
-    if scope.traced and present.isdisjoint(_CONTEXT_HEADERS):
+    # Without a tracer, the context would name a parent that is never sent, and override the callee's sampling.
+    if scope.traced and telemetry.settings.mode != "none" and present.isdisjoint(_CONTEXT_HEADERS):
         telemetry.tracing.inject(headers)
     if token := telemetry.call_token():
         headers[traffic_tokens.HEADER] = token
