@@ -13,7 +13,8 @@ from sqlalchemy.exc import DBAPIError
 from sqlalchemy.orm import Session, scoped_session, sessionmaker
 
 from sightline_service import _kpi_backlog
-from sightline_telemetry.kpi import KpiStore
+from sightline_service.kpis import RETENTION_S
+from sightline_telemetry.kpi import KpiRelay, KpiStore, NoKpiTransport
 from tests.service.kit import METADATA, SHARED_TABLES, Clock, made
 from tests.service.kpi_kit import CARTS, count
 from tests.support.service import wait_for
@@ -195,3 +196,21 @@ def test_an_error_that_made_sqlite_roll_back_is_not_hidden(sqlite_team):
     sqlite_team.sql("CREATE TRIGGER fail BEFORE INSERT ON kpi_outbox BEGIN SELECT RAISE(ROLLBACK, 'no room'); END")
     with pytest.raises(DBAPIError, match="no room"):
         order(sqlite_team, store)
+
+
+def test_a_relay_without_telemetry_leaves_the_rows_to_one_that_sends(team):
+    class Sending(NoKpiTransport):
+        """Any other transport counts as one that sends."""
+
+    clock = Clock()
+    _, store = made(team.url, clock)
+    with closing(store):
+        service = KpiRelay(store, Sending())
+        command = KpiRelay(store, NoKpiTransport())
+        store.add(CARTS)
+        assert service.drain() == 1
+        store.add(CARTS)
+        assert (command.drain(), service.drain()) == (0, 1)
+        store.add(CARTS)
+        clock.now += RETENTION_S + 1
+        assert command.drain() == 1, "with telemetry switched off for good, the table must not grow for ever"

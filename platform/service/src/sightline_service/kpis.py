@@ -23,7 +23,7 @@ from sightline_service.database import _SCHEMA_LOCK, Database
 from sightline_service.tables import SharedTables
 from sightline_telemetry import UndeclaredSignalError, get_logger
 from sightline_telemetry._otlp_variables import prefers_deltas
-from sightline_telemetry.kpi import KpiRow, Series
+from sightline_telemetry.kpi import _DISCARDS, _SENDS, KpiRow, Series
 from sightline_telemetry.metric_registry import MAX_KPI_NAME
 from sightline_telemetry.process_names import is_gone
 from sightline_telemetry.telemetry import active
@@ -153,6 +153,9 @@ class SqlKpiStore:
         with self._connect(write=True) as connection:
             now = self._now(connection)
             last = connection.execute(select(table.c.holder)).scalar_one()
+            # A process without telemetry, such as a one-off command, must not use up the rows of the service.
+            if holder.endswith(_DISCARDS) and last.endswith(_SENDS) and not self._has_expired_rows(connection):
+                return False
             ours = last if is_gone(last.partition(" ")[0]) else holder
             # A lease that ends later than any valid one was taken before the clock was set back.
             free = or_(table.c.holder == ours, table.c.until <= now, table.c.until > now + 2 * seconds)
@@ -306,6 +309,13 @@ class SqlKpiStore:
             with self._connect(write=True) as connection:
                 connection.execute(delete(outbox).where(outbox.c.id.in_(ids)))
         return bool(ids)
+
+    def _has_expired_rows(self, connection: Connection) -> bool:
+        """Whether the next row has waited for longer than the retention, so that nobody is going to send it."""
+        outbox = self._shared_tables.kpi_outbox
+        unsent = outbox.c.id > select(self._shared_tables.kpi_cursor.c.cursor).scalar_subquery()
+        oldest = connection.scalar(select(outbox.c.occurred_at).where(unsent).order_by(outbox.c.id).limit(1))
+        return oldest is not None and oldest < self._clock() - RETENTION_S
 
     def _now(self, connection: Connection) -> float:
         # Workers on several machines share the clock of PostgreSQL.

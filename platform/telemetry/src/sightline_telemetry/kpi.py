@@ -29,6 +29,8 @@ LEASE_S = 10.0
 """After this time a relay on another machine counts as dead; longer than the timeout of any transport."""
 _LEASE_POLL_S = 0.05
 _FINAL_LEASE_WAIT_S = 2.0
+_SENDS = " sends"  # the ends of the names of lease holders
+_DISCARDS = " discards"
 _MAX_TOTAL = 2**63 - 1
 
 _log = get_logger(__name__)
@@ -181,6 +183,7 @@ class KpiRelay:
             return 0
         # Unique per step: workers forked after the relay was created would share a name.
         holder = f"{process_name()} {uuid.uuid4().hex}"
+        holder += _DISCARDS if type(self._transport) is NoKpiTransport else _SENDS
         expires = self._lease(holder, wait_s)
         if expires is None:
             return 0
