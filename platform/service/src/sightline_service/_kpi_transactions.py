@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 import secrets
 import sys
-from contextlib import suppress
+from contextlib import closing, suppress
 from functools import cache, partial
 from typing import TYPE_CHECKING, Any
 
@@ -89,9 +89,9 @@ class Writer:
         elif vendor != "postgresql":
             raise NotRecordedError(f"`record` needs a connection to SQLite or PostgreSQL, not to {vendor}")
         elif driver.autocommit and not (hasattr(driver, "info") and driver.info.transaction_status):
-            self._write_in_autocommit(execute, row)
+            self._write_in_autocommit(driver, execute, row)
         else:
-            self._write_to_postgresql(execute, row)
+            self._write_to_postgresql(driver, execute, row)
 
     def _write_to_sqlite(self, driver: Any, execute: Execute, row: Row) -> None:
         driver = getattr(driver, "driver_connection", driver)  # SQLAlchemy wraps asynchronous drivers
@@ -104,17 +104,17 @@ class Writer:
                 raise
             raise NotRecordedError(error) from error
 
-    def _write_in_autocommit(self, execute: Execute, row: Row) -> None:
+    def _write_in_autocommit(self, driver: Any, execute: Execute, row: Row) -> None:
         try:
             try:
                 execute("BEGIN")
-                self._write_to_postgresql(execute, row)
+                self._write_to_postgresql(driver, execute, row)
             finally:
                 execute("COMMIT")  # which rolls a failed transaction back
         except Exception as error:
             raise NotRecordedError(error) from error
 
-    def _write_to_postgresql(self, execute: Execute, row: Row) -> None:
+    def _write_to_postgresql(self, driver: Any, execute: Execute, row: Row) -> None:
         row = {**row, "id": pending_id()}
         with suppress_tracing():  # a trace shows only the INSERT
             used, timeout, _ = execute(_LIMIT_WAIT, most=MAX_SAVEPOINTS, wait=str(self._wait_ms))
@@ -122,8 +122,7 @@ class Writer:
             # This transaction has written to the table, so nobody can drop, alter or lock it until the commit.
             execute(self._insert, **row)
             return
-        with suppress_tracing():
-            execute("SAVEPOINT sightline_kpi")
+        _execute_directly(driver, execute, "SAVEPOINT sightline_kpi")
         try:
             statement = f"{self._insert} RETURNING {_RESTORE_WAIT}, {_COUNT_SAVEPOINT}"
             execute(statement, timeout=timeout, used=str(used + 1), **row)
@@ -133,8 +132,7 @@ class Writer:
             if _sqlstate(error) in _TIMEOUTS:
                 self._wait_ms = 1  # a table that stays locked must not delay every transaction
             raise NotRecordedError(error) from error
-        with suppress_tracing():
-            execute("RELEASE SAVEPOINT sightline_kpi")
+        _execute_directly(driver, execute, "RELEASE SAVEPOINT sightline_kpi")
         self._wait_ms = LOCK_WAIT_MS
 
 
@@ -148,6 +146,15 @@ def after_django_commits(work: Callable[[], None]) -> None:
                 connection.on_commit(lambda: after_django_commits(work))
                 return
     work()
+
+
+def _execute_directly(driver: Any, execute: Execute, statement: str) -> None:
+    """Run a statement of a transaction past the framework and ddtrace's proxy, which take most of its time."""
+    try:
+        with suppress_tracing(), closing(getattr(driver, "__wrapped__", driver).cursor()) as cursor:
+            cursor.execute(statement)
+    except Exception:  # noqa: BLE001 - the transaction is lost: let the framework notice, and raise its own error
+        execute(statement)
 
 
 def _undo(execute: Execute, timeout: str) -> bool:
