@@ -31,7 +31,7 @@ MB = 1024 * 1024
 PARAMETERS = (
     "filter[env]", "source", "primary_tag", "window[seconds]",
     "ids", "query", "tags_query", "limit", "offset", "page[size]", "page[number]", "page", "page_size", "per_page",
-    "page[limit]",
+    "page[limit]", "open",
     "page[offset]", "from_ts", "to_ts", "text", "name", "tags", "monitor_tags",
     "monitor_ids", "count", "start", "from", "to", "window", "service", "error",
     "status", "route", "q", "min_ms", "traffic", "trace_id", "level", "before", "force", "key",
