@@ -12,9 +12,10 @@ from tests.telemetry.servers import LAUNCHERS, count, find_uwsgi, get, read_log,
 
 pytestmark = pytest.mark.real_servers
 REQUESTS = 30
+IDLE_S = 0.5  # uWSGI runs no exit handler in a worker that is still busy
 OPTIONS = [
     "--master --processes 2",
-    "--master --processes 2 --threads 2 --env OWN_HOOK=1",
+    "--master --processes 2 --threads 2 --env OWN_HOOKS=1",
     "--master --max-requests 12 --min-worker-lifetime 0 --skip-atexit-teardown",
     "--master --processes 2 --py-call-uwsgi-fork-hooks",
     "--master --lazy-apps",
@@ -35,7 +36,7 @@ def test_each_request_is_counted_and_traced(options, mode, tmp_path):
         wait_for(lambda: len(read_log(tmp_path, message="request")) == REQUESTS)
         wait_for(lambda: read_kpi(state) == REQUESTS + 1, 30)
         wait_for((tmp_path / "ticked").exists)
-        time.sleep(0.5)  # uWSGI runs no exit handler in a worker that is still busy
+        time.sleep(IDLE_S)
         stop(tmp_path, process)
     assert ((tmp_path / "threads").read_text() == "1") == ("--lazy-apps" not in options)
     assert count(state, "http.server.requests", "outcome") == {("good",): REQUESTS}
@@ -43,6 +44,40 @@ def test_each_request_is_counted_and_traced(options, mode, tmp_path):
     traces = [span.trace_id for span in state.spans() if span.kind == "server"]
     assert len(traces) == len({trace[16:] for trace in traces}) == REQUESTS
     assert read_log(tmp_path, level="warning") + read_log(tmp_path, level="error") == []
+
+
+@pytest.mark.parametrize("mode", LAUNCHERS)
+def test_an_apps_own_hook_runs_after_the_start_of_telemetry(mode, tmp_path):
+    """Each worker's main thread has trace IDs of its own before its first request."""
+    options = "--master --processes 3 --threads 2 --env OWN_HOOKS=1"
+    with serving(f"{find_uwsgi()} {options} --module forked_app:app", tmp_path, mode) as (state, process, _):
+        wait_for(lambda: len(read_log(tmp_path, message="forked")) == 3, 30)
+        time.sleep(IDLE_S)
+        stop(tmp_path, process)
+    assert len({line["trace_id"][16:] for line in read_log(tmp_path, message="forked")}) == 3
+    assert len([span for span in state.spans() if span.name == "forked"]) == 3
+
+
+@pytest.mark.parametrize("mode", LAUNCHERS)
+def test_an_apps_own_exit_hook_does_not_lose_the_last_counts(mode, tmp_path):
+    options = "--master --lazy-apps --skip-atexit-teardown --env OWN_HOOKS=1"
+    with serving(f"{find_uwsgi()} {options} --module forked_app:app", tmp_path, mode) as (state, process, port):
+        get(port, "/book?")
+        wait_for(lambda: read_log(tmp_path, message="request"))
+        time.sleep(IDLE_S)
+        stop(tmp_path, process)
+    assert (tmp_path / "ended").exists()
+    assert count(state, "http.server.requests") == {(): 1}
+
+
+@pytest.mark.parametrize("single", [False, True])
+def test_an_app_in_a_second_interpreter_is_warned(single, tmp_path):
+    (tmp_path / "first.py").write_text("def application(environ, start_response): ...")
+    options = "--master --mount /first=first.py --mount =forked_app:app" + " --single-interpreter" * single
+    with serving(f"{find_uwsgi()} {options}", tmp_path, "otel"):
+        wait_for((tmp_path / "ticked").exists)
+    advice = [line["help"] for line in read_log(tmp_path, level="warning")]
+    assert advice == ([] if single else ["set `single-interpreter`"])
 
 
 def read_kpi(state):

@@ -22,8 +22,16 @@ with span("load"):
 Background(app).every("tick", 0.1, Path("ticked").touch)
 Path("threads").write_text(str(len(sys._current_exceptions())))
 
-if "OWN_HOOK" in os.environ:
-    sys.modules["uwsgi"].post_fork_hook = lambda: None
+
+
+def after_fork():
+    with span("forked"):
+        get_logger("app").info("forked")
+
+
+if "OWN_HOOKS" in os.environ:
+    sys.modules["uwsgi"].post_fork_hook = after_fork
+    sys.modules["uwsgi"].atexit = Path("ended").touch
 
 
 @app.get("/book")

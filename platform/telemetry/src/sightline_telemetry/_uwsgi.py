@@ -8,15 +8,15 @@ import os
 import sys
 import threading
 from collections.abc import Callable
-from functools import cache
+from functools import cache, partial
+from types import ModuleType
 from typing import Any
-
-from wrapt import register_post_import_hook
 
 from sightline_telemetry.logs import get_logger
 
 _THREADS_BY_DEFAULT = (2, 0, 27)
 _pending: list[Callable[[], None]] = []
+_hook_steps: dict[str, tuple[Callable[[], None], bool]] = {}
 _lock = threading.RLock()
 _started = False
 
@@ -38,7 +38,8 @@ def is_master() -> bool:
 def run_in_worker(work: Callable[[], None]) -> None:
     """Call `work` now; in uWSGI's master, in each worker once it is forked."""
     if is_master():
-        _hook_into_fork()
+        if not _pending:
+            _add_to_hook("post_fork_hook", _start_worker, first=True)
         _pending.append(work)
     else:
         work()
@@ -60,15 +61,20 @@ def run_in_first_worker(work: Callable[[], None]) -> None:
 
 
 def ensure_started() -> None:
-    """Do the pending work in a worker whose program has replaced the hook of the fork with its own."""
-    if _pending and not is_master():
-        _start_worker()
+    """Do the pending work in a worker whose hook has not run: uWSGI calls only those of its first interpreter."""
+    if not _pending or is_master():
+        return
+    if not _started and find_server().worker_id():
+        get_logger(__name__).warning(
+            "uWSGI runs no hooks for this app, so telemetry may be lost or mixed up", help="set `single-interpreter`"
+        )
+    _start_worker()
 
 
 def install(finish: Callable[[], None]) -> None:
     """Call `finish` at the end of each worker, also where uWSGI skips Python's exit handlers."""
     server = find_server()
-    run_in_worker(lambda: _extend_hook("atexit", finish, first=False))
+    run_in_worker(lambda: _add_to_hook("atexit", finish, first=False))
     if server.version_info[:3] < _THREADS_BY_DEFAULT and not {"enable-threads", "threads"} & server.opt.keys():
         get_logger(__name__).warning("uWSGI runs no threads, so telemetry is late or lost", help="set `enable-threads`")
 
@@ -85,23 +91,32 @@ def read_harakiri_s() -> int:
     return int(value)
 
 
-@cache
-def _hook_into_fork() -> None:
-    _extend_hook("post_fork_hook", _start_worker, first=True)
-    # Importing this module replaces the hook.
-    register_post_import_hook(lambda _: _extend_hook("post_fork_hook", _start_worker, first=True), "uwsgidecorators")
-
-
-def _extend_hook(name: str, work: Callable[[], None], *, first: bool) -> None:
+def _add_to_hook(name: str, work: Callable[[], None], *, first: bool) -> None:
+    """Call `work` before or after the program's own hook of this name, whenever the program sets that."""
     server = find_server()
-    existing = getattr(server, name, None) or (lambda: None)
-    steps = (work, existing) if first else (existing, work)
+    _hook_steps[name] = (work, first)
+    server.__class__ = _Server
+    setattr(server, name, getattr(server, name, None))
 
-    def run() -> None:
-        for step in steps:
+
+class _Server(ModuleType):
+    """The module `uwsgi`, which keeps our step in each hook that a program or `uwsgidecorators` assigns.
+
+    Starting at the first request instead would be too late. That may come in any thread, and ddtrace reseeds its IDs
+    only in the calling one, so the main threads of all workers would give their traces the same IDs.
+    """
+
+    def __setattr__(self, name: str, value: Any) -> None:
+        if name in _hook_steps:
+            work, first = _hook_steps[name]
+            value = partial(_run_steps, work, value) if first else partial(_run_steps, value, work)
+        super().__setattr__(name, value)
+
+
+def _run_steps(*steps: Callable[[], None] | None) -> None:
+    for step in steps:
+        if step is not None:
             step()
-
-    setattr(server, name, run)
 
 
 def _start_worker() -> None:
