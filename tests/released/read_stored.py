@@ -63,7 +63,6 @@ def unpacked(release, parts=("inputs", "stored")):
         for folder in (*list_earlier(release), release):
             for source in filter(Path.exists, (folder / part for part in parts)):
                 shutil.copytree(source, name, dirs_exist_ok=True)
-        Path(name).chmod(0o700)  # `copytree` copies the mode, and jsii refuses a cache below a group-writable folder
         for file in list(Path().rglob("*.gz")):
             file.with_suffix("").write_bytes(gzip.decompress(file.read_bytes()))
             file.unlink()

@@ -81,6 +81,8 @@ def _main(file):
     with ExitStack() as stack:
         folder = stack.enter_context(unpacked(file.parents[1]))
         os.environ.update(HOME=str(folder), PATH=str(folder / "bin"), AWS_EC2_METADATA_DISABLED="true")
+        # jsii would still be indexing its cache in HOME when this folder is removed.
+        os.environ.update(JSII_RUNTIME_PACKAGE_CACHE="disabled")
         os.environ.update(servers.start(file.stem, folder, stack))
         returned = {}
         for command, _ in parse(file.read_text()):
