@@ -1,4 +1,4 @@
-"""Checks for the internal names of Playwright and pytest, which any of their releases may change."""
+"""Checks for the internal names of Playwright, pytest and locust, which any of their releases may change."""
 
 from __future__ import annotations
 

@@ -139,3 +139,22 @@ def test_a_mistake_is_an_error_and_sends_nothing(text: str, option: str, message
     assert message in run.err
     assert "Traceback" not in run.err
     assert (run.data, target.asked) == (None, [])
+
+
+@pytest.mark.parametrize(
+    ("names", "missing"),
+    [("LocustUserAgent._urlopen, UserAgent._urlopen", "_urlopen"), ("events.quitting._handlers", "quitting._handlers")],
+)
+def test_a_locust_without_an_internal_name_is_refused(names: str, missing: str, desk: Desk) -> None:
+    start = f"""
+    from locust import events
+    from locust.contrib.fasthttp import LocustUserAgent, UserAgent
+    del {names}
+    import sightline_synthetics.load.plugin
+    """
+    with Target() as target:
+        run = desk.start(*LOCUST, "-f", desk.write(start + TEAM), "--headless", "--host", target.url, "-t", "1")
+        run.wait(2)
+    assert f"is not supported: it lacks the internal name `{missing}`" in run.err
+    assert "Traceback" not in run.err
+    assert target.asked == []

@@ -18,6 +18,7 @@ from locust.user.task import DefaultTaskSet
 
 from sightline_core.console import Console
 from sightline_core.errors import SightlineError
+from sightline_synthetics.library_internals import UnsupportedVersionError, require_internals
 from sightline_synthetics.load.in_locust import FINISH, REPORT, SHARE, START, scenarios
 from sightline_synthetics.load.in_locust.controller import Controller, list_workers
 from sightline_synthetics.load.in_locust.generator import WARM_UP_S, Generator
@@ -60,7 +61,12 @@ class Session(ProcessState):
         return LoadSettings.from_env(os.environ, self.defaults)
 
     def listen(self) -> None:
-        """Add the listeners."""
+        """Add the listeners; with a locust that lacks one of the names they need, end the process with an error."""
+        try:
+            require_internals("locust", LocustUserAgent, "_urlopen")
+            require_internals("locust", events, "quitting._handlers")
+        except UnsupportedVersionError as error:
+            self.refuse(error)
         # Locust has no events for the start of a task and the sending of a request.
         for tasks in (TaskSet, DefaultTaskSet):
             tasks.execute_task = self._wrap_task(tasks.execute_task)
