@@ -23,7 +23,6 @@ Background(app).every("tick", 0.1, Path("ticked").touch)
 Path("threads").write_text(str(len(sys._current_exceptions())))
 
 
-
 def after_fork():
     with span("forked"):
         get_logger("app").info("forked")

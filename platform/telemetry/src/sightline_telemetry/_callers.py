@@ -37,7 +37,7 @@ def find_wsgi_check(environ: Any) -> HasTimedOut | None:
     if connection := environ.get("gunicorn.socket") or environ.get("werkzeug.socket"):
         return partial(_check_socket, connection)
     if is_disconnected := environ.get("waitress.client_disconnected"):
-        return lambda request: _is_late(request) and is_disconnected()
+        return lambda request: request.is_late and is_disconnected()
     if "uwsgi.version" in environ and (server := _uwsgi.find_server()):
         with suppress(SystemError):  # a middleware has moved the request to a thread of its own
             return partial(_check_uwsgi, server.connection_fd(), int(time.time()))
@@ -49,18 +49,14 @@ def find_asgi_check() -> HasTimedOut | None:
     cycle = uvicorn_cycle.get()()
     if not hasattr(cycle, "disconnected") or not hasattr(cycle, "more_body"):
         return None
-    return lambda request: cycle.disconnected and not cycle.more_body and _is_late(request)
-
-
-def _is_late(request: Request) -> bool:
-    return request.elapsed_s >= request.reporter.caller_timeout_s
+    return lambda request: cycle.disconnected and not cycle.more_body and request.is_late
 
 
 def _check_socket(connection: socket.socket, request: Request) -> bool:
     """Ask the kernel, because reading from the socket would disturb the server and TLS."""
     try:
         if connection.family == socket.AF_UNIX:
-            if _is_late(request):
+            if request.is_late:
                 os.write(connection.fileno(), b"")
         elif _IS_LINUX:
             info = connection.getsockopt(socket.IPPROTO_TCP, socket.TCP_INFO, _TCP_INFO.size)

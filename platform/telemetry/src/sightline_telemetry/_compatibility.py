@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator
 from contextlib import contextmanager
+from typing import Any
 
 from sightline_telemetry.logs import get_logger
 
@@ -24,3 +25,8 @@ def tolerate(library: str, effect: str = "library not instrumented") -> Iterator
         yield
     except Exception as error:  # noqa: BLE001 - another version can fail in any way
         warn_once(library, effect, error)
+
+
+def get_instrumentor(instrumentor_class: Any) -> Any:
+    """Return the only instance of an OpenTelemetry instrumentor. Creating it again would reset it."""
+    return getattr(instrumentor_class, "_instance", None) or instrumentor_class()

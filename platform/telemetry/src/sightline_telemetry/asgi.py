@@ -110,7 +110,7 @@ class _Exchange:
             if not self._started:
                 request = self._request
                 request.status = CLIENT_CLOSED
-                if self._uploaded and request.traced and request.elapsed_s >= request.reporter.caller_timeout_s:
+                if self._uploaded and request.traced and request.is_late:
                     request.time_out(access_log=self._access_log)
         elif not message.get("more_body"):
             self._uploaded = True

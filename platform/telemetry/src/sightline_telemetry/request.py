@@ -152,6 +152,11 @@ class Request(request_scope.Scope):
         """The time since its arrival."""
         return time.perf_counter() - self._started
 
+    @property
+    def is_late(self) -> bool:
+        """Whether it has taken so long that a caller who has gone counts as timed out."""
+        return self.elapsed_s >= self.reporter.caller_timeout_s
+
     def adopt(self, entry: SpanHandle | None) -> None:
         """Take `entry` as the span of the request, unless it has one."""
         if self.entry is None and entry is not None and self.traced:

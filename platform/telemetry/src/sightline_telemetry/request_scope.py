@@ -60,6 +60,12 @@ def pop(scope: Scope) -> None:
         _scope.set(None)
 
 
+def in_health_check() -> bool:
+    """Whether the current request is a health check, whose spans are dropped."""
+    scope = _scope.get()
+    return scope is not None and not scope.traced
+
+
 def traffic() -> TrafficKind:
     """Return the current kind of traffic; `customer` outside of a request."""
     scope = _scope.get()

@@ -27,8 +27,7 @@ class TracerWrapper(Tracer):
     def start_span(self, name: str, *args: Any, **options: Any) -> Span:
         """Start a span."""
         options.update(zip(_POSITIONAL, args, strict=False))
-        scope = request_scope.current()
-        if scope is not None and not scope.traced:
+        if request_scope.in_health_check():
             return trace.INVALID_SPAN
         if options.get("kind") is SpanKind.SERVER and (request := current_request()) and request.entry is not None:
             options |= {"kind": SpanKind.INTERNAL, "context": None}

@@ -11,7 +11,7 @@ from opentelemetry.instrumentation.utils import is_http_instrumentation_enabled
 from opentelemetry.metrics import NoOpMeterProvider
 from wrapt import register_post_import_hook
 
-from sightline_telemetry._compatibility import tolerate
+from sightline_telemetry._compatibility import get_instrumentor, tolerate
 from sightline_telemetry.frameworks.patches import around
 from sightline_telemetry.providers import _otel_drivers
 from sightline_telemetry.providers._otel_api import TracerWrapper
@@ -109,7 +109,7 @@ def _instrument(provider: trace.TracerProvider, library: str, _module: Any) -> N
         instrumentor = getattr(import_module(f"{_PACKAGE}.{name}"), class_name, None)
         if instrumentor is None:
             return  # it is still being imported
-        instance = instrumentor._instance or instrumentor()  # noqa: SLF001 - creating it again would reset it
+        instance = get_instrumentor(instrumentor)
         if instance.is_instrumented_by_opentelemetry:
             return
         instance.instrument(

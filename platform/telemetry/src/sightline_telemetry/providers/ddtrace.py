@@ -205,8 +205,7 @@ class DdTracing:
     @contextmanager
     def suppress_tracing(self) -> Iterator[None]:
         """Give the spans of the block traces of their own, which the trace filter drops."""
-        scope = request_scope.current()
-        if scope is not None and not scope.traced:  # a health check, which the filter recognises
+        if request_scope.in_health_check():  # the filter recognises it
             yield
             return
         token = clients.suppressed.set(True)

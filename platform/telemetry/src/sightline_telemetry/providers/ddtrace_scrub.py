@@ -117,8 +117,7 @@ def _is_wanted(root: Any) -> bool:
     """False for the local root span of a health check or of polling."""
     if root.span_type == "web":
         return not is_health_check(root.get_tag("flask.url_rule"))
-    scope = request_scope.current()
-    if scope is not None and not scope.traced:
+    if request_scope.in_health_check():
         return False
     return bool(root.parent_id) or not clients.is_added_store(root.get_tag("component"))
 

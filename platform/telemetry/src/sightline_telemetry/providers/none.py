@@ -4,7 +4,6 @@ Requests keep the caller's IDs, so that no parent is missing in the caller's tra
 generated. Uses non-recording spans of the OpenTelemetry API, without the SDK.
 """
 
-import secrets
 from collections.abc import Iterator, Sequence
 from contextlib import AbstractContextManager, ExitStack, contextmanager, nullcontext
 from typing import TYPE_CHECKING, Any
@@ -13,7 +12,7 @@ from opentelemetry import context as otel_context
 from opentelemetry import trace
 from opentelemetry.trace import NonRecordingSpan, SpanContext, TraceFlags
 
-from sightline_telemetry.ids import SpanIds
+from sightline_telemetry.ids import SpanIds, new_span_id, new_trace_id
 from sightline_telemetry.propagation import CONTEXT_KEYS, OtelContext
 from sightline_telemetry.tracing import Attributes, AttributeValue, Kind, RemoteContext
 from sightline_telemetry.wsgi import Body
@@ -59,8 +58,8 @@ class NoTracing(OtelContext):
         context = trace.get_current_span(base).get_span_context()
         if not context.is_valid:
             context = SpanContext(
-                trace_id=secrets.randbits(128) or 1,  # 0 is invalid
-                span_id=secrets.randbits(64) or 1,
+                trace_id=new_trace_id(),
+                span_id=new_span_id(),
                 is_remote=False,
                 # Services that we call should still record their spans.
                 trace_flags=TraceFlags(TraceFlags.SAMPLED),

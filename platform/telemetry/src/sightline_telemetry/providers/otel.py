@@ -16,7 +16,7 @@ from opentelemetry.sdk.trace.export import BatchSpanProcessor
 from opentelemetry.trace import Link, Span, SpanKind, Status, StatusCode
 
 from sightline_telemetry import _uwsgi
-from sightline_telemetry._compatibility import tolerate
+from sightline_telemetry._compatibility import get_instrumentor, tolerate
 from sightline_telemetry.frameworks.patches import around
 from sightline_telemetry.ids import SpanIds
 from sightline_telemetry.logs import get_logger
@@ -285,7 +285,6 @@ class OtelTracing(OtelContext):
             )
 
     def _instrument(self, instrumentor: Any, **options: Any) -> None:
-        # They are singletons, and creating one again would reset it.
-        instance = instrumentor._instance or instrumentor()  # noqa: SLF001 - no public way
+        instance = get_instrumentor(instrumentor)
         if not instance.is_instrumented_by_opentelemetry:
             instance.instrument(**self._providers, **options)
