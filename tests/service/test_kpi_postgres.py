@@ -1,12 +1,15 @@
 """On PostgreSQL, a KPI neither fails nor blocks the transaction that it counts."""
 
+import asyncio
 import secrets
 import socket
 
+import psycopg
 import pytest
 from opentelemetry.proto.collector.metrics.v1.metrics_service_pb2 import ExportMetricsServiceRequest
 from sqlalchemy import event, make_url
 from sqlalchemy.exc import DBAPIError
+from sqlalchemy.ext.asyncio import create_async_engine
 from werkzeug import Response
 
 from sightline_telemetry.kpi import KpiRelay
@@ -105,7 +108,7 @@ def test_a_connection_lost_during_the_insert_is_not_hidden(team):
 
         @event.listens_for(connection, "before_cursor_execute")
         def disconnect(_connection, _cursor, statement, *_):
-            if statement.startswith("INSERT"):
+            if "INSERT" in statement:
                 team.sql(f"SELECT pg_terminate_backend({pid}, 30000)")
 
         with pytest.raises(DBAPIError, match="INSERT INTO kpi_outbox"):
@@ -124,6 +127,77 @@ def test_many_kpis_use_few_subtransactions_and_the_next_transaction_is_guarded_a
         team.sql("DROP TABLE kpi_outbox")
         store.record(connection, CARTS)
     assert team.losses() == [1]
+
+
+def test_a_kpi_is_one_query_and_its_values_stay_text(team):
+    store = team.start()
+    statements = []
+    text = "it's 100 %s \\'; --"
+    with team.engine.begin() as connection:
+        connection.exec_driver_sql("SET LOCAL standard_conforming_strings = off")
+        event.listen(connection, "before_cursor_execute", lambda *call: statements.append(call[2]))
+        store._writer.write(connection, {"occurred_at": 1.5, "name": text, "value": 2**53, "attributes": text})
+    assert len(statements) == 1
+    assert text not in statements[0]
+    with team.engine.connect() as connection:
+        rows = connection.exec_driver_sql("SELECT occurred_at, name, value, attributes FROM kpi_outbox").all()
+    assert rows == [(1.5, text, 2**53, text)]
+
+
+def test_failed_inserts_use_up_no_savepoints(team):
+    store = team.start()
+    team.sql("ALTER TABLE kpi_outbox ADD CHECK (value = 1)")
+    with team.engine.begin() as connection:
+        for _ in range(40):
+            store.record(connection, CARTS, 2)
+        store.record(connection, CARTS)
+    assert count(store) == 1
+
+
+def test_an_error_before_the_query_is_sent_keeps_the_transaction(team):
+    store = team.start()
+    with team.engine.begin() as connection:
+        connection.exec_driver_sql("INSERT INTO fact VALUES (1)")
+
+        @event.listens_for(connection, "before_cursor_execute")
+        def refuse(_connection, _cursor, statement, *_):
+            if "kpi_outbox" in statement:
+                raise PermissionError("the table is not on our list")
+
+        store.record(connection, CARTS)
+    assert (team.facts(), team.losses()) == (1, [1])
+
+
+def test_a_programs_own_cursor_is_used_and_kept(postgres_team):
+    queries = []
+
+    class OwnCursor(psycopg.Cursor):
+        def execute(self, query, *args, **options):
+            queries.append(query)
+            return super().execute(query, *args, **options)
+
+    store = postgres_team.start()
+    engine = postgres_team.connect(connect_args={"cursor_factory": OwnCursor, "prepare_threshold": 0})
+    with engine.begin() as connection:
+        store.record(connection, CARTS)
+        assert connection.connection.dbapi_connection.cursor_factory is OwnCursor
+    assert "INSERT INTO kpi_outbox" in queries[-1]
+    assert count(store) == 1
+
+
+def test_a_driver_that_takes_one_statement_at_a_time_is_guarded_too(postgres_team):
+    store = postgres_team.start()
+    postgres_team.sql("ALTER TABLE kpi_outbox ADD CHECK (value = 1)")
+
+    async def record():
+        engine = create_async_engine(postgres_team.url)
+        async with engine.begin() as connection:
+            for value in (2, *[1] * 20):
+                await connection.run_sync(store.record, CARTS, value)
+        await engine.dispose()
+
+    asyncio.run(record())
+    assert (count(store), postgres_team.losses()) == (20, [1])
 
 
 def test_a_role_that_may_not_create_counts_and_one_that_may_not_insert_goes_on(team):

@@ -5,8 +5,8 @@ from __future__ import annotations
 import re
 import secrets
 import sys
-from contextlib import closing, suppress
-from functools import cache, partial
+from contextlib import contextmanager, nullcontext, suppress
+from functools import cache, lru_cache, partial
 from typing import TYPE_CHECKING, Any
 
 from sqlalchemy import Connection, text
@@ -14,10 +14,10 @@ from sqlalchemy import Connection, text
 from sightline_telemetry import get_logger, suppress_tracing
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
+    from collections.abc import Callable, Iterator, Mapping
 
     Row = Mapping[str, object]
-    Execute = Callable[..., Any]
+    Execute = Callable[..., None]
 
 # Longer than autovacuum holds a table to truncate it, shorter than PostgreSQL's default `deadlock_timeout`.
 LOCK_WAIT_MS = 500
@@ -26,13 +26,17 @@ MAX_SAVEPOINTS = 16
 _SERIALIZATION_FAILURE = "40001"
 _TIMEOUTS = {"55P03", "57014"}  # `lock_timeout`, `statement_timeout`
 _PARAMETER = re.compile(r":(\w+)")
-_LIMIT_WAIT = """
-    SELECT used, current_setting('lock_timeout'),
-        CASE WHEN used < :most THEN set_config('lock_timeout', :wait, true) END
-    FROM (SELECT CAST(concat('0', current_setting('sightline.savepoints', true)) AS integer) AS used) AS savepoints
-"""
-_RESTORE_WAIT = "set_config('lock_timeout', :timeout, true)"
-_COUNT_SAVEPOINT = "set_config('sightline.savepoints', :used, true)"
+_USABLE = {0, 2}  # libpq's states of a connection without a transaction, and with one that has not failed
+_COLUMNS = "id, occurred_at, name, value, attributes"
+_VALUES = ":id, :occurred_at, :name, :value, :attributes"
+_COUNT = "CAST(concat('0', current_setting('sightline.kpis', true)) AS integer)"
+# Rolling back to the savepoint also undoes these settings.
+_COUNT_AND_LIMIT_WAIT = (
+    f"SELECT set_config('sightline.kpis', CAST({_COUNT} + 1 AS text), true), "
+    "set_config('sightline.lock_timeout', current_setting('lock_timeout'), true), "
+    "set_config('lock_timeout', :wait, true)"
+)
+_RESTORE_WAIT = "SELECT set_config('lock_timeout', current_setting('sightline.lock_timeout'), true)"
 _parse = cache(text)
 
 
@@ -50,9 +54,18 @@ class Writer:
     """Inserts rows into the outbox `table`, which is a quoted name."""
 
     def __init__(self, table: str) -> None:
-        self._insert = (
-            f"INSERT INTO {table} (id, occurred_at, name, value, attributes) "  # noqa: S608 - our own table
-            "VALUES (:id, :occurred_at, :name, :value, :attributes)"
+        into = f"INSERT INTO {table} ({_COLUMNS})"
+        self._insert = f"{into} VALUES ({_VALUES})"
+        self._guarded_insert = f"{into} SELECT {_VALUES} WHERE {_COUNT} <= {MAX_SAVEPOINTS}"
+        # A savepoint that writes nothing is no subtransaction. It still checks the table and the privileges, and takes
+        # the lock that keeps others from dropping or altering the table, so the last insert is unlikely to fail.
+        self._statements = (
+            "SAVEPOINT sightline_kpi",
+            _COUNT_AND_LIMIT_WAIT,
+            self._guarded_insert,
+            _RESTORE_WAIT,
+            "RELEASE SAVEPOINT sightline_kpi",
+            f"{into} SELECT {_VALUES} WHERE {_COUNT} > {MAX_SAVEPOINTS}",
         )
         self._wait_ms = LOCK_WAIT_MS
 
@@ -115,25 +128,26 @@ class Writer:
             raise NotRecordedError(error) from error
 
     def _write_to_postgresql(self, driver: Any, execute: Execute, row: Row) -> None:
-        row = {**row, "id": pending_id()}
-        with suppress_tracing():  # a trace shows only the INSERT
-            used, timeout, _ = execute(_LIMIT_WAIT, most=MAX_SAVEPOINTS, wait=str(self._wait_ms))
-        if used >= MAX_SAVEPOINTS:
-            # This transaction has written to the table, so nobody can drop, alter or lock it until the commit.
-            execute(self._insert, **row)
-            return
-        _execute_directly(driver, execute, "SAVEPOINT sightline_kpi")
+        values = {**row, "id": pending_id(), "wait": str(self._wait_ms)}
         try:
-            statement = f"{self._insert} RETURNING {_RESTORE_WAIT}, {_COUNT_SAVEPOINT}"
-            execute(statement, timeout=timeout, used=str(used + 1), **row)
+            self._run_statements(driver, execute, values)
         except Exception as error:
-            if _sqlstate(error) == _SERIALIZATION_FAILURE or not _undo(execute, timeout):
+            if _sqlstate(error) == _SERIALIZATION_FAILURE or not _undo(driver, execute):
                 raise
             if _sqlstate(error) in _TIMEOUTS:
                 self._wait_ms = 1  # a table that stays locked must not delay every transaction
             raise NotRecordedError(error) from error
-        _execute_directly(driver, execute, "RELEASE SAVEPOINT sightline_kpi")
         self._wait_ms = LOCK_WAIT_MS
+
+    def _run_statements(self, driver: Any, execute: Execute, values: Row) -> None:
+        """Use one round trip where the driver can: in a busy process, each one also waits for Python's global lock."""
+        with _bind_in_client(driver) as takes_several:
+            if takes_several:
+                execute("; ".join(self._statements), **values)
+                return
+        for statement in self._statements:
+            with nullcontext() if statement == self._guarded_insert else suppress_tracing():
+                execute(statement, **values)
 
 
 def after_django_commits(work: Callable[[], None]) -> None:
@@ -148,21 +162,41 @@ def after_django_commits(work: Callable[[], None]) -> None:
     work()
 
 
-def _execute_directly(driver: Any, execute: Execute, statement: str) -> None:
-    """Run a statement of a transaction past the framework and ddtrace's proxy, which take most of its time."""
+@contextmanager
+def _bind_in_client(driver: Any) -> Iterator[bool]:
+    """Have the driver quote the values, without which a query holds only one statement. Yield whether it does."""
+    psycopg = sys.modules.get("psycopg")
+    if not psycopg or not isinstance(driver, psycopg.Connection):
+        extensions = sys.modules.get("psycopg2.extensions")
+        yield extensions is not None and isinstance(driver, extensions.connection)
+        return
+    cursor_class = driver.cursor_factory
+    if driver.pgconn.pipeline_status or not isinstance(cursor_class, type):
+        yield False
+        return
+    driver.cursor_factory = _add_client_binding(cursor_class)
     try:
-        with suppress_tracing(), closing(getattr(driver, "__wrapped__", driver).cursor()) as cursor:
-            cursor.execute(statement)
-    except Exception:  # noqa: BLE001 - the transaction is lost: let the framework notice, and raise its own error
-        execute(statement)
+        yield True
+    finally:
+        driver.cursor_factory = cursor_class
 
 
-def _undo(execute: Execute, timeout: str) -> bool:
+@lru_cache(maxsize=64)
+def _add_client_binding(cursor_class: type) -> type:
+    """Extend a cursor of psycopg 3, and keep what the program or a tracer has added to it."""
+    client_cursor = sys.modules["psycopg"].ClientCursor
+    if issubclass(cursor_class, client_cursor):
+        return cursor_class
+    return type("KpiCursor", (client_cursor, cursor_class), {})
+
+
+def _undo(driver: Any, execute: Execute) -> bool:
     """Return to the state before the savepoint; return whether the transaction is usable."""
-    with suppress(Exception):
-        execute("ROLLBACK TO SAVEPOINT sightline_kpi")
-        execute("RELEASE SAVEPOINT sightline_kpi")
-        execute(f"SELECT {_RESTORE_WAIT}", timeout=timeout)
+    with suppress(Exception), suppress_tracing():
+        # After an error in this process there may be no savepoint, and returning to it would fail the transaction.
+        if not hasattr(driver, "info") or driver.info.transaction_status not in _USABLE:
+            execute("ROLLBACK TO SAVEPOINT sightline_kpi")
+            execute("RELEASE SAVEPOINT sightline_kpi")
         return True
     return False
 
@@ -171,16 +205,14 @@ def _sqlstate(error: Exception) -> str | None:
     return getattr(error.__cause__, "sqlstate", None) or getattr(error.__cause__, "pgcode", None)
 
 
-def _execute_in_sqlalchemy(connection: Connection, statement: str, **values: object) -> Any:
+def _execute_in_sqlalchemy(connection: Connection, statement: str, **values: object) -> None:
     # With the caller's `stream_results`, the statement would be declared as a cursor.
-    result = connection.execute(_parse(statement), values, execution_options={"stream_results": False, "yield_per": 0})
-    return result.first() if result.returns_rows else None
+    connection.execute(_parse(statement), values, execution_options={"stream_results": False, "yield_per": 0}).close()
 
 
-def _execute_in_django(connection: Any, statement: str, **values: object) -> Any:
+def _execute_in_django(connection: Any, statement: str, **values: object) -> None:
     with connection.cursor() as cursor:
         cursor.execute(_PARAMETER.sub("%s", statement), [values[name] for name in _PARAMETER.findall(statement)])
-        return cursor.fetchone() if cursor.description else None
 
 
 @cache
