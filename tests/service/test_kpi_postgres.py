@@ -9,7 +9,6 @@ import pytest
 from opentelemetry.proto.collector.metrics.v1.metrics_service_pb2 import ExportMetricsServiceRequest
 from sqlalchemy import event, make_url
 from sqlalchemy.exc import DBAPIError
-from sqlalchemy.ext.asyncio import create_async_engine
 from werkzeug import Response
 
 from sightline_telemetry.kpi import KpiRelay
@@ -186,6 +185,8 @@ def test_a_programs_own_cursor_is_used_and_kept(postgres_team):
 
 
 def test_a_driver_that_takes_one_statement_at_a_time_is_guarded_too(postgres_team):
+    from sqlalchemy.ext.asyncio import create_async_engine  # needs greenlet, which the extra `service` lacks
+
     store = postgres_team.start()
     postgres_team.sql("ALTER TABLE kpi_outbox ADD CHECK (value = 1)")
 
