@@ -66,7 +66,8 @@ def ensure_started() -> None:
         return
     if not _started and find_server().worker_id():
         get_logger(__name__).warning(
-            "uWSGI runs no hooks for this app, so telemetry may be lost or mixed up", help="set `single-interpreter`"
+            "uWSGI runs this app in a subinterpreter: trace IDs may repeat, and telemetry is not flushed at exit",
+            help="set `single-interpreter`",
         )
     _start_worker()
 
