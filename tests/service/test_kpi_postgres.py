@@ -161,7 +161,7 @@ def test_an_error_before_the_query_is_sent_keeps_the_transaction(team):
         @event.listens_for(connection, "before_cursor_execute")
         def refuse(_connection, _cursor, statement, *_):
             if "kpi_outbox" in statement:
-                raise PermissionError("the table is not on our list")
+                raise PermissionError("kpi_outbox is not an allowed table")
 
         store.record(connection, CARTS)
     assert (team.facts(), team.losses()) == (1, [1])
@@ -199,6 +199,27 @@ def test_a_driver_that_takes_one_statement_at_a_time_is_guarded_too(postgres_tea
 
     asyncio.run(record())
     assert (count(store), postgres_team.losses()) == (20, [1])
+
+
+def test_an_error_between_single_statements_restores_the_lock_timeout(postgres_team):
+    from sqlalchemy.ext.asyncio import create_async_engine  # needs greenlet, which the extra `service` lacks
+
+    store = postgres_team.start()
+    engine = create_async_engine(postgres_team.url)
+
+    @event.listens_for(engine.sync_engine, "before_cursor_execute")
+    def refuse(_connection, _cursor, statement, *_):
+        if "kpi_outbox" in statement:
+            raise PermissionError("kpi_outbox is not an allowed table")
+
+    async def record():
+        async with engine.begin() as connection:
+            await connection.run_sync(store.record, CARTS)
+            timeout = (await connection.exec_driver_sql("SHOW lock_timeout")).scalar()
+        await engine.dispose()
+        return timeout
+
+    assert (asyncio.run(record()), postgres_team.losses()) == ("0", [1])
 
 
 def test_a_role_that_may_not_create_counts_and_one_that_may_not_insert_goes_on(team):

@@ -67,6 +67,7 @@ class Writer:
             "RELEASE SAVEPOINT sightline_kpi",
             f"{into} SELECT {_VALUES} WHERE {_COUNT} > {MAX_SAVEPOINTS}",
         )
+        self._query = "; ".join(self._statements)
         self._wait_ms = LOCK_WAIT_MS
 
     def write(self, connection: Any, row: Row) -> None:
@@ -129,25 +130,23 @@ class Writer:
 
     def _write_to_postgresql(self, driver: Any, execute: Execute, row: Row) -> None:
         values = {**row, "id": pending_id(), "wait": str(self._wait_ms)}
+        sent = 0
         try:
-            self._run_statements(driver, execute, values)
+            # One round trip where the driver can: in a busy process, each one also waits for Python's global lock.
+            with _bind_in_client(driver) as takes_several:
+                for query in (self._query,) if takes_several else self._statements:
+                    with nullcontext() if self._guarded_insert in query else suppress_tracing():
+                        execute(query, **values)
+                    sent += 1
         except Exception as error:
-            if _sqlstate(error) == _SERIALIZATION_FAILURE or not _undo(driver, execute):
+            # If the first query never left this process, returning to its savepoint would fail the transaction.
+            needs_undo = sent > 0 or not _is_usable(driver)
+            if _sqlstate(error) == _SERIALIZATION_FAILURE or (needs_undo and not _undo(execute)):
                 raise
             if _sqlstate(error) in _TIMEOUTS:
                 self._wait_ms = 1  # a table that stays locked must not delay every transaction
             raise NotRecordedError(error) from error
         self._wait_ms = LOCK_WAIT_MS
-
-    def _run_statements(self, driver: Any, execute: Execute, values: Row) -> None:
-        """Use one round trip where the driver can: in a busy process, each one also waits for Python's global lock."""
-        with _bind_in_client(driver) as takes_several:
-            if takes_several:
-                execute("; ".join(self._statements), **values)
-                return
-        for statement in self._statements:
-            with nullcontext() if statement == self._guarded_insert else suppress_tracing():
-                execute(statement, **values)
 
 
 def after_django_commits(work: Callable[[], None]) -> None:
@@ -190,13 +189,18 @@ def _add_client_binding(cursor_class: type) -> type:
     return type("KpiCursor", (client_cursor, cursor_class), {})
 
 
-def _undo(driver: Any, execute: Execute) -> bool:
+def _is_usable(driver: Any) -> bool:
+    """Whether the driver says that its transaction has not failed."""
+    with suppress(Exception):  # only psycopg and psycopg2 tell
+        return driver.info.transaction_status in _USABLE
+    return False
+
+
+def _undo(execute: Execute) -> bool:
     """Return to the state before the savepoint; return whether the transaction is usable."""
     with suppress(Exception), suppress_tracing():
-        # After an error in this process there may be no savepoint, and returning to it would fail the transaction.
-        if not hasattr(driver, "info") or driver.info.transaction_status not in _USABLE:
-            execute("ROLLBACK TO SAVEPOINT sightline_kpi")
-            execute("RELEASE SAVEPOINT sightline_kpi")
+        execute("ROLLBACK TO SAVEPOINT sightline_kpi")
+        execute("RELEASE SAVEPOINT sightline_kpi")
         return True
     return False
 
