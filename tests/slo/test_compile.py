@@ -163,7 +163,8 @@ def test_alerts_have_the_labels_annotations_and_handles_of_the_spec() -> None:
     ]
     assert body["priority"] == 1
     assert str(body["message"]).endswith(
-        "dashboard: https://boards.example/pay\nrunbook: https://runbooks.example/pay\n@pagerduty-pay"
+        "dashboard: https://boards.example/pay\nrunbook: https://runbooks.example/pay\n"
+        "[Open the SLO](/slo?slo_id=${slo:pay-success})\n@pagerduty-pay"
     )
 
 

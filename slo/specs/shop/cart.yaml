@@ -19,6 +19,8 @@ slos:
       runbook: ${runbooks}/no-traffic.md
     alerting:
       name: CartErrors
+      combine: true
+      impact: Some customers cannot see or change their carts.
     tests:
       - name: every request fails for ten minutes
         traffic: 800/m
@@ -64,6 +66,8 @@ slos:
     suppress: [{code: SLO048, reason: nobody is on call for the sample shop}]
     alerting:
       name: CartSlow
+      combine: true
+      impact: Customers wait for their carts.
     tests:
       - name: every request is slow for an hour
         traffic: 800/m

@@ -19,6 +19,8 @@ slos:
       runbook: ${runbooks}/no-traffic.md
     alerting:
       name: CatalogErrors
+      combine: true
+      impact: Some customers cannot see products.
     tests:
       - name: every request fails for ten minutes
         traffic: 2000/m
@@ -64,6 +66,8 @@ slos:
     suppress: [{code: SLO048, reason: nobody is on call for the sample shop}]
     alerting:
       name: CatalogSlow
+      combine: true
+      impact: Customers wait for products.
     tests:
       - name: every request is slow for an hour
         traffic: 2000/m
@@ -96,6 +100,8 @@ slos:
     suppress: [{code: SLO048, reason: nobody is on call for the sample shop}]
     alerting:
       name: ProductListSlow
+      combine: true
+      impact: Customers wait for lists and searches of products.
     tests:
       - name: every request is slow for an hour
         traffic: 700/m

@@ -22,6 +22,8 @@ slos:
       - {code: SLO048, reason: nobody is on call for the sample shop}
     alerting:
       name: OrdersShipLate
+      combine: true
+      impact: Customers' orders ship late, or not at all.
     tests:
       - name: nothing is shipped for a quarter of an hour
         traffic: 200/m

@@ -19,6 +19,8 @@ slos:
       runbook: ${runbooks}/no-traffic.md
     alerting:
       name: CheckoutErrors
+      combine: true
+      impact: Some customers cannot check out.
     tests:
       - name: every checkout fails for ten minutes
         traffic: 200/m
@@ -65,6 +67,8 @@ slos:
     alerting:
       # 20 is the fastest that 95 % can burn, so that 14.4 needs three checkouts of four to be slow.
       name: CheckoutSlow
+      combine: true
+      impact: Customers wait at the checkout.
     tests:
       - name: every checkout is slow for an hour
         traffic: 200/m

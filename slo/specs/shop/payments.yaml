@@ -18,6 +18,8 @@ slos:
     suppress: [{code: SLO048, reason: nobody is on call for the sample shop}]
     alerting:
       name: PaymentFailures
+      combine: true
+      impact: Some customers cannot pay.
     tests:
       - name: every payment fails for ten minutes
         traffic: 200/m
@@ -94,6 +96,8 @@ slos:
     suppress: [{code: SLO048, reason: nobody is on call for the sample shop}]
     alerting:
       name: PaymentsSlow
+      combine: true
+      impact: Customers wait for their payments.
     tests:
       - name: every payment is slow for an hour
         traffic: 200/m

@@ -19,6 +19,8 @@ slos:
       runbook: ${runbooks}/no-traffic.md
     alerting:
       name: StorefrontErrors
+      combine: true
+      impact: Some customers get an error instead of a page.
     tests:
       - name: every page fails for ten minutes
         traffic: 3000/m
@@ -64,6 +66,8 @@ slos:
     suppress: [{code: SLO048, reason: nobody is on call for the sample shop}]
     alerting:
       name: StorefrontSlow
+      combine: true
+      impact: Customers wait for the shop's pages.
     tests:
       - name: every page is slow for an hour
         traffic: 3000/m

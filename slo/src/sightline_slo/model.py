@@ -332,6 +332,8 @@ class Slo:
         tagged_services: see `service_tags`; empty for `service`.
         name_suffix: the environment, which the generated names in Datadog contain; empty if there is only one.
         skipped_tests: the number of tests that are for other environments.
+        combine: whether one Datadog monitor pages for all paging windows.
+        impact: what users suffer while the budget burns; empty for a generated sentence.
     """
 
     service: str
@@ -365,6 +367,8 @@ class Slo:
     tagged_services: tuple[str, ...] = ()
     name_suffix: str = ""
     skipped_tests: int = 0
+    combine: bool = False
+    impact: str = ""
 
     @property
     def service_tags(self) -> tuple[str, ...]:

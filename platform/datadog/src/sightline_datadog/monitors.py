@@ -9,7 +9,14 @@ from dataclasses import dataclass, field
 from typing import Any
 
 PAGE_PRIORITY, TICKET_PRIORITY = 1, 3
+RENOTIFY_MINUTES = 60
+MAX_COMPOSITE_PARTS = 10
+COMBINED_PAGE = "alerting.combine:true"
+"""The tag of the composite monitor that pages for all paging windows of an SLO."""
+WINDOW_PART = "part:window"
+"""The tag of a window's monitor, if such a composite monitor pages in its place."""
 
+_PARTS = frozenset({"part:burn", "part:events", "part:failures", WINDOW_PART})
 _CHECK_RUNS = re.compile(r"\.last\((\d+)\)\.count_by_status\(\)$")
 _TYPES_BY_FUNCTION = {"logs": "log alert", "burn_rate": "slo alert", "error_budget": "slo alert"}
 
@@ -22,7 +29,7 @@ def build_monitor(
     The query is on metrics, logs or an SLO and ends with a space and its threshold; or it comes from
     `build_check_query`; or it combines references such as `${monitor:key}`.
     """
-    if query.startswith("${monitor:"):
+    if query.lstrip("(").startswith("${monitor:"):
         kind = "composite"
     elif runs := _CHECK_RUNS.search(query):
         kind = "service check"
@@ -34,6 +41,24 @@ def build_monitor(
     if priority is not None:
         body["priority"] = priority
     return body | {"options": dict(options)}
+
+
+def is_part(tags: Iterable[str]) -> bool:
+    """Whether these are the tags of a monitor that is only a condition of an alert, and is meant to notify nobody."""
+    return not _PARTS.isdisjoint(tags)
+
+
+def find_slo_tags(body: Mapping[str, Any] | None, role: str) -> frozenset[str]:
+    """Return the tags that name a monitor's SLO, if it has the tag `role`, such as `COMBINED_PAGE`; otherwise none."""
+    tags = (body or {}).get("tags") or ()
+    return frozenset(tag for tag in tags if str(tag).startswith("slo:")) if role in tags else frozenset()
+
+
+def explain_refusal(body: Mapping[str, Any] | None, why: str) -> str:
+    """Return why Datadog refused an object; for a combined page, with the field that avoids it."""
+    if why and find_slo_tags(body, COMBINED_PAGE):
+        return f"(without `alerting.combine`, each window pages and this monitor is not needed) {why}"
+    return why
 
 
 def build_check_query(check: str, scope: str, failures: int) -> str:
@@ -78,7 +103,7 @@ class RunbookMonitor:
         if self.alert_on_no_data:
             options["on_missing_data"] = "show_and_notify_no_data"
         if self.page:
-            options |= {"renotify_interval": 60, "renotify_statuses": ["alert", "no data"]}
+            options |= {"renotify_interval": RENOTIFY_MINUTES, "renotify_statuses": ["alert", "no data"]}
         paragraphs = (self.summary, f"Runbook: {runbook_url}", " ".join(notify))
         body = build_monitor(
             f"{subject}: {self.title}",

@@ -22,6 +22,7 @@ from sightline_datadog.project_documents import find_declared, find_takeovers, k
 from sightline_datadog.references import references
 from sightline_datadog.reports.formats import PlanReport
 from sightline_datadog.sync import snapshot
+from sightline_datadog.sync.combined_pages import ROUTING_KINDS, check_pages_remain, check_routing, list_pages
 from sightline_datadog.sync.deletion_guard import (
     check_deletions,
     check_empty_lists,
@@ -104,14 +105,19 @@ def _add_losses(planned: Plan, request: PushRequest, remote: Sequence[RemoteObje
     known = {*request.kinds, *(existing.kind for existing in remote)}
     objects = list(remote)
     unread = []
-    for kind in DEPENDENT_KINDS if may_lose(planned) else ():
+    needed: Sequence[Kind] = ()
+    if may_lose(planned):
+        needed = DEPENDENT_KINDS
+    elif list_pages(planned, remote):
+        needed = ROUTING_KINDS
+    for kind in needed:
         try:
             objects += [] if kind in known else session.read([], [kind], request.project)
         except SightlineError as error:
             unread.append(
                 Diagnostic.warning(LOSS, f"lost {kind.plural} are not named: {error.message}", fix=error.help)
             )
-    return _with(planned, [*find_losses(planned, objects), *unread])
+    return _with(planned, [*find_losses(planned, objects), *check_routing(planned, objects), *unread])
 
 
 def validate_plan(planned: Plan, request: PushRequest, session: Session) -> Plan:
@@ -178,7 +184,7 @@ def build_offline_plan(request: PushRequest, taken: Snapshot) -> Plan:
             help=f"take a new one with `{_snapshot_command(request)}`",
         )
     planned = _plan_in_scope(hidden, taken.objects)
-    return _with(planned, find_losses(planned, taken.objects))
+    return _with(planned, [*find_losses(planned, taken.objects), *check_routing(planned, taken.objects)])
 
 
 def _plan_in_scope(request: PushRequest, remote: Sequence[RemoteObject]) -> Plan:
@@ -254,6 +260,7 @@ def _compare(request: PushRequest, remote: Sequence[RemoteObject]) -> Plan:
     if request.no_delete:
         planned = leave_deletions(planned)
     problems = [*_check_deletions(planned, request, remote, own), *report_foreign(foreign, documents, repository)]
+    problems += check_pages_remain(planned, _list_owned(request, remote))
     # Whoever references objects of another kind knows that they are declared elsewhere.
     referenced = {kind for document in documents for kind, _ in references(document.body)}
     kinds = set(request.others) - set(request.kinds) - referenced

@@ -52,6 +52,7 @@ def losses(slo: Slo) -> Iterator[Loss]:
         (slo.by, "grouping by labels"),
         (slo.budget_alert, "alerts on the used error budget"),
         (slo.traffic_alert, "alerts on missing traffic"),
+        (slo.combine, "`alerting.combine`"),
         (slo.averaged, "averaged budgets"),
         (slo.owner, "owners"),
         (alerted and any(alert.notify for alert in alerts), "the handles in `notify`"),

@@ -11,7 +11,7 @@ from sightline_slo.backends.prometheus import maintenance
 from sightline_slo.backends.prometheus.label_conflicts import PREFIX, find_overwritten
 from sightline_slo.backends.prometheus.rules import labels
 from sightline_slo.checks.alerts import TEMPLATE_HELP, find_bad_templates
-from sightline_slo.model import Backend, Events, Maintenance, Monitors, Ratio, Slo, TimeSlice, Window
+from sightline_slo.model import Backend, Events, Maintenance, Monitors, Ratio, Severity, Slo, TimeSlice, Window
 from sightline_slo.windows import DATADOG, catalogues
 from sightline_slo.windows.notation import format_window
 
@@ -87,6 +87,12 @@ def datadog_windows(slo: Slo) -> tuple[Window, ...]:
     """Return the alert windows within Datadog's limits, without duplicates and those that cannot fire."""
     shortened = dict.fromkeys(_shorten(slo, window) for window in slo.alerting_windows)
     return tuple(window for window in shortened if slo.is_reachable(window))
+
+
+def combined_windows(slo: Slo) -> tuple[Window, ...]:
+    """Return the windows for which a composite monitor pages. A single paging window needs none."""
+    paging = tuple(window for window in datadog_windows(slo) if window.severity is Severity.PAGE) if slo.combine else ()
+    return paging if len(paging) > 1 else ()
 
 
 def _shorten(slo: Slo, window: Window) -> Window:

@@ -9,8 +9,9 @@ from typing import Any
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.sync.metric_tags import new_configuration
 from sightline_slo.backends.datadog.documents import documents
-from sightline_slo.backends.output import Output, to_json
-from sightline_slo.model import Backend, Spec
+from sightline_slo.backends.output import Loss, Output, to_json
+from sightline_slo.backends.support import combined_windows
+from sightline_slo.model import Backend, Slo, Spec
 
 _SLO, _MONITOR = "datadog_service_level_objective", "datadog_monitor"
 _METRIC, _CORRECTION = "datadog_metric_tag_configuration", "datadog_slo_correction"
@@ -116,4 +117,11 @@ def _name(key: str) -> str:
     return name if name[0].isalpha() else f"_{name}"
 
 
-OUTPUT = Output(Backend.DATADOG, _files, _text)
+def _losses(slo: Slo) -> list[Loss]:
+    """Terraform updates the parts before it creates their composite monitor, and deletes that before it does."""
+    if not combined_windows(slo):
+        return []
+    return [Loss("the order of changes that keeps it paging while `alerting.combine` is turned on or off")]
+
+
+OUTPUT = Output(Backend.DATADOG, _files, _text, _losses)

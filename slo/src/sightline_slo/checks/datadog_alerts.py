@@ -7,10 +7,13 @@ from collections.abc import Iterator, Mapping
 from sightline_core.diagnostics import Severity
 from sightline_core.durations import format_duration
 from sightline_core.rules import Finding, rule
+from sightline_datadog.monitors import MAX_COMPOSITE_PARTS
 from sightline_slo import model
-from sightline_slo.model import Alert, Backend, Slo
+from sightline_slo.backends.support import combined_windows
+from sightline_slo.model import Alert, AlertMonitor, Backend, Slo
 
 _HOUR_S = 3600
+_NOTIFYING_OPTIONS = ("renotify_", "escalation_message", "notify_no_data", "notification_preset_name", "silenced")
 
 
 @rule(
@@ -34,9 +37,39 @@ def check_page_recipients(slo: Slo, _firsts: Mapping[str, Slo]) -> Iterator[Find
     windows = {f"{window.severity}-{window.name}": window for window in slo.alerting_windows}
     alerts = {**windows, "budget": slo.budget_alert, "traffic": slo.traffic_alert}
     addressed = {name for name, monitor in slo.monitors.items() if handles(monitor.message or "")}
+    if slo.combine and "page" in addressed:
+        addressed |= windows.keys()
     if any(alert and alert.severity is page and name not in addressed for name, alert in alerts.items()):
         fix = 'add `notify: ["@pagerduty-NAME"]` to `alerting:`; in `openslo/v1`, add `notificationTargets`'
         yield Finding(f"the page of `{slo.name}` names nobody to notify", slo.places.name, help=fix)
+
+
+@rule(
+    "SLO050",
+    "windows that cannot be combined",
+    "With `alerting.combine`, one composite monitor pages for all paging windows. Datadog allows it ten parts, and a "
+    "guard makes two or three of each window. The windows' own monitors notify nobody, so a message, a priority or an "
+    "option for notifications does not belong to them.",
+    fix="Use fewer paging windows, and move texts and options to `monitors.page`; or remove `alerting.combine`.",
+)
+def check_combined_page(slo: Slo, _firsts: Mapping[str, Slo]) -> Iterator[Finding]:
+    """Count the parts, and report what `monitors:` gives to windows that no longer notify."""
+    windows = combined_windows(slo) if Backend.DATADOG in slo.sli else ()
+    if not windows:
+        return
+    minimums = [count for count in (slo.guard.min_events, slo.guard.min_failures) if count is not None]
+    each = 1 + len(minimums)
+    if len(windows) * each > MAX_COMPOSITE_PARTS:
+        message = f"`alerting.combine` needs {len(windows) * each} parts, but Datadog allows {MAX_COMPOSITE_PARTS}"
+        fix = f"use at most {MAX_COMPOSITE_PARTS // each} paging windows, or remove `alerting.combine`"
+        yield Finding(message, slo.places.windows or slo.places.name, help=fix)
+    for name in (f"{window.severity}-{window.name}" for window in windows):
+        own = slo.monitors.get(name, AlertMonitor())
+        fields = [field for field in ("message", "priority") if getattr(own, field)]
+        fields += [option for option in own.options if option.startswith(_NOTIFYING_OPTIONS)]
+        if fields:
+            message = f"with `alerting.combine`, `{name}` notifies nobody, but it has `{'`, `'.join(fields)}`"
+            yield Finding(message, slo.places.name, help="move that to `page` in `monitors:`")
 
 
 @rule(
@@ -87,8 +120,6 @@ def _texts(slo: Slo, alert: Alert) -> Iterator[tuple[str, str]]:
     yield "runbook", slo.runbook or ""
     if slo.traffic_alert is not None:
         yield "runbook of `expect_traffic`", slo.traffic_alert.runbook or ""
-    if slo.guard.is_set:
-        yield "name of the alerts", slo.alert_name  # in the messages of the composite monitor's parts
 
 
 def _problems(text: str, alert: Alert) -> Iterator[tuple[str, str]]:

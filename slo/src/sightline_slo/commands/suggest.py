@@ -36,6 +36,7 @@ if TYPE_CHECKING:
 )
 @click.option("--operation", help="Operation to measure, such as flask.request. Default: the entry operation.")
 @click.option("--notify", multiple=True, metavar="@HANDLE", help="Whom the alerts notify. Repeatable.")
+@click.option("--combine", is_flag=True, help="Let one monitor page for all paging windows of an SLO.")
 @click.option(
     "-o",
     "--out",
@@ -49,12 +50,13 @@ def command(
     env: str | None,
     operation: str | None,
     notify: tuple[str, ...],
+    combine: bool,
     out: Path | None,
     as_json: bool,
 ) -> int:
     """Print or write the specs, and say what was skipped."""
     from sightline_datadog.session import open_session
-    from sightline_slo.suggestions.env_handles import limit_handles, list_paging
+    from sightline_slo.suggestions.env_handles import Routing, list_paging, route_alerts
     from sightline_slo.suggestions.services import suggest
 
     console = Console.detect()
@@ -74,10 +76,11 @@ def command(
         env_variable=tag in tags,
         tell=session.tell,
     )
-    if tag in tags:
-        specs = (replace(spec, text=limit_handles(spec.text, notify, tags)) for spec in result.specs)
-        result = replace(result, specs=tuple(specs))
-    elif project is not None and result.specs:
+    routing = Routing(notify, combine=combine)
+    envs = tags if tag in tags else []
+    specs = (replace(spec, text=route_alerts(spec.text, routing, envs)) for spec in result.specs)
+    result = replace(result, specs=tuple(specs))
+    if not envs and project is not None and result.specs:
         why = "it is not the `${env}` of an environment" if tags else "no environment sets it for their folder"
         console.warn(f"the specs have env:{result.env} in place of `${{env}}`, because {why} in {project.file}")
     written = [] if out is None else [str(path) for spec in result.specs if (path := _save_spec(spec, out, console))]

@@ -9,11 +9,13 @@ from typing import TYPE_CHECKING, Any
 from sightline_core.durations import format_duration, parse_seconds
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.evaluate.message_handles import handles
+from sightline_datadog.monitors import COMBINED_PAGE, RENOTIFY_MINUTES, WINDOW_PART
 from sightline_datadog.normalise import normalise
 from sightline_datadog.normalise.common import without
 from sightline_datadog.ownership import without_mark
 from sightline_datadog.query import parse_monitor_query, tree
 from sightline_datadog.schema.findings import validate_document
+from sightline_slo.backends.datadog.messages import UNKNOWN_IMPACT
 from sightline_slo.backends.datadog.monitors import PRIORITY
 from sightline_slo.backends.output import plain
 from sightline_slo.importer.spec_writer import non_empty, slug
@@ -27,7 +29,7 @@ if TYPE_CHECKING:
 
 _PART = re.compile(r"-(burn|events|failures)$")
 _COUNTS = {"events": "min_events", "failures": "min_failures"}
-_GENERATED_TAGS = ("severity:", "sightline_key:", "sightline_project:", "part:")
+_GENERATED_TAGS = ("severity:", "sightline_key:", "sightline_project:", "part:", COMBINED_PAGE)
 """Tags that a push adds to monitors."""
 _DAY_S = 86_400
 
@@ -98,9 +100,19 @@ def alerts(monitors: Sequence[RemoteObject], key: str, period: str, slo: RemoteO
         if monitor.mark is None:
             ids[name] = monitor.id
     alerting = _alerting(notifying, key, slo, {severity for severity, _ in windows}, notes)
-    alerting |= non_empty(budget_alert=budget)
+    combine = any(COMBINED_PAGE in monitor.tags for monitor in monitors)
+    alerting |= non_empty(budget_alert=budget, combine=combine or None, impact=_read_impact(monitors, key))
     fields = non_empty(windows=_without_defaults(list(windows.values()), period), guard=guard, alerting=alerting)
     return Alerts(fields | non_empty(expect_traffic=traffic, monitors=non_empty(**own)), ids, notes)
+
+
+def _read_impact(monitors: Sequence[RemoteObject], key: str) -> str:
+    """Return the first line of a generated burn-rate alert, unless it is the one that any SLI gets."""
+    pattern = rf"\{{\{{#is_alert\}}\}}\n(.+)\n{re.escape(key)} burns its"
+    for monitor in monitors:
+        if monitor.mark is not None and (found := re.match(pattern, str(monitor.body.get("message")))):
+            return "" if found[1].endswith(UNKNOWN_IMPACT) else found[1]
+    return ""
 
 
 def _expect_traffic(monitor: RemoteObject, key: str, within_s: int, severity: str) -> dict[str, Any]:
@@ -125,6 +137,10 @@ def _read_own(monitor: RemoteObject, key: str, severity: str, *, is_part: bool) 
     is_traffic = monitor.mark is not None and monitor.mark.key == f"{key}-traffic"
     # A push keeps mutes, and `expect_traffic` sets the other two.
     options = without(options, ("silenced", *(("require_full_window", "evaluation_delay") if is_traffic else ())))
+    if COMBINED_PAGE in monitor.tags:
+        generated = {"renotify_interval": RENOTIFY_MINUTES, "renotify_statuses": ["alert"]}
+        options = {"renotify_interval": 0} | options
+        options = {name: value for name, value in options.items() if (name, value) not in generated.items()}
     own = non_empty(warning=warning and plain(warning), options=options | non_empty(thresholds=non_empty(**thresholds)))
     if unusual := re.fullmatch(r"burn_rate.*(>=).*|error_budget.*(>)[^=]*", str(monitor.body.get("query")), re.DOTALL):
         own["comparator"] = unusual[1] or unusual[2]
@@ -133,6 +149,8 @@ def _read_own(monitor: RemoteObject, key: str, severity: str, *, is_part: bool) 
     texts: dict[str, Any] = {}
     if monitor.mark is None or not re.search(rf": {re.escape(key)} (burns its|has used|has no traffic)", monitor.title):
         texts["name"] = monitor.title
+    if WINDOW_PART in monitor.tags:
+        return texts | own
     if not _has_generated_message(monitor, key):
         texts["message"] = without_mark(str(monitor.body.get("message") or "")).strip()
     if (priority := monitor.body.get("priority")) != PRIORITY[Severity(severity)]:
@@ -141,7 +159,7 @@ def _read_own(monitor: RemoteObject, key: str, severity: str, *, is_part: bool) 
 
 
 def _has_generated_message(monitor: RemoteObject, key: str) -> bool:
-    pattern = rf"\{{\{{#is_alert\}}\}}\s*{re.escape(key)} (burns its|has used|has counted)"
+    pattern = rf"\{{\{{#is_alert\}}\}}\s*(.+\n)?{re.escape(key)} (burns its|has used|has counted)"
     return monitor.mark is not None and bool(re.match(pattern, str(monitor.body.get("message"))))
 
 
@@ -211,7 +229,7 @@ def _alerting(
 ) -> dict[str, Any]:
     """Return `alerting:` without the budget alert, from the monitors that notify, by severity."""
     alerting: dict[str, Any] = {}
-    titles = [monitors[0].title for monitors in notifying.values() if f": {key} " in monitors[0].title]
+    titles = [monitor.title for monitors in notifying.values() for monitor in monitors if f": {key} " in monitor.title]
     name = titles[0].partition(f": {key} ")[0] if titles else ""
     if name and not key.endswith(f"-{name}"):
         alerting["name"] = name

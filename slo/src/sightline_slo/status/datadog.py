@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.documents import Kind
 from sightline_datadog.evaluate.metric_slo import TIMEFRAMES
+from sightline_datadog.monitors import COMBINED_PAGE, WINDOW_PART, is_part
 from sightline_datadog.ownership import read_mark, read_tags
 from sightline_datadog.query import parse_monitor_query, tree
 from sightline_datadog.sync.responses import extract
@@ -26,7 +27,6 @@ MONITOR_PAGE_SIZE = 1000
 STATES = {"ok": State.OK, "warning": State.WARNING, "breached": State.BREACHED, "no_data": State.NO_DATA}
 NO_EVENTS = "The denominator is zero valued"
 """The error by which Datadog says that an SLO had no events."""
-_GUARD_PARTS = frozenset({"part:burn", "part:events", "part:failures"})
 Triggered = dict[str | tuple[str, str], tuple[TriggeredAlert, ...]]
 """Alerts by the ID of their SLO, or by its project and key: the query of a monitor on traffic names no SLO."""
 
@@ -109,13 +109,17 @@ def _primary(slo: Mapping[str, Any]) -> Mapping[str, Any]:
 
 
 def _read_triggered(transport: Transport) -> Triggered:
-    """Return the triggered alerts; of composite monitors only the whole, not its parts."""
+    """Return the triggered alerts; of a guarded alert only the whole, not its parts.
+
+    Of a combined page these are its windows, because the page keeps its last state when they have no data.
+    """
     monitors = _read_monitors(transport)
     slo_ids = {str(monitor["id"]): slo_id for monitor in monitors if (slo_id := _slo_id(monitor)) is not None}
     triggered: Triggered = {}
     for monitor in monitors:
         tags = tuple(map(str, monitor.get("tags") or ()))
-        if monitor.get("overall_state") != "Alert" or not _GUARD_PARTS.isdisjoint(tags):
+        is_guard = is_part(tags) and WINDOW_PART not in tags
+        if monitor.get("overall_state") != "Alert" or is_guard or COMBINED_PAGE in tags:
             continue
         is_composite = monitor.get("type") == "composite"
         parts = re.findall(r"\d+", str(monitor.get("query"))) if is_composite else [str(monitor["id"])]

@@ -1,7 +1,10 @@
-"""Keeps the alerts of a generated spec from notifying production's handles in other environments."""
+"""Writes whom the alerts of a generated spec notify. Other environments do not get production's handles."""
 
 from __future__ import annotations
 
+import re
+import textwrap
+from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from sightline_core.yaml_writer import format_list, format_string
@@ -10,22 +13,54 @@ from sightline_slo.suggestions.discovery import is_production
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
+_NOTIFY_LINE = re.compile(r"^( +)(?:# )?notify: .*$", re.MULTILINE)
+
+
+@dataclass(frozen=True, slots=True)
+class Routing:
+    """The handles of all alerts, those that pages and tickets have instead, and `alerting.combine`."""
+
+    notify: Sequence[str] = ()
+    pages: Sequence[str] = ()
+    tickets: Sequence[str] = ()
+    combine: bool = False
+
+    @property
+    def handles(self) -> dict[str, Sequence[str]]:
+        """The lists that are not empty, by the names of their variables."""
+        lists = {"handles": self.notify, "page_handles": self.pages, "ticket_handles": self.tickets}
+        return {name: handles for name, handles in lists.items() if handles}
+
 
 def list_paging(envs: Sequence[str]) -> list[str]:
     """Return the values of the tag `env` that are named like production, else the first."""
     return list(dict.fromkeys(filter(is_production, envs))) or list(envs[:1])
 
 
-def limit_handles(spec: str, notify: Sequence[str], envs: Sequence[str]) -> str:
-    """Return the text of a generated spec, whose handles only apply to `list_paging(envs)`."""
+def route_alerts(spec: str, routing: Routing, envs: Sequence[str] = ()) -> str:
+    """Return the text of a generated spec with a routing, whose handles only apply to `list_paging(envs)`."""
     paging = list_paging(envs)
-    if not notify or set(paging) == set(envs):
-        return spec
-    lines = [
-        "vars:",
-        '  handles: ""  # other environments notify nobody',
-        "env_vars:",
-        *(f"  {format_string(env)}: {{handles: {format_string(' '.join(notify))}}}" for env in paging),
-    ]
-    spec = spec.replace(f"notify: {format_list(notify)}", 'notify: ["${handles}"]')
-    return spec.replace("\nslos:\n", "\n".join(["", *lines, "slos:", ""]), 1)
+    lists = {name: format_list(handles) for name, handles in routing.handles.items()}
+    if lists and set(paging) != set(envs):
+        values = ", ".join(f"{name}: {format_string(' '.join(handles))}" for name, handles in routing.handles.items())
+        head = [
+            "vars:",
+            *(f'  {name}: ""  # other environments notify nobody' for name in lists),
+            "env_vars:",
+            *(f"  {format_string(env)}: {{{values}}}" for env in paging),
+        ]
+        spec = spec.replace("\nslos:\n", "\n".join(["", *head, "slos:", ""]), 1)
+        lists = {name: f'["${{{name}}}"]' for name in lists}
+    fields = [f"notify: {lists['handles']}"] if routing.notify else []
+    if routing.pages:
+        fields.append(f"page_alert:\n  notify: {lists['page_handles']}")
+    if routing.tickets:
+        fields.append(f"ticket_alert:\n  notify: {lists['ticket_handles']}")
+    if routing.combine:
+        fields.append("combine: true  # one page for all paging windows")
+
+    def write(line: re.Match[str]) -> str:
+        hint = [] if lists else [line[0]]
+        return "\n".join([*hint, *(textwrap.indent(field, line[1]) for field in fields)])
+
+    return _NOTIFY_LINE.sub(write, spec)

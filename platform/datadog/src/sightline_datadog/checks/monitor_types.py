@@ -8,13 +8,13 @@ from sightline_core.rules import rule
 from sightline_datadog.checks import RuleProblem
 from sightline_datadog.document_fields import DocumentIndex, find_referenced, monitor_query, options
 from sightline_datadog.documents import Document, Kind
+from sightline_datadog.monitors import MAX_COMPOSITE_PARTS
 from sightline_datadog.query import tree
 from sightline_datadog.query.alert_nodes import Composite, ServiceCheck
 from sightline_datadog.query.monitor import window_seconds
 
 _QUERY = ("query",)
 _WINDOWS = ("options", "threshold_windows")
-MAX_COMPOSITE_PARTS = 10
 
 
 @rule(

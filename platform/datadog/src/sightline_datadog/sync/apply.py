@@ -11,6 +11,7 @@ from sightline_core.errors import SightlineError
 from sightline_core.plan.apply import Outcome, apply_levels
 from sightline_core.plan.changes import Action
 from sightline_datadog.documents import Kind
+from sightline_datadog.monitors import explain_refusal
 from sightline_datadog.normalise.common import without
 from sightline_datadog.ownership import Mark
 from sightline_datadog.references import Address, references, resolve
@@ -76,7 +77,7 @@ class _Run:
     writer: Writer
     ids: dict[Address, str]
     outcomes: list[Outcome[Change]] = field(default_factory=list)
-    refused: bool = False
+    failed: frozenset[Address] = frozenset()
     blocked: Mapping[str, str] = field(default_factory=dict)
 
     def levels(self) -> Iterator[list[Change]]:
@@ -85,8 +86,8 @@ class _Run:
             self.plan.pending, lambda change: (change.action is Action.DELETE, change.level)
         ):
             changes = list(level)
-            self.refused = any(outcome.error for outcome in self.outcomes)
-            self.blocked = {} if self.refused else _find_undeletable(self.transport, changes)
+            self.failed = frozenset((done.change.kind, done.change.key) for done in self.outcomes if done.error)
+            self.blocked = {} if self.failed else _find_undeletable(self.transport, changes)
             yield changes
             for outcome in self.outcomes:
                 change = outcome.change
@@ -100,7 +101,7 @@ class _Run:
         return outcome
 
     def _delete(self, change: Change) -> Outcome[Change]:
-        if self.refused:
+        if self.failed:
             return Outcome(change, "not deleted, because an earlier change failed", change.id)
         identity = str(change.id)
         if reason := self.blocked.get(f"{change.kind}/{identity}"):
@@ -110,6 +111,8 @@ class _Run:
         return Outcome(change, "" if done else describe_refusal(answer), identity)
 
     def _write(self, change: Change) -> Outcome[Change]:
+        if (Kind.MONITOR, change.after) in self.failed:
+            return Outcome(change, f"left as it is, because monitor {change.after} failed", change.id)
         body = resolve(change.body, self.ids)
         if unresolved := references(body):
             kind, key = unresolved[0]
@@ -118,9 +121,9 @@ class _Run:
             return self._metric(change, body)
         if change.id is not None:
             answer = self.writer.send(ENDPOINTS[change.kind].update(change.id, body), _what(change))
-            return Outcome(change, "" if answer.ok else describe_refusal(answer), change.id)
+            return Outcome(change, "" if answer.ok else explain_refusal(body, describe_refusal(answer)), change.id)
         created_id, refusal = self.writer.create(Mark(self.plan.project, change.kind, change.key), body)
-        return Outcome(change, refusal, created_id or None)
+        return Outcome(change, explain_refusal(body, refusal), created_id or None)
 
     def _metric(self, change: Change, body: Mapping[str, Any]) -> Outcome[Change]:
         """Create or update the configuration of a metric. A conflict means that an earlier attempt created it."""

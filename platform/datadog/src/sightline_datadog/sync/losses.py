@@ -12,6 +12,7 @@ from sightline_core.lookup_indexes import group_by
 from sightline_core.plan.changes import Action
 from sightline_core.quantities import count_of
 from sightline_datadog.documents import Kind, list_contents
+from sightline_datadog.monitors import WINDOW_PART, find_slo_tags
 from sightline_datadog.sync.managed_objects import bare_title
 from sightline_datadog.sync.plan import COPY
 
@@ -109,6 +110,8 @@ def _find_lost_matches(
         (change, set(existing.tags), set((change.body or {}).get("tags") or ()))
         for existing, change in changed
         if change.kind is Kind.MONITOR and change.action is Action.UPDATE
+        # The combined page has the tags that its part loses.
+        if not find_slo_tags(change.body, WINDOW_PART)
     ]
     for existing in untouched:
         if existing.kind not in {Kind.DOWNTIME, Kind.NOTIFICATION_RULE}:

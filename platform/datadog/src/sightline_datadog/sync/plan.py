@@ -10,6 +10,7 @@ from sightline_core.lookup_indexes import group_by
 from sightline_core.plan import changes as core
 from sightline_core.plan.changes import Action
 from sightline_datadog.documents import Document, Kind
+from sightline_datadog.monitors import COMBINED_PAGE, WINDOW_PART, find_slo_tags
 from sightline_datadog.normalise.comparison import diff
 from sightline_datadog.ownership import Mark, marked
 from sightline_datadog.references import Address, check_references, resolve
@@ -52,6 +53,7 @@ class Change(core.Change):
         level: changes of the same level do not depend on each other.
         unknown: remote fields that are not in Datadog's specification. Those that an update loses are in `fields`.
         project: the project name that owns it, in a plan of several.
+        after: the key of a monitor whose change must succeed first; otherwise this one is not made.
     """
 
     kind: Kind
@@ -62,6 +64,7 @@ class Change(core.Change):
     level: int = 0
     unknown: tuple[str, ...] = ()
     project: str = ""
+    after: str = ""
 
     @property
     def label(self) -> str:
@@ -153,6 +156,7 @@ def plan(
                 problems += check_gate(document, existing, inventory)
             reason = _explain_rename(existing, Mark(project, *address))
             changes.append(replace(change, reason=reason, level=levels[address]))
+    changes = _wait_for_pages(changes)
     declared = {document.address for document in desired}
     gone = [
         owned
@@ -168,6 +172,19 @@ def plan(
         if copy.mark and copy.mark.project == project and copy.kind in managed_kinds
     ]
     return Plan(tuple(changes), project, tuple(ids.items()), problems=tuple(problems))
+
+
+def _wait_for_pages(changes: Sequence[Change]) -> list[Change]:
+    """Return the changes with the updates of a combined page's parts after that page, since they lose their handles."""
+    pages = {slo: change for change in changes if (slo := find_slo_tags(change.body, COMBINED_PAGE))}
+    ordered = []
+    for change in changes:
+        page = pages.get(find_slo_tags(change.body, WINDOW_PART))
+        if page is not None and change.action is Action.UPDATE:
+            ordered.append(replace(change, level=page.level + 1, after=page.key))
+        else:
+            ordered.append(change)
+    return sorted(ordered, key=lambda change: change.level)
 
 
 def _explain_replacement(body: Mapping[str, Any], old: Sequence[RemoteObject]) -> str:

@@ -76,6 +76,8 @@ def _from_change(change: Change) -> dict[str, Any]:
     }
     if change.reason:
         data["reason"] = change.reason
+    if change.after:
+        data["after"] = change.after
     if change.unknown:
         data["unknown"] = list(change.unknown)
     if change.action is not Action.KEEP:
@@ -96,6 +98,7 @@ def _to_change(data: Mapping[str, Any]) -> Change:
         read=data.get("read", ""),
         level=data["level"],
         unknown=tuple(data.get("unknown", ())),
+        after=data.get("after", ""),
     )
 
 

@@ -13,6 +13,7 @@ from sightline_core.plan.changes import Action
 from sightline_core.progress import Progress
 from sightline_core.quantities import count_of
 from sightline_datadog.documents import Document, Kind
+from sightline_datadog.monitors import explain_refusal
 from sightline_datadog.references import references, resolve
 from sightline_datadog.sync.remote import WORKERS
 
@@ -56,7 +57,9 @@ def validate_monitors(plan: Plan, documents: Sequence[Document], session: Sessio
     refusals, failures = _request_validation(ready, session)
     places = {document.key: document for document in documents if document.kind is Kind.MONITOR}
     problems = [
-        Diagnostic.error(REFUSED, f"Datadog refuses monitor {key}: {why}", places[key].span)
+        Diagnostic.error(
+            REFUSED, f"Datadog refuses monitor {key}: {explain_refusal(places[key].body, why)}", places[key].span
+        )
         for key, why in refusals.items()
     ]
     url = page(NOT_VALIDATED)

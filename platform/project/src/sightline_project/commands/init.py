@@ -32,15 +32,18 @@ from sightline_project.scaffold import (
     start_project,
     to_name,
 )
-from sightline_slo.suggestions.env_handles import limit_handles, list_paging
+from sightline_slo.suggestions.env_handles import Routing, list_paging, route_alerts
 
 DEFAULT_OPERATION = "http.request"
 _TAG = (r"[A-Za-z0-9][A-Za-z0-9_./:-]{0,99}", "use up to 100 letters, digits and _ . / : -")
+_HANDLE = (r"@[\w.+/@#-]+", "use a handle such as @slack-ops")
 _FORMS = {
     "service": _TAG,
     "env": _TAG,
     "operation": (rf"(?!trace\.){_TAG[0]}", "use the name of the spans, such as flask.request"),
-    "notify": (r"@[\w.+/@#-]+", "use a handle such as @slack-ops"),
+    "notify": _HANDLE,
+    "notify_pages": _HANDLE,
+    "notify_tickets": _HANDLE,
 }
 
 
@@ -55,6 +58,9 @@ _FORMS = {
     "--env", multiple=True, metavar="NAME", help="An environment. Repeatable. Default: prod, or as discovered."
 )
 @click.option("--notify", multiple=True, metavar="@HANDLE", help="Whom the alerts notify. Repeatable.")
+@click.option("--notify-pages", multiple=True, metavar="@HANDLE", help="Whom pages notify instead. Repeatable.")
+@click.option("--notify-tickets", multiple=True, metavar="@HANDLE", help="Whom tickets notify instead. Repeatable.")
+@click.option("--combine", is_flag=True, help="Let one monitor page for all paging windows of an SLO.")
 @click.option(
     "--operation", metavar="NAME", help=f"The name of the entry spans. Default: {DEFAULT_OPERATION}, or as discovered."
 )
@@ -68,8 +74,7 @@ def command(name: str | None, *, discover: bool, as_json: bool, **answers: Any) 
         console.note(f"{project.file} exists; to add a service, use --service or --discover")
         return _write({project.file: project.text}, console, as_json=as_json)
     if not (discover or answers["service"] or as_json) and sys.stdin and sys.stdin.isatty() and console.interactive:
-        answers["service"] = (click.prompt("Service", default=folder, err=True),)
-        answers["notify"] = answers["notify"] or click.prompt("Notify (@handle)", default="", err=True).split()
+        _ask(answers, folder)
     _validate(answers)
     environments = list(dict.fromkeys(answers["env"]))
     source = next(iter(list_paging(environments)), None)
@@ -87,11 +92,11 @@ def command(name: str | None, *, discover: bool, as_json: bool, **answers: Any) 
         services = [
             describe_service(service, operation, notify, environments) for service in answers["service"] or (folder,)
         ]
-    services = [replace(service, spec=limit_handles(service.spec, notify, environments)) for service in services]
-    if services and notify and (quiet := sorted(set(environments) - set(list_paging(environments)))):
-        console.note(f"the alerts of {', '.join(quiet)} notify nobody; `env_vars` in the specs has the handles")
+    routing = Routing(notify, answers["notify_pages"], answers["notify_tickets"], answers["combine"])
+    services = [replace(service, spec=route_alerts(service.spec, routing, environments)) for service in services]
     files: dict[Path, str] = {}
     if services:
+        _explain_routing(routing, environments, console)
         if project is None:
             is_named = len(services) == 1 and (discover or answers["service"])
             project = start_project(name or (services[0].name if is_named else name_project()), environments)
@@ -104,6 +109,26 @@ def command(name: str | None, *, discover: bool, as_json: bool, **answers: Any) 
     if services:
         console.note("next: `sightline check`, then `sightline doctor` to see that the queries have data")
     return code
+
+
+def _ask(answers: dict[str, Any], folder: str) -> None:
+    answers["service"] = (click.prompt("Service", default=folder, err=True),)
+    if not (answers["notify"] or answers["notify_pages"]):
+        answers["notify"] = click.prompt("Notify (@handle)", default="", err=True).split()
+        if answers["notify"] and not answers["notify_tickets"]:
+            answers["notify_tickets"] = click.prompt("For tickets, notify instead", default="", err=True).split()
+
+
+def _explain_routing(routing: Routing, environments: list[str], console: Console) -> None:
+    if not routing.handles:
+        return
+    if quiet := sorted(set(environments) - set(list_paging(environments))):
+        console.note(f"the alerts of {', '.join(quiet)} notify nobody; `env_vars` in the specs has the handles")
+    for kind, handles in (("pages", routing.pages), ("tickets", routing.tickets)):
+        if not (handles or routing.notify):
+            console.note(f"{kind} notify nobody, because there is no --notify or --notify-{kind}")
+    if routing.notify and not (routing.pages or routing.tickets):
+        console.note("tickets notify the same handles as pages; `ticket_alert.notify` in the specs separates them")
 
 
 def _load_existing() -> Project | None:
@@ -122,7 +147,7 @@ def _validate(answers: dict[str, Any]) -> None:
         given = answers[option]
         for value in (given,) if isinstance(given, str) else given or ():
             if not re.fullmatch(pattern, value):
-                raise click.BadParameter(f"{value!r}: {fix}", param_hint=f"--{option}")
+                raise click.BadParameter(f"{value!r}: {fix}", param_hint=f"--{option.replace('_', '-')}")
 
 
 def _discover(answers: dict[str, Any], env: str | None, console: Console) -> tuple[list[Service], str, ExitCode]:

@@ -5,21 +5,16 @@ from __future__ import annotations
 import re
 from dataclasses import dataclass
 from datetime import datetime
-from functools import lru_cache
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.outputs.times import format_time
 from sightline_datadog.document_fields import monitor_query
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.evaluate.downtimes import silenced
-from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.evaluate.group_state import FOREVER
-from sightline_datadog.evaluate.search_matcher import matches_event
+from sightline_datadog.evaluate.search_matcher import matches_scope
 from sightline_datadog.ownership import read_mark
 from sightline_datadog.query import tree
-from sightline_datadog.query.problems import QuerySyntaxError
-from sightline_datadog.query.scanner import Scanner
-from sightline_datadog.query.search import parse_search
 from sightline_datadog.references import Address, references
 
 if TYPE_CHECKING:
@@ -105,7 +100,7 @@ class Groups:
         named = _TAG.findall(re.sub(r"(?<![\w*])-", "", scope))
         grouped = [f"{key}:{value}" for key, value in named if key in self.keys]
         answers = {
-            _matches(scope, frozenset(tag for tag in (*known, *tags) if tag.partition(":")[0] in scope))
+            matches_scope(scope, frozenset(tag for tag in (*known, *tags) if tag.partition(":")[0] in scope))
             for known in (self.certain, self.possible, [*self.possible, *grouped])
         }
         return answers.pop() if len(answers) == 1 else None
@@ -118,16 +113,3 @@ def _list_texts(document: Document, others: Mapping[Address, Document], levels: 
     for address in references(query) if levels else ():
         if address in others:
             yield from _list_texts(others[address], others, levels - 1)
-
-
-@lru_cache(maxsize=4096)
-def _matches(scope: str, tags: frozenset[str]) -> bool | None:
-    """Scopes have the syntax of searches. None if this one cannot be read."""
-    values: dict[str, list[str]] = {}
-    for tag in tags:
-        key, _, value = tag.partition(":")
-        values.setdefault(key, []).append(value)
-    try:
-        return scope.strip() == "*" or matches_event(parse_search(Scanner(scope)), values)
-    except (QuerySyntaxError, NotEvaluatedError):
-        return None

@@ -13,6 +13,7 @@ from sightline_core.project.moves import Move, follow_project
 from sightline_core.quantities import count_of, join_names
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.external_documents import ExternalDocument
+from sightline_datadog.monitors import WINDOW_PART, find_slo_tags
 from sightline_datadog.ownership import Mark, read_mark, read_tags
 from sightline_datadog.references import references
 from sightline_datadog.sync.endpoints import ENDPOINTS
@@ -59,6 +60,7 @@ def list_alerts(owner: str, documents: Sequence[Document], forgotten: Collection
     by_address = {document.address: document for document in documents}
     wholes = [document.body for document in documents if document.kind in {Kind.MONITOR, Kind.SLO}]
     parts = {address for body in wholes for address in references([body.get("query"), body.get("monitor_ids")])}
+    parts |= {document.address for document in documents if find_slo_tags(document.body, WINDOW_PART)}
     forgotten_tags = {f"slo:{key}" for key in forgotten}
     for document in documents:
         if document.kind in _ALERTS and (document.address not in parts or _list_recipients(document.body)):

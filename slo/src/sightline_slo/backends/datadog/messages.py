@@ -3,12 +3,21 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Sequence
 
+from sightline_core.durations import format_duration
+from sightline_core.outputs.markdown import flat
+from sightline_core.outputs.plain_text import to_plain_text
 from sightline_datadog.evaluate.message_handles import handles
 from sightline_datadog.names import normalize_tag
 from sightline_slo.backends.output import describe_silence, number
+from sightline_slo.backends.support import combined_windows
 from sightline_slo.model import BudgetAlert, Severity, Slo, TrafficAlert, Window
 from sightline_slo.windows.notation import format_datadog_window
+
+UNKNOWN_IMPACT = "get a bad result."
+"""How the generated impact ends if the SLI does not name requests."""
+_MAX_TEXT_LENGTH = 500
 
 
 def slo_title(slo: Slo) -> str:
@@ -34,6 +43,11 @@ def pair(window: Window) -> str:
     return f"{format_datadog_window(window.long_s)}/{format_datadog_window(window.short_s)}"
 
 
+def page_title(slo: Slo) -> str:
+    """Return the name of the combined page: `PaymentFailures: payments burns its budget (page)`."""
+    return f"{prefix(slo, slo.alert_name)} burns its budget ({Severity.PAGE})"
+
+
 def message(slo: Slo, window: Window) -> str:
     """Return the monitor's message, with Datadog's template variables."""
     long = format_datadog_window(window.long_s)
@@ -43,20 +57,55 @@ def message(slo: Slo, window: Window) -> str:
     else:  # composite monitors do not have these variables
         burns = f"{slo.key} burns its error budget too fast over {long}"
         short = f"and over {format_datadog_window(window.short_s)}"
-    gone = f"At the threshold, {window.budget_percent:g} % of the budget of {slo.period} is gone within {long};"
+    gone = f"At the threshold, {window.budget_percent:g} % of the budget of {slo.period} is gone within {long}."
+    return _burn_message(slo, window.severity, f"{burns} {short} (threshold {window.burn_rate:g}).\n{gone}")
+
+
+def page_message(slo: Slo, windows: Sequence[Window]) -> str:
+    """Return the message of the combined page. A composite monitor has no variables for its parts' burn rates."""
+    rates = ", or ".join(
+        f"{window.burn_rate:g} times too fast over {format_datadog_window(window.long_s)}" for window in windows
+    )
+    return _burn_message(slo, Severity.PAGE, f"{slo.key} burns its error budget at least {rates}.")
+
+
+def _burn_message(slo: Slo, severity: Severity, burns: str) -> str:
+    objective = f"The objective is {slo.objective:g} %"
     lines = [
         "{{#is_alert}}",
-        f"{burns} {short} (threshold {window.burn_rate:g}).",
-        f"{gone} the objective is {slo.objective:g} %.",
+        _as_text(slo.impact or describe_impact(slo)),
+        burns,
+        f"{objective}: {_as_text(slo.description)}" if slo.description else f"{objective}.",
+        _investigate(slo),
         "{{/is_alert}}",
         f"{{{{#is_recovery}}}}{slo.key} is back below the threshold.{{{{/is_recovery}}}}",
     ]
-    return "\n".join(lines + _end(slo, window.severity))
+    return "\n".join(lines + _end(slo, severity))
+
+
+def describe_impact(slo: Slo) -> str:
+    """Return what users suffer while the budget burns, as far as the SLI tells."""
+    if slo.requests is None:
+        return f"Too many users of {slo.service} {UNKNOWN_IMPACT}"
+    if slo.requests.within_s is None:
+        return f"Too many requests to {slo.requests.service} fail."
+    within = format_duration(slo.requests.within_s, ("s", "ms"))
+    return f"Too many requests to {slo.requests.service} take longer than {within}."
+
+
+def _as_text(text: str) -> str:
+    return to_plain_text(flat(text, _MAX_TEXT_LENGTH))
+
+
+def _investigate(slo: Slo) -> str:
+    """Return the command on a line of its own. Environments share the SLO's key, so it names the ID."""
+    return f"To find the cause, run:\nsightline investigate --slo ${{slo:{slo.key}}}"
 
 
 def part_message(slo: Slo, window: Window) -> str:
     """Return the message of a monitor that is a part of a composite monitor."""
-    return f"A part of the monitor `{title(slo, window)}`, which notifies. This one notifies nobody."
+    whole = page_title(slo) if window in combined_windows(slo) else title(slo, window)
+    return f"A part of the monitor `{_as_text(whole)}`, which notifies. This one notifies nobody."
 
 
 def own_message(text: str, notify: tuple[str, ...]) -> str:
@@ -76,7 +125,9 @@ def budget_message(slo: Slo, alert: BudgetAlert) -> str:
 def traffic_message(slo: Slo, alert: TrafficAlert) -> str:
     """Return the message of the monitor on missing events."""
     lines = [
-        f"{{{{#is_alert}}}}{describe_silence(slo, alert)}{{{{/is_alert}}}}",
+        f"{{{{#is_alert}}}}{describe_silence(slo, alert)}",
+        _investigate(slo),
+        "{{/is_alert}}",
         f"{{{{#is_recovery}}}}{slo.key} has traffic again.{{{{/is_recovery}}}}",
     ]
     return "\n".join(lines + _end(slo, alert.severity, alert.runbook))
@@ -87,6 +138,8 @@ def _end(slo: Slo, severity: Severity, own_runbook: str | None = None) -> list[s
     known = {**({"runbook": slo.runbook} if slo.runbook else {}), **alert.annotations}
     known |= {"runbook": own_runbook} if own_runbook else {}
     lines = [f"{key}: {value}" for key, value in sorted(known.items())]
+    # Relative, as in Datadog's own monitor templates, because the documents are the same for every site.
+    lines.append(f"[Open the SLO](/slo?slo_id=${{slo:{slo.key}}})")
     return [*lines, " ".join(alert.notify)] if alert.notify else lines
 
 

@@ -2,6 +2,9 @@
 
 Burn-rate monitors do not support minimum counts. With a guard, a composite monitor combines the burn-rate monitor with
 counts over the same long window. Only the composite monitor notifies.
+
+With `combine`, one more composite monitor pages for all paging windows. Their own monitors stay, without handles: gates
+and `status` read them, because a composite monitor keeps its last state when they have no data.
 """
 
 from __future__ import annotations
@@ -10,11 +13,20 @@ from collections.abc import Iterator
 from typing import Any
 
 from sightline_datadog.documents import Document, Kind
-from sightline_datadog.monitors import PAGE_PRIORITY, TICKET_PRIORITY, build_monitor
+from sightline_datadog.monitors import (
+    COMBINED_PAGE,
+    PAGE_PRIORITY,
+    RENOTIFY_MINUTES,
+    TICKET_PRIORITY,
+    WINDOW_PART,
+    build_monitor,
+)
 from sightline_slo.backends.datadog.messages import (
     budget_message,
     message,
     own_message,
+    page_message,
+    page_title,
     part_message,
     prefix,
     tags,
@@ -22,7 +34,7 @@ from sightline_slo.backends.datadog.messages import (
     traffic_message,
 )
 from sightline_slo.backends.output import number
-from sightline_slo.backends.support import datadog_windows
+from sightline_slo.backends.support import combined_windows, datadog_windows
 from sightline_slo.model import AlertMonitor, Backend, BudgetAlert, Events, Severity, Slo, TrafficAlert, Window
 from sightline_slo.windows.notation import format_datadog_window
 
@@ -32,8 +44,11 @@ _OPTIONS = {"include_tags": True, "notify_audit": False}
 
 def monitors(slo: Slo) -> Iterator[Document]:
     """Yield the monitors of an SLO; parts come before their composite monitor."""
+    combined = combined_windows(slo)
+    conditions = []
     for window in datadog_windows(slo):
         key, query = window_key(slo, window), _burn_rate(slo, window)
+        condition = f"${{monitor:{key}}}"
         if counts := dict(_counts(slo, window)):
             parts = {"burn": query, **counts}
             for part, part_query in parts.items():
@@ -42,8 +57,19 @@ def monitors(slo: Slo) -> Iterator[Document]:
                     body["options"]["thresholds"] |= _find_own(slo, key).thresholds
                 yield Document(Kind.MONITOR, f"{key}-{part}", body, slo.places.slo)
             query = " && ".join(f"${{monitor:{key}-{part}}}" for part in parts)
+            condition = f"({query})"  # composite monitors cannot be nested
         body = _build_alert(slo, window.severity, title(slo, window), query, message(slo, window))
+        if window in combined:
+            conditions.append(condition)
+            _silence(slo, window, body)
+        elif slo.combine and window.severity is Severity.PAGE:
+            _shape_page(slo, body)
         yield _document(slo, key, window.severity, body)
+    if combined:
+        body = _build_alert(slo, Severity.PAGE, page_title(slo), " || ".join(conditions), page_message(slo, combined))
+        body["tags"] = sorted([*body["tags"], COMBINED_PAGE])
+        _shape_page(slo, body)
+        yield Document(Kind.MONITOR, f"{slo.key}-page", body, slo.places.slo)
     if slo.budget_alert is not None:
         yield _document(slo, budget_key(slo), slo.budget_alert.severity, _budget(slo, slo.budget_alert))
     if slo.traffic_alert is not None and isinstance(sli := slo.sli[Backend.DATADOG], Events):
@@ -52,7 +78,7 @@ def monitors(slo: Slo) -> Iterator[Document]:
 
 
 def window_key(slo: Slo, window: Window) -> str:
-    """Return the key of the monitor that notifies for a pair of windows."""
+    """Return the key of the monitor that alerts for a pair of windows."""
     return f"{slo.key}-{window.severity}-{window.name}"
 
 
@@ -71,19 +97,40 @@ def _find_own(slo: Slo, key: str) -> AlertMonitor:
 
 
 def _document(slo: Slo, key: str, severity: Severity, body: dict[str, Any]) -> Document:
-    """Return a monitor that notifies, with the texts and options that the spec gives it."""
-    own = _find_own(slo, key)
+    """Return the monitor of an alert, with the texts and options that the spec gives it."""
+    _apply_own(slo, _find_own(slo, key), severity, body)
+    return Document(Kind.MONITOR, key, body, slo.places.slo)
+
+
+def _silence(slo: Slo, window: Window, body: dict[str, Any]) -> None:
+    """Make the monitor of a window a part of the combined page."""
+    del body["priority"]
+    body["message"] = part_message(slo, window)
+    body["tags"] = sorted([*body["tags"], WINDOW_PART])
+    if body["type"] == "composite":
+        # The page names the monitors of its guard instead, so with this tag it would look like a page of its own.
+        body["tags"].remove(f"severity:{window.severity}")
+
+
+def _shape_page(slo: Slo, body: dict[str, Any]) -> None:
+    """Give the only burn-rate page its options. It repeats, because a relapse sends no new page while it alerts."""
+    body["options"] |= {"renotify_interval": RENOTIFY_MINUTES, "renotify_statuses": ["alert"]}
+    _apply_own(slo, slo.monitors.get("page", AlertMonitor()), Severity.PAGE, body)
+    if not body["options"]["renotify_interval"]:
+        del body["options"]["renotify_statuses"]
+
+
+def _apply_own(slo: Slo, own: AlertMonitor, severity: Severity, body: dict[str, Any]) -> None:
     body["name"] = own.name or body["name"]
-    if own.message is not None:
+    if own.message is not None and WINDOW_PART not in body["tags"]:
         body["message"] = own_message(own.message, slo.alerts[severity].notify)
     if own.priority == 0:
-        del body["priority"]
+        body.pop("priority", None)
     elif own.priority is not None:
         body["priority"] = own.priority
     body["options"] |= own.options
     if "thresholds" in body["options"]:  # those of a composite monitor are in its part for the burn rate
         body["options"]["thresholds"] |= own.thresholds
-    return Document(Kind.MONITOR, key, body, slo.places.slo)
 
 
 def _burn_rate(slo: Slo, window: Window) -> str:

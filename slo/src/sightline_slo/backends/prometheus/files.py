@@ -113,7 +113,8 @@ def _scalar(text: str) -> str:
 
 
 def _list_losses(slo: Slo) -> list[Loss]:
-    return [Loss(f"`{name}`") for name in slo.datadog_fields]
+    names = [*slo.datadog_fields, "alerting.combine"] if slo.combine else slo.datadog_fields
+    return [Loss(f"`{name}`") for name in names]
 
 
 RULES = Output(Backend.PROMETHEUS, _rule_files, _rules, _list_losses)

@@ -51,6 +51,10 @@ def read_monitors(spec: Spec[Any], slo: SloSpec) -> dict[str, AlertMonitor]:
             spec.report(codes.BAD_FORM, message, spec.span(part, "comparator"), help="remove it")
         if part.warning is not None:
             thresholds["warning"] = part.warning
+        if name == "page" and (thresholds or part.comparator):
+            message = "the combined page has no thresholds and no `comparator`"
+            fix = "set them for each window, such as page-fast"
+            spec.report(codes.BAD_FORM, message, spec.key_span(slo, "monitors", name), help=fix)
         priority = 0 if isinstance(part.priority, str) else part.priority
         monitors[name] = AlertMonitor(part.name, part.message, priority, thresholds, options, part.comparator)
     return monitors

@@ -79,16 +79,22 @@ def _slo(spec: ParsedSpec[FileSpec], slo: SloSpec, context: Context) -> Slo | No
         monitors=datadog_fields.read_monitors(spec, slo),
         tagged_services=datadog_fields.name_service(head, slo),
         skipped_tests=len(slo.tests) - len(scenarios),
+        combine=slo.alerting.combine,
+        impact=slo.alerting.impact.strip(),
     )
 
 
 def _check_ids(spec: ParsedSpec[FileSpec], slo: SloSpec, windows: tuple[Window, ...]) -> None:
     """Report IDs and texts of objects that the SLO does not have, such as that of a window that was renamed."""
     monitors = {"budget", "traffic", *(f"{window.severity}-{window.name}" for window in windows)}
+    if slo.alerting.combine or (*spec.path(slo), "alerting", "combine") in spec.document.filled:
+        monitors.add("page")
     objects = {"slo", *monitors, *(f"correction-{number}" for number, _ in enumerate(slo.maintenance, 1))}
     for field, known in (("datadog_ids", objects), ("monitors", monitors)):
         for name in sorted(getattr(slo, field).keys() - known):
             fix = suggestion(name, known, f"known names: {', '.join(sorted(known))}")
+            if name == "page":
+                fix = "it needs `alerting.combine: true`; without that, each window has a name such as page-fast"
             span = spec.key_span(slo, field, name)
             spec.report(codes.UNKNOWN_KEY, f"`{slo.name}` has no object `{name}`", span, help=fix)
 
