@@ -16,16 +16,19 @@ from sightline_core.durations import Form, parse_duration
 from sightline_core.exit_codes import ExitCode
 from sightline_core.http_client import without_credentials
 from sightline_core.json_output import dumps, envelope
-from sightline_core.loopback import is_loopback
+from sightline_core.option_types import DurationOption
 from sightline_core.project.choice import Choice, choose_tag
 from sightline_core.project.discovery import find_valid_project
 from sightline_datadog import settings
 from sightline_investigation.model import Question, Report
 from sightline_investigation.output.markdown import format_markdown
 from sightline_investigation.output.text import format_text
+from sightline_investigation.sources.choice import choose_server
 
 _FILES = click.Path(exists=True, path_type=Path)
 _SOURCES = {"files": "files in", "local": "local backend at", "datadog": "Datadog's API at"}
+
+_STATE = Path(".run/watch")
 
 _AGO = Form("wdhms", r"[0-9]{1,9}(?:\.[0-9]{1,9})?", several=True)
 _UNIX = re.compile(r"[0-9]{9,13}(?:\.[0-9]{1,9})?")
@@ -46,7 +49,18 @@ _MAX_TIME_MS = 2**32 * 1000
               help="Default: datadog if DD_SITE or DD_HOST is set, else local.")  # fmt: skip
 @click.option("--format", "form", type=click.Choice(["text", "markdown", "json"]),
               help="Default: text. markdown has a timeline.")  # fmt: skip
-@click.option("--json", "as_json", is_flag=True, help="Print JSON.")
+@click.option("--json", "as_json", is_flag=True, help="Print JSON; with --watch, one line for each message.")
+@click.option("--watch", is_flag=True, help="Keep running, and report each incident with its cause.")
+@click.option("--tag", "tags", multiple=True, metavar="TAG",
+              help="Watch the monitors with all these tags. Default: the project's paging monitors.")  # fmt: skip
+@click.option("--notify", "urls", multiple=True, metavar="URL",
+              help="Also send the messages to Slack, Teams or a URL. Default: SIGHTLINE_NOTIFY_URL.")  # fmt: skip
+@click.option("--event", is_flag=True, help="Also write the messages to Datadog as events.")
+@click.option("--state", type=click.Path(file_okay=False, path_type=Path), metavar="DIR",
+              help=f"Keep the open incidents in this folder. Default: {_STATE}.")  # fmt: skip
+@click.option("--interval", "interval_s", type=DurationOption(1, "day"),
+              help="Time between polls. Default: 30s, and 5s for the local backend.")  # fmt: skip
+@click.option("--listen", metavar="HOST:PORT", help="Serve the health checks /healthz and /livez.")
 def main(
     *,
     monitor: int | None,
@@ -60,11 +74,20 @@ def main(
     source: str | None,
     form: str | None,
     as_json: bool,
+    watch: bool = False,
+    tags: tuple[str, ...] = (),
+    urls: tuple[str, ...] = (),
+    event: bool = False,
+    state: Path | None = None,
+    interval_s: float | None = None,
+    listen: str | None = None,
 ) -> int:
     """Find the cause of an alert: a service, database, cache, third party, node, zone or tenant.
 
     It divides the additional failures or time among their causes, and says how sure it is and what to do first.
     Changes that explain nothing are listed apart. Without arguments, it explains what fires now. It only reads.
+
+    With --watch, it polls the paging monitors, and has one message for each incident and one for its recovery.
 
     TIME is ISO 8601 with a zone (2026-05-04T03:02:01Z), Unix seconds or milliseconds, or a time ago (15m).
 
@@ -84,12 +107,28 @@ def main(
         (start_ms and end_ms and start_ms >= end_ms, "--from must be before --to"),
         (start_ms and not files and start_ms >= now_ms, "--from must be in the past"),
         (as_json and form not in {None, "json"}, "use either --json or --format"),
+        (
+            not watch and (tags or urls or event or state or interval_s or listen),
+            "--tag, --notify, --event, --state, --interval and --listen need --watch",
+        ),
+        (
+            watch and (monitor or slo or service or start or end or files or form == "markdown"),
+            "--watch explains whatever fires, as text or JSON; choose its monitors with --tag or --env",
+        ),
+        ("" in map(str.strip, tags), "the tag after --tag is empty"),
     ):
         if wrong:
             raise click.UsageError(message)
     console = Console.detect()
     project = find_valid_project(console.warn)
     choice, tag = choose_tag(project, env)
+    if watch:
+        from sightline_investigation.watch import command
+
+        options = command.WatchOptions(urls, event, state or _STATE, interval_s, listen)
+        selection = command.select_monitors(tags, choice, tag if env else "")
+        command.watch(options, source, selection, os.environ, console, as_json=as_json or form == "json")
+        return ExitCode.OK
     # An alert has its own environment, and so have files.
     if env or (service and not files):
         env = tag
@@ -128,12 +167,11 @@ def _ask_server(
     source: str | None, question: Question, monitor: int | None, slo: str, now_ms: int, *, choice: Choice
 ) -> tuple[str, str, Report]:
     """Return the source, its address and its report."""
-    host, site = (os.environ.get(f"DD_{key}") or os.environ.get(f"DATADOG_{key}", "") for key in ("HOST", "SITE"))
-    # With `--source local`, DD_HOST can name another port of this machine, and Datadog's settings do not matter.
-    address = settings.LOCAL if source == "local" and not is_loopback(host) else settings.resolve(os.environ).host
+    source, target = choose_server(source, os.environ)
+    address = target.host
     if slo and question.env and choice.environments:
         slo = _find_own_slo(slo, choice, address)
-    if source == "datadog" or (source is None and (host + site).strip()):
+    if source == "datadog":
         from sightline_investigation.sources import datadog
 
         report = datadog.investigate(question, monitor=monitor, slo=slo, environ=os.environ, now_ms=now_ms)

@@ -32,10 +32,10 @@ class Window:
 
 @dataclass(frozen=True, slots=True)
 class Event:
-    """An entry of the timeline."""
+    """An entry of the timeline. Only the watcher has `cause`: when it named one."""
 
     at: int
-    kind: Literal["alert", "deployment", "onset", "error"]
+    kind: Literal["alert", "deployment", "onset", "error", "cause"]
     text: str
     service: str = ""
     env: str = ""

@@ -102,6 +102,8 @@ class JourneysSpec(PartSpec):
     objective: Annotated[float, Range(above=0)] = 99.0
     slo: Annotated[bool, Doc("Whether each check gets an SLO.")] = True
     name_suffix: NameSuffix = None
+    combine_as: Annotated[str, Doc("Page once for all checks, as the site with this name.")] = ""
+    notify_tickets: Annotated[tuple[str, ...], Doc("Who gets the tickets of the SLOs.")] = ()
 
 
 @spec_class

@@ -31,7 +31,7 @@ def format_text(report: Report, source: str, console: Console) -> str:
     lines += [label.ljust(_LABEL_WIDTH) + text for label, text in _describe_question(report, source, room)]
     for number, cause in enumerate(report.causes, 1):
         lines += ["", console.paint(flat(f"{number}. {cause.title}", _MAX_TITLE_LENGTH), "bold", product=True)]
-        rows = _describe_cause(cause, report, room, best=number == 1)
+        rows = describe_cause(cause, report, room, best=number == 1)
         lines += [f"   {label}".ljust(_LABEL_WIDTH) + text for label, text in rows]
     lines += ["", *(label.ljust(_LABEL_WIDTH) + text for label, text in _describe_rest(report, room))]
     return "\n".join(lines).rstrip()
@@ -76,7 +76,8 @@ def _describe_question(report: Report, source: str, room: int) -> Iterator[tuple
     )
 
 
-def _describe_cause(cause: Cause, report: Report, room: int, *, best: bool) -> Iterator[tuple[str, str]]:
+def describe_cause(cause: Cause, report: Report, room: int, *, best: bool) -> Iterator[tuple[str, str]]:
+    """Yield the evidence as labels and lines of about `room` characters. The `best` cause gets more of it."""
     yield "share", phrases.describe_confidence(cause, report)
     if best:
         yield from _wrap("action", cause.action, room)

@@ -12,6 +12,7 @@ from sightline_core.errors import SightlineError
 from sightline_core.http_client import HttpClient
 from sightline_investigation.model import Question, Report
 
+TIMEOUT_S = 120
 _HELP = "start it with `sightline local serve`; or set DD_SITE for Datadog, or use --files"
 
 
@@ -28,7 +29,7 @@ def investigate(question: Question, *, monitor: int | None, slo: str, address: s
     asked = {"monitor": monitor, "slo": slo, "service": question.services, "env": question.env}
     given = [pair for pair in (*asked.items(), ("from", question.start), ("to", question.end)) if pair[1]]
     url = f"{address}/api/local/v1/investigation?{urlencode(given, doseq=True, errors='replace')}"
-    with closing(HttpClient("the local backend", help=_HELP, timeout_s=120, environment_proxy=True)) as client:
+    with closing(HttpClient("the local backend", help=_HELP, timeout_s=TIMEOUT_S, environment_proxy=True)) as client:
         response = client.request("GET", url)
     try:
         if not response.ok:
@@ -41,6 +42,11 @@ def investigate(question: Question, *, monitor: int | None, slo: str, address: s
             why=f"HTTP {response.status}: {error}",
             help="check that the URL is a local backend with the same Sightline version",
         ) from error
+    return resolve_links(report, address)
+
+
+def resolve_links(report: Report, address: str) -> Report:
+    """Return a report of the backend with absolute links to its console."""
 
     def resolve(link: str) -> str:
         return link and f"{address}/{link}"

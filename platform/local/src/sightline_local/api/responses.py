@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import json
 import math
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, TypeVar
 
+import msgspec
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
@@ -18,6 +19,7 @@ if TYPE_CHECKING:
 
     from sightline_local.backend import Backend
 
+T = TypeVar("T")
 MAX_BODY_BYTES = 8 * 1024 * 1024
 MAX_DEPTH = 64
 
@@ -73,6 +75,18 @@ def _replace_non_finite(value: Any) -> Any:
     if isinstance(value, list | tuple):
         return [_replace_non_finite(item) for item in value]
     return value
+
+
+async def read_shape(request: Request, shape: type[T]) -> T:
+    """Read a JSON object into a dataclass.
+
+    Raises:
+        ApiError: as `read_json`, or it has another shape.
+    """
+    try:
+        return msgspec.convert(await read_json(request), shape)
+    except msgspec.ValidationError as error:
+        raise ApiError(400, f"Invalid payload: {str(error)[:300]}") from None
 
 
 async def read_json(request: Request) -> dict[str, Any]:

@@ -7,10 +7,12 @@ import threading
 import time
 from collections import defaultdict
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING, Any, Literal
+from typing import TYPE_CHECKING, Any
 
 import duckdb
 
+from sightline_investigation import alert_groups
+from sightline_investigation.alert_groups import Group, Symptom, ask_about, explain_alerts, group_by_cause
 from sightline_investigation.model import Event, Question, Report
 from sightline_investigation.spans.analysis import find_first_cause, write_report
 from sightline_local.api.dora import DEPLOYMENT
@@ -21,13 +23,12 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Sequence
 
     from sightline_datadog.query.tree import MetricQuery
+    from sightline_investigation.spans.comparison import Comparison
     from sightline_local.backend import Backend
     from sightline_local.web.monitor_explanation import Explanation
 
 MAX_ENVIRONMENTS = 5
 """The alerts of further ones stay with their own services, until they are investigated one by one."""
-_MAX_EVENTS = 20
-_ONSET_ERROR_MS = 60_000
 _PERCENTILE = re.compile(r"p\d\d?(\.\d+)?")
 _DURATION = re.compile(r"^trace\.|\.duration\b")
 """The metrics that are known to be in seconds."""
@@ -35,48 +36,34 @@ _REUSE_FACTOR = 5
 """An answer is reused for this many times as long as it took, so that open pages leave time for the intake."""
 
 
-@dataclass(frozen=True, slots=True)
-class Symptom:
-    """The requests that an alert is about. Journeys fail in whichever service they use, so they have none."""
-
-    env: str
-    service: str
-    route: str
-    kind: Literal["errors", "latency"]
-    has_requests: bool
-    percentile: float | None = None
-    slow_ms: float | None = None
-
-    @classmethod
-    def read(cls, evidence: Mapping[str, Any], queries: Sequence[MetricQuery] = ()) -> Symptom:
-        """Read a filter for traces, and the queries that it was made of."""
-        journey = evidence.get("traffic") == "synthetic"
-        service = "" if journey else evidence.get("service", "")
-        timed = [query for query in queries if evidence.get("min_ms") or _DURATION.search(query.metric)]
-        percentiles = [float(query.aggregator[1:]) / 100 for query in timed if _PERCENTILE.fullmatch(query.aggregator)]
-        limits = [query.condition.threshold * 1000 for query in timed if query.condition]
-        return cls(
-            evidence.get("env", ""),
-            service,
-            evidence.get("route", ""),
-            "latency" if evidence.get("min_ms") or percentiles or limits else "errors",
-            journey or bool(service),
-            max(percentiles, default=None),
-            min(limits, default=None),
-        )
+def build_symptom(evidence: Mapping[str, Any], queries: Sequence[MetricQuery] = ()) -> Symptom:
+    """Return the requests of a filter for traces, given the queries that it was made of."""
+    journey = evidence.get("traffic") == "synthetic"
+    service = "" if journey else evidence.get("service", "")
+    timed = [query for query in queries if evidence.get("min_ms") or _DURATION.search(query.metric)]
+    percentiles = [float(query.aggregator[1:]) / 100 for query in timed if _PERCENTILE.fullmatch(query.aggregator)]
+    limits = [query.condition.threshold * 1000 for query in timed if query.condition]
+    return Symptom(
+        evidence.get("env", ""),
+        service,
+        evidence.get("route", ""),
+        "latency" if evidence.get("min_ms") or percentiles or limits else "errors",
+        journey or bool(service),
+        max(percentiles, default=None),
+        min(limits, default=None),
+    )
 
 
 @dataclass(frozen=True, slots=True)
-class Alert:
+class Alert(alert_groups.Alert):
     """A firing group of a monitor, with its row in the format of the API."""
 
     row: dict[str, Any]
-    symptom: Symptom
 
     @property
     def key(self) -> Hashable:
         """What identifies it while it fires."""
-        return self.row["id"], self.row["group"], self.row["since"], self.row["state"], self.symptom
+        return self.monitor, self.group, self.since, self.row["state"], self.symptom
 
 
 @dataclass(frozen=True, slots=True)
@@ -111,30 +98,29 @@ class Incident:
 
 def list_alerts(groups: Iterable[Explanation], now: int) -> list[Alert]:
     """Return the groups that fire."""
-    return [Alert(group.describe_row(), read_symptom(group, now)) for group in groups if group.is_firing]
+    alerts = []
+    for group in groups:
+        if group.is_firing:
+            row = group.describe_row()
+            name = ",".join(group.group) or "*"
+            alerts.append(Alert(row["id"], name, row["name"], row["since"], read_symptom(group, now), row))
+    return alerts
 
 
 def read_symptom(group: Explanation, now: int) -> Symptom:
     """Return what a group of a monitor is about, whether or not it fires."""
-    return Symptom.read(group.find_trace_filter(now), group.list_queries())
+    return build_symptom(group.find_trace_filter(now), group.list_queries())
 
 
-def ask_about(alerts: Sequence[Alert], env: str) -> Question:
-    """Return the question that alerts raise, with the first and the last ones as events."""
-    symptoms = {alert.symptom for alert in alerts}
-    services = {symptom.service for symptom in symptoms if symptom.has_requests}
-    kinds, routes = {symptom.kind for symptom in symptoms}, {symptom.route for symptom in symptoms}
-    events = sorted({(alert.row["since"], alert.row["name"], alert.symptom.service) for alert in alerts})
-    del events[_MAX_EVENTS - 1 : -1]
-    return Question(
-        services=() if "" in services else tuple(sorted(services)),
-        env=env,
-        symptom=kinds.pop() if len(kinds) == 1 else "",
-        route=routes.pop() if len(routes) == 1 else "",
-        events=tuple(Event(at, "alert", name, service) for at, name, service in events),
-        percentile=max((symptom.percentile for symptom in symptoms if symptom.percentile), default=None),
-        slow_ms=min((symptom.slow_ms for symptom in symptoms if symptom.slow_ms), default=None),
-    )
+@dataclass(frozen=True, slots=True)
+class _SpanAnalysis:
+    comparison: Comparison
+
+    def find_first_cause(self, question: Question) -> str | None:
+        return find_first_cause(self.comparison, question) if self.comparison.evidence else None
+
+    def write_report(self, question: Question) -> Report:
+        return add_links(write_report(self.comparison, question), question.services)
 
 
 class Investigator:
@@ -169,6 +155,16 @@ class Investigator:
 
         report: Report = self._reuse(question, run)
         return report
+
+    def explain(self, alerts: Sequence[alert_groups.Alert], env: str) -> list[Group]:
+        """Return the groups of alerts that the caller has chosen, which need not fire any more."""
+
+        def run() -> list[Group]:
+            with compare_stored(self._backend.store, self._complete(ask_about(alerts, env))) as comparison:
+                return explain_alerts(alerts, env, comparison.periods.onset, _SpanAnalysis(comparison))
+
+        groups: list[Group] = self._reuse((env, *alerts), run)
+        return groups
 
     def _reuse(self, key: Hashable, compute: Callable[[], Any]) -> Any:
         with self._lock:
@@ -227,20 +223,9 @@ class Investigator:
     def _explain(self, alerts: Sequence[Alert], env: str) -> Iterator[Incident]:
         """Yield an incident for each service that is the best cause of an alert."""
         with compare_stored(self._backend.store, self._complete(ask_about(alerts, env))) as comparison:
-            by_symptom = defaultdict(list)
-            for alert in alerts:
-                # What alerted before a change began has another cause.
-                if alert.row["since"] >= (comparison.periods.onset or 0) - _ONSET_ERROR_MS:
-                    by_symptom[alert.symptom].append(alert)
-            groups: dict[str, list[Alert]] = defaultdict(list)
-            for own in by_symptom.values() if comparison.evidence else ():
-                if first := find_first_cause(comparison, ask_about(own, env)):
-                    groups[first] += own
-            for service, own in groups.items():
-                question = ask_about(own, env)
-                if find_first_cause(comparison, question) != service:
-                    # Together, the alerts ask about more requests than each of them does.
-                    question = replace(ask_about(own[:1], env), events=question.events)
-                report = add_links(write_report(comparison, question), question.services)
+            analysis = _SpanAnalysis(comparison)
+            for own, question in group_by_cause(alerts, env, comparison.periods.onset, analysis.find_first_cause):
+                report = analysis.write_report(question)
+                service = report.causes[0].service
                 cause = describe_cause(self._backend.store, comparison, report)
                 yield Incident(f"service:{service}", comparison.env, service, own, cause, report)

@@ -1,27 +1,31 @@
-"""Turns the parameters of `GET /investigation` into a question, and answers it."""
+"""Turns the parameters of `GET /investigation` and the body of `POST /incidents` into questions, and answers them."""
 
 from __future__ import annotations
 
 import re
 from contextlib import suppress
-from dataclasses import replace
+from dataclasses import asdict, replace
 from typing import TYPE_CHECKING, Any
+
+from starlette.concurrency import run_in_threadpool
 
 from sightline_core.errors import SightlineError
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.evaluate.slos import read_slo
 from sightline_datadog.evaluate.tag_filters import by_key
+from sightline_investigation.alert_groups import AlertList, Symptom, ask_about
 from sightline_investigation.model import Gap, Report
 from sightline_investigation.slo_lookup import find_slo
-from sightline_local.api.responses import ApiError, invalid_parameter
+from sightline_local.api.responses import ApiError, invalid_parameter, read_shape, respond
 from sightline_local.web import slo_figures
-from sightline_local.web.alert_groups import Alert, Investigator, Symptom, ask_about
+from sightline_local.web.alert_groups import Alert, Investigator, build_symptom
 from sightline_local.web.parameters import read_ms
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
     from starlette.requests import Request
+    from starlette.responses import Response
 
     from sightline_datadog.query.tree import MetricQuery
     from sightline_local.backend import Backend
@@ -76,6 +80,15 @@ def answer_request(
     return replace(report, missing=(*report.missing, *gaps))
 
 
+async def group_alerts(investigator: Investigator, request: Request) -> Response:
+    """Return the groups of the alerts that `investigate --watch` asks about."""
+    asked = await read_shape(request, AlertList)
+    if not asked.alerts or len(set(asked.alerts)) < len(asked.alerts):
+        raise ApiError(400, "Invalid payload: `alerts` needs at least one alert, and each only once")
+    groups = await run_in_threadpool(investigator.explain, asked.alerts, asked.env)
+    return respond({"groups": [asdict(group) for group in groups]})
+
+
 def _read_subject(
     query: Mapping[str, str], backend: Backend, firing: Sequence[Alert], monitor: Symptom | None
 ) -> tuple[Symptom | None, list[Alert]]:
@@ -91,10 +104,10 @@ def _read_subject(
         with suppress(NotEvaluatedError):
             queries = slo_figures.list_queries(slo)
             evidence |= slo_figures.find_trace_filter(read_slo(slo), 0, 0)
-        return Symptom.read(evidence, queries), [alert for alert in firing if alert.row["slo_id"] == slo["id"]]
+        return build_symptom(evidence, queries), [alert for alert in firing if alert.row["slo_id"] == slo["id"]]
     named = re.fullmatch(r"service:([^@]+)(?:@(.*))?", query.get("incident", ""))
     if named and (query.get("from") or query.get("to")):
-        return Symptom.read({"service": named[1], "env": named[2] or ""}), []
+        return build_symptom({"service": named[1], "env": named[2] or ""}), []
     if service := query.get("service"):
-        return Symptom.read({"service": service}), [alert for alert in firing if alert.symptom.service == service]
+        return build_symptom({"service": service}), [alert for alert in firing if alert.symptom.service == service]
     return None, list(firing)

@@ -2,13 +2,12 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, TypeVar
+from typing import TYPE_CHECKING
 
-import msgspec
 from starlette.concurrency import run_in_threadpool
 from starlette.routing import Route
 
-from sightline_local.api.responses import ApiError, read_json, respond
+from sightline_local.api.responses import read_shape, respond
 from sightline_local.security.bodies import Delivery, Signed, Triage
 from sightline_local.security.incident_queue import IncidentQueue
 from sightline_local.web import PREFIX
@@ -19,15 +18,13 @@ if TYPE_CHECKING:
 
     from sightline_local.backend import Backend
 
-T = TypeVar("T")
-
 
 def routes(backend: Backend) -> list[Route]:
     """Return the routes. Starlette runs the handlers that are not `async` in threads."""
     queue = IncidentQueue(backend.objects, backend.clock)
 
     async def receive(request: Request) -> Response:
-        delivery = await _read(request, Delivery)
+        delivery = await read_shape(request, Delivery)
         return respond({"stored": await run_in_threadpool(queue.receive, delivery.incidents, delivery.scope)})
 
     def list_incidents(request: Request) -> Response:
@@ -38,14 +35,14 @@ def routes(backend: Backend) -> list[Route]:
         return respond(queue.show(request.path_params["id"]))
 
     async def triage(request: Request) -> Response:
-        await run_in_threadpool(queue.triage, request.path_params["id"], await _read(request, Triage))
+        await run_in_threadpool(queue.triage, request.path_params["id"], await read_shape(request, Triage))
         return await run_in_threadpool(show, request)
 
     def list_feedback(_request: Request) -> Response:
         return respond({"feedback": queue.list_feedback(), "attacks": queue.list_attacks()})
 
     async def revoke(request: Request) -> Response:
-        await run_in_threadpool(queue.revoke, request.path_params["id"], await _read(request, Signed))
+        await run_in_threadpool(queue.revoke, request.path_params["id"], await read_shape(request, Signed))
         return await run_in_threadpool(list_feedback, request)
 
     return [
@@ -56,10 +53,3 @@ def routes(backend: Backend) -> list[Route]:
         Route(f"{PREFIX}/security/feedback", list_feedback),
         Route(f"{PREFIX}/security/feedback/{{id}}/revoke", revoke, methods=["POST"]),
     ]
-
-
-async def _read(request: Request, shape: type[T]) -> T:
-    try:
-        return msgspec.convert(await read_json(request), shape)
-    except msgspec.ValidationError as error:
-        raise ApiError(400, f"Invalid payload: {str(error)[:300]}") from None

@@ -48,12 +48,13 @@ def command(
     from contextlib import ExitStack, closing
     from dataclasses import asdict
 
+    from sightline_core.folder_lock import lock_folder
     from sightline_secops.commands._detection import choose_destinations, find_start, open_matcher
     from sightline_secops.model.incidents import Incident
     from sightline_secops.runtime.delivery import OutboxSender
     from sightline_secops.runtime.finding_store import list_findings, mark_shown
     from sightline_secops.runtime.reader.process import start_reading
-    from sightline_secops.runtime.state import lock_folder, open_state
+    from sightline_secops.runtime.state import open_state
     from sightline_secops.sigma.matches import Match
 
     console, to = Console.detect(), choose_destinations(console_url, datadog=datadog)

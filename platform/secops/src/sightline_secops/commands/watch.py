@@ -48,6 +48,7 @@ def command(
     console = Console.detect()
     kafka = take_kafka_options(others, console.warn)  # before the imports, so that it names the extra that has all
     from sightline_core.durations import format_duration
+    from sightline_core.folder_lock import lock_folder
     from sightline_core.garbage_collector import pause_collection
     from sightline_core.shutdown import catch_stop
     from sightline_secops.commands._detection import choose_destinations, describe_counts, find_start, open_matcher
@@ -56,7 +57,7 @@ def command(
     from sightline_secops.runtime.finding_store import list_findings, mark_shown
     from sightline_secops.runtime.pipeline import REJECTED_FILE, Pipeline, RunOptions
     from sightline_secops.runtime.reader.process import start_reading
-    from sightline_secops.runtime.state import lock_folder, open_state
+    from sightline_secops.runtime.state import open_state
     from sightline_secops.sigma.matches import Match
 
     to = choose_destinations(console_url, datadog=datadog)

@@ -11,12 +11,12 @@ from quixstreams.exceptions import QuixException
 
 from sightline_core.console import Console
 from sightline_core.errors import SightlineError
+from sightline_core.folder_lock import lock_folder
 from sightline_core.garbage_collector import collect_rarely
 from sightline_core.shutdown import handle_signals
 from sightline_secops.kafka.application import Member
 from sightline_secops.kafka.cluster import Cluster
 from sightline_secops.kafka.worker import Worker
-from sightline_secops.runtime.state import lock_folder
 
 _RETRY_S = 5
 _MAX_START_RETRIES = 3

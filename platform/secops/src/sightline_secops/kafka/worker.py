@@ -14,6 +14,7 @@ from pathlib import Path
 from sightline_core import atomic_files
 from sightline_core.console import Console
 from sightline_core.errors import SightlineError
+from sightline_core.folder_lock import lock_folder
 from sightline_secops.events.counts import Counts, Rejected
 from sightline_secops.kafka.messages import Batch, Setup
 from sightline_secops.kafka.options import KafkaOptions
@@ -25,7 +26,7 @@ from sightline_secops.runtime.delivery import Destinations, deliver_in_backgroun
 from sightline_secops.runtime.feedback_journal import Entry, Journal
 from sightline_secops.runtime.pipeline import REJECTED_FILE, RunOptions
 from sightline_secops.runtime.reader.messages import MAX_REJECTED_RECORDS
-from sightline_secops.runtime.state import lock_folder, open_state
+from sightline_secops.runtime.state import open_state
 
 
 class Worker:

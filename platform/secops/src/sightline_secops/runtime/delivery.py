@@ -22,6 +22,7 @@ import msgspec
 from sightline_core.errors import SightlineError
 from sightline_core.http_client import HttpClient
 from sightline_core.outputs.markdown import flat
+from sightline_core.outputs.plain_text import to_plain_text
 from sightline_core.outputs.times import format_timestamp
 from sightline_datadog.intake import Answer, Connection, SendResult
 from sightline_datadog.settings import Target
@@ -32,7 +33,6 @@ from sightline_secops.runtime.finding_store import Channel, Finding, Item, Outbo
 from sightline_secops.runtime.health import SERVICE, Health, build_series, list_tags
 from sightline_secops.runtime.state import State, open_state
 from sightline_secops.runtime.text import describe_finding
-from sightline_secops.sigma.plain_text import to_plain_text
 
 _CONSOLE = "/api/local/v1/security"
 _MAX_BATCH_ITEMS = 100

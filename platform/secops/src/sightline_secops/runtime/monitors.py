@@ -8,10 +8,10 @@ from pathlib import Path
 from typing import Any
 
 from sightline_core.outputs import shell
+from sightline_core.outputs.plain_text import to_plain_text
 from sightline_datadog.monitors import build_monitor
 from sightline_secops.runtime.health import DROPPED, REJECTED, RUNNING, SERVICE, SILENCE
 from sightline_secops.runtime.limits import ORDINARY, name_option
-from sightline_secops.sigma.plain_text import to_plain_text
 
 
 def render_monitors(

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import fcntl
 import json
 import os
 import sqlite3
@@ -13,6 +12,7 @@ from pathlib import Path
 from typing import Any
 
 from sightline_core.errors import SightlineError
+from sightline_core.folder_lock import lock_folder
 from sightline_secops.model.settings import Settings
 
 VERSION = 1
@@ -33,29 +33,6 @@ COMMIT;
 _MAX_BLOB_BYTES = 900_000_000
 """SQLite stores at most a billion bytes in a row. The further parts of a snapshot are named `NAME+`, `NAME++`."""
 _RESTORE = f"restore {DATABASE}, or move only that file away and replay the logs; {JOURNAL} stays valid"
-
-
-@contextmanager
-def lock_folder(folder: Path) -> Iterator[None]:
-    """Create the folder, and keep other detectors out of it. The system releases the lock when the process ends.
-
-    Raises:
-        SightlineError: It cannot be created, or is in use.
-    """
-    try:
-        folder.mkdir(mode=0o700, parents=True, exist_ok=True)
-        held = os.open(folder, os.O_RDONLY | os.O_DIRECTORY)
-    except OSError as error:
-        raise SightlineError("cannot open the state folder", where=str(folder), why=str(error.strerror)) from error
-    try:
-        try:
-            fcntl.flock(held, fcntl.LOCK_EX | fcntl.LOCK_NB)
-        except OSError as error:
-            help_text = "stop the other `watch` or `replay`, or use another folder with --state"
-            raise SightlineError("the state folder is in use", where=str(folder), help=help_text) from error
-        yield
-    finally:
-        os.close(held)
 
 
 def require_state(folder: Path) -> None:

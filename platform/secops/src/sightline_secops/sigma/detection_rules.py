@@ -30,10 +30,10 @@ from sigma.types import (
     SpecialChars,
 )
 
+from sightline_core.outputs.plain_text import to_plain_text
 from sightline_datadog.names import normalize_tag
 from sightline_secops.model.events import Source
 from sightline_secops.sigma.fields import find_paths
-from sightline_secops.sigma.plain_text import to_plain_text
 from sightline_secops.sigma.rules import Rule, Skipped, describe_error
 from sightline_secops.sigma.spellings import find_spellings
 

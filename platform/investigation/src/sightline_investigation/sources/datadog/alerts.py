@@ -15,6 +15,7 @@ from sightline_datadog.query import alert_nodes, guessed_type, parse_metric_quer
 from sightline_datadog.query.problems import QuerySyntaxError
 from sightline_datadog.query.scanner import Scanner
 from sightline_datadog.query.search import parse_search
+from sightline_investigation.alert_groups import Symptom
 from sightline_investigation.metrics.analysis import abridge
 from sightline_investigation.model import Event, Question
 from sightline_investigation.slo_lookup import find_slo
@@ -29,6 +30,8 @@ _PAGE = 1000  # the API's limit
 _MAX_PAGES = 10  # more would take longer than the analysis
 _MAX_DEPTH = 3  # a composite, its SLO alert, the SLO and its monitors
 _SAME_INCIDENT_MS = 3_600_000  # the longest window of a paging alert on a burn rate
+_JOURNEYS = "service:journeys"
+_BLIND = "alert:blind"  # such a monitor is about the runner of the journeys, not about their target
 _PERCENTILE = re.compile(r"\bp(\d\d?(?:\.\d+)?):")
 _THRESHOLD = re.compile(r"count\(v: *v *[<>]=? *(\d*\.?\d+(?:e-?\d+)?) *\):(trace\.|[\w.]*\.duration\b)")
 """Only of metrics that are known to be in seconds."""
@@ -100,6 +103,24 @@ def resolve_alerts(api: Api, question: Question, monitor: int | None, slo: str |
     )
 
 
+def read_symptoms(api: Api, monitors: Iterable[Body], groups: Iterable[tuple[Body, str]]) -> Iterator[Symptom]:
+    """Yield what each group of a monitor is about. The `monitors` are not read again if they are parts of these."""
+    objects = _Objects(api, monitors={str(body["id"]): body for body in monitors})
+    for body, group in groups:
+        subject = _describe(objects.expand(body), group.split(","))
+        tags = body.get("tags") or ()
+        is_journey = _JOURNEYS in tags
+        yield Symptom(
+            env=max(subject.envs, key=is_production, default=""),
+            service=subject.services[0] if len(subject.services) == 1 and not is_journey else "",
+            route=subject.route,
+            kind=subject.symptom or "errors",
+            has_requests=bool(subject.services) and not (is_journey and _BLIND in tags),
+            percentile=subject.percentile,
+            slow_ms=subject.slow_ms,
+        )
+
+
 def _concerns(subject: _Subject, question: Question) -> bool:
     if not subject.alert or (question.end and subject.alert.at > question.end):
         return False
@@ -151,17 +172,17 @@ class _Objects:
             or body["id"] in (slo.get("monitor_ids") or ())
             or (named and tags <= set(body.get("tags") or ()))
         ]
-        return [_describe(self._expand(slo)), *(subject for body in firing for subject in self.describe_monitor(body))]
+        return [_describe(self.expand(slo)), *(subject for body in firing for subject in self.describe_monitor(body))]
 
     def describe_monitor(self, body: Body) -> list[_Subject]:
-        parts, subjects = self._expand(body), []
+        parts, subjects = self.expand(body), []
         for group, status, second in _list_firing_groups(body):
             subject = _describe(parts, group.split(","))
             text = f"{status}: {body.get('name')}" + (f" ({group})" if ":" in group else "")
             subjects.append(replace(subject, alert=Event(second * 1000, "alert", text, "".join(subject.services[:1]))))
         return subjects or [_describe(parts)]
 
-    def _expand(self, body: Body, depth: int = 0) -> list[Body]:
+    def expand(self, body: Body, depth: int = 0) -> list[Body]:
         """Return a monitor or SLO, and those that it is made of."""
         query, _ = read_monitor_query(str(body.get("type")), str(body.get("query")))
         numbers = monitors_of(query.condition) if isinstance(query, alert_nodes.Composite) else body.get("monitor_ids")
@@ -171,7 +192,7 @@ class _Objects:
             parts = [self._list_slos().get(query.slo_id)]
         return [
             body,
-            *(nested for part in parts if part and depth < _MAX_DEPTH for nested in self._expand(part, depth + 1)),
+            *(nested for part in parts if part and depth < _MAX_DEPTH for nested in self.expand(part, depth + 1)),
         ]
 
     def _list_slos(self) -> dict[str, Body]:

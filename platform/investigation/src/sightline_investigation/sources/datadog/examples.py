@@ -15,7 +15,7 @@ from sightline_datadog.sites import is_datadog
 from sightline_investigation.model import Cause, ExampleLog, ExampleSpan, Report, Window
 from sightline_investigation.sources.datadog.api import Api, Endpoint
 
-_SPANS = Endpoint("/api/v2/spans/events/search", "example spans", "apm_read")
+SPANS = Endpoint("/api/v2/spans/events/search", "example spans", "apm_read")
 _LOGS = Endpoint("/api/v2/logs/events/search", "example logs", "logs_read_data")
 _CANDIDATES = 50  # enough to find the most frequent message, in one small page
 _MAX_TEXT = 500  # a stack trace would fill the screen
@@ -61,9 +61,9 @@ def add_examples(api: Api, app: str, report: Report, cause: Cause, callers: Sequ
     slow = f" @duration:>={int(change.after * _NEARLY * 1e6)}" if change.unit == "ms" else ""
     query = scope + {"errors": " status:error", "no_answer": " status:error", "latency": slow}.get(change.signal, "")
     search = {"type": "search_request", "attributes": build_search(query, report.window, _CANDIDATES)}
-    spans = api.read(_SPANS, lambda body: [_parse_span(span, app) for span in body["data"]], body={"data": search})
+    spans = api.read(SPANS, lambda body: [_parse_span(span, app) for span in body["data"]], body={"data": search})
     if spans == []:
-        api.report(_SPANS.signal, f"none that shows the change of {cause.service} is indexed")
+        api.report(SPANS.signal, f"none that shows the change of {cause.service} is indexed")
     traces = {span.trace_id for span in spans or () if normalize_tag(f"r:{span.resource}")[2:] == change.operation}
     # The shortest of nested spans is nearest to the origin.
     span = min(spans or (), key=lambda s: (s.trace_id not in traces, not s.error, s.duration_ms), default=None)

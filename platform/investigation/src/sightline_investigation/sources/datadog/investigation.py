@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
+from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
@@ -10,6 +10,7 @@ from sightline_core.suggestions import suggestion
 from sightline_datadog.names import normalize_service, normalize_tag_value
 from sightline_datadog.settings import resolve
 from sightline_datadog.transport import ClientTransport
+from sightline_investigation.alert_groups import Alert, Group, ask_about, explain_alerts
 from sightline_investigation.metrics.analysis import BASELINE_MS, abridge, add_events, analyse
 from sightline_investigation.metrics.series import Metrics
 from sightline_investigation.model import Question, Report, Window
@@ -28,7 +29,7 @@ from sightline_investigation.sources.datadog.trace_metrics import (
 from sightline_slo.suggestions.discovery import is_production
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Mapping
+    from collections.abc import Collection, Mapping, Sequence
 
     _Hits = Mapping[str, Mapping[str, Mapping[str, float]]]
 
@@ -69,9 +70,47 @@ def investigate(
         roles = {service: assign_roles(service, counts) for service, counts in hits[question.env].items()}
         metrics = _read_metrics(Reader(api, grid, question.env, roles), question, names)
         app = examples.find_app(target.host, environ.get("DD_SITE") or environ.get("DATADOG_SITE", ""))
-        report = _add_context(api, app, analyse(metrics, question), metrics)
+        report = add_context(api, app, analyse(metrics, question), metrics)
     else:
         report = analyse(grid, question)
+    return _add_gaps(api, report)
+
+
+def explain(api: Api, alerts: Sequence[Alert], env: str, now_ms: int) -> list[Group]:
+    """Group alerts by their cause, from one reading of the metrics. `add_context` completes a report.
+
+    Raises:
+        SightlineError: Datadog cannot be reached.
+    """
+    question = _drop_other_alerts(api, replace(ask_about(alerts, env), percentile=None, slow_ms=None), now_ms)
+    grid = _choose_grid(api, question, now_ms)
+    names = list_metrics(api, grid.start)
+    hits = count_hits(api, grid, names)
+    env = env or _choose_env(api, question.services, hits)
+    roles = {service: assign_roles(service, counts) for service, counts in hits.get(env, {}).items()}
+    reader = Reader(api, grid, env, roles)
+    metrics = _read_metrics(reader, replace(question, env=env), names) if roles else grid
+    groups = explain_alerts(alerts, env, None, _MetricAnalysis(reader, metrics))
+    return [replace(group, report=_add_gaps(api, group.report)) for group in groups]
+
+
+@dataclass(slots=True)
+class _MetricAnalysis:
+    reader: Reader
+    metrics: Metrics
+    _reports: dict[Question, Report] = field(default_factory=dict)
+
+    def find_first_cause(self, question: Question) -> str | None:
+        return next((cause.service for cause in self.write_report(question).causes), None)
+
+    def write_report(self, question: Question) -> Report:
+        if question not in self._reports:
+            series = (*self.metrics.series, *self.reader.read_symptom(question))
+            self._reports[question] = analyse(replace(self.metrics, series=series), question)
+        return self._reports[question]
+
+
+def _add_gaps(api: Api, report: Report) -> Report:
     verdict = report.verdict if report.causes or api.complete else "unknown"
     return replace(report, verdict=verdict, missing=tuple(dict.fromkeys([*api.gaps, *report.missing])))
 
@@ -156,17 +195,16 @@ def _read_metrics(reader: Reader, question: Question, names: Collection[str]) ->
     return replace(metrics, gauges=gauges)
 
 
-def _add_context(api: Api, app: str, report: Report, metrics: Metrics) -> Report:
-    causes = tuple(
-        examples.add_examples(
-            api, app, report, cause, metrics.list_callers(cause.service)[:MAX_LISTED] or cause.path[-2:-1]
-        )
-        for cause in report.causes
-    )
+def add_context(api: Api, app: str, report: Report, metrics: Metrics | None = None) -> Report:
+    """Return a report with examples, deployments and links. Each of its causes takes one span search."""
+    causes = []
+    for cause in report.causes:
+        callers = metrics.list_callers(cause.service)[:MAX_LISTED] if metrics else []
+        causes.append(examples.add_examples(api, app, report, cause, callers or cause.path[-2:-1]))
     shown = [impact.service for impact in report.impact]
     if report.baseline:
         services = sorted({*shown, *(service for cause in causes for service in cause.path)})
         times = Window(report.baseline.start, report.window.end)
         report = add_events(report, read_deployments(api, report.env, services, times))
     link = examples.link_traces(app, examples.select_services(report.env, shown), report.window)
-    return replace(report, causes=causes, link=link)
+    return _add_gaps(api, replace(report, causes=tuple(causes), link=link))

@@ -1,0 +1,80 @@
+"""Reads the states of a monitor's groups from its body in Datadog's API, with `group_states` and `with_downtimes`."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any
+
+from sightline_datadog.evaluate.message_handles import handles
+from sightline_datadog.monitors import PAGE_PRIORITY
+from sightline_datadog.names import normalize_tag
+
+
+@dataclass(frozen=True, slots=True)
+class GroupState:
+    """The state of a monitor's group. `fired_at` is the Unix time of its last alert, 0 if there was none.
+
+    Groups with the same `notified_as` send one notification together, by the option `notify_by`.
+    """
+
+    monitor_id: int
+    monitor: str
+    group: str
+    status: str
+    firing: bool
+    fired_at: int
+    muted: bool
+    has_recipient: bool
+    notified_as: tuple[str, ...] = ()
+
+    @property
+    def title(self) -> str:
+        """The name of the monitor, with the group of a multi alert."""
+        return self.monitor if self.group == "*" else f"{self.monitor} on {self.group}"
+
+
+def is_paging(monitor: Mapping[str, Any]) -> bool:
+    """Whether a monitor is marked as one that wakes somebody: by the tag `severity:page`, or the highest priority."""
+    return "severity:page" in (monitor.get("tags") or ()) or monitor.get("priority") == PAGE_PRIORITY
+
+
+def list_states(monitor: Mapping[str, Any], group_tags: Sequence[str] = ()) -> Iterator[GroupState]:
+    """Yield the states of the groups that have these tags. No Data is an alert if the monitor notifies of it."""
+    options = monitor.get("options") or {}
+    missing = options.get("on_missing_data")
+    no_data_fires = missing == "show_and_notify_no_data" if missing else bool(options.get("notify_no_data"))
+    scopes = [downtime.get("scope") or () for downtime in monitor.get("matching_downtimes") or ()]
+    scopes += [scope.split(",") for scope in options.get("silenced") or ()]
+    notify_by = options.get("notify_by")
+    groups = (monitor.get("state") or {}).get("groups")
+    # A Synthetics test may need several failed locations to alert.
+    if not groups or monitor.get("type") == "synthetics alert":
+        groups = {"*": {"status": monitor.get("overall_state")}}
+    for name, group in groups.items():
+        status, tags = group.get("status") or "Unknown", name.split(",")
+        if has_tags(tags, group_tags):
+            yield GroupState(
+                monitor["id"],
+                monitor["name"],
+                name,
+                status,
+                firing=status == "Alert" or (status == "No Data" and no_data_fires),
+                fired_at=max(group.get("last_triggered_ts") or 0, (no_data_fires and group.get("last_nodata_ts")) or 0),
+                muted=monitor.get("draft_status") == "draft" or any(_may_cover(scope, tags) for scope in scopes),
+                has_recipient=bool(handles(monitor.get("message") or "")),
+                notified_as=tuple(tag for tag in tags if not notify_by or tag.partition(":")[0] in notify_by),
+            )
+
+
+def has_tags(tags: Iterable[str], wanted: Iterable[str]) -> bool:
+    """Whether all wanted tags are among the tags, in any spelling that Datadog takes for the same."""
+    return set(map(normalize_tag, wanted)) <= set(map(normalize_tag, tags))
+
+
+def _may_cover(scope: Iterable[str], tags: Sequence[str]) -> bool:
+    """Whether a downtime may mute a group: yes, unless it plainly names another value of one of the group's tags."""
+    keys = {tag.partition(":")[0] for tag in tags}
+    return not any(
+        term == normalize_tag(term) and term.partition(":")[0] in keys and term not in tags for term in scope
+    )

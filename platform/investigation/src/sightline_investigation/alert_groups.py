@@ -1,0 +1,118 @@
+"""Groups alerts by their cause, for the console and for `investigate --watch`."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import dataclass, replace
+from typing import Literal, Protocol, TypeVar
+
+from sightline_investigation.model import Event, Question, Report
+
+_MAX_EVENTS = 20
+_ONSET_ERROR_MS = 60_000
+
+
+@dataclass(frozen=True, slots=True)
+class Symptom:
+    """The requests that an alert is about. Journeys fail in whichever service they use, so they have no service."""
+
+    env: str
+    service: str
+    route: str
+    kind: Literal["errors", "latency"]
+    has_requests: bool
+    percentile: float | None = None
+    slow_ms: float | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class Alert:
+    """A group of a monitor that has fired. `group` is as in Datadog's API: `*`, or `host:a,disk:b`."""
+
+    monitor: int
+    group: str
+    name: str
+    since: int
+    symptom: Symptom
+
+
+@dataclass(frozen=True, slots=True)
+class AlertList:
+    """Alerts of one environment, as the local backend is asked about them."""
+
+    env: str
+    alerts: tuple[Alert, ...]
+
+
+@dataclass(frozen=True, slots=True)
+class Group:
+    """The positions of alerts in a list, and the report on them. Its first cause, if it has one, is that of all."""
+
+    positions: tuple[int, ...]
+    report: Report
+
+
+class Analysis(Protocol):
+    """One comparison of an environment, which answers the questions of all its alerts."""
+
+    def find_first_cause(self, question: Question) -> str | None:
+        """Return the `service` of the best cause."""
+
+    def write_report(self, question: Question) -> Report:
+        """Return the whole answer."""
+
+
+A = TypeVar("A", bound=Alert)
+
+
+def ask_about(alerts: Sequence[Alert], env: str) -> Question:
+    """Return the question that alerts raise, with the first and the last ones as events."""
+    symptoms = {alert.symptom for alert in alerts}
+    services = {symptom.service for symptom in symptoms if symptom.has_requests}
+    kinds, routes = {symptom.kind for symptom in symptoms}, {symptom.route for symptom in symptoms}
+    events = sorted({(alert.since, alert.name, alert.symptom.service) for alert in alerts})
+    del events[_MAX_EVENTS - 1 : -1]
+    return Question(
+        services=() if "" in services else tuple(sorted(services)),
+        env=env,
+        symptom=kinds.pop() if len(kinds) == 1 else "",
+        route=routes.pop() if len(routes) == 1 else "",
+        events=tuple(Event(at, "alert", name, service) for at, name, service in events),
+        percentile=max((symptom.percentile for symptom in symptoms if symptom.percentile), default=None),
+        slow_ms=min((symptom.slow_ms for symptom in symptoms if symptom.slow_ms), default=None),
+    )
+
+
+def group_by_cause(
+    alerts: Sequence[A], env: str, onset: int | None, find_first_cause: Callable[[Question], str | None]
+) -> Iterator[tuple[list[A], Question]]:
+    """Yield the alerts that have the same best cause, with a question that has it. Those without one are left out."""
+    by_symptom = defaultdict(list)
+    for alert in alerts:
+        # What alerted before a change began has another cause.
+        if alert.since >= (onset or 0) - _ONSET_ERROR_MS:
+            by_symptom[alert.symptom].append(alert)
+    groups: dict[str, list[A]] = defaultdict(list)
+    for own in by_symptom.values():
+        if first := find_first_cause(ask_about(own, env)):
+            groups[first] += own
+    for service, own in groups.items():
+        question = ask_about(own, env)
+        if find_first_cause(question) != service:
+            # Together, the alerts ask about more requests than each of them does.
+            first_alerts = by_symptom[own[0].symptom]
+            question = replace(ask_about(first_alerts, env), events=question.events)
+        yield own, question
+
+
+def explain_alerts(alerts: Sequence[Alert], env: str, onset: int | None, analysis: Analysis) -> list[Group]:
+    """Return a group for each cause, and one with what was compared for all alerts that have none."""
+    positions = {alert: position for position, alert in enumerate(alerts)}
+    groups = []
+    for own, question in group_by_cause(alerts, env, onset, analysis.find_first_cause):
+        groups.append(Group(tuple(positions.pop(alert) for alert in own), analysis.write_report(question)))
+    if positions:
+        report = analysis.write_report(ask_about(list(positions), env))
+        groups.append(Group(tuple(positions.values()), replace(report, verdict="unknown", causes=(), affected=())))
+    return groups

@@ -1,0 +1,1 @@
+"""`sightline investigate --watch`: one message for each incident, with its cause."""

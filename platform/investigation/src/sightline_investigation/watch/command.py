@@ -1,0 +1,180 @@
+"""The loop of `sightline investigate --watch`, and its health checks."""
+
+from __future__ import annotations
+
+import json
+import time
+from collections.abc import Callable, Mapping, Sequence
+from contextlib import ExitStack
+from dataclasses import asdict, dataclass
+from functools import partial
+from http import HTTPStatus
+from pathlib import Path
+
+from sightline_core.console import Console
+from sightline_core.errors import SightlineError
+from sightline_core.folder_lock import lock_folder
+from sightline_core.health_server import parse_address, serve
+from sightline_core.http_client import without_credentials
+from sightline_core.outputs.log import json_text
+from sightline_core.project.choice import Choice
+from sightline_core.shutdown import catch_stop
+from sightline_datadog.intake import Answer, SendResult
+from sightline_datadog.monitor_groups import has_tags
+from sightline_datadog.names import normalize_tag, normalize_tag_value
+from sightline_datadog.ownership import tag_value
+from sightline_investigation.sources.choice import choose_server
+from sightline_investigation.watch.incidents import describe_error
+from sightline_investigation.watch.messages import format_body
+from sightline_investigation.watch.model import Message, State
+from sightline_investigation.watch.monitors import RefusedKeysError, Selection
+from sightline_investigation.watch.outbox import Sender
+from sightline_investigation.watch.receivers import Receiver, open_events, open_url
+from sightline_investigation.watch.state_folder import SEARCHES, STATE, StateFolder
+from sightline_investigation.watch.watcher import Watcher, connect
+
+NOTIFY_VARIABLE = "SIGHTLINE_NOTIFY_URL"
+_INTERVALS_S = {"datadog": 30.0, "local": 5.0}
+_STALE_S = 300  # beyond the interval, without a successful poll
+_STUCK_S = 1800  # beyond the interval, without any poll: several analyses may each wait for their timeouts
+
+
+@dataclass(frozen=True, slots=True)
+class WatchOptions:
+    """The options that belong to `--watch`."""
+
+    urls: tuple[str, ...]
+    event: bool
+    state: Path
+    interval_s: float | None
+    listen: str | None
+
+
+@dataclass(slots=True)
+class Loop:
+    """Polls, saves and delivers, and knows whether that works. `clock` returns Unix seconds."""
+
+    watcher: Watcher
+    sender: Sender
+    folder: StateFolder
+    interval_s: float
+    clock: Callable[[], float] = time.time
+    _stepped_at: float | None = None
+    _polled_at: float | None = None
+    _problem: str = ""
+
+    def step(self, is_stopped: Callable[[], bool]) -> None:
+        """Poll and deliver once. An outage of the API is only a warning.
+
+        Raises:
+            RefusedKeysError: the keys have never been accepted.
+        """
+        now = self._stepped_at = self.clock()
+        state = self.watcher.tracker.state
+        try:
+            watched = self.watcher.update(int(now * 1000))
+        except SightlineError as error:
+            if isinstance(error, RefusedKeysError) and self._polled_at is None:
+                raise
+            self._report(f"{describe_error(error)}; trying again every {self.interval_s:g} s")
+        else:
+            self._report("" if watched else "no monitor is watched; push the project, or choose monitors with --tag")
+            if watched:
+                self._polled_at = now
+        self.folder.save(STATE, state)
+        self.sender.deliver(state.outbox, self.clock(), is_stopped)
+
+    def answer_check(self, path: str, _authorization: str) -> HTTPStatus:
+        """Answer a check. `/livez` fails if a restart would help, and `/healthz` if a message may be missed."""
+        now = self.clock() - self.interval_s
+        if path == "/livez":
+            is_well = self._stepped_at is None or now < self._stepped_at + _STUCK_S
+        elif path == "/healthz":
+            has_polled = self._polled_at is not None and now < self._polled_at + _STALE_S
+            is_well = has_polled and not self.sender.failing and not self.folder.unsaved
+        else:
+            return HTTPStatus.NOT_FOUND
+        return HTTPStatus.OK if is_well else HTTPStatus.SERVICE_UNAVAILABLE
+
+    def _report(self, problem: str) -> None:
+        if problem and problem != self._problem:
+            self.folder.warn(problem)
+        self._problem = problem
+
+
+def watch(
+    options: WatchOptions,
+    source: str | None,
+    selection: Selection,
+    environ: Mapping[str, str],
+    console: Console,
+    *,
+    as_json: bool,
+) -> None:
+    """Watch until SIGTERM or Ctrl-C.
+
+    Raises:
+        SightlineError: an option, the keys or the state cannot be used.
+    """
+    source, target = choose_server(source, environ)
+    receivers = [Receiver("stdout", "stdout", partial(_print, console, as_json=as_json))]
+    receivers += _open_urls(options.urls, "--notify")
+    receivers += _open_urls(() if options.urls else environ.get(NOTIFY_VARIABLE, "").split(), NOTIFY_VARIABLE)
+    receivers += [open_events(target)] if options.event else []
+    with ExitStack() as stack:
+        stack.enter_context(lock_folder(options.state))
+        folder = StateFolder(options.state, console.warn)
+        state = _load_state(folder, without_credentials(target.host))
+        watcher = connect(environ, source=source, select=selection, state=state, warn=console.warn)
+        watcher.transport.searches = folder.load(SEARCHES, list[float])
+        watcher.transport.save = partial(folder.save, SEARCHES)
+        sender = Sender(receivers, partial(folder.save, STATE, state), console.warn)
+        loop = Loop(watcher, sender, folder, options.interval_s or _INTERVALS_S[source])
+        if options.listen:
+            url = stack.enter_context(serve(parse_address(options.listen), loop.answer_check))
+            console.note(f"the health check is at {url}/healthz")
+        stop = stack.enter_context(catch_stop())
+        names = ", ".join(receiver.name for receiver in receivers)
+        console.note(f"watching {selection.description} at {state.host}; messages go to {names}")
+        while not stop.is_set():
+            loop.step(stop.is_set)
+            stop.wait(loop.interval_s)
+
+
+def select_monitors(tags: Sequence[str], choice: Choice, env: str) -> Selection:
+    """Return the monitors with all `tags`; else the paging ones of the project, or outside one all that page."""
+    env = normalize_tag_value(env)
+    if tags:
+        description = f"the monitors with {', '.join(tags)}"
+        return Selection(
+            (normalize_tag(tags[0]),), lambda body: has_tags(body.get("tags") or (), tags), env, description
+        )
+    owners = [owner for environment in choice.environments for owner in environment.owners if owner]
+    if not owners:
+        return Selection(env=env)
+    project_tags = tuple(f"sightline_project:{tag_value(owner)}" for owner in owners)
+    return Selection(project_tags, description=f"the paging monitors of {', '.join(owners)}")
+
+
+def _open_urls(urls: Sequence[str], origin: str) -> list[Receiver]:
+    return [open_url(url, f"URL {number} of {origin}") for number, url in enumerate(dict.fromkeys(urls), 1)]
+
+
+def _load_state(folder: StateFolder, host: str) -> State:
+    state = folder.load(STATE, State)
+    if state.host == host:
+        return state
+    if state.pending or state.incidents or state.outbox:
+        why = f"it has open incidents of {state.host}"
+        raise SightlineError(
+            "the state is that of another server", where=str(folder.path), why=why, help="change --state"
+        )
+    return State(host=host)
+
+
+def _print(console: Console, message: Message, *, as_json: bool) -> Answer:
+    if as_json:
+        console.out(json_text(json.dumps(asdict(message), ensure_ascii=False)) + "\n", end="")
+    else:
+        console.out_lines(f"{message.title}\n{format_body(message)}\n")
+    return Answer(SendResult.TAKEN)

@@ -1,0 +1,316 @@
+"""Decides which alerts are one incident, and when it gets a message. All I/O is in the source."""
+
+from __future__ import annotations
+
+import hashlib
+from collections import defaultdict
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from dataclasses import dataclass, replace
+
+from sightline_core.errors import SightlineError
+from sightline_datadog.monitor_groups import GroupState
+from sightline_investigation.alert_groups import Alert, Group
+from sightline_investigation.model import Cause, Event, Gap, Report, Window
+from sightline_investigation.output.phrases import HEADLINES
+from sightline_investigation.sources.datadog.trace_metrics import MAX_LISTED
+from sightline_investigation.watch.messages import describe_end, describe_incident
+from sightline_investigation.watch.model import GONE, OK, Incident, Key, Message, QueuedMessage, State, TrackedAlert
+from sightline_investigation.watch.sources import DatadogSource
+
+_MINUTE = 60_000
+_SAME_INCIDENT_MS = 60 * _MINUTE
+"""An alert that comes this long after the last one is news, even if an old alert with its cause still fires."""
+_WAIT_FOR_OK_MS = 30 * _MINUTE  # for an alert that has gone to Warn or No Data
+_RECENT_MS = 5 * _MINUTE  # a later check asks what explains this much of the past
+_MIN_RECHECK_MS = _MINUTE
+_MAX_RECHECK_MS = 15 * _MINUTE
+_MAX_ANALYSES = 3  # in a poll, for new alerts; others wait for the next one
+_MAX_UNEXPLAINED = 5  # incidents without a cause that open at once; more are one flood
+_MAX_ENDED_ALERTS = 1000  # kept by an incident that never ends
+_MAX_EVENTS = 200
+
+_Explained = tuple[list[TrackedAlert], Report]
+
+
+@dataclass(frozen=True, slots=True)
+class Tracker:
+    """Changes `state`, and puts its messages into the outbox."""
+
+    state: State
+    source: DatadogSource
+    warn: Callable[[str], None]
+
+    def find_new(self, groups: Mapping[Key, GroupState]) -> list[GroupState]:
+        """Return the unmuted groups that fire and are not tracked, or that have fired and ended since the last poll."""
+        firing = {tracked.key for tracked in self._list_tracked() if tracked.ended_at is None}
+        firing |= {tracked.key for tracked in self.state.pending}
+        last_poll = self.state.polled_at
+        new = []
+        for key, group in groups.items():
+            missed = last_poll is not None and group.fired_at * 1000 > last_poll
+            if (group.firing or missed) and not group.muted and key not in firing:
+                new.append(group)
+        return new
+
+    def update(self, groups: Mapping[Key, GroupState], new: Iterable[Alert], now: int) -> None:
+        """Take the states of a poll, with the alerts of `find_new`. A failing source only leaves causes unknown."""
+        state = self.state
+        state.polled_at = now
+        state.pending += [TrackedAlert(alert, "Alert") for alert in new]
+        state.pending = [row for row in state.pending if row.key not in groups or not groups[row.key].muted]
+        for tracked in state.pending:
+            _set_status(tracked, groups.get(tracked.key), now)
+        pending = {tracked.key for tracked in state.pending}
+        for incident in state.incidents:
+            for tracked in incident.alerts:
+                # An alert that fires again is pending, since it may have another cause now.
+                if tracked.ended_at is None or not (tracked.key in pending or _is_firing(groups.get(tracked.key))):
+                    _set_status(tracked, groups.get(tracked.key), now)
+        for _ in range(_MAX_ANALYSES):
+            if batch := self._choose_batch(now):
+                self._assign(batch, now)
+        due = [incident for incident in state.incidents if self._is_due(incident, now)]
+        if due:
+            self._recheck(min(due, key=lambda incident: incident.checked_at), now)
+        for incident in list(state.incidents):
+            if _is_over(incident, now) and pending.isdisjoint(tracked.key for tracked in incident.alerts):
+                self._close(incident, now)
+
+    def _list_tracked(self) -> list[TrackedAlert]:
+        return [tracked for incident in self.state.incidents for tracked in incident.alerts]
+
+    def _choose_batch(self, now: int) -> list[TrackedAlert]:
+        """Return pending alerts that the data covers, and that one analysis can explain together."""
+        due = [
+            tracked
+            for tracked in self.state.pending
+            if now >= max(tracked.alert.since + self.source.delay_ms, tracked.checked_at + self.source.retry_ms)
+        ]
+        due.sort(key=lambda tracked: (tracked.checked_at, -tracked.alert.since))
+        batch: list[TrackedAlert] = []
+        symptoms = set()
+        for tracked in due:
+            alert, first = tracked.alert, due[0].alert
+            alike = alert.symptom.env == first.symptom.env and abs(alert.since - first.since) <= _SAME_INCIDENT_MS
+            if alike and (alert.symptom in symptoms or len(symptoms) < MAX_LISTED):
+                symptoms.add(alert.symptom)
+                batch.append(tracked)
+        return batch
+
+    def _explain(self, alerts: Sequence[TrackedAlert], now: int, *, since: int = 0) -> list[_Explained]:
+        """Return the alerts by cause. They are taken to have begun at `since` at the earliest."""
+        env = alerts[0].alert.symptom.env
+        traced = [tracked for tracked in alerts if tracked.alert.symptom.has_requests]
+        others = [tracked for tracked in alerts if not tracked.alert.symptom.has_requests]
+        asked = [replace(tracked.alert, since=max(tracked.alert.since, since)) for tracked in traced]
+        try:
+            groups = self.source.explain(asked, env, now) if asked else []
+        except Exception as error:  # noqa: BLE001 - whatever stops an analysis, its alerts must still get a message
+            reason = describe_error(error)
+            self.warn(f"cannot investigate: {reason}")
+            groups = [Group(tuple(range(len(asked))), _build_gap(env, Gap("telemetry", reason), now))]
+        explained = [([traced[position] for position in group.positions], group.report) for group in groups]
+        if others:
+            gap = Gap("requests", "none were compared, because the monitor is not about a service")
+            explained.append((others, _build_gap(env, gap, now)))
+        return explained
+
+    def _assign(self, batch: Sequence[TrackedAlert], now: int) -> None:
+        """Give an incident to the pending alerts whose answer is sure enough, or has been awaited long enough."""
+        for tracked in batch:
+            tracked.checked_at = now
+            tracked.first_checked_at = tracked.first_checked_at or now
+        explained = self._explain(batch, now)
+        # The surest causes come first, so that doubtful alerts can join them.
+        explained.sort(key=lambda pair: (not _is_likely(pair[1]), not pair[1].causes, -len(pair[0])))
+        for alerts, report in explained:
+            waited = min(tracked.first_checked_at or now for tracked in alerts) + self.source.patience_ms <= now
+            suspect = report.causes[0].service if report.causes else ""
+            held = any(tracked.suspect == suspect for tracked in alerts)
+            for tracked in alerts:
+                tracked.suspect = suspect
+            if not suspect:
+                if waited or not alerts[0].alert.symptom.has_requests:
+                    self._assign_unexplained(alerts, report, now)
+            elif incident := self._find_by_cause(alerts, report):
+                self._join(incident, alerts)
+            elif _is_likely(report) or held or waited:
+                self._open(alerts, report, now)
+
+    def _list_recent(self, alert: Alert) -> list[Incident]:
+        return [
+            incident
+            for incident in self.state.incidents
+            if incident.env == alert.symptom.env
+            and any(abs(tracked.alert.since - alert.since) <= _SAME_INCIDENT_MS for tracked in incident.alerts)
+        ]
+
+    def _find_by_cause(self, alerts: Sequence[TrackedAlert], report: Report) -> Incident | None:
+        """Return the incident with this cause, else one that explains a doubtful cause, or that this one explains."""
+        service = report.causes[0].service
+        incidents = self._list_recent(alerts[0].alert)
+        for incident in incidents:
+            if incident.cause and incident.cause.service == service:
+                return incident
+        for incident in incidents:
+            if incident.cause and not _is_likely(report) and service in _list_reached(incident.report):
+                return incident
+            if not incident.cause and not _list_reached(report).isdisjoint(_list_services(incident)):
+                incident.suspect = service
+                return incident
+        return None
+
+    def _assign_unexplained(self, alerts: Sequence[TrackedAlert], report: Report, now: int) -> None:
+        """An alert without a cause belongs to the incident that reaches its service, else to one of that service."""
+        by_subject: dict[str | int, list[TrackedAlert]] = defaultdict(list)
+        for tracked in alerts:
+            related = [incident for incident in self._list_recent(tracked.alert) if _concerns(incident, tracked.alert)]
+            if related:
+                self._join(related[-1], [tracked])
+            else:
+                by_subject[tracked.alert.symptom.service or tracked.alert.monitor].append(tracked)
+        groups = list(by_subject.values())
+        if len(groups) > _MAX_UNEXPLAINED:
+            groups = [[tracked for group in groups for tracked in group]]
+        for group in groups:
+            self._open(group, report, now)
+
+    def _join(self, incident: Incident, alerts: Sequence[TrackedAlert]) -> None:
+        joining = {tracked.key for tracked in alerts}
+        self.state.pending = [tracked for tracked in self.state.pending if tracked.key not in joining]
+        incident.alerts += alerts
+        ended = [tracked for tracked in incident.alerts if tracked.ended_at is not None]
+        for tracked in ended[1:-_MAX_ENDED_ALERTS]:
+            incident.alerts.remove(tracked)
+
+    def _open(self, alerts: Sequence[TrackedAlert], report: Report, now: int) -> None:
+        first = min((tracked.alert for tracked in alerts), key=lambda alert: alert.since)
+        name = hashlib.sha256(ascii((first.monitor, first.group, first.since)).encode()).hexdigest()[:8]
+        incident = Incident(name, first.symptom.env, [], report, now, now)
+        self._join(incident, alerts)
+        self.state.incidents.append(incident)
+        self._announce(incident, report, now)
+
+    def _announce(self, incident: Incident, report: Report, now: int) -> None:
+        causes = tuple(replace(cause, charts=()) for cause in report.causes[:1])
+        impact = tuple(replace(row, charts=()) for row in report.impact)
+        report = self.source.complete(replace(report, causes=causes, impact=impact))
+        incident.report = replace(report, timeline=())
+        incident.suspect = ""
+        incident.timeline += [event for event in report.timeline if event.kind != "alert"]
+        if cause := incident.cause:
+            incident.timeline.append(Event(now, "cause", f"{HEADLINES[cause.confidence]}: {cause.title}"))
+        incident.timeline = list(dict.fromkeys(incident.timeline))[:_MAX_EVENTS]
+        self._send(incident, describe_incident(incident, now, self._link(incident)))
+
+    def _is_due(self, incident: Incident, now: int) -> bool:
+        """Whether to check the cause again: soon if it is in doubt, and less often as the incident gets older."""
+        pause = min(max((incident.checked_at - incident.opened_at) // 2, _MIN_RECHECK_MS), _MAX_RECHECK_MS)
+        if incident.suspect:
+            pause = self.source.retry_ms
+        return now >= incident.checked_at + pause and bool(_list_traced(incident))
+
+    def _recheck(self, incident: Incident, now: int) -> None:
+        """Announce another cause once two checks in a row have named it."""
+        incident.checked_at = now
+        alerts = _list_traced(incident)
+        symptoms = list(dict.fromkeys(tracked.alert.symptom for tracked in alerts))[:MAX_LISTED]
+        alerts = [tracked for tracked in alerts if tracked.alert.symptom in symptoms]
+        explained = [pair for pair in self._explain(alerts, now, since=now - _RECENT_MS) if pair[1].causes]
+        explained.sort(key=lambda pair: (not _is_likely(pair[1]), -len(pair[0])))
+        reports = [report for _, report in explained]
+        previous, incident.suspect = incident.suspect, ""
+        if not reports or not _replaces(reports, incident.cause):
+            return
+        service = reports[0].causes[0].service
+        for other in self.state.incidents:
+            if incident.cause and other.env == incident.env and other.cause and other.cause.service == service:
+                return  # that one's message has said it
+        if service == previous:
+            self._announce(incident, reports[0], now)
+        else:
+            incident.suspect = service
+
+    def _close(self, incident: Incident, now: int) -> None:
+        # What ended it, such as a rollback, came after the last message.
+        if services := sorted({*_list_reached(incident.report), *_list_services(incident)})[:MAX_LISTED]:
+            window = Window(incident.report.window.end, now)
+            incident.timeline += self.source.list_deployments(incident.report.env, services, window)
+        self.state.incidents.remove(incident)
+        self._send(incident, describe_end(incident, now, self._link(incident)))
+
+    def _link(self, incident: Incident) -> str:
+        return self.source.link_monitor(incident.alerts[0].alert.monitor)
+
+    def _send(self, incident: Incident, message: Message) -> None:
+        incident.messages += 1
+        self.state.outbox.append(QueuedMessage(message))
+
+
+def describe_error(error: Exception) -> str:
+    """Return an error as one line."""
+    if isinstance(error, SightlineError):
+        return ": ".join(filter(None, (error.message, error.why)))
+    return f"{type(error).__name__}: {error}"
+
+
+def _is_firing(group: GroupState | None) -> bool:
+    return group is not None and group.firing
+
+
+def _set_status(tracked: TrackedAlert, group: GroupState | None, now: int) -> None:
+    tracked.status = group.status if group else GONE
+    if _is_firing(group):
+        tracked.ended_at = None
+    elif tracked.ended_at is None:
+        tracked.ended_at = now
+
+
+def _is_over(incident: Incident, now: int) -> bool:
+    """Whether no alert has fired for two polls: a list that changes while it is paged through can miss a monitor."""
+    for tracked in incident.alerts:
+        wait_ms = 1 if tracked.status in {OK, GONE} else _WAIT_FOR_OK_MS
+        if tracked.ended_at is None or now < tracked.ended_at + wait_ms:
+            return False
+    return True
+
+
+def _is_likely(report: Report) -> bool:
+    return bool(report.causes) and report.causes[0].confidence == "likely"
+
+
+def _replaces(reports: Sequence[Report], known: Cause | None) -> bool:
+    """Whether the first report's cause is news. A recovery also changes traffic, so it must explain a symptom."""
+    if known is None:
+        return True
+    if any(report.causes[0].service == known.service for report in reports):
+        return False
+    best, *others = reports[0].causes
+    is_gone = all(cause.service != known.service for cause in others)
+    return best.confidence == "likely" or (best.share is not None and is_gone)
+
+
+def _list_reached(report: Report) -> set[str]:
+    """Return the first cause, and the services that suffer from it."""
+    return {name for cause in report.causes[:1] for name in (cause.service, *cause.path, *report.affected)}
+
+
+def _list_services(incident: Incident) -> set[str]:
+    return {tracked.alert.symptom.service for tracked in incident.alerts} - {""}
+
+
+def _list_traced(incident: Incident) -> list[TrackedAlert]:
+    return [tracked for tracked in incident.alerts if tracked.ended_at is None and tracked.alert.symptom.has_requests]
+
+
+def _concerns(incident: Incident, alert: Alert) -> bool:
+    if any(tracked.alert.monitor == alert.monitor for tracked in incident.alerts) and not alert.symptom.service:
+        return True
+    if alert.symptom.service:
+        return alert.symptom.service in _list_reached(incident.report) | _list_services(incident)
+    # A journey may use any service.
+    return alert.symptom.has_requests and incident.cause is not None
+
+
+def _build_gap(env: str, gap: Gap, now: int) -> Report:
+    return Report("unknown", env, Window(now, now), None, missing=(gap,))

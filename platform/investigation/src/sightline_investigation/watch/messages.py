@@ -1,0 +1,130 @@
+"""Words the messages about an incident."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import replace
+
+from sightline_core.outputs.markdown import flat
+from sightline_core.outputs.times import format_elapsed
+from sightline_investigation.metrics.analysis import abridge
+from sightline_investigation.model import Event, Report
+from sightline_investigation.output import phrases
+from sightline_investigation.output.text import describe_cause
+from sightline_investigation.watch.model import GONE, OK, Incident, Link, Message, MessageKind, TrackedAlert
+
+_MAX_NAMED_ALERTS = 8
+_MAX_EVENTS = 30
+_MAX_GAPS = 8
+_LINE_LENGTH = 400  # chats wrap lines themselves
+
+
+def describe_incident(incident: Incident, now: int, monitor_link: str) -> Message:
+    """Return the first message, or that about a changed cause: impact, cause and evidence, or what was compared."""
+    report = incident.report
+    cause = incident.cause
+    lines = list(_list_alerts(incident.alerts, now))
+    lines += [f"Symptom: {flat(row.text)}: {phrases.describe_symptom(row)}" for row in report.symptoms]
+    lines += [f"Impact: {flat(row.service)}: {phrases.describe_impact(row)}" for row in report.impact]
+    links = []
+    if cause:
+        title = f"{phrases.HEADLINES[cause.confidence]}: {cause.title}"
+        # Links are kept apart, because the text is escaped.
+        unlinked = replace(cause, link="", trace=cause.trace and replace(cause.trace, link=""))
+        rows = describe_cause(unlinked, report, _LINE_LENGTH, best=True)
+        lines += [f"{label.capitalize()}: {text}" if label else text for label, text in rows]
+        lines += [f"Affected: {flat(', '.join(report.affected))}"] if report.affected else []
+        links = [Link("Example trace", cause.trace.link if cause.trace else ""), Link("Cause", cause.link)]
+    else:
+        title = f"No cause found for {_name_subject(incident)}"
+    lines += _describe_comparison(report, has_cause=cause is not None)
+    links += [Link("Details", report.link), Link("Monitor", monitor_link)]
+    if incident.messages:
+        return _build(incident, "changed", now, f"The cause has changed. {title}", lines, links)
+    return _build(incident, "opened", now, title, lines, links)
+
+
+def describe_end(incident: Incident, now: int, monitor_link: str) -> Message:
+    """Return the last message, with the timeline. It says "recovered" only if every alert is OK."""
+    events = [*incident.timeline]
+    for tracked in incident.alerts:
+        alert = tracked.alert
+        events.append(Event(alert.since, "alert", f"Alert: {alert.name}"))
+        events.append(Event(tracked.ended_at or now, "alert", f"{_describe_status(tracked)}: {alert.name}"))
+    events = sorted(dict.fromkeys(events), key=lambda event: event.at)
+    began = min(tracked.alert.since for tracked in incident.alerts)
+    ended = max(tracked.ended_at or now for tracked in incident.alerts)
+    subject = incident.cause.title if incident.cause else _name_subject(incident)
+    lines = [f"The alerts lasted for {format_elapsed((ended - began) / 1000)}."]
+    unsure = [tracked for tracked in incident.alerts if tracked.status != OK]
+    if unsure:
+        named = abridge([f"{flat(tracked.alert.name)} is {tracked.status}" for tracked in unsure])
+        lines.append(f"A recovery is not confirmed: {named}.")
+    if len(incident.alerts) > _MAX_NAMED_ALERTS:
+        lines += _list_alerts(incident.alerts, now)
+    lines += ["Timeline (UTC):", *_list_events(events, now)]
+    links = [Link("Details", incident.report.link), Link("Monitor", monitor_link)]
+    if unsure:
+        message = _build(incident, "closed", now, f"No longer alerting: {subject}", lines, links)
+    else:
+        message = _build(incident, "recovered", now, f"Recovered: {subject}", lines, links)
+    return replace(message, timeline=tuple(events))
+
+
+def format_body(message: Message, escape: Callable[[str], str] = str) -> str:
+    """Return the escaped text of a message, and its links."""
+    return "\n".join([escape(message.text), *(f"{link.label}: {link.link}" for link in message.links)])
+
+
+def _build(  # noqa: PLR0917 - the parts of a message
+    incident: Incident, kind: MessageKind, now: int, title: str, lines: Sequence[str], links: Sequence[Link]
+) -> Message:
+    env = f"{flat(incident.env)}, " if incident.env else ""
+    return Message(
+        id=f"{incident.id}-{incident.messages + 1}",
+        incident=incident.id,
+        kind=kind,
+        at=now,
+        env=incident.env,
+        title=f"{flat(title)} ({env}incident {incident.id})",
+        text="\n".join(lines),
+        links=tuple(link for link in links if link.link),
+        cause=incident.cause,
+        alerts=tuple(tracked.alert for tracked in incident.alerts),
+    )
+
+
+def _name_subject(incident: Incident) -> str:
+    alerts = [tracked.alert for tracked in incident.alerts]
+    return abridge(list(dict.fromkeys(alert.symptom.service or alert.name for alert in alerts)))
+
+
+def _describe_status(tracked: TrackedAlert) -> str:
+    return GONE.capitalize() if tracked.status == GONE else tracked.status
+
+
+def _list_alerts(alerts: Sequence[TrackedAlert], now: int) -> Iterator[str]:
+    ordered = sorted((tracked.alert for tracked in alerts), key=lambda alert: alert.since)
+    for alert in ordered[:_MAX_NAMED_ALERTS]:
+        yield f"Alert: {flat(alert.name)}, since {phrases.format_time(alert.since, beside=now)} UTC"
+    if others := ordered[_MAX_NAMED_ALERTS:]:
+        monitors = ", ".join(dict.fromkeys(str(alert.monitor) for alert in others))
+        yield f"More alerts: {len(others)}, with the monitor IDs {monitors}"
+
+
+def _list_events(events: Sequence[Event], now: int) -> list[str]:
+    lines = [f"{phrases.format_time(event.at, beside=now)} {flat(event.text)}" for event in events]
+    if len(lines) > _MAX_EVENTS:
+        half = _MAX_EVENTS // 2
+        lines[half:-half] = [f"… {len(lines) - 2 * half} more, which the JSON has"]
+    return lines
+
+
+def _describe_comparison(report: Report, *, has_cause: bool) -> Iterator[str]:
+    if report.baseline or report.impact:
+        yield f"Compared: {phrases.describe_times(report)}"
+    if not has_cause:
+        yield from (f"Other change: {flat(row.service)}: {flat(row.text)}" for row in report.other_changes)
+    if gaps := [f"{flat(gap.signal)}: {flat(gap.reason, _LINE_LENGTH)}" for gap in report.missing]:
+        more = f"; and {len(gaps) - _MAX_GAPS} more" if len(gaps) > _MAX_GAPS else ""
+        yield f"Missing: {'; '.join(gaps[:_MAX_GAPS])}{more}"

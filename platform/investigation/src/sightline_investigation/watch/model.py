@@ -1,0 +1,116 @@
+"""The watcher's messages, and the state that it keeps across restarts. Times are Unix milliseconds."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from typing import Literal
+
+from sightline_investigation.alert_groups import Alert
+from sightline_investigation.model import Cause, Event, Report
+
+Key = tuple[int, str]
+"""The ID of a monitor, and the name of one of its groups."""
+MessageKind = Literal["opened", "changed", "recovered", "closed"]
+OK = "OK"
+GONE = "no longer listed"
+"""The status of a group that Datadog has dropped, or whose monitor is deleted or not watched any more."""
+
+
+@dataclass(frozen=True, slots=True)
+class Link:
+    """An address that Sightline has built. Its parts from telemetry are quoted, so it is sent as it is."""
+
+    label: str
+    link: str
+
+
+@dataclass(frozen=True, slots=True)
+class Message:
+    """What is printed and sent; `asdict(message)` is its JSON. All strings but links may hold text from telemetry.
+
+    Attributes:
+        id: the same if a message is sent again.
+        kind: `closed` ends an incident whose alerts have stopped, but are not all known to be OK.
+        timeline: only in the last message.
+    """
+
+    id: str
+    incident: str
+    kind: MessageKind
+    at: int
+    env: str
+    title: str
+    text: str
+    links: tuple[Link, ...]
+    cause: Cause | None
+    alerts: tuple[Alert, ...]
+    timeline: tuple[Event, ...] = ()
+
+
+@dataclass(slots=True)
+class TrackedAlert:
+    """An alert with its last known status.
+
+    Attributes:
+        ended_at: when it was first seen not to fire.
+        first_checked_at: when it was first investigated.
+        suspect: the cause that its last investigation named, while it has no incident.
+    """
+
+    alert: Alert
+    status: str
+    ended_at: int | None = None
+    first_checked_at: int | None = None
+    checked_at: int = 0
+    suspect: str = ""
+
+    @property
+    def key(self) -> Key:
+        """What identifies it among the groups of all monitors."""
+        return self.alert.monitor, self.alert.group
+
+
+@dataclass(slots=True)
+class Incident:
+    """Alerts with one cause, and what has been said about them.
+
+    Attributes:
+        report: that of the last message, with at most one cause.
+        suspect: another cause that the last investigation named.
+        messages: how many it has had.
+    """
+
+    id: str
+    env: str
+    alerts: list[TrackedAlert]
+    report: Report
+    opened_at: int
+    checked_at: int
+    suspect: str = ""
+    messages: int = 0
+    timeline: list[Event] = field(default_factory=list)
+
+    @property
+    def cause(self) -> Cause | None:
+        """The cause that the last message named."""
+        return next(iter(self.report.causes), None)
+
+
+@dataclass(slots=True)
+class QueuedMessage:
+    """A message that some receiver still lacks. `delivered` has the IDs of the others."""
+
+    message: Message
+    delivered: set[str] = field(default_factory=set)
+
+
+@dataclass(slots=True)
+class State:
+    """All that a restart needs. `pending` are the alerts without an incident, and `host` is the API that has them."""
+
+    version: Literal[1] = 1
+    host: str = ""
+    polled_at: int | None = None
+    pending: list[TrackedAlert] = field(default_factory=list)
+    incidents: list[Incident] = field(default_factory=list)
+    outbox: list[QueuedMessage] = field(default_factory=list)

@@ -1,0 +1,94 @@
+"""Reads the states of the monitors that are watched."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from itertools import count
+from typing import Any
+
+from sightline_core.errors import SightlineError
+from sightline_datadog.evaluate.composite import list_part_ids
+from sightline_datadog.monitor_groups import GroupState, is_paging, list_states
+from sightline_datadog.sync.responses import extract
+from sightline_datadog.transport_protocol import Transport
+from sightline_investigation.alert_groups import Alert
+from sightline_investigation.sources.datadog.alerts import read_symptoms
+from sightline_investigation.sources.datadog.api import Api
+from sightline_investigation.watch.model import Key
+
+Body = dict[str, Any]
+_PAGE_SIZE = 1000  # the API's limit
+_PARTS_VALID_MS = 600_000  # finding the parts of composites takes the list of all monitors
+
+
+class RefusedKeysError(SightlineError):
+    """Datadog does not accept the keys, which waiting will not change."""
+
+
+@dataclass(frozen=True, slots=True)
+class Selection:
+    """The monitors to watch: those with one of `tags`, if there are any, that `matches` accepts.
+
+    With `env`, the alerts of other environments are ignored.
+    """
+
+    tags: tuple[str, ...] = ()
+    matches: Callable[[Mapping[str, Any]], bool] = is_paging
+    env: str = ""
+    description: str = "all paging monitors"
+
+
+@dataclass(slots=True)
+class MonitorReader:
+    """The watched monitors, as of the last `read_states`. Its methods raise `SightlineError` if the API fails."""
+
+    transport: Transport
+    selection: Selection
+    _monitors: dict[int, Body] = field(default_factory=dict)
+    _all_parts: frozenset[str] = frozenset()
+    _parts_read_at: int | None = None
+
+    def read_states(self) -> dict[Key, GroupState]:
+        """Return the state of each group. A part is left out if its composite is watched, since that stands for it."""
+        query = [("group_states", "all"), ("with_downtimes", "true")]
+        filters = [[("monitor_tags", tag)] for tag in self.selection.tags] or [[]]
+        self._monitors = {body["id"]: body for tagged in filters for body in self._list([*query, *tagged])}
+        watched = [body for body in self._monitors.values() if self.selection.matches(body)]
+        parts = {part for body in watched for part in list_part_ids(body)}
+        states = (state for body in watched if str(body["id"]) not in parts for state in list_states(body))
+        return {(state.monitor_id, state.group): state for state in states}
+
+    def describe(self, states: Sequence[GroupState], now: int) -> Iterator[Alert]:
+        """Yield the alerts of groups, without those of other environments and of parts that notify nobody."""
+        states = [state for state in states if state.has_recipient or not self._is_part(state.monitor_id, now)]
+        groups = [(self._monitors[state.monitor_id], state.group) for state in states]
+        symptoms = read_symptoms(Api(self.transport), self._monitors.values(), groups)
+        for state, symptom in zip(states, symptoms, strict=True):
+            if not self.selection.env or symptom.env in {self.selection.env, ""}:
+                yield Alert(state.monitor_id, state.group, state.title, min(state.fired_at * 1000 or now, now), symptom)
+
+    def _is_part(self, monitor_id: int, now: int) -> bool:
+        if self._parts_read_at is None or now >= self._parts_read_at + _PARTS_VALID_MS:
+            self._all_parts = frozenset(part for body in self._list([]) for part in list_part_ids(body))
+            self._parts_read_at = now
+        return str(monitor_id) in self._all_parts
+
+    def _list(self, query: Sequence[tuple[str, str]]) -> Iterator[Body]:
+        for page in count():
+            paging = [("page", str(page)), ("page_size", str(_PAGE_SIZE))]
+            answer = self.transport.request("GET", "/api/v1/monitor", query=[*query, *paging])
+            if answer.status in {401, 403}:
+                fix = "check DD_SITE and DD_API_KEY, and that DD_APP_KEY has the scope `monitors_read`"
+                raise RefusedKeysError("Datadog refused the keys", where=answer.where, why=answer.errors, help=fix)
+            bodies = extract(answer, _parse_list, "list monitors")
+            yield from bodies
+            if len(bodies) < _PAGE_SIZE:
+                return
+
+
+def _parse_list(body: Any) -> list[Body]:
+    # An empty object, as from a proxy, must not end every incident.
+    if not isinstance(body, list):
+        raise TypeError
+    return [{**monitor, "id": monitor["id"], "name": monitor["name"]} for monitor in body]

@@ -1,0 +1,297 @@
+"""When the watcher speaks, on a simulated clock. The causes are scripted here; `test_command.py` finds real ones."""
+
+from collections import defaultdict
+from dataclasses import replace
+
+import msgspec
+import pytest
+from hypothesis import given
+from hypothesis import strategies as st
+
+from sightline_core.errors import SightlineError
+from sightline_datadog.monitor_groups import GroupState
+from sightline_datadog.transport_protocol import Answer
+from sightline_investigation.alert_groups import Alert, Group, Symptom
+from sightline_investigation.model import Cause, Event, Gap, Report, Window
+from sightline_investigation.watch.incidents import Tracker
+from sightline_investigation.watch.model import State
+from sightline_investigation.watch.request_limits import LimitedTransport
+from sightline_investigation.watch.sources import DatadogSource
+
+START_S = 1_800_000_000
+SEARCH = "/api/v2/spans/events/search"
+
+
+def likely(service, *affected):
+    return Cause(service, f"Errors in {service}", 9, (), (*affected, service), share=1, confidence="likely")
+
+
+def possible(service, share=None):
+    return Cause(service, f"Errors in {service}", 2, (), share=share)
+
+
+class World:
+    """Has a monitor for each service, and is the source of causes. Each poll is followed by a restart."""
+
+    delay_ms, retry_ms, patience_ms = DatadogSource.delay_ms, DatadogSource.retry_ms, DatadogSource.patience_ms
+
+    def __init__(self):
+        self.now_s, self.state, self.groups, self.causes = START_S, State(), {}, {}
+        self.error, self.warnings, self.asked_at, self.ids = None, [], [], {}
+
+    def set(self, status, *services, muted=False):
+        for service in services:
+            key = (self.ids.setdefault(service, len(self.ids) + 1), "*")
+            old = self.groups.get(key)
+            fired_at = self.now_s + 1 if status == "Alert" and not (old and old.firing) else old and old.fired_at
+            self.groups[key] = GroupState(
+                key[0], service, "*", status, status == "Alert", fired_at or 0, muted=muted, has_recipient=True
+            )
+
+    def run(self, seconds):
+        messages = []
+        for _ in range(seconds // 30):
+            self.now_s += 30
+            tracker = Tracker(self.state, self, self.warnings.append)
+            new = [self.describe(group) for group in tracker.find_new(self.groups)]
+            tracker.update(self.groups, new, self.now_s * 1000)
+            messages += [queued.message for queued in self.state.outbox]
+            self.state = msgspec.json.decode(msgspec.json.encode(replace(self.state, outbox=[])), type=State)
+        return messages
+
+    def hear(self, seconds):
+        return [(message.kind, message.cause and message.cause.service) for message in self.run(seconds)]
+
+    def describe(self, group):
+        service = {"journey": "", "disk": ""}.get(group.monitor, group.monitor)
+        symptom = Symptom("prod", service, "", "errors", has_requests=group.monitor != "disk")
+        return Alert(group.monitor_id, "*", group.monitor, group.fired_at * 1000, symptom)
+
+    def explain(self, alerts, env, now):
+        self.asked_at.append(now // 1000)
+        if self.error:
+            raise self.error
+        by_cause = defaultdict(list)
+        for position, alert in enumerate(alerts):
+            by_cause[self.causes.get(alert.name)].append(position)
+        blank = Report("unknown", env, Window(now - 9000, now), Window(0, now - 9000), missing=(Gap("logs", "none"),))
+        return [Group(tuple(own), replace(blank, causes=(cause,) if cause else ())) for cause, own in by_cause.items()]
+
+    def complete(self, report):
+        return report
+
+    def list_deployments(self, _env, services, window):
+        return [Event(window.end - 40_000, "deployment", f"Deployment of {services[0]}")]
+
+    def link_monitor(self, monitor):
+        return f"https://app.example/monitors/{monitor}"
+
+
+@pytest.fixture
+def world():
+    return World()
+
+
+@pytest.fixture
+def outage(world):
+    world.causes = dict.fromkeys(("web", "bank"), likely("bank", "web"))
+    world.set("Alert", "web", "bank")
+    assert world.hear(120) == [("opened", "bank")]
+    return world
+
+
+def test_an_outage_has_one_message_once_the_data_covers_it_and_one_at_its_end(outage):
+    assert outage.asked_at == [START_S + 120]
+    outage.causes["cart"] = likely("bank")
+    outage.set("Alert", "cart")
+    assert outage.hear(1800) == []
+    outage.set("OK", "web", "bank")
+    assert outage.hear(300) == []
+    outage.set("OK", "cart")
+    (message,) = outage.run(3600)
+    assert (message.kind, [alert.name for alert in message.alerts]) == ("recovered", ["web", "bank", "cart"])
+    assert [line[9:] for line in message.text.splitlines()[2:]] == [
+        "Alert: web", "Alert: bank", "Likely cause: Errors in bank", "Alert: cart",
+        "OK: web", "OK: bank", "Deployment of bank", "OK: cart",
+    ]  # fmt: skip
+    assert outage.state.incidents == outage.state.pending == []
+
+
+def test_unrelated_faults_have_their_own_messages(outage):
+    outage.causes["search"] = likely("search")
+    outage.set("Alert", "search", "disk")
+    assert outage.hear(600) == [("opened", "search"), ("opened", None)]
+
+
+def test_a_second_fault_in_a_service_that_already_suffers_is_news(outage):
+    outage.causes["checkout"] = likely("web")
+    outage.set("Alert", "checkout")
+    assert outage.hear(600) == [("opened", "web")]
+
+
+@pytest.mark.parametrize(("service", "cause"), [("checkout", possible("web")), ("journey", None)])
+def test_doubtful_alerts_join_the_incident_that_reaches_them(outage, service, cause):
+    outage.causes[service] = cause
+    outage.set("Alert", service)
+    assert outage.hear(600) == []
+    assert len(outage.state.incidents[0].alerts) == 3
+
+
+def test_a_changed_cause_must_hold_twice(outage):
+    outage.causes = dict.fromkeys(("web", "bank"), likely("ledger"))
+    assert outage.hear(60) == []
+    assert outage.state.incidents[0].suspect == "ledger"
+    outage.causes = {}
+    assert outage.hear(30) == []
+    outage.causes = dict.fromkeys(("web", "bank"), likely("ledger"))
+    assert outage.hear(60) == []
+    assert outage.hear(3600) == [("changed", "ledger")]
+
+
+@pytest.mark.parametrize("cause", [None, possible("cart")])
+def test_no_answer_and_a_mere_change_replace_no_cause(outage, cause):
+    outage.causes = dict.fromkeys(("web", "bank"), cause)
+    assert outage.hear(3600) == []
+    outage.set("OK", "web", "bank")
+    assert outage.hear(60) == [("recovered", "bank")]
+
+
+def test_without_a_cause_it_says_what_it_compared_and_names_a_later_one(world):
+    world.set("Alert", "web")
+    assert world.hear(180) == []
+    (message,) = world.run(30)
+    assert message.title.startswith("No cause found for web")
+    assert "Compared: " in message.text
+    assert "Missing: logs: none" in message.text
+    world.causes = dict.fromkeys(("web", "bank"), likely("bank", "web"))
+    world.set("Alert", "bank")
+    assert world.hear(900) == [("changed", "bank")]
+    assert len(world.state.incidents) == 1
+
+
+def test_a_possible_cause_is_checked_again_before_it_is_named(world):
+    world.causes["web"] = possible("web")
+    world.set("Alert", "web")
+    assert world.hear(120) == []
+    world.causes["web"] = possible("bank")
+    assert world.hear(30) == []
+    assert world.hear(30) == [("opened", "bank")]
+
+
+@pytest.mark.parametrize("error", [SightlineError("no response", why="timeout"), ZeroDivisionError("a bug")])
+def test_an_alert_gets_its_message_if_the_analysis_fails(world, error):
+    world.error = error
+    world.set("Alert", "web")
+    (message,) = world.run(600)
+    assert message.text.endswith(("telemetry: no response: timeout", "telemetry: ZeroDivisionError: a bug"))
+    assert world.warnings
+
+
+def test_a_muted_alert_opens_nothing_and_muting_is_no_recovery(outage):
+    outage.set("Alert", "web", "bank", "search", muted=True)
+    assert outage.hear(3600) == []
+    outage.set("Alert", "search")
+    assert outage.hear(300) == [("opened", None)]
+
+
+@pytest.mark.parametrize("status", ["No Data", "Warn", None])
+def test_only_ok_is_a_recovery(outage, status):
+    outage.set("OK", "bank")
+    outage.set(status or "OK", "web")
+    if status is None:
+        del outage.groups[1, "*"]
+    (message,) = outage.run(3600)
+    assert message.kind == "closed"
+    assert f"A recovery is not confirmed: web is {status or 'no longer listed'}." in message.text
+
+
+def test_a_warning_on_the_way_down_and_a_gap_in_the_list_end_nothing(outage):
+    groups, outage.groups = outage.groups, {}
+    assert outage.hear(30) == []
+    outage.groups = groups
+    assert outage.hear(600) == []
+    outage.set("Warn", "web", "bank")
+    assert outage.hear(600) == []
+    outage.set("OK", "web", "bank")
+    assert outage.hear(60) == [("recovered", "bank")]
+
+
+def test_an_alert_that_never_ends_does_not_hide_the_next_outage(outage):
+    outage.set("OK", "web")
+    assert outage.hear(7200) == []
+    outage.set("Alert", "web")
+    assert outage.hear(300) == [("opened", "bank")]
+
+
+def test_an_alert_that_came_and_went_between_polls_is_reported(world):
+    world.run(30)
+    world.causes["web"] = likely("bank")
+    world.set("Alert", "web")
+    world.set("OK", "web")
+    world.now_s += 900
+    assert world.hear(600) == [("opened", "bank"), ("recovered", "bank")]
+
+
+def test_a_flood_without_causes_has_few_messages_which_name_every_monitor(world):
+    world.set("Alert", *(f"s{number}" for number in range(200)))
+    messages = world.run(600)
+    assert len(messages) <= 8
+    assert sum(len(message.alerts) for message in messages) == 200
+    for message in messages:
+        assert all(
+            f"Alert: {alert.name}," in message.text or f" {alert.monitor}" in message.text for alert in message.alerts
+        )
+
+
+SERVICES = st.sampled_from(["web", "bank", "cart", "journey", "disk"])
+CAUSES = st.sampled_from([None, likely("bank", "web"), likely("cart"), possible("web"), possible("cart", 0.3)])
+STEPS = st.tuples(
+    SERVICES, st.sampled_from(["Alert", "Alert", "OK", "No Data"]), CAUSES, st.sampled_from([30, 60, 240])
+)
+
+
+@given(st.lists(STEPS, max_size=12))
+def test_every_alert_is_in_an_incident_that_opens_once_and_ends_once(steps):
+    world, messages = World(), []
+    for service, status, cause, seconds in steps:
+        world.set(status, service)
+        world.causes[service] = cause
+        messages += world.run(seconds)
+    world.set("OK", *world.ids)
+    messages += world.run(300)
+    assert world.state.incidents == world.state.pending == []
+    assert {alert.name for message in messages for alert in message.alerts} == {s[0] for s in steps if s[1] == "Alert"}
+    assert len({message.id for message in messages}) == len(messages)
+    for incident in {message.incident for message in messages}:
+        first, *middle, last = (message.kind for message in messages if message.incident == incident)
+        assert (first, set(middle) - {"changed"}) == ("opened", set())
+        assert last in {"recovered", "closed"}
+
+
+class Api:
+    def __init__(self, status=200, headers=None):
+        self.answer, self.requests = Answer(status, {}, headers or {}), 0
+
+    def request(self, *_, **__):
+        self.requests += 1
+        return self.answer
+
+
+@pytest.mark.parametrize(("limit", "allowed"), [(None, 100), ("60", 20), ("3000", 1000)])
+def test_a_third_of_the_span_searches_is_used_in_any_hour(limit, allowed):
+    api = Api(headers={"x-ratelimit-limit": limit, "x-ratelimit-period": "3600"} if limit else {})
+    now, saved = [0], []
+    transport = LimitedTransport(api, lambda: now[0], save=lambda times: saved.append((len(times), api.requests)))
+    for now[0] in range(0, 3600, 3):
+        transport.request("POST", SEARCH)
+    assert (api.requests, saved[0]) == (allowed, (1, 0))
+    now[0] = 3602
+    assert [transport.request("POST", SEARCH).status for _ in range(2)] == [200, 429]
+
+
+def test_an_endpoint_is_left_alone_after_429():
+    api, now = Api(429, {"x-ratelimit-reset": "200"}), [0]
+    transport = LimitedTransport(api, lambda: now[0])
+    for now[0] in range(0, 390, 30):
+        transport.request("GET", "/api/v1/query")
+    assert api.requests == 2
