@@ -48,7 +48,7 @@ def test_from_the_incident_to_the_cause_in_one_click(desk):
 def test_monitors_are_grouped_and_no_data_is_not_zero(desk):
     desk.visit("monitors")
     groups = desk.page.locator(".monitor-group")
-    expect(groups.filter(has_text="SLO payments: payment-success").locator("li")).to_have_count(3)
+    expect(groups.filter(has_text="SLO payments: payment-success").locator("li")).to_have_count(2)
     expect(groups.filter(has_text="Few orders").locator("summary")).to_contain_text("orders")
     groups.get_by_text("Without a service").click()
     expect(desk.page.locator(".states > li", has_text="Refunds")).to_contain_text(

@@ -27,7 +27,7 @@ def test_from_the_alert_to_the_log_line_by_clicks(desk: Desk) -> None:
     page = desk.page
     desk.visit("")
     page.get_by_label("monitors by state").get_by_role("link", name="Alert").click()
-    page.get_by_role("link", name="PaymentFailures: payments-payment-success burns its budget (page, 1h/5m)").click()
+    page.get_by_role("link", name="PaymentFailures: payments-payment-success burns its budget (page)").click()
     page.get_by_role("link", name="Failing traces").click()
     page.locator("table.traces").wait_for()
     query = _query(desk)

@@ -63,3 +63,42 @@ def test_old_data_opens_at_its_last_hour(chromium, tmp_path):
         desk.page.get_by_text("No trace matches the filter").wait_for()
         desk.close()
     assert desk.trouble == []
+
+
+def send_request(backend, number, at):
+    trace = Trace(number, int(at) * 10**9)
+    trace.serve(None, "invoices", ("GET /invoices", 200), 0, 5)
+    backend.spans(trace.spans)
+    until(lambda: len(backend.ask("/api/local/v1/traces")["traces"]) == number)
+
+
+@pytest.mark.slow
+def test_the_default_range_fits_the_data_when_a_page_is_entered(chromium, tmp_path):
+    now = int(time.time())
+    with running(tmp_path / "data") as backend:
+        send_request(backend, 1, now - 60)
+        desk = Desk(chromium, World(backend, now))
+        page = desk.page
+        chosen = page.get_by_role("group", name="Time window").locator("[aria-pressed=true]")
+        desk.visit("traces?window=21600")
+        expect(chosen).to_have_text("6 h")
+        desk.visit("traces")
+        expect(chosen).to_have_text("5 min")
+
+        send_request(backend, 2, now - 400)
+        with page.expect_response("**/contents") as answer:
+            page.evaluate("document.dispatchEvent(new Event('visibilitychange'))")
+        answer.value.finished()
+        page.get_by_label("Search").fill("invoices")
+        page.wait_for_url("**/*invoices*")
+        expect(chosen).to_have_text("5 min")
+        page.get_by_role("navigation").get_by_role("link", name="Logs").click()
+        expect(chosen).to_have_text("15 min")
+
+        backend.counts("invoices.sent", [], [(now - 3 * 86400, 1)])
+        until(lambda: backend.ask("/api/local/v1/contents")["first"] < (now - 86400) * 1000)
+        for place, usual in {"traces": "1 h", "": "15 min"}.items():
+            desk.visit(place)
+            expect(chosen).to_have_text(usual)
+        desk.close()
+    assert desk.trouble == []

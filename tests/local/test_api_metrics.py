@@ -154,7 +154,7 @@ def test_several_queries_in_one_request_and_top(backend):
 
 
 @pytest.mark.slow
-def test_a_part_of_a_guarded_alert_is_an_incident_only_with_that_alert(backend):
+def test_a_guarded_alert_is_an_incident_and_its_parts_are_not(backend):
     def create(**body):
         created = backend.api("POST", "/api/v1/monitor", {"name": "Guarded", **body})["id"]
         until(lambda: backend.api("GET", f"/api/local/v1/monitors/{created}")["state"] == "ALERT")
@@ -168,7 +168,7 @@ def test_a_part_of_a_guarded_alert_is_an_incident_only_with_that_alert(backend):
     first, second = (create(type="query alert", query=query, tags=[tag]) for tag in ("part:events", "part:failures"))
     assert list_alerts() == set()
     whole = create(type="composite", query=f"{first} && {second}")
-    assert list_alerts() == {first, second, whole}
+    assert list_alerts() == {whole}
 
 
 @pytest.mark.slow

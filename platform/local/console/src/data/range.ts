@@ -1,7 +1,8 @@
 // The span of time that a page shows: a window that ends now, or two fixed moments.
-import { dataEnd } from "./contents.ts";
+import { dataEnd, extent } from "./contents.ts";
 
 export const WINDOWS: [number, string][] = [
+  [300, "5 min"],
   [900, "15 min"],
   [3600, "1 h"],
   [21600, "6 h"],
@@ -9,10 +10,20 @@ export const WINDOWS: [number, string][] = [
   [604800, "7 d"],
 ];
 
+/** A window leaves this much room, so that the oldest data does not leave it right after the page is entered. */
+const HEADROOM = 1.25;
+
 export interface Range {
   window: number;
   from: number | null;
   to: number | null;
+}
+
+/** Return the seconds of the shortest window that holds all data until `end`, but at most `usual`. */
+export function fitWindow(usual: number, end: number | null): number {
+  if (extent.value === null) return usual;
+  const needed = (((end ?? extent.value.now) - extent.value.first) / 1000) * HEADROOM;
+  return WINDOWS.find(([seconds]) => needed <= seconds && seconds < usual)?.[0] ?? usual;
 }
 
 export function rangeOf(query: URLSearchParams, usual: number): Range {
@@ -24,7 +35,7 @@ export function rangeOf(query: URLSearchParams, usual: number): Range {
   const to = number("to");
   if (from && to && from < to) return { window: Math.ceil((to - from) / 1000), from, to };
   const end = to ?? dataEnd.value;
-  const window = number("window") ?? (end === null ? usual : 3600);
+  const window = number("window") ?? (to ? 3600 : fitWindow(end === null ? usual : 3600, end));
   return { window, from: end === null ? null : end - window * 1000, to: end };
 }
 

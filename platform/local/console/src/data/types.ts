@@ -86,6 +86,8 @@ export interface Burn {
   since: number | null;
   long: BurnWindow;
   short: BurnWindow;
+  /** The composite monitor that notifies for it. */
+  part_of?: Pick<Burn, "monitor_id" | "monitor_name" | "state" | "since"> | null;
 }
 
 export interface SloStatus {
@@ -137,6 +139,7 @@ export interface GroupState {
 }
 
 export interface MonitorRow extends GroupState {
+  is_part: boolean;
   /** The last evaluation. */
   at: number | null;
   id: number;
@@ -192,6 +195,7 @@ export interface MonitorPage extends GroupState {
   monitor: { id: number; name: string; type: string; query: string; message: string; tags: string[] };
   groups: (GroupState & { evidence: Evidence })[];
   group_count: number;
+  parts: MonitorRow[];
   metric_query: string | null;
   cause: Cause | null;
   evaluation: { at: number | null; reason: string; values: Record<string, unknown> };

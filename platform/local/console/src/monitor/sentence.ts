@@ -18,6 +18,8 @@ const AGGREGATORS: Record<string, string> = {
   min: " at the lowest",
   max: " at the highest",
 };
+/** A part in the reason of a composite monitor: "17 is ALERT, 18 is OK". */
+const PART = /(?:^|, )\d+ is ([A-Z ]+)/g;
 const CURRENT: Record<string, string> = { "1h": "this hour", "1d": "today", "1mo": "this month" };
 
 export function describeThreshold(measurement: Measurement, threshold: number): string {
@@ -36,6 +38,12 @@ function describeComparison(measurement: Measurement, value: number, state: Stat
 }
 
 export function describeState({ measurement, state, reason }: Omit<GroupState, "since" | "group">): string {
+  const parts = [...reason.matchAll(PART)];
+  if (!measurement && parts.length > 1) {
+    const alerting = parts.filter(([, partState]) => partState === "ALERT").length;
+    if (parts.every(([, partState]) => partState === "ALERT" || partState === "OK"))
+      return `Parts that alert: ${alerting} of ${parts.length}`;
+  }
   // An incomplete window has a value, but that does not decide the state.
   if (!measurement || reason.startsWith("incomplete")) return reason;
   const { value, unit, window, aggregator } = measurement;

@@ -150,7 +150,15 @@ export function BurnSum({ burn, bare = false }: { burn: Burn; bare?: boolean }):
           </tbody>
         </table>
       </Scroll>
-      <p class="verdict">{verdict(burn)}</p>
+      <p class="verdict">
+        {verdict(burn)}
+        {burn.part_of && (
+          <>
+            {" It notifies only through "}
+            <a href={link(["monitors", String(burn.part_of.monitor_id)])}>{burn.part_of.monitor_name}</a>.
+          </>
+        )}
+      </p>
     </article>
   );
 }

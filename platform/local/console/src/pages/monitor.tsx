@@ -10,6 +10,7 @@ import { headline } from "../investigation/parts.tsx";
 import { findJourney } from "../journey/parts.tsx";
 import { History } from "../monitor/history.tsx";
 import { CauseView, Investigate } from "../monitor/incident.tsx";
+import { MonitorRows } from "../monitor/rows.tsx";
 import { describeState } from "../monitor/sentence.ts";
 import { Badge, Empty, Fact, Loaded, Panel, Tags, Time } from "../ui/parts.tsx";
 import { Scroll } from "../ui/scroll.tsx";
@@ -77,6 +78,8 @@ function Detail({ page }: { page: Page }): JSX.Element {
         </p>
         {measurement ? (
           <History id={monitor.id} measurement={measurement} evidence={page.evidence} range={range} />
+        ) : page.parts.length > 0 ? (
+          <MonitorRows rows={page.parts} />
         ) : (
           <Values page={page} />
         )}

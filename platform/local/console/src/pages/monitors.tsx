@@ -17,6 +17,8 @@ export function MonitorsPage(): JSX.Element {
   const state = place.value.query.get("state") ?? "";
   const wanted = (place.value.query.get("q") ?? "").toLowerCase();
   const passes = (row: MonitorRow): boolean =>
+    // Parts are on the page of their composite monitor; a search finds them here too.
+    (!row.is_part || wanted !== "") &&
     (!state || row.state === state) &&
     [row.name, row.reason, row.slo_name, row.service, ...row.tags].join(" ").toLowerCase().includes(wanted);
   return (

@@ -1,8 +1,9 @@
 import type { JSX } from "preact";
 import { LOCAL, withQuery } from "../data/api.ts";
 import { dataEnd } from "../data/contents.ts";
-import { ago, count, moment, percent } from "../data/format.ts";
+import { ago, count, moment, percent, period } from "../data/format.ts";
 import { useLive } from "../data/live.ts";
+import { fitWindow } from "../data/range.ts";
 import { link, tracesOf } from "../data/router.ts";
 import type { Evidence, SloPage as Page } from "../data/types.ts";
 import { Investigate } from "../monitor/incident.tsx";
@@ -47,8 +48,13 @@ export function Evidences({ evidence }: { evidence: Evidence }): JSX.Element {
 function Detail({ page }: { page: Page }): JSX.Element {
   const { row, slo } = page;
   const status = page.statuses.find((each) => each.timeframe === slo.timeframe) ?? page.statuses[0];
-  const alerting = page.burn.filter((each) => each.state === "ALERT");
+  // The windows of a composite monitor are one alert.
+  const alerts = [
+    ...new Map(page.burn.map((burn) => burn.part_of ?? burn).map((each) => [each.monitor_id, each])).values(),
+  ];
+  const alerting = alerts.filter((each) => each.state === "ALERT");
   const since = Math.min(...alerting.map((each) => each.since ?? Number.POSITIVE_INFINITY));
+  const recent = fitWindow(HOUR_S, dataEnd.value);
   return (
     <>
       <div class="headline">
@@ -65,14 +71,14 @@ function Detail({ page }: { page: Page }): JSX.Element {
               {alerting.length > 0 ? (
                 <Badge
                   state="ALERT"
-                  text={`${alerting.length} of ${page.burn.length}${Number.isFinite(since) ? `, for ${ago(since)}` : ""}`}
+                  text={`${alerting.length} of ${alerts.length}${Number.isFinite(since) ? `, for ${ago(since)}` : ""}`}
                 />
               ) : row.alerting.length > 0 ? (
                 <span title={row.alerting.join("\n")}>
                   <Badge state="ALERT" text={`${row.alerting.length} firing`} />
                 </span>
               ) : (
-                <span>none of {page.burn.length}</span>
+                <span>none of {alerts.length}</span>
               )}
             </dd>
           </div>
@@ -122,8 +128,8 @@ function Detail({ page }: { page: Page }): JSX.Element {
             )}
           </div>
           <div>
-            <Panel title="Good and bad events, last hour">
-              <Recent page={page} />
+            <Panel title={`Good and bad events, last ${recent === HOUR_S ? "hour" : period(recent)}`}>
+              <Recent page={page} seconds={recent} />
             </Panel>
             <Panel title={`Error budget left over ${coverage(row)}`}>
               {isYoung(row) ? (
@@ -142,18 +148,18 @@ function Detail({ page }: { page: Page }): JSX.Element {
   );
 }
 
-function Recent({ page }: { page: Page }): JSX.Element {
+function Recent({ page, seconds }: { page: Page; seconds: number }): JSX.Element {
   const { interval_s, points } = page.series;
   // Until now, not until the last point, so that missing data is visible.
   const end = Math.floor((page.evidence?.to ?? Date.now()) / 1000) - interval_s;
   const total = onGrid(
-    end - HOUR_S + interval_s,
+    end - seconds + interval_s,
     end,
     interval_s,
     points.map(([at, , all]) => [at, all]),
   );
   const good = onGrid(
-    end - HOUR_S + interval_s,
+    end - seconds + interval_s,
     end,
     interval_s,
     points.map(([at, fine]) => [at, fine]),
@@ -162,7 +168,7 @@ function Recent({ page }: { page: Page }): JSX.Element {
   const evidence = page.evidence;
   return (
     <Chart
-      label="Good and bad events of the last hour"
+      label="Good and bad events"
       seconds={total.seconds}
       until={evidence?.to ?? Date.now()}
       lines={[

@@ -16,23 +16,30 @@ _POINTS = (
 
 
 def find_contents(store: Store, now_ms: int) -> dict[str, Any]:
-    """Return `now`, `last` (the end of the newest data's second, or None; Unix milliseconds), `services` and `envs`.
+    """Return `now`, `first` and `last` (the data's bounds, or None; Unix milliseconds), `services` and `envs`.
 
     Services are in the order of their first request, so that a new one does not change the colours of the others.
     """
-    ((last_s,),) = store.rows(
-        "SELECT max(second) FROM (SELECT start_ns // 1000000000 AS second FROM spans UNION ALL "  # noqa: S608 - only constants
+    ((first_s, last_s),) = store.rows(
+        "SELECT min(second), max(second) FROM (SELECT start_ns // 1000000000 AS second FROM spans UNION ALL "  # noqa: S608 - only constants
         f"SELECT at_ns // 1000000000 FROM logs UNION ALL SELECT ts FROM {_POINTS}) WHERE second <= ?",
         (now_ms // 1000,),
     )
+    # Runs of journeys are kept longer than their spans and logs.
+    ((first_run_s,),) = store.rows("SELECT min(at_ms) // 1000 FROM runs")
     services = store.rows(
         "SELECT service FROM (SELECT service FROM spans UNION SELECT service FROM logs) "
         "LEFT JOIN operations USING (service) WHERE service <> '' "
         "GROUP BY service ORDER BY min(hits) NULLS LAST, service"
     )
     envs = store.rows("FROM (SELECT env FROM spans UNION SELECT env FROM logs) WHERE env <> '' ORDER BY env LIMIT 1000")
-    last = None if last_s is None else (last_s + 1) * 1000
-    return {"now": now_ms, "last": last, "services": [name for (name,) in services], "envs": [name for (name,) in envs]}
+    return {
+        "now": now_ms,
+        "first": None if first_s is None else min(first_s, first_run_s or first_s) * 1000,
+        "last": None if last_s is None else (last_s + 1) * 1000,
+        "services": [name for (name,) in services],
+        "envs": [name for (name,) in envs],
+    }
 
 
 def find_active_metrics(store: Store, since_s: int, where: tree.Filter) -> list[str]:

@@ -13,6 +13,7 @@ from sightline_datadog.evaluate.search_alert import SearchWatch
 from sightline_datadog.evaluate.slo_alert import SloWatch
 from sightline_datadog.evaluate.slos import read_slo
 from sightline_datadog.evaluate.tag_filters import by_key
+from sightline_datadog.monitors import is_part
 from sightline_datadog.query import tree
 from sightline_local.metric_metadata import Metadata, Unit, read_fixed_tags
 from sightline_local.web import slo_figures
@@ -33,7 +34,7 @@ _MAX_REQUEST_MS = 86_400_000
 
 @dataclass(frozen=True, slots=True)
 class Explanation:
-    """One group of a monitor. `state` is None before the first evaluation, `slo` unless it is an SLO alert."""
+    """One group of a monitor. `state` is None before the first evaluation, `slo` unless it alerts on an SLO."""
 
     body: Mapping[str, Any]
     monitor: Monitor
@@ -73,7 +74,8 @@ class Explanation:
             **{key: self.body[key] for key in ("id", "name", "type", "query", "tags", "message")},
             **self.describe_state(),
             "at": self.state.at * 1000 if self.state else None,
-            "slo_id": slo_figures.find_slo_id(self.body),
+            "slo_id": self.slo["id"] if self.slo else slo_figures.find_slo_id(self.body),
+            "is_part": is_part(self.body["tags"]),
             "slo_name": self.slo["name"] if self.slo else None,
             "service": self._find_tag("service") or None,
         }

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import asdict
+from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from starlette.routing import Route
@@ -10,6 +11,7 @@ from starlette.routing import Route
 from sightline_datadog.evaluate.composite import list_part_ids
 from sightline_datadog.evaluate.monitor import prepare
 from sightline_datadog.evaluate.state_machine import worst_group
+from sightline_datadog.monitors import is_part
 from sightline_datadog.query import canonical, parse_monitor_query, tree
 from sightline_local.api.responses import ApiError, respond
 from sightline_local.evaluation_sources import open_sources
@@ -17,7 +19,7 @@ from sightline_local.metric_metadata import Metadata
 from sightline_local.store.metric_buffer import SLICE_S
 from sightline_local.web import PREFIX, slo_figures
 from sightline_local.web.alert_groups import Alert, Investigator, list_alerts, read_symptom
-from sightline_local.web.investigation import answer_request
+from sightline_local.web.investigation import answer_request, group_alerts
 from sightline_local.web.monitor_explanation import FIRING, Explanation, evaluate_history
 from sightline_local.web.parameters import read_end_s, read_window
 
@@ -46,15 +48,18 @@ def routes(backend: Backend) -> list[Route]:
         Route(f"{PREFIX}/monitors/{{id}}", pages.show_monitor),
         Route(f"{PREFIX}/monitors/{{id}}/history", pages.show_history),
         Route(f"{PREFIX}/incidents", pages.list_incidents),
+        Route(f"{PREFIX}/incidents", pages.group_alerts, methods=["POST"]),
         Route(f"{PREFIX}/investigation", pages.investigate),
     ]
 
 
 def count_states(backend: Backend) -> dict[str, int]:
-    """Return the number of monitors by state."""
+    """Return the number of monitors by state, without the parts of SLO alerts."""
     states = backend.group_states.all()
     counted = dict.fromkeys(_STATES, 0)
     for monitor in backend.objects.all("monitor"):
+        if is_part(monitor["tags"]):
+            continue
         state = states.get(str(monitor["id"]))
         counted[state.state if state else "NO DATA"] += 1
     return counted
@@ -76,6 +81,10 @@ class MonitorPages:
         incidents = self._investigator.find_incidents(self._list_alerts())
         return respond({"incidents": [incident.describe() for incident in incidents]})
 
+    async def group_alerts(self, request: Request) -> Response:
+        """Return the alerts of the request, grouped by their cause."""
+        return await group_alerts(self._investigator, request)
+
     def investigate(self, request: Request) -> Response:
         """Return the report of `sightline investigate`."""
         backend, monitor_id = self._backend, request.query_params.get("monitor")
@@ -93,6 +102,7 @@ class MonitorPages:
         row, state = worst.describe_row(), worst.state
         query, _ = parse_monitor_query(row["type"], row["query"])
         incidents = self._investigator.find_incidents(list_alerts([worst], end))
+        parts = [part for part in dict.fromkeys(list_part_ids(worst.body)) if backend.objects.get("monitor", part)]
         return respond(
             {
                 "monitor": worst.body,
@@ -108,6 +118,7 @@ class MonitorPages:
                 ],
                 "metric_query": canonical(query.expression) if isinstance(query, tree.MetricAlert) else None,
                 "group_count": len(groups),
+                "parts": [self._explain_one(part)[0].describe_row() for part in parts],
                 "transitions": backend.group_states.transitions(str(row["id"])),
                 "slo_id": row["slo_id"],
                 "slo_name": row["slo_name"],
@@ -130,32 +141,28 @@ class MonitorPages:
         return respond({"seconds": seconds, "lines": shown, "line_count": len(lines)})
 
     def _list_alerts(self) -> list[Alert]:
-        firing = list(self._explain_all(firing=True))
-        # One condition of an SLO's guarded alert is no incident, until the alert fires.
-        confirmed = {part for groups in firing for part in list_part_ids(groups[0].body)}
-        groups = (
-            group
-            for groups in firing
-            if slo_figures.GUARD_PARTS.isdisjoint(groups[0].body["tags"]) or str(groups[0].body["id"]) in confirmed
-            for group in groups
-        )
+        firing = (group for groups in self._explain_all(firing=True) for group in groups)
+        groups = (group for group in firing if not is_part(group.body["tags"]))
         return list_alerts(groups, self._backend.now_s())
 
     def _explain_all(self, *, firing: bool = False) -> Iterator[list[Explanation]]:
         backend = self._backend
         states, metadata = backend.group_states.every(), Metadata(backend)
         slos = {slo["id"]: slo for slo in backend.objects.all("slo")}
-        for body in backend.objects.all("monitor"):
-            groups = states.get(str(body["id"]), {})
+        monitors = {str(body["id"]): body for body in backend.objects.all("monitor")}
+        for monitor_id, body in monitors.items():
+            groups = states.get(monitor_id, {})
             if not firing or any(group.state in FIRING for group in groups.values()):
-                yield _explain(body, groups, slos.get(slo_figures.find_slo_id(body)), metadata)
+                slo_id = slo_figures.find_slo_id(body) or slo_figures.find_slo_of_parts(body, monitors.get)
+                yield _explain(body, groups, slos.get(slo_id), metadata)
 
     def _explain_one(self, monitor_id: str) -> list[Explanation]:
         backend = self._backend
         body = backend.objects.get("monitor", monitor_id)
         if body is None:
             raise ApiError(404, "Monitor not found")
-        slo_id = slo_figures.find_slo_id(body)
+        find_monitor = partial(backend.objects.get, "monitor")
+        slo_id = slo_figures.find_slo_id(body) or slo_figures.find_slo_of_parts(body, find_monitor)
         slo = backend.objects.get("slo", slo_id) if slo_id else None
         return _explain(body, backend.group_states.groups(monitor_id), slo, Metadata(backend))
 

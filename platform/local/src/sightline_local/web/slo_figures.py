@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
+from sightline_datadog.evaluate.composite import list_part_ids
 from sightline_datadog.evaluate.interface import Sources
 from sightline_datadog.evaluate.metric_slo import Count, MetricSlo, Status, count_intervals
 from sightline_datadog.evaluate.slo_alert import burn_rates
@@ -12,13 +13,11 @@ from sightline_datadog.evaluate.slos import Slo, measure, read_slo, statuses
 from sightline_datadog.evaluate.source import MetricSource
 from sightline_datadog.evaluate.states import GroupState
 from sightline_datadog.evaluate.time_slice import TimeSliceSli
+from sightline_datadog.monitors import is_part
 from sightline_datadog.query import parse_monitor_query, tree
 from sightline_local.slo_statuses import compute_statuses
 from sightline_local.store.metric_buffer import SLICE_S
 from sightline_local.store.metric_source import StoreSource
-
-GUARD_PARTS = frozenset({"part:burn", "part:events", "part:failures"})
-"""The tags of the conditions of a guarded alert, which notify nobody."""
 
 _MIN_COVERAGE = 0.9
 TRACE_FILTERS = {"service": "service", "http.route": "route", "traffic": "traffic", "env": "env"}
@@ -38,7 +37,7 @@ def list_slos(
         if (
             group_state is not None
             and group_state.state == "ALERT"
-            and GUARD_PARTS.isdisjoint(monitor["tags"])
+            and not is_part(monitor["tags"])
             and (key := find_slo_id(monitor) or find_slo_tags(monitor))
         ):
             alerting.setdefault(key, []).append(monitor["name"])
@@ -74,6 +73,19 @@ def find_slo_id(monitor: Mapping[str, Any]) -> str | None:
     return query.slo_id if isinstance(query, tree.BurnRate | tree.ErrorBudget) else None
 
 
+def find_slo_of_parts(monitor: Mapping[str, Any], find: Callable[[str], Mapping[str, Any] | None]) -> str | None:
+    """Return the ID of the SLO that the SLO alerts in a composite monitor share, if any; `find` looks up a monitor."""
+    slo_ids = {find_slo_id(part) for part in map(find, list_part_ids(monitor)) if part} - {None}
+    return slo_ids.pop() if len(slo_ids) == 1 else None
+
+
+def find_composites(monitors: Sequence[Mapping[str, Any]]) -> dict[str, Mapping[str, Any]]:
+    """Return by the ID of each part the composite monitor that notifies for it."""
+    parts = {str(body["id"]) for body in monitors if is_part(body["tags"])}
+    notifying = [body for body in monitors if not is_part(body["tags"])]
+    return {part: body for body in notifying for part in list_part_ids(body) if part in parts}
+
+
 def find_slo_tags(body: Mapping[str, Any]) -> str:
     """Return the tags that a compiled SLO shares with its monitors, such as that on traffic; empty without them."""
     tags = sorted(tag for tag in body["tags"] or () if tag.startswith(("sightline_project:", "slo:")))
@@ -96,9 +108,7 @@ def list_timeframes(slo: Slo, now: int, sources: Sources) -> list[dict[str, Any]
     ]
 
 
-def measure_burn_rate(
-    slo: Slo, monitor: Mapping[str, Any], group_state: GroupState | None, now: int, sources: Sources
-) -> dict[str, Any] | None:
+def measure_burn_rate(slo: Slo, monitor: Mapping[str, Any], now: int, sources: Sources) -> dict[str, Any] | None:
     """Return the current burn rates of both windows of a burn rate alert; None for any other monitor."""
     query, _ = parse_monitor_query(monitor["type"], monitor["query"])
     target = slo.target(query.over) if isinstance(query, tree.BurnRate) else None
@@ -106,14 +116,10 @@ def measure_burn_rate(
         return None
     long, short = burn_rates(slo, target, (query.long_window_s, query.short_window_s), now, sources)
     return {
-        "monitor_id": monitor["id"],
-        "monitor_name": monitor["name"],
         "query": monitor["query"],
         "threshold": query.threshold,
         "target": target.target,
         "budget": target.budget,
-        "state": group_state.state if group_state else "NO DATA",
-        "since": group_state.since * 1000 if group_state else None,
         "long": long.values(),
         "short": short.values(),
     }

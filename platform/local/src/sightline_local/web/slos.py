@@ -71,10 +71,22 @@ class SloPages(Handlers):
         with open_sources(backend) as sources:
             return slo_figures.list_slos(slos, monitors, backend.group_states.all(), backend.now_s(), sources)
 
+    def _find_monitors(self, body: Mapping[str, Any]) -> list[dict[str, Any]]:
+        keys = filter(None, (body["id"], slo_figures.find_slo_tags(body)))
+        return [monitor for key in keys for monitor in self._backend.objects.find(MONITORS_BY_SLO, key)]
+
+    def _describe_state(self, monitor: Mapping[str, Any]) -> dict[str, Any]:
+        group_state = self._backend.group_states.of(str(monitor["id"]))
+        return {
+            "monitor_id": monitor["id"],
+            "monitor_name": monitor["name"],
+            "state": group_state.state if group_state else "NO DATA",
+            "since": group_state.since * 1000 if group_state else None,
+        }
+
     def _row(self, body: Mapping[str, Any], now: int) -> dict[str, Any]:
         backend = self._backend
-        keys = filter(None, (body["id"], slo_figures.find_slo_tags(body)))
-        monitors = [monitor for key in keys for monitor in backend.objects.find(MONITORS_BY_SLO, key)]
+        monitors = self._find_monitors(body)
         group_states = backend.group_states.all(monitor["id"] for monitor in monitors)
         with open_sources(backend) as sources:
             return slo_figures.list_slos([body], monitors, group_states, now, sources)[0]
@@ -93,10 +105,14 @@ class SloPages(Handlers):
             return page  # the row has the reason
 
     def _measure(self, body: Mapping[str, Any], slo: Slo, now: int, sources: Sources) -> dict[str, Any]:
-        burns = [
-            slo_figures.measure_burn_rate(slo, monitor, self._backend.group_states.of(str(monitor["id"])), now, sources)
-            for monitor in self._backend.objects.find(MONITORS_BY_SLO, body["id"])
-        ]
+        monitors = self._find_monitors(body)
+        composites = slo_figures.find_composites(monitors)
+        burns = []
+        for monitor in monitors:
+            if burn := slo_figures.measure_burn_rate(slo, monitor, now, sources):
+                composite = composites.get(str(monitor["id"]))
+                part_of = self._describe_state(composite) if composite else None
+                burns.append({**self._describe_state(monitor), **burn, "part_of": part_of})
         recent = slo_figures.read_history(slo, now - RECENT_S, now, RECENT_INTERVAL_S, sources)
         target = slo.target(body["timeframe"])
         start = now - TIMEFRAMES[body["timeframe"]]
@@ -106,7 +122,7 @@ class SloPages(Handlers):
         joined = [point for point in whole if point[0] + BUDGET_INTERVAL_S <= cut] + recent
         return {
             "statuses": slo_figures.list_timeframes(slo, now, sources),
-            "burn": [burn for burn in burns if burn is not None],
+            "burn": burns,
             "series": {
                 "interval_s": RECENT_INTERVAL_S,
                 "points": [[second, count.good, count.total] for second, count in recent],
