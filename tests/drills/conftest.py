@@ -2,20 +2,50 @@
 
 import secrets
 import time
+from contextlib import closing
 from pathlib import Path
 
 import pytest
 import yaml
 
+from sightline_core.http_client import HttpClient
+from sightline_datadog import settings
+from sightline_drills import cause_watch
+from tests.console.backend import running
+from tests.investigation.test_command import write_requests
 from tests.project.conftest import api, cli  # noqa: F401 - fixtures
 from tests.slo.backend import Backend
 
 
 @pytest.fixture(scope="package")
-def backend(tmp_path_factory):
-    started = Backend.start(tmp_path_factory.mktemp("backend"), evaluate_every="0.2s")
-    yield started
-    started.stop()
+def addresses(tmp_path_factory):
+    with running(tmp_path_factory.mktemp("backend") / "data", "--evaluate-every", "0.2s") as started:
+        yield started
+
+
+@pytest.fixture(scope="package")
+def backend(addresses):
+    return Backend(None, addresses.api)
+
+
+@pytest.fixture(scope="package")
+def traces(addresses):
+    """Ten minutes of requests to `shop`, in the last two of which its callee `stock` is slow."""
+    with closing(HttpClient()) as client:
+        for body in write_requests(int(time.time()), 120):
+            headers = {"content-type": "application/json"}
+            assert client.request("POST", f"{addresses.otlp}/v1/traces", body=body, headers=headers).ok
+
+
+@pytest.fixture
+def slow_shop(team, request, monkeypatch):
+    """`failure` also pages for the latency of `shop`. Without DD_HOST, the watcher reads the backend's spans."""
+    request.getfixturevalue("traces")
+    monkeypatch.delenv("DD_HOST")
+    monkeypatch.setattr(settings, "LOCAL", team.backend.address)
+    monkeypatch.setattr(cause_watch, "POLL_S", 0.2)
+    team.add("shop latency", "latency", "@pagerduty-shop", tags=["service:shop", "severity:page"])
+    team.failure["request"]["json"]["series"] += team.series("latency", 9)["series"]
 
 
 class Team:
@@ -34,11 +64,11 @@ class Team:
     def series(self, metric, value):
         return {"series": [{"metric": f"{self.prefix}.{metric}", "points": [[self.now, value]]}]}
 
-    def add(self, name, metric, message):
+    def add(self, name, metric, message, **fields):
         self.now = getattr(self, "now", int(time.time()) - 60)
         self.backend.call("POST", "/api/v1/series", self.series(metric, 0))
         query = f"max(last_10m):max:{self.prefix}.{metric}{{*}} > 1"
-        body = {"name": name, "type": "query alert", "query": query, "message": message}
+        body = {"name": name, "type": "query alert", "query": query, "message": message, **fields}
         return self.backend.call("POST", "/api/v1/monitor", {**body, "options": {"require_full_window": False}})["id"]
 
     def wait_for(self, condition):

@@ -13,12 +13,16 @@ pytestmark = pytest.mark.extended
 
 
 @pytest.fixture(autouse=True)
-def script(team):
+def script(team, name, request):
     """Write `./fault on|off`."""
-    request = team.failure["request"]
+    if name == "DRL006.yaml":
+        team.add("billing failures", "errors", "@pagerduty-billing")
+    if name == "DRL007.yaml":
+        request.getfixturevalue("slow_shop")
+    sent = team.failure["request"]
     Path("fault").write_text(
         f"#!{sys.executable}\nimport json, urllib.request as r\n"
-        f"r.urlopen(r.Request({request['url']!r}, json.dumps({request['json']!r}).encode()))\n"
+        f"r.urlopen(r.Request({sent['url']!r}, json.dumps({sent['json']!r}).encode()))\n"
     )
     Path("fault").chmod(0o755)
 

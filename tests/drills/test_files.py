@@ -38,6 +38,8 @@ def read(*changes):
         ({"fires": [{"id": 1, "within": "25h"}]}, "invalid duration"),
         ({"fires": [{"within": "1m"}]}, "`id`"),
         ({"fires": None, "quiet": [{"id": 1}]}, "missing field `for`"),
+        ({"max_pages": -1}, "-1"),
+        ({"cause": {"within": "1m"}}, "missing field `service`"),
         ({"name": "../a"}, "../a"),
         ({"name": "first"}, "duplicate drill"),
         ({"stop": {"command": "rm 'a"}}, "no closing quotation"),

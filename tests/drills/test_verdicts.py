@@ -1,13 +1,18 @@
 """From the bodies of monitors to the result of a drill."""
 
+from dataclasses import replace
+
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
 from sightline_core.errors import SightlineError
-from sightline_drills.monitors import list_states, select_monitors
-from sightline_drills.spec import Drill, Expectation, Selector
-from sightline_drills.verdicts import DrillResult
+from sightline_datadog.monitor_groups import list_states
+from sightline_drills.monitors import PAGING, select_monitors
+from sightline_drills.report import build_report
+from sightline_drills.shop.options import SHOP_DRILLS
+from sightline_drills.spec import Drill, Expectation, ExpectedCause, Selector, read_drills
+from sightline_drills.verdicts import DrillResult, NamedCause
 
 FIRES, QUIET = Expectation(name="errors", within=60), Selector(name="disk")
 DRILL = Drill("a", fires=(FIRES,), quiet=(QUIET,))
@@ -96,7 +101,8 @@ def test_too_many_monitors_are_refused():
 def test_the_silent_part_of_a_composite_monitor_is_no_alert():
     monitors = [monitor(), monitor(id=2, message="@pagerduty"), monitor(id=3, type="composite", query="1 && 2")]
     by_id = Expectation(id=1, within=60)
-    assert select_monitors(Drill("a", fires=(FIRES, by_id)), monitors, ()) == {FIRES: monitors[1:], by_id: monitors[:1]}
+    selection = select_monitors(Drill("a", fires=(FIRES, by_id)), monitors, ())
+    assert selection == {FIRES: monitors[1:], by_id: monitors[:1], PAGING: monitors[1:2]}
 
 
 @pytest.mark.parametrize(
@@ -107,3 +113,74 @@ def test_a_selector_without_a_monitor_says_what_is_near(tag, monitor_tags, fix):
     with pytest.raises(SightlineError) as raised:
         select_monitors(Drill("a", quiet=(Selector(tags=(tag,)),)), [monitor(tags=["service:notes"])], monitor_tags)
     assert fix in raised.value.help
+
+
+def page(*polls, simulated_from=10**6, **fields):
+    """Return the result of a drill whose expected monitor is the only one that pages."""
+    result = DrillResult(Drill("a", fires=(FIRES,), **fields))
+    for after_s, body, *named in [(0, monitor()), *polls]:
+        states = [*list_states(body)]
+        result = result.observe({FIRES: states, PAGING: states}, after_s, simulated=after_s >= simulated_from)
+        result = replace(result, causes=(*result.causes, *(NamedCause(name, "title", after_s) for name in named)))
+    return result
+
+
+def groups(*names, **options):
+    return monitor(state={"groups": {name: {"status": "Alert"} for name in names}}, options=options)
+
+
+@pytest.mark.parametrize(
+    ("bodies", "count"),
+    [
+        ([monitor("Alert"), monitor("Alert")], 1),
+        ([monitor("Alert"), monitor(), monitor("Alert")], 2),
+        ([monitor(triggered=5)], 1),
+        ([monitor("Warn", triggered=5)], 0),
+        ([monitor("Alert", draft_status="draft")], 0),
+        ([monitor("Alert", matching_downtimes=[{"scope": ["*"]}]), monitor("Alert")], 1),
+        ([groups("env:a,pod:a"), groups("env:a,pod:a", "env:a,pod:b")], 2),
+        ([groups("env:a,pod:a", "env:a,pod:b", "env:b,pod:c", notify_by=["env"])], 2),
+        ([groups("pod:a", notify_by=["*"]), groups("pod:a", "pod:b", notify_by=["*"])], 1),
+    ],
+)
+def test_a_page_is_each_time_that_a_monitor_begins_to_notify(bodies, count):
+    assert page(*enumerate(bodies, 1)).page_count == count
+
+
+@pytest.mark.parametrize(("first_s", "at_least_s", "end_s"), [(5, 0, 125), (59, 30, 179), (5, 90, 90), (5, 600, 600)])
+def test_max_pages_is_not_decided_at_the_first_page(first_s, at_least_s, end_s):
+    polls = [(first_s, monitor("Alert")), (end_s - 1, monitor("Alert")), (end_s, monitor("Alert"))]
+    results = [page(*polls[:length], max_pages=1, at_least_s=at_least_s) for length in (1, 2, 3)]
+    assert [result.status for result in results] == ["incomplete", "incomplete", "passed"]
+    assert end_s <= results[0].drill.longest_s
+
+
+@pytest.mark.parametrize(
+    ("messages", "status"),
+    [
+        ([], "incomplete"),
+        ([(40, "Stock")], "passed"),
+        ([(40, None), (50, "shop"), (110, "stock")], "passed"),
+        ([(40, "shop"), (110, None)], "failed"),
+        ([(111, "stock")], "failed"),
+    ],
+)
+def test_the_cause_must_be_named_in_its_time_after_the_first_page(messages, status):
+    polls = [(after_s, monitor("Alert"), name) for after_s, name in messages]
+    assert page((10, monitor("Alert")), *polls, cause=ExpectedCause("stock", 100)).status == status
+
+
+def test_a_cause_is_not_checked_on_the_simulated_clock():
+    result = page((50, monitor("Alert")), simulated_from=30, cause="stock")
+    assert (result.status, result.cause_status, result.next_deadline_s) == ("incomplete", "unchecked", None)
+    spec, _ = read_drills(SHOP_DRILLS.read_text(), "shop")
+    drill = next(drill for drill in spec.value.drills if drill.cause)
+    alerts = dict.fromkeys(drill.fires, result.first_alert)
+    report = build_report(spec, {}, [replace(result, drill=drill, alerts=alerts, watched_s=0)], check_recipients=False)
+    assert [finding.message for finding in report.findings] == ["`cause` was not checked"]
+
+
+def test_many_paging_monitors_are_read_only_for_a_drill_that_judges_pages():
+    monitors = [monitor(), *(monitor(id=number, name="other", priority=1) for number in range(2, 40))]
+    assert PAGING not in select_monitors(Drill("a", fires=(FIRES,)), monitors, ())
+    assert select_monitors(Drill("a", fires=(FIRES,), max_pages=1), monitors, ())[PAGING] == monitors[1:]

@@ -10,12 +10,14 @@ from typing import TYPE_CHECKING
 import click
 
 from sightline_core.errors import SightlineError
+from sightline_core.installation import EXTRAS, require_extra
 from sightline_core.quantities import count_of
 from sightline_datadog import settings
 from sightline_demo import launcher, ports
 from sightline_demo.interrupt import DemoInterruptedError
+from sightline_drills.cause_watch import CauseWatch
 from sightline_drills.codes import INVALID
-from sightline_drills.monitors import is_chosen, list_environments, select_monitors
+from sightline_drills.monitors import MAX_UNJUDGED_PAGING, PAGING, is_chosen, list_environments, select_monitors
 from sightline_drills.report import describe_duration
 from sightline_drills.runner import Runner
 from sightline_drills.shop import faults
@@ -47,7 +49,12 @@ class Batch:
     allow_muted: bool
 
     def check_actions(self, *, shop: bool) -> None:
-        """Add a finding to the spec for each action that cannot work."""
+        """Add a finding to the spec for each action that cannot work, and each `cause` that cannot be checked."""
+        for drill in (drill for drill in self.drills if drill.cause):
+            try:
+                require_extra("investigate", *EXTRAS["investigate"], what="`cause`")
+            except SightlineError as error:
+                self.spec.report(INVALID, error.message, self.spec.span(drill, "cause"), help=error.help)
         added = faults.list_variables(ports.Ports(ports.DEFAULTS, ()), "token") if shop else {}
         actions = replace(self.actions, variables={**self.actions.variables, **added})
         for action in (action for drill in self.drills for action in (*drill.start_actions, *drill.stop_actions)):
@@ -83,14 +90,14 @@ class Batch:
         if errors:
             skipped = SightlineError(f"not run, because of `{next(iter(errors))}`")
             return [DrillResult(drill).with_error(errors.get(drill.name, skipped)) for drill in self.drills]
-        for name, selection in selections.items():
-            used = {
-                env for found in selection.values() for monitor in found for env in list_environments(monitor, choice)
-            }
+        for drill in self.drills:
+            judged = [found for key, found in selections[drill.name].items() if key != PAGING or drill.judges_pages]
+            used = {env for found in judged for monitor in found for env in list_environments(monitor, choice)}
             if len(used) > 1 and not choice.only:
-                self.console.warn(f"{name} watches monitors of {', '.join(sorted(used))}; choose one with --env")
+                self.console.warn(f"{drill.name} watches monitors of {', '.join(sorted(used))}; choose one with --env")
         self._confirm(selections, "The faults are real, and the alerts notify their recipients.")
-        runner = Runner(source, self.actions, self.console.note, self.allow_muted)
+        watch = partial(CauseWatch, self.actions.environ, None)
+        runner = Runner(source, self.actions, watch, self.console.note, self.allow_muted)
         first = self.drills[0]
         return self._run_all(
             lambda drill: runner.run(drill, selections[drill.name], 0 if drill is first else recovery_s)
@@ -126,9 +133,14 @@ class Batch:
                 for action in actions:
                     note(f"  {label} {self.actions.describe(action)}")
             for selector, monitors in selections.get(drill.name, {}).items():
+                if selector == PAGING:
+                    note(f"  pages: counted from {count_of(len(monitors), 'monitor')}")
+                    continue
                 for number, monitor in enumerate(monitors):
                     role = ("   or" if number else "fires") if selector in drill.fires else "quiet"
                     note(f"  {role}: {monitor['name']} ({monitor['id']})")
+            if selections and PAGING not in selections[drill.name]:
+                note(f"  pages: not counted, because no monitor pages, or more than {MAX_UNJUDGED_PAGING} do")
         if self.yes:
             return
         if not sys.stdin.isatty():

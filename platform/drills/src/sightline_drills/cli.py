@@ -69,6 +69,8 @@ def list_drills(*, file: Path | None, shop: bool, as_json: bool) -> int:
             "description": drill.description,
             "fires": [{"selector": str(expected), "within_s": expected.within} for expected in drill.fires],
             "quiet": [{"selector": str(selector)} for selector in drill.quiet],
+            "max_pages": drill.max_pages,
+            "cause": drill.expected_cause.service if drill.expected_cause else None,
         }
         for drill in drills
     ]
@@ -116,7 +118,7 @@ def run_drills(
     shop: bool,
     **shop_options: Any,
 ) -> int:
-    """Run the named drills, or all, and report the time to detect.
+    """Run the named drills, or all, and report the time to detect, the pages, and the time to the right cause.
 
     Monitors are read from DD_SITE or DD_HOST, else from the local backend. `stop` also runs after errors and Ctrl-C.
 

@@ -27,12 +27,26 @@ INCOMPLETE = Code(
     "DRL004",
     "drill was not completed",
     "A monitor was not found or was already alerting, an action failed, or the run was interrupted. "
-    "The drills after it are not run.",
+    "The drills after it are not run. A drill whose `cause` could not be checked is also incomplete.",
     fix="Remove the cause, and run the drill again.",
 )
 UNPROVEN = Code(
     "DRL005",
     "result proves less than it seems",
-    "A monitor that fired names no recipient or was muted, or one that stayed quiet had no data or only warned.",
+    "A monitor that fired names no recipient or was muted, one that stayed quiet had no data or only warned, "
+    "or a message named another cause besides the right one.",
     fix="Check the monitor. Notification rules, which can add recipients, are not read.",
+)
+TOO_MANY_PAGES = Code(
+    "DRL006",
+    "too many pages",
+    "The fault sent more pages than `max_pages` allows, so one outage would interrupt people several times.",
+    fix="Combine an SLO's pages with `alerting: {combine: true}`, or let fewer monitors page.",
+)
+CAUSE_MISSED = Code(
+    "DRL007",
+    "cause was not named in time",
+    "No message of `sightline investigate --watch` named the drill's `cause` in time, "
+    "so whoever is paged would have to search for it.",
+    fix="Check that the service sends traces, and see what `sightline investigate` says about that time.",
 )

@@ -10,6 +10,8 @@ from sightline_datadog.sync.responses import extract
 from sightline_datadog.transport import ClientTransport
 
 if TYPE_CHECKING:
+    from collections.abc import Callable
+
     from sightline_datadog.settings import Target
     from sightline_demo.interrupt import Interrupt
     from sightline_drills.monitors import Monitor
@@ -32,8 +34,8 @@ class MonitorSource:
         self._started = interrupt.clock()
 
     def list_monitors(self) -> list[Monitor]:
-        """Return all monitors, without their groups."""
-        return list(list_entries(self._transport, Kind.MONITOR))
+        """Return all monitors, without their groups. IDs are numbers, as in `read`."""
+        return [{**monitor, "id": int(monitor["id"])} for monitor in list_entries(self._transport, Kind.MONITOR)]
 
     def read(self, monitor_id: int) -> Monitor:
         """Return a monitor with its groups and downtimes."""
@@ -52,6 +54,10 @@ class MonitorSource:
         """Return the seconds since `reset_clock`."""
         return self.interrupt.clock() - self._started
 
-    def wait(self, deadline_s: float) -> None:
-        """Wait for the next poll, at most until so many seconds have elapsed."""
-        self.interrupt.pause(max(min(self._interval_s, deadline_s - self.elapsed_s()), 0))
+    def wait(self, deadline_s: float, *, real: bool = False) -> None:  # noqa: ARG002 - for a source that can simulate
+        """Wait for the next poll, at most until so many seconds have elapsed; with `real`, on the real clock."""
+        self.pause(deadline_s, until=lambda: False)
+
+    def pause(self, deadline_s: float, until: Callable[[], bool]) -> None:
+        """Sleep until the next poll, the deadline or the condition, whichever comes first."""
+        self.interrupt.wait_until(until, timeout=min(self._interval_s, deadline_s - self.elapsed_s()))

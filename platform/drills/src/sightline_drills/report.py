@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import datetime as dt
 from collections import Counter
+from dataclasses import asdict
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
@@ -11,6 +12,7 @@ from sightline_core.diagnostics import Diagnostic, Severity, Span, page
 from sightline_core.durations import format_duration
 from sightline_core.formats.report import Case, Report
 from sightline_core.outputs.tables import format_table
+from sightline_core.quantities import count_of
 from sightline_drills import codes
 
 if TYPE_CHECKING:
@@ -19,7 +21,11 @@ if TYPE_CHECKING:
     from sightline_core.codes import Code
     from sightline_core.spec import Spec
     from sightline_drills.spec import DrillFile, Expectation, Selector
-    from sightline_drills.verdicts import DrillResult
+    from sightline_drills.verdicts import Alert, DrillResult
+
+MAX_NAMED = 10
+"""The pages or messages that a finding lists; the JSON has all."""
+_COLUMNS = ("time to detect", "pages", "first page", "right cause", "first alert")
 
 
 def describe_duration(seconds: int, *, simulated: bool = False) -> str:
@@ -29,8 +35,8 @@ def describe_duration(seconds: int, *, simulated: bool = False) -> str:
 
 def format_results(results: Sequence[DrillResult]) -> str:
     """Return a table with a row for each drill."""
-    rows = [(result.drill.name, result.status, *_describe_detection(result)) for result in results]
-    return "\n".join(format_table([("DRILL", "RESULT", "TIME TO DETECT", "FIRST ALERT"), *rows]))
+    rows = [(result.drill.name, result.status, *_describe(result).values()) for result in results]
+    return "\n".join(format_table([("DRILL", "RESULT", *map(str.upper, _COLUMNS)), *rows]))
 
 
 def build_report(
@@ -41,7 +47,7 @@ def build_report(
     cases = []
     for result in results:
         findings += _list_findings(spec, result, check_recipients=check_recipients)
-        output = "time to detect: {}; first alert: {}".format(*_describe_detection(result))
+        output = "; ".join(f"{name}: {value}" for name, value in _describe(result).items())
         seconds = result.first_alert.after_s if result.first_alert else result.watched_s
         cases.append(Case(result.drill.name, spec.span(result.drill), seconds, output))
     summary = ", ".join(f"{count} {status}" for status, count in Counter(result.status for result in results).items())
@@ -56,6 +62,10 @@ def to_json(result: DrillResult) -> dict[str, Any]:
         "service": drill.service or None,
         "status": result.status,
         "time_to_detect_s": first and first.after_s,
+        "page_count": result.page_count,
+        "max_pages": drill.max_pages,
+        "time_to_page_s": result.pages[0].after_s if result.pages else None,
+        "time_to_cause_s": result.right_cause.after_s if result.right_cause else None,
         "watched_s": result.watched_s,
         "simulated": result.simulated,
         "started_at": _to_iso(result.started_at),
@@ -65,27 +75,50 @@ def to_json(result: DrillResult) -> dict[str, Any]:
             for expected in drill.fires
         ],
         "quiet": [_selector_to_json(result, selector) for selector in drill.quiet],
+        "pages": list(map(_alert_to_json, result.pages)),
+        "cause": drill.expected_cause
+        and {
+            "service": drill.expected_cause.service,
+            "within_s": drill.expected_cause.within,
+            "status": result.cause_status,
+            "messages": list(map(asdict, result.causes)),
+        },
     }
 
 
 def _selector_to_json(result: DrillResult, selector: Selector) -> dict[str, Any]:
     alert = result.alerts.get(selector)
+    return {"selector": str(selector), "alert": alert and _alert_to_json(alert)}
+
+
+def _alert_to_json(alert: Alert) -> dict[str, Any]:
     return {
-        "selector": str(selector),
-        "alert": alert
-        and {
-            "monitor_id": alert.state.monitor_id,
-            "monitor": alert.state.monitor,
-            "group": alert.state.group,
-            "muted": alert.state.muted,
-            "after_s": alert.after_s,
-            "simulated": alert.simulated,
-        },
+        "monitor_id": alert.state.monitor_id,
+        "monitor": alert.state.monitor,
+        "group": alert.state.group,
+        "muted": alert.state.muted,
+        "after_s": alert.after_s,
+        "simulated": alert.simulated,
     }
 
 
 def _to_iso(seconds: float | None) -> str | None:
     return None if seconds is None else dt.datetime.fromtimestamp(seconds, dt.UTC).isoformat(timespec="seconds")
+
+
+def _describe(result: DrillResult) -> dict[str, str]:
+    """Return the text of each of `_COLUMNS`."""
+    detected, first_alert = _describe_detection(result)
+    pages = "-" if result.started_at is None else "not counted"
+    if result.page_count is not None:
+        pages = f"{result.page_count} in {describe_duration(result.watched_s, simulated=result.simulated)}"
+    first_page = "-"
+    if result.pages:
+        first_page = describe_duration(result.pages[0].after_s, simulated=result.pages[0].simulated)
+    cause = {None: "-", "missed": "not named"}.get(result.cause_status, "not checked")
+    if result.right_cause:
+        cause = describe_duration(result.right_cause.after_s)
+    return dict(zip(_COLUMNS, (detected, pages, first_page, cause, first_alert), strict=True))
 
 
 def _describe_detection(result: DrillResult) -> tuple[str, str]:
@@ -118,6 +151,32 @@ def _list_findings(spec: Spec[DrillFile], result: DrillResult, *, check_recipien
         elif result.watched_s and ("OK" not in statuses or statuses & {"Warn", "Unknown"}):
             message = f"`{selector}` stayed quiet, but is not OK"
             yield report(codes.UNPROVEN, message, "check that it has data", _describe_states(result, selector))
+    yield from (report(*problem) for problem in _list_page_problems(result))
+
+
+def _list_page_problems(result: DrillResult) -> Iterator[tuple[Code, str, str, str]]:
+    """Yield the code, the message, the help and the note of each problem with `max_pages` and `cause`."""
+    if result.has_too_many_pages:
+        message = f"{count_of(len(result.pages), 'page')}, but `max_pages` is {result.drill.max_pages}"
+        yield codes.TOO_MANY_PAGES, message, "", "; ".join(alert.state.title for alert in result.pages[:MAX_NAMED])
+    expected = result.drill.expected_cause
+    if expected is None:
+        return
+    said = "; ".join(f"after {describe_duration(named.after_s)}: {named.title}" for named in result.causes[:MAX_NAMED])
+    if result.cause_status == "unchecked" and result.simulated:
+        fix = "keep the real clock with --simulate-after 24h"
+        yield codes.INCOMPLETE, "`cause` was not checked", fix, "the simulated clock has no traces to investigate"
+    elif result.cause_status == "missed" and not result.pages:
+        fix = "give a monitor of `fires` the tag `severity:page` or priority 1"
+        yield codes.CAUSE_MISSED, f"`{expected.service}` was not named, because no monitor paged", fix, ""
+    elif result.cause_status == "missed":
+        message = f"`{expected.service}` was not named within {describe_duration(expected.within)} of the first page"
+        yield codes.CAUSE_MISSED, message, "", said or "there was no message"
+    elif result.cause_status == "right" and any(
+        named.service and not result.is_right(named) for named in result.causes
+    ):
+        fix = "see what `sightline investigate` says about that time"
+        yield codes.UNPROVEN, f"another cause than `{expected.service}` was also named", fix, said
 
 
 def _report(span: Span, code: Code, message: str, help_text: str = "", note: str = "") -> Diagnostic:

@@ -16,6 +16,8 @@ from sightline_drills.codes import INVALID
 
 VERSION = "sightline/drills/v1"
 MAX_DURATION_S = 86_400
+LATER_PAGES_S = 120
+"""How long further pages are counted after the first one: two of Datadog's evaluations."""
 _QUOTED = re.compile(r"""\\.|'[^']*'|"((?:\\.|[^"\\])*)\"""")
 _SHELL_SYNTAX = re.compile(r"[;|&<>`$*\n]|(^|\s)~")
 _DURATION_HELP = "use a duration from 1s to 24h, such as 90s or 1h30m"
@@ -98,6 +100,14 @@ class Expectation(Selector):
 
 
 @spec_class
+class ExpectedCause:
+    """What `sightline investigate --watch` must name as the cause."""
+
+    service: Annotated[Text, Doc("A service, dependency or place, as `sightline investigate` names it.")]
+    within: Annotated[Duration, Doc("The time from the first page.")] = 300
+
+
+@spec_class
 class Drill:
     """A fault, and the alerts that it must and must not cause."""
 
@@ -111,6 +121,8 @@ class Drill:
     fires: Annotated[tuple[Expectation, ...], Range(least=1)] = ()
     quiet: Annotated[tuple[Selector, ...], Range(least=1), Doc("Monitors that must not alert.")] = ()
     at_least_s: Annotated[Duration, Named("for"), Doc("The minimum time for which the monitors are watched.")] = 0
+    max_pages: Annotated[int | None, Range(least=0), Doc("The most pages that all monitors together may send.")] = None
+    cause: Annotated[Text | ExpectedCause | None, Doc("What must be named as the cause of the pages.")] = None
 
     @property
     def start_actions(self) -> tuple[Action, ...]:
@@ -123,9 +135,32 @@ class Drill:
         return self.stop if isinstance(self.stop, tuple) else (self.stop,)
 
     @property
-    def longest_s(self) -> int:
+    def expected_cause(self) -> ExpectedCause | None:
+        """`cause` in its long form."""
+        return ExpectedCause(self.cause) if isinstance(self.cause, str) else self.cause
+
+    @property
+    def judges_pages(self) -> bool:
+        """Whether its verdict depends on all paging monitors."""
+        return self.max_pages is not None or self.cause is not None
+
+    @property
+    def limit_s(self) -> int:
         """How long the fault lasts if no alert fires."""
         return max([self.at_least_s, *(expected.within for expected in self.fires)])
+
+    @property
+    def later_pages_s(self) -> int:
+        """The least time for which pages are counted after the first one; none if `for` sets the end."""
+        if self.max_pages is None or self.at_least_s == self.limit_s:
+            return 0
+        return LATER_PAGES_S
+
+    @property
+    def longest_s(self) -> int:
+        """How long the fault lasts at most, unless `start` takes longer."""
+        cause_s = self.expected_cause.within if self.expected_cause else 0
+        return self.limit_s + max(self.later_pages_s, cause_s)
 
 
 @spec_class
@@ -153,11 +188,11 @@ def read_drills(text: str, file: str) -> tuple[Spec[DrillFile] | None, list[Diag
 
 
 def _list_missing_fields(drill: Drill) -> Iterator[tuple[str, str]]:
-    if not drill.start and (drill.stop or drill.fires):
+    if not drill.start and (drill.stop or drill.fires or drill.cause):
         yield "start", "add the command or request that starts the fault"
     if drill.start and not drill.stop:
         yield "stop", "add the command or request that ends the fault"
     if drill.start and not drill.service:
         yield "service", "name the service at fault"
-    if not drill.longest_s:
+    if not drill.limit_s:
         yield "for", "without `fires`, say how long the monitors must stay quiet, such as `for: 10m`"

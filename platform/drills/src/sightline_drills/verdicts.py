@@ -5,11 +5,14 @@ from __future__ import annotations
 from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, Literal
 
+from sightline_datadog.names import normalize_service
+from sightline_drills.monitors import PAGING
+
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
+    from collections.abc import Iterator, Mapping, Sequence
 
     from sightline_core.errors import SightlineError
-    from sightline_drills.monitors import GroupState
+    from sightline_datadog.monitor_groups import GroupState
     from sightline_drills.spec import Drill, Expectation, Selector
 
     States = Mapping[Selector, Sequence[GroupState]]
@@ -22,6 +25,15 @@ class Alert:
     state: GroupState
     after_s: int
     simulated: bool
+
+
+@dataclass(frozen=True, slots=True)
+class NamedCause:
+    """A message of the watcher, so many seconds after the start of the fault. `service` is None if it names none."""
+
+    service: str | None
+    title: str
+    after_s: int
 
 
 @dataclass(frozen=True, slots=True)
@@ -38,6 +50,8 @@ class DrillResult:
         started_at: the Unix time of the start of the fault; None if it was not started.
         stopped_at: the Unix time of its end; None if it was not ended.
         errors: why the drill was not completed.
+        pages: each time that a paging monitor began to alert.
+        causes: the watcher's messages that opened or changed an incident.
     """
 
     drill: Drill
@@ -49,22 +63,23 @@ class DrillResult:
     started_at: float | None = None
     stopped_at: float | None = None
     errors: tuple[SightlineError, ...] = ()
+    pages: tuple[Alert, ...] = ()
+    causes: tuple[NamedCause, ...] = ()
 
     def observe(self, states: States, after_s: int, *, simulated: bool = False) -> DrillResult:
         """Return the result with newer states."""
         alerts = dict(self.alerts)
         for selector, groups in states.items():
-            before = {(state.monitor_id, state.group): state for state in self.states.get(selector, ())}
-            for state in groups:
-                # An expected alert must be seen, since the time of the last alert is also that of a warning.
-                last = before.get((state.monitor_id, state.group))
-                between_polls = (
-                    last is not None and state.fired_at > last.fired_at and state.status == last.status == "OK"
-                )
-                fired = state.firing or (between_polls and selector in self.drill.quiet)
-                if fired and (selector not in alerts or (self._is_ignored(alerts[selector]) and not state.muted)):
+            if selector == PAGING:
+                continue
+            # An expected alert must be seen, since the time of the last alert is also that of a warning.
+            for state in self._list_fired(selector, groups, between_polls=selector in self.drill.quiet):
+                if selector not in alerts or (self._is_ignored(alerts[selector]) and not state.muted):
                     alerts[selector] = Alert(state, after_s, simulated)
-        return replace(self, states=states, alerts=alerts, watched_s=after_s, simulated=simulated)
+        pages = [Alert(state, after_s, simulated) for state in self._list_new_pages(states.get(PAGING, ()))]
+        return replace(
+            self, states=states, alerts=alerts, pages=(*self.pages, *pages), watched_s=after_s, simulated=simulated
+        )
 
     def with_error(self, error: SightlineError) -> DrillResult:
         """Return the result with one more error."""
@@ -79,6 +94,12 @@ class DrillResult:
     def next_deadline_s(self) -> int | None:
         """The next time at which something is decided; None if the drill is over."""
         waiting = [expected.within for expected in self.drill.fires if not self.is_met(expected)]
+        if self.drill.max_pages is not None or (self.drill.cause and not self.pages):
+            waiting.append(self.drill.limit_s)
+        if self.pages:
+            waiting.append(self.pages[0].after_s + self.drill.later_pages_s)
+        if self.awaits_cause:
+            waiting.append(self._cause_deadline_s)
         return min((time for time in (*waiting, self.drill.at_least_s) if time > self.watched_s), default=None)
 
     @property
@@ -90,12 +111,81 @@ class DrillResult:
         )
 
     @property
+    def page_count(self) -> int | None:
+        """The number of pages so far; None if they are not counted."""
+        return len(self.pages) if PAGING in self.states else None
+
+    @property
+    def has_too_many_pages(self) -> bool:
+        """Whether there were more pages than `max_pages`."""
+        return self.drill.max_pages is not None and len(self.pages) > self.drill.max_pages
+
+    @property
+    def right_cause(self) -> NamedCause | None:
+        """The first message that named the expected cause, in time or not."""
+        return next(filter(self.is_right, self.causes), None)
+
+    def is_right(self, named: NamedCause) -> bool:
+        """Whether a message names the expected cause."""
+        expected = self.drill.expected_cause
+        if expected is None or named.service is None:
+            return False
+        return normalize_service(named.service) == normalize_service(expected.service)
+
+    @property
+    def awaits_cause(self) -> bool:
+        """Whether a page has come on the real clock, and there is still time to name its cause."""
+        return bool(self.pages) and self.cause_status == "unchecked" and not self.simulated
+
+    @property
+    def cause_status(self) -> Literal["right", "missed", "unchecked"] | None:
+        """The verdict on `cause`; None without that field."""
+        if self.drill.cause is None:
+            return None
+        if self.pages and self.right_cause and self.right_cause.after_s <= self._cause_deadline_s:
+            return "right"
+        # The simulated clock has no traces.
+        simulated = self.pages[0].simulated if self.pages else self.simulated
+        return "unchecked" if simulated or self.watched_s < self._cause_deadline_s else "missed"
+
+    @property
     def status(self) -> Literal["passed", "failed", "incomplete"]:
         """The verdict."""
         if self.errors or self.next_deadline_s is not None:
             return "incomplete"
         quiet = not any(selector in self.alerts for selector in self.drill.quiet)
-        return "passed" if quiet and all(map(self.is_met, self.drill.fires)) else "failed"
+        met = all(map(self.is_met, self.drill.fires))
+        if not quiet or not met or self.has_too_many_pages or self.cause_status == "missed":
+            return "failed"
+        return "incomplete" if self.cause_status == "unchecked" else "passed"
+
+    @property
+    def _cause_deadline_s(self) -> int:
+        if self.pages and self.drill.expected_cause:
+            return self.pages[0].after_s + self.drill.expected_cause.within
+        return self.drill.limit_s
+
+    def _list_fired(
+        self, selector: Selector, groups: Sequence[GroupState], *, between_polls: bool
+    ) -> Iterator[GroupState]:
+        """Yield the groups that alert; with `between_polls`, also those that did since the last states."""
+        before = {(state.monitor_id, state.group): state for state in self.states.get(selector, ())}
+        for state in groups:
+            last = before.get((state.monitor_id, state.group))
+            recovered = last is not None and state.fired_at > last.fired_at and state.status == last.status == "OK"
+            if state.firing or (between_polls and recovered):
+                yield state
+
+    def _list_new_pages(self, groups: Sequence[GroupState]) -> Iterator[GroupState]:
+        notified = {
+            (state.monitor_id, state.notified_as)
+            for state in self.states.get(PAGING, ())
+            if state.firing and (self.allow_muted or not state.muted)
+        }
+        for state in self._list_fired(PAGING, groups, between_polls=True):
+            if (state.monitor_id, state.notified_as) not in notified and (self.allow_muted or not state.muted):
+                notified.add((state.monitor_id, state.notified_as))
+                yield state
 
     def _is_ignored(self, alert: Alert) -> bool:
         return alert.state.muted and not self.allow_muted

@@ -1,5 +1,6 @@
 version: sightline/drills/v1
 monitor_tags: ["severity:page"]
+# Only drills that page before the clock is simulated have a `cause`, since that clock has no traces.
 drills:
   - name: dead-storefront
     description: The edge service is dead, so nothing counts a failed request.
@@ -8,6 +9,7 @@ drills:
     stop: {shop: start storefront}
     fires:
       - {name: StorefrontNoTraffic, within: 3m}
+    cause: storefront
     quiet:
       - name: PaymentsSlow
       - name: OrdersShipLate
@@ -20,6 +22,7 @@ drills:
     fires:
       - {name: PaymentsNoTraffic, within: 3m}
       - {name: CheckoutErrors, within: 10m}
+    cause: payments
     quiet:
       - tags: ["service:catalog"]
       - tags: ["service:cart"]
@@ -31,6 +34,7 @@ drills:
     stop: {shop: resume cart}
     fires:
       - {name: CartNoTraffic, within: 3m}
+    cause: cart
     quiet:
       - tags: ["service:catalog"]
 
@@ -46,6 +50,7 @@ drills:
       request: {method: DELETE, url: "${payments}/admin/faults/failing_payment", headers: *admin}
     fires:
       - {name: PaymentFailures, within: 8m}
+    max_pages: 3 # one each for payments, checkouts and the storefront
     quiet:
       - tags: ["service:catalog"]
       - tags: ["service:cart"]
@@ -108,6 +113,7 @@ drills:
     stop: {shop: start redis}
     fires:
       - {name: OrdersShipLate, within: 15m}
+    max_pages: 1
     quiet:
       - tags: ["service:storefront"]
       - tags: ["service:catalog"]
@@ -124,6 +130,7 @@ drills:
       request: {method: DELETE, url: "${fulfilment}/admin/faults/stopped_consumer", headers: *admin}
     fires:
       - {name: OrdersShipLate, within: 15m}
+    max_pages: 1
     quiet:
       - tags: ["service:storefront"]
       - tags: ["service:catalog"]
@@ -140,6 +147,7 @@ drills:
       request: {method: DELETE, url: "${fulfilment}/admin/faults/dropped_message", headers: *admin}
     fires:
       - {name: OrdersShipLate, within: 35m}
+    max_pages: 1
     quiet:
       - tags: ["service:storefront"]
       - tags: ["service:catalog"]
@@ -175,5 +183,6 @@ drills:
   - name: no-fault
     description: A healthy shop pages nobody.
     for: 30m
+    max_pages: 0
     quiet:
       - tags: ["severity:page"]

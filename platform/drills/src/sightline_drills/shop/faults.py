@@ -83,7 +83,9 @@ class ShopControl:
 
     def _lock(self, name: str) -> None:
         try:
-            self._locks[name] = sqlite3.connect(self._context.folder / "data" / f"{name}.db", timeout=30)
+            # `start` and `stop` run in different threads.
+            file = self._context.folder / "data" / f"{name}.db"
+            self._locks[name] = sqlite3.connect(file, timeout=30, check_same_thread=False)
             self._locks[name].execute("BEGIN EXCLUSIVE")
         except sqlite3.Error as error:
             raise SightlineError(f"cannot lock the database of {name}", why=str(error)) from error

@@ -8,6 +8,7 @@ import tempfile
 from concurrent.futures import FIRST_COMPLETED, Future, ThreadPoolExecutor, wait
 from contextlib import ExitStack, closing, contextmanager
 from dataclasses import replace
+from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -18,6 +19,7 @@ from sightline_core.outputs import shell
 from sightline_demo import launcher, stack, traffic
 from sightline_demo.options import Options
 from sightline_demo.steps import s2_push
+from sightline_drills.cause_watch import CauseWatch
 from sightline_drills.monitors import select_monitors
 from sightline_drills.report import to_json
 from sightline_drills.runner import Runner
@@ -40,8 +42,6 @@ if TYPE_CHECKING:
     from sightline_drills.verdicts import DrillResult
     from sightline_local.backend import Backend
 
-RATE = 1.0
-"""Visits per second."""
 USERS = 100
 """So many that new customers keep arriving while others wait for a slow shop."""
 SAMPLE_VISITS = 100
@@ -63,9 +63,30 @@ def run_drill(
         SightlineError: the shop does not start, or lacks a monitor.
         DemoInterruptedError: its start was interrupted.
     """
+    with (
+        open_shop(drill.name, options, console, interrupt) as (context, backend),
+        tempfile.TemporaryDirectory(prefix="sightline-drill-") as temporary,
+        closing(Database(Path(temporary, "simulation.sqlite"))) as scratch,
+    ):
+        source = ShopSource(context, backend, scratch, options.simulate_after_s)
+        watch = partial(CauseWatch, {"DD_HOST": context.ports.url("api")}, "local")
+        runner = Runner(source, direct_to_shop(actions, context), watch, console.note, allow_muted)
+        result = runner.run(drill, select_monitors(drill, source.list_monitors(), tags))
+    if options.save:
+        write_text(context.folder / "drill.json", dumps(envelope(to_json(result))))
+        console.note(
+            f"  saved; open it by: {shell.command('sightline', 'local', 'serve', '--data', context.backend_folder)}"
+        )
+    return result
+
+
+@contextmanager
+def open_shop(
+    name: str, options: ShopOptions, console: Console, interrupt: Interrupt
+) -> Iterator[tuple[RunContext, Backend]]:
+    """Yield a shop with customers, monitors and a healthy day. With `options.save`, its folder `name` is kept."""
     with ExitStack() as cleanup:
-        temporary = Path(cleanup.enter_context(tempfile.TemporaryDirectory(prefix="sightline-drill-")))
-        folder = _create_folder((options.save or temporary).absolute() / drill.name)
+        parent = options.save or Path(cleanup.enter_context(tempfile.TemporaryDirectory(prefix="sightline-drill-")))
         run = Options(
             options.telemetry,
             fault=True,
@@ -73,25 +94,20 @@ def run_drill(
             stay=False,
             free_ports=True,
             seed=options.seed,
-            rate=RATE,
-            folder=folder,
+            rate=options.rate,
+            folder=_create_folder(parent.absolute() / name),
         )
         context = cleanup.enter_context(launcher.open_run(run, console, interrupt))
         backend = cleanup.enter_context(_serve_backend(context))
         cleanup.callback(context.supervisor.stop_all)  # before the backend, which gets their last telemetry
         _start_shop(context, backend, options.warm_up_s)
-        scratch = cleanup.enter_context(closing(Database(temporary / "simulation.sqlite")))
-        source = ShopSource(context, backend, scratch, options.simulate_after_s)
-        variables = {**actions.variables, **list_variables(context.ports, context.admin_token)}
-        actions = replace(actions, variables=variables, control_shop=ShopControl(context))
-        runner = Runner(source, actions, console.note, allow_muted)
-        result = runner.run(drill, select_monitors(drill, source.list_monitors(), tags))
-    if options.save:
-        write_text(folder / "drill.json", dumps(envelope(to_json(result))))
-        console.note(
-            f"  saved; open it by: {shell.command('sightline', 'local', 'serve', '--data', context.backend_folder)}"
-        )
-    return result
+        yield context, backend
+
+
+def direct_to_shop(actions: ActionRunner, context: RunContext) -> ActionRunner:
+    """Return `actions` with the variables and the processes of a shop."""
+    variables = {**actions.variables, **list_variables(context.ports, context.admin_token)}
+    return replace(actions, variables=variables, control_shop=ShopControl(context))
 
 
 def _create_folder(folder: Path) -> Path:
@@ -173,4 +189,4 @@ def _seed_history(context: RunContext, backend: Backend) -> None:
     context.interrupt.pause(EXPORT_DELAY_S)
     backend.store.flush()
     with closing(backend.store.cursor()) as cursor:
-        Sample(cursor, started, int(context.wall()) + 1, SAMPLE_VISITS / RATE).seed_history(started)
+        Sample(cursor, started, int(context.wall()) + 1, SAMPLE_VISITS / context.options.rate).seed_history(started)

@@ -70,14 +70,14 @@ class ShopSource(MonitorSource):
         """Return the real or simulated seconds since `reset_clock`."""
         return self._simulation.now - self._started_at if self._simulation else super().elapsed_s()
 
-    def wait(self, deadline_s: float) -> None:
+    def wait(self, deadline_s: float, *, real: bool = False) -> None:
         """Wait for the next poll, or simulate the time until Datadog's next evaluation."""
         # Otherwise a dead load generator would pass for a detected outage, and a dead evaluator for quiet.
         self._context.supervisor.require_alive()
         if self._backend.runs.failed:
             raise SightlineError("the evaluation of monitors has failed", why=self._backend.runs.last_error)
         elapsed_s = self.elapsed_s()
-        if elapsed_s < self._real_s:
+        if self._simulation is None and (real or elapsed_s < self._real_s):
             super().wait(deadline_s)
             return
         if self._simulation is None:
