@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
 from sightline_core.files import read_text
-from sightline_synthetics.load.measurements import Tally, Timings
+from sightline_synthetics.load.measurements import SETUP, Tally, Timings
 from sightline_synthetics.load.thresholds import FAIL_RATIO, Check, Limit, RequestsResult, format_ms
 
 if TYPE_CHECKING:
@@ -32,6 +32,8 @@ class Baseline:
     endpoints: dict[str, RequestsResult]
     seconds: float
     notes: tuple[str, ...] = ()
+    has_setup: bool = True
+    """Whether its figures include set-up and tear-down, as those of older versions do."""
 
     def check(self, tally: Tally, seconds: float, tolerance: float) -> tuple[list[Check], list[str]]:
         """Return the results, and what was not compared."""
@@ -44,6 +46,10 @@ class Baseline:
         if len(self.endpoints) > 1 and max(alone, default=0) >= _MIN_REQUESTS["p50"]:
             names.remove("")
             notes.append("all requests: not compared: the runs have different endpoints")
+        if self.has_setup and SETUP in tally.left_out:
+            mixed = {"", *(" ".join(key).strip() for key in tally.left_out[SETUP].endpoints)}
+            names = [name for name in names if name not in mixed]
+            notes.append(f"all requests, and the endpoints of {SETUP}: not compared: the baseline counted {SETUP}")
         for name in names:
             old, new = self.endpoints.get(name, RequestsResult.of(Timings())), current.get(name, Timings())
             samples = min(old.requests, new.requests, new.counts.total())
@@ -101,6 +107,9 @@ def read_baseline(settings: LoadSettings, users: int | None, target: str) -> Bas
         before = _name_load(data["rate"]["peak"], data["rate"]["shape"], users and data["users"])
         seconds = float(data["seconds"])
         notes = [f"the baseline had another target: {data['target']}"] if data["target"] != target else []
+        has_setup = data.get("count_setup") is not False
+        if data.get("warm_up_s", 0) != settings.warm_up or (settings.count_setup and not has_setup):
+            notes.append("the baseline had another --warm-up or --count-setup, so it measured other requests")
         if settings.rate and "late" not in data["visits"]:
             notes.append("the baseline is of an older version, whose times leave out the wait of late visits")
     except (ValueError, LookupError, TypeError, AttributeError, OverflowError, RecursionError) as error:
@@ -110,7 +119,7 @@ def read_baseline(settings: LoadSettings, users: int | None, target: str) -> Bas
         raise refuse(f"it had {before}, and this run has {now}", "use the same load, or make a new baseline")
     if settings.duration and not math.isclose(seconds, settings.duration, rel_tol=0.1):
         notes.append(f"the baseline had another duration: {seconds:g} s")
-    return Baseline(endpoints, seconds, tuple(notes))
+    return Baseline(endpoints, seconds, tuple(notes), has_setup)
 
 
 def _name_load(rate: float, shape: str, users: int | None) -> str:

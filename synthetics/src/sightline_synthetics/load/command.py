@@ -122,6 +122,10 @@ def load() -> None:
     type=FiniteRange(0, 1),
     help="Maximum share of visits that are due but not started, 0 to 1.",
 )
+@click.option(
+    "--warm-up", type=DurationOption(0), help="Leave this first part of the run out of thresholds and baselines."
+)
+@click.option("--count-setup", is_flag=True, help="Count the requests of on_start and on_stop like those of tasks.")
 @click.option("--abort-on-fail", is_flag=True, help="End the run as soon as a threshold is clearly exceeded.")
 @click.option("--abort-after", type=DurationOption(0), help="Earliest end by --abort-on-fail. Default: 10s.")
 @click.option("--slo", "slos", multiple=True, type=_EXISTING, metavar="SPEC", help="Thresholds from SLOs. Repeatable.")

@@ -17,6 +17,8 @@ MAX_TEXT = 300
 ON_TIME_S = 0.01
 OTHER = "(other)"
 """The name for endpoints and errors beyond the limits."""
+SETUP = "set-up and tear-down"
+WARM_UP = "warm-up"
 
 
 @dataclass(slots=True)
@@ -163,6 +165,7 @@ class Tally:
         endpoints: the requests by method and name.
         failures: the errors of requests.
         exceptions: the exceptions that tasks raised.
+        left_out: the requests of `SETUP` and `WARM_UP`, which are not among `endpoints`.
     """
 
     named: frozenset[str] = frozenset()
@@ -171,13 +174,26 @@ class Tally:
     timeline: Timeline = field(default_factory=Timeline)
     failures: Errors = field(default_factory=Errors)
     exceptions: Errors = field(default_factory=Errors)
+    left_out: dict[str, Tally] = field(default_factory=dict)
 
     def add_request(
-        self, at_s: float, method: str, name: str, ms: float | None, *, error: str = "", trace: str = ""
+        self,
+        at_s: float,
+        method: str,
+        name: str,
+        ms: float | None,
+        *,
+        error: str = "",
+        trace: str = "",
+        phase: str = "",
     ) -> None:
-        """Count a request, which failed if it has an `error`. A time that is negative or not finite is left out."""
+        """Count a request, which failed if it has an `error`. A time that is negative or not finite is left out.
+
+        With a `phase`, it is only in the timeline, the errors and `left_out`.
+        """
         ms = float(ms) if ms is not None and math.isfinite(ms) and ms >= 0 else None
-        self._find(_clean(method), _clean(name)).add(ms, failed=bool(error), trace=trace)
+        tally = self._find_phase(phase) if phase else self
+        tally.find(_clean(method), _clean(name)).add(ms, failed=bool(error), trace=trace)
         self.timeline.add(at_s, Interval(0, 1, int(bool(error)), ms or 0.0, ms or 0.0))
         if error:
             self.failures.add(f"{method} {name}", error, trace=trace)
@@ -190,7 +206,7 @@ class Tally:
 
     def add_missed(self, method: str, name: str, ms: float, count: int) -> None:
         """Count the wait of missed visits among the times of an endpoint."""
-        self._find(_clean(method), _clean(name)).add_time(ms, count)
+        self.find(_clean(method), _clean(name)).add_time(ms, count)
 
     def sum_all(self) -> Timings:
         """Return the requests of all endpoints together."""
@@ -212,19 +228,26 @@ class Tally:
             "timeline": self.timeline.pack(),
             "failures": self.failures.rank(),
             "exceptions": self.exceptions.rank(),
+            "left_out": {phase: tally.pack() for phase, tally in self.left_out.items()},
         }
 
     def merge_packed(self, packed: dict[str, Any]) -> None:
         """Count what `pack` of another tally returned."""
         for method, name, timings in packed["endpoints"]:
-            self._find(method, name).merge(Timings.unpack(timings))
+            self.find(method, name).merge(Timings.unpack(timings))
         self.visits.merge(Visits(*packed["visits"]))
         self.timeline.merge_packed(packed["timeline"])
         for errors, rows in ((self.failures, packed["failures"]), (self.exceptions, packed["exceptions"])):
             for row in rows:
                 errors.add(*row)
+        for phase, part in packed.get("left_out", {}).items():
+            self._find_phase(phase).merge_packed(part)
 
-    def _find(self, method: str, name: str) -> Timings:
+    def _find_phase(self, phase: str) -> Tally:
+        return self.left_out.setdefault(phase, Tally(self.named))
+
+    def find(self, method: str, name: str) -> Timings:
+        """Return the requests of an endpoint, which is added if it is new."""
         key = (method, name)
         if key not in self.endpoints:
             if len(self.endpoints) >= MAX_ENDPOINTS and self.named.isdisjoint({name, f"{method} {name}"}):

@@ -27,6 +27,7 @@ class Pacer:
 
     Attributes:
         missed: the number of visits that were not started in time.
+        warm_up_s: visits that are due before this time never count as missed.
     """
 
     shape: Shape | None
@@ -35,6 +36,7 @@ class Pacer:
     index: int = 0
     workers: int = 1
     missed: int = 0
+    warm_up_s: float = 0.0
     _taken: int = 0
     _slot: int = 0
     _uncollected: int = 0
@@ -49,6 +51,7 @@ class Pacer:
             return None
         if self.shape is None:
             return None if self.duration_s and now >= self.duration_s else 0.0
+        self._skip(min(now - LATE_S, self.warm_up_s))
         skipped = self._skip(now - LATE_S)
         self.missed += skipped
         self._uncollected += skipped

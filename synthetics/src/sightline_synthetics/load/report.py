@@ -48,6 +48,13 @@ def as_json(run: Run, verdict: Verdict) -> dict[str, Any]:
             {"method": method, "name": name, **_sum_up(timings)}
             for (method, name), timings in sorted(tally.endpoints.items())
         ],
+        "warm_up_s": settings.warm_up,
+        "count_setup": settings.count_setup,
+        "left_out": [
+            {"phase": phase, "method": method, "name": name, **_sum_up(timings)}
+            for phase, part in sorted(tally.left_out.items())
+            for (method, name), timings in sorted(part.endpoints.items())
+        ],
         "thresholds": [
             {
                 "threshold": check.limit.text,

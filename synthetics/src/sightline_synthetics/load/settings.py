@@ -54,6 +54,8 @@ class LoadSettings:
         abort_on_fail: whether a clearly exceeded threshold ends the run, from `abort_after` seconds on.
         slos: the paths of specs that give thresholds, for the service `slo_service`, with `slo_vars` as NAME=VALUE.
         baseline: the path of a report, than which the run may be worse by the noise and the share `tolerance`.
+        warm_up: the seconds at the start whose visits count in no threshold or baseline.
+        count_setup: whether the requests of `on_start` and `on_stop` count like those of tasks.
     """
 
     rate: float = 0.0
@@ -84,6 +86,8 @@ class LoadSettings:
     slo_vars: tuple[str, ...] = ()
     baseline: str = ""
     tolerance: float = 0.1
+    warm_up: float = 0.0
+    count_setup: bool = False
 
     @property
     def ledger_path(self) -> Path:
@@ -174,7 +178,7 @@ def _read(name: str, kind: str, text: str) -> Any:
 
 
 def _read_number(name: str, kind: str, text: str) -> float:
-    if name in {"duration", "stop_timeout", "abort_after"}:
+    if name in {"duration", "stop_timeout", "abort_after", "warm_up"}:
         seconds = parse_duration(text, _DURATION)
         if seconds is None:
             raise ValueError("a duration such as 90s, 10m or 1h30m")

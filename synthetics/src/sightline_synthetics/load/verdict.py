@@ -4,12 +4,22 @@ from __future__ import annotations
 
 import math
 from dataclasses import dataclass, field
+from itertools import groupby
 from typing import TYPE_CHECKING
 
 from sightline_core.exit_codes import ExitCode
 from sightline_core.quantities import count_of
+from sightline_synthetics.load.measurements import SETUP, WARM_UP
 from sightline_synthetics.load.slos import Objectives
-from sightline_synthetics.load.thresholds import Check, RequestsResult, check_limits, check_thresholds, is_beyond_chance
+from sightline_synthetics.load.thresholds import (
+    EACH,
+    Check,
+    RequestsResult,
+    check_limits,
+    check_thresholds,
+    format_ms,
+    is_beyond_chance,
+)
 
 if TYPE_CHECKING:
     from sightline_synthetics.load.baseline import Baseline
@@ -104,6 +114,9 @@ def evaluate(run: Run) -> Verdict:
         for place, message, count, _ in tally.exceptions.rank()[:5]
     ]
     faults = [*run.faults, *(f"worker {worker.name} was lost: {worker.lost}" for worker in run.workers if worker.lost)]
+    if WARM_UP in tally.left_out and not outcome.requests:
+        faults.append("the run ended within its warm-up, so nothing was checked")
+    failures += _check_setup(run)
     if outcome.requests:
         exceeded += [check.reason for check in checks if check.reason]
     elif visits.unfinished:
@@ -117,14 +130,17 @@ def evaluate(run: Run) -> Verdict:
         code = ExitCode.FAILED
     elif unchecked and outcome.requests:
         code = ExitCode.ERROR
-    reasons, notes = (*faults, *exceeded, *failures, *unchecked), [*_explain_delays(run), *notes]
+    reasons, notes = (
+        (*faults, *exceeded, *failures, *unchecked),
+        [*_explain_delays(run), *_explain_left_out(run), *notes],
+    )
     return Verdict(code, reasons, frozenset(exceeded), outcome, tuple(checks), reached, tuple(notes))
 
 
 def find_clear_failure(run: Run) -> str:
     """Return a threshold that a run in progress exceeds by more than chance; empty if there is none."""
     settings, tally = run.settings, run.tally
-    checks = check_limits(settings.limits, tally) + run.objectives.check(tally)[0]
+    checks = _check_limits(run) + run.objectives.check(tally)[0]
     for check in checks + settings.overall.check(tally.sum_all()):
         if check.clear:
             return check.reason
@@ -145,7 +161,38 @@ def _check(run: Run) -> tuple[list[Check], list[str], list[str]]:
         compared, left_out = run.baseline.check(run.tally, run.seconds, run.settings.tolerance)
         checks, notes = checks + compared, notes + left_out
         unchecked += [] if compared else ["nothing was compared with the baseline; use longer runs of the same tasks"]
-    return check_limits(run.settings.limits, run.tally) + checks, notes, unchecked
+    return _check_limits(run) + checks, notes, unchecked
+
+
+def _check_limits(run: Run) -> list[Check]:
+    """Apply the thresholds. One that names an endpoint which only the set-up requests is meant for those requests."""
+    setup = run.tally.left_out.get(SETUP)
+    names = {limit.endpoint for limit in run.settings.limits} - {"", EACH}
+    in_tasks = {name for name, timings in run.tally.sum_by(names).items() if timings.requests}
+    in_setup = {name for name, timings in setup.sum_by(names).items() if timings.requests} if setup else set()
+    checks = []
+    for of_setup, limits in groupby(run.settings.limits, lambda limit: limit.endpoint in in_setup - in_tasks):
+        checks += check_limits(list(limits), setup if setup and of_setup else run.tally)
+    return checks
+
+
+def _check_setup(run: Run) -> list[str]:
+    """Return why the set-up fails the run: users that could not log in did not make the load that was meant."""
+    if SETUP not in run.tally.left_out:
+        return []
+    setup = run.tally.left_out[SETUP].sum_all()
+    if setup.failures <= run.settings.max_fail_ratio * (setup.requests + run.tally.sum_all().requests):
+        return []
+    return [f"{setup.failures} of {count_of(setup.requests, 'request')} of {SETUP} failed, over --max-fail-ratio"]
+
+
+def _explain_left_out(run: Run) -> list[str]:
+    notes = []
+    for phase, tally in sorted(run.tally.left_out.items()):
+        timings = tally.sum_all()
+        figures = f"{timings.failures} failed, p95 {format_ms(timings.percentile(95))}"
+        notes.append(f"left out as {phase}: {count_of(timings.requests, 'request')}, {figures}")
+    return notes
 
 
 def _explain_delays(run: Run) -> list[str]:

@@ -12,7 +12,7 @@ from locust.runners import STATE_MISSING, MasterRunner
 from sightline_synthetics.load.baseline import read_baseline
 from sightline_synthetics.load.in_locust import FINISH, SHARE, START
 from sightline_synthetics.load.launcher import describe_target
-from sightline_synthetics.load.measurements import Tally
+from sightline_synthetics.load.measurements import SETUP, Tally
 from sightline_synthetics.load.verdict import Run, Worker, find_clear_failure
 
 if TYPE_CHECKING:
@@ -135,7 +135,11 @@ class Controller:
     def sum_up(self) -> Run:
         """Return what is known of the run."""
         workers, target = tuple(self._workers.values()), ", ".join(self._targets)
-        run = Run(self.settings, self._tally, target, self._users, self._started_at, self._seconds, workers)
+        tally = self._tally
+        if self.ended and not tally.endpoints and tally.left_out.keys() == {SETUP}:
+            # Its tasks send nothing, so the set-up is what it tests.
+            tally = replace(tally, endpoints=tally.left_out[SETUP].endpoints, left_out={})
+        run = Run(self.settings, tally, target, self._users, self._started_at, self._seconds, workers)
         return replace(run, aborted=self._aborted, objectives=self._objectives, baseline=self._baseline)
 
     def _order(self, name: str, workers: int, *, late_s: float | None) -> None:

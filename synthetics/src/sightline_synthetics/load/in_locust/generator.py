@@ -20,7 +20,7 @@ from locust.exception import StopUser
 from locust.runners import STATE_RUNNING
 
 from sightline_synthetics.load.in_locust import REPORT
-from sightline_synthetics.load.measurements import ON_TIME_S, Tally
+from sightline_synthetics.load.measurements import ON_TIME_S, SETUP, WARM_UP, Tally
 from sightline_synthetics.load.pacer import Pacer
 from sightline_synthetics.load.request_headers import RunHeaders
 from sightline_synthetics.load.settings import LoadSettings
@@ -51,6 +51,8 @@ class UserState:
     abandoned: bool = False
     delay_s: float | None = None
     """How late its visit started, until the first request has counted that."""
+    due: float | None = None
+    """When its latest visit was due; None before the first."""
 
 
 class Generator:
@@ -77,11 +79,13 @@ class Generator:
         self._openings: deque[tuple[str, str, float]] = deque(maxlen=100)
         """Method, name and milliseconds of the first requests of recent visits."""
         self._stalled_until = 0.0
+        self._visited = False
         self._turn, self._closed = Semaphore(), Event()
         self._deadline, self._seconds, self._deserted = math.inf, 0.0, False
         self._created, self._cpu = time.monotonic(), _measure_cpu()
         self._zero = self._created + WARM_UP_S if order["late_s"] is None else self._created - order["late_s"]
         self._pacer = Pacer(settings.schedule, settings.duration, settings.visits, order["index"], order["workers"])
+        self._pacer.warm_up_s = settings.warm_up
         if order["late_s"] is not None:
             self.share(order["workers"])
         self._headers, self._marked_at = RunHeaders(settings.run_id, tuple(order["targets"])), -math.inf
@@ -123,6 +127,8 @@ class Generator:
             self._stalled_until = now  # this user was free, so the process did not run
         self._count_missed()
         user.visit, user.delay_s = self._pacer.take(), now - due
+        user.due = due
+        self._visited = True
         self.tally.add_visit(now, now - due, stalled=due < self._stalled_until)
         try:
             yield
@@ -133,14 +139,19 @@ class Generator:
         """Count a request of the caller. The first of a visit also gets the time by which the visit was late."""
         user, greenlet = self.user, gevent.getcurrent()
         trace, user.trace = user.trace, ""
+        in_hook = greenlet in self._runner.user_greenlets or not self._visited
         # A task may send its requests from greenlets of its own.
         while user.visit is None and (parent := getattr(greenlet, "spawning_greenlet", None)) and parent() is not None:
             greenlet = parent()
             user = self._users.get(greenlet, user)
+            # What `on_start` has spawned is set-up only until the first task: it may go on to receive messages.
+            in_hook |= greenlet in self._runner.user_greenlets and user.due is None
+        phase = self._find_phase(user, in_hook=in_hook)
         if user.delay_s is not None and ms is not None and ms >= 0:
             ms, user.delay_s = float(ms) + user.delay_s * 1000, None
-            self._openings.append((method, name, ms))
-        self.tally.add_request(self.now(), method, name, ms, error=error, trace=trace)
+            if not phase:
+                self._openings.append((method, name, ms))
+        self.tally.add_request(self.now(), method, name, ms, error=error, trace=trace, phase=phase)
 
     @contextmanager
     def request(self, url: str, headers: MutableMapping[str, str]) -> Iterator[None]:
@@ -170,6 +181,13 @@ class Generator:
         """Neither wait for the calling user nor kill it: it is stopping the run, and would be killed half way."""
         self._users.pop(gevent.getcurrent(), None)
         self._runner.user_greenlets.discard(gevent.getcurrent())
+
+    def _find_phase(self, user: UserState, *, in_hook: bool) -> str:
+        """Return why a request is left out of the thresholds; empty if it counts."""
+        if user.visit is None and in_hook and not self.settings.count_setup:
+            return SETUP
+        due = self.now() if user.visit is None or user.due is None else user.due
+        return WARM_UP if due < self.settings.warm_up else ""
 
     def _count_missed(self) -> None:
         # Left out, the visits that waited longest would improve the percentiles. Their tasks were never chosen, so
