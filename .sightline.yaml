@@ -8,6 +8,7 @@ journeys:
   path: synthetics/journeys
   project: journeys-staging
   env: staging
+  combine_as: shop
 platform:
   signing: platform/signing/signing.yaml
   vault: platform/vault/clusters/hub.yaml

@@ -43,6 +43,11 @@ class Health:
         return sum(self.failures) >= FAILURES
 
     @property
+    def suspect(self) -> bool:
+        """Whether the last run failed, and one more failure would make the check failing."""
+        return not self.unanswered and self.failures[-1:] == (True,) and not self.failing
+
+    @property
     def blind(self) -> bool:
         """Whether the last five runs had no answer."""
         return self.unanswered >= BLIND_AFTER

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 import time
 from typing import TYPE_CHECKING
 
@@ -65,7 +66,16 @@ def test_the_files_are_valid_and_follow_the_journeys(folder: Path) -> None:
 
 @pytest.mark.usefixtures("folder")
 @pytest.mark.parametrize(
-    "options", ["--location EU}", "--notify web", "--notify @a{{b}}", "--env }", "--objective 100"]
+    "options",
+    [
+        "--location EU}",
+        "--notify web",
+        "--notify @a{{b}}",
+        "--env }",
+        "--objective 100",
+        "--combine-as a}",
+        "--notify-tickets web",
+    ],
 )
 def test_invalid_options_are_refused(options: str, capsys: pytest.CaptureFixture[str]) -> None:
     assert call(f"journeys monitors --dir checks {options}") == 2
@@ -89,15 +99,53 @@ def test_a_check_is_watched_where_it_runs() -> None:
     ]
 
 
+def test_a_page_says_what_users_suffer_and_what_to_do() -> None:
+    catalog = Catalog({"buy": BUY, "other": Check(name="other")})
+    for combine_as, key, impact in (
+        ("", "journey.buy.failing", 'For users, this probably does not work: "Buys a mug".'),
+        ("shop", "journey.buy.alone", 'For users, this probably does not work: "Buys a mug".'),
+        ("shop", "site.shop.failing", "Users probably cannot use shop"),
+    ):
+        documents = compile_alerts(catalog, Policy(env="prod", combine_as=combine_as)).documents
+        (message,) = [document.body["message"] for document in documents if document.key == key]
+        assert all(text in message for text in (impact, BUY.runbook, "`sightline investigate --env prod`", BUY.owner))
+
+
+@pytest.mark.slow
+def test_combining_keeps_every_monitor_and_moves_the_handles(folder: Path) -> None:
+    """Also those of the SLOs' tickets, of which an outage would send one for each check."""
+    (folder / "other.py").write_text(JOURNEY.format(name="other"))
+    command = "journeys monitors --dir checks --location eu --location us --notify @pagerduty-web"
+    assert call(f"{command} --out before") == 0
+    assert call(f"{command} --out after --combine-as shop --notify-tickets @jira-web") == 0
+    assert call("datadog check after") == 0
+    before, after = (
+        {path.stem: json.loads(path.read_text()) for path in (folder.parent / name).glob("monitor.*")}
+        for name in ("before", "after")
+    )
+    for name in before:
+        told = [handle.text for handle in handles(after[name]["message"])]
+        assert told == (["@jira-web"] if "ticket" in name else [])
+        assert "severity:page" not in after[name]["tags"]
+    assert all("@pagerduty-web" in after[name]["message"] for name in after.keys() - before.keys())
+
+
+def test_a_single_check_has_nothing_to_combine() -> None:
+    catalog = Catalog({"buy": BUY})
+    assert compile_alerts(catalog, Policy(env="prod", combine_as="shop")) == compile_alerts(catalog, Policy(env="prod"))
+
+
 @pytest.mark.parametrize("every_s", [10, 61, 3600, 86_400])
-def test_the_texts_of_a_check_stay_text(every_s: int) -> None:
+@pytest.mark.parametrize("combine_as", ["", "shop"])
+def test_the_texts_of_a_check_stay_text(every_s: int, combine_as: str) -> None:
     text = "@all {{#is_alert}} ${monitor:x}\n${x}"
     check = Check(name="a-", summary=text, owner=text, runbook=f"https://wiki.example/?q={text}", every_s=every_s)
-    alerts = compile_alerts(Catalog({check.name: check}), Policy(env="prod", notify=("@me@example.com",)))
+    policy = Policy(env="prod", notify=("@me@example.com",), combine_as=combine_as)
+    alerts = compile_alerts(Catalog({check.name: check, "b": Check(name="b")}), policy)
     assert alerts.findings == ()
     for message in (document.body["message"] for document in alerts.documents if "message" in document.body):
         assert {each.text for each in handles(message)} <= {"@me@example.com"}
-        assert "${" not in message
+        assert "${" not in re.sub(r"\$\{slo:journeys-(a-runs|b)\}", "", message)
         assert message.count("{{#is_alert}}") == message.count("{{/is_alert}}")
 
 

@@ -232,8 +232,8 @@ def test_what_a_test_opens_itself_is_traced_and_does_not_pile_up(load, runner, t
 
 
 @pytest.mark.extended
-def test_a_test_that_cannot_be_interrupted_is_killed(load, runner, site):
-    checks = load(f"""
+def test_a_test_that_cannot_be_interrupted_is_killed(load, runner):
+    checks = load("""
         import contextlib, pytest, time
         @pytest.mark.journey(budget_s=2)
         def test_endless(page):
@@ -241,11 +241,32 @@ def test_a_test_that_cannot_be_interrupted_is_killed(load, runner, site):
             while True:
                 with contextlib.suppress(BaseException):
                     time.sleep(60)
-        def test_elsewhere(page):
-            page.goto("{site.other}")
+        def test_next(page):
+            page.goto("/")
     """)
     assert "does not end" in runner.run(checks["endless"]).error
-    assert runner.run(checks["elsewhere"]).warning == f"the browser sent no request to {site.url}"
+    assert runner.run(checks["next"]).cause is Cause.PASSED
+
+
+@pytest.mark.parametrize(
+    ("code", "cause"),
+    [
+        ('page.goto("{other}")', Cause.SCRIPT_ERROR),
+        ('page.goto("{other}"); assert False', Cause.SCRIPT_ERROR),
+        ("""page.goto("{other}"); page.set_content('<img src="{target}/search">')""", Cause.SCRIPT_ERROR),
+        ("""page.goto("{other}"); page.set_content('<iframe src="{target}/down"></iframe>')""", Cause.SCRIPT_ERROR),
+        ('page.route("**/*", lambda route: route.fulfill(body="mock")); page.goto("/")', Cause.SCRIPT_ERROR),
+        ('page.goto("{other}/to-target")', Cause.PASSED),
+        ('page.goto("/to-other")', Cause.PASSED),
+        ('page.goto("{other}"); page.request.get("/search")', Cause.PASSED),
+    ],
+)
+def test_a_run_that_never_visited_the_target_has_no_answer(load, runner, site, code, cause):
+    site.faults["/down"] = answering(503)
+    site.faults["/to-target"] = answering(302, Location=site.url)
+    site.faults["/to-other"] = answering(302, Location=site.other)
+    result = runner.run(load("def test_it(page): " + code.format(other=site.other, target=site.url))["it"])
+    assert (result.cause, "never visited the target" in str(result.error)) == (cause, cause is Cause.SCRIPT_ERROR)
 
 
 TYPING = """

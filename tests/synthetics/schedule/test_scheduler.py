@@ -116,6 +116,41 @@ def test_journeys_wait_for_a_browser_in_turn_and_probes_do_not(world: World) -> 
     }
 
 
+def test_a_first_failure_goes_first_but_a_lasting_one_takes_its_turn(world: World) -> None:
+    runner = world.start("a", [Check(name=name) for name in "abcd"])
+    ran = ""
+    for _ in range(9):
+        runner.tick()
+        job = runner.take(Lane.BROWSER)
+        assert job is not None
+        ran += job.check.name
+        finish(runner, job, Cause.FAILED if job.check.name == "b" else Cause.PASSED)
+        world.now += 60
+    assert ran.startswith("abb")
+    assert (ran.count("b"), set(ran[3:])) == (3, set("abcd"))
+
+
+@pytest.mark.parametrize(("cause", "states"), [(Cause.FAILED, ["ran"]), (Cause.PASSED, []), (Cause.RUNNER_FAULT, [])])
+def test_only_a_failure_makes_up_for_its_overlap(world: World, cause: Cause, states: list[str]) -> None:
+    """And only once; the slots after the repeat are counted as usual."""
+    runner = world.start("a", [BUY])
+    job = take(world, runner, 0)
+    assert take(world, runner, 75) is None
+    finish(runner, job, cause)
+    while job := runner.take(Lane.BROWSER):
+        finish(runner, job, cause)
+    take(world, runner, 180)
+    assert world.states() == ["ran", "overlap", *states, "missed", "running"]
+
+
+def test_no_repeat_starts_during_maintenance(world: World) -> None:
+    runner = world.start("a", [BUY], [Window(name="upgrade", start=FIRST + 60, duration_s=180)])
+    job = take(world, runner, 0)
+    take(world, runner, 75)
+    finish(runner, job, Cause.FAILED)
+    assert runner.take(Lane.BROWSER) is None
+
+
 def test_a_slot_does_not_start_after_its_interval(world: World) -> None:
     runner = world.start("a", [BUY])
     finish(runner, take(world, runner, 0))

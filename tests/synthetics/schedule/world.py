@@ -73,6 +73,9 @@ class World:
         assert check is None or {slot.journey for slot in slots} == {check.name}
         self.skipped += slots
 
+    def report_queued(self, check: Check, location: str) -> None:
+        """Leave it to tests/synthetics/alerting/test_outages.py, which follows it to the monitors."""
+
     def report_database(self, error: UnavailableError | None) -> None:
         self.news.append("away" if error else "back")
 

@@ -24,6 +24,7 @@ _DECLARED = {
     "sightline.journey.flaky": "run",
     "sightline.journey.unanswered": "run",
     "sightline.journey.skipped": "slot",
+    "sightline.journey.queued": "slot",
     "sightline.journey.failing": "location",
     "sightline.journey.blind": "location",
     "shop.orders.fulfilment.duration": "second",

@@ -154,8 +154,11 @@ def _compile_journeys(part: Part, spec: JourneysSpec) -> CompiledPart:
     from sightline_synthetics.schedule.maintenance import load_maintenance
 
     notify = tuple(filter(None, spec.notify))
-    invalid = [(handle, "use one handle, such as @pagerduty-web") for handle in notify if not HANDLE.fullmatch(handle)]
-    invalid += [(location, NAME_HELP) for location in spec.locations if not NAME.fullmatch(location)]
+    tickets = tuple(filter(None, spec.notify_tickets))
+    handles = (*notify, *tickets)
+    names = (*spec.locations, *filter(None, [spec.combine_as]))
+    invalid = [(handle, "use one handle, such as @pagerduty-web") for handle in handles if not HANDLE.fullmatch(handle)]
+    invalid += [(name, NAME_HELP) for name in names if not NAME.fullmatch(name)]
     invalid += [(f"{spec.objective:g}", "use an objective below 100")] if spec.objective >= 100 else []
     if invalid:
         return CompiledPart(
@@ -171,6 +174,8 @@ def _compile_journeys(part: Part, spec: JourneysSpec) -> CompiledPart:
         min_locations=spec.min_locations_failed,
         notify=notify,
         objective=spec.objective if spec.slo else None,
+        combine_as=spec.combine_as,
+        notify_tickets=tickets,
     )
     catalog = load_catalog(part.path)
     alerts = compile_alerts(catalog, policy, spec.name_suffix or "")

@@ -148,6 +148,7 @@ JOURNEY_SKIPPED = _journey(
     "Slots of the schedule without a result.",
     state=frozenset({"maintenance", "overlap", "missed", "interrupted"}),
 )
+JOURNEY_QUEUED = _journey("queued", "{slot}", "counter", "Slots that waited in vain for a runner that was working.")
 JOURNEY_FAILING = _journey("failing", "{location}", "gauge", "1 if two of the last three answered runs failed, else 0.")
 JOURNEY_BLIND = _journey("blind", "{location}", "gauge", "1 if the last five runs had no answer, else 0.")
 
@@ -196,6 +197,7 @@ INSTRUMENTS: Mapping[str, Instrument] = {
         JOURNEY_FLAKY,
         JOURNEY_UNANSWERED,
         JOURNEY_SKIPPED,
+        JOURNEY_QUEUED,
         JOURNEY_FAILING,
         JOURNEY_BLIND,
         ORDERS_PLACED,

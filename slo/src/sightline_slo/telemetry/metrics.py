@@ -86,6 +86,13 @@ METRICS = {
             "sightline_journey_skipped_total",
             ("journey", "state", "location", "traffic"),
         ),
+        Metric(
+            "sightline.journey.queued",
+            "counter",
+            "{slot}",
+            "sightline_journey_queued_total",
+            ("journey", "location", "traffic"),
+        ),
         Metric("shop.orders.placed", "counter", "{order}", "shop_orders_placed_total", ("outcome", "traffic")),
         Metric("shop.orders.revenue", "counter", "{minor_unit}", "shop_orders_revenue_total", ("currency", "traffic")),
         Metric("shop.orders.fulfilled", "counter", "{order}", "shop_orders_fulfilled_total", ("traffic",)),

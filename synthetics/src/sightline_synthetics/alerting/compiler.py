@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.diagnostics import Diagnostic, Severity, has_errors
@@ -12,6 +12,7 @@ from sightline_slo.compiler import Options, compile_specs
 from sightline_slo.model import Backend
 from sightline_synthetics.alerting.monitors import build_monitors
 from sightline_synthetics.alerting.policy import HANDLE, Policy, escape_text, escape_url
+from sightline_synthetics.alerting.site_monitors import MIN_CHECKS, build_site_monitors
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
@@ -45,7 +46,12 @@ class Alerts:
 def compile_alerts(catalog: Catalog, policy: Policy, name_suffix: str = "") -> Alerts:
     """Return the monitors and SLOs of the checks that the policy covers; `name_suffix` is for the names of SLOs."""
     checks = tuple(filter(policy.covers, catalog.checks.values()))
-    documents = [monitor for check in checks for monitor in build_monitors(check, policy)]
+    if len(checks) < MIN_CHECKS:
+        policy = replace(policy, combine_as="")
+    if policy.combine_as:
+        documents = list(build_site_monitors(checks, policy))
+    else:
+        documents = [monitor for check in checks for monitor in build_monitors(check, policy)]
     findings, sources = catalog.findings, dict(catalog.sources)
     if checks and policy.objective is not None:
         sources[SPEC_FILE] = _write_spec(checks, policy)
@@ -66,7 +72,10 @@ def _write_spec(checks: Sequence[Check], policy: Policy) -> str:
 
 
 def _describe(check: Check, policy: Policy) -> dict[str, Any]:
-    locations, handles = policy.list_locations(check), policy.list_handles(check)
+    locations = policy.list_locations(check)
+    handles = list(policy.notify_tickets)
+    if not handles and not policy.combine_as:  # or one outage would send the pager a ticket for each check
+        handles = policy.list_handles(check)
     allowed_per_day = 86_400 / check.every_s * (100 - (policy.objective or 0)) / 100
     location = {"location": locations[0]} if len(locations) == 1 else {}
     known = {

@@ -9,6 +9,7 @@ from __future__ import annotations
 import math
 from typing import TYPE_CHECKING, Any
 
+from sightline_core.outputs import shell
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.monitors import build_monitor
 from sightline_datadog.names import normalize_tag
@@ -23,7 +24,7 @@ if TYPE_CHECKING:
     from sightline_synthetics.check_model import Check
 
 # `max` alerts with the first point. The window only delays the recovery, and bridges points that arrive late.
-_GAUGE_WINDOW = "max(last_2m)"
+GAUGE_WINDOW = "max(last_2m)"
 _MIN_SILENCE_S = 120
 _FLAKY_RUNS, _FLAKY_OUT_OF = 5, 30
 _MAX_WINDOW_S = 7 * 86_400
@@ -35,7 +36,7 @@ def build_monitors(check: Check, policy: Policy) -> Iterator[Document]:
     bodies = {"failing": _watch_target(check, policy, locations), "blind": _watch_answers(check, policy, locations)}
     for location in locations or [""]:
         bodies[f"silent.{location}".rstrip(".")] = _watch_silence(check, policy, location)
-    if check.kind != "heartbeat" and getattr(check, "retry", True):
+    if is_retried(check):
         bodies["flaky"] = _watch_retries(check, policy, locations)
     for key, body in bodies.items():
         # Names have no dots, so the keys of two checks never collide.
@@ -43,26 +44,41 @@ def build_monitors(check: Check, policy: Policy) -> Iterator[Document]:
 
 
 def _watch_target(check: Check, policy: Policy, locations: Sequence[str]) -> dict[str, Any]:
-    needed = max(1, min(policy.min_locations, len(locations)))
-    series = f"sum:{signals.JOURNEY_FAILING.name}{{{_filter(check, policy, locations)}}}"
+    needed = policy.count_needed(locations)
+    series = f"sum:{signals.JOURNEY_FAILING.name}{{{policy.write_scope([check], locations)}}}"
     where = f" at {needed} or more of the locations {', '.join(locations)}" if len(locations) > 1 else ""
     name = f"{check.name} is failing in {policy.env}"
-    query = f"{_GAUGE_WINDOW}:{series} >= {needed}"
-    message = _write_message(
-        check,
-        policy,
-        f"{check.name} failed in {FAILURES} of its last {OUT_OF} runs{where}. "
-        "Faults of the runner and errors in the script are not counted.",
-        f"The runs, with step, error and trace: {_point_to_runs(check, policy, 'cause:failed')}",
-        f"{check.name} is no longer failing{where}.",
-    )
+    query = f"{GAUGE_WINDOW}:{series} >= {needed}"
+    message = describe_failure(check, policy, where, f"{check.name} is no longer failing{where}.")
     return build_monitor(name, query, message, **_describe(check, policy, "failing"))
 
 
+def describe_failure(check: Check, policy: Policy, where: str, recovery: str) -> str:
+    """Return the message for a check that is failing: what users suffer, and what to do."""
+    summary = escape_text(check.summary).rstrip(".")
+    impact = (
+        f'For users, this probably does not work: "{summary}".' if summary else "Users probably meet the same fault."
+    )
+    return _write_message(
+        check,
+        policy,
+        f"{check.name} failed in {FAILURES} of its last {OUT_OF} runs{where}. {impact} "
+        "Faults of the runner and errors in the script are not counted.",
+        f"{point_to_cause(policy)}\n"
+        f"The runs, with step, error and trace: {_point_to_runs(check, policy, 'cause:failed')}",
+        recovery,
+    )
+
+
+def point_to_cause(policy: Policy) -> str:
+    """Return the line with the command that looks for the cause."""
+    return f"To find the cause, run: `{shell.command('sightline', 'investigate', '--env', policy.env)}`"
+
+
 def _watch_answers(check: Check, policy: Policy, locations: Sequence[str]) -> dict[str, Any]:
-    series = f"max:{signals.JOURNEY_BLIND.name}{{{_filter(check, policy, locations)}}} by {{location}}"
+    series = f"max:{signals.JOURNEY_BLIND.name}{{{policy.write_scope([check], locations)}}} by {{location}}"
     name = f"Monitoring is blind: {check.name} has no answer in {policy.env}"
-    query = f"{_GAUGE_WINDOW}:{series} >= 1"
+    query = f"{GAUGE_WINDOW}:{series} >= 1"
     message = _write_message(
         check,
         policy,
@@ -74,11 +90,34 @@ def _watch_answers(check: Check, policy: Policy, locations: Sequence[str]) -> di
     return build_monitor(name, query, message, **_describe(check, policy, "blind", new_group_delay=0))
 
 
-def _watch_retries(check: Check, policy: Policy, locations: Sequence[str]) -> dict[str, Any]:
+def is_retried(check: Check) -> bool:
+    """Whether a check can have a second try, and so flaky runs."""
+    return check.kind != "heartbeat" and getattr(check, "retry", True)
+
+
+def find_flaky_limit(check: Check) -> tuple[int, int]:
+    """Return a window in seconds, and the number of flaky runs in it that alerts."""
     # A count, since a ratio would alert on the first run after a pause. With one bad server of two, 1 in 4 is flaky.
     window_s = min(math.ceil(_FLAKY_OUT_OF * check.every_s / 60) * 60, _MAX_WINDOW_S)
-    needed = max(2, round(window_s / check.every_s * _FLAKY_RUNS / _FLAKY_OUT_OF))
-    series = f"sum:{signals.JOURNEY_FLAKY.name}{{{_filter(check, policy, locations)}}} by {{location}}.as_count()"
+    return window_s, max(2, round(window_s / check.every_s * _FLAKY_RUNS / _FLAKY_OUT_OF))
+
+
+def format_silence(check: Check) -> str:
+    """Return the window, such as `5m`, after which a check without results is missed."""
+    return notation.format_datadog_window(math.ceil(max(find_max_silence(check), _MIN_SILENCE_S) / 60) * 60)
+
+
+def sum_signs_of_life(scope: str, *counters: signals.Instrument) -> str:
+    """Return the sum of these counters, and of the slots that wait for their turn or for the end of maintenance."""
+    counts = [(counter, scope) for counter in (*counters, signals.JOURNEY_QUEUED)]
+    counts.append((signals.JOURNEY_SKIPPED, f"{scope} AND state:maintenance"))
+    # Without `default_zero`, a runner that has never started would never be missed.
+    return " + ".join(f"default_zero(sum:{metric.name}{{{where}}}.as_count())" for metric, where in counts)
+
+
+def _watch_retries(check: Check, policy: Policy, locations: Sequence[str]) -> dict[str, Any]:
+    window_s, needed = find_flaky_limit(check)
+    series = f"sum:{signals.JOURNEY_FLAKY.name}{{{policy.write_scope([check], locations)}}} by {{location}}.as_count()"
     name = f"{check.name} often needs a second try in {policy.env}"
     query = f"sum(last_{notation.format_datadog_window(window_s)}):{series} >= {needed}"
     message = _write_message(
@@ -95,34 +134,21 @@ def _watch_retries(check: Check, policy: Policy, locations: Sequence[str]) -> di
 
 
 def _watch_silence(check: Check, policy: Policy, location: str) -> dict[str, Any]:
-    scope = _filter(check, policy, [location] if location else [])
-    counts = (
-        (signals.JOURNEY_RUNS, scope),
-        (signals.JOURNEY_UNANSWERED, scope),
-        (signals.JOURNEY_SKIPPED, f"{scope} AND state:maintenance"),
-    )
-    # Without `default_zero`, a runner that has never started would never be missed.
-    total = " + ".join(f"default_zero(sum:{metric.name}{{{where}}}.as_count())" for metric, where in counts)
-    window = notation.format_datadog_window(math.ceil(max(find_max_silence(check), _MIN_SILENCE_S) / 60) * 60)
+    scope = policy.write_scope([check], [location] if location else [])
+    total = sum_signs_of_life(scope, signals.JOURNEY_RUNS, signals.JOURNEY_UNANSWERED)
+    window = format_silence(check)
     place = f" from {location}" if location else ""
     name = f"Monitoring is blind: {check.name} has no results{place} in {policy.env}"
     query = f"sum(last_{window}):{total} < 1"
     message = _write_message(
         check,
         policy,
-        f"No result of {check.name} has arrived{place} for {window}. The runner is down or overloaded, cannot "
+        f"No result of {check.name} has arrived{place} for {window}. The runner is down or stuck, cannot "
         "load the file, or cannot reach the intake. This says nothing about the target.",
         "Look at the output of `sightline journeys serve`, and run `sightline journeys spool` on its host.",
         f"Results of {check.name} arrive again{place}.",
     )
     return build_monitor(name, query, message, **_describe(check, policy, "blind"))
-
-
-def _filter(check: Check, policy: Policy, locations: Sequence[str]) -> str:
-    terms = [f"env:{policy.env}", f"journey:{check.name}"]
-    if locations:
-        terms.append(f"location IN ({', '.join(locations)})" if len(locations) > 1 else f"location:{locations[0]}")
-    return " AND ".join(terms)
 
 
 def _point_to_runs(check: Check, policy: Policy, term: str) -> str:

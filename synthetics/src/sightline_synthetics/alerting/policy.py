@@ -10,6 +10,8 @@ from urllib.parse import quote
 from sightline_core.outputs.markdown import flat
 
 if TYPE_CHECKING:
+    from collections.abc import Sequence
+
     from sightline_synthetics.check_model import Check
 
 HANDLE = re.compile(r"@[A-Za-z0-9][\w.+/@-]*")
@@ -27,6 +29,8 @@ class Policy:
         min_locations: at how many locations a check must fail to page, if it has that many.
         notify: the handles that all monitors notify.
         objective: the percentage of good runs; None = no SLOs.
+        combine_as: the name of the site, if the checks notify together; empty = each by itself.
+        notify_tickets: who gets the tickets of the SLOs. Default: whoever is paged, but nobody with `combine_as`.
     """
 
     env: str
@@ -34,6 +38,8 @@ class Policy:
     min_locations: int = 2
     notify: tuple[str, ...] = ()
     objective: float | None = 99.0
+    combine_as: str = ""
+    notify_tickets: tuple[str, ...] = ()
 
     def covers(self, check: Check) -> bool:
         """Whether a runner runs the check."""
@@ -42,6 +48,18 @@ class Policy:
     def list_locations(self, check: Check) -> list[str]:
         """Return where a check runs; none if that is unknown."""
         return sorted({location for location in self.locations or check.locations if check.runs_at(location)})
+
+    def count_needed(self, locations: Sequence[str]) -> int:
+        """Return how many of these locations must fail."""
+        return max(1, min(self.min_locations, len(locations)))
+
+    def write_scope(self, checks: Sequence[Check], locations: Sequence[str]) -> str:
+        """Return the filter for the series of these checks at these locations; without locations, at all."""
+        terms = [f"env:{self.env}"]
+        for tag, values in (("journey", sorted(check.name for check in checks)), ("location", locations)):
+            if values:
+                terms.append(f"{tag} IN ({', '.join(values)})" if len(values) > 1 else f"{tag}:{values[0]}")
+        return " AND ".join(terms)
 
     def list_handles(self, check: Check) -> list[str]:
         """Return who is notified about a check."""

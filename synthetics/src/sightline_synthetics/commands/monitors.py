@@ -50,6 +50,19 @@ _ENV = re.compile(r"[a-z0-9]([a-z0-9_./-]{0,98}[a-z0-9])?")
     help="Notify this handle, besides an owner that is one; repeatable.",
 )
 @click.option(
+    "--combine-as",
+    default="",
+    metavar="NAME",
+    help="Page once for all checks, as the site with this name. Default: each check pages by itself.",
+)
+@click.option(
+    "--notify-tickets",
+    multiple=True,
+    metavar="HANDLE",
+    callback=options.require_match(HANDLE, "use one handle, such as @slack-web"),
+    help="Send the SLOs' tickets to this handle; repeatable. Default: as pages, but to nobody with --combine-as.",
+)
+@click.option(
     "--objective",
     type=click.FloatRange(0, 100, min_open=True, max_open=True),
     default=99.0,
@@ -92,12 +105,16 @@ def monitors(out: Path | None, *, as_json: bool, **flags: Any) -> int:
 def _compile(flags: dict[str, Any], console: Console) -> Alerts:
     from sightline_synthetics.alerting.compiler import compile_alerts
 
+    if flags["combine_as"] and not NAME.fullmatch(flags["combine_as"]):
+        raise SightlineError("invalid name of a site", where=f"--combine-as {flags['combine_as']}", help=NAME_HELP)
     policy = Policy(
         env=read_env(flags["env"]),
         locations=flags["locations"],
         min_locations=flags["min_locations_failed"],
         notify=flags["notify"],
         objective=None if flags["no_slo"] else flags["objective"],
+        combine_as=flags["combine_as"],
+        notify_tickets=flags["notify_tickets"],
     )
     alerts = compile_alerts(options.read_catalog(flags["directory"]), policy)
     if unheard := [check.name for check in alerts.checks if not policy.list_handles(check)]:

@@ -12,7 +12,13 @@ from sightline_datadog.names import normalize_tag
 from sightline_synthetics.delivery.items import Item, Kind
 from sightline_synthetics.results import Cause, RunResult, Verdict
 from sightline_synthetics.run_metrics import BLIND_AFTER, FAILURES, OUT_OF, Health, label_run, list_counters
-from sightline_telemetry.signals import JOURNEY_BLIND, JOURNEY_DURATION, JOURNEY_FAILING, JOURNEY_SKIPPED
+from sightline_telemetry.signals import (
+    JOURNEY_BLIND,
+    JOURNEY_DURATION,
+    JOURNEY_FAILING,
+    JOURNEY_QUEUED,
+    JOURNEY_SKIPPED,
+)
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
@@ -55,6 +61,11 @@ def build_metrics(result: RunResult, origin: Origin, spool_id: str) -> Iterator[
 def build_skipped(check: Check, location: str, slot: tuple[float, str], origin: Origin, spool_id: str) -> Item:
     """Return the count of a slot without a result; `slot` is its time and state."""
     return _count(JOURNEY_SKIPPED.name, label_run(check.name, location, state=slot[1]), slot[0], origin, spool_id)
+
+
+def build_queued(check: Check, location: str, now: float, origin: Origin, spool_id: str) -> Item:
+    """Return the count of a slot that waited in vain for a working runner."""
+    return _count(JOURNEY_QUEUED.name, label_run(check.name, location), now, origin, spool_id)
 
 
 def build_log(check: Check, result: RunResult, origin: Origin) -> Item:

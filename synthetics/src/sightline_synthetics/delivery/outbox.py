@@ -126,6 +126,14 @@ class Outbox:
             records = [self._renew_health_record(check, location)] if state == "maintenance" else []
             self._storage.add(lambda own: [bodies.build_skipped(check, location, slot, self._origin, own)], records)
 
+    def add_queued(self, check: Check, location: str) -> None:
+        """Count that a check still waits for its turn, and go on reporting its health."""
+        with self._storage.lock:
+            records = [self._renew_health_record(check, location)]
+            self._storage.add(
+                lambda own: [bodies.build_queued(check, location, self._clock(), self._origin, own)], records
+            )
+
     def flush(self, *, final: bool = False) -> FlushReport:
         """Send what is due, for a few seconds at most, and never raise for the intake or the file.
 

@@ -254,6 +254,8 @@ class Attempt:
             sent=len(self.network.waits) + self.network.contacted,
             traced=self.visit.traced,
             answered=self.network.answered + self.network.contacted,
+            only_elsewhere=not self.network.has_asked_site(),
+            unanswered_by_target=not (self.network.reached or self.network.contacted),
             errors=tuple(self.network.list_errors()),
             last_page=self.network.last_page,
         )

@@ -54,6 +54,8 @@ class Network:
         self.answered = 0
         self.contacted = False
         """Whether a Python client, such as `requests`, has turned to the site."""
+        self.reached = False
+        """Whether the site has sent a page, answered `page.request`, or given a page a script or data without error."""
         self.active: BrowserContext | None = None
         self.mocked: set[Request] = set()
         self.exception: str | None = None
@@ -92,10 +94,20 @@ class Network:
         self.waits.append(wait)
         return wait
 
-    def note_status(self, method: str, url: str, role: Role, status: int) -> ErrorAnswer | None:
+    def has_asked_site(self) -> bool:
+        """Whether any request went to the site."""
+        return self.contacted or any(self.origins.contains(wait.url) for wait in self.waits)
+
+    def note_status(
+        self, method: str, url: str, role: Role, status: int, *, mocked: bool = False
+    ) -> ErrorAnswer | None:
         """Note a response; return it if it is an error answer."""
         self.answered += 1
-        if status < 400 or status in self.allowed:
+        expected = mocked or status < 400 or status in self.allowed
+        telling = role in {Role.PAGE, Role.API} or (role is Role.PART and expected)
+        if telling and not mocked and self.origins.contains(url):
+            self.reached = True
+        if expected:
             return None
         return self._add(ErrorAnswer(method=method, url=url, role=role, status=status))
 
@@ -154,7 +166,7 @@ class Network:
             return
         role = _find_role(request)
         status = 200 if request in self.mocked else response.status
-        answer = self.note_status(request.method, request.url, role, status)
+        answer = self.note_status(request.method, request.url, role, status, mocked=request in self.mocked)
         if role is Role.PAGE:
             self.last_page = answer
             if status in _NO_CONTENT - self.allowed and request.method == "GET":

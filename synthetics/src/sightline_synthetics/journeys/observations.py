@@ -106,6 +106,8 @@ class Observation:
         sent: the number of HTTP requests to any server.
         traced: the number of requests that got the trace context.
         answered: the number of responses.
+        only_elsewhere: whether no request went to the target.
+        unanswered_by_target: whether no response shows how the target works; see `Network.reached`.
         last_page: the error answer of the last page, if it had one.
         kept_login: whether the try started with the state of an earlier login, or with shared fixtures.
         exception: the last uncaught exception of a page.
@@ -120,6 +122,8 @@ class Observation:
     sent: int = 0
     traced: int = 0
     answered: int = 0
+    only_elsewhere: bool = False
+    unanswered_by_target: bool = False
     errors: tuple[ErrorAnswer, ...] = ()
     last_page: ErrorAnswer | None = None
     failure: Failure | None = None

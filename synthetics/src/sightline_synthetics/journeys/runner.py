@@ -29,6 +29,8 @@ if TYPE_CHECKING:
 
 
 DIRECT_TIMEOUT_S = 5.0
+HANGING_S = 60.0
+"""For this long after a run got no response at all, a try that gets none from the same target is not repeated."""
 _REFUSALS = ("Connection refused", "Connection reset by peer")
 
 
@@ -107,6 +109,7 @@ class JourneyRunner:
         self._settings, self._recorder = settings, recorder
         self._pool = WorkerPool(settings.environ, settings.browsers)
         self._evidence = EvidenceStore(settings.find_evidence(), settings.keep_evidence_s)
+        self._hanging_until: dict[str, float] = {}
 
     def close(self) -> None:
         """Kill the browsers."""
@@ -161,11 +164,17 @@ class JourneyRunner:
                 observer=observer,
                 collected=journey if journey.test else None,
             )
+            was_hanging = time.monotonic() < self._hanging_until.get(target, 0.0)
             tries = [self._try(journey, request, on_step, fresh=False)]
-            may_retry = journey.retry or not tries[0].seen.sent
+            still_hanging = was_hanging and target in self._hanging_until and verdicts.hangs(tries[0].seen)
+            may_retry = (journey.retry and not still_hanging) or not tries[0].seen.sent
             if may_retry and _is_worth_repeating(tries[0]) and not self._pool.closed:
                 second = replace(request, evidence=folder / "try-2", keep_login=False)
                 tries.append(self._try(journey, second, on_step, fresh=True))
+            if all(verdicts.hangs(attempt.seen) for attempt in tries):
+                self._hanging_until[target] = time.monotonic() + HANGING_S
+            else:
+                self._hanging_until.pop(target, None)
             blank = RunResult(
                 journey=journey.name,
                 target=without_credentials(target),

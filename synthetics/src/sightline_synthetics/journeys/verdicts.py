@@ -12,6 +12,10 @@ STOPPED_SHARE = 0.4
 WAITING_SHARE = 0.5
 """From this share of a wait, unanswered requests explain a timeout."""
 CHECKED_NOTHING = "the journey checked nothing: it made no request"
+WENT_ELSEWHERE = (
+    "the journey never visited the target, so it says nothing about it; take its address from `base_url`, "
+    "or add the site that it visits to `origins`"
+)
 _LOGGED_OUT = frozenset({401, 403})
 
 
@@ -29,6 +33,10 @@ class TryVerdict:
 def evaluate_try(seen: Observation) -> TryVerdict:
     """Return the cause of a try. An error answer of the target comes before everything else."""
     verdict = _evaluate(seen)
+    if verdict.cause is Cause.PASSED and seen.unanswered_by_target:
+        return TryVerdict(Cause.SCRIPT_ERROR, WENT_ELSEWHERE)
+    if verdict.cause is Cause.FAILED and seen.only_elsewhere:
+        return TryVerdict(Cause.SCRIPT_ERROR, f"{WENT_ELSEWHERE}\n{verdict.error}")
     if seen.exception is None:
         return verdict
     thrown = f"uncaught exception of the page: {seen.exception}"
@@ -89,6 +97,11 @@ def evaluate_tries(first: Observation, second: Observation) -> tuple[Cause, Obse
     if before is Cause.FAILED and after is not Cause.FAILED and not first.kept_login:
         return Cause.FAILED, first
     return after, second
+
+
+def hangs(seen: Observation) -> bool:
+    """Whether a try failed by waiting, without a single response."""
+    return not seen.answered and evaluate_try(seen).reason is Reason.SLOWNESS
 
 
 def has_error_answer(seen: Observation) -> bool:

@@ -65,6 +65,10 @@ class Reporter:
             for _, alike in groupby(slots, lambda slot: (slot.state, slot.note)):
                 self._print(output.format_skipped(list(alike)))
 
+    def report_queued(self, check: Check, location: str) -> None:
+        """Spool that a check waits for its turn, so that no monitor takes it for lost."""
+        self._outbox.add_queued(check, location)
+
     def report_database(self, error: UnavailableError | None) -> None:
         """Print that the database is down, or back."""
         if error is None:

@@ -8,6 +8,8 @@ from dataclasses import dataclass, replace
 from enum import StrEnum
 from typing import TYPE_CHECKING, Protocol
 
+from sightline_synthetics.results import Cause, Verdict
+from sightline_synthetics.run_metrics import Health
 from sightline_synthetics.schedule.database import UnavailableError
 from sightline_synthetics.schedule.slot_table import CLOCK_BACK_S, STILL_RUNNING, Ledger
 from sightline_synthetics.schedule.slots import Slot, State, find_slot
@@ -17,11 +19,12 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Sequence
 
     from sightline_synthetics.check_model import Check
-    from sightline_synthetics.results import Cause, RunResult
+    from sightline_synthetics.results import RunResult
 
 LEASE_S = 30
 """A lease lasts this much longer than two tries may take, and than its last renewal."""
 MAX_UNWRITTEN_SLOTS = 100_000
+REPEAT = "repeats a failed run that outlasted its interval"
 
 
 class Lane(StrEnum):
@@ -29,6 +32,11 @@ class Lane(StrEnum):
 
     BROWSER = "browser"
     PROBE = "thread"
+
+    @classmethod
+    def of(cls, check: Check) -> Lane:
+        """Return the lane in which a check runs."""
+        return cls.BROWSER if check.kind == "journey" else cls.PROBE
 
 
 @dataclass(frozen=True, slots=True)
@@ -44,6 +52,9 @@ class Observer(Protocol):
 
     def report_skipped(self, check: Check | None, slots: Sequence[Slot]) -> None:
         """Report slots of one check that did not run; `check` is None if this runner does not have it."""
+
+    def report_queued(self, check: Check, location: str) -> None:
+        """Report that a check has waited for a whole interval, while the runner was getting answers for others."""
 
     def report_database(self, error: UnavailableError | None) -> None:
         """Report that the database is down, or back."""
@@ -77,6 +88,10 @@ class Scheduler:
         self._offered: dict[str, int] = {}
         self._waiting: dict[Lane, dict[str, Job]] = {lane: {} for lane in Lane}
         self._active: set[str] = set()
+        self._health: dict[str, Health] = {}
+        self._last_verdict = dict.fromkeys(Lane, Verdict.BROKEN)
+        # A lane counts as working while a run that followed an answer may still take. After that, it is stuck.
+        self._working_until = dict.fromkeys(Lane, 0.0)
         # What is dropped from it ends as missed or interrupted.
         self._unwritten: deque[Job] = deque(maxlen=MAX_UNWRITTEN_SLOTS)
         self._rounds: deque[float] = deque(maxlen=3)
@@ -100,6 +115,7 @@ class Scheduler:
         """Queue the slots that have become due, or record why they do not run."""
         now = self._clock()
         skipped: list[Job] = []
+        queued: list[Check] = []
         with self._lock:
             if self._stopped or (self._database_down and not self._alone):
                 return
@@ -107,9 +123,13 @@ class Scheduler:
                 time = find_slot(check.name, self._location, check.every_s, now)
                 if not time <= self._offered.get(check.name, -1) <= now + CLOCK_BACK_S:
                     self._offered[check.name] = time
+                    if check.name in self._waiting[Lane.of(check)] and now < self._working_until[Lane.of(check)]:
+                        queued.append(check)
                     skipped += self._offer(check, time)
         for job in skipped:
             self._enter(job)
+        for check in queued:
+            self._observer.report_queued(check, self._location)
 
     def wait(self, lane: Lane) -> bool:
         """Block until a slot is queued; return False after `stop`."""
@@ -118,7 +138,7 @@ class Scheduler:
             return not self._stopped
 
     def take(self, lane: Lane) -> Job | None:
-        """Claim the slot that has waited longest and that no other runner has. The caller runs it, then `finish`.
+        """Claim the most urgent slot that no other runner has. The caller runs it, then `finish`.
 
         Slots are claimed this late so that they go to a runner with a free browser.
         """
@@ -127,7 +147,7 @@ class Scheduler:
                 waiting = self._waiting[lane]
                 if self._stopped or not waiting:
                     return None
-                job = waiting.pop(next(iter(waiting)))
+                job = waiting.pop(self._choose(lane))
                 now = self._clock()
                 if now >= job.slot.time + job.slot.every_s:
                     continue  # the next slot records it as missed
@@ -141,6 +161,9 @@ class Scheduler:
                     with self._lock:
                         self._active.discard(job.check.name)
             if claimed:
+                with self._lock:
+                    if self._last_verdict[lane] is not Verdict.BROKEN:
+                        self._working_until[lane] = max(self._working_until[lane], now + _find_lease(job.check))
                 return job
 
     def conclude(self, job: Job, result: RunResult) -> Job:
@@ -159,6 +182,7 @@ class Scheduler:
         finally:
             with self._lock:
                 self._active.discard(job.check.name)
+                self._note_result(job)
 
     def maintain(self) -> None:
         """Write what could not be written, renew this runner's leases, and end those of lost runners.
@@ -213,14 +237,35 @@ class Scheduler:
             for ready in self._ready.values():
                 ready.notify_all()
 
-    def _offer(self, check: Check, time: int) -> list[Job]:
-        """Queue a slot; return the slots that are not going to run."""
-        lane = Lane.BROWSER if check.kind == "journey" else Lane.PROBE
-        waiting = self._waiting[lane]
-        skipped = []
-        if (late := waiting.get(check.name)) and late.slot.time < time:
-            note = f"no {lane} was free within the interval"
-            skipped.append(Job(check, replace(late.slot, state=State.MISSED, note=note)))
+    def _choose(self, lane: Lane) -> str:
+        """Return the waiting check to run next: one whose failure needs confirming, else the one that waited longest.
+
+        After a failure, it is the first by name that is not failing yet. If a site hangs, each location gets through
+        only a few checks, and a monitor that wants two locations needs them to be the same ones.
+        """
+        health = {name: self._health.get(name, Health()) for name in self._waiting[lane]}
+        candidates = [name for name in health if health[name].suspect]
+        if not candidates and self._last_verdict[lane] is Verdict.FAILED:
+            candidates = sorted(name for name in health if not health[name].failing)
+        return next(iter(candidates or health))
+
+    def _note_result(self, job: Job) -> None:
+        """Remember how a run ended. If it is a first failure and has cost the check its next slot, make up for that."""
+        name = job.check.name
+        cause = Cause(job.slot.cause or Cause.RUNNER_FAULT)
+        self._last_verdict[Lane.of(job.check)] = cause.verdict
+        self._health[name] = self._health.get(name, Health()).add(cause)
+        check = self._checks.get(name)
+        current = self._offered.get(name, 0)
+        if check is None or not self._health[name].suspect or current <= job.slot.time:
+            return
+        # The row of the current slot is taken, so the repeat gets the second after it.
+        slot = self._make_slot(check, current + 1, REPEAT)
+        if slot.state is State.RUNNING:
+            self._waiting[Lane.of(check)].setdefault(name, Job(check, slot))
+            self._ready[Lane.of(check)].notify()
+
+    def _make_slot(self, check: Check, time: int, note: str = "") -> Slot:
         slot = Slot(
             journey=check.name,
             location=self._location,
@@ -228,8 +273,19 @@ class Scheduler:
             every_s=check.every_s,
             state=State.RUNNING,
             runner=self._runner,
+            note=note,
         )
-        slot = self._apply_windows(check, slot)
+        return self._apply_windows(check, slot)
+
+    def _offer(self, check: Check, time: int) -> list[Job]:
+        """Queue a slot; return the slots that are not going to run."""
+        lane = Lane.of(check)
+        waiting = self._waiting[lane]
+        skipped = []
+        if (late := waiting.get(check.name)) and late.slot.time < time:
+            note = f"no {lane} was free within the interval"
+            skipped.append(Job(check, replace(late.slot, state=State.MISSED, note=note)))
+        slot = self._make_slot(check, time)
         if slot.state is State.RUNNING and check.name in self._active:
             slot = replace(slot, state=State.OVERLAP, note=STILL_RUNNING)
         if slot.state is State.RUNNING:
@@ -262,7 +318,7 @@ class Scheduler:
         def explain(missed: Slot) -> Slot:
             return self._apply_windows(job.check, replace(missed, note="no runner started it within the interval"))
 
-        return self._ledger.enter(job.slot, self._clock(), explain, lease_s=2 * job.check.budget_s + LEASE_S)
+        return self._ledger.enter(job.slot, self._clock(), explain, lease_s=_find_lease(job.check))
 
     def _catch_up(self) -> None:
         while self._unwritten:
@@ -290,3 +346,8 @@ class Scheduler:
             changed, self._database_down = self._database_down != (error is not None), error is not None
         if changed:
             self._observer.report_database(error)
+
+
+def _find_lease(check: Check) -> float:
+    """Return the seconds that a run may take before it counts as lost."""
+    return 2 * check.budget_s + LEASE_S

@@ -60,7 +60,8 @@ def list_gap(last: Slot, following: Slot, *, since: float) -> range:
     If the interval was changed, nobody knows when; then only the slots of the longer one were certainly due.
     """
     every_s = max(last.every_s, following.every_s)
-    earliest = max(last.time + every_s, math.ceil(since))
+    regular = find_slot(last.journey, last.location, last.every_s, last.time)  # `last` may be a repeat
+    earliest = max(regular + every_s, math.ceil(since))
     return range(find_slot(last.journey, last.location, every_s, earliest + every_s - 1), following.time, every_s)
 
 

@@ -81,7 +81,7 @@ class _Expectations:
         return property(read)
 
     def _fulfill(self, fulfill: Callable[..., None], route: Route, **options: Any) -> None:
-        if (attempt := self._find_attempt()) and options.get("status") and not options.get("response"):
+        if (attempt := self._find_attempt()) and not options.get("response"):
             attempt.network.mocked.add(route.request)
         fulfill(route, **options)
 

@@ -1,0 +1,218 @@
+"""From the scheduler through the spool to pages, on a simulated clock with the project's evaluator."""
+
+from __future__ import annotations
+
+from contextlib import ExitStack
+from dataclasses import dataclass, field, replace
+from typing import TYPE_CHECKING
+
+import pytest
+
+from sightline_datadog.documents import Kind
+from sightline_datadog.testing.model import Case
+from sightline_datadog.testing.simulation import run_cases
+from sightline_synthetics.alerting.compiler import compile_alerts
+from sightline_synthetics.alerting.policy import Policy
+from sightline_synthetics.check_model import Catalog, Check
+from sightline_synthetics.results import Cause
+from sightline_synthetics.schedule.database import Storage, parse_url
+from sightline_synthetics.schedule.scheduler import Lane, Scheduler
+from sightline_synthetics.schedule.slot_table import Ledger
+from tests.synthetics.alerting.test_timelines import SPAN, read_series
+from tests.synthetics.delivery.kit import START, Clock, make_result, serve_intake
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Sequence
+    from pathlib import Path
+
+    from sightline_synthetics.delivery import Outbox
+    from sightline_synthetics.schedule.scheduler import Job
+    from sightline_synthetics.schedule.slots import Slot
+
+    Site = Callable[[str, float], tuple[Cause, float]]
+    """Takes a check's name and the minute at which its run starts; returns the cause and the seconds of the run."""
+
+pytestmark = pytest.mark.slow
+PAGER = "@pagerduty-web"
+ALONE = Policy(env="staging", notify=(PAGER,), objective=None)
+COMBINED = replace(ALONE, combine_as="rooms")
+PASSES = (Cause.PASSED, 1.0)
+REFUSED = (Cause.FAILED, 3.0)
+HANGS = (Cause.FAILED, 75.0)
+"""Two tries of 30 seconds, and the start of their browsers."""
+BROWSERS = 2
+STEP_S = 5
+
+
+@dataclass
+class Runner:
+    """A scheduler with its outbox, and browsers whose runs only take simulated time."""
+
+    outbox: Outbox
+    scheduler: Scheduler = field(init=False)
+    runs: list[tuple[float, Job, Cause]] = field(default_factory=list)
+
+    def report_skipped(self, check: Check | None, slots: Sequence[Slot]) -> None:
+        """Leave them out: only those of maintenance are in a monitor."""
+
+    def report_queued(self, check: Check, location: str) -> None:
+        self.outbox.add_queued(check, location)
+
+    def report_database(self, error: Exception | None) -> None:
+        raise AssertionError(error)
+
+    def work(self, clock: Clock, site: Site) -> None:
+        self.scheduler.tick()
+        for run in [run for run in self.runs if run[0] <= clock.now]:
+            self.runs.remove(run)
+            _, job, cause = run
+            result = make_result(cause, clock.now, journey=job.check.name, location=job.slot.location)
+            self.outbox.add(job.check, result)
+            self.scheduler.finish(self.scheduler.conclude(job, result))
+        for lane in Lane:
+            while len(self.runs) < BROWSERS and (job := self.scheduler.take(lane)):
+                cause, seconds = site(job.check.name, (clock.now - START) / 60)
+                self.runs.append((clock.now + seconds, job, cause))
+        if clock.now % 10 == 0:
+            self.outbox.flush()
+
+
+@pytest.fixture
+def simulate(tmp_path: Path) -> Callable[..., list[tuple[float, str]]]:
+    """Give the pages for a site as minute and monitor. `runners` has the location of each runner."""
+
+    def run(
+        count: int,
+        site: Site,
+        minutes: int,
+        policy: Policy = COMBINED,
+        *,
+        runners: Sequence[str] = ("eu",),
+        dies_at: float = float("inf"),
+        **fields: object,
+    ) -> list[tuple[float, str]]:
+        checks = [Check(name=f"page-{number}", **fields) for number in range(count)]
+        clock = Clock()
+        with serve_intake(clock) as intake, ExitStack() as stack:
+            storage = Storage(parse_url("", tmp_path))
+            stack.callback(storage.close)
+            storage.prepare()
+            started = []
+            for number, location in enumerate(runners):
+                runner = Runner(stack.enter_context(intake.open(tmp_path / f"{number}.db")))
+                runner.scheduler = Scheduler(Ledger(storage), runner, clock, location=location, runner=str(number))
+                runner.scheduler.configure(checks, ())
+                if runners.count(location) > 1:
+                    runner.outbox.history = runner.scheduler.list_causes
+                started.append(runner)
+            for second in range(0, int(min(minutes, dies_at) * 60), STEP_S):
+                clock.now = START + second
+                for runner in started:
+                    runner.work(clock, site)
+        alerts = compile_alerts(Catalog({check.name: check for check in checks}), policy)
+        monitors = [document for document in alerts.documents if document.kind is Kind.MONITOR]
+        # The monitors are pushed after the first results, as the manual asks.
+        case = Case("", START, minutes * 60, read_series(intake, minutes * 60), (), (), SPAN)
+        (outcome,) = run_cases([case], monitors)
+        assert not any(run.unevaluated for run in outcome.runs.values())
+        sent = [(key, each) for key, run in outcome.runs.items() for each in run.notifications]
+        assert not any("{{" in each.message.text for _, each in sent)
+        return sorted(
+            ((each.notification.at - START) / 60, key)
+            for key, each in sent
+            if each.message.handles and each.notification.after == "ALERT" and each.notification.at > START + 120
+        )
+
+    return run
+
+
+def outage(start: float, end: float = float("inf"), fault: tuple[Cause, float] = HANGS, broken: int = 0) -> Site:
+    """Return a site that fails between two minutes; the first `broken` checks always fail."""
+
+    def site(name: str, minute: float) -> tuple[Cause, float]:
+        if start <= minute < end:
+            return fault
+        return REFUSED if int(name.removeprefix("page-")) < broken else PASSES
+
+    return site
+
+
+@pytest.mark.extended
+def test_100_journeys_on_a_hanging_site_page_once_within_four_minutes(simulate) -> None:
+    ((minute, monitor),) = simulate(100, outage(5), 13)
+    assert (monitor, 5 < minute <= 9) == ("site.rooms.failing", True)
+
+
+@pytest.mark.parametrize(
+    ("runners", "fault"),
+    [
+        (("eu",), HANGS),
+        *(pytest.param(runners, HANGS, marks=pytest.mark.extended) for runners in (("eu", "eu"), ("eu", "us"))),
+        *(
+            pytest.param(runners, REFUSED, marks=pytest.mark.extended)
+            for runners in (("eu",), ("eu", "eu"), ("eu", "us"))
+        ),
+    ],
+)
+def test_an_outage_and_its_end_page_once(simulate, runners: tuple[str, ...], fault: tuple[Cause, float]) -> None:
+    policy = replace(COMBINED, locations=tuple(set(runners)))
+    ((minute, monitor),) = simulate(12, outage(3, 11, fault), 19, policy, runners=runners)
+    assert (monitor, minute <= 7) == ("site.rooms.failing", True)
+
+
+@pytest.mark.parametrize("kind", ["journey", pytest.param("http", marks=pytest.mark.extended)])
+def test_without_the_option_a_hanging_site_is_failing_and_never_blind(simulate, kind: str) -> None:
+    pages = simulate(24, outage(3), 12, ALONE, kind=kind)
+    assert pages[0][0] <= 6
+    assert {monitor.rpartition(".")[2] for _, monitor in pages} == {"failing"}
+
+
+@pytest.mark.extended
+def test_two_locations_confirm_the_same_journeys(simulate) -> None:
+    """Each gets through only a few of them, and a journey's monitor needs both."""
+    pages = simulate(24, outage(3), 11, replace(ALONE, locations=("eu", "us")), runners=("eu", "us"))
+    assert {monitor.rpartition(".")[2] for _, monitor in pages} == {"failing"}
+
+
+def test_a_journey_that_always_fails_pages_and_hides_no_outage(simulate) -> None:
+    assert [page[1] for page in simulate(6, outage(8, broken=1), 13)] == ["journey.page-0.alone", "site.rooms.failing"]
+
+
+@pytest.mark.extended
+def test_nor_do_two_that_keep_the_page_for_the_site_alerting(simulate) -> None:
+    pages = simulate(4, outage(34, broken=2), 41)
+    assert [page for page in pages if page[0] > 3] == [(pytest.approx(38, abs=2), "site.rooms.worse")]
+
+
+@pytest.mark.extended
+def test_an_outage_that_takes_long_to_reach_all_journeys_is_one_outage(simulate) -> None:
+    assert [page[1] for page in simulate(30, outage(3), 38)] == ["site.rooms.failing"]
+
+
+def test_one_location_does_not_page_for_the_site(simulate) -> None:
+    assert simulate(4, outage(3), 9, replace(COMBINED, locations=("eu", "us"))) == []
+
+
+@pytest.mark.parametrize("fault", [(Cause.PASSED, float("inf")), (Cause.RUNNER_FAULT, 75.0)])
+@pytest.mark.parametrize("policy", [pytest.param(ALONE, marks=pytest.mark.extended), COMBINED])
+def test_a_runner_that_is_stuck_or_gets_no_answers_is_blind(simulate, policy: Policy, fault) -> None:
+    """Although its slots keep waiting for a browser."""
+    pages = simulate(10, outage(3, fault=fault), 13, policy)
+    assert pages
+    assert all(monitor.endswith((".silent", ".blind")) for _, monitor in pages)
+    assert len(pages) == 1 or policy is ALONE
+
+
+def test_a_dead_runner_pages_once(simulate) -> None:
+    assert simulate(6, outage(99), 14, dies_at=4) == [(9, "site.rooms.silent")]
+
+
+def test_one_journey_without_answers_pages_and_hides_no_dead_runner(simulate) -> None:
+    def site(name: str, _minute: float) -> tuple[Cause, float]:
+        return (Cause.SCRIPT_ERROR, 1.0) if name == "page-0" else PASSES
+
+    assert [page[1] for page in simulate(4, site, 17, dies_at=11)] == ["site.rooms.blind", "site.rooms.silent"]
+
+
+def test_flaky_journeys_page_once(simulate) -> None:
+    assert [page[1] for page in simulate(4, lambda *_: (Cause.FLAKY, 1.0), 9)] == ["site.rooms.flaky.30m.5"]
