@@ -18,7 +18,7 @@ from sightline_core.http_client import without_credentials
 from sightline_core.json_output import dumps, envelope
 from sightline_core.option_types import DurationOption
 from sightline_core.project.choice import Choice, choose_tag
-from sightline_core.project.discovery import find_valid_project
+from sightline_core.project.discovery import find_project, find_valid_project
 from sightline_datadog import settings
 from sightline_investigation.model import Question, Report
 from sightline_investigation.output.markdown import format_markdown
@@ -120,7 +120,8 @@ def main(
         if wrong:
             raise click.UsageError(message)
     console = Console.detect()
-    project = find_valid_project(console.warn)
+    # Without its project, a watcher would report the alerts of other teams.
+    project = find_project() if watch and not tags else find_valid_project(console.warn)
     choice, tag = choose_tag(project, env)
     if watch:
         from sightline_investigation.watch import command

@@ -142,13 +142,19 @@ def watch(
 
 
 def select_monitors(tags: Sequence[str], choice: Choice, env: str) -> Selection:
-    """Return the monitors with all `tags`; else the paging ones of the project, or outside one all that page."""
+    """Return the monitors with all `tags`; else the paging ones of the project, or outside one all that page.
+
+    Raises:
+        SightlineError: the project does not have the environment.
+    """
     env = normalize_tag_value(env)
     if tags:
         description = f"the monitors with {', '.join(tags)}"
         return Selection(
             (normalize_tag(tags[0]),), lambda body: has_tags(body.get("tags") or (), tags), env, description
         )
+    if choice.project and not choice.environments:
+        choice.project.select(env)  # raises with the names of its environments
     owners = [owner for environment in choice.environments for owner in environment.owners if owner]
     if not owners:
         return Selection(env=env)

@@ -38,6 +38,12 @@ class Selection:
     env: str = ""
     description: str = "all paging monitors"
 
+    def includes(self, monitor: Mapping[str, Any]) -> bool:
+        """Whether `matches` accepts a monitor, and its tags do not give it to another environment."""
+        envs = {tag for tag in monitor.get("tags") or () if tag.startswith("env:")}
+        is_foreign = self.env and envs and f"env:{self.env}" not in envs and not monitor.get("multi")
+        return self.matches(monitor) and not is_foreign
+
 
 @dataclass(slots=True)
 class MonitorReader:
@@ -54,7 +60,7 @@ class MonitorReader:
         query = [("group_states", "all"), ("with_downtimes", "true")]
         filters = [[("monitor_tags", tag)] for tag in self.selection.tags] or [[]]
         self._monitors = {body["id"]: body for tagged in filters for body in self._list([*query, *tagged])}
-        watched = [body for body in self._monitors.values() if self.selection.matches(body)]
+        watched = [body for body in self._monitors.values() if self.selection.includes(body)]
         parts = {part for body in watched for part in list_part_ids(body)}
         states = (state for body in watched if str(body["id"]) not in parts for state in list_states(body))
         return {(state.monitor_id, state.group): state for state in states}

@@ -8,6 +8,7 @@ from __future__ import annotations
 import hashlib
 import json
 import logging
+import re
 import time
 from collections.abc import Callable
 from dataclasses import asdict, dataclass
@@ -30,6 +31,7 @@ from sightline_investigation.watch.model import Message
 
 _BAD_BODY = frozenset({400, 413, 422})
 _MAX_EVENT_LENGTH = 4000  # Datadog's limit
+_EMPHASIS = re.compile(r"[\\*_`~]")
 _LEVELS = {"opened": "error", "changed": "warning", "recovered": "success", "closed": "info"}
 
 
@@ -57,7 +59,7 @@ def open_url(url: str, name: str) -> Receiver:
     is_http = url.lower().startswith(("http:", "https:"))
     chat = Apprise()
     if is_http and not (NotifySlack.parse_native_url(url) or NotifyWorkflows.parse_native_url(url)):
-        is_valid = is_http_url(url)
+        is_valid = is_http_url(url) and url.isprintable() and " " not in url
         send = partial(_post_json, HttpClient(environment_proxy=True, limit=2**20), url)
     else:
         is_valid = chat.add([url])
@@ -75,10 +77,18 @@ def open_events(target: Target) -> Receiver:
 
 def _notify(chat: Any, message: Message) -> Answer:
     level = _LEVELS[message.kind].replace("error", "failure")
-    title = to_chat_text(message.title)
-    if chat.notify(format_body(message, to_chat_text), title, level, body_format="text"):
+    form = "markdown" if chat[0].notify_format == "markdown" else "text"
+    body = _format_markdown(message) if form == "markdown" else format_body(message, to_chat_text)
+    if chat.notify(body, to_chat_text(message.title), level, body_format=form):
         return Answer(SendResult.TAKEN)
     return Answer(SendResult.AWAY, "the service refused the message, or did not answer")
+
+
+def _format_markdown(message: Message) -> str:
+    """Return a list, since Teams joins plain lines, and finds no addresses in them."""
+    lines = _EMPHASIS.sub(r"\\\g<0>", to_chat_text(message.text)).splitlines()
+    links = " · ".join(f"[{link.label}]({link.link})" for link in message.links)
+    return "\n".join([*(f"- {line}" for line in lines), "", links])
 
 
 def _post_json(client: HttpClient, url: str, message: Message) -> Answer:
