@@ -39,13 +39,13 @@ def traces(addresses):
 
 @pytest.fixture
 def slow_shop(team, request, monkeypatch):
-    """`failure` also pages for the latency of `shop`. Without DD_HOST, the watcher reads the backend's spans."""
+    """`failure` pages for the latency of `shop`. Without DD_HOST, the watcher reads the backend's spans."""
     request.getfixturevalue("traces")
     monkeypatch.delenv("DD_HOST")
     monkeypatch.setattr(settings, "LOCAL", team.backend.address)
     monkeypatch.setattr(cause_watch, "POLL_S", 0.2)
     team.add("shop latency", "latency", "@pagerduty-shop", tags=["service:shop", "severity:page"])
-    team.failure["request"]["json"]["series"] += team.series("latency", 9)["series"]
+    team.failure["request"]["json"] = team.series("latency", 9)
 
 
 class Team:

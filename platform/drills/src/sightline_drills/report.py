@@ -162,7 +162,10 @@ def _list_page_problems(result: DrillResult) -> Iterator[tuple[Code, str, str, s
     expected = result.drill.expected_cause
     if expected is None:
         return
-    said = "; ".join(f"after {describe_duration(named.after_s)}: {named.title}" for named in result.causes[:MAX_NAMED])
+    said = "; ".join(
+        f"the message after {describe_duration(named.after_s)} named {named.service or 'no cause'}"
+        for named in result.causes[:MAX_NAMED]
+    )
     if result.cause_status == "unchecked" and result.simulated:
         fix = "keep the real clock with --simulate-after 24h"
         yield codes.INCOMPLETE, "`cause` was not checked", fix, "the simulated clock has no traces to investigate"
