@@ -14,7 +14,7 @@ from tests.support.check_pages import EXAMPLES, examples, good, hold_answer
 
 
 @pytest.mark.usefixtures("api")
-@pytest.mark.parametrize("code", [*examples("PRJ"), *(f"DDP{number:03}" for number in range(7, 13))])
+@pytest.mark.parametrize("code", [*examples("PRJ"), *(f"DDP{number:03}" for number in range(7, 15))])
 def test_the_bad_example_gives_the_finding_and_the_good_one_none(cli, code):
     shutil.copytree(EXAMPLES / code, ".", dirs_exist_ok=True)
     if code == "PRJ006":

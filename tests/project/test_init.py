@@ -1,5 +1,6 @@
 """`sightline init`."""
 
+import re
 import subprocess
 import time
 from pathlib import Path
@@ -7,6 +8,7 @@ from pathlib import Path
 import pytest
 
 from sightline_core import installation
+from sightline_slo.compiler import Options, compile_specs
 from tests.project.files import (
     write,
 )
@@ -24,6 +26,31 @@ def read_files():
 def test_what_it_writes_passes_without_a_warning(cli, options):
     cli(f"init --notify @ops {options}")
     assert all(part["passed"] and part["counts"] for part in cli("check --strict --json").data)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("options", "page", "ticket"),
+    [
+        ("--notify @ops", "@ops", "@ops"),
+        ("--notify-pages @pager --notify-tickets @chat", "@pager", "@chat"),
+        ("--notify @chat --notify-pages @pager --env prod --env staging", "@pager", "@chat"),
+        ("--notify-pages @pager --env staging --env prod", "@pager", ""),
+    ],
+)
+def test_pages_and_tickets_get_their_handles_only_in_production(cli, options, page, ticket):
+    cli(f"init --service pay --combine {options}")
+    cli("check --strict")
+
+    def list_handles(env):
+        spec = Path("slos/pay.yaml").read_text()
+        documents = compile_specs({"pay.yaml": spec}, Options({"env": env})).documents
+        found = {document.key: re.findall(r"@\w+", document.body.get("message", "")) for document in documents}
+        return {key.removeprefix("pay-availability-"): " ".join(names) for key, names in found.items() if names}
+
+    assert list_handles("prod") == {"page": page, "traffic": page} | ({"ticket-slow": ticket} if ticket else {})
+    if "staging" in options:
+        assert list_handles("staging") == {}
 
 
 def test_existing_files_are_neither_changed_nor_taken_in(cli):

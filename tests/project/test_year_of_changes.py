@@ -30,7 +30,8 @@ INDEXES = st.integers(0, 59)
 PUSHED = st.sampled_from([None, None, "prod", "prod", "prod", *ENVIRONMENTS])
 MAX_WRITES = st.sampled_from([None, None, None, 1, 2, 3, 5, 8])
 CHANGES = (
-    "toggle_guard", "rename_slo", "rename_service", "rename_project", "add", "edit", "move", "delete", "edit_in_datadog"
+    "toggle_guard", "toggle_combine", "rename_slo", "rename_service", "rename_project", "add", "edit", "move", "delete",
+    "edit_in_datadog",
 )  # fmt: skip
 UI_EDITS = [
     lambda body: {"message": body["message"] + "\n@slack-incidents"},
@@ -50,6 +51,7 @@ class Slo:
     name: str
     objective: float = 99.9
     guard: bool = False
+    combine: bool = False
     folder: str = "slos"
 
     @property
@@ -62,7 +64,7 @@ class Slo:
             "objective": self.objective,
             "labels": {"uid": self.uid, "env": "${env}"},
             "sli": {"apm": {"service": self.uid, "env": "${env}", "operation": "flask.request"}},
-            "alerting": {"notify": ["@pagerduty-ops"]},
+            "alerting": {"notify": ["@pagerduty-ops"], "combine": self.combine},
         }
         slo |= {"guard": {"min_failures": 5}} if self.guard else {}
         return {"version": "sightline/v1", "service": self.service, "slos": [slo]}
@@ -183,7 +185,7 @@ class Year(RuleBasedStateMachine):
 
     def create(self, repository, folder="slos", service=None):
         number = next(self.numbers)
-        slo = Slo(f"u{number}", service or f"s{number}", f"n{number}", folder=folder)
+        slo = Slo(f"u{number}", service or f"s{number}", f"n{number}", combine=number % 3 == 0, folder=folder)
         repository.slos.append(slo)
         self.owners[slo.uid] = repository
         return slo
@@ -247,6 +249,10 @@ class Year(RuleBasedStateMachine):
         slo = self.pick(name, index)[1]
         slo.guard = not slo.guard
 
+    def toggle_combine(self, name, index):
+        slo = self.pick(name, index)[1]
+        slo.combine = not slo.combine
+
     def edit_in_datadog(self, _name, index):
         monitors = [monitor for monitor in self.backend.monitors() if read_tag(monitor, "uid")]
         monitor = monitors[index % len(monitors)]
@@ -284,8 +290,8 @@ class Year(RuleBasedStateMachine):
         assert list_paging(after) >= declared
         monitors = [body for body in own if "thresholds" not in body]
         alerts = Counter(read_tag(body, "uid") for body in monitors if is_alert(body))
-        assert alerts == {slo.uid: 3 for slo in repository.slos}
-        assert len(monitors) == sum(9 if slo.guard else 3 for slo in repository.slos)
+        assert alerts == {slo.uid: 2 if slo.combine else 3 for slo in repository.slos}
+        assert len(monitors) == sum((9 if slo.guard else 3) + slo.combine for slo in repository.slos)
 
 
 def run_year(cli, api, backend, root, *, examples, steps):

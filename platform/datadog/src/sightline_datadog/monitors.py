@@ -57,7 +57,7 @@ def find_slo_tags(body: Mapping[str, Any] | None, role: str) -> frozenset[str]:
 def explain_refusal(body: Mapping[str, Any] | None, why: str) -> str:
     """Return why Datadog refused an object; for a combined page, with the field that avoids it."""
     if why and find_slo_tags(body, COMBINED_PAGE):
-        return f"(without `alerting.combine`, each window pages and this monitor is not needed) {why}"
+        return f"{why}; if Datadog does not accept this page, remove `alerting.combine`, so that each window pages"
     return why
 
 

@@ -53,6 +53,7 @@ def losses(slo: Slo) -> Iterator[Loss]:
         (slo.budget_alert, "alerts on the used error budget"),
         (slo.traffic_alert, "alerts on missing traffic"),
         (slo.combine, "`alerting.combine`"),
+        (slo.impact, "`alerting.impact`"),
         (slo.averaged, "averaged budgets"),
         (slo.owner, "owners"),
         (alerted and any(alert.notify for alert in alerts), "the handles in `notify`"),

@@ -15,7 +15,7 @@ from sightline_core.plan.changes import Action
 from sightline_core.quantities import join_names
 from sightline_datadog.documents import Kind
 from sightline_datadog.evaluate.search_matcher import matches_scope
-from sightline_datadog.monitors import COMBINED_PAGE, WINDOW_PART, find_slo_tags
+from sightline_datadog.monitors import COMBINED_PAGE, WINDOW_PART, find_slo_tags, is_part
 from sightline_datadog.references import resolve
 from sightline_datadog.sync.remote import RemoteObject
 
@@ -61,14 +61,21 @@ def check_pages_remain(plan: Plan, owned: Sequence[RemoteObject]) -> list[Diagno
 
 
 def list_pages(plan: Plan, remote: Sequence[RemoteObject]) -> list[tuple[RemoteObject, list[RemoteObject]]]:
-    """Return each combined page of the plan with the monitors of its windows, as they are after the plan."""
+    """Return each combined page with the monitors of its windows and their guards, as they are after the plan."""
     pages = []
     for part in plan.parts or (plan,):
         planned = {change.id for change in part.of(Action.KEEP) if change.kind is Kind.MONITOR}
         monitors = list(_list_after(part, [existing for existing in remote if existing.id in planned], Kind.MONITOR))
-        windows = group_by(monitors, lambda monitor: find_slo_tags(monitor.body, WINDOW_PART))
+        windows = group_by(monitors, _find_page_tags)
         pages += [(page, windows.get(slo, [])) for page in monitors if (slo := find_slo_tags(page.body, COMBINED_PAGE))]
     return pages
+
+
+def _find_page_tags(monitor: RemoteObject) -> frozenset[str]:
+    """Return the tags that name the SLO of a paging window's monitor, or of its guard; none for other monitors."""
+    if not is_part(monitor.tags):
+        return frozenset()
+    return find_slo_tags(monitor.body, WINDOW_PART) or find_slo_tags(monitor.body, "severity:page")
 
 
 def check_routing(plan: Plan, remote: Sequence[RemoteObject]) -> Iterator[Diagnostic]:

@@ -94,7 +94,8 @@ def describe_impact(slo: Slo) -> str:
 
 
 def _as_text(text: str) -> str:
-    return to_plain_text(flat(text, _MAX_TEXT_LENGTH))
+    # With a closing brace that has no partner, Datadog may send no notification.
+    return to_plain_text(flat(text, _MAX_TEXT_LENGTH)).replace("}", "\N{FULLWIDTH RIGHT CURLY BRACKET}")
 
 
 def _investigate(slo: Slo) -> str:
