@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import io
+import json
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
@@ -60,6 +61,10 @@ class Backend:
     silent: tuple[str, ...] = ()
     investigation: tuple[int, str, str] = (0, "Likely cause: Errors in payments\nDetails http://127.0.0.1:1/#/x", "")
     """The exit code and the outputs of `sightline investigate`."""
+    causes: tuple[str | None, ...] = ("payments",)
+    """The service that each message of the watcher names."""
+    reports_recovery: bool = True
+    pages: int = 1
     trouble: list[str] = field(default_factory=list)
     """What happens to the next reads: `slow` or `busy`."""
     failing_since: float | None = None
@@ -75,6 +80,26 @@ class Backend:
         if self.fixed_at is None or self.recovers_after_s is None:
             return "ALERT"
         return "OK" if self.clock() - self.fixed_at >= self.recovers_after_s else "ALERT"
+
+    def write_messages(self) -> str:
+        """Return the watcher's output: a note, another incident, the messages so far, and half a line."""
+        other = {"incident": "b", "kind": "recovered", "title": "Other", "text": "", "cause": {"service": "payments"}}
+        messages = [{**other, "alerts": [{"monitor": 9}]}]
+        if self.state == "ALERT" or self.fixed_at is not None:
+            for number, service in enumerate(self.causes):
+                messages.append(
+                    {
+                        "incident": "a",
+                        "kind": "changed" if number else "opened",
+                        "title": f"Errors in {service}",
+                        "text": "Impact: checkouts fail",
+                        "cause": service and {"service": service},
+                        "alerts": [{"monitor": 7}],
+                    }
+                )
+        if self.state == "OK" and self.fixed_at is not None and self.reports_recovery:
+            messages.append({**messages[-1], "kind": "recovered", "title": "Recovered", "alerts": []})
+        return "\n".join(["watching 2 monitors", *map(json.dumps, messages), '{"incident": '])
 
     def answer(self, method: str, path: str, query: dict[str, list[str]]) -> Any:
         self.asked.append((method, path, query))
@@ -96,9 +121,14 @@ class Backend:
             "short": {"window": "5m", "burn_rate": burning * 3},
         }
         row = {"id": "s1", "name": "Checkout works", "target": 99.9}
+        monitor = {"id": 7, "name": "Checkout burns", "state": self.state, "slo_id": "s1", "tags": ["severity:page"]}
+        composite = {"monitor_id": 7, "monitor_name": "Checkout burns", "state": self.state}
+        page = {"monitor_id": "7", "state": "ALERT", "title": "[Triggered] Checkout burns", "text": "Checkouts fail."}
+        ticket = {**page, "monitor_id": "8", "title": "[Triggered] Ticket"}
         pages: dict[str, Any] = {
+            "/events": {"events": [ticket, *[page] * self.pages]},
             "/counters": {"evaluator": {"runs": int(self.clock() // 10)}},
-            "/monitors": {"monitors": [{"id": 7, "name": "Checkout burns", "state": self.state, "slo_id": "s1"}]},
+            "/monitors": {"monitors": [monitor, {**monitor, "id": 5, "name": "Fast part", "is_part": True}]},
             "/monitors/7": {
                 "monitor": {"name": "Checkout burns"},
                 "slo_id": "s1",
@@ -109,8 +139,9 @@ class Backend:
                 "row": row,
                 "burn": [
                     {
-                        "monitor_id": 7,
-                        "monitor_name": "Checkout burns",
+                        "monitor_id": 5,
+                        "monitor_name": "Fast part",
+                        "part_of": composite,
                         "threshold": 14.4,
                         "state": self.state,
                         **windows,
@@ -158,6 +189,17 @@ def stage(backend: Backend, folder: Path) -> Iterator[tuple[RunContext, io.Strin
         return json_response({"errors": ["not found"]}, 404) if body is None else json_response(body)
 
     class Commands(Supervisor):
+        log = None
+
+        def start(self, spec):
+            assert "--watch" in spec.argv
+            self.log = spec.log
+            self.log.parent.mkdir(exist_ok=True)
+
+        def require_alive(self):
+            if self.log:
+                self.log.write_text(backend.write_messages())
+
         def run(self, command, *arguments, **named):
             if "investigate" in command:
                 return Completed(*backend.investigation)

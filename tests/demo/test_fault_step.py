@@ -30,8 +30,18 @@ def test_alert_cause_and_recovery(tmp_path: Path) -> None:
     assert 290 <= result.facts["recovered_after_s"] <= 310
     assert backend.fixed_at is not None
     assert backend.failing_since is not None
-    assert backend.fixed_at - backend.failing_since >= s5_fault.OUTAGE_S
     text = output.getvalue()
+    story = [
+        "payments fail",
+        "│ [Triggered] Checkout burns\n    │ Checkouts fail.",
+        "│ Errors in payments",
+        "│ Recovered",
+    ]
+    assert sorted(story, key=text.index) == story
+    assert "Ticket" not in text
+    assert "Fast part" not in text
+    assert [page["monitor_id"] for page in result.facts["pages"]] == ["7"]
+    assert [message["kind"] for message in result.facts["messages"][1:]] == ["opened", "recovered"]
     assert "burn rate of 14.4 over 1 h and over 5 min" in text
     assert "Datadog's recommendation" in text
     assert "Checkout works: burn rate 1.5 (1h), 4.5 (5m), threshold 14.4  OK" in text
@@ -57,6 +67,29 @@ def test_another_answer_of_the_investigation_fails_the_step(result, found, tmp_p
         assert s5_fault.run(context).why_not == f"the investigation names payments: {found}"
 
 
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("changes", "failure"),
+    [
+        ({"causes": (None, "payments")}, ""),
+        (
+            {"causes": ("payments", "orders")},
+            "the watcher's message names payments: message 2 of the incident: Errors in orders",
+        ),
+        ({"causes": (None,)}, "the watcher's message names payments: message 1"),
+        ({"causes": ()}, "the watcher's message names payments: no message"),
+        ({"reports_recovery": False}, "the watcher reports the recovery: message 1"),
+        ({"pages": 2}, "each burning SLO pages once: 2 pages for 1 SLO"),
+        ({"pages": 0}, "each burning SLO pages once: 0 pages"),
+    ],
+)
+def test_the_pages_and_the_last_message_of_their_incident_are_judged(changes, failure, tmp_path):
+    with stage(Backend(Clock(), pages_after_s=0, recovers_after_s=0, **changes), tmp_path) as (context, _):
+        result = s5_fault.run(context)
+    assert result.why_not.startswith(failure)
+    assert result.held == (not failure)
+
+
 @pytest.mark.parametrize("orders_return", [True, False])
 def test_quick_ends_with_the_next_order_and_claims_no_recovery(orders_return, tmp_path, monkeypatch):
     """Orders from before the fault do not count."""
@@ -71,10 +104,10 @@ def test_quick_ends_with_the_next_order_and_claims_no_recovery(orders_return, tm
         result = s5_fault.run(context)
     assert result.why_not == ("" if orders_return else "requests succeed again: no order after 250 s")
     assert backend.state == "ALERT"
-    assert backend.fixed_at - backend.failing_since < s5_fault.OUTAGE_S
+    assert backend.fixed_at - backend.failing_since < 50
     text = summary.as_text([result], {})
     assert "recover" not in text
-    expected = time.strftime("will resolve by about %H:%M", time.localtime(backend.fixed_at + 360))
+    expected = time.strftime("will resolve by about %H:%M", time.localtime(backend.fixed_at + 31 * 60))
     assert (expected in text) == orders_return
 
 

@@ -25,7 +25,9 @@ class Alerting(Backend):
         elif path.endswith("/monitors/9"):
             return {"monitor": {"name": "Second"}, "evidence": self.evidence}
         elif path.endswith("/slos/s1"):
-            page["burn"].append({**page["burn"][0], "monitor_id": 9, "monitor_name": "Second", "state": "ALERT"})
+            page["burn"].append(
+                {**page["burn"][0], "part_of": {"monitor_id": 9, "monitor_name": "Second", "state": "ALERT"}}
+            )
         elif query.get("min_ms") == ["300"] and not self.has_slow_traces:
             return {"traces": []}
         return page
@@ -34,6 +36,7 @@ class Alerting(Backend):
 @pytest.fixture(autouse=True)
 def _traffic(monkeypatch):
     monkeypatch.setattr(traffic, "start", lambda _context: None)
+    monkeypatch.setattr(traffic, "add_rare_visits", lambda _context: None)
     monkeypatch.setattr(traffic, "totals", lambda _context: BOUGHT)
 
 

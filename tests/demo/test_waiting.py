@@ -11,6 +11,7 @@ from sightline_demo import json_client, traffic
 from sightline_demo.context import RunContext
 from sightline_demo.interrupt import DemoInterruptedError
 from sightline_demo.steps import s3_shop, s5_fault
+from sightline_synthetics.load.visits import Intent, Mix, visit
 from tests.demo.stage import Backend, Clock, stage
 
 
@@ -42,6 +43,24 @@ def test_what_ends_the_retries(tmp_path: Path) -> None:
             context.query_backend("/slos")
 
 
+def test_the_first_customers_pay_and_leave_a_cart():
+    plans = [visit(traffic.FIRST_SEED, number, Mix(declined=1)) for number in range(traffic.FIRST_VISITS)]
+    assert {plan.intent for plan in plans} == {Intent.BUY, Intent.LEAVE}
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("warm_up_s", "waited_s"), [(0, 20), (15, 20), (300, 300)])
+def test_the_evaluations_and_the_warm_up_overlap(warm_up_s, waited_s, tmp_path, monkeypatch):
+    bought = {"visits": 3, "orders": 1, "left": 1, "emptied": 0, "declined": {"expired_card": 1}, "system_failures": {}}
+    monkeypatch.setattr(traffic, "start", lambda _context: None)
+    monkeypatch.setattr(traffic, "add_rare_visits", lambda _context: None)
+    monkeypatch.setattr(traffic, "totals", lambda _context: bought)
+    with stage(Backend(Clock(0)), tmp_path) as (context, _):
+        context.options = replace(context.options, warm_up_s=warm_up_s)
+        assert s3_shop.run(context).held
+        assert context.clock() == waited_s
+
+
 @pytest.mark.parametrize(("first_decline", "failure"), [(200, ""), (10**6, "some cards are declined: 0 declined")])
 def test_the_wait_for_traffic_depends_on_the_number_of_visits(
     first_decline: int, failure: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
@@ -54,6 +73,7 @@ def test_the_wait_for_traffic_depends_on_the_number_of_visits(
         return {"visits": visits, "orders": 1, "left": 1, "emptied": 0, "declined": declined, "system_failures": {}}
 
     monkeypatch.setattr(traffic, "start", lambda _context: None)
+    monkeypatch.setattr(traffic, "add_rare_visits", lambda _context: None)
     monkeypatch.setattr(traffic, "totals", count)
     with stage(Backend(Clock(0)), tmp_path) as (context, output):
         context.options = replace(context.options, rate=0.2)

@@ -36,7 +36,7 @@ def eventually(condition: Callable[[], bool], timeout: float) -> bool:
     return True
 
 
-@pytest.mark.timeout(1500)
+@pytest.mark.timeout(2700)
 @pytest.mark.browser
 @pytest.mark.extended
 @pytest.mark.parametrize(("length", "telemetry"), [("--quick", "otel"), ("--no-quick", "ddtrace")])

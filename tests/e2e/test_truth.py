@@ -8,12 +8,15 @@ from __future__ import annotations
 import os
 import sys
 import time
+from contextlib import closing
+from dataclasses import replace
 from datetime import datetime
 from typing import TYPE_CHECKING, Any
 
 import pytest
 
 from sightline_demo import traffic
+from sightline_demo.supervisor import Supervisor
 from sightline_local.store import Store
 from tests.e2e import correlation, truth
 from tests.e2e.shop import Shop, log_lines, shop
@@ -98,3 +101,23 @@ def _wait_for_shipments(running: Shop, count: int) -> None:
     assert running.context.interrupt.wait_until(
         lambda: truth.from_databases(running.folder / "data").fulfilled >= count, timeout=60, every=0.5
     )
+
+
+@pytest.mark.e2e
+@pytest.mark.timeout(180)
+def test_the_demos_first_declined_card_is_counted_everywhere(tmp_path: Path) -> None:
+    """The load test itself has no declined card in its first 138 visits, and no left cart in its first 27."""
+    with shop(tmp_path, "otel") as running:
+        load = running.start_load(20)
+        # Another supervisor, because this load test may end by itself meanwhile.
+        traffic.add_rare_visits(replace(running.context, supervisor=Supervisor("", running.context.interrupt)))
+        assert running.wait_for(load, 60) == 0
+        totals = traffic.totals(running.context)
+        ledger = truth.from_ledger(totals)
+        _wait_for_shipments(running, ledger.orders)
+        running.stop_services()
+        running.stop_backend()
+    assert (totals["visits"], totals["left"], totals["torn_lines"], ledger.declined) == (22, 1, 0, 1)
+    assert truth.from_databases(tmp_path / "data").differences(ledger) == {}
+    with closing(Store.open(tmp_path / "backend")) as store:
+        assert truth.from_telemetry(store, time.time()).differences(ledger) == {}

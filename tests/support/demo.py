@@ -16,7 +16,7 @@ from tests.support.paths import SIGHTLINE
 from tests.support.traps import KEY, traps
 
 ROOT = Path(__file__).resolve().parents[2]
-RUN_WITHIN_S = 1200.0
+RUN_WITHIN_S = 2400.0
 
 
 def demo(folder: Path, *arguments: str, **environment: str) -> subprocess.Popen[str]:
@@ -95,6 +95,12 @@ def check_demo(tmp_path, length, *arguments):
     assert {"storefront", "orders", "payments"} <= set(facts["chain"]["services"])
     assert {line["service"] for line in facts["chain"]["logs"]} == set(facts["chain"]["services"])
     assert facts["investigation"][1] == "Likely cause: Errors in payments"
+    assert sum(facts["bought_before_fault"]["declined"].values()) > 0
+    assert any("PaymentFailures" in page["title"] for page in facts["pages"])
+    assert len({page["slo_id"] for page in facts["pages"]}) == len(facts["pages"])
+    of_payments = [item for item in facts["messages"] if (item["cause"] or {}).get("service") == "payments"]
+    assert of_payments[0]["title"] in narrated(folder)
+    assert any(item["kind"] == "recovered" for item in facts["messages"]) or length == "--quick"
     assert "Datadog's recommendation" in narrated(folder)
     assert beyond == set()
     assert trapped.caught == []

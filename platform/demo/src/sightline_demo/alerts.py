@@ -1,4 +1,4 @@
-"""Reads burn rates and alerts from the backend's console API."""
+"""Reads burn rates, alerts and pages from the backend's console API."""
 
 from __future__ import annotations
 
@@ -11,11 +11,15 @@ if TYPE_CHECKING:
 
 PAGE_WINDOWS = ("1h", "5m")
 """The windows of the fastest burn-rate monitor, as recommended by Datadog."""
+MAX_EVENTS = 1000
 
 
 @dataclass(frozen=True, slots=True)
 class BurnRateMonitor:
-    """The state of a burn-rate monitor; the burn rate of a window is None if it has no data."""
+    """The state of a burn-rate monitor; the burn rate of a window is None if it has no data.
+
+    The ID, name and state of a part are those of the composite monitor that notifies for it.
+    """
 
     slo_id: str
     slo: str
@@ -51,22 +55,27 @@ class BurnRateMonitor:
 def list_alerting_monitors(context: RunContext) -> list[dict[str, Any]]:
     """Return the notifying monitors in the state ALERT."""
     monitors: list[dict[str, Any]] = context.query_backend("/monitors")["monitors"]
-    return [item for item in monitors if item["state"] == "ALERT" and not _is_part(item)]
+    return [item for item in monitors if item["state"] == "ALERT" and not item.get("is_part")]
 
 
 def list_burn_rate_monitors(context: RunContext) -> list[BurnRateMonitor]:
-    """Return the notifying burn-rate monitors of all SLOs, those nearest to their threshold first."""
-    parts = {str(item["id"]) for item in context.query_backend("/monitors")["monitors"] if _is_part(item)}
+    """Return the burn-rate monitors of all SLOs, those nearest to their threshold first."""
     monitors = []
     for row in context.query_backend("/slos")["slos"]:
         detail = context.query_backend(f"/slos/{row['id']}")
-        monitors += [_parse(row, item) for item in detail.get("burn", []) if str(item["monitor_id"]) not in parts]
+        monitors += [_parse(row, item | (item.get("part_of") or {})) for item in detail.get("burn", [])]
     return sorted(monitors, key=lambda item: -item.threshold_ratio)
 
 
-def _is_part(monitor: dict[str, Any]) -> bool:
-    """Whether it is one condition of an SLO's guarded alert."""
-    return any(tag.startswith("part:") for tag in monitor.get("tags", ()))
+def list_pages(context: RunContext) -> list[dict[str, Any]]:
+    """Return the `monitor_id`, `slo_id`, `title` and `text` of each burn-rate page that was sent, oldest first."""
+    monitors = context.query_backend("/monitors")["monitors"]
+    slo_ids = {str(item["id"]): item["slo_id"] for item in monitors if "severity:page" in item.get("tags", ())}
+    return [
+        {"slo_id": slo_ids[event["monitor_id"]], **{name: event[name] for name in ("monitor_id", "title", "text")}}
+        for event in reversed(context.query_backend("/events", limit=MAX_EVENTS)["events"])
+        if event["state"] == "ALERT" and slo_ids.get(event["monitor_id"])
+    ]
 
 
 def _parse(row: dict[str, Any], item: dict[str, Any]) -> BurnRateMonitor:

@@ -92,6 +92,11 @@ class RunContext:
         """Print an indented line."""
         self.console.note(f"    {text}")
 
+    def quote(self, title: str, text: str) -> None:
+        """Print a notification as its receiver gets it."""
+        for line in (title, *text.splitlines()):
+            self.note(f"│ {line}".rstrip())
+
     def _wait_to_retry(self) -> bool:
         self.supervisor.require_alive()
         if self.clock() >= self.deadline:

@@ -18,17 +18,25 @@ PROGRESS_EVERY_S = 30.0
 
 
 def run(context: RunContext) -> StepResult:
-    """Start the traffic; after some declined cards and two evaluations, check that no monitor alerts.
+    """Start the traffic; after a declined card, two evaluations and the warm-up, check that no monitor alerts.
 
     A latency alert with slow traces is correct, and depends on the machine: it is reported and does not fail the step.
     """
     traffic.start(context)
     context.note(f"seed {context.options.seed}, {context.options.rate:g} visits per second")
-    traffic_s = context.options.warm_up_s + ENOUGH_VISITS / context.options.rate + TIMEOUT_S
-    context.deadline = context.clock() + traffic_s + TIMEOUT_S
+    traffic.add_rare_visits(context)
+    traffic_s = ENOUGH_VISITS / context.options.rate + TIMEOUT_S
+    settle_s = context.options.warm_up_s + TIMEOUT_S
+    context.deadline = context.clock() + traffic_s + settle_s
     _wait_for_traffic(context, traffic_s)
     before = _evaluations(context)
-    context.interrupt.wait_until(lambda: _evaluations(context) >= before + EVALUATIONS, timeout=TIMEOUT_S, every=1.0)
+
+    def has_settled() -> bool:
+        context.supervisor.require_alive()
+        is_warm = context.clock() - context.load_started >= context.options.warm_up_s
+        return is_warm and _evaluations(context) >= before + EVALUATIONS
+
+    context.interrupt.wait_until(has_settled, timeout=settle_s, every=0.5)
 
     bought = traffic.totals(context)
     declined = sum(bought["declined"].values())
@@ -64,14 +72,12 @@ def run(context: RunContext) -> StepResult:
 
 
 def _wait_for_traffic(context: RunContext, timeout: float) -> None:
-    """Wait for the warm-up, and then until each kind of visit has happened or should have."""
+    """Wait until each kind of visit has happened or should have."""
     next_progress = context.clock()
 
     def is_enough() -> bool:
         nonlocal next_progress
         context.supervisor.require_alive()
-        if context.clock() - context.load_started < context.options.warm_up_s:
-            return False
         bought = traffic.totals(context)
         seen = {
             "order": bought["orders"],
