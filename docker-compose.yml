@@ -1,5 +1,5 @@
 # The sample shop in containers: six services from one Dockerfile, PostgreSQL, Redis and the local backend,
-# with SLOs, a dashboard and customers. See docs/start/compose.md.
+# with SLOs, a dashboard, customers, and a watcher that explains each page. See docs/start/compose.md.
 #
 #   docker-compose up --build                      the console is at http://127.0.0.1:4280 (key: local), the shop at :4300
 #   docker-compose --env-file services/datadog.env --profile datadog up      to Datadog, by the vendor's agent (set DD_API_KEY)
@@ -143,6 +143,27 @@ services:
     depends_on:
       backend: {condition: service_healthy}
 
+  watcher:
+    <<: *tool
+    build: {<<: *build, args: {EXTRAS: investigate, BASE_IMAGE: "${BASE_IMAGE:-python:3.11-slim}", VERSION: "${VERSION:-0.1.0.dev0}"}}
+    image: sightline/watcher
+    restart: unless-stopped
+    command: ["sightline", "investigate", "--watch", "--source", "local", "--state", "/data/watch", "--listen", "127.0.0.1:4291"]
+    network_mode: service:backend
+    environment:
+      DD_HOST: http://127.0.0.1:4280
+      DD_API_KEY: ${SIGHTLINE_API_KEY:-local}
+      DD_APP_KEY: ${SIGHTLINE_API_KEY:-local}
+      SIGHTLINE_NOTIFY_URL: ${SIGHTLINE_NOTIFY_URL:-}
+    volumes: ["watcher:/data"]
+    healthcheck:
+      test: ["CMD", "python", "-ISc", "import urllib.request as r; r.urlopen('http://127.0.0.1:4291/healthz', timeout=4)"]
+      interval: 30s
+      timeout: 5s
+      start_period: 60s
+    depends_on:
+      push: {condition: service_completed_successfully}
+
   customers:
     <<: *tool
     image: sightline/customers
@@ -280,3 +301,4 @@ volumes:
   kafka:
   postgres:
   redis:
+  watcher:

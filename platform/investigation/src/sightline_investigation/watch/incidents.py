@@ -9,7 +9,7 @@ from dataclasses import dataclass, replace
 
 from sightline_core.errors import SightlineError
 from sightline_datadog.monitor_groups import GroupState
-from sightline_investigation.alert_groups import Alert, Group
+from sightline_investigation.alert_groups import Alert, Group, Symptom
 from sightline_investigation.model import Cause, Event, Gap, Report, Window
 from sightline_investigation.output.phrases import HEADLINES
 from sightline_investigation.sources.datadog.trace_metrics import MAX_LISTED
@@ -88,7 +88,7 @@ class Tracker:
         ]
         due.sort(key=lambda tracked: (tracked.checked_at, -tracked.alert.since))
         batch: list[TrackedAlert] = []
-        symptoms = set()
+        symptoms: set[Symptom] = set()
         for tracked in due:
             alert, first = tracked.alert, due[0].alert
             alike = alert.symptom.env == first.symptom.env and abs(alert.since - first.since) <= _SAME_INCIDENT_MS
