@@ -72,10 +72,12 @@ def main() -> None:
         folder = Path(stack.enter_context(tempfile.TemporaryDirectory()))
         (folder / "suite").mkdir()
         (folder / "suite" / "test_pages.py").write_text(SUITE.format(count=options.journeys))
+        log = stack.enter_context((folder / "log").open("w"))
         environ = {name: value for name, value in os.environ.items() if not name.startswith("DD_")}
 
         def start(line: str, *more: str, stdout: int = subprocess.DEVNULL) -> subprocess.Popen[bytes]:
-            process = subprocess.Popen([*SIGHTLINE, *line.split(), *more], cwd=folder, env=environ, stdout=stdout)
+            command = [*SIGHTLINE, *line.split(), *more]
+            process = subprocess.Popen(command, cwd=folder, env=environ, stdout=stdout, stderr=log)
             stack.enter_context(process)
             stack.callback(process.terminate)
             return process
@@ -88,7 +90,7 @@ def main() -> None:
         while len(SEEN) < options.journeys:
             time.sleep(1)
         if start("datadog push monitors --project rooms --yes").wait():
-            sys.exit("the push failed")
+            sys.exit((folder / "log").read_text())
         time.sleep(30)
         paged = list_pages(api)
         print(f"pages while the site was healthy: {sorted(paged)}", flush=True)

@@ -127,7 +127,10 @@ def test_combining_keeps_every_monitor_and_moves_the_handles(folder: Path) -> No
         told = [handle.text for handle in handles(after[name]["message"])]
         assert told == (["@jira-web"] if "ticket" in name else [])
         assert "severity:page" not in after[name]["tags"]
-    assert all("@pagerduty-web" in after[name]["message"] for name in after.keys() - before.keys())
+    pages = {name.removeprefix("monitor."): body for name, body in after.items() if "severity:page" in body["tags"]}
+    assert all("@pagerduty-web" in body["message"] for body in pages.values())
+    # The watcher and the drills take no part of a composite for a page.
+    assert not any(f"${{monitor:{key}}}" in body["query"] for key in pages for body in after.values())
 
 
 def test_a_single_check_has_nothing_to_combine() -> None:
@@ -145,7 +148,7 @@ def test_the_texts_of_a_check_stay_text(every_s: int, combine_as: str) -> None:
     assert alerts.findings == ()
     for message in (document.body["message"] for document in alerts.documents if "message" in document.body):
         assert {each.text for each in handles(message)} <= {"@me@example.com"}
-        assert "${" not in re.sub(r"\$\{slo:journeys-(a-runs|b)\}", "", message)
+        assert "${" not in re.sub(r"\$\{(slo:journeys-|monitor:site\.shop\.)[\w.-]+\}", "", message)
         assert message.count("{{#is_alert}}") == message.count("{{/is_alert}}")
 
 
@@ -191,3 +194,28 @@ def test_the_local_backend_pages_and_recovers(
         queries = [query["query"] for query in slo["sli_specification"]["count"]["queries"]]
         assert [total(local.store, query) for query in queries] == [13, 16]
         assert local.count("logs", "attributes LIKE '%journey_run%'") == 22
+
+
+@pytest.mark.slow
+def test_a_push_creates_the_pages_before_it_silences_the_checks(
+    folder: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
+    """So that a push that fails half-way leaves somebody to be told. The way back keeps the IDs, too."""
+    from tests.local.kit import running
+
+    (folder / "other.py").write_text(JOURNEY.format(name="other"))
+
+    def push(options: str) -> list[str]:
+        assert call(f"journeys monitors --dir checks --no-slo --out out {options}") == 0
+        assert call("datadog push out --project web --yes --allow-deletes all") == 0
+        captured = capsys.readouterr()
+        return re.findall(r"^(\w+ monitor \S+) \(\d+\)", captured.out + captured.err, re.MULTILINE)
+
+    with running(folder.parent / "data") as local:
+        monkeypatch.setenv("DD_HOST", local.addresses["api"])
+        push("")
+        done = push("--combine-as shop")
+        back = push("")
+    for kind, successor in (("failing",) * 2, ("silent",) * 2, ("blind",) * 2, ("flaky", "flaky.30m.5")):
+        assert done.index(f"created monitor site.shop.{successor}") < done.index(f"updated monitor journey.buy.{kind}")
+    assert sorted(back) == sorted(line.replace("created", "deleted") for line in done)

@@ -42,21 +42,27 @@ def build_site_monitors(checks: Sequence[Check], policy: Policy) -> Iterator[Doc
     locations = sorted({location for check in checks for location in policy.list_locations(check)})
     if not all(map(policy.list_locations, checks)):
         locations = []
-    bodies = dict(_watch_failures(checks, policy, locations))
+    bodies = _watch_failures(checks, policy, locations)
     for location in locations or [""]:
         here = [check for check in checks if not location or check.runs_at(location)]
         bodies |= _watch_runner(here, policy, location)
     bodies |= _watch_retries(checks, policy, locations)
     for key, body in bodies.items():
         yield Document(Kind.MONITOR, f"{site}.{key}", body, checks[0].span)
+    # The composites get a silent copy of the page, because no part of a composite counts as a page of its own.
+    copy = {**bodies["failing"], "name": f"Several checks of {policy.combine_as} fail in {policy.env}"}
+    copy["options"] = {name: value for name, value in copy["options"].items() if name != "renotify_interval"}
+    yield _silence(Document(Kind.MONITOR, f"{site}.several", copy, checks[0].span), policy, [f"{site}.failing"])
     for check in checks:
         failing, *others = monitors.build_monitors(check, policy)
-        yield _watch_alone(check, policy, failing, f"{site}.failing")
+        yield _watch_alone(check, policy, failing, f"{site}.several")
         # `min` needs every point of its window, and the newest ones of some locations may not have arrived.
         query = failing.body["query"].replace(monitors.GAUGE_WINDOW, f"min({_WAIT})", 1)
         options = {**failing.body["options"], "evaluation_delay": _LATE_POINTS_S}
         lasting = replace(failing, body={**failing.body, "query": query, "options": options})
-        yield from (_silence(part, policy) for part in (lasting, *others))
+        for part in (lasting, *others):
+            kind = part.key.split(".")[2]
+            yield _silence(part, policy, [f"{site}.{key}" for key in bodies if key.split(".")[0] == kind])
 
 
 def _watch_alone(check: Check, policy: Policy, failing: Document, site_key: str) -> Document:
@@ -65,16 +71,18 @@ def _watch_alone(check: Check, policy: Policy, failing: Document, site_key: str)
         f"{check.name} is failing alone in {policy.env}",
         f"${{monitor:{failing.key}}} && !${{monitor:{site_key}}}",
         monitors.describe_failure(check, policy, ", and has stayed so for three minutes", recovery),
-        tags=failing.body["tags"],
+        tags=sorted({*failing.body["tags"], f"site:{policy.combine_as}"}),
         priority=PAGE_PRIORITY,
         options={"notify_audit": False},
     )
     return Document(Kind.MONITOR, f"journey.{check.name}.alone", body, check.span)
 
 
-def _silence(part: Document, policy: Policy) -> Document:
+def _silence(part: Document, policy: Policy, successors: Sequence[str]) -> Document:
+    """Return a monitor without its handles. Its links make a push create the successors before it removes those."""
+    links = ", ".join(f"[{key}](/monitors/${{monitor:{key}}})" for key in successors)
     body = {name: value for name, value in part.body.items() if name != "priority"}
-    body["message"] = f"This monitor only shows the state of one check. Those of {policy.combine_as} notify."
+    body["message"] = f"This monitor only shows a state. For the pages, see {links}."
     body["tags"] = sorted({*part.body["tags"], f"part:site.{policy.combine_as}"} - {"severity:page"})
     return replace(part, body=body)
 
