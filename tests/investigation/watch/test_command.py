@@ -2,25 +2,30 @@
 
 import json
 import os
+import re
 import signal
 import subprocess
 import sys
 import time
 from collections import Counter
 from contextlib import contextmanager
+from functools import partial
+from pathlib import Path
 
 import pytest
 import urllib3
+import yaml
 from werkzeug import Response
 
 from sightline_core.cli import run
 from sightline_local.store.arrow_batches import SpanColumns
-from tests.investigation.watch.conftest import add_monitor, wait_for_alerts
+from tests.investigation.watch.conftest import add_monitor, store_faults, wait_for_alerts
 from tests.local.kit import add_span, running, until
 from tests.slo.backend import Proxy, Said
 from tests.support.mock_server import MockServer
 
 pytestmark = [pytest.mark.slow, pytest.mark.filterwarnings("ignore:'imghdr' is deprecated")]
+ROOT = Path(__file__).parents[3]
 
 
 @contextmanager
@@ -130,3 +135,32 @@ def test_200_alerts_with_200_causes_survive_kill_9_and_a_failing_receiver(tmp_pa
     assert proxy.log.count(("POST", "/api/v2/spans/events/search")) == 100
     assert "secret" not in (tmp_path / "err").read_text() + (tmp_path / ".run/watch/incidents.json").read_text()
     print(json.dumps({"messages": len(received), **tries, "requests": Counter(path for _, path in proxy.log)}))  # noqa: T201
+
+
+def read_deployed_commands():
+    service = yaml.safe_load((ROOT / "docker-compose.yml").read_text())["services"]["watcher"]
+    deployment = next(yaml.safe_load_all(read_manifests()))
+    (container,) = deployment["spec"]["template"]["spec"]["containers"]
+    return [service["command"], container["command"] + container["args"]]
+
+
+def read_manifests():
+    text = (ROOT / "docs/incidents/on-call.md").read_text()
+    return text[text.index("apiVersion: apps/v1") :].partition("```")[0]
+
+
+def test_the_deployment_of_the_guide_is_a_restricted_pod(tmp_path, capsys):
+    (tmp_path / "watcher.yaml").write_text(read_manifests())
+    assert run(["kube", "check", str(tmp_path)]) == 0, capsys.readouterr()
+
+
+@pytest.mark.parametrize("command", read_deployed_commands(), ids=["compose", "guide"])
+def test_the_deployed_commands_explain_a_page_of_a_backend_with_a_key(tmp_path, command):
+    text = " ".join(command[3:]).replace("/data", str(tmp_path))
+    options = [*re.sub(r"[0-9.]+:4291", "127.0.0.1:0", text).split(), "--source=local"]
+    with running(tmp_path / "backend", evaluate_every_s=1, api_key="key") as backend:
+        backend.send = partial(backend.send, DD_API_KEY="key", DD_APPLICATION_KEY="key")
+        store_faults(backend.store, int(time.time()) - 180)
+        add_monitor(backend, "web", "web", "severity:page", "sightline_project:billing-prod")
+        with watching(tmp_path, *options, DD_HOST=backend.addresses["api"], DD_API_KEY="key", DD_APP_KEY="key"):
+            until(lambda: "Likely cause: Errors in bank" in (tmp_path / "out").read_text(), 60)

@@ -15,6 +15,7 @@ from sightline_investigation.alert_groups import Alert, Group, Symptom
 from sightline_investigation.model import Cause, Event, Gap, Report, Window
 from sightline_investigation.watch.incidents import Tracker
 from sightline_investigation.watch.model import State
+from sightline_investigation.watch.monitors import MonitorReader, Selection
 from sightline_investigation.watch.request_limits import LimitedTransport
 from sightline_investigation.watch.sources import DatadogSource
 
@@ -44,9 +45,9 @@ class World:
             key = (self.ids.setdefault(service, len(self.ids) + 1), "*")
             old = self.groups.get(key)
             fired_at = self.now_s + 1 if status == "Alert" and not (old and old.firing) else old and old.fired_at
-            self.groups[key] = GroupState(
-                key[0], service, "*", status, status == "Alert", fired_at or 0, muted=muted, has_recipient=True
-            )
+            resolved_at = self.now_s + 2 if status == "OK" and old and old.firing else old and old.resolved_at
+            fields = {"muted": muted, "has_recipient": True, "resolved_at": resolved_at or 0}
+            self.groups[key] = GroupState(key[0], service, "*", status, status == "Alert", fired_at or 0, **fields)
 
     def run(self, seconds):
         messages = []
@@ -217,19 +218,65 @@ def test_a_warning_on_the_way_down_and_a_gap_in_the_list_end_nothing(outage):
 
 
 def test_an_alert_that_never_ends_does_not_hide_the_next_outage(outage):
-    outage.set("OK", "web")
-    assert outage.hear(7200) == []
-    outage.set("Alert", "web")
-    assert outage.hear(300) == [("opened", "bank")]
+    heard = []
+    for _ in range(4):
+        outage.set("OK", "web")
+        heard += outage.hear(2700)
+        outage.set("Alert", "web")
+        heard += outage.hear(300)
+    assert heard.count(("opened", "bank")) == 3
 
 
 def test_an_alert_that_came_and_went_between_polls_is_reported(world):
     world.run(30)
     world.causes["web"] = likely("bank")
     world.set("Alert", "web")
+    world.now_s += 300
     world.set("OK", "web")
-    world.now_s += 900
-    assert world.hear(600) == [("opened", "bank"), ("recovered", "bank")]
+    world.now_s += 8 * 3600
+    opened, recovered = world.run(600)
+    assert (opened.cause.service, recovered.kind) == ("bank", "recovered")
+    assert recovered.text.startswith("The alerts lasted for 5 minutes.")
+
+
+def test_an_outage_that_repeats_while_the_watcher_is_down_is_a_new_incident(outage):
+    outage.set("OK", "web", "bank")
+    outage.now_s += 8 * 3600
+    outage.set("Alert", "web", "bank")
+    assert outage.hear(600) == [("closed", "bank"), ("opened", "bank")]
+
+
+def test_a_monitor_that_takes_over_from_another_is_no_recovery(outage):
+    outage.causes["cart"] = likely("bank")
+    outage.set("Alert", "cart")
+    outage.run(30)
+    outage.set("OK", "web", "bank")
+    assert outage.hear(3600) == []
+
+
+def test_a_muted_relapse_is_no_recovery(outage):
+    outage.set("OK", "web")
+    outage.run(90)
+    outage.set("Alert", "web", muted=True)
+    outage.set("OK", "bank")
+    assert outage.hear(3600) == []
+
+
+def test_a_relapse_with_another_cause_is_no_recovery(outage):
+    outage.set("OK", "web", "bank")
+    outage.now_s += 10
+    outage.causes = dict.fromkeys(("web", "bank"), likely("ledger"))
+    outage.set("Alert", "web", "bank")
+    opened, closed = outage.run(600)
+    assert (opened.cause.service, closed.kind) == ("ledger", "closed")
+    assert "web is alerting again" in closed.text
+
+
+def test_a_cause_that_explains_several_incidents_is_named_once(world):
+    world.set("Alert", "web", "cart")
+    assert world.hear(300) == [("opened", None)] * 2
+    world.causes = dict.fromkeys(("web", "cart"), likely("bank"))
+    assert world.hear(900) == [("changed", "bank")]
 
 
 def test_a_flood_without_causes_has_few_messages_which_name_every_monitor(world):
@@ -256,9 +303,14 @@ def test_every_alert_is_in_an_incident_that_opens_once_and_ends_once(steps):
     for service, status, cause, seconds in steps:
         world.set(status, service)
         world.causes[service] = cause
-        messages += world.run(seconds)
+        for _ in range(seconds // 30):
+            messages += (latest := world.run(30))
+            recovered = [alert for message in latest if message.kind == "recovered" for alert in message.alerts]
+            assert all(world.groups[alert.monitor, "*"].status == "OK" for alert in recovered)
     world.set("OK", *world.ids)
     messages += world.run(300)
+    world.now_s += 1800
+    messages += world.run(30)
     assert world.state.incidents == world.state.pending == []
     assert {alert.name for message in messages for alert in message.alerts} == {s[0] for s in steps if s[1] == "Alert"}
     assert len({message.id for message in messages}) == len(messages)
@@ -295,3 +347,31 @@ def test_an_endpoint_is_left_alone_after_429():
     for now[0] in range(0, 390, 30):
         transport.request("GET", "/api/v1/query")
     assert api.requests == 2
+
+
+def read_state(group="*", fields=None, **state):
+    monitor = {"id": 1, "name": "cut \ud83d", "priority": 1, "state": {"groups": {group: state}}, **(fields or {})}
+    api = Api()
+    api.answer = Answer(200, [monitor], {})
+    reader = MonitorReader(LimitedTransport(api, lambda: 0), Selection(env="prod"))
+    return reader.read_states().get((1, group))
+
+
+@pytest.mark.parametrize(
+    ("downtime", "muted"),
+    [
+        *(({"scope": [scope]}, True) for scope in ("*", "host:c*", "env:prod", "host:(a OR c)", "host:a OR team:b")),
+        *(({"scope": [scope]}, False) for scope in ("host:(a OR b)", "host:web-*", "-host:c", "env:prod AND host:a")),
+        ({"scope": ["*"], "active": False}, False),
+    ],
+)
+def test_a_downtime_mutes_only_its_groups(downtime, muted):
+    assert read_state("host:c", {"matching_downtimes": [downtime]}, status="Alert").muted is muted
+
+
+def test_what_datadog_lists_is_read_with_care():
+    assert read_state(status="Alert").monitor == "cut ?"
+    assert not read_state(fields={"options": {"silenced": {"*": None}}}, status="Alert").muted, "it may not have begun"
+    warns = {"options": {"thresholds": {"warning": 1}}}
+    assert read_state(fields=warns, status="Warn", last_triggered_ts=5).fired_at == 0
+    assert read_state(fields={"query": "avg(last_5m):avg:load{env:qa} > 1"}, status="Alert") is None

@@ -2,6 +2,7 @@
 
 import json
 import time
+from dataclasses import replace
 from functools import partial
 
 import pytest
@@ -116,6 +117,14 @@ def redirect(server, url, **options):
     return requests.request("POST", server, **options)  # noqa: S113 - Apprise gives one
 
 
+def test_a_long_message_is_cut_to_the_limit_of_its_service_and_keeps_its_links(message, monkeypatch):
+    with MockServer(lambda _: Response("ok")) as server:
+        monkeypatch.setattr(NotifySlack, "webhook_url", server.url)
+        open_url(SLACK, "it").send(replace(message, text="word " * 9000))
+    text = server.requests[0].json["attachments"][0]["text"].replace("&amp;", "&")
+    assert (len(text), text.endswith(message.links[-1].link)) == (35_000, True)
+
+
 def test_an_event_mentions_nobody(backend, message):
     assert open_events(resolve({"DD_HOST": backend.addresses["api"]})).send(message).outcome is SendResult.TAKEN
     backend.store.flush()
@@ -141,14 +150,14 @@ def test_a_failing_receiver_gets_every_message_later_and_holds_up_no_other(messa
         MockServer(lambda _: Response("", statuses.pop(0), {"Retry-After": "40"})) as failing,
         MockServer(lambda _: Response()) as working,
     ):
-        login = working.url.replace("://", "://me:p%40ss@")
+        login = working.url.replace("://", "://me:p%E2%82%ACss@")
         receivers = [open_url(f"{failing.url}/secret", "first"), open_url(login, "second")]
         sender = Sender(receivers, lambda: None, warnings.append)
         for now, tries, waiting in ((0, 1, 2), (39, 1, 2), (40, 2, 2), (120, 4, 0)):
             sender.deliver(outbox, now, lambda: False)
             assert (len(failing.requests), len(working.requests), len(outbox)) == (tries, 2, waiting)
             assert sender.failing == ({"first"} if waiting else set())
-    assert working.requests[0].authorization.password == "p@ss"
+    assert working.requests[0].authorization.password == "p€ss"
     assert len(warnings) == 3
     assert "secret" not in str(warnings)
     outbox = [QueuedMessage(message) for _ in range(MAX_MESSAGES + 2)]

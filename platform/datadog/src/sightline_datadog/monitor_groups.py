@@ -2,18 +2,24 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
+from sightline_datadog.evaluate.downtimes import covers
 from sightline_datadog.evaluate.message_handles import handles
 from sightline_datadog.monitors import PAGE_PRIORITY
 from sightline_datadog.names import normalize_tag
 
+_VALUE = r"[a-z0-9_.:/*-]+"
+_TERM = re.compile(rf"(?:-|NOT )?([\w.-]+):(?:{_VALUE}|\({_VALUE}(?: OR {_VALUE})*\))")
+"""The terms of a downtime's scope whose meaning is certain."""
+
 
 @dataclass(frozen=True, slots=True)
 class GroupState:
-    """The state of a monitor's group. `fired_at` is the Unix time of its last alert, 0 if there was none.
+    """The state of a monitor's group. `fired_at` and `resolved_at` are the latest such Unix times, or 0.
 
     Groups with the same `notified_as` send one notification together, by the option `notify_by`.
     """
@@ -27,6 +33,7 @@ class GroupState:
     muted: bool
     has_recipient: bool
     notified_as: tuple[str, ...] = ()
+    resolved_at: int = 0
 
     @property
     def title(self) -> str:
@@ -44,7 +51,8 @@ def list_states(monitor: Mapping[str, Any], group_tags: Sequence[str] = ()) -> I
     options = monitor.get("options") or {}
     missing = options.get("on_missing_data")
     no_data_fires = missing == "show_and_notify_no_data" if missing else bool(options.get("notify_no_data"))
-    scopes = [downtime.get("scope") or () for downtime in monitor.get("matching_downtimes") or ()]
+    downtimes = monitor.get("matching_downtimes") or ()
+    scopes = [downtime.get("scope") or () for downtime in downtimes if downtime.get("active") is not False]
     scopes += [scope.split(",") for scope in options.get("silenced") or ()]
     notify_by = options.get("notify_by")
     groups = (monitor.get("state") or {}).get("groups")
@@ -64,6 +72,7 @@ def list_states(monitor: Mapping[str, Any], group_tags: Sequence[str] = ()) -> I
                 muted=monitor.get("draft_status") == "draft" or any(_may_cover(scope, tags) for scope in scopes),
                 has_recipient=bool(handles(monitor.get("message") or "")),
                 notified_as=tuple(tag for tag in tags if not notify_by or tag.partition(":")[0] in notify_by),
+                resolved_at=group.get("last_resolved_ts") or 0,
             )
 
 
@@ -73,8 +82,7 @@ def has_tags(tags: Iterable[str], wanted: Iterable[str]) -> bool:
 
 
 def _may_cover(scope: Iterable[str], tags: Sequence[str]) -> bool:
-    """Whether a downtime may mute a group: yes, unless it plainly names another value of one of the group's tags."""
+    """Whether a downtime of the monitor may mute a group: yes, unless a term on one of the group's keys excludes it."""
     keys = {tag.partition(":")[0] for tag in tags}
-    return not any(
-        term == normalize_tag(term) and term.partition(":")[0] in keys and term not in tags for term in scope
-    )
+    terms = (_TERM.fullmatch(term) for part in scope for term in part.split(" AND "))
+    return all(covers(term[0], tuple(tags)) for term in terms if term and term[1] in keys)

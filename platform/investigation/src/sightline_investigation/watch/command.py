@@ -117,14 +117,18 @@ def watch(
         SightlineError: an option, the keys or the state cannot be used.
     """
     source, target = choose_server(source, environ)
-    receivers = [Receiver("stdout", "stdout", partial(_print, console, as_json=as_json))]
-    receivers += _open_urls(options.urls, "--notify")
+    receivers = _open_urls(options.urls, "--notify")
     receivers += _open_urls(() if options.urls else environ.get(NOTIFY_VARIABLE, "").split(), NOTIFY_VARIABLE)
     receivers += [open_events(target)] if options.event else []
+    printer = partial(_print, console, as_json=as_json, is_only_receiver=not receivers)
+    receivers.insert(0, Receiver("stdout", "stdout", printer))
     with ExitStack() as stack:
         stack.enter_context(lock_folder(options.state))
         folder = StateFolder(options.state, console.warn)
         state = _load_state(folder, without_credentials(target.host))
+        everyone = {receiver.id for receiver in receivers}
+        if dropped := sum(queued.delivered >= everyone for queued in state.outbox):
+            console.warn(f"dropped {dropped} of the messages, which waited for a receiver that is no longer given")
         watcher = connect(environ, source=source, select=selection, state=state, warn=console.warn)
         watcher.transport.searches = folder.load(SEARCHES, list[float])
         watcher.transport.save = partial(folder.save, SEARCHES)
@@ -178,9 +182,14 @@ def _load_state(folder: StateFolder, host: str) -> State:
     return State(host=host)
 
 
-def _print(console: Console, message: Message, *, as_json: bool) -> Answer:
-    if as_json:
-        console.out(json_text(json.dumps(asdict(message), ensure_ascii=False)) + "\n", end="")
-    else:
-        console.out_lines(f"{message.title}\n{format_body(message)}\n")
+def _print(console: Console, message: Message, *, as_json: bool, is_only_receiver: bool) -> Answer:
+    try:
+        if as_json:
+            console.out(json_text(json.dumps(asdict(message), ensure_ascii=False)) + "\n", end="")
+        else:
+            console.out_lines(f"{message.title}\n{format_body(message)}\n")
+    except OSError as error:
+        if is_only_receiver:
+            raise
+        return Answer(SendResult.REFUSED, str(error.strerror))
     return Answer(SendResult.TAKEN)

@@ -20,6 +20,7 @@ from sightline_investigation.watch.sources import DatadogSource
 _MINUTE = 60_000
 _SAME_INCIDENT_MS = 60 * _MINUTE
 """An alert that comes this long after the last one is news, even if an old alert with its cause still fires."""
+_HANDOVER_MS = 5 * _MINUTE  # from the end of one alert to the start of the next, in one outage
 _WAIT_FOR_OK_MS = 30 * _MINUTE  # for an alert that has gone to Warn or No Data
 _RECENT_MS = 5 * _MINUTE  # a later check asks what explains this much of the past
 _MIN_RECHECK_MS = _MINUTE
@@ -42,13 +43,15 @@ class Tracker:
 
     def find_new(self, groups: Mapping[Key, GroupState]) -> list[GroupState]:
         """Return the unmuted groups that fire and are not tracked, or that have fired and ended since the last poll."""
-        firing = {tracked.key for tracked in self._list_tracked() if tracked.ended_at is None}
-        firing |= {tracked.key for tracked in self.state.pending}
+        known = {tracked.key for tracked in self.state.pending}
+        for tracked in self._list_tracked():
+            if tracked.ended_at is None and not _has_resolved(tracked, groups.get(tracked.key)):
+                known.add(tracked.key)
         last_poll = self.state.polled_at
         new = []
         for key, group in groups.items():
             missed = last_poll is not None and group.fired_at * 1000 > last_poll
-            if (group.firing or missed) and not group.muted and key not in firing:
+            if (group.firing or missed) and not group.muted and key not in known:
                 new.append(group)
         return new
 
@@ -56,16 +59,18 @@ class Tracker:
         """Take the states of a poll, with the alerts of `find_new`. A failing source only leaves causes unknown."""
         state = self.state
         state.polled_at = now
-        state.pending += [TrackedAlert(alert, "Alert") for alert in new]
+        state.pending += [TrackedAlert(alert, "Alert", groups[alert.monitor, alert.group].fired_at) for alert in new]
         state.pending = [row for row in state.pending if row.key not in groups or not groups[row.key].muted]
-        for tracked in state.pending:
-            _set_status(tracked, groups.get(tracked.key), now)
-        pending = {tracked.key for tracked in state.pending}
-        for incident in state.incidents:
-            for tracked in incident.alerts:
-                # An alert that fires again is pending, since it may have another cause now.
-                if tracked.ended_at is None or not (tracked.key in pending or _is_firing(groups.get(tracked.key))):
-                    _set_status(tracked, groups.get(tracked.key), now)
+        alerts = [*self._list_tracked(), *state.pending]
+        # An alert that fires again is tracked anew, since it may have another cause now.
+        latest = {tracked.key: tracked for tracked in sorted(alerts, key=lambda tracked: tracked.alert.since)}
+        for tracked in alerts:
+            group = groups.get(tracked.key)
+            if latest[tracked.key] is tracked:
+                _set_status(tracked, group, now)
+            elif tracked.ended_at is None:
+                tracked.status = OK
+                tracked.ended_at = _find_end(tracked, group, now)
         for _ in range(_MAX_ANALYSES):
             if batch := self._choose_batch(now):
                 self._assign(batch, now)
@@ -73,8 +78,8 @@ class Tracker:
         if due:
             self._recheck(min(due, key=lambda incident: incident.checked_at), now)
         for incident in list(state.incidents):
-            if _is_over(incident, now) and pending.isdisjoint(tracked.key for tracked in incident.alerts):
-                self._close(incident, now)
+            if _is_over(incident, now) and not any(_may_join(incident, tracked.alert) for tracked in state.pending):
+                self._close(incident, groups, now)
 
     def _list_tracked(self) -> list[TrackedAlert]:
         return [tracked for incident in self.state.incidents for tracked in incident.alerts]
@@ -138,12 +143,7 @@ class Tracker:
                 self._open(alerts, report, now)
 
     def _list_recent(self, alert: Alert) -> list[Incident]:
-        return [
-            incident
-            for incident in self.state.incidents
-            if incident.env == alert.symptom.env
-            and any(abs(tracked.alert.since - alert.since) <= _SAME_INCIDENT_MS for tracked in incident.alerts)
-        ]
+        return [incident for incident in self.state.incidents if _may_join(incident, alert)]
 
     def _find_by_cause(self, alerts: Sequence[TrackedAlert], report: Report) -> Incident | None:
         """Return the incident with this cause, else one that explains a doubtful cause, or that this one explains."""
@@ -223,21 +223,22 @@ class Tracker:
         if not reports or not _replaces(reports, incident.cause):
             return
         service = reports[0].causes[0].service
-        for other in self.state.incidents:
-            if incident.cause and other.env == incident.env and other.cause and other.cause.service == service:
+        for other in self._list_recent(replace(alerts[0].alert, since=now)):
+            if other.cause and other.cause.service == service:
                 return  # that one's message has said it
         if service == previous:
             self._announce(incident, reports[0], now)
         else:
             incident.suspect = service
 
-    def _close(self, incident: Incident, now: int) -> None:
+    def _close(self, incident: Incident, groups: Mapping[Key, GroupState], now: int) -> None:
         # What ended it, such as a rollback, came after the last message.
         if services := sorted({*_list_reached(incident.report), *_list_services(incident)})[:MAX_LISTED]:
             window = Window(incident.report.window.end, now)
             incident.timeline += self.source.list_deployments(incident.report.env, services, window)
         self.state.incidents.remove(incident)
-        self._send(incident, describe_end(incident, now, self._link(incident)))
+        firing = {tracked.key for tracked in incident.alerts if _is_firing(groups.get(tracked.key))}
+        self._send(incident, describe_end(incident, now, self._link(incident), firing))
 
     def _link(self, incident: Incident) -> str:
         return self.source.link_monitor(incident.alerts[0].alert.monitor)
@@ -263,12 +264,30 @@ def _set_status(tracked: TrackedAlert, group: GroupState | None, now: int) -> No
     if _is_firing(group):
         tracked.ended_at = None
     elif tracked.ended_at is None:
-        tracked.ended_at = now
+        tracked.ended_at = _find_end(tracked, group, now)
+
+
+def _has_resolved(tracked: TrackedAlert, group: GroupState | None) -> bool:
+    """Whether the server has seen the alert end, even if it fires again by now."""
+    return group is not None and 0 < tracked.fired_at < group.resolved_at
+
+
+def _find_end(tracked: TrackedAlert, group: GroupState | None, now: int) -> int:
+    return min(group.resolved_at * 1000, now) if group and _has_resolved(tracked, group) else now
+
+
+def _may_join(incident: Incident, alert: Alert) -> bool:
+    """Whether an alert began about when one of the incident did, and before that one had been over for long."""
+    return incident.env == alert.symptom.env and any(
+        abs(tracked.alert.since - alert.since) <= _SAME_INCIDENT_MS
+        and (tracked.ended_at is None or alert.since <= tracked.ended_at + _HANDOVER_MS)
+        for tracked in incident.alerts
+    )
 
 
 def _is_over(incident: Incident, now: int) -> bool:
-    """Whether no alert has fired for two polls: a list that changes while it is paged through can miss a monitor."""
-    for tracked in incident.alerts:
+    """Whether all alerts have ended. One that is gone must stay so: a list that is paged through can miss a monitor."""
+    for tracked in {tracked.key: tracked for tracked in incident.alerts}.values():
         wait_ms = 1 if tracked.status in {OK, GONE} else _WAIT_FOR_OK_MS
         if tracked.ended_at is None or now < tracked.ended_at + wait_ms:
             return False

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import replace
 
 from sightline_core.outputs.markdown import flat
@@ -11,7 +11,7 @@ from sightline_investigation.metrics.analysis import abridge
 from sightline_investigation.model import Event, Report
 from sightline_investigation.output import phrases
 from sightline_investigation.output.text import describe_cause
-from sightline_investigation.watch.model import GONE, OK, Incident, Link, Message, MessageKind, TrackedAlert
+from sightline_investigation.watch.model import GONE, OK, Incident, Key, Link, Message, MessageKind, TrackedAlert
 
 _MAX_NAMED_ALERTS = 8
 _MAX_EVENTS = 30
@@ -44,8 +44,8 @@ def describe_incident(incident: Incident, now: int, monitor_link: str) -> Messag
     return _build(incident, "opened", now, title, lines, links)
 
 
-def describe_end(incident: Incident, now: int, monitor_link: str) -> Message:
-    """Return the last message, with the timeline. It says "recovered" only if every alert is OK."""
+def describe_end(incident: Incident, now: int, monitor_link: str, firing: Collection[Key]) -> Message:
+    """Return the last message, with the timeline. It says "recovered" only if all are OK, and none is `firing`."""
     events = [*incident.timeline]
     for tracked in incident.alerts:
         alert = tracked.alert
@@ -56,24 +56,38 @@ def describe_end(incident: Incident, now: int, monitor_link: str) -> Message:
     ended = max(tracked.ended_at or now for tracked in incident.alerts)
     subject = incident.cause.title if incident.cause else _name_subject(incident)
     lines = [f"The alerts lasted for {format_elapsed((ended - began) / 1000)}."]
-    unsure = [tracked for tracked in incident.alerts if tracked.status != OK]
+    statuses = {
+        tracked.key: (tracked.alert.name, "alerting again" if tracked.key in firing else tracked.status)
+        for tracked in incident.alerts
+    }
+    unsure = [f"{flat(name)} is {status}" for name, status in statuses.values() if status != OK]
     if unsure:
-        named = abridge([f"{flat(tracked.alert.name)} is {tracked.status}" for tracked in unsure])
-        lines.append(f"A recovery is not confirmed: {named}.")
+        lines.append(f"A recovery is not confirmed: {abridge(unsure)}.")
     if len(incident.alerts) > _MAX_NAMED_ALERTS:
         lines += _list_alerts(incident.alerts, now)
     lines += ["Timeline (UTC):", *_list_events(events, now)]
     links = [Link("Details", incident.report.link), Link("Monitor", monitor_link)]
     if unsure:
-        message = _build(incident, "closed", now, f"No longer alerting: {subject}", lines, links)
+        message = _build(incident, "closed", now, f"Closed: {subject}", lines, links)
     else:
         message = _build(incident, "recovered", now, f"Recovered: {subject}", lines, links)
     return replace(message, timeline=tuple(events))
 
 
-def format_body(message: Message, escape: Callable[[str], str] = str) -> str:
+def format_body(message: Message, escape: Callable[[str], str] = str, max_length: int | None = None) -> str:
     """Return the escaped text of a message, and its links."""
-    return "\n".join([escape(message.text), *(f"{link.label}: {link.link}" for link in message.links)])
+    return join_body(escape(message.text), [f"{link.label}: {link.link}" for link in message.links], max_length)
+
+
+def join_body(text: str, links: Sequence[str], max_length: int | None) -> str:
+    """Return a text and the lines of its links. Beyond `max_length`, the links keep at most half of the room."""
+    if max_length is None or len(text) + sum(len(link) + 1 for link in links) <= max_length:
+        return "\n".join([text, *links])
+    end = "…"
+    for link in links:
+        if len(end) + len(link) < max_length // 2:
+            end += f"\n{link}"
+    return text[: max_length - len(end)] + end
 
 
 def _build(  # noqa: PLR0917 - the parts of a message

@@ -52,13 +52,15 @@ class TrackedAlert:
     """An alert with its last known status.
 
     Attributes:
-        ended_at: when it was first seen not to fire.
+        fired_at: when it began, in Unix seconds by the server's clock; 0 if that is not known.
+        ended_at: when it stopped firing.
         first_checked_at: when it was first investigated.
         suspect: the cause that its last investigation named, while it has no incident.
     """
 
     alert: Alert
     status: str
+    fired_at: int = 0
     ended_at: int | None = None
     first_checked_at: int | None = None
     checked_at: int = 0

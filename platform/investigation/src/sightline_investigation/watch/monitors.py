@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from itertools import count
 from typing import Any
 
@@ -13,7 +13,7 @@ from sightline_datadog.monitor_groups import GroupState, is_paging, list_states
 from sightline_datadog.sync.responses import extract
 from sightline_datadog.transport_protocol import Transport
 from sightline_investigation.alert_groups import Alert
-from sightline_investigation.sources.datadog.alerts import read_symptoms
+from sightline_investigation.sources.datadog.alerts import find_values, read_symptoms
 from sightline_investigation.sources.datadog.api import Api
 from sightline_investigation.watch.model import Key
 
@@ -39,10 +39,13 @@ class Selection:
     description: str = "all paging monitors"
 
     def includes(self, monitor: Mapping[str, Any]) -> bool:
-        """Whether `matches` accepts a monitor, and its tags do not give it to another environment."""
-        envs = {tag for tag in monitor.get("tags") or () if tag.startswith("env:")}
-        is_foreign = self.env and envs and f"env:{self.env}" not in envs and not monitor.get("multi")
-        return self.matches(monitor) and not is_foreign
+        """Whether `matches` accepts a monitor, and neither its query nor its tags give it to another environment."""
+        if not self.matches(monitor):
+            return False
+        if not self.env:
+            return True
+        envs = find_values("env", (), [str(monitor.get("query"))], monitor.get("tags") or ())
+        return not envs or self.env in envs
 
 
 @dataclass(slots=True)
@@ -51,19 +54,31 @@ class MonitorReader:
 
     transport: Transport
     selection: Selection
+    is_local: bool = False
     _monitors: dict[int, Body] = field(default_factory=dict)
     _all_parts: frozenset[str] = frozenset()
     _parts_read_at: int | None = None
 
     def read_states(self) -> dict[Key, GroupState]:
-        """Return the state of each group. A part is left out if its composite is watched, since that stands for it."""
+        """Return the state of each watched group. A part of a composite that notifies nobody counts as muted."""
         query = [("group_states", "all"), ("with_downtimes", "true")]
         filters = [[("monitor_tags", tag)] for tag in self.selection.tags] or [[]]
         self._monitors = {body["id"]: body for tagged in filters for body in self._list([*query, *tagged])}
-        watched = [body for body in self._monitors.values() if self.selection.includes(body)]
-        parts = {part for body in watched for part in list_part_ids(body)}
-        states = (state for body in watched if str(body["id"]) not in parts for state in list_states(body))
-        return {(state.monitor_id, state.group): state for state in states}
+        parts = {part for body in self._monitors.values() for part in list_part_ids(body)}
+        states = {}
+        for body in filter(self.selection.includes, self._monitors.values()):
+            options = dict(body.get("options") or {})
+            if not self.is_local:
+                # Datadog also lists downtimes there that have not begun. Those that have are in `matching_downtimes`.
+                options.pop("silenced", None)
+            has_warning = (options.get("thresholds") or {}).get("warning") is not None
+            for state in list_states({**body, "options": options}):
+                is_silent_part = str(body["id"]) in parts and not state.has_recipient
+                # The time of the last alert may be that of a warning.
+                fired_at = 0 if has_warning and not state.firing else state.fired_at
+                key = (state.monitor_id, state.group)
+                states[key] = replace(state, muted=state.muted or is_silent_part, fired_at=fired_at)
+        return states
 
     def describe(self, states: Sequence[GroupState], now: int) -> Iterator[Alert]:
         """Yield the alerts of groups, without those of other environments and of parts that notify nobody."""

@@ -32,11 +32,14 @@ class Sender:
 
     def deliver(self, outbox: list[QueuedMessage], now_s: float, is_stopped: Callable[[], bool]) -> None:
         """Send what can be sent, and remove the messages that all receivers have."""
+        everyone = {receiver.id for receiver in self.receivers}
         for receiver in self.receivers:
             for queued in [queued for queued in outbox if receiver.id not in queued.delivered]:
                 if is_stopped() or not self._send(receiver, queued, now_s):
                     break
-        everyone = {receiver.id for receiver in self.receivers}
+                queued.delivered.add(receiver.id)
+                outbox[:] = [waiting for waiting in outbox if not waiting.delivered >= everyone]
+                self.save()
         waiting = [queued for queued in outbox if not queued.delivered >= everyone]
         if len(waiting) > MAX_MESSAGES:
             self.warn(f"dropped the oldest {len(waiting) - MAX_MESSAGES} of the messages that are not delivered")
@@ -60,6 +63,4 @@ class Sender:
             # It would be refused again, and hold up all later ones.
             self.warn(f"{receiver.name}: {answer.why}; message {queued.message.id} is not sent there again")
         self._pauses.pop(receiver.id, None)
-        queued.delivered.add(receiver.id)
-        self.save()
         return True

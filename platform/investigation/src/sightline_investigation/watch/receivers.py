@@ -26,11 +26,12 @@ from sightline_core.outputs.urls import remove_login
 from sightline_datadog.intake import Answer, Connection, SendResult
 from sightline_datadog.names import normalize_tag
 from sightline_datadog.settings import Target
-from sightline_investigation.watch.messages import format_body
+from sightline_investigation.watch.messages import format_body, join_body
 from sightline_investigation.watch.model import Message
 
 _BAD_BODY = frozenset({400, 413, 422})
 _MAX_EVENT_LENGTH = 4000  # Datadog's limit
+_MAX_CARD_LENGTH = 8000  # characters, which stay below the 28 KB of a message in Teams
 _EMPHASIS = re.compile(r"[\\*_`~]")
 _LEVELS = {"opened": "error", "changed": "warning", "recovered": "success", "closed": "info"}
 
@@ -63,7 +64,9 @@ def open_url(url: str, name: str) -> Receiver:
         send = partial(_post_json, HttpClient(environment_proxy=True, limit=2**20), url)
     else:
         is_valid = chat.add([url])
-        send = partial(_notify, chat)
+        # Apprise cuts nothing by default. Its limit for Teams is far below what Teams takes.
+        max_length = chat[0].body_maxlen if is_valid and not isinstance(chat[0], NotifyWorkflows) else _MAX_CARD_LENGTH
+        send = partial(_notify, chat, max_length)
     if not is_valid:
         fix = "use the https:// address of a webhook, or one of Apprise's, such as slack://TOKEN_A/TOKEN_B/TOKEN_C"
         raise SightlineError("invalid URL", where=name, why="it is not shown, since it may be a secret", help=fix)
@@ -75,25 +78,29 @@ def open_events(target: Target) -> Receiver:
     return Receiver("event", "--event", partial(_post_event, Connection(target, time.time)))
 
 
-def _notify(chat: Any, message: Message) -> Answer:
+def _notify(chat: Any, max_length: int, message: Message) -> Answer:
     level = _LEVELS[message.kind].replace("error", "failure")
     form = "markdown" if chat[0].notify_format == "markdown" else "text"
-    body = _format_markdown(message) if form == "markdown" else format_body(message, to_chat_text)
+    if form == "markdown":
+        body = _format_markdown(message, max_length)
+    else:
+        body = format_body(message, to_chat_text, max_length)
     if chat.notify(body, to_chat_text(message.title), level, body_format=form):
         return Answer(SendResult.TAKEN)
     return Answer(SendResult.AWAY, "the service refused the message, or did not answer")
 
 
-def _format_markdown(message: Message) -> str:
+def _format_markdown(message: Message, max_length: int) -> str:
     """Return a list, since Teams joins plain lines, and finds no addresses in them."""
     lines = _EMPHASIS.sub(r"\\\g<0>", to_chat_text(message.text)).splitlines()
-    links = " · ".join(f"[{link.label}]({link.link})" for link in message.links)
-    return "\n".join([*(f"- {line}" for line in lines), "", links])
+    links = [f"- [{link.label}]({link.link})" for link in message.links]
+    return join_body("\n".join(f"- {line}" for line in lines), links, max_length)
 
 
 def _post_json(client: HttpClient, url: str, message: Message) -> Answer:
     login = urllib3.util.parse_url(url).auth
-    headers = {"Content-Type": "application/json", **urllib3.make_headers(basic_auth=login and unquote(login))}
+    headers = urllib3.make_headers(basic_auth=login and unquote(login), basic_auth_encoding="utf-8")
+    headers["Content-Type"] = "application/json"
     body = json.dumps(_escape(asdict(message))).encode()
     try:
         response = client.request("POST", remove_login(url), body=body, headers=headers)
@@ -116,12 +123,11 @@ def _escape(value: Any) -> Any:
 
 
 def _post_event(connection: Connection, message: Message) -> Answer:
-    room = _MAX_EVENT_LENGTH - len(format_body(message, lambda _text: ""))
     tags = {"source": "sightline", "incident": message.incident, "env": message.env, "kind": message.kind}
     tags["cause"] = message.cause.service if message.cause else ""
     event = {
         "title": to_chat_text(message.title),
-        "text": format_body(message, lambda text: to_chat_text(text)[: max(room, 0)])[:_MAX_EVENT_LENGTH],
+        "text": format_body(message, to_chat_text, _MAX_EVENT_LENGTH),
         "alert_type": _LEVELS[message.kind],
         "aggregation_key": message.incident,
         "tags": [normalize_tag(f"{key}:{value}") for key, value in tags.items() if value],

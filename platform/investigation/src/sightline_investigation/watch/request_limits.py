@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
 from sightline_core.http_client.retry_policy import asked_wait
 from sightline_datadog.transport_protocol import Answer, Transport
@@ -41,6 +42,8 @@ class LimitedTransport:
         if path in self._paused_until or (path == SPANS.path and not self._take_search(now)):
             return Answer(429, {"errors": ["the rate limit is used up"]}, {}, path)
         answer = self.transport.request(method, path, query=query, body=body)
+        # JSON can have half a character, as from a log line that was cut. No file or terminal takes that.
+        answer = replace(answer, body=json.loads(json.dumps(answer.body, ensure_ascii=False).encode(errors="replace")))
         if answer.status == 429:
             self._paused_until[path] = now + min(asked_wait(answer.headers, now) or _DEFAULT_PAUSE_S, _HOUR_S)
         limit = answer.headers.get("x-ratelimit-limit", "")

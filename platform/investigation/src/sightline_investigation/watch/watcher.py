@@ -75,4 +75,6 @@ def connect(
         site = environ.get("DD_SITE") or environ.get("DATADOG_SITE", "")
         causes = DatadogSource(transport, find_app(target.host, site))
     selection = select if isinstance(select, Selection) else Selection(matches=select)
-    return Watcher(transport, MonitorReader(transport, selection), Tracker(state or State(), causes, warn))
+    return Watcher(
+        transport, MonitorReader(transport, selection, target.local), Tracker(state or State(), causes, warn)
+    )
