@@ -1,5 +1,6 @@
 """`max_pages` and `cause`, with the local backend and the real watcher."""
 
+import json
 from pathlib import Path
 from xml.etree import ElementTree as ET
 
@@ -7,6 +8,7 @@ import pytest
 
 from sightline_core import installation
 from sightline_drills import cause_watch
+from sightline_drills.spec import VERSION
 from tests.slo.backend import Said
 
 pytestmark = pytest.mark.slow
@@ -32,6 +34,17 @@ def test_a_later_page_of_a_monitor_that_the_drill_does_not_name_counts(cli, team
     assert (drill["page_count"], drill["time_to_page_s"]) == (2, first["after_s"])
     assert first["after_s"] < second["after_s"]
     assert "pages: 2 in " in ET.parse("out.xml").findtext(".//testcase[failure]/system-out")  # noqa: S314 - our own file
+
+
+def test_a_muted_alert_that_would_page_is_named(cli, team):
+    muted = team.add("billing failures", "errors", "@pagerduty-billing")
+    team.backend.call("POST", "/api/v1/downtime", {"scope": ["*"], "monitor_id": muted})
+    team.backend.call("POST", "/api/v1/series", team.series("errors", 9))
+    team.backend.call("DELETE", f"/api/v1/monitor/{team.ids['errors']}")
+    team.wait_for(lambda states: "Alert" in states)
+    drill = {"name": "calm", "quiet": [{"name": "disk"}], "for": "1s", "max_pages": 0}
+    Path("drills.yaml").write_text(json.dumps({"version": VERSION, "drills": [drill]}))
+    assert "muted alerts were not counted as pages" in cli("drill run --yes").text
 
 
 def test_a_composite_is_one_page(cli, team):

@@ -14,6 +14,7 @@ from sightline_core.formats.report import Case, Report
 from sightline_core.outputs.tables import format_table
 from sightline_core.quantities import count_of
 from sightline_drills import codes
+from sightline_drills.monitors import PAGING
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
@@ -159,6 +160,14 @@ def _list_page_problems(result: DrillResult) -> Iterator[tuple[Code, str, str, s
     if result.has_too_many_pages:
         message = f"{count_of(len(result.pages), 'page')}, but `max_pages` is {result.drill.max_pages}"
         yield codes.TOO_MANY_PAGES, message, "", "; ".join(alert.state.title for alert in result.pages[:MAX_NAMED])
+    muted = [state.title for state in result.states.get(PAGING, ()) if state.firing and state.muted]
+    if muted and result.drill.max_pages is not None and not result.allow_muted:
+        yield (
+            codes.UNPROVEN,
+            "muted alerts were not counted as pages",
+            "use --allow-muted",
+            "; ".join(muted[:MAX_NAMED]),
+        )
     expected = result.drill.expected_cause
     if expected is None:
         return
