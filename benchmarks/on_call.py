@@ -259,15 +259,15 @@ def print_table(results: Sequence[dict[str, Any]]) -> None:
 def main(names: Sequence[str], jobs: int, save: Path | None, **values: float) -> None:
     """Print each result when it is known, and then all."""
     faults = list_faults()
+    names = list(dict.fromkeys(names or DEFAULT_NAMES))
+    if used := [name for name in names if save and (save / f"{name}.log").exists()]:
+        raise click.UsageError(f"--save already has a run of {', '.join(used)}; use another directory")
     temporary = Path(tempfile.mkdtemp(prefix="sightline-on-call-"))
     settings = Settings(**values, folder=(save or temporary).absolute())
     settings.folder.mkdir(parents=True, exist_ok=True)
     results = {}
     with ThreadPoolExecutor(jobs) as threads:
-        runs = {
-            threads.submit(run_apart, faults[name], settings, temporary / "start.lock"): name
-            for name in dict.fromkeys(names or DEFAULT_NAMES)
-        }
+        runs = {threads.submit(run_apart, faults[name], settings, temporary / "start.lock"): name for name in names}
         try:
             for done in as_completed(runs):
                 if error := done.exception():
