@@ -17,6 +17,7 @@ import sightline_fulfilment.app
 import sightline_orders.app
 import sightline_payments.app
 from sightline_core.cli import run
+from sightline_datadog.evaluate.message_handles import handles
 from sightline_datadog.sync import planfile, snapshot
 from sightline_local.config.database import Database
 from sightline_local.config.group_states import GroupStates
@@ -66,12 +67,18 @@ def unpack(name: str, folder: Path) -> Path:
 
 @pytest.mark.parametrize("backend", ["datadog", "prometheus"])
 def test_slos_compile_to_the_same_files(backend: str, tmp_path: Path) -> None:
-    """A spec of `sightline/v1` with every key."""
+    """A spec of `sightline/v1` with every key. Generated messages may say more, but keep annotations and handles."""
     assert (
         run(["slo", "compile", str(STORED / f"slo.{backend}.yaml"), "--backend", backend, "--out", str(tmp_path)]) == 0
     )
     made = {str(path.relative_to(tmp_path)): path.read_text() for path in tmp_path.rglob("*") if path.is_file()}
-    assert made == json.loads((STORED / f"slo.{backend}.json").read_text())
+    stored = json.loads((STORED / f"slo.{backend}.json").read_text())
+    for name in [name for name in stored if name.startswith("monitor.")]:
+        old, new = (json.loads(files[name])["message"] for files in (stored, made))
+        assert handles(new) == handles(old)
+        assert set(old.rpartition("}}")[2].splitlines()) - {""} <= set(new.splitlines())
+        stored[name] = stored[name].replace(json.dumps(old), json.dumps(new))
+    assert made == stored
 
 
 def test_a_vault_cluster_is_read_whole() -> None:

@@ -93,6 +93,20 @@ def test_parts_drafts_and_other_environments_need_no_recipient(root):
     assert run("monitors-notify", root).problems == ['monitor 3 "both" is muted without an end']
 
 
+@pytest.mark.parametrize(
+    ("part_tags", "page_tags", "is_covered"),
+    [
+        (["part:window", "slo:a"], ["alerting.combine:true", "slo:a"], True),
+        (["part:window", "slo:a"], ["alerting.combine:true", "slo:b"], False),
+        (["part:site.shop"], ["site:shop"], True),
+        (["part:site.shop"], ["site:blog"], False),
+    ],
+)
+def test_a_silent_monitor_needs_no_recipient_while_its_combined_page_exists(root, part_tags, page_tags, is_covered):
+    add_monitors(root, {**QUIET, "tags": part_tags}, {**QUIET, "id": 3, "message": "@slack-db", "tags": page_tags})
+    assert run("monitors-notify", root).problems == ['monitor 2 "quiet" notifies nobody'] * (not is_covered)
+
+
 @pytest.mark.parametrize("by", ["downtime", "option"])
 @pytest.mark.parametrize(
     ("scope", "end", "chosen", "is_for_good"),

@@ -207,6 +207,7 @@ def test_a_handle_in_the_message_of_the_page_is_a_recipient():
         ("http: {}", "", "Too many requests to pay fail."),
         ("http: {measure: latency, within: 300ms}", "", "Too many requests to pay take longer than 300ms."),
         ("apm: {env: prod, operation: a, service: Bank}", "", "Too many requests to Bank fail."),
+        ("journey: {name: buy}", "", "A synthetic journey fails too often, so users probably meet the same fault."),
         (EVENTS, "", "Too many users of pay get a bad result."),
         (EVENTS, "impact: Nobody can pay.", "Nobody can pay."),
     ],

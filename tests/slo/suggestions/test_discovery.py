@@ -128,7 +128,7 @@ def test_a_project_gives_the_environment(backend, monkeypatch, capsys, tmp_path,
     monkeypatch.setenv("DD_HOST", backend.addresses["api"])
     Path("slos").mkdir()
     Path("sightline.yaml").write_text(PROJECT)
-    assert run(["slo", "suggest", "go", "--notify", "@pagerduty-go", "--json", *options.split()]) == 0
+    assert run(["slo", "suggest", "go", "--notify", "@pagerduty-go", "--combine", "--json", *options.split()]) == 0
     out, err = capsys.readouterr()
     data = json.loads(out)["data"]
     assert (data["environment"], data["env"]) == (environment, tag)
@@ -140,3 +140,4 @@ def test_a_project_gives_the_environment(backend, monkeypatch, capsys, tmp_path,
         assert f"{{env:{env},service:go," in slo.sli[Backend.DATADOG].total.text
         assert slo.alerts["page"].notify == (() if env == "staging" else ("@pagerduty-go",))
         assert bool(slo.tests) == (env == tag)
+        assert slo.combine

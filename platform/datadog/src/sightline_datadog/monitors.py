@@ -15,8 +15,10 @@ COMBINED_PAGE = "alerting.combine:true"
 """The tag of the composite monitor that pages for all paging windows of an SLO."""
 WINDOW_PART = "part:window"
 """The tag of a window's monitor, if such a composite monitor pages in its place."""
+GUARD_PARTS = frozenset({"part:burn", "part:events", "part:failures"})
+SITE_PART = "part:site."
+"""How the tag of a check's monitor begins, if the monitors with the tag `site:NAME` notify in its place."""
 
-_PARTS = frozenset({"part:burn", "part:events", "part:failures", WINDOW_PART})
 _CHECK_RUNS = re.compile(r"\.last\((\d+)\)\.count_by_status\(\)$")
 _TYPES_BY_FUNCTION = {"logs": "log alert", "burn_rate": "slo alert", "error_budget": "slo alert"}
 
@@ -45,7 +47,7 @@ def build_monitor(
 
 def is_part(tags: Iterable[str]) -> bool:
     """Whether these are the tags of a monitor that is only a condition of an alert, and is meant to notify nobody."""
-    return not _PARTS.isdisjoint(tags)
+    return any(tag in GUARD_PARTS or tag == WINDOW_PART or tag.startswith(SITE_PART) for tag in tags)
 
 
 def find_slo_tags(body: Mapping[str, Any] | None, role: str) -> frozenset[str]:

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.documents import Kind
 from sightline_datadog.evaluate.metric_slo import TIMEFRAMES
-from sightline_datadog.monitors import COMBINED_PAGE, WINDOW_PART, is_part
+from sightline_datadog.monitors import COMBINED_PAGE, GUARD_PARTS
 from sightline_datadog.ownership import read_mark, read_tags
 from sightline_datadog.query import parse_monitor_query, tree
 from sightline_datadog.sync.responses import extract
@@ -118,8 +118,7 @@ def _read_triggered(transport: Transport) -> Triggered:
     triggered: Triggered = {}
     for monitor in monitors:
         tags = tuple(map(str, monitor.get("tags") or ()))
-        is_guard = is_part(tags) and WINDOW_PART not in tags
-        if monitor.get("overall_state") != "Alert" or is_guard or COMBINED_PAGE in tags:
+        if monitor.get("overall_state") != "Alert" or not GUARD_PARTS.isdisjoint(tags) or COMBINED_PAGE in tags:
             continue
         is_composite = monitor.get("type") == "composite"
         parts = re.findall(r"\d+", str(monitor.get("query"))) if is_composite else [str(monitor["id"])]

@@ -13,7 +13,7 @@ from sightline_core.project.moves import Move, follow_project
 from sightline_core.quantities import count_of, join_names
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.external_documents import ExternalDocument
-from sightline_datadog.monitors import WINDOW_PART, find_slo_tags
+from sightline_datadog.monitors import is_part
 from sightline_datadog.ownership import Mark, read_mark, read_tags
 from sightline_datadog.references import references
 from sightline_datadog.sync.endpoints import ENDPOINTS
@@ -55,12 +55,12 @@ class Alert:
 def list_alerts(owner: str, documents: Sequence[Document], forgotten: Collection[str] = ()) -> Iterator[Alert]:
     """Yield the alerts of a project name; `forgotten` has keys of SLOs.
 
-    A monitor without a handle that a composite or an SLO is built from is no alert.
+    A monitor without a handle that a composite or an SLO is built from, or that is tagged as a part, is no alert.
     """
     by_address = {document.address: document for document in documents}
     wholes = [document.body for document in documents if document.kind in {Kind.MONITOR, Kind.SLO}]
     parts = {address for body in wholes for address in references([body.get("query"), body.get("monitor_ids")])}
-    parts |= {document.address for document in documents if find_slo_tags(document.body, WINDOW_PART)}
+    parts |= {document.address for document in documents if is_part(document.body.get("tags") or ())}
     forgotten_tags = {f"slo:{key}" for key in forgotten}
     for document in documents:
         if document.kind in _ALERTS and (document.address not in parts or _list_recipients(document.body)):

@@ -85,6 +85,8 @@ def _burn_message(slo: Slo, severity: Severity, burns: str) -> str:
 
 def describe_impact(slo: Slo) -> str:
     """Return what users suffer while the budget burns, as far as the SLI tells."""
+    if slo.kind == "journey":
+        return "A synthetic journey fails too often, so users probably meet the same fault."
     if slo.requests is None:
         return f"Too many users of {slo.service} {UNKNOWN_IMPACT}"
     if slo.requests.within_s is None:

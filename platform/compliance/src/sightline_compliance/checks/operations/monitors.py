@@ -177,15 +177,18 @@ def _check_subject(project: Project) -> list[str]:
 
 
 def _list_notifying(project: Project) -> list[Monitor]:
-    """Return the monitors, except for the parts of composite ones."""
-    from sightline_datadog.monitors import COMBINED_PAGE, WINDOW_PART, find_slo_tags
+    """Return the monitors, except for the parts of composite ones, and those that a combined page stands for."""
+    from sightline_datadog.monitors import COMBINED_PAGE, SITE_PART, WINDOW_PART, find_slo_tags
 
     monitors = list_monitors(project)
     queries = (str(monitor.get("query")) for monitor in monitors if monitor.get("type") == "composite")
     parts = {number for query in queries for number in re.findall(r"\d+", query)}
-    if pages := {find_slo_tags(monitor, COMBINED_PAGE) for monitor in monitors} - {frozenset()}:
-        # A combined page names the monitors of a window's guard, and not that window's own composite monitor.
-        parts |= {str(monitor.get("id")) for monitor in monitors if find_slo_tags(monitor, WINDOW_PART) in pages}
+    pages = {slo for monitor in monitors if (slo := find_slo_tags(monitor, COMBINED_PAGE))}
+    tags = {tag for monitor in monitors for tag in monitor.get("tags") or ()}
+    sites = {SITE_PART + tag.removeprefix("site:") for tag in tags if tag.startswith("site:")}
+    for monitor in monitors:
+        if find_slo_tags(monitor, WINDOW_PART) in pages or not sites.isdisjoint(monitor.get("tags") or ()):
+            parts.add(str(monitor.get("id")))
     return [monitor for monitor in monitors if str(monitor.get("id")) not in parts]
 
 
