@@ -68,9 +68,10 @@ def test_a_scenario_on_two_processes_is_evaluated_by_exact_times(desk: Desk) -> 
         )
         run.wait(1)
     assert {each.path for each in target.asked} == {"/search", "/logout"}
-    assert [(each["name"], each["requests"]) for each in run.data["endpoints"]] == [("/search", 4), ("/logout", 4)]
+    assert [(each["name"], each["requests"]) for each in run.data["endpoints"]] == [("/search", 4)]
+    assert [(each["name"], each["requests"]) for each in run.data["left_out"]] == [("/logout", 4)]
     assert [worker["visits"] for worker in run.data["workers"]] == [2, 2]
-    assert [threshold["held"] for threshold in run.data["thresholds"]] == [False, True, True]
+    assert [threshold["held"] for threshold in run.data["thresholds"]] == [False, True]
     assert run.data["thresholds"][0]["measured"] >= 1507
     assert len(run.data["reasons"]) == 1
     assert "own output" in run.err
