@@ -27,8 +27,9 @@ def test_readme_lists_every_exit_code() -> None:
 
 @pytest.mark.parametrize("page", PAGES, ids=lambda path: str(path.relative_to(ROOT)))
 def test_link_targets_exist(page: Path) -> None:
-    """Every relative link of every page names a file that is there."""
-    links = re.findall(r"\]\((?!https?://|#|mailto:)([^)#\s]+)", page.read_text())
+    """Every relative link of every page names a file that is there. In a block of output, it is no link."""
+    text = re.sub(r"^```text\n.*?^```$", "", page.read_text(), flags=re.DOTALL | re.MULTILINE)
+    links = re.findall(r"\]\((?!https?://|#|mailto:)([^)#\s]+)", text)
     assert [link for link in links if not (page.parent / link).exists()] == []
 
 

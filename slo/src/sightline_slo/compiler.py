@@ -121,6 +121,7 @@ def compile_specs(sources: Mapping[str, str], options: Options | None = None) ->
         options = replace(options, output=name, backends=(Backend(name),))
     slo_findings = [
         *checks.run(slos),
+        *(finding for slo in slos for finding in unsupported_features.check_combined_page(slo)),
         *unsupported_features.check_backends(slos, options.backends, rewrites=options.rewrites),
     ]
     if options.output is not None:

@@ -10,6 +10,7 @@ from typing import Any
 
 PAGE_PRIORITY, TICKET_PRIORITY = 1, 3
 RENOTIFY_MINUTES = 60
+RENOTIFY_WHILE_ALERTING = {"renotify_interval": RENOTIFY_MINUTES, "renotify_statuses": ["alert"]}
 MAX_COMPOSITE_PARTS = 10
 COMBINED_PAGE = "alerting.combine:true"
 """The tag of the composite monitor that pages for all paging windows of an SLO."""

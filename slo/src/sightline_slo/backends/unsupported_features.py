@@ -6,9 +6,16 @@ from collections.abc import Iterator, Sequence
 
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Severity, page
+from sightline_datadog.monitors import MAX_COMPOSITE_PARTS
 from sightline_slo.backends.output import FORMATS, output
-from sightline_slo.backends.support import datadog_windows, find_unsupported_windows, has_seconds, verdict
-from sightline_slo.model import Backend, Slo
+from sightline_slo.backends.support import (
+    combined_windows,
+    datadog_windows,
+    find_unsupported_windows,
+    has_seconds,
+    verdict,
+)
+from sightline_slo.model import AlertMonitor, Backend, Slo
 
 UNSUPPORTED = Code(
     "SLO021",
@@ -29,6 +36,15 @@ INCOMPLETE = Code(
     "The output format does not support a part of the SLO, which is left out. With `--no-rewrites` this is an error.",
     fix="No change is needed. The outputs for Prometheus and Datadog contain the whole SLO.",
 )
+NOT_COMBINABLE = Code(
+    "SLO050",
+    "windows that cannot be combined",
+    "With `alerting.combine`, one composite monitor pages for all paging windows. Datadog allows it ten parts, and a "
+    "guard makes two or three of each window. The windows' own monitors notify nobody, so a message, a priority or an "
+    "option for notifications does not belong to them.",
+    fix="Use fewer paging windows, and move texts and options to `monitors.page`; or remove `alerting.combine`.",
+)
+_NOTIFYING_OPTIONS = ("renotify_", "escalation_message", "notify_no_data", "notification_preset_name", "silenced")
 
 
 def check_backends(slos: Sequence[Slo], backends: Sequence[Backend], *, rewrites: bool) -> Iterator[Diagnostic]:
@@ -61,6 +77,24 @@ def check_windows(slos: Sequence[Slo]) -> Iterator[Diagnostic]:
             unusable = len(slo.sli) == 1 and any(map(has_seconds, datadog_windows(slo)))
             severity, span = Severity.ERROR if unusable else Severity.WARNING, slo.places.windows or slo.places.name
             yield Diagnostic(UNSUPPORTED, severity, reason.what, span, help=reason.fix, url=page(UNSUPPORTED))
+
+
+def check_combined_page(slo: Slo) -> Iterator[Diagnostic]:
+    """Count the parts, and report what `monitors:` gives to windows that no longer notify."""
+    windows = combined_windows(slo) if Backend.DATADOG in slo.sli else ()
+    minimums = [count for count in (slo.guard.min_events, slo.guard.min_failures) if count is not None]
+    each = 1 + len(minimums)
+    if len(windows) * each > MAX_COMPOSITE_PARTS:
+        message = f"`alerting.combine` needs {len(windows) * each} parts, but Datadog allows {MAX_COMPOSITE_PARTS}"
+        fix = f"use at most {MAX_COMPOSITE_PARTS // each} paging windows, or remove `alerting.combine`"
+        yield Diagnostic.error(NOT_COMBINABLE, message, slo.places.windows or slo.places.name, fix)
+    for name in (f"{window.severity}-{window.name}" for window in windows):
+        own = slo.monitors.get(name, AlertMonitor())
+        fields = [field for field in ("message", "priority") if getattr(own, field)]
+        fields += [option for option in own.options if option.startswith(_NOTIFYING_OPTIONS)]
+        if fields:
+            message = f"with `alerting.combine`, `{name}` notifies nobody, but it has `{'`, `'.join(fields)}`"
+            yield Diagnostic.error(NOT_COMBINABLE, message, slo.places.name, "move that to `page` in `monitors:`")
 
 
 def check_output(slos: Sequence[Slo], name: str, *, rewrites: bool) -> Iterator[Diagnostic]:

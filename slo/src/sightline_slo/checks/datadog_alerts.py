@@ -7,13 +7,10 @@ from collections.abc import Iterator, Mapping
 from sightline_core.diagnostics import Severity
 from sightline_core.durations import format_duration
 from sightline_core.rules import Finding, rule
-from sightline_datadog.monitors import MAX_COMPOSITE_PARTS
 from sightline_slo import model
-from sightline_slo.backends.support import combined_windows
-from sightline_slo.model import Alert, AlertMonitor, Backend, Slo
+from sightline_slo.model import Alert, Backend, Slo
 
 _HOUR_S = 3600
-_NOTIFYING_OPTIONS = ("renotify_", "escalation_message", "notify_no_data", "notification_preset_name", "silenced")
 
 
 @rule(
@@ -42,34 +39,6 @@ def check_page_recipients(slo: Slo, _firsts: Mapping[str, Slo]) -> Iterator[Find
     if any(alert and alert.severity is page and name not in addressed for name, alert in alerts.items()):
         fix = 'add `notify: ["@pagerduty-NAME"]` to `alerting:`; in `openslo/v1`, add `notificationTargets`'
         yield Finding(f"the page of `{slo.name}` names nobody to notify", slo.places.name, help=fix)
-
-
-@rule(
-    "SLO050",
-    "windows that cannot be combined",
-    "With `alerting.combine`, one composite monitor pages for all paging windows. Datadog allows it ten parts, and a "
-    "guard makes two or three of each window. The windows' own monitors notify nobody, so a message, a priority or an "
-    "option for notifications does not belong to them.",
-    fix="Use fewer paging windows, and move texts and options to `monitors.page`; or remove `alerting.combine`.",
-)
-def check_combined_page(slo: Slo, _firsts: Mapping[str, Slo]) -> Iterator[Finding]:
-    """Count the parts, and report what `monitors:` gives to windows that no longer notify."""
-    windows = combined_windows(slo) if Backend.DATADOG in slo.sli else ()
-    if not windows:
-        return
-    minimums = [count for count in (slo.guard.min_events, slo.guard.min_failures) if count is not None]
-    each = 1 + len(minimums)
-    if len(windows) * each > MAX_COMPOSITE_PARTS:
-        message = f"`alerting.combine` needs {len(windows) * each} parts, but Datadog allows {MAX_COMPOSITE_PARTS}"
-        fix = f"use at most {MAX_COMPOSITE_PARTS // each} paging windows, or remove `alerting.combine`"
-        yield Finding(message, slo.places.windows or slo.places.name, help=fix)
-    for name in (f"{window.severity}-{window.name}" for window in windows):
-        own = slo.monitors.get(name, AlertMonitor())
-        fields = [field for field in ("message", "priority") if getattr(own, field)]
-        fields += [option for option in own.options if option.startswith(_NOTIFYING_OPTIONS)]
-        if fields:
-            message = f"with `alerting.combine`, `{name}` notifies nobody, but it has `{'`, `'.join(fields)}`"
-            yield Finding(message, slo.places.name, help="move that to `page` in `monitors:`")
 
 
 @rule(

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 from sightline_core.durations import format_duration, parse_seconds
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.evaluate.message_handles import handles
-from sightline_datadog.monitors import COMBINED_PAGE, RENOTIFY_MINUTES, WINDOW_PART
+from sightline_datadog.monitors import COMBINED_PAGE, RENOTIFY_WHILE_ALERTING, WINDOW_PART
 from sightline_datadog.normalise import normalise
 from sightline_datadog.normalise.common import without
 from sightline_datadog.ownership import without_mark
@@ -138,9 +138,10 @@ def _read_own(monitor: RemoteObject, key: str, severity: str, *, is_part: bool) 
     # A push keeps mutes, and `expect_traffic` sets the other two.
     options = without(options, ("silenced", *(("require_full_window", "evaluation_delay") if is_traffic else ())))
     if COMBINED_PAGE in monitor.tags:
-        generated = {"renotify_interval": RENOTIFY_MINUTES, "renotify_statuses": ["alert"]}
         options = {"renotify_interval": 0} | options
-        options = {name: value for name, value in options.items() if (name, value) not in generated.items()}
+        options = {
+            name: value for name, value in options.items() if (name, value) not in RENOTIFY_WHILE_ALERTING.items()
+        }
     own = non_empty(warning=warning and plain(warning), options=options | non_empty(thresholds=non_empty(**thresholds)))
     if unusual := re.fullmatch(r"burn_rate.*(>=).*|error_budget.*(>)[^=]*", str(monitor.body.get("query")), re.DOTALL):
         own["comparator"] = unusual[1] or unusual[2]

@@ -16,7 +16,7 @@ from sightline_datadog.documents import Document, Kind
 from sightline_datadog.monitors import (
     COMBINED_PAGE,
     PAGE_PRIORITY,
-    RENOTIFY_MINUTES,
+    RENOTIFY_WHILE_ALERTING,
     TICKET_PRIORITY,
     WINDOW_PART,
     build_monitor,
@@ -114,7 +114,7 @@ def _silence(slo: Slo, window: Window, body: dict[str, Any]) -> None:
 
 def _shape_page(slo: Slo, body: dict[str, Any]) -> None:
     """Give the only burn-rate page its options. It repeats, because a relapse sends no new page while it alerts."""
-    body["options"] |= {"renotify_interval": RENOTIFY_MINUTES, "renotify_statuses": ["alert"]}
+    body["options"] |= RENOTIFY_WHILE_ALERTING
     _apply_own(slo, slo.monitors.get("page", AlertMonitor()), Severity.PAGE, body)
     if not body["options"]["renotify_interval"]:
         del body["options"]["renotify_statuses"]
