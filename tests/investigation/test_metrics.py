@@ -77,6 +77,14 @@ def test_noise_is_no_change():
     assert {analyse(build({}, seed=seed), Question()).verdict for seed in range(10)} == {"unchanged"}
 
 
+def test_retries_do_not_make_a_busy_callee_look_dead():
+    failing = {"rate": 3, "errors": 0.8}
+    series = [make("api", 100, 60, **failing), make("api client", 600, 5, rate=1.3, errors=0.3)]
+    series += [make("cart", 500, 5, rate=0.8), make("bank", 100, 20, rate=0)]
+    metrics = Metrics(0, STEP, SIZE, tuple(series), frozenset({("api", "cart"), ("api", "bank")}))
+    assert analyse(metrics, Question(("api",), start=ONSET * STEP)).causes[0].service == "bank"
+
+
 def test_an_incident_that_has_ended_is_found_by_its_alert():
     question = Question(("web",), events=(Event(55 * STEP, "alert", "slow"),))
     report = analyse(build(SLOW_BANK, during=slice(50, 80)), question)

@@ -317,8 +317,9 @@ class Divider:
         least, most = _FAILURES_PER_CALL if measure == "errors" else (_MIN_TIMEOUT_MS, _MAX_TIMEOUT_MS)
         calls = (call for call in self.list_calls(service) if not call.measured)
         shifts = [(self._count_calls(call), call) for call in calls]
-        # The later steps of a request have fewer calls, and stop with the first.
-        for shift, call in sorted(shifts, key=lambda pair: pair[0].excess):
+        # The later steps of a request have fewer calls, and stop with the first. Retries of the caller also lower the
+        # calls for each of its requests, but a callee that still has most of its own requests is not the dead one.
+        for shift, call in sorted(shifts, key=lambda pair: (self._keeps_requests(pair[1]), pair[0].excess)):
             if shift.strength >= 1 and -shift.excess * least <= rest <= -shift.excess * most:
                 text = f"requests answered for each of {service}, whose calls fail or wait"
                 change = Change(
@@ -326,6 +327,10 @@ class Divider:
                 )
                 return Part(change, call.series)
         return None
+
+    def _keeps_requests(self, call: Call) -> bool:
+        rate = compare_counts(call.series.hits, np.ones(self.metrics.size), self.split)
+        return rate.after >= MIN_EXPLAINED * rate.before
 
     def _blame_link(self, call: Call, measure: Measure) -> Part:
         """Return an excess that only the caller measures: as the caller's if others are well, else as the peer's."""

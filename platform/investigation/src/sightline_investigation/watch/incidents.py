@@ -186,7 +186,7 @@ class Tracker:
     def _open(self, alerts: Sequence[TrackedAlert], report: Report, now: int) -> None:
         first = min((tracked.alert for tracked in alerts), key=lambda alert: alert.since)
         name = hashlib.sha256(ascii((first.monitor, first.group, first.since)).encode()).hexdigest()[:8]
-        incident = Incident(name, first.symptom.env, [], report, now, now)
+        incident = Incident(name, first.symptom.env or report.env, [], report, now, now)
         self._join(incident, alerts)
         self.state.incidents.append(incident)
         self._announce(incident, report, now)
@@ -278,7 +278,8 @@ def _find_end(tracked: TrackedAlert, group: GroupState | None, now: int) -> int:
 
 def _may_join(incident: Incident, alert: Alert) -> bool:
     """Whether an alert began about when one of the incident did, and before that one had been over for long."""
-    return incident.env == alert.symptom.env and any(
+    envs = {incident.env, alert.symptom.env} - {""}
+    return len(envs) <= 1 and any(
         abs(tracked.alert.since - alert.since) <= _SAME_INCIDENT_MS
         and (tracked.ended_at is None or alert.since <= tracked.ended_at + _HANDOVER_MS)
         for tracked in incident.alerts
