@@ -164,6 +164,7 @@ OWN_FILES = {
     "sightline_core/atomic_files.py": "writes for all others",
     "sightline_core/cli.py": "closed streams, and the traceback of a crash in a new file",
     "sightline_demo/supervisor.py": "the logs of the run's own folder",
+    "sightline_demo/traffic.py": "appends to the ledger of the run's own folder",
     "sightline_local/store/lock.py": "the lock of the store's own folder",
     "sightline_secops/bench/": "new files in an empty or a temporary folder",
     "sightline_secops/runtime/feedback_journal.py": "appends to a file of the state's own folder",

@@ -126,7 +126,7 @@ class Backend:
         page = {"monitor_id": "7", "state": "ALERT", "title": "[Triggered] Checkout burns", "text": "Checkouts fail."}
         ticket = {**page, "monitor_id": "8", "title": "[Triggered] Ticket"}
         pages: dict[str, Any] = {
-            "/events": {"events": [ticket, *[page] * self.pages]},
+            "/events": {"events": [ticket, {**page, "monitor_id": "5"}, *[page] * self.pages]},
             "/counters": {"evaluator": {"runs": int(self.clock() // 10)}},
             "/monitors": {"monitors": [monitor, {**monitor, "id": 5, "name": "Fast part", "is_part": True}]},
             "/monitors/7": {

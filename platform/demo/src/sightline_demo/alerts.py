@@ -69,7 +69,8 @@ def list_burn_rate_monitors(context: RunContext) -> list[BurnRateMonitor]:
 
 def list_pages(context: RunContext) -> list[dict[str, Any]]:
     """Return the `monitor_id`, `slo_id`, `title` and `text` of each burn-rate page that was sent, oldest first."""
-    monitors = context.query_backend("/monitors")["monitors"]
+    # A part has events too, but no recipient.
+    monitors = [item for item in context.query_backend("/monitors")["monitors"] if not item.get("is_part")]
     slo_ids = {str(item["id"]): item["slo_id"] for item in monitors if "severity:page" in item.get("tags", ())}
     return [
         {"slo_id": slo_ids[event["monitor_id"]], **{name: event[name] for name in ("monitor_id", "title", "text")}}
