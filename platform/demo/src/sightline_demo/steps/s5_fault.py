@@ -100,7 +100,7 @@ def run(context: RunContext) -> StepResult:
 
 
 def _check_alert_recovers(context: RunContext, paged: BurnRateMonitor) -> tuple[list[Check], dict[str, object]]:
-    context.note("payments work again; the page recovers once both its burn rates are low, in about 10 min, at most 30")
+    context.note("payments work again; the page recovers in 10 to 30 min, when the errors are few in its windows")
     fixed = context.clock()
     recovered = _wait_for_recovery(context, paged, fixed)
     seconds = context.clock() - fixed
