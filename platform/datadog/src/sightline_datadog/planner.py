@@ -105,10 +105,8 @@ def _add_losses(planned: Plan, request: PushRequest, remote: Sequence[RemoteObje
     known = {*request.kinds, *(existing.kind for existing in remote)}
     objects = list(remote)
     unread = []
-    needed: Sequence[Kind] = ()
-    if may_lose(planned):
-        needed = DEPENDENT_KINDS
-    elif list_pages(planned, remote):
+    needed: Sequence[Kind] = DEPENDENT_KINDS if may_lose(planned) else ()
+    if not needed and list_pages(planned, remote):
         needed = ROUTING_KINDS
     for kind in needed:
         try:

@@ -62,12 +62,11 @@ def render_project(name: str, environments: Sequence[str], slos: str, dashboards
     return _render("project", environments="\n".join(lines), **quoted)
 
 
-def describe_service(service: str, operation: str, notify: Sequence[str], envs: Sequence[str] = ("prod",)) -> Service:
+def describe_service(service: str, operation: str, envs: Sequence[str] = ("prod",)) -> Service:
     """Return a service with one SLO to start from; `envs` are the project's values of the tag `env`."""
     name = to_name(service)
-    handles = f"notify: {format_list(notify)}" if notify else '# notify: ["@pagerduty-your-team"]'
     quoted = _quote(name=name, service=service, operation=operation, alert=f"{service} availability in ${{env}}")
-    spec = _render("slo", notify=handles, paging=format_list(list_paging(envs)), **quoted)
+    spec = _render("slo", paging=format_list(list_paging(envs)), **quoted)
     return Service(service, name, operation, spec)
 
 

@@ -82,17 +82,14 @@ def command(name: str | None, *, discover: bool, as_json: bool, **answers: Any) 
         chosen = project.select(next(iter(environments), None))
         source = list_paging([env.variables.get("env", "") for env in chosen])[0]
         environments = [env.variables.get("env", "") for env in project.environments]
-    notify = answers["notify"]
     if discover:
         services, discovered_env, code = _discover(answers, source, console)
         environments = environments or [discovered_env]
     else:
         environments = environments or ["prod"]
         operation = answers["operation"] or DEFAULT_OPERATION
-        services = [
-            describe_service(service, operation, notify, environments) for service in answers["service"] or (folder,)
-        ]
-    routing = Routing(notify, answers["notify_pages"], answers["notify_tickets"], answers["combine"])
+        services = [describe_service(service, operation, environments) for service in answers["service"] or (folder,)]
+    routing = Routing(answers["notify"], answers["notify_pages"], answers["notify_tickets"], answers["combine"])
     services = [replace(service, spec=route_alerts(service.spec, routing, environments)) for service in services]
     files: dict[Path, str] = {}
     if services:
