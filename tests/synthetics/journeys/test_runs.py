@@ -137,7 +137,7 @@ def test_requests_of_the_journey_itself_count(run, site):
     site.faults["/api/items"] = answering(502, "{}")
     result = run('page.request.get("/api/items").json()["items"]')
     assert (result.cause, result.status) == (Cause.FAILED, 502)
-    refused = run(f'page.request.get("http://127.0.0.1:{find_closed_port()}/")')
+    refused = run('page.request.get("/")', target=f"http://127.0.0.1:{find_closed_port()}")
     assert (refused.cause, refused.reason) == (Cause.FAILED, Reason.REFUSAL)
 
 
