@@ -14,6 +14,8 @@ from sightline_core.project.choice import Choice
 from sightline_datadog.evaluate.message_handles import handles
 from sightline_datadog.intake import SendResult
 from sightline_datadog.settings import resolve
+from sightline_investigation.sources.datadog.alerts import read_symptoms
+from sightline_investigation.sources.datadog.api import Api
 from sightline_investigation.watch.command import Loop, select_monitors
 from sightline_investigation.watch.model import QueuedMessage
 from sightline_investigation.watch.outbox import MAX_MESSAGES, Sender
@@ -79,6 +81,15 @@ def test_two_faults_have_two_messages_without_tickets_parts_and_muted_monitors(b
 )
 def test_tags_and_the_environment_choose_monitors(backend, tags, env, expected):
     assert summarise(poll(backend, "local", select=select_monitors(tags, Choice(), env))) == expected
+
+
+def test_a_failing_journey_is_about_all_requests_and_a_blind_one_about_none():
+    def read(*tags):
+        body = {"id": 1, "type": "query alert", "query": "max(last_2m):sum:sightline.journey.failing{env:qa} >= 1"}
+        (symptom,) = read_symptoms(Api(None), [], [({**body, "tags": ["service:journeys", *tags]}, "*")])
+        return symptom.env, symptom.service, symptom.has_requests
+
+    assert (read("alert:failing"), read("alert:blind")) == (("qa", "", True), ("qa", "", False))
 
 
 def test_a_message_says_what_a_rate_limit_has_hidden(backend):

@@ -109,13 +109,12 @@ def read_symptoms(api: Api, monitors: Iterable[Body], groups: Iterable[tuple[Bod
     for body, group in groups:
         subject = _describe(objects.expand(body), group.split(","))
         tags = body.get("tags") or ()
-        is_journey = _JOURNEYS in tags
         yield Symptom(
             env=max(subject.envs, key=is_production, default=""),
-            service=subject.services[0] if len(subject.services) == 1 and not is_journey else "",
+            service=subject.services[0] if len(subject.services) == 1 else "",
             route=subject.route,
             kind=subject.symptom or "errors",
-            has_requests=bool(subject.services) and not (is_journey and _BLIND in tags),
+            has_requests=bool(subject.services) or (_JOURNEYS in tags and _BLIND not in tags),
             percentile=subject.percentile,
             slow_ms=subject.slow_ms,
         )
@@ -230,6 +229,8 @@ def _describe(parts: Sequence[Body], group: Sequence[str] = ()) -> _Subject:
     tags = [tag for part in parts for tag in part.get("tags") or ()]
     slow, failing = (any(map(pattern.search, queries)) for pattern in (_LATENCY, _ERRORS))
     services, envs = (find_values(key, group, queries, tags) for key in ("service", "env"))
+    if _JOURNEYS in tags:
+        services = ()  # a journey fails in whichever service it uses
     routes = find_values("resource_name", group, queries, (), patterns=True) or find_values(
         "http.route", group, queries, ()
     )
