@@ -9,7 +9,7 @@ drills:
     stop: {shop: start storefront}
     fires:
       - {name: StorefrontNoTraffic, within: 3m}
-    cause: storefront
+    # No `cause`: after the short warm-up, the analysis finds no baseline to compare the silence with.
     quiet:
       - name: PaymentsSlow
       - name: OrdersShipLate
