@@ -56,6 +56,14 @@ def test_another_page_takes_the_focus_to_its_heading(desk: Desk) -> None:
     assert desk.page.get_by_role("link", name="Overview").get_attribute("aria-current") == "page"
 
 
+def test_a_monitor_can_be_read_without_its_cause(desk: Desk, world: World) -> None:
+    monitors = world.backend.ask("/api/local/v1/monitors")["monitors"]
+    (page,) = (row for row in monitors if row["slo_id"] == world.slo and row["type"] == "composite")
+    path = f"/api/local/v1/monitors/{page['id']}"
+    assert world.backend.ask(path)["cause"]["service"] == "payments"
+    assert world.backend.ask(f"{path}?cause=false")["cause"] is None
+
+
 def test_an_slos_bar_leads_to_its_traces(desk: Desk, world: World) -> None:
     """A click on a bar of bad events lists the failing traces of just that half minute."""
     desk.visit(f"slos/{world.slo}")

@@ -39,6 +39,7 @@ def test_alert_cause_and_recovery(tmp_path: Path) -> None:
     ]
     assert sorted(story, key=text.index) == story
     assert "Ticket" not in text
+    assert {str(query) for _, path, query in backend.asked if path.endswith("/monitors/7")} == {"{'cause': ['false']}"}
     assert "Fast part" not in text
     assert [page["monitor_id"] for page in result.facts["pages"]] == ["7"]
     assert [message["kind"] for message in result.facts["messages"][1:]] == ["opened", "recovered"]

@@ -71,7 +71,7 @@ class Chain:
 
 def follow(context: RunContext, monitor_id: str) -> Chain | None:
     """Return the chain of a monitor; None if the backend has no failing trace of its evaluation window yet."""
-    detail = context.query_backend(f"/monitors/{monitor_id}")
+    detail = _read_monitor(context, monitor_id)
     monitor = detail["monitor"]
     slo_id = str(detail.get("slo_id") or "")
     slo = context.query_backend(f"/slos/{slo_id}")["row"]["name"] if slo_id else ""
@@ -98,13 +98,18 @@ def follow(context: RunContext, monitor_id: str) -> Chain | None:
 
 def measures_latency(context: RunContext, monitor_id: str) -> bool:
     """Return whether the monitor counts slow requests."""
-    return "min_ms" in _build_trace_query(context.query_backend(f"/monitors/{monitor_id}"))
+    return "min_ms" in _build_trace_query(_read_monitor(context, monitor_id))
 
 
 def has_slow_traces(context: RunContext, monitor_id: str) -> bool:
     """Return whether the monitor counts slow requests, and its evaluation window has the trace of one."""
-    query = _build_trace_query(context.query_backend(f"/monitors/{monitor_id}"))
+    query = _build_trace_query(_read_monitor(context, monitor_id))
     return "min_ms" in query and bool(context.query_backend("/traces", **query, limit=1)["traces"])
+
+
+def _read_monitor(context: RunContext, monitor_id: str) -> Any:
+    # The backend runs one analysis at a time, so asking for the cause would wait for the watcher's, and delay it.
+    return context.query_backend(f"/monitors/{monitor_id}", cause="false")
 
 
 def _build_trace_query(detail: dict[str, Any]) -> dict[str, str | int]:

@@ -95,13 +95,14 @@ class MonitorPages:
         return respond(asdict(answer_request(request, backend, self._investigator, firing, monitor)))
 
     def show_monitor(self, request: Request) -> Response:
-        """Return one monitor: state, last evaluation, groups, transitions, and the cause if it fires."""
+        """Return one monitor: state, last evaluation, groups, transitions, and its cause unless `cause=false`."""
         backend, groups = self._backend, self._explain_one(request.path_params["id"])
         end = read_end_s(request, backend)
         worst = groups[0]
         row, state = worst.describe_row(), worst.state
         query, _ = parse_monitor_query(row["type"], row["query"])
-        incidents = self._investigator.find_incidents(list_alerts([worst], end))
+        wants_cause = request.query_params.get("cause") != "false"
+        incidents = self._investigator.find_incidents(list_alerts([worst], end)) if wants_cause else []
         parts = [part for part in dict.fromkeys(list_part_ids(worst.body)) if backend.objects.get("monitor", part)]
         return respond(
             {
