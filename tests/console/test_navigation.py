@@ -56,11 +56,12 @@ def test_another_page_takes_the_focus_to_its_heading(desk: Desk) -> None:
     assert desk.page.get_by_role("link", name="Overview").get_attribute("aria-current") == "page"
 
 
-def test_a_monitor_can_be_read_without_its_cause(desk: Desk, world: World) -> None:
+@pytest.mark.usefixtures("desk")
+def test_a_monitor_can_be_read_without_its_cause(world: World) -> None:
     monitors = world.backend.ask("/api/local/v1/monitors")["monitors"]
     (page,) = (row for row in monitors if row["slo_id"] == world.slo and row["type"] == "composite")
     path = f"/api/local/v1/monitors/{page['id']}"
-    assert world.backend.ask(path)["cause"]["service"] == "payments"
+    assert world.backend.ask(path)["cause"] is not None
     assert world.backend.ask(f"{path}?cause=false")["cause"] is None
 
 

@@ -8,6 +8,7 @@ from sightline_demo import traffic
 from sightline_demo.steps import s3_shop, s5_fault
 from tests.demo.stage import Backend, Clock, stage
 
+PAGE = ["severity:page"]
 BOUGHT = {"visits": 9, "orders": 1, "left": 1, "emptied": 0, "declined": {"expired_card": 1}, "system_failures": {}}
 
 
@@ -21,7 +22,9 @@ class Alerting(Backend):
     def answer(self, method, path, query):
         page = super().answer(method, path, query)
         if path.endswith("/monitors"):
-            page["monitors"].append({"id": 9, "name": "Second", "state": "ALERT"})
+            page["monitors"].append({"id": 9, "name": "Second", "state": "ALERT", "slo_id": "s2", "tags": PAGE})
+        elif path.endswith("/events"):
+            page["events"] += [{"monitor_id": "9", "state": "ALERT", "title": "Second", "text": ""}] * 2
         elif path.endswith("/monitors/9"):
             return {"monitor": {"name": "Second"}, "evidence": self.evidence}
         elif path.endswith("/slos/s1"):

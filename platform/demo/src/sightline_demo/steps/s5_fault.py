@@ -54,7 +54,8 @@ def run(context: RunContext) -> StepResult:
     if paged is None or answered is None:
         missing = Check("the alert fires within 3 min", held=False, found=_describe_highest(context))
         return StepResult(5, get_title(context), (missing,))
-    pages = list_pages(context)  # before the recovery, during which a page may be repeated
+    # On a slow machine, latency pages come and go without the fault.
+    pages = [page for page in list_pages(context) if not root_cause.measures_latency(context, page["monitor_id"])]
     if context.options.quick:
         recovery, recovery_facts = _check_requests_succeed(context)
     else:
