@@ -100,8 +100,9 @@ def test_too_many_monitors_are_refused():
 
 def test_the_silent_part_of_a_composite_monitor_is_no_alert():
     monitors = [monitor(), monitor(id=2, message="@pagerduty"), monitor(id=3, type="composite", query="1 && 2")]
+    window = monitor(id=4, tags=[*monitors[0]["tags"], "part:window"])  # no composite names it, if it has a guard
     by_id = Expectation(id=1, within=60)
-    selection = select_monitors(Drill("a", fires=(FIRES, by_id)), monitors, ())
+    selection = select_monitors(Drill("a", fires=(FIRES, by_id)), [*monitors, window], ())
     assert selection == {FIRES: monitors[1:], by_id: monitors[:1], PAGING: monitors[1:2]}
 
 

@@ -127,10 +127,22 @@ def test_combining_keeps_every_monitor_and_moves_the_handles(folder: Path) -> No
         told = [handle.text for handle in handles(after[name]["message"])]
         assert told == (["@jira-web"] if "ticket" in name else [])
         assert "severity:page" not in after[name]["tags"]
+        assert after[name]["query"] == before[name]["query"], "gates read it"
     pages = {name.removeprefix("monitor."): body for name, body in after.items() if "severity:page" in body["tags"]}
     assert all("@pagerduty-web" in body["message"] for body in pages.values())
     # The watcher and the drills take no part of a composite for a page.
     assert not any(f"${{monitor:{key}}}" in body["query"] for key in pages for body in after.values())
+
+
+def test_a_site_is_watched_where_its_checks_run() -> None:
+    def list_queries(*locations: tuple[str, ...]) -> dict[str, str]:
+        checks = {f"c{number}": Check(name=f"c{number}", locations=own) for number, own in enumerate(locations)}
+        documents = compile_alerts(Catalog(checks), Policy(env="prod", combine_as="shop", objective=None)).documents
+        return {document.key: document.body["query"] for document in documents}
+
+    assert list_queries(("eu",), ("eu",), ("us",))["site.shop.failing"].endswith(">= 1")
+    assert list_queries(("eu", "us"), ("eu", "us"))["site.shop.failing"].endswith(">= 2")
+    assert {"site.shop.silent", "site.shop.silent.us"} <= list_queries(("eu", "us"), ()).keys()
 
 
 def test_a_single_check_has_nothing_to_combine() -> None:
@@ -148,7 +160,7 @@ def test_the_texts_of_a_check_stay_text(every_s: int, combine_as: str) -> None:
     assert alerts.findings == ()
     for message in (document.body["message"] for document in alerts.documents if "message" in document.body):
         assert {each.text for each in handles(message)} <= {"@me@example.com"}
-        assert "${" not in re.sub(r"\$\{(slo:journeys-|monitor:site\.shop\.)[\w.-]+\}", "", message)
+        assert "${" not in re.sub(r"\$\{(slo:journeys-|monitor:site\.shop\.|monitor:journey\.)[\w.-]+\}", "", message)
         assert message.count("{{#is_alert}}") == message.count("{{/is_alert}}")
 
 
@@ -218,4 +230,5 @@ def test_a_push_creates_the_pages_before_it_silences_the_checks(
         back = push("")
     for kind, successor in (("failing",) * 2, ("silent",) * 2, ("blind",) * 2, ("flaky", "flaky.30m.5")):
         assert done.index(f"created monitor site.shop.{successor}") < done.index(f"updated monitor journey.buy.{kind}")
+    assert done.index("created monitor journey.buy.alone") < done.index("updated monitor journey.buy.failing")
     assert sorted(back) == sorted(line.replace("created", "deleted") for line in done)

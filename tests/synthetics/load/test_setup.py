@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from sightline_synthetics.load.measurements import SETUP, WARM_UP, Tally
+from sightline_synthetics.load.measurements import SETUP, WARM_UP, Tally, Visits
 from sightline_synthetics.load.pacer import Pacer
 from sightline_synthetics.load.settings import LoadSettings
 from sightline_synthetics.load.shapes import Shape
@@ -117,3 +117,18 @@ def test_a_baseline_is_compared_without_the_setup(tmp_path: Path) -> None:
     verdict = compare(tmp_path, older, add_logins(measure(1)))
     assert {check.endpoint for check in verdict.checks} == {"GET a"}
     assert any(f"the baseline counted {SETUP}" in note for note in verdict.notes)
+
+
+def test_failures_of_the_set_up_and_of_tasks_count_together() -> None:
+    tally = Tally()
+    for phase, requests in ((SETUP, 20), ("", 980)):
+        for number in range(requests):
+            tally.add_request(0, "GET", "/", 1, error="503" if number < 9 else "", phase=phase)
+    assert evaluate(Run(LoadSettings(max_fail_ratio=0.01), tally)).code == 1
+    assert evaluate(Run(LoadSettings(max_fail_ratio=0.02), tally)).code == 0
+
+
+def test_visits_of_the_warm_up_do_not_dilute_the_missed_ones() -> None:
+    tally = Tally(visits=Visits(started=185, missed=15, warming_up=100))
+    tally.add_request(0, "GET", "/", 1)
+    assert not evaluate(Run(LoadSettings(rate=1, max_missed_ratio=0.1), tally)).rate_reached

@@ -10,6 +10,7 @@ from sightline_datadog.documents import Kind
 from sightline_datadog.evaluate.composite import list_part_ids
 from sightline_datadog.evaluate.message_handles import handles
 from sightline_datadog.monitor_groups import has_tags, is_paging
+from sightline_datadog.monitors import is_part
 from sightline_datadog.ownership import read_mark
 from sightline_drills.spec import Selector
 
@@ -41,6 +42,7 @@ def select_monitors(drill: Drill, monitors: Sequence[Monitor], tags: Sequence[st
     """
     known = [monitor for monitor in monitors if has_tags(monitor.get("tags") or (), tags)]
     parts = {part for monitor in monitors for part in list_part_ids(monitor)}
+    parts |= {str(monitor["id"]) for monitor in monitors if is_part(monitor.get("tags") or ())}
     # Such a part has the name and the tags of an alert, and fires before it.
     notifying = [
         monitor for monitor in known if str(monitor["id"]) not in parts or handles(monitor.get("message") or "")

@@ -11,7 +11,7 @@ from itertools import groupby
 from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.documents import Document, Kind
-from sightline_datadog.monitors import PAGE_PRIORITY, build_monitor
+from sightline_datadog.monitors import PAGE_PRIORITY, RENOTIFY_MINUTES, SITE_PART, build_monitor
 from sightline_slo.windows import notation
 from sightline_synthetics.alerting import monitors
 from sightline_synthetics.alerting.policy import escape_url
@@ -31,7 +31,6 @@ _WAIT_S = 180
 _WAIT = f"last_{notation.format_datadog_window(_WAIT_S)}"
 _LATE_POINTS_S = 30
 _STEADY_S = 900
-_REMIND_MINUTES = 60
 _MAX_RUNBOOKS = 5
 _BLIND_PRIORITY = 2
 
@@ -40,12 +39,14 @@ def build_site_monitors(checks: Sequence[Check], policy: Policy) -> Iterator[Doc
     """Yield the monitors of the site that `policy.combine_as` names, and those of its checks."""
     site = f"site.{policy.combine_as}"
     locations = sorted({location for check in checks for location in policy.list_locations(check)})
-    if not all(map(policy.list_locations, checks)):
-        locations = []
-    bodies = _watch_failures(checks, policy, locations)
-    for location in locations or [""]:
-        here = [check for check in checks if not location or check.runs_at(location)]
+    bodies = {}
+    for location in locations:
+        here = [check for check in checks if location in policy.list_locations(check)]
         bodies |= _watch_runner(here, policy, location)
+    if anywhere := [check for check in checks if not policy.list_locations(check)]:
+        bodies |= _watch_runner(anywhere, policy, "")
+        locations = []
+    bodies |= _watch_failures(checks, policy, locations)
     bodies |= _watch_retries(checks, policy, locations)
     for key, body in bodies.items():
         yield Document(Kind.MONITOR, f"{site}.{key}", body, checks[0].span)
@@ -55,23 +56,31 @@ def build_site_monitors(checks: Sequence[Check], policy: Policy) -> Iterator[Doc
     yield _silence(Document(Kind.MONITOR, f"{site}.several", copy, checks[0].span), policy, [f"{site}.failing"])
     for check in checks:
         failing, *others = monitors.build_monitors(check, policy)
-        yield _watch_alone(check, policy, failing, f"{site}.several")
         # `min` needs every point of its window, and the newest ones of some locations may not have arrived.
-        query = failing.body["query"].replace(monitors.GAUGE_WINDOW, f"min({_WAIT})", 1)
-        options = {**failing.body["options"], "evaluation_delay": _LATE_POINTS_S}
-        lasting = replace(failing, body={**failing.body, "query": query, "options": options})
-        for part in (lasting, *others):
+        body = {
+            **failing.body,
+            "name": f"{check.name} keeps failing in {policy.env}",
+            "query": failing.body["query"].replace(monitors.GAUGE_WINDOW, f"min({_WAIT})", 1),
+            "options": {**failing.body["options"], "evaluation_delay": _LATE_POINTS_S},
+        }
+        lasting = replace(failing, key=f"journey.{check.name}.lasting", body=body)
+        alone = _watch_alone(check, policy, lasting, f"{site}.several")
+        yield _silence(lasting, policy, [f"{site}.failing"])
+        yield alone
+        # This one keeps its query, because gates and `status` read it.
+        yield _silence(failing, policy, [f"{site}.failing", alone.key])
+        for part in others:
             kind = part.key.split(".")[2]
             yield _silence(part, policy, [f"{site}.{key}" for key in bodies if key.split(".")[0] == kind])
 
 
-def _watch_alone(check: Check, policy: Policy, failing: Document, site_key: str) -> Document:
+def _watch_alone(check: Check, policy: Policy, lasting: Document, site_key: str) -> Document:
     recovery = f"{check.name} passes again, or more checks fail and the page for {policy.combine_as} has taken over."
     body = build_monitor(
         f"{check.name} is failing alone in {policy.env}",
-        f"${{monitor:{failing.key}}} && !${{monitor:{site_key}}}",
+        f"${{monitor:{lasting.key}}} && !${{monitor:{site_key}}}",
         monitors.describe_failure(check, policy, ", and has stayed so for three minutes", recovery),
-        tags=sorted({*failing.body["tags"], f"site:{policy.combine_as}"}),
+        tags=sorted({*lasting.body["tags"], f"site:{policy.combine_as}"}),
         priority=PAGE_PRIORITY,
         options={"notify_audit": False},
     )
@@ -83,14 +92,16 @@ def _silence(part: Document, policy: Policy, successors: Sequence[str]) -> Docum
     links = ", ".join(f"[{key}](/monitors/${{monitor:{key}}})" for key in successors)
     body = {name: value for name, value in part.body.items() if name != "priority"}
     body["message"] = f"This monitor only shows a state. For the pages, see {links}."
-    body["tags"] = sorted({*part.body["tags"], f"part:site.{policy.combine_as}"} - {"severity:page"})
+    body["tags"] = sorted({*part.body["tags"], f"{SITE_PART}{policy.combine_as}"} - {"severity:page"})
     return replace(part, body=body)
 
 
 def _watch_failures(checks: Sequence[Check], policy: Policy, locations: Sequence[str]) -> dict[str, dict[str, Any]]:
     """Return the page for the site, and one for an outage that begins while old failures keep that alerting."""
     site = policy.combine_as
-    needed = policy.count_needed(locations)
+    # A location with a single check can never confirm that several fail.
+    confirming = [name for name in locations if sum(check.runs_at(name) for check in checks) >= MIN_CHECKS]
+    needed = policy.count_needed(confirming)
     now = f"sum:{signals.JOURNEY_FAILING.name}{{{policy.write_scope(checks, locations)}}} by {{location}}"
     before = f"timeshift({now}, -{_STEADY_S})"
     earlier = f"timeshift({now}, -{2 * _STEADY_S})"
@@ -113,7 +124,7 @@ def _watch_failures(checks: Sequence[Check], policy: Policy, locations: Sequence
         _write_message([impact, *advice], recovery, handles),
         policy,
         "failing",
-        renotify_interval=_REMIND_MINUTES,
+        renotify_interval=RENOTIFY_MINUTES,
     )
     impact = f"Users probably suffer from a new fault: more checks of {site} fail, besides those that failed already."
     worse = _build(
@@ -164,6 +175,8 @@ def _watch_runner(checks: Sequence[Check], policy: Policy, location: str) -> dic
         policy,
         "blind",
         evaluation_delay=_LATE_POINTS_S,
+        # While it alerts for one broken check, nothing else would tell of the next.
+        renotify_interval=RENOTIFY_MINUTES,
     )
     return {f"silent.{location}".rstrip("."): silent, f"blind.{location}".rstrip("."): blind}
 

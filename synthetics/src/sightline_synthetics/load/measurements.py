@@ -109,6 +109,7 @@ class Visits:
         late: started more than `ON_TIME_S` after they were due.
         late_by_generator: those of them for which a user was free, but the process did not run.
         max_delay_s: the longest time from when a visit was due until it started.
+        warming_up: those of the started visits that were due in the warm-up.
     """
 
     started: int = 0
@@ -119,11 +120,17 @@ class Visits:
     late: int = 0
     late_by_generator: int = 0
     max_delay_s: float = 0.0
+    warming_up: int = 0
 
     @property
     def asked(self) -> int:
         """The number of visits that were due."""
         return self.started + self.missed
+
+    @property
+    def judged(self) -> int:
+        """The number of visits that were due after the warm-up. Only those can count as missed."""
+        return self.asked - self.warming_up
 
     def merge(self, other: Visits) -> None:
         """Count what `other` counted, too."""
@@ -133,6 +140,7 @@ class Visits:
         self.occupied_s += other.occupied_s
         self.longest_s = max(self.longest_s, other.longest_s)
         self.late += other.late
+        self.warming_up += other.warming_up
         self.late_by_generator += other.late_by_generator
         self.max_delay_s = max(self.max_delay_s, other.max_delay_s)
 

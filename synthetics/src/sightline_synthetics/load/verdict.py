@@ -102,7 +102,7 @@ def evaluate(run: Run) -> Verdict:
     outcome = RequestsResult.of(tally.sum_all())
     code, exceeded = check_thresholds(outcome, run.settings.overall)
     checks, notes, unchecked = _check(run)
-    reached = not visits.missed or visits.missed / visits.asked <= run.settings.max_missed_ratio
+    reached = not visits.missed or visits.missed / visits.judged <= run.settings.max_missed_ratio
     failures = [] if reached else [_explain_shortfall(run)]
     if visits.unfinished:
         failures.append(
@@ -145,7 +145,7 @@ def find_clear_failure(run: Run) -> str:
         if check.clear:
             return check.reason
     # A target that hangs gives no times and no failures.
-    missed, asked = tally.visits.missed, tally.visits.asked
+    missed, asked = tally.visits.missed, tally.visits.judged
     return f"{missed} of {asked} visits missed" if is_beyond_chance(missed, settings.max_missed_ratio * asked) else ""
 
 
@@ -181,9 +181,12 @@ def _check_setup(run: Run) -> list[str]:
     if SETUP not in run.tally.left_out:
         return []
     setup = run.tally.left_out[SETUP].sum_all()
-    if setup.failures <= run.settings.max_fail_ratio * (setup.requests + run.tally.sum_all().requests):
+    tasks = run.tally.sum_all()
+    allowed = run.settings.max_fail_ratio * (setup.requests + tasks.requests)
+    if not setup.failures or setup.failures + tasks.failures <= allowed:
         return []
-    return [f"{setup.failures} of {count_of(setup.requests, 'request')} of {SETUP} failed, over --max-fail-ratio"]
+    failed = f"{setup.failures} of {count_of(setup.requests, 'request')} of {SETUP} failed"
+    return [f"{failed}; all requests together are over --max-fail-ratio"]
 
 
 def _explain_left_out(run: Run) -> list[str]:

@@ -26,7 +26,7 @@ _RECENT_MS = 5 * _MINUTE  # a later check asks what explains this much of the pa
 _MIN_RECHECK_MS = _MINUTE
 _MAX_RECHECK_MS = 15 * _MINUTE
 _MAX_ANALYSES = 3  # in a poll, for new alerts; others wait for the next one
-_MAX_UNEXPLAINED = 5  # incidents without a cause that open at once; more are one flood
+_MAX_UNEXPLAINED = 2  # incidents without a cause that open at once; more are probably one outage
 _MAX_ENDED_ALERTS = 1000  # kept by an incident that never ends
 _MAX_EVENTS = 200
 

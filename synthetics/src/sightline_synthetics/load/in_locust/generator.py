@@ -130,6 +130,8 @@ class Generator:
         user.due = due
         self._visited = True
         self.tally.add_visit(now, now - due, stalled=due < self._stalled_until)
+        if due < self.settings.warm_up:
+            self.tally.visits.warming_up += 1
         try:
             yield
         finally:
