@@ -49,9 +49,10 @@ def test_make_targets_of_the_documents_exist() -> None:
         assert mentioned <= targets, page.name
 
 
-def test_the_readme_is_short() -> None:
-    """Its commands are run by tests/installed/test_from_git.py."""
-    assert len((ROOT / "README.md").read_text().split()) <= 700
+def test_the_first_screen_of_the_readme_has_the_story_and_the_first_command() -> None:
+    """Its other commands are run by tests/installed/test_from_git.py."""
+    screen = "\n".join((ROOT / "README.md").read_text().splitlines()[:30])
+    assert re.search(r"\[Triggered\].*Likely cause.*Sloth.*Terraform.*make demo", screen, re.DOTALL)
 
 
 @pytest.fixture(scope="module")
