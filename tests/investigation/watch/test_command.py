@@ -63,6 +63,7 @@ def test_it_prints_the_incidents_of_its_project_once(backend, tmp_path, monkeypa
             assert "the state folder is in use" in capsys.readouterr().err
             process.terminate()
             assert process.wait(30) == 0
+    assert (tmp_path / "err").read_text().count("resuming 1 open incident") == 1
     lines = (tmp_path / "out").read_text().splitlines()
     assert lines[0].startswith("Likely cause: Errors in bank (prod, incident ")
     assert [line.partition(",")[0] for line in lines if line.startswith("Alert: ")] == ["Alert: web"]

@@ -369,6 +369,12 @@ def test_a_downtime_mutes_only_its_groups(downtime, muted):
     assert read_state("host:c", {"matching_downtimes": [downtime]}, status="Alert").muted is muted
 
 
+@pytest.mark.parametrize(("tags", "is_watched"), [([], True), (["severity:ticket"], False)])
+def test_a_monitor_that_notifies_a_pager_is_watched_unless_it_is_a_ticket(tags, is_watched):
+    fields = {"priority": None, "message": "@pagerduty-web", "tags": tags}
+    assert (read_state(fields=fields, status="Alert") is not None) is is_watched
+
+
 def test_what_datadog_lists_is_read_with_care():
     assert read_state(status="Alert").monitor == "cut ?"
     assert not read_state(fields={"options": {"silenced": {"*": None}}}, status="Alert").muted, "it may not have begun"

@@ -12,6 +12,7 @@ from sightline_datadog.evaluate.message_handles import handles
 from sightline_datadog.monitors import PAGE_PRIORITY
 from sightline_datadog.names import normalize_tag
 
+_PAGERS = frozenset({"pagerduty", "opsgenie", "oncall", "victorops"})
 _VALUE = r"[a-z0-9_.:/*-]+"
 _TERM = re.compile(rf"(?:-|NOT )?([\w.-]+):(?:{_VALUE}|\({_VALUE}(?: OR {_VALUE})*\))")
 """The terms of a downtime's scope whose meaning is certain."""
@@ -42,8 +43,16 @@ class GroupState:
 
 
 def is_paging(monitor: Mapping[str, Any]) -> bool:
-    """Whether a monitor is marked as one that wakes somebody: by the tag `severity:page`, or the highest priority."""
-    return "severity:page" in (monitor.get("tags") or ()) or monitor.get("priority") == PAGE_PRIORITY
+    """Whether a monitor is meant to wake somebody: by `severity:page`, the highest priority, or a pager's handle."""
+    tags = monitor.get("tags") or ()
+    if "severity:page" in tags or monitor.get("priority") == PAGE_PRIORITY:
+        return True
+    return "severity:ticket" not in tags and notifies_pager(monitor)
+
+
+def notifies_pager(monitor: Mapping[str, Any]) -> bool:
+    """Whether a monitor's message has the handle of a paging service."""
+    return any(handle.kind in _PAGERS for handle in handles(monitor.get("message") or ""))
 
 
 def list_states(monitor: Mapping[str, Any], group_tags: Sequence[str] = ()) -> Iterator[GroupState]:

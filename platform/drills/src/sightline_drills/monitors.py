@@ -9,7 +9,7 @@ from sightline_core.suggestions import KnownNames, suggestion
 from sightline_datadog.documents import Kind
 from sightline_datadog.evaluate.composite import list_part_ids
 from sightline_datadog.evaluate.message_handles import handles
-from sightline_datadog.monitor_groups import has_tags, is_paging
+from sightline_datadog.monitor_groups import has_tags, is_paging, notifies_pager
 from sightline_datadog.monitors import is_part
 from sightline_datadog.ownership import read_mark
 from sightline_drills.spec import Selector
@@ -29,7 +29,6 @@ MAX_UNJUDGED_PAGING = 25
 """With more paging monitors, pages are counted only for a drill that judges them."""
 PAGING = Selector()
 """Stands for all paging monitors. No file can have this selector, since it has no condition."""
-_PAGERS = frozenset({"pagerduty", "opsgenie", "oncall", "victorops"})
 
 
 def select_monitors(drill: Drill, monitors: Sequence[Monitor], tags: Sequence[str]) -> Selection:
@@ -100,7 +99,7 @@ def list_ids(selection: Selection) -> list[int]:
 
 
 def _pages(monitor: Monitor) -> bool:
-    return is_paging(monitor) or any(handle.kind in _PAGERS for handle in handles(monitor.get("message") or ""))
+    return is_paging(monitor) or notifies_pager(monitor)
 
 
 def _suggest_fix(

@@ -18,6 +18,7 @@ from sightline_core.health_server import parse_address, serve
 from sightline_core.http_client import without_credentials
 from sightline_core.outputs.log import json_text
 from sightline_core.project.choice import Choice
+from sightline_core.quantities import count_of
 from sightline_core.shutdown import catch_stop
 from sightline_datadog.intake import Answer, SendResult
 from sightline_datadog.monitor_groups import has_tags
@@ -129,7 +130,7 @@ def watch(
         everyone = {receiver.id for receiver in receivers}
         if dropped := sum(queued.delivered >= everyone for queued in state.outbox):
             console.warn(f"dropped {dropped} of the messages, which waited for a receiver that is no longer given")
-        watcher = connect(environ, source=source, select=selection, state=state, warn=console.warn)
+        watcher = connect(environ, source=source, select=selection, state=state, warn=console.warn, note=console.note)
         watcher.transport.searches = folder.load(SEARCHES, list[float])
         watcher.transport.save = partial(folder.save, SEARCHES)
         sender = Sender(receivers, partial(folder.save, STATE, state), console.warn)
@@ -139,7 +140,9 @@ def watch(
             console.note(f"the health check is at {url}/healthz")
         stop = stack.enter_context(catch_stop())
         names = ", ".join(receiver.name for receiver in receivers)
-        console.note(f"watching {selection.description} at {state.host}; messages go to {names}")
+        console.note(f"watching {selection.description} at {state.host} (source {source}); messages go to {names}")
+        if state.incidents:
+            console.note(f"resuming {count_of(len(state.incidents), 'open incident')}")
         while not stop.is_set():
             loop.step(stop.is_set)
             stop.wait(loop.interval_s)

@@ -11,6 +11,7 @@ from sightline_core.http_client import without_credentials
 from sightline_core.http_client.retry_policy import ONCE
 from sightline_datadog.monitor_groups import is_paging
 from sightline_datadog.transport import ClientTransport
+from sightline_investigation.metrics.analysis import abridge
 from sightline_investigation.sources.choice import choose_server
 from sightline_investigation.sources.datadog.api import TIMEOUT_S
 from sightline_investigation.sources.datadog.examples import find_app
@@ -29,6 +30,7 @@ class Watcher:
     transport: LimitedTransport
     monitors: MonitorReader
     tracker: Tracker
+    note: Callable[[str], None]
 
     def update(self, now_ms: int) -> int:
         """Poll once, and leave the messages in the state's outbox. Return the number of groups that are watched.
@@ -38,6 +40,8 @@ class Watcher:
         """
         groups = self.monitors.read_states()
         new = list(self.monitors.describe(self.tracker.find_new(groups), now_ms))
+        if new:
+            self.note(f"waiting for telemetry about {abridge([alert.name for alert in new])}")
         self.tracker.update(groups, new, now_ms)
         return len(groups)
 
@@ -57,6 +61,7 @@ def connect(
     select: Selection | Callable[[Mapping[str, Any]], bool] = is_paging,
     state: State | None = None,
     warn: Callable[[str], None] = lambda _text: None,
+    note: Callable[[str], None] = lambda _text: None,
 ) -> Watcher:
     """Return a watcher of the server that `sightline investigate` would ask.
 
@@ -75,6 +80,5 @@ def connect(
         site = environ.get("DD_SITE") or environ.get("DATADOG_SITE", "")
         causes = DatadogSource(transport, find_app(target.host, site))
     selection = select if isinstance(select, Selection) else Selection(matches=select)
-    return Watcher(
-        transport, MonitorReader(transport, selection, target.local), Tracker(state or State(), causes, warn)
-    )
+    monitors = MonitorReader(transport, selection, target.local)
+    return Watcher(transport, monitors, Tracker(state or State(), causes, warn), note)
