@@ -92,6 +92,12 @@ def test_a_failing_journey_is_about_all_requests_and_a_blind_one_about_none():
     assert (read("alert:failing"), read("alert:blind")) == (("qa", "", True), ("qa", "", False))
 
 
+def test_of_several_services_in_a_query_the_tagged_one_counts():
+    query = "sum(last_5m):sum:sent{service:orders}.as_count() - sum:shipped{service:worker}.as_count() > 9"
+    groups = [({"type": "query alert", "query": query, "tags": tags}, "*") for tags in (["service:worker"], [])]
+    assert [symptom.service for symptom in read_symptoms(Api(None), [], groups)] == ["worker", ""]
+
+
 def test_a_message_says_what_a_rate_limit_has_hidden(backend):
     said = Said(429, {"errors": ["too many"]}, {"X-RateLimit-Reset": "3000"})
     with Proxy(backend.addresses["api"], lambda _n, _m, path: said if "/v1/query" in path else None) as proxy:

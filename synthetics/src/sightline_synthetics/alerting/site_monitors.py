@@ -39,7 +39,7 @@ def build_site_monitors(checks: Sequence[Check], policy: Policy) -> Iterator[Doc
     """Yield the monitors of the site that `policy.combine_as` names, and those of its checks."""
     site = f"site.{policy.combine_as}"
     locations = sorted({location for check in checks for location in policy.list_locations(check)})
-    bodies = {}
+    bodies: dict[str, dict[str, Any]] = {}
     for location in locations:
         here = [check for check in checks if location in policy.list_locations(check)]
         bodies |= _watch_runner(here, policy, location)

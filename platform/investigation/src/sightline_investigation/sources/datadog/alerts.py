@@ -109,9 +109,11 @@ def read_symptoms(api: Api, monitors: Iterable[Body], groups: Iterable[tuple[Bod
     for body, group in groups:
         subject = _describe(objects.expand(body), group.split(","))
         tags = body.get("tags") or ()
+        # Good and total events may be counted by different services. The monitor's tag names the one that it is about.
+        services = [name for name in subject.services if f"service:{name}" in tags] or list(subject.services)
         yield Symptom(
             env=max(subject.envs, key=is_production, default=""),
-            service=subject.services[0] if len(subject.services) == 1 else "",
+            service=services[0] if len(services) == 1 else "",
             route=subject.route,
             kind=subject.symptom or "errors",
             has_requests=bool(subject.services) or (_JOURNEYS in tags and _BLIND not in tags),
