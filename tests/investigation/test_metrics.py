@@ -85,6 +85,14 @@ def test_retries_do_not_make_a_busy_callee_look_dead():
     assert analyse(metrics, Question(("api",), start=ONSET * STEP)).causes[0].service == "bank"
 
 
+def test_an_alert_on_a_silent_service_is_not_explained_by_the_slow_minutes_before():
+    metrics = build(SLOW_BANK, during=slice(ONSET, ONSET + 12))
+    for series in metrics.series:
+        series.hits[ONSET + 14 :] = series.errors[ONSET + 14 :] = series.time_ms[ONSET + 14 :] = 0
+    report = analyse(metrics, Question(("api",), events=(Event((ONSET + 18) * STEP, "alert", "no traffic"),)))
+    assert (report.causes[0].service, report.onset) == ("web", (ONSET + 14) * STEP)
+
+
 def test_an_incident_that_has_ended_is_found_by_its_alert():
     question = Question(("web",), events=(Event(55 * STEP, "alert", "slow"),))
     report = analyse(build(SLOW_BANK, during=slice(50, 80)), question)

@@ -67,6 +67,9 @@ def analyse(metrics: Metrics, question: Question) -> Report:
         gap = Gap("trace metrics", reason)
         return add_events(Report("unknown", question.env, window, None, missing=(gap,)), question.events)
     if question.start is None:
+        silence = _find_silence(metrics, question)
+        if silence and (report := _compare_from_onset(metrics, question, silence, end, ongoing=True)).causes:
+            return report
         watched = list_watched(metrics, question, _list_entries(metrics, question))
         for split in _find_rises(metrics, question, watched)[:1]:
             if (report := _compare_from_onset(metrics, question, split, end, ongoing=True)).symptoms:
@@ -124,6 +127,18 @@ def _find_recent(metrics: Metrics, question: Question) -> slice:
     first = (min([metrics.time_at(metrics.size), *alerts]) - _RECENT_MS[0] - metrics.start) // metrics.step
     last = (max(alerts) - metrics.start) // metrics.step + _MIN_POINTS if alerts else metrics.size
     return slice(max(first, 0), max(min(last, metrics.size), 0))
+
+
+def _find_silence(metrics: Metrics, question: Question) -> Split | None:
+    """Return the time since an alerting service last had a request. How slow it was before is not why it alerts."""
+    starts = []
+    for service in question.services if question.is_alerting else ():
+        filled = np.flatnonzero(metrics.requests[service].hits) if service in metrics.requests else ()
+        start = int(filled[-1]) + 1 if len(filled) else metrics.size
+        if _MIN_BASELINE_POINTS <= start <= metrics.size - _MIN_POINTS and start < _find_recent(metrics, question).stop:
+            volumes = Volumes(metrics, _split(metrics, start, metrics.size), [service], is_alerting=True)
+            starts += [start] if service in volumes.silent else []
+    return _split(metrics, min(starts), metrics.size) if starts else None
 
 
 def _find_rises(metrics: Metrics, question: Question, watched: Iterable[Watched]) -> list[Split]:
