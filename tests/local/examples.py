@@ -319,6 +319,10 @@ _AGGREGATE = {
 }
 
 
+SYMPTOM = {"env": "demo", "service": "web", "route": "/", "kind": "latency", "has_requests": True, "slow_ms": 300.0}
+ALERT = {"monitor": 1, "group": "*", "name": "slow", "since": 1_790_000_000_000, "symptom": SYMPTOM}
+
+
 def bodies() -> dict[tuple[str, str], list[Body]]:
     """Return the good bodies of every (application, path) that takes one."""
     return {
@@ -389,6 +393,7 @@ def bodies() -> dict[tuple[str, str], list[Body]]:
         ("api", "/api/v2/deployment_gates/{gate_id}/rules/{id}"): [Body(gate_rule())],
         **request_examples.bodies(Body, _attributes),
         ("api", "/api/local/v1/faults"): [Body({"faults": [{"kind": "429", "path": "/none", "times": 2}]})],
+        ("api", "/api/local/v1/incidents"): [Body({"env": "demo", "alerts": [ALERT]})],
         ("api", "/api/local/v1/note"): [Body({"content": "See **the runbook**."})],
         ("api", "/api/local/v1/security/incidents"): [Body(orjson.loads(orjson.dumps(delivery({}))))],
         ("api", "/api/local/v1/security/incidents/{id}/triage"): [Body(EXPECTED)],

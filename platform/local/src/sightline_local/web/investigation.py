@@ -31,6 +31,9 @@ if TYPE_CHECKING:
     from sightline_local.backend import Backend
 
 
+_MAX_MS = 2**32 * 1000
+
+
 def answer_request(
     request: Request, backend: Backend, investigator: Investigator, firing: Sequence[Alert], monitor: Symptom | None
 ) -> Report:
@@ -85,6 +88,10 @@ async def group_alerts(investigator: Investigator, request: Request) -> Response
     asked = await read_shape(request, AlertList)
     if not asked.alerts or len(set(asked.alerts)) < len(asked.alerts):
         raise ApiError(400, "Invalid payload: `alerts` needs at least one alert, and each only once")
+    for alert in asked.alerts:
+        percentile, slow_ms = alert.symptom.percentile or 0, alert.symptom.slow_ms or 0
+        if not (0 <= alert.since <= _MAX_MS and 0 <= percentile <= 1 and 0 <= slow_ms <= _MAX_MS):
+            raise ApiError(400, "Invalid payload: `since`, `percentile` or `slow_ms` of an alert is out of range")
     groups = await run_in_threadpool(investigator.explain, asked.alerts, asked.env)
     return respond({"groups": [asdict(group) for group in groups]})
 
