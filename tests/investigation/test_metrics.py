@@ -93,6 +93,13 @@ def test_an_alert_on_a_silent_service_is_not_explained_by_the_slow_minutes_befor
     assert (report.causes[0].service, report.onset) == ("web", (ONSET + 14) * STEP)
 
 
+def test_a_stopped_consumer_is_named_although_it_serves_a_few_requests():
+    metrics = build({"mailer consumer": {"rate": 0}})
+    metrics = replace(metrics, series=(*metrics.series, make("mailer", 0.05, 5)))
+    (cause,) = analyse(metrics, Question(("mailer",), start=ONSET * STEP)).causes
+    assert (cause.service, cause.changes[0].signal) == ("mailer", "no_answer")
+
+
 def test_an_incident_that_has_ended_is_found_by_its_alert():
     question = Question(("web",), events=(Event(55 * STEP, "alert", "slow"),))
     report = analyse(build(SLOW_BANK, during=slice(50, 80)), question)

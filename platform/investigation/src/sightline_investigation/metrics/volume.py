@@ -16,6 +16,7 @@ from sightline_investigation.model import Change, Signal
 _MIN_SILENCE_MS = 60_000  # a restart takes less
 _MIN_MISSED = 15  # chance leaves out so many requests less than once in a million times
 _USUAL_PAUSES = 3  # a silence is this many times as long as the longest in the baseline
+_MAX_SERVED = 0.05  # of a consumer's requests, such as those to its administration routes
 _STOPPED = 0.05  # of the usual requests: the time of day or lower sampling leaves more
 
 
@@ -67,7 +68,9 @@ class Volumes:
         shift = self.shifts[service]
         callers = metrics.list_callers(service)
         active = [caller for caller in callers if caller not in self.silent]
-        if not metrics.select(service, ["server"]) and any(self._still_sends(name, degraded) for name in active):
+        served = sum(series.hits.sum() for series in metrics.select(service, ["server"]))
+        is_consumer = served <= _MAX_SERVED * metrics.requests[service].hits.sum()
+        if is_consumer and any(self._still_sends(name, degraded) for name in active):
             yield _describe(service, "no_answer", "messages processed, while others still send", shift, matters=True)
             return
         noticed = not self.asked or bool(self.silent.intersection(self.asked))
