@@ -59,6 +59,10 @@ def ask_about_parts(*parts):
         ),
         pytest.param({"api": {"errors": 1, "ms": 1000}, "bank": {"ms": 3000}}, "api", "bank latency", id="timeouts"),
         pytest.param({"mailer consumer": {"rate": 0}}, "mailer", "mailer no_answer", id="stopped consumer"),
+        pytest.param(
+            {"mailer consumer": {"rate": 0}, "bank": {"errors": 0.3}, "api": {"errors": 0.3}},
+            "mailer", "mailer no_answer", id="stopped consumer beside another fault",
+        ),
         pytest.param({"blog consumer": {"rate": 0}}, "blog", "blog traffic", id="consumer in a server"),
         pytest.param(NO_MESSAGES, "mailer", "api calls", id="stopped producer"),
         pytest.param({"bank": {"rate": 8}}, "bank", "api calls", id="multiplied"),

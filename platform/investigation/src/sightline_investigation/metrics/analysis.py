@@ -239,8 +239,9 @@ def _compare(metrics: Metrics, question: Question, split: Split, end: int) -> Re
     min_strength = _SEARCHED_STRENGTH if question.start is None else 1
     division, parts = _divide(divider, question, entries, min_strength)
     volumes = Volumes(metrics, split, asked, question.is_alerting)
-    # The number of a service's requests is decided by its callers.
-    scope = _find_scope(metrics, [*asked, *metrics.find_upstream(name for name in asked if name in volumes.shifts)])
+    # The number of a service's requests is decided by its callers, unless their spans show that they still send.
+    led = [name for name in asked if name in volumes.shifts and not volumes.is_stopped_consumer(name, metrics.requests)]
+    scope = _find_scope(metrics, [*asked, *metrics.find_upstream(led)])
     degradations = found.find_degradations(divider, scope, entries, min_strength)
     changes = [part.change for part in degradations]
     changes += found.find_volume_changes(volumes, scope, entries, {change.service for change in changes})

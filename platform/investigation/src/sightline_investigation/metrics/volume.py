@@ -63,14 +63,21 @@ class Volumes:
                     change = _describe(service, "traffic", f"messages of {series.operation}", shift, matters=True)
                     yield replace(change, suffers_from=tuple(self.metrics.find_upstream([service])[1:]))
 
+    def is_stopped_consumer(self, service: str, degraded: Collection[str]) -> bool:
+        """Whether a service has stopped processing messages that others still send."""
+        if service not in self.silent:
+            return False
+        served = sum(series.hits.sum() for series in self.metrics.select(service, ["server"]))
+        senders = [caller for caller in self.metrics.list_callers(service) if caller not in self.silent]
+        is_consumer = served <= _MAX_SERVED * self.metrics.requests[service].hits.sum()
+        return is_consumer and any(self._still_sends(sender, degraded) for sender in senders)
+
     def _explain_silence(self, service: str, degraded: Collection[str]) -> Iterator[Change]:
         metrics = self.metrics
         shift = self.shifts[service]
         callers = metrics.list_callers(service)
         active = [caller for caller in callers if caller not in self.silent]
-        served = sum(series.hits.sum() for series in metrics.select(service, ["server"]))
-        is_consumer = served <= _MAX_SERVED * metrics.requests[service].hits.sum()
-        if is_consumer and any(self._still_sends(name, degraded) for name in active):
+        if self.is_stopped_consumer(service, degraded):
             yield _describe(service, "no_answer", "messages processed, while others still send", shift, matters=True)
             return
         noticed = not self.asked or bool(self.silent.intersection(self.asked))
