@@ -32,7 +32,8 @@ def test_from_the_alert_to_the_log_line_by_clicks(desk: Desk) -> None:
     page.locator("table.traces").wait_for()
     query = _query(desk)
     assert (query["service"], query["error"], query["traffic"]) == ("payments", "true", "customer")
-    assert int(query["to"]) - int(query["from"]) == 3_600_000
+    # The range of a composite begins an hour before its alert.
+    assert 3_600_000 <= int(query["to"]) - int(query["from"]) < 2 * 3_600_000
     assert page.locator("table.traces tbody tr").count() == page.get_by_text("▲ error 502").count() > 0
     page.locator("table.traces tbody a").first.click()
     page.get_by_role("treegrid").wait_for()
