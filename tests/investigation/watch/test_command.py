@@ -96,7 +96,8 @@ def test_what_cannot_work_is_refused_at_the_start(backend, tmp_path, monkeypatch
     assert (tmp_path / "damaged/incidents.json").read_text() == '{"version": 2}'
 
 
-@pytest.mark.extended
+@pytest.mark.long
+@pytest.mark.timeout(1500)
 def test_200_alerts_with_200_causes_survive_kill_9_and_a_failing_receiver(tmp_path):
     """The receiver fails for some requests, and kills the watcher while it answers others."""
     received, tries, processes = [], Counter(), []
