@@ -133,8 +133,9 @@ def _find_silence(metrics: Metrics, question: Question) -> Split | None:
     """Return the time since an alerting service last had a request. How slow it was before is not why it alerts."""
     starts = []
     for service in question.services if question.is_alerting else ():
-        filled = np.flatnonzero(metrics.requests[service].hits) if service in metrics.requests else ()
-        start = int(filled[-1]) + 1 if len(filled) else metrics.size
+        if service not in metrics.requests:
+            continue
+        start = int(np.flatnonzero(metrics.requests[service].hits).max(initial=-1)) + 1
         if _MIN_BASELINE_POINTS <= start <= metrics.size - _MIN_POINTS and start < _find_recent(metrics, question).stop:
             volumes = Volumes(metrics, _split(metrics, start, metrics.size), [service], is_alerting=True)
             starts += [start] if service in volumes.silent else []
