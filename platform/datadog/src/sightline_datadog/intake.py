@@ -22,7 +22,8 @@ if TYPE_CHECKING:
     from sightline_datadog.settings import Target
 
 TIMEOUT_S = 15.0
-_BAD_BODY = frozenset({400, 413, 422})
+BAD_BODY_STATUSES = frozenset({400, 413, 422})
+"""The same request would be refused again."""
 _UNPROCESSED = frozenset({501, 503, 507})
 
 
@@ -86,7 +87,7 @@ class Connection:
         status = response.status
         if response.ok:
             return Answer(SendResult.TAKEN, status=status)
-        if status in _BAD_BODY:
+        if status in BAD_BODY_STATUSES:
             return Answer(
                 SendResult.REFUSED, f"{why}: {flat(response.text.replace(self._target.api_key, '***'))}", status
             )

@@ -44,7 +44,7 @@ def add_rare_visits(context: RunContext) -> None:
 
     # The load test empties its ledger when it begins, and only appends to it afterwards.
     if not context.interrupt.wait_until(has_begun, timeout=FIRST_WITHIN_S):
-        raise SightlineError("the load test has made no visit", where=str(ledger(context)))
+        raise SightlineError("the load test did not start any visits", where=str(ledger(context)))
     with ledger(context).open("ab") as file:
         file.write(own.read_bytes())
     own.unlink()

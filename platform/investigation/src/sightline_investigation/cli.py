@@ -87,7 +87,7 @@ def main(
     It divides the additional failures or time among their causes, and says how sure it is and what to do first.
     Changes that explain nothing are listed apart. Without arguments, it explains what fires now. It only reads.
 
-    With --watch, it polls the paging monitors, and has one message for each incident and one for its recovery.
+    With --watch, it polls the paging monitors, and reports each incident with its cause, and then its recovery.
 
     TIME is ISO 8601 with a zone (2026-05-04T03:02:01Z), Unix seconds or milliseconds, or a time ago (15m).
 

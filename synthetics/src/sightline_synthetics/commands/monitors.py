@@ -60,7 +60,7 @@ _ENV = re.compile(r"[a-z0-9]([a-z0-9_./-]{0,98}[a-z0-9])?")
     multiple=True,
     metavar="HANDLE",
     callback=options.require_match(HANDLE, "use one handle, such as @slack-web"),
-    help="Send the SLOs' tickets to this handle; repeatable. Default: as pages, but to nobody with --combine-as.",
+    help="Handle for SLO tickets; repeatable. Default: the handles of pages, or none with --combine-as.",
 )
 @click.option(
     "--objective",

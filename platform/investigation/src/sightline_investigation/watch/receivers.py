@@ -23,13 +23,12 @@ from sightline_core.http_client import HttpClient, is_http_url
 from sightline_core.http_client.retry_policy import asked_wait
 from sightline_core.outputs.plain_text import to_chat_text
 from sightline_core.outputs.urls import remove_login
-from sightline_datadog.intake import Answer, Connection, SendResult
+from sightline_datadog.intake import BAD_BODY_STATUSES, Answer, Connection, SendResult
 from sightline_datadog.names import normalize_tag
 from sightline_datadog.settings import Target
 from sightline_investigation.watch.messages import format_body, join_body
 from sightline_investigation.watch.model import Message
 
-_BAD_BODY = frozenset({400, 413, 422})
 _MAX_EVENT_LENGTH = 4000  # Datadog's limit
 _MAX_CARD_LENGTH = 8000  # characters, which stay below the 28 KB of a message in Teams
 _EMPHASIS = re.compile(r"[\\*_`~]")
@@ -108,7 +107,7 @@ def _post_json(client: HttpClient, url: str, message: Message) -> Answer:
         return Answer(SendResult.AWAY, f"{error.message}: {error.why}")
     if response.ok:
         return Answer(SendResult.TAKEN)
-    outcome = SendResult.REFUSED if response.status in _BAD_BODY else SendResult.AWAY
+    outcome = SendResult.REFUSED if response.status in BAD_BODY_STATUSES else SendResult.AWAY
     wait_s = asked_wait(response.headers, time.time(), ("retry-after",))
     return Answer(outcome, f"status {response.status}", response.status, wait_s or 0)
 
