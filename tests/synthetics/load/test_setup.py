@@ -70,6 +70,18 @@ def test_workers_tell_the_phases_apart(desk: Desk) -> None:
 
 
 @pytest.mark.slow
+def test_on_stop_completes_when_the_process_stalls_at_the_end(desk: Desk) -> None:
+    """After the stall, the end of the run and the user's own stop are both due."""
+    stall = 'gevent.spawn_later(0.7, gevent.monkey.get_original("time", "sleep"), 0.5)'
+    with Target() as target:
+        file = desk.write(GUEST.replace('gevent.spawn_later(1, self.client.get, "/poll")', stall))
+        options = ("--users=1", "--rate=1", "--for=1s", "--max-p95=60000", "--max-missed-ratio=1")
+        run = desk.run("-f", file, "--target", target.url, *options, "--json")
+        run.wait(0)
+    assert list_counts(run.data["left_out"]) == {f"{SETUP} {path}": 1 for path in ("/login", "/profile", "/logout")}
+
+
+@pytest.mark.slow
 @pytest.mark.parametrize(("task", "option"), [('self.client.get("/search")', "--count-setup"), ("pass", "--rate=0")])
 def test_the_setup_counts_on_request_or_if_the_tasks_send_nothing(desk: Desk, task: str, option: str) -> None:
     with Target() as target:

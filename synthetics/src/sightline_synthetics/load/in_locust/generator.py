@@ -265,9 +265,9 @@ class Generator:
         for user in self._users.values():
             self._release(user)
         greenlets = list(self._runner.user_greenlets)
-        # A user that was told to stop may be in `on_stop`, which another exception would cut short.
-        running = [greenlet for greenlet in greenlets if not self._users.get(greenlet, UserState()).stopped]
-        gevent.killall(running, block=False)
+        # Not `killall`: between its call and its effect, a user may stop by itself.
+        for greenlet in greenlets:
+            gevent.get_hub().loop.run_callback(self._interrupt, greenlet)
         gevent.joinall(greenlets, timeout=ON_STOP_S)
         for greenlet in greenlets:
             if not greenlet.dead:
@@ -275,6 +275,11 @@ class Generator:
                 self._runner.user_greenlets.discard(greenlet)
                 self._users.setdefault(greenlet, UserState()).abandoned = True
         gevent.killall([greenlet for greenlet in greenlets if not greenlet.dead], block=False)
+
+    def _interrupt(self, greenlet: Any) -> None:
+        """Kill a user, unless it was told to stop: it may be in `on_stop`, which another exception would cut short."""
+        if not greenlet.dead and not self._users.get(greenlet, UserState()).stopped:
+            greenlet.throw(gevent.GreenletExit)
 
     def _report(self, *, last: bool = False) -> None:
         tally, self.tally = self.tally, Tally(self.tally.named)
