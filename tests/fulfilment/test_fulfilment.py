@@ -76,10 +76,14 @@ def test_a_dropped_message_ships_nothing_and_says_so(worker: Worker) -> None:
 
 
 @pytest.mark.slow
-def test_a_stopped_consumer_is_healthy_and_catches_up(worker: Worker) -> None:
+def test_a_stopped_consumer_is_healthy_and_catches_up(worker: Worker, monkeypatch: pytest.MonkeyPatch) -> None:
+    pauses: list[str] = []
+    monkeypatch.setattr("sightline_service.faults.record_fault", pauses.append)
     worker.service.fault("stopped_consumer")
-    wait_for(lambda: worker.redis.info("clients")["blocked_clients"] == 0)
+    wait_for(lambda: pauses)  # a read that began before the fault would still take the message
     worker.send("waiting")
+    pauses.clear()
+    wait_for(lambda: len(pauses) >= 2)
     assert worker.service.client.get("/readyz").status_code == 200
     assert not worker.shipped("waiting")
     assert not worker.done()
