@@ -9,6 +9,7 @@ from typing import Any
 
 from sightline_datadog.evaluate.downtimes import covers
 from sightline_datadog.evaluate.message_handles import handles
+from sightline_datadog.evaluate.monitor_options import notifies_no_data
 from sightline_datadog.monitors import PAGE_PRIORITY
 from sightline_datadog.names import normalize_tag
 
@@ -58,8 +59,7 @@ def notifies_pager(monitor: Mapping[str, Any]) -> bool:
 def list_states(monitor: Mapping[str, Any], group_tags: Sequence[str] = ()) -> Iterator[GroupState]:
     """Yield the states of the groups that have these tags. No Data is an alert if the monitor notifies of it."""
     options = monitor.get("options") or {}
-    missing = options.get("on_missing_data")
-    no_data_fires = missing == "show_and_notify_no_data" if missing else bool(options.get("notify_no_data"))
+    no_data_fires = notifies_no_data(options)
     downtimes = monitor.get("matching_downtimes") or ()
     scopes = [downtime.get("scope") or () for downtime in downtimes if downtime.get("active") is not False]
     scopes += [scope.split(",") for scope in options.get("silenced") or ()]

@@ -20,7 +20,7 @@ from sightline_core.option_types import DurationOption
 from sightline_core.project.choice import Choice, choose_tag
 from sightline_core.project.discovery import find_project, find_valid_project
 from sightline_datadog import settings
-from sightline_investigation.model import Question, Report
+from sightline_investigation.model import MAX_TIME_MS, Question, Report
 from sightline_investigation.output.markdown import format_markdown
 from sightline_investigation.output.text import format_text
 from sightline_investigation.sources.choice import choose_server
@@ -32,7 +32,6 @@ _STATE = Path(".run/watch")
 
 _AGO = Form("wdhms", r"[0-9]{1,9}(?:\.[0-9]{1,9})?", several=True)
 _UNIX = re.compile(r"[0-9]{9,13}(?:\.[0-9]{1,9})?")
-_MAX_TIME_MS = 2**32 * 1000
 
 
 @click.command("investigate")
@@ -220,6 +219,6 @@ def parse_time(text: str, now_ms: int) -> int:
         if moment.tzinfo is None:
             raise ValueError("the time zone is missing")
         at_ms = round(moment.timestamp() * 1000)
-    if not 0 < at_ms < _MAX_TIME_MS:
+    if not 0 < at_ms < MAX_TIME_MS:
         raise ValueError("not between 1970 and 2106")
     return at_ms

@@ -16,6 +16,9 @@ Measure = Literal["errors", "latency"]
 Kind = Literal["service", "database", "cache", "queue", "external", "node", "zone", "tenant"]
 Verdict = Literal["cause", "unchanged", "unknown"]
 
+MAX_TIME_MS = 2**32 * 1000
+"""The latest time that a question may name, in 2106."""
+
 
 @dataclass(frozen=True, slots=True)
 class Window:

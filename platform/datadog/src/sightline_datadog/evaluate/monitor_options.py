@@ -54,16 +54,22 @@ class MonitorOptions:
         return state in {State.ALERT, State.WARN} or (state is State.NO_DATA and self.notify_no_data)
 
 
+def notifies_no_data(options: Mapping[str, Any]) -> bool:
+    """Whether a monitor with these options notifies of No Data. `on_missing_data` overrides the older option."""
+    if mode := options.get("on_missing_data"):
+        return bool(mode == "show_and_notify_no_data")
+    return bool(options.get("notify_no_data"))
+
+
 def read_options(body: Mapping[str, Any]) -> MonitorOptions:
     """Read the options of a monitor. Missing or invalid ones have Datadog's defaults."""
     options = body.get("options") or {}
     query, _ = read_monitor_query(str(body.get("type")), str(body.get("query", "")))
     window_s = longest_window(query)
-    mode = options.get("on_missing_data")
+    notify = notifies_no_data(options)
     after = 0
-    notify = mode == "show_and_notify_no_data"
-    if mode is None and options.get("notify_no_data"):
-        notify, after = True, _no_data_after(query, window_s, options)
+    if notify and not options.get("on_missing_data"):
+        after = _no_data_after(query, window_s, options)
     every = _seconds(options, "renotify_interval", 60)
     statuses = options.get("renotify_statuses")
     times = options.get("renotify_occurrences")

@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Any
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.evaluate.intervals import Interval, clip, merge, total_length
 from sightline_datadog.evaluate.metric_slo import Count
+from sightline_datadog.evaluate.monitor_options import notifies_no_data
 from sightline_datadog.evaluate.states import State
 
 if TYPE_CHECKING:
@@ -69,9 +70,7 @@ def downtime(sli: MonitorSli, window: Interval, sources: Sources) -> tuple[dict[
 
 
 def _bad_states(body: Mapping[str, Any] | None) -> frozenset[State]:
-    options = (body or {}).get("options") or {}
-    wanted = options.get("on_missing_data")
-    notifies = wanted == "show_and_notify_no_data" if wanted else bool(options.get("notify_no_data"))
+    notifies = notifies_no_data((body or {}).get("options") or {})
     return frozenset({State.ALERT, State.NO_DATA}) if notifies else frozenset({State.ALERT})
 
 

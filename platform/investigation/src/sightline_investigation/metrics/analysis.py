@@ -8,6 +8,7 @@ from dataclasses import replace
 
 import numpy as np
 
+from sightline_core.quantities import join_names
 from sightline_investigation.metrics import changes as found
 from sightline_investigation.metrics import service_details
 from sightline_investigation.metrics.calls import count_refusals
@@ -93,7 +94,7 @@ def add_events(report: Report, events: Iterable[Event]) -> Report:
 
 def abridge(names: Sequence[str]) -> str:
     """Return the first names, and the number of the others."""
-    return ", ".join(names[:_MAX_NAMED]) + (f" and {len(names) - _MAX_NAMED} more" if names[_MAX_NAMED:] else "")
+    return join_names(names, _MAX_NAMED)
 
 
 def _split(metrics: Metrics, start: int, stop: int) -> Split:

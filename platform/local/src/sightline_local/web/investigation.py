@@ -14,7 +14,7 @@ from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.evaluate.slos import read_slo
 from sightline_datadog.evaluate.tag_filters import by_key
 from sightline_investigation.alert_groups import AlertList, Symptom, ask_about
-from sightline_investigation.model import Gap, Report
+from sightline_investigation.model import MAX_TIME_MS, Gap, Report
 from sightline_investigation.slo_lookup import find_slo
 from sightline_local.api.responses import ApiError, invalid_parameter, read_shape, respond
 from sightline_local.web import slo_figures
@@ -29,9 +29,6 @@ if TYPE_CHECKING:
 
     from sightline_datadog.query.tree import MetricQuery
     from sightline_local.backend import Backend
-
-
-_MAX_MS = 2**32 * 1000
 
 
 def answer_request(
@@ -90,7 +87,7 @@ async def group_alerts(investigator: Investigator, request: Request) -> Response
         raise ApiError(400, "Invalid payload: `alerts` needs at least one alert, and each only once")
     for alert in asked.alerts:
         percentile, slow_ms = alert.symptom.percentile or 0, alert.symptom.slow_ms or 0
-        if not (0 <= alert.since <= _MAX_MS and 0 <= percentile <= 1 and 0 <= slow_ms <= _MAX_MS):
+        if not (0 <= alert.since <= MAX_TIME_MS and 0 <= percentile <= 1 and 0 <= slow_ms <= MAX_TIME_MS):
             raise ApiError(400, "Invalid payload: `since`, `percentile` or `slow_ms` of an alert is out of range")
     groups = await run_in_threadpool(investigator.explain, asked.alerts, asked.env)
     return respond({"groups": [asdict(group) for group in groups]})

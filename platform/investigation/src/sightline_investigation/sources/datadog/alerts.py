@@ -10,6 +10,7 @@ from typing import Any, Literal
 
 from sightline_core.errors import SightlineError
 from sightline_datadog.evaluate.composite import monitors_of
+from sightline_datadog.evaluate.monitor_options import notifies_no_data
 from sightline_datadog.names import normalize_tag_value
 from sightline_datadog.query import alert_nodes, guessed_type, parse_metric_query, read_monitor_query, tree
 from sightline_datadog.query.problems import QuerySyntaxError
@@ -218,8 +219,7 @@ class _Objects:
 
 def _list_firing_groups(monitor: Body) -> Iterator[tuple[str, str, int]]:
     """Yield the name, status and Unix time of each group that notifies."""
-    options = monitor.get("options") or {}
-    notifies = options.get("notify_no_data") or options.get("on_missing_data") == "show_and_notify_no_data"
+    notifies = notifies_no_data(monitor.get("options") or {})
     for name, group in ((monitor.get("state") or {}).get("groups") or {}).items():
         status = group.get("status")
         if status in {"Alert", "Warn"} or (status == "No Data" and notifies):
