@@ -103,13 +103,18 @@ def test_corrections_apply_by_id_or_query(objects: Objects) -> None:
         ({"monitor_tags": ["team:shop"], "scope": ["host:b"]}, "b"),
         ({"monitor_tags": ["host:a"]}, ""),
         ({"end": NOW}, ""),
+        ({"scope": ["service:web"]}, "ab"),
+        ({"scope": ["-service:web"]}, ""),
+        ({"scope": ["status:500"]}, ""),
     ],
 )
 def test_downtimes_mute_the_groups_of_their_scope(fields: dict[str, Any], muted: str) -> None:
-    """The ID, the tags of the monitor and those of the group all count, and are not mixed up."""
+    """The ID, the tags of the monitor, its query and the group all count, and are not mixed up."""
     body = dict.fromkeys(("monitor_id", "start", "end", "canceled", "recurrence", "mute_first_recovery_notification"))
     body |= {"scope": ["*"], "monitor_tags": ["*"], "notify_end_types": [], **fields}
-    find_muting = ActiveDowntimes([body], NOW).match({"id": 1, "tags": ["team:shop"]})
+    query = "sum(last_5m):sum:hits{service:web,status:500} by {host} / sum:hits{service:web} by {host} > 1"
+    monitor = {"id": 1, "tags": ["team:shop"], "type": "query alert", "query": query}
+    find_muting = ActiveDowntimes([body], NOW).match(monitor)
     assert "".join(host for host in "ab" if find_muting(("env:prod", f"host:{host}"))) == muted
 
 

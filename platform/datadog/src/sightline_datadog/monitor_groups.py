@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from sightline_datadog.evaluate.downtimes import covers
+from sightline_datadog.evaluate.downtimes import covers, list_query_tags
 from sightline_datadog.evaluate.message_handles import handles
 from sightline_datadog.evaluate.monitor_options import notifies_no_data
 from sightline_datadog.monitors import PAGE_PRIORITY
@@ -15,7 +15,7 @@ from sightline_datadog.names import normalize_tag
 
 _PAGERS = frozenset({"pagerduty", "opsgenie", "oncall", "victorops"})
 _VALUE = r"[a-z0-9_.:/*-]+"
-_TERM = re.compile(rf"(?:-|NOT )?([\w.-]+):(?:{_VALUE}|\({_VALUE}(?: OR {_VALUE})*\))")
+_TERM = re.compile(rf"(?:-|NOT )?[\w.-]+:(?:{_VALUE}|\({_VALUE}(?: OR {_VALUE})*\))")
 """The terms of a downtime's scope whose meaning is certain."""
 
 
@@ -63,6 +63,7 @@ def list_states(monitor: Mapping[str, Any], group_tags: Sequence[str] = ()) -> I
     downtimes = monitor.get("matching_downtimes") or ()
     scopes = [downtime.get("scope") or () for downtime in downtimes if downtime.get("active") is not False]
     scopes += [scope.split(",") for scope in options.get("silenced") or ()]
+    query_tags = list_query_tags(monitor) if scopes else ()
     notify_by = options.get("notify_by")
     groups = (monitor.get("state") or {}).get("groups")
     # A Synthetics test may need several failed locations to alert.
@@ -71,6 +72,7 @@ def list_states(monitor: Mapping[str, Any], group_tags: Sequence[str] = ()) -> I
     for name, group in groups.items():
         status, tags = group.get("status") or "Unknown", name.split(",")
         if has_tags(tags, group_tags):
+            in_downtime = any(_may_cover(scope, (*tags, *query_tags)) for scope in scopes)
             yield GroupState(
                 monitor["id"],
                 monitor["name"],
@@ -78,7 +80,7 @@ def list_states(monitor: Mapping[str, Any], group_tags: Sequence[str] = ()) -> I
                 status,
                 firing=status == "Alert" or (status == "No Data" and no_data_fires),
                 fired_at=max(group.get("last_triggered_ts") or 0, (no_data_fires and group.get("last_nodata_ts")) or 0),
-                muted=monitor.get("draft_status") == "draft" or any(_may_cover(scope, tags) for scope in scopes),
+                muted=monitor.get("draft_status") == "draft" or in_downtime,
                 has_recipient=bool(handles(monitor.get("message") or "")),
                 notified_as=tuple(tag for tag in tags if not notify_by or tag.partition(":")[0] in notify_by),
                 resolved_at=group.get("last_resolved_ts") or 0,
@@ -90,8 +92,7 @@ def has_tags(tags: Iterable[str], wanted: Iterable[str]) -> bool:
     return set(map(normalize_tag, wanted)) <= set(map(normalize_tag, tags))
 
 
-def _may_cover(scope: Iterable[str], tags: Sequence[str]) -> bool:
-    """Whether a downtime of the monitor may mute a group: yes, unless a term on one of the group's keys excludes it."""
-    keys = {tag.partition(":")[0] for tag in tags}
-    terms = (_TERM.fullmatch(term) for part in scope for term in part.split(" AND "))
-    return all(covers(term[0], tuple(tags)) for term in terms if term and term[1] in keys)
+def _may_cover(scope: Iterable[str], tags: tuple[str, ...]) -> bool:
+    """Whether a downtime of the monitor may mute a group: yes, unless a term whose meaning is certain excludes it."""
+    terms = (term for part in scope for term in part.split(" AND "))
+    return all(covers(term, tags) for term in terms if _TERM.fullmatch(term))

@@ -6,7 +6,7 @@ https://docs.datadoghq.com/monitors/downtimes/#downtime-scope-syntax
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from fnmatch import fnmatchcase
 from typing import Any
@@ -14,6 +14,7 @@ from typing import Any
 from sightline_datadog.evaluate.group_state import FOREVER, Muting
 from sightline_datadog.evaluate.interface import Group
 from sightline_datadog.evaluate.states import State
+from sightline_datadog.query import read_monitor_query, tree
 
 _AND = re.compile(r"\s+AND\s+|\s*,\s*")
 _ONE_OF = re.compile(r"([^\s():]+):\((.*)\)")
@@ -47,6 +48,25 @@ def _holds(part: str, group: Group) -> bool:
     # Only `*` is a wildcard here; fnmatch has others.
     patterns = [re.sub(r"([\[?])", r"[\1]", text) for text in wanted]
     return any(fnmatchcase(tag, pattern) for tag in group for pattern in patterns)
+
+
+def list_query_tags(monitor: Mapping[str, Any]) -> Group:
+    """Return the tags that all series of a metric monitor have by its query. A scope takes them for tags of each group.
+
+    https://docs.datadoghq.com/monitors/guide/scoping_downtimes/
+    """
+    query, _ = read_monitor_query(str(monitor.get("type")), str(monitor.get("query", "")))
+    if not isinstance(query, tree.MetricAlert):
+        return ()
+    required = [set(_list_required(metric.where)) for metric in tree.queries(query.expression)]
+    return tuple(sorted(set.intersection(*required))) if required else ()
+
+
+def _list_required(where: tree.Filter) -> Iterator[str]:
+    if isinstance(where, tree.All):
+        yield from (tag for part in where.parts for tag in _list_required(part))
+    elif isinstance(where, tree.Term) and not where.negated and "*" not in where.text:
+        yield where.text.lower()
 
 
 def silenced(options: Mapping[str, Any], now: float) -> tuple[Downtime, ...]:

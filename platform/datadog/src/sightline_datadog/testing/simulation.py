@@ -10,7 +10,7 @@ from sightline_core.suggestions import KnownNames
 from sightline_datadog.evaluate.cadence import evaluation_times
 from sightline_datadog.evaluate.composite import list_part_ids
 from sightline_datadog.evaluate.corrections import matches_slo
-from sightline_datadog.evaluate.downtimes import Downtime, muting, silenced
+from sightline_datadog.evaluate.downtimes import Downtime, list_query_tags, muting, silenced
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.evaluate.group_state import Muting
 from sightline_datadog.evaluate.interface import Group, History, Sources
@@ -229,7 +229,8 @@ class _Simulation:
         mutes = self.downtimes(body, key)
         muted: Muted | None = None
         if mutes:
-            muted = lambda group: muting(mutes, group, self.now)  # noqa: E731 - shorter than a function
+            tags = list_query_tags(body)
+            muted = lambda group: muting(mutes, (*group, *tags), self.now)  # noqa: E731 - shorter than a function
         if not mutes and not self.parts(body):
             yield from replay_monitor(body, self.sources, start, end)
             return

@@ -6,7 +6,7 @@ import re
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
-from sightline_datadog.evaluate.downtimes import Downtime, end_states, muting, silenced
+from sightline_datadog.evaluate.downtimes import Downtime, end_states, list_query_tags, muting, silenced
 from sightline_datadog.evaluate.group_state import FOREVER, Muting
 from sightline_datadog.evaluate.interface import Group
 from sightline_local.api.downtime_match import applies_to, list_required_keys
@@ -22,16 +22,20 @@ class ActiveDowntimes:
     def __init__(self, scheduled: Sequence[Mapping[str, Any]], now: int) -> None:
         self._now = now
         active = [(body, _downtime(body, period)) for body in scheduled if (period := find_active_period(body, now))]
+        self._has_active = bool(active)
         self._index = SelectorIndex(active, lambda pair: [*list_required_keys(pair[0]), *_list_scope_tags(pair[1])])
 
     def match(self, monitor: Mapping[str, Any]) -> Callable[[Group], Muting | None]:
         """Return a function that finds what mutes a group of a monitor, including the monitor's `silenced` option."""
-        own = SelectorIndex(silenced(monitor.get("options") or {}, self._now), _list_scope_tags)
+        own_downtimes = silenced(monitor.get("options") or {}, self._now)
+        own = SelectorIndex(own_downtimes, _list_scope_tags)
+        query_tags = list_query_tags(monitor) if own_downtimes or self._has_active else ()
 
         def find_muting(group: Group) -> Muting | None:
-            candidates = self._index.find_candidates([monitor["id"], *monitor.get("tags", ()), *group])
+            tags = (*group, *query_tags)
+            candidates = self._index.find_candidates([monitor["id"], *monitor.get("tags", ()), *tags])
             scheduled = [downtime for body, downtime in candidates if applies_to(body, monitor)]
-            return muting(own.find_candidates(group) + scheduled, group, self._now)
+            return muting(own.find_candidates(tags) + scheduled, tags, self._now)
 
         return find_muting
 
