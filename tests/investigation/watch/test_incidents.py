@@ -9,7 +9,9 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from sightline_core.errors import SightlineError
+from sightline_core.http_client.responses import NoAnswerError
 from sightline_datadog.monitor_groups import GroupState
+from sightline_datadog.query import guessed_type
 from sightline_datadog.transport_protocol import Answer
 from sightline_investigation.alert_groups import Alert, Group, Symptom
 from sightline_investigation.model import Cause, Event, Gap, Report, Window
@@ -18,6 +20,7 @@ from sightline_investigation.watch.model import State
 from sightline_investigation.watch.monitors import MonitorReader, Selection
 from sightline_investigation.watch.request_limits import LimitedTransport
 from sightline_investigation.watch.sources import DatadogSource
+from sightline_investigation.watch.watcher import Watcher
 
 START_S = 1_800_000_000
 SEARCH = "/api/v2/spans/events/search"
@@ -279,6 +282,47 @@ def test_a_cause_that_explains_several_incidents_is_named_once(world):
     assert world.hear(900) == [("changed", "bank")]
 
 
+def test_no_recovery_while_an_incident_that_turned_out_to_have_the_same_cause_goes_on(world):
+    world.set("Alert", "web", "cart")
+    world.run(300)
+    world.causes = dict.fromkeys(("web", "cart"), likely("bank"))
+    (changed,) = world.run(900)
+    (other,) = {"web", "cart"} - {changed.alerts[0].name}
+    world.set("OK", changed.alerts[0].name)
+    (closed,) = world.run(60)
+    assert (closed.kind, f"{other} is still alerting with the same cause" in closed.text) == ("closed", True)
+    world.set("OK", other)
+    assert world.run(60)[-1].kind == "recovered"
+
+
+def test_no_recovery_while_a_later_incident_with_the_same_cause_goes_on(outage):
+    outage.run(3900)
+    outage.causes["cart"] = likely("bank")
+    outage.set("Alert", "cart")
+    assert outage.hear(300) == [("opened", "bank")]
+    outage.set("OK", "web", "bank")
+    assert outage.hear(3600) == [("closed", "bank")]
+    outage.set("OK", "cart")
+    assert outage.hear(60) == [("recovered", "bank")]
+
+
+def test_an_alert_that_one_list_lacks_is_not_new(outage):
+    groups, outage.groups = outage.groups, {}
+    outage.run(30)
+    outage.groups = groups
+    outage.causes = dict.fromkeys(("web", "bank"), likely("ledger"))
+    assert outage.hear(30) == []
+    assert outage.hear(600) == [("changed", "ledger")]
+
+
+def test_an_alert_that_is_watched_again_has_a_new_incident(outage):
+    groups, outage.groups = outage.groups, {}
+    (closed,) = outage.run(60)
+    outage.groups = groups
+    (opened,) = outage.run(300)
+    assert opened.incident != closed.incident
+
+
 def test_a_flood_without_causes_has_few_messages_which_name_every_monitor(world):
     world.set("Alert", *(f"s{number}" for number in range(200)))
     messages = world.run(600)
@@ -361,18 +405,73 @@ def read_state(group="*", fields=None, **state):
     ("downtime", "muted"),
     [
         *(({"scope": [scope]}, True) for scope in ("*", "host:c*", "env:prod", "host:(a OR c)", "host:a OR team:b")),
+        *(({"scope": [scope]}, False) for scope in ("env:staging", "-env:prod", "zone:a", "service:web")),
         *(({"scope": [scope]}, False) for scope in ("host:(a OR b)", "host:web-*", "-host:c", "env:prod AND host:a")),
         ({"scope": ["*"], "active": False}, False),
     ],
 )
 def test_a_downtime_mutes_only_its_groups(downtime, muted):
-    assert read_state("host:c", {"matching_downtimes": [downtime]}, status="Alert").muted is muted
+    query = "avg(last_5m):avg:load{env:prod AND (service:web OR service:cart)} by {host} > 1"
+    fields = {"type": "query alert", "query": query, "matching_downtimes": [downtime]}
+    assert read_state("host:c", fields, status="Alert").muted is muted
 
 
 @pytest.mark.parametrize(("tags", "is_watched"), [([], True), (["severity:ticket"], False)])
 def test_a_monitor_that_notifies_a_pager_is_watched_unless_it_is_a_ticket(tags, is_watched):
     fields = {"priority": None, "message": "@pagerduty-web", "tags": tags}
     assert (read_state(fields=fields, status="Alert") is not None) is is_watched
+
+
+class Organisation:
+    """Lists firing monitors. Its list of SLOs hangs, or has an error status, until `slo_status` is 200."""
+
+    def __init__(self, *queries, slo_status=200, env=""):
+        state = {"groups": {"*": {"status": "Alert", "last_triggered_ts": START_S}}}
+        self.monitors = [
+            {"id": number, "name": "web", "type": guessed_type(query), "query": query, "state": state, "priority": 1}
+            for number, query in enumerate(queries)
+        ]
+        self.slo_status, self.world = slo_status, World()
+        self.world.causes["web"] = likely("bank")
+        reader = MonitorReader(self, Selection(env=env))
+        self.watcher = Watcher(self, reader, Tracker(State(), self.world, pytest.fail), lambda _: None)
+
+    def request(self, _method, path, **_):
+        if path == "/api/v1/monitor":
+            return Answer(200, self.monitors, {})
+        if self.slo_status is None:
+            raise NoAnswerError("no response", maybe_done=True)
+        slo = {"id": "abc", "query": {"numerator": "sum:good{service:web,env:prod}.as_count()"}}
+        return Answer(self.slo_status, {"data": [slo]} if self.slo_status == 200 else {"errors": ["busy"]}, {})
+
+    def run(self, seconds):
+        times = range(self.world.now_s + 30, self.world.now_s + seconds + 1, 30)
+        return [message for self.world.now_s in times for message in self.watcher.poll(self.world.now_s * 1000)]
+
+
+BURN_RATE = 'burn_rate("abc").over("30d").long_window("1h").short_window("5m") > 14.4'
+
+
+@pytest.mark.parametrize("status", [None, 503, 429, 401])
+def test_an_slo_that_cannot_be_read_is_read_again(status):
+    organisation = Organisation(BURN_RATE, slo_status=status)
+    assert organisation.run(120) == []
+    organisation.slo_status = 200
+    (opened,) = organisation.run(600)
+    assert opened.cause.service == "bank"
+
+
+def test_an_slo_that_stays_unread_holds_up_no_message():
+    organisation = Organisation(BURN_RATE, "sum(last_5m):sum:errors{service:web}.as_count() > 5", slo_status=None)
+    explained, unread = organisation.run(300)
+    assert (explained.cause.service, unread.cause) == ("bank", None)
+    assert "what the monitor is about could not be read: no response" in unread.text
+
+
+@pytest.mark.parametrize("scope", ["service:web AND env IN (qa,prod)", "service:web"])
+def test_a_monitor_of_several_environments_is_about_the_chosen_one(scope):
+    (opened,) = Organisation(f"sum(last_5m):sum:errors{{{scope}}}.as_count() > 5", env="qa").run(300)
+    assert opened.alerts[0].symptom.env == "qa"
 
 
 def test_what_datadog_lists_is_read_with_care():

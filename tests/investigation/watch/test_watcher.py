@@ -20,7 +20,7 @@ from sightline_investigation.watch.command import Loop, select_monitors
 from sightline_investigation.watch.model import QueuedMessage
 from sightline_investigation.watch.outbox import MAX_MESSAGES, Sender
 from sightline_investigation.watch.receivers import open_events, open_url
-from sightline_investigation.watch.state_folder import StateFolder
+from sightline_investigation.watch.state_folder import SEARCHES, StateFolder
 from sightline_investigation.watch.watcher import connect
 from tests.local.kit import Clock
 from tests.slo.backend import Proxy, Said
@@ -152,12 +152,14 @@ def test_an_event_mentions_nobody(backend, message):
     assert message.links[-1].link in event["text"]
 
 
-@pytest.mark.parametrize("url", ["hooks.slack.com/secret", "http://", "slack://secret", "https://a b/secret"])
+@pytest.mark.parametrize(
+    "url", ["hooks.slack.com/xyzzy", "http://", "slack://xyzzy", "https://a b/xyzzy", "https://a%zz/xyzzy"]
+)
 def test_an_invalid_url_is_refused_and_not_shown(url, caplog):
     with pytest.raises(SightlineError) as raised:
         open_url(url, "URL 1 of --notify")
     assert raised.value.where == "URL 1 of --notify"
-    assert url not in f"{vars(raised.value)} {caplog.text}".replace("https://", "")
+    assert "xyzzy" not in f"{vars(raised.value)} {caplog.text}"
 
 
 def test_a_failing_receiver_gets_every_message_later_and_holds_up_no_other(message):
@@ -181,6 +183,35 @@ def test_a_failing_receiver_gets_every_message_later_and_holds_up_no_other(messa
     sender.deliver(outbox, 200, lambda: False)
     assert (len(outbox), warnings[-1].startswith("dropped the oldest 2")) == (MAX_MESSAGES, True)
     assert "secret" not in str(warnings)
+
+
+@pytest.mark.parametrize(("refused", "arrived"), [("first", ["second", "third"]), ("", ["first", "second", "third"])])
+def test_a_message_that_a_chat_keeps_refusing_is_given_up_but_none_in_an_outage(message, monkeypatch, refused, arrived):
+    taken, warnings, now = [], [], [0]
+
+    def answer(request):
+        title = request.json["attachments"][0]["title"]
+        if title == refused or now[0] < 3600:
+            return Response("", 400)
+        taken.append(title)
+        return Response("ok")
+
+    outbox = [QueuedMessage(replace(message, title=title, id=title)) for title in ("first", "second", "third")]
+    with MockServer(answer) as server:
+        monkeypatch.setattr(NotifySlack, "webhook_url", server.url)
+        monkeypatch.setattr(NotifySlack, "request_rate_per_sec", 0)
+        sender = Sender([open_url(SLACK, "it")], lambda: None, warnings.append)
+        for now[0] in range(0, 3900, 300):
+            sender.deliver(outbox, now[0], lambda: False)
+    assert (taken, outbox, sender.failing) == (arrived, [], set())
+    assert ("message first is not sent there again" in warnings[-1]) is bool(refused)
+
+
+def test_the_health_check_passes_again_when_the_disk_has_room(backend, tmp_path):
+    folder = StateFolder(tmp_path, lambda _: None, unsaved={SEARCHES})
+    loop = Loop(connect({"DD_HOST": backend.addresses["api"]}), Sender([], lambda: None, pytest.fail), folder, 30)
+    loop.step(lambda: False)
+    assert loop.answer_check("/healthz", "") == 200
 
 
 def test_an_outage_of_the_api_ends_no_incident_and_fails_the_health_check(backend, tmp_path):

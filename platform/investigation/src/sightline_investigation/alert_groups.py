@@ -15,7 +15,10 @@ _ONSET_ERROR_MS = 60_000
 
 @dataclass(frozen=True, slots=True)
 class Symptom:
-    """The requests that an alert is about. Journeys fail in whichever service they use, so they have no service."""
+    """The requests that an alert is about. Journeys fail in whichever service they use, so they have no service.
+
+    `unread` says why the monitor's SLO or parts could not be read. The other fields may then be incomplete.
+    """
 
     env: str
     service: str
@@ -24,6 +27,7 @@ class Symptom:
     has_requests: bool
     percentile: float | None = None
     slow_ms: float | None = None
+    unread: str = ""
 
 
 @dataclass(frozen=True, slots=True)

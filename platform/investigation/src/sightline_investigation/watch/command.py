@@ -83,6 +83,8 @@ class Loop:
             if watched:
                 self._polled_at = now
         self.folder.save(STATE, state)
+        if SEARCHES in self.folder.unsaved:
+            self.folder.save(SEARCHES, self.watcher.transport.searches)
         self.sender.deliver(state.outbox, self.clock(), is_stopped)
 
     def answer_check(self, path: str, _authorization: str) -> HTTPStatus:

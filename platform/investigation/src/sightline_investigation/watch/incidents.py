@@ -8,6 +8,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 
 from sightline_core.errors import SightlineError
+from sightline_core.lookup_indexes import group_by
 from sightline_datadog.monitor_groups import GroupState
 from sightline_investigation.alert_groups import Alert, Group, Symptom
 from sightline_investigation.model import Cause, Event, Gap, Report, Window
@@ -45,7 +46,9 @@ class Tracker:
         """Return the unmuted groups that fire and are not tracked, or that have fired and ended since the last poll."""
         known = {tracked.key for tracked in self.state.pending}
         for tracked in self._list_tracked():
-            if tracked.ended_at is None and not _has_resolved(tracked, groups.get(tracked.key)):
+            listed = groups.get(tracked.key)
+            is_back = tracked.status == GONE and listed is not None and listed.fired_at == tracked.fired_at
+            if (tracked.ended_at is None or is_back) and not _has_resolved(tracked, listed):
                 known.add(tracked.key)
         last_poll = self.state.polled_at
         new = []
@@ -54,6 +57,16 @@ class Tracker:
             if (group.firing or missed) and not group.muted and key not in known:
                 new.append(group)
         return new
+
+    def find_unread(self, groups: Mapping[Key, GroupState]) -> list[GroupState]:
+        """Return the groups of the alerts whose SLO or parts could not be read."""
+        return [groups[tracked.key] for tracked in self._list_unread() if tracked.key in groups]
+
+    def correct(self, alerts: Iterable[Alert]) -> None:
+        """Take the symptoms of the alerts of `find_unread`."""
+        symptoms = {(alert.monitor, alert.group): alert.symptom for alert in alerts}
+        for tracked in self._list_unread():
+            tracked.alert = replace(tracked.alert, symptom=symptoms.get(tracked.key, tracked.alert.symptom))
 
     def update(self, groups: Mapping[Key, GroupState], new: Iterable[Alert], now: int) -> None:
         """Take the states of a poll, with the alerts of `find_new`. A failing source only leaves causes unknown."""
@@ -83,6 +96,10 @@ class Tracker:
 
     def _list_tracked(self) -> list[TrackedAlert]:
         return [tracked for incident in self.state.incidents for tracked in incident.alerts]
+
+    def _list_unread(self) -> list[TrackedAlert]:
+        firing = [tracked for tracked in self._list_tracked() if tracked.ended_at is None]
+        return [tracked for tracked in (*firing, *self.state.pending) if tracked.alert.symptom.unread]
 
     def _choose_batch(self, now: int) -> list[TrackedAlert]:
         """Return pending alerts that the data covers, and that one analysis can explain together."""
@@ -115,9 +132,13 @@ class Tracker:
             self.warn(f"cannot investigate: {reason}")
             groups = [Group(tuple(range(len(asked))), _build_gap(env, Gap("telemetry", reason), now))]
         explained = [([traced[position] for position in group.positions], group.report) for group in groups]
-        if others:
-            gap = Gap("requests", "none were compared, because the monitor is not about a service")
-            explained.append((others, _build_gap(env, gap, now)))
+        for unread, own in group_by(others, lambda tracked: tracked.alert.symptom.unread).items():
+            reason = (
+                f"what the monitor is about could not be read: {unread}"
+                if unread
+                else "the monitor is not about a service"
+            )
+            explained.append((own, _build_gap(env, Gap("requests", f"none were compared, because {reason}"), now)))
         return explained
 
     def _assign(self, batch: Sequence[TrackedAlert], now: int) -> None:
@@ -135,7 +156,8 @@ class Tracker:
             for tracked in alerts:
                 tracked.suspect = suspect
             if not suspect:
-                if waited or not alerts[0].alert.symptom.has_requests:
+                symptom = alerts[0].alert.symptom
+                if waited or not (symptom.has_requests or symptom.unread):
                     self._assign_unexplained(alerts, report, now)
             elif incident := self._find_by_cause(alerts, report):
                 self._join(incident, alerts)
@@ -185,7 +207,7 @@ class Tracker:
 
     def _open(self, alerts: Sequence[TrackedAlert], report: Report, now: int) -> None:
         first = min((tracked.alert for tracked in alerts), key=lambda alert: alert.since)
-        name = hashlib.sha256(ascii((first.monitor, first.group, first.since)).encode()).hexdigest()[:8]
+        name = hashlib.sha256(ascii((first.monitor, first.group, first.since, now)).encode()).hexdigest()[:8]
         incident = Incident(name, first.symptom.env or report.env, [], report, now, now)
         self._join(incident, alerts)
         self.state.incidents.append(incident)
@@ -197,6 +219,7 @@ class Tracker:
         report = self.source.complete(replace(report, causes=causes, impact=impact))
         incident.report = replace(report, timeline=())
         incident.suspect = ""
+        incident.shared_cause = ""
         incident.timeline += [event for event in report.timeline if event.kind != "alert"]
         if cause := incident.cause:
             incident.timeline.append(Event(now, "cause", f"{HEADLINES[cause.confidence]}: {cause.title}"))
@@ -225,6 +248,7 @@ class Tracker:
         service = reports[0].causes[0].service
         for other in self._list_recent(replace(alerts[0].alert, since=now)):
             if other.cause and other.cause.service == service:
+                incident.shared_cause = service
                 return  # that one's message has said it
         if service == previous:
             self._announce(incident, reports[0], now)
@@ -238,7 +262,14 @@ class Tracker:
             incident.timeline += self.source.list_deployments(incident.report.env, services, window)
         self.state.incidents.remove(incident)
         firing = {tracked.key for tracked in incident.alerts if _is_firing(groups.get(tracked.key))}
-        self._send(incident, describe_end(incident, now, self._link(incident), firing))
+        related = [
+            tracked.alert
+            for other in self.state.incidents
+            if other.env == incident.env and _list_causes(other) & _list_causes(incident)
+            for tracked in other.alerts
+            if tracked.ended_at is None and tracked.key not in firing
+        ]
+        self._send(incident, describe_end(incident, now, self._link(incident), firing, related))
 
     def _link(self, incident: Incident) -> str:
         return self.source.link_monitor(incident.alerts[0].alert.monitor)
@@ -313,6 +344,10 @@ def _replaces(reports: Sequence[Report], known: Cause | None) -> bool:
 def _list_reached(report: Report) -> set[str]:
     """Return the first cause, and the services that suffer from it."""
     return {name for cause in report.causes[:1] for name in (cause.service, *cause.path, *report.affected)}
+
+
+def _list_causes(incident: Incident) -> set[str]:
+    return {incident.cause.service if incident.cause else "", incident.shared_cause} - {""}
 
 
 def _list_services(incident: Incident) -> set[str]:

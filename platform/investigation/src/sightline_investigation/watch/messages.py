@@ -7,6 +7,7 @@ from dataclasses import replace
 
 from sightline_core.outputs.markdown import flat
 from sightline_core.outputs.times import format_elapsed
+from sightline_investigation.alert_groups import Alert
 from sightline_investigation.metrics.analysis import abridge
 from sightline_investigation.model import Event, Report
 from sightline_investigation.output import phrases
@@ -44,8 +45,13 @@ def describe_incident(incident: Incident, now: int, monitor_link: str) -> Messag
     return _build(incident, "opened", now, title, lines, links)
 
 
-def describe_end(incident: Incident, now: int, monitor_link: str, firing: Collection[Key]) -> Message:
-    """Return the last message, with the timeline. It says "recovered" only if all are OK, and none is `firing`."""
+def describe_end(
+    incident: Incident, now: int, monitor_link: str, firing: Collection[Key], related: Sequence[Alert]
+) -> Message:
+    """Return the last message, with the timeline.
+
+    It says "recovered" only if all alerts are OK, none is `firing`, and no `related` alert with that cause fires.
+    """
     events = [*incident.timeline]
     for tracked in incident.alerts:
         alert = tracked.alert
@@ -61,6 +67,7 @@ def describe_end(incident: Incident, now: int, monitor_link: str, firing: Collec
         for tracked in incident.alerts
     }
     unsure = [f"{flat(name)} is {status}" for name, status in statuses.values() if status != OK]
+    unsure += [f"{flat(alert.name)} is still alerting with the same cause" for alert in related]
     if unsure:
         lines.append(f"A recovery is not confirmed: {abridge(unsure)}.")
     if len(incident.alerts) > _MAX_NAMED_ALERTS:

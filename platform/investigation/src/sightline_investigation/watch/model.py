@@ -30,7 +30,8 @@ class Message:
 
     Attributes:
         id: the same if a message is sent again.
-        kind: `closed` ends an incident whose alerts have stopped, but are not all known to be OK.
+        kind: `closed` ends an incident whose alerts have stopped, but are not all known to be OK, or whose cause
+            still makes another alert fire.
         timeline: only in the last message.
     """
 
@@ -80,6 +81,7 @@ class Incident:
         report: that of the last message, with at most one cause.
         suspect: another cause that the last investigation named.
         messages: how many it has had.
+        shared_cause: the cause that its last investigation named, if another incident has announced that one.
     """
 
     id: str
@@ -91,6 +93,7 @@ class Incident:
     suspect: str = ""
     messages: int = 0
     timeline: list[Event] = field(default_factory=list)
+    shared_cause: str = ""
 
     @property
     def cause(self) -> Cause | None:

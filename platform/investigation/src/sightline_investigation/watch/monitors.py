@@ -84,9 +84,11 @@ class MonitorReader:
         """Yield the alerts of groups, without those of other environments and of parts that notify nobody."""
         states = [state for state in states if state.has_recipient or not self._is_part(state.monitor_id, now)]
         groups = [(self._monitors[state.monitor_id], state.group) for state in states]
-        symptoms = read_symptoms(Api(self.transport), self._monitors.values(), groups)
+        symptoms = read_symptoms(
+            Api(self.transport, answered=True), self._monitors.values(), groups, self.selection.env
+        )
         for state, symptom in zip(states, symptoms, strict=True):
-            if not self.selection.env or symptom.env in {self.selection.env, ""}:
+            if not self.selection.env or symptom.env == self.selection.env:
                 yield Alert(state.monitor_id, state.group, state.title, min(state.fired_at * 1000 or now, now), symptom)
 
     def _is_part(self, monitor_id: int, now: int) -> bool:

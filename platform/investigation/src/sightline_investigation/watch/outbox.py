@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
+from itertools import zip_longest
 
-from sightline_datadog.intake import SendResult
+from sightline_datadog.intake import Answer, SendResult
 from sightline_investigation.watch.model import QueuedMessage
 from sightline_investigation.watch.receivers import Receiver
 
@@ -34,8 +35,11 @@ class Sender:
         """Send what can be sent, and remove the messages that all receivers have."""
         everyone = {receiver.id for receiver in self.receivers}
         for receiver in self.receivers:
-            for queued in [queued for queued in outbox if receiver.id not in queued.delivered]:
-                if is_stopped() or not self._send(receiver, queued, now_s):
+            lacking = [queued for queued in outbox if receiver.id not in queued.delivered]
+            for queued, following in zip_longest(lacking, lacking[1:]):
+                if receiver.id in queued.delivered:
+                    continue
+                if is_stopped() or not self._send(receiver, queued, following, now_s):
                     break
                 queued.delivered.add(receiver.id)
                 outbox[:] = [waiting for waiting in outbox if not waiting.delivered >= everyone]
@@ -45,12 +49,14 @@ class Sender:
             self.warn(f"dropped the oldest {len(waiting) - MAX_MESSAGES} of the messages that are not delivered")
         outbox[:] = waiting[-MAX_MESSAGES:]
 
-    def _send(self, receiver: Receiver, queued: QueuedMessage, now_s: float) -> bool:
+    def _send(self, receiver: Receiver, queued: QueuedMessage, following: QueuedMessage | None, now_s: float) -> bool:
         """Return whether the receiver is done with the message."""
         pause_s, retry_at = self._pauses.get(receiver.id, (0, 0))
         if now_s < retry_at:
             return False
         answer = receiver.send(queued.message)
+        if following and pause_s >= _MAX_PAUSE_S and answer.outcome is SendResult.AWAY and not answer.wait_s:
+            answer = self._try_following(receiver, queued, following) or answer
         if answer.outcome is SendResult.TAKEN:
             self.failing.discard(receiver.name)
         else:
@@ -64,3 +70,15 @@ class Sender:
             self.warn(f"{receiver.name}: {answer.why}; message {queued.message.id} is not sent there again")
         self._pauses.pop(receiver.id, None)
         return True
+
+    def _try_following(self, receiver: Receiver, queued: QueuedMessage, following: QueuedMessage) -> Answer | None:
+        """Return the last answer to a message that keeps failing, if the receiver takes the next one.
+
+        Apprise does not say whether a service is down or refuses the message.
+        """
+        if receiver.send(following.message).outcome is not SendResult.TAKEN:
+            return None
+        following.delivered.add(receiver.id)
+        self.save()
+        answer = receiver.send(queued.message)
+        return answer if answer.outcome is SendResult.TAKEN else replace(answer, outcome=SendResult.REFUSED)

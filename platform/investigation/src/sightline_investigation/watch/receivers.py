@@ -59,7 +59,7 @@ def open_url(url: str, name: str) -> Receiver:
     is_http = url.lower().startswith(("http:", "https:"))
     chat = Apprise()
     if is_http and not (NotifySlack.parse_native_url(url) or NotifyWorkflows.parse_native_url(url)):
-        is_valid = is_http_url(url) and url.isprintable() and " " not in url
+        is_valid = _is_usable(url)
         send = partial(_post_json, HttpClient(environment_proxy=True, limit=2**20), url)
     else:
         is_valid = chat.add([url])
@@ -75,6 +75,14 @@ def open_url(url: str, name: str) -> Receiver:
 def open_events(target: Target) -> Receiver:
     """Return the receiver that writes events to Datadog."""
     return Receiver("event", "--event", partial(_post_event, Connection(target, time.time)))
+
+
+def _is_usable(url: str) -> bool:
+    try:
+        urllib3.util.parse_url(url)
+    except urllib3.exceptions.LocationParseError:
+        return False
+    return is_http_url(url) and url.isprintable() and " " not in url
 
 
 def _notify(chat: Any, max_length: int, message: Message) -> Answer:

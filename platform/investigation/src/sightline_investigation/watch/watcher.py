@@ -40,6 +40,7 @@ class Watcher:
         """
         groups = self.monitors.read_states()
         new = list(self.monitors.describe(self.tracker.find_new(groups), now_ms))
+        self.tracker.correct(self.monitors.describe(self.tracker.find_unread(groups), now_ms))
         if new:
             self.note(f"waiting for telemetry about {abridge([alert.name for alert in new])}")
         self.tracker.update(groups, new, now_ms)

@@ -104,22 +104,29 @@ def resolve_alerts(api: Api, question: Question, monitor: int | None, slo: str |
     )
 
 
-def read_symptoms(api: Api, monitors: Iterable[Body], groups: Iterable[tuple[Body, str]]) -> Iterator[Symptom]:
-    """Yield what each group of a monitor is about. The `monitors` are not read again if they are parts of these."""
+def read_symptoms(
+    api: Api, monitors: Iterable[Body], groups: Iterable[tuple[Body, str]], env: str = ""
+) -> Iterator[Symptom]:
+    """Yield what each group of a monitor is about. The `monitors` are not read again if they are parts of these.
+
+    A monitor that names no environment, or `env` among others, is taken to be about `env`.
+    """
     objects = _Objects(api, monitors={str(body["id"]): body for body in monitors})
     for body, group in groups:
         subject = _describe(objects.expand(body), group.split(","))
         tags = body.get("tags") or ()
         # Good and total events may be counted by different services. The monitor's tag names the one that it is about.
         services = [name for name in subject.services if f"service:{name}" in tags] or list(subject.services)
+        is_incomplete = not api.complete and body.get("type") in {"slo alert", "composite"}
         yield Symptom(
-            env=max(subject.envs, key=is_production, default=""),
+            env=env if env in subject.envs else max(subject.envs, key=is_production, default=env),
             service=services[0] if len(services) == 1 else "",
             route=subject.route,
             kind=subject.symptom or "errors",
             has_requests=bool(subject.services) or (_JOURNEYS in tags and _BLIND not in tags),
             percentile=subject.percentile,
             slow_ms=subject.slow_ms,
+            unread=api.gaps[-1].reason if is_incomplete else "",
         )
 
 

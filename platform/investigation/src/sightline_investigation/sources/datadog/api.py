@@ -29,12 +29,17 @@ class Endpoint(NamedTuple):
 
 @dataclass(slots=True)
 class Api:
-    """The requests of one investigation. `complete` is false if something was left out that could hide a cause."""
+    """The requests of one investigation.
+
+    Attributes:
+        complete: false if something was left out that could hide a cause.
+        answered: whether the server is known to answer and to accept the keys; a failure is then only a gap.
+    """
 
     transport: Transport
     gaps: list[Gap] = field(default_factory=list)
     complete: bool = True
-    _answered: bool = False
+    answered: bool = False
     _closed: set[str] = field(default_factory=set)
 
     def read(
@@ -57,16 +62,16 @@ class Api:
         try:
             answer = self.transport.request("POST" if body else "GET", endpoint.path, query=pairs, body=body)
         except NoAnswerError as error:
-            if not self._answered:
+            if not self.answered:
                 fix = "check DD_SITE or DD_HOST, and the network"
                 raise SightlineError(error.message, where=error.where, why=error.why, help=fix) from error
             self._closed.add(endpoint.path)
             self.report(endpoint.signal, error.message, needed=endpoint.needed)
             return None
-        if answer.status == 401 and not self._answered:
+        if answer.status == 401 and not self.answered:
             fix = "check DD_SITE, DD_API_KEY and DD_APP_KEY"
             raise SightlineError("Datadog refused the keys", where=answer.where, why=answer.errors, help=fix)
-        self._answered = True
+        self.answered = True
         if answer.status == 404 and if_absent is not None:
             return if_absent
         if answer.status in {401, 403, 429} or answer.status >= 500:
