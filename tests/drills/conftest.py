@@ -71,9 +71,10 @@ class Team:
         body = {"name": name, "type": "query alert", "query": query, "message": message, **fields}
         return self.backend.call("POST", "/api/v1/monitor", {**body, "options": {"require_full_window": False}})["id"]
 
-    def wait_for(self, condition):
+    def wait_for(self, condition, name=""):
+        """Wait for a condition on the states of the monitors whose name contains `name`."""
         deadline = time.monotonic() + 60
-        while not condition({monitor["overall_state"] for monitor in self.backend.monitors()}):
+        while not condition({found["overall_state"] for found in self.backend.monitors() if name in found["name"]}):
             assert time.monotonic() < deadline
             time.sleep(0.05)
 

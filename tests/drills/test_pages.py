@@ -8,6 +8,7 @@ import pytest
 
 from sightline_core import installation
 from sightline_drills import cause_watch
+from sightline_drills.monitor_source import MonitorSource
 from sightline_drills.spec import VERSION
 from tests.slo.backend import Said
 
@@ -15,17 +16,23 @@ pytestmark = pytest.mark.slow
 STARTED, ACTIVE = Path("started"), Path("active")
 
 
-def test_a_later_page_of_a_monitor_that_the_drill_does_not_name_counts(cli, team, api):
-    """The second monitor's fault begins only after the drill has seen the first page."""
+def test_a_later_page_of_a_monitor_that_the_drill_does_not_name_counts(cli, team, monkeypatch):
+    """The second monitor's fault begins only after the drill has seen the first page.
+
+    The drill's clock moves only when an alert has come, so the machine's load does not matter.
+    """
     team.add("billing queue", "queue", "look", priority=1)
-    reads = []
+    steps = [("errors", 1), ("queue", 6)]
+    times = [0]
 
-    def fail_later(*_):
-        reads.extend(found["id"] for found in team.backend.monitors() if found["overall_state"] == "Alert")
-        if len(reads) > 8:
-            team.backend.call("POST", "/api/v1/series", team.series("queue", 9))
+    def fail_next(*_, **__):
+        metric, after_s = steps.pop(0)
+        team.backend.call("POST", "/api/v1/series", team.series(metric, 9))
+        team.wait_for(lambda states: states == {"Alert"}, f"billing {metric}")
+        times.append(after_s)
 
-    api.before = fail_later
+    monkeypatch.setattr(MonitorSource, "wait", fail_next)
+    monkeypatch.setattr(MonitorSource, "elapsed_s", lambda _: times[-1])
     team.write({"fires": [{"name": "billing errors", "within": "6s"}], "for": "6s", "max_pages": 1})
     answer = cli("drill run --yes --json --junit out.xml", 1)
     (drill,) = answer.data["drills"]
@@ -56,6 +63,19 @@ def test_a_composite_is_one_page(cli, team):
     assert {page["monitor"] for page in drill["pages"]} - {"billing errors"} == {"burns"}
 
 
+def test_the_id_of_a_silenced_window_is_judged_by_its_page(cli, team):
+    """Without the page no fault starts; with it, the drill reports the page's alert."""
+    window = team.add("window", "errors", "", tags=["part:window"])
+    team.write({"fires": [{"id": window, "within": "1m"}]})
+    assert "`window` notifies nobody" in cli("drill run --yes", 2).text
+    assert not STARTED.exists()
+
+    page = {"name": "burns", "type": "composite", "query": f"{window} || {team.ids['retries']}", "priority": 1}
+    team.backend.call("POST", "/api/v1/monitor", {**page, "message": "@slack-billing"})
+    answer = cli("drill run --yes --json")
+    assert (answer.codes, answer.data["drills"][0]["fires"][0]["alert"]["monitor"]) == ([], "burns")
+
+
 def test_no_fault_starts_if_pages_cannot_be_judged(cli, team, monkeypatch):
     team.add("other", "other", "@pagerduty-other")
     team.backend.call("POST", "/api/v1/series", team.series("other", 9))
@@ -79,7 +99,9 @@ def test_it_reports_the_time_to_the_right_cause(cli, team):
     answer = cli("drill run --yes --json --junit out.xml")
     (drill,) = answer.data["drills"]
     assert (answer.codes, drill["cause"]["status"]) == ([], "right")
-    assert drill["time_to_page_s"] < drill["time_to_cause_s"] == drill["watched_s"]
+    # The watcher has its own thread, so one poll may see both. The drill ends with the later one.
+    assert max(drill["time_to_page_s"], drill["time_to_cause_s"]) == drill["watched_s"]
+    assert drill["time_to_cause_s"] == drill["cause"]["messages"][-1]["after_s"]
     assert f"right cause: {drill['time_to_cause_s']}s" in Path("out.xml").read_text()
 
 

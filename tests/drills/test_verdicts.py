@@ -107,6 +107,42 @@ def test_the_silent_part_of_a_composite_monitor_is_no_alert():
 
 
 @pytest.mark.parametrize(
+    ("part", "page", "status"),
+    [
+        ("Alert", monitor("Alert", id=2), "passed"),
+        ("Alert", monitor("Alert", id=2, matching_downtimes=[{"scope": ["*"]}]), "failed"),
+        ("Alert", monitor("OK", id=2), "failed"),
+        ("OK", monitor("Alert", id=2), "failed"),
+    ],
+)
+def test_a_silenced_monitor_must_alert_and_its_page_must_notify(part, page, status):
+    by_id = Expectation(id=1, within=60)
+    states = {by_id: [*list_states(monitor(part)), *list_states(page)]}
+    assert DrillResult(Drill("a", fires=(by_id,))).observe(states, 60).status == status
+
+
+@pytest.mark.parametrize(
+    ("part", "page"),
+    [
+        ({"tags": ["part:window"]}, {"type": "composite", "query": "1 || 7"}),
+        (
+            {"tags": ["part:window"], "type": "composite", "query": "5 && 6"},
+            {"type": "composite", "query": "5 && 6 || 7"},
+        ),
+        ({"tags": ["part:site.rooms"], "message": "For the pages, see [site.rooms.failing](/monitors/2)."}, {}),
+    ],
+)
+def test_the_id_of_a_silenced_monitor_also_selects_its_page(part, page):
+    by_id = Expectation(id=1, within=60)
+    drill = Drill("a", fires=(by_id,))
+    part, page = monitor(**part), monitor(id=2, priority=1, **page)
+    other = monitor(id=3, priority=1, type="composite", query="7 || 8")
+    assert select_monitors(drill, [part, page, other], ())[by_id] == [part, page]
+    with pytest.raises(SightlineError, match="notifies nobody"):
+        select_monitors(drill, [part, other], ())
+
+
+@pytest.mark.parametrize(
     ("tag", "monitor_tags", "fix"),
     [("service:note", [], "did you mean `service:notes`"), ("service:notes", ["env:dev"], "lacks a tag")],
 )

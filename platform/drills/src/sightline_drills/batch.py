@@ -138,6 +138,7 @@ class Batch:
                     continue
                 for number, monitor in enumerate(monitors):
                     role = ("   or" if number else "fires") if selector in drill.fires else "quiet"
+                    role = "  via" if selector.is_substitute(monitor["id"]) else role
                     note(f"  {role}: {monitor['name']} ({monitor['id']})")
             if selections and PAGING not in selections[drill.name]:
                 note(f"  pages: not counted, because no monitor pages, or more than {MAX_UNJUDGED_PAGING} do")

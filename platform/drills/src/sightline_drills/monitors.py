@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.errors import SightlineError
@@ -10,7 +11,7 @@ from sightline_datadog.documents import Kind
 from sightline_datadog.evaluate.composite import list_part_ids
 from sightline_datadog.evaluate.message_handles import handles
 from sightline_datadog.monitor_groups import has_tags, is_paging, notifies_pager
-from sightline_datadog.monitors import is_part
+from sightline_datadog.monitors import SITE_PART, WINDOW_PART, is_part
 from sightline_datadog.ownership import read_mark
 from sightline_drills.spec import Selector
 
@@ -29,15 +30,17 @@ MAX_UNJUDGED_PAGING = 25
 """With more paging monitors, pages are counted only for a drill that judges them."""
 PAGING = Selector()
 """Stands for all paging monitors. No file can have this selector, since it has no condition."""
+_MONITOR_LINK = re.compile(r"\(/monitors/(\d+)\)")
 
 
 def select_monitors(drill: Drill, monitors: Sequence[Monitor], tags: Sequence[str]) -> Selection:
     """Return the monitors with `tags` for each selector of a drill. `quiet` leaves out those of `fires`.
 
-    The paging monitors are under `PAGING`, which is missing if pages are not counted.
+    The paging monitors are under `PAGING`, which is missing if pages are not counted. If `fires` has the ID of a
+    monitor that `combine` or `combine_as` has silenced, the pages that notify in its place follow that monitor.
 
     Raises:
-        SightlineError: a selector has no monitor, or there are too many.
+        SightlineError: a selector has no monitor, a silenced monitor has no page, or there are too many.
     """
     known = [monitor for monitor in monitors if has_tags(monitor.get("tags") or (), tags)]
     parts = {part for monitor in monitors for part in list_part_ids(monitor)}
@@ -57,6 +60,7 @@ def select_monitors(drill: Drill, monitors: Sequence[Monitor], tags: Sequence[st
                 help=_suggest_fix(selector, monitors, notifying, tags),
             )
         if selector in drill.fires:
+            matching += _find_substitutes(matching[0], monitors) if selector.id else []
             expected |= {monitor["id"] for monitor in matching}
         elif not selector.group:
             matching = [monitor for monitor in matching if monitor["id"] not in expected]
@@ -96,6 +100,33 @@ def is_chosen(monitor: Monitor, choice: Choice) -> bool:
 def list_ids(selection: Selection) -> list[int]:
     """Return the ID of each selected monitor once."""
     return sorted({monitor["id"] for monitors in selection.values() for monitor in monitors})
+
+
+def _find_substitutes(part: Monitor, monitors: Sequence[Monitor]) -> list[Monitor]:
+    """Return the pages to which `combine` or `combine_as` has moved a monitor's handles; none for other monitors.
+
+    Raises:
+        SightlineError: the handles were moved, but no such page exists.
+    """
+    message = part.get("message") or ""
+    is_combined = any(tag == WINDOW_PART or tag.startswith(SITE_PART) for tag in part.get("tags") or ())
+    if not is_combined or handles(message):
+        return []
+    # A check's monitor links to its pages. For a window with a guard, the page names the window's own parts.
+    linked = _MONITOR_LINK.findall(message)
+    conditions = {str(part["id"]), *list_part_ids(part)}
+    pages = [
+        monitor
+        for monitor in monitors
+        if str(monitor["id"]) in linked or (conditions.intersection(list_part_ids(monitor)) and _pages(monitor))
+    ]
+    if not pages:
+        raise SightlineError(
+            f"`{part['name']}` notifies nobody",
+            why="it is a part of a combined page, and that page does not exist",
+            help="push again to create the page",
+        )
+    return pages
 
 
 def _pages(monitor: Monitor) -> bool:

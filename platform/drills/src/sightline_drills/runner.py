@@ -19,11 +19,12 @@ from sightline_drills.verdicts import DrillResult, NamedCause
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection
 
+    from sightline_datadog.monitor_groups import GroupState
     from sightline_drills.actions import ActionRunner
     from sightline_drills.cause_watch import CauseWatch
     from sightline_drills.monitor_source import MonitorSource
     from sightline_drills.monitors import Selection
-    from sightline_drills.spec import Action, Drill
+    from sightline_drills.spec import Action, Drill, Selector
     from sightline_drills.verdicts import States
 
 STOP_PAUSES_S = (1.0, 4.0)
@@ -102,12 +103,14 @@ class Runner:
     def _read_states(self, selection: Selection) -> tuple[States, int]:
         """Return the states, and the elapsed seconds before reading those that only count pages."""
         read = cache(self.source.read)
-        states = {}
+        states: dict[Selector, list[GroupState]] = {}
         after_s = 0
         for selector, monitors in selection.items():
-            states[selector] = [
-                state for monitor in monitors for state in list_states(read(monitor["id"]), selector.group)
-            ]
+            states[selector] = []
+            for monitor in monitors:
+                # A combined page does not have the groups of its parts.
+                group = () if selector.is_substitute(monitor["id"]) else selector.group
+                states[selector] += list_states(read(monitor["id"]), group)
             if selector != PAGING:
                 after_s = int(self.source.elapsed_s())
         return states, after_s
@@ -152,7 +155,7 @@ class Runner:
                     self.note(f"  alert after {after}: {alert.state.title}")
                 firing = {state.monitor_id for state in states[selector] if state.firing}
                 for monitor in selection[selector] if selector in result.drill.fires else ():
-                    if monitor["id"] not in firing:
+                    if monitor["id"] not in firing and not selector.id:
                         self.note(f"  also matches, and is not alerting: {monitor['name']}")
         return result
 

@@ -87,6 +87,10 @@ class Selector:
     tags: Annotated[tuple[Text, ...], Range(least=1), Doc("Tags of the monitor.")] = ()
     group: Annotated[tuple[Text, ...], Doc("Tags of the groups of a multi alert that count.")] = ()
 
+    def is_substitute(self, monitor_id: int) -> bool:
+        """Whether a selected monitor is a page that notifies in the place of the monitor with `id`."""
+        return self.id not in {None, monitor_id}
+
     def __str__(self) -> str:
         """Return the conditions as text."""
         return " ".join(str(part) for part in (self.id, self.name, *self.tags, *self.group) if part)
@@ -121,7 +125,7 @@ class Drill:
     fires: Annotated[tuple[Expectation, ...], Range(least=1)] = ()
     quiet: Annotated[tuple[Selector, ...], Range(least=1), Doc("Monitors that must not alert.")] = ()
     at_least_s: Annotated[Duration, Named("for"), Doc("The minimum time for which the monitors are watched.")] = 0
-    max_pages: Annotated[int | None, Range(least=0), Doc("The most pages that all monitors together may send.")] = None
+    max_pages: Annotated[int | None, Range(least=0), Doc("The most pages of all monitors with `monitor_tags`.")] = None
     cause: Annotated[Text | ExpectedCause | None, Doc("What must be named as the cause of the pages.")] = None
 
     @property

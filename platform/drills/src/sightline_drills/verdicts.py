@@ -72,8 +72,7 @@ class DrillResult:
         for selector, groups in states.items():
             if selector == PAGING:
                 continue
-            # An expected alert must be seen, since the time of the last alert is also that of a warning.
-            for state in self._list_fired(selector, groups, between_polls=selector in self.drill.quiet):
+            for state in self._list_alerts(selector, groups):
                 if selector not in alerts or (self._is_ignored(alerts[selector]) and not state.muted):
                     alerts[selector] = Alert(state, after_s, simulated)
         pages = [Alert(state, after_s, simulated) for state in self._list_new_pages(states.get(PAGING, ()))]
@@ -164,6 +163,16 @@ class DrillResult:
         if self.pages and self.drill.expected_cause:
             return self.pages[0].after_s + self.drill.expected_cause.within
         return self.drill.limit_s
+
+    def _list_alerts(self, selector: Selector, groups: Sequence[GroupState]) -> list[GroupState]:
+        """Return the groups that alert. For a silenced monitor, these are its pages, and only while it alerts too."""
+        # An expected alert must be seen, since the time of the last alert is also that of a warning.
+        fired = list(self._list_fired(selector, groups, between_polls=selector in self.drill.quiet))
+        if not any(selector.is_substitute(state.monitor_id) for state in groups):
+            return fired
+        if not any(state.monitor_id == selector.id for state in fired):
+            return []
+        return [state for state in fired if selector.is_substitute(state.monitor_id)]
 
     def _list_fired(
         self, selector: Selector, groups: Sequence[GroupState], *, between_polls: bool
