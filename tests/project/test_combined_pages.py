@@ -162,6 +162,36 @@ def test_an_import_pushes_the_same_again(cli, more):
     cli("plan")
 
 
+@pytest.mark.parametrize(
+    "alerting",
+    [
+        "budget_alert: {used: 90, severity: page}",
+        "impact: Bills fail., page_alert: {disable: true}, ticket_alert: {disable: true}",
+    ],
+)
+def test_an_import_keeps_the_impact_of_pages_on_budget_and_traffic(cli, alerting):
+    """A generated impact is imported as a written one, which must not reach the page for missing traffic."""
+    push_slo(cli, SLO.replace('["@ops"]', f'["@ops"], {alerting}') + "    expect_traffic: {within: 5m}\n")
+    Path("slos/billing.yaml").unlink()
+    cli("slo import datadog -o slos")
+    cli("plan")
+
+
+@pytest.mark.parametrize(("more", "reason"), [("", None), (" NOT part:window", "no monitor was found")])
+def test_a_gate_of_the_local_backend_understands_the_search_of_an_inline_gate(cli, backend, more, reason):
+    def post(path, kind, **attributes):
+        return backend.call("POST", f"/api/v2/{path}", {"data": {"type": kind, "attributes": attributes}})["data"]["id"]
+
+    push_slo(cli, COMBINED)
+    place = {"service": "billing", "env": f"inline{len(more)}"}
+    gate = post("deployment_gates", "deployment_gate", **place)
+    options = {"query": f'severity:page NOT tag:"alerting.combine:true"{more}', "fail_on_no_groups_found": True}
+    post(f"deployment_gates/{gate}/rules", "deployment_rule", name="pages", type="monitor", options=options)
+    started = post("deployments/gates/evaluation", "deployment_gates_evaluation_request", **place)
+    (rule,) = backend.call("GET", f"/api/v2/deployments/gates/evaluation/{started}")["data"]["attributes"]["rules"]
+    assert rule.get("reason") == reason
+
+
 def test_the_command_of_a_page_finds_its_own_environment_from_any_folder(cli, backend, tmp_path, monkeypatch):
     write("slos/billing.yaml", COMBINED)
     write_project(TWO_ENVIRONMENTS + "slos: slos\n")

@@ -1,6 +1,7 @@
 """`alerting.combine`, and what the message of an alert says."""
 
 import re
+from dataclasses import replace
 from types import SimpleNamespace
 
 import pytest
@@ -11,13 +12,18 @@ from sightline_datadog.checks import check
 from sightline_datadog.documents import Kind
 from sightline_datadog.evaluate.message_handles import handles
 from sightline_datadog.evaluate.states import Occasion, State
+from sightline_datadog.ownership import marked
 from sightline_datadog.references import references, resolve
 from sightline_datadog.testing.model import Case, MetricSeries
 from sightline_datadog.testing.simulation import run_cases
+from sightline_local.api.monitor_search import match_monitors, split_query
 from sightline_slo.backends.datadog.gates import GateOptions, gates, inline_gates
 from sightline_slo.compiler import Options, compile_specs
-from sightline_slo.model import Backend
+from sightline_slo.model import Backend, Severity
 from sightline_slo.status.datadog import _read_triggered
+from sightline_synthetics.alerting.compiler import compile_alerts
+from sightline_synthetics.alerting.policy import Policy
+from sightline_synthetics.check_model import Catalog, Check
 from tests.slo.native.texts import compiled, slo
 
 EVENTS = "events: {datadog: {error_query: 'sum:bad{*}.as_count()', total_query: 'sum:all{*}.as_count()'}}"
@@ -123,7 +129,21 @@ def test_gates_are_the_same(guard):
     options = GateOptions("prod")
     before, after = (compiled(spec(guard, combine=combine)).slos for combine in (False, True))
     assert list(gates(after, options)) == list(gates(before, options))
-    assert inline_gates(after, options) == inline_gates(before, options)
+
+
+@pytest.mark.parametrize("severity", list(Severity))
+def test_an_inline_gate_selects_the_same_monitors(severity):
+    """The combined page has the tags of its windows, but keeps its alert when they have no data."""
+
+    def select(text):
+        configurations, _ = inline_gates(compiled(text).slos, GateOptions("prod", frozenset({severity})))
+        (rule,) = configurations["pay"]["rules"]
+        monitors = [{**body, "id": key} for key, body in build(text).items()]
+        backend = SimpleNamespace(group_states=SimpleNamespace(every=dict))
+        return [found["id"] for found, _ in match_monitors(backend, monitors, split_query(rule["options"]["query"]))]
+
+    expected = list(WINDOWS) if severity is Severity.PAGE else ["pay-success-ticket-slow"]
+    assert select(spec()) == select(spec(combine=False)) == expected
 
 
 @pytest.mark.parametrize("guard", GUARDS)
@@ -143,6 +163,20 @@ def test_status_lists_the_same_alerts_also_if_the_page_outlasts_the_data(guard, 
 
     assert read(spec(guard)) == read(spec(guard, combine=False))
     assert len(read(spec(guard))) == count
+
+
+def test_status_lists_the_same_alerts_of_a_journey_with_combine_as():
+    def read(policy):
+        documents = compile_alerts(Catalog({name: Check(name=name) for name in "ab"}), policy).documents
+        listed = [
+            {**marked(document, "p", ""), "id": number, "overall_state": "Alert"}
+            for number, document in enumerate(documents, 1)
+        ]
+        answer = SimpleNamespace(ok=True, status=200, body=listed)
+        return _read_triggered(SimpleNamespace(request=lambda *_, **__: answer))["p", "journeys-a"]
+
+    policy = Policy(env="prod", notify=("@pager",), objective=None)
+    assert read(replace(policy, combine_as="site")) == read(policy)
 
 
 def test_traffic_budget_and_tickets_stay_apart():
@@ -212,12 +246,22 @@ def test_a_handle_in_the_message_of_the_page_is_a_recipient():
         (EVENTS, "impact: Nobody can pay.", "Nobody can pay."),
     ],
 )
-@pytest.mark.parametrize("key", [PAGE, "pay-success-ticket-slow"])
+@pytest.mark.parametrize("key", [PAGE, "pay-success-ticket-slow", "pay-success-budget"])
 def test_an_alert_says_what_users_suffer_and_what_to_do(sli, alerting, impact, key):
+    alerting = f"budget_alert: {{used: 90, severity: page}}, {alerting}"
     lines = build(spec("    runbook: https://a.example/pay\n", alerting=alerting, sli=sli))[key]["message"].splitlines()
     assert lines[1] == impact
     assert "sightline investigate --slo ${slo:pay-success}" in lines
     assert lines[-3:] == ["runbook: https://a.example/pay", "[Open the SLO](/slo?slo_id=${slo:pay-success})", "@pager"]
+
+
+@pytest.mark.parametrize(
+    ("alerting", "start"),
+    [("impact: Nobody can pay.", "{{#is_alert}}\nNobody can pay.\n"), ("", "{{#is_alert}}")],
+)
+def test_a_page_for_missing_traffic_has_only_an_impact_that_the_user_wrote(alerting, start):
+    text = spec("    expect_traffic: {within: 5m}\n", alerting=alerting, sli="http: {}")
+    assert build(text)["pay-success-traffic"]["message"].startswith(f"{start}pay-success has counted no event")
 
 
 @pytest.mark.parametrize("guard", GUARDS[:2])

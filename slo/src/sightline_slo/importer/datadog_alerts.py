@@ -107,8 +107,8 @@ def alerts(monitors: Sequence[RemoteObject], key: str, period: str, slo: RemoteO
 
 
 def _read_impact(monitors: Sequence[RemoteObject], key: str) -> str:
-    """Return the first line of a generated burn-rate alert, unless it is the one that any SLI gets."""
-    pattern = rf"\{{\{{#is_alert\}}\}}\n(.+)\n{re.escape(key)} burns its"
+    """Return the impact that a generated message begins with, unless it is the one that any SLI gets."""
+    pattern = rf"\{{\{{#is_alert\}}\}}\n(.+)\n{re.escape(key)} (burns its|has used|has counted)"
     for monitor in monitors:
         if monitor.mark is not None and (found := re.match(pattern, str(monitor.body.get("message")))):
             return "" if found[1].endswith(UNKNOWN_IMPACT) else found[1]

@@ -27,6 +27,8 @@ MONITOR_PAGE_SIZE = 1000
 STATES = {"ok": State.OK, "warning": State.WARNING, "breached": State.BREACHED, "no_data": State.NO_DATA}
 NO_EVENTS = "The denominator is zero valued"
 """The error by which Datadog says that an SLO had no events."""
+_REPEATS_FAILING = re.compile(r"journey\.[^.]+\.(delayed|alone)")
+"""The keys of the monitors that `combine_as` adds for a journey. They alert for the same failure as `failing`."""
 Triggered = dict[str | tuple[str, str], tuple[TriggeredAlert, ...]]
 """Alerts by the ID of their SLO, or by its project and key: the query of a monitor on traffic names no SLO."""
 
@@ -132,6 +134,8 @@ def _read_triggered(transport: Transport) -> Triggered:
 def _list_implied(monitor: Mapping[str, Any], tags: tuple[str, ...]) -> list[tuple[str, str]]:
     """Return the project and key of the SLO that a monitor on its traffic, or on its journey, alerts for."""
     mark = read_mark(Kind.MONITOR, monitor) or read_tags(Kind.MONITOR, tags)
+    if mark and _REPEATS_FAILING.fullmatch(mark.key):
+        return []
     if mark and (journey := tag_value(tags, "journey")) and "service:journeys" in tags:
         return [(mark.project, f"journeys-{journey}runs" if journey.endswith("-") else f"journeys-{journey}")]
     if mark and mark.key.endswith("-traffic"):

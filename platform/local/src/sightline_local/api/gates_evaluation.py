@@ -16,6 +16,7 @@ from starlette.routing import Route
 from sightline_datadog.evaluate.states import State
 from sightline_local.api import fields, gates
 from sightline_local.api.json_api import attributes, build_error
+from sightline_local.api.monitor_search import match_monitors, split_query
 from sightline_local.api.responses import Handlers, read_json, respond
 
 if TYPE_CHECKING:
@@ -125,11 +126,9 @@ class Evaluations(Handlers):
         monitors = self._objects.all("monitor")
         named = options.get("monitor_ids") if isinstance(options.get("monitor_ids"), list) else []
         ids = {str(monitor.get("id")) for monitor in named or () if isinstance(monitor, dict)}
-        words = str(options.get("query") or "").lower().split()
+        words = split_query(str(options.get("query") or ""))
         if ids:
             return [monitor for monitor in monitors if str(monitor["id"]) in ids]
-        return [monitor for monitor in monitors if words and all(_matches(monitor, word) for word in words)]
-
-
-def _matches(monitor: Mapping[str, Any], word: str) -> bool:
-    return word in monitor["name"].lower() or word in monitor["tags"] or word.removeprefix("tag:") in monitor["tags"]
+        if not words:
+            return []
+        return [monitor for monitor, _ in match_monitors(self._backend, monitors, words)]

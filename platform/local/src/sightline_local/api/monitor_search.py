@@ -20,11 +20,14 @@ if TYPE_CHECKING:
 
     from sightline_datadog.evaluate.interface import Group
     from sightline_datadog.evaluate.states import GroupState
+    from sightline_local.backend import Backend
     from sightline_local.config.objects import Body
 
     Results = tuple[Sequence[Body], dict[str, Any]]
 
 _STATUSES = frozenset({"alert", "warn", "ok", "no data", "ignored", "skipped", "unknown"})
+_WORD = re.compile(r"(NOT\s+)?(\S+)")
+_NOT = "not "
 _HANDLE = re.compile(r"(?<![\w.])@([\w.-]+)")
 
 
@@ -32,7 +35,7 @@ class MonitorSearch(Handlers):
     """The handlers."""
 
     async def search(self, request: Request) -> Response:
-        """Return a page of monitors. Each word must be part of the name, or a tag."""
+        """Return a page of monitors. Each word must be part of the name, or a tag; after `NOT`, it must be neither."""
         matches, counts = await self._search(request, self._find_monitors)
         page, meta = _paginate(request, matches)
         monitors = [_format_monitor(monitor) for monitor in page]
@@ -45,9 +48,9 @@ class MonitorSearch(Handlers):
         return respond({"groups": page, "metadata": meta, "counts": counts})
 
     async def _search(self, request: Request, find: Callable[..., Results]) -> Results:
-        words = request.query_params.get("query", "").lower().split()
+        words = split_query(request.query_params.get("query", ""))
         for word in words:
-            key, _, value = word.partition(":")
+            key, _, value = word.removeprefix(_NOT).partition(":")
             if key == "status" and value.strip('"') not in _STATUSES:
                 raise ApiError(400, f"Query parsing error: '{value[:100]}' is not a valid monitor status")
         # The pages of a search share its result, until a monitor or a state changes.
@@ -55,23 +58,31 @@ class MonitorSearch(Handlers):
         return await run_in_threadpool(self._backend.objects.derive, "monitor", find, tuple(words), version)
 
     def _find_monitors(self, monitors: Sequence[Body], words: Sequence[str], _version: int) -> Results:
-        matches = [monitor for monitor, _ in self._match(monitors, words)]
+        matches = [monitor for monitor, _ in match_monitors(self._backend, monitors, words)]
         return matches, _count_monitors(matches)
 
     def _find_groups(self, monitors: Sequence[Body], words: Sequence[str], _version: int) -> Results:
-        matches = self._match(monitors, words)
+        matches = match_monitors(self._backend, monitors, words)
         groups = [
             group for monitor, states in matches for group in _list_groups(monitor, shown_groups(states)["groups"])
         ]
         return groups, _count_groups([monitor for monitor, _ in matches], groups)
 
-    def _match(self, monitors: Sequence[Body], words: Sequence[str]) -> Sequence[tuple[Body, dict[Group, GroupState]]]:
-        by_monitor = self._backend.group_states.every()
-        matches = [
-            (add_overall_state(monitor, states := by_monitor.get(str(monitor["id"]), {})), states)
-            for monitor in monitors
-        ]
-        return [(monitor, states) for monitor, states in matches if all(_matches(monitor, word) for word in words)]
+
+def split_query(query: str) -> list[str]:
+    """Return the words of a search in lower case. A `NOT` stays with the word that it negates."""
+    return [(_NOT if negation else "") + word.lower() for negation, word in _WORD.findall(query)]
+
+
+def match_monitors(
+    backend: Backend, monitors: Sequence[Body], words: Sequence[str]
+) -> Sequence[tuple[Body, dict[Group, GroupState]]]:
+    """Return the monitors that match all words of `split_query`, each with the states of its groups."""
+    by_monitor = backend.group_states.every()
+    matches = [
+        (add_overall_state(monitor, states := by_monitor.get(str(monitor["id"]), {})), states) for monitor in monitors
+    ]
+    return [(monitor, states) for monitor, states in matches if all(_matches(monitor, word) for word in words)]
 
 
 def _paginate(request: Request, matches: Sequence[dict[str, Any]]) -> tuple[Sequence[dict[str, Any]], dict[str, int]]:
@@ -84,7 +95,11 @@ def _paginate(request: Request, matches: Sequence[dict[str, Any]]) -> tuple[Sequ
 
 
 def _matches(monitor: Mapping[str, Any], word: str) -> bool:
+    if word.startswith(_NOT):
+        return not _matches(monitor, word.removeprefix(_NOT))
     key, _, value = word.partition(":")
+    if key == "tag" and value.strip('"') in monitor["tags"]:
+        return True
     if key == "status":
         return bool(value.strip('"') == monitor["overall_state"].lower())
     return word in monitor["name"].lower() or word in monitor["tags"]

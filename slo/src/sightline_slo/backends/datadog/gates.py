@@ -11,8 +11,9 @@ from dataclasses import dataclass
 from typing import Any
 
 from sightline_datadog.documents import Document, Kind
+from sightline_datadog.monitors import COMBINED_PAGE
 from sightline_slo.backends.datadog.monitors import budget_key, traffic_key, window_key
-from sightline_slo.backends.support import datadog_windows
+from sightline_slo.backends.support import combined_windows, datadog_windows
 from sightline_slo.model import Backend, Severity, Slo
 
 _DEFAULT = "default"
@@ -115,5 +116,8 @@ def inline_gates(slos: Sequence[Slo], gating: GateOptions) -> tuple[dict[str, di
 
 def _inline_rule(slo: Slo, severity: str, gating: GateOptions) -> dict[str, Any]:
     query = f"service:{slo.service_tags[-1]} slo:{slo.key} severity:{severity}"
+    if severity == Severity.PAGE and combined_windows(slo):
+        # The combined page keeps its last state without data. https://docs.datadoghq.com/monitors/manage/search/
+        query += f' NOT tag:"{COMBINED_PAGE}"'
     options = {"query": query, "duration": gating.watch_s}
     return {"type": "monitor", "name": f"{slo.key} ({severity})", "dry_run": gating.dry_run, "options": options}

@@ -17,6 +17,8 @@ from sightline_slo.windows.notation import format_datadog_window
 
 UNKNOWN_IMPACT = "get a bad result."
 """How the generated impact ends if the SLI does not name requests."""
+_JOURNEY_IMPACT = "A synthetic journey fails too often, so users probably meet the same fault."
+_REQUESTS_IMPACT = re.compile(r"Too many requests to \S+ (fail|take longer than \S+)\.")
 _MAX_TEXT_LENGTH = 500
 
 
@@ -86,7 +88,7 @@ def _burn_message(slo: Slo, severity: Severity, burns: str) -> str:
 def describe_impact(slo: Slo) -> str:
     """Return what users suffer while the budget burns, as far as the SLI tells."""
     if slo.kind == "journey":
-        return "A synthetic journey fails too often, so users probably meet the same fault."
+        return _JOURNEY_IMPACT
     if slo.requests is None:
         return f"Too many users of {slo.service} {UNKNOWN_IMPACT}"
     if slo.requests.within_s is None:
@@ -119,16 +121,22 @@ def own_message(text: str, notify: tuple[str, ...]) -> str:
 
 
 def budget_message(slo: Slo, alert: BudgetAlert) -> str:
-    """Return the message of the monitor on the error budget."""
+    """Return the message of the monitor on the error budget; a page also has the impact and the command."""
     used = f"{slo.key} has used {{{{value}}}} % of its error budget of {slo.period}"
     text = f"{used} (threshold {number(alert.used_percent)}); the objective is {slo.objective:g} %."
+    if alert.severity is Severity.PAGE:
+        text = f"\n{_as_text(slo.impact or describe_impact(slo))}\n{text}\n{_investigate(slo)}\n"
     return "\n".join([f"{{{{#is_alert}}}}{text}{{{{/is_alert}}}}", *_end(slo, alert.severity)])
 
 
 def traffic_message(slo: Slo, alert: TrafficAlert) -> str:
-    """Return the message of the monitor on missing events."""
+    """Return the message of the monitor on missing events, which begins with the impact if the user wrote one."""
+    text = describe_silence(slo, alert)
+    # The generated sentences describe bad events, not missing ones. An import writes them into `impact`.
+    if slo.impact and slo.impact != _JOURNEY_IMPACT and not _REQUESTS_IMPACT.fullmatch(slo.impact):
+        text = f"\n{_as_text(slo.impact)}\n{text}"
     lines = [
-        f"{{{{#is_alert}}}}{describe_silence(slo, alert)}",
+        f"{{{{#is_alert}}}}{text}",
         _investigate(slo),
         "{{/is_alert}}",
         f"{{{{#is_recovery}}}}{slo.key} has traffic again.{{{{/is_recovery}}}}",

@@ -244,7 +244,7 @@ class AlertingSpec:
     ticket_alert: Annotated[AlertSpec, Doc("Alerts that can wait for working hours.")] = AlertSpec()
     budget_alert: Annotated[BudgetAlertSpec | None, Doc("An alert on the used part of the error budget.")] = None
     combine: Annotated[bool, Doc("Whether one Datadog monitor pages for all paging windows.")] = False
-    impact: Annotated[str, Doc("What users suffer: the first line of Datadog's burn-rate alerts.")] = ""
+    impact: Annotated[str, Doc("What users suffer: the first line of a page in Datadog.")] = ""
 
 
 @spec_class
