@@ -248,6 +248,19 @@ def test_a_test_that_cannot_be_interrupted_is_killed(load, runner):
     assert runner.run(checks["next"]).cause is Cause.PASSED
 
 
+CLIENTS = """
+import socket, urllib3
+
+def call(url):
+    return urllib3.request("GET", url, retries=False)
+
+def connect(url):
+    address = urllib3.util.parse_url(url)
+    socket.create_connection((address.host, address.port)).close()
+
+"""
+
+
 @pytest.mark.parametrize(
     ("code", "cause"),
     [
@@ -259,13 +272,20 @@ def test_a_test_that_cannot_be_interrupted_is_killed(load, runner):
         ('page.goto("{other}/to-target")', Cause.PASSED),
         ('page.goto("/to-other")', Cause.PASSED),
         ('page.goto("{other}"); page.request.get("/search")', Cause.PASSED),
+        ('call("{target}/down"); page.goto("{other}")', Cause.SCRIPT_ERROR),
+        ('call("{target}/down"); call("{other}")', Cause.SCRIPT_ERROR),
+        ('connect("{target}"); page.goto("{other}")', Cause.SCRIPT_ERROR),
+        ('call("{target}/search"); page.goto("{other}")', Cause.PASSED),
+        ('assert call("{target}/down").status == 503', Cause.PASSED),
+        ('call("{other}"); connect("{target}")', Cause.PASSED),
     ],
 )
 def test_a_run_that_never_visited_the_target_has_no_answer(load, runner, site, code, cause):
+    """`connect` stands for a client whose answers the worker does not see, such as httpx."""
     site.faults["/down"] = answering(503)
     site.faults["/to-target"] = answering(302, Location=site.url)
     site.faults["/to-other"] = answering(302, Location=site.other)
-    result = runner.run(load("def test_it(page): " + code.format(other=site.other, target=site.url))["it"])
+    result = runner.run(load(CLIENTS + "def test_it(page): " + code.format(other=site.other, target=site.url))["it"])
     assert (result.cause, "never visited the target" in str(result.error)) == (cause, cause is Cause.SCRIPT_ERROR)
 
 

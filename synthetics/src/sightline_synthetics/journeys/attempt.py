@@ -255,7 +255,7 @@ class Attempt:
             traced=self.visit.traced,
             answered=self.network.answered + self.network.contacted,
             only_elsewhere=not self.network.has_asked_site(),
-            unanswered_by_target=not (self.network.reached or self.network.contacted),
+            unanswered_by_target=not self.network.has_visited_site(),
             errors=tuple(self.network.list_errors()),
             last_page=self.network.last_page,
         )

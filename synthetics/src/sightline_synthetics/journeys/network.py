@@ -55,7 +55,10 @@ class Network:
         self.contacted = False
         """Whether a Python client, such as `requests`, has turned to the site."""
         self.reached = False
-        """Whether the site has sent a page, answered `page.request`, or given a page a script or data without error."""
+        """Whether the site has sent a page, a script or data, or answered `page.request` or a Python client."""
+        self._page_elsewhere = False
+        self._client_elsewhere = False
+        self._client_got_5xx = False
         self.active: BrowserContext | None = None
         self.mocked: set[Request] = set()
         self.exception: str | None = None
@@ -98,6 +101,27 @@ class Network:
         """Whether any request went to the site."""
         return self.contacted or any(self.origins.contains(wait.url) for wait in self.waits)
 
+    def has_visited_site(self) -> bool:
+        """Whether the try can have seen how the site works.
+
+        A Python client without a good answer counts only if the try did not work on another site: its call may have
+        been a reset that nobody checked. The answers of some clients, such as `httpx`, are never seen.
+        """
+        if self.reached:
+            return True
+        if self._page_elsewhere or (self._client_elsewhere and self._client_got_5xx):
+            return False
+        return self.contacted
+
+    def note_client_status(self, status: int, *, own: bool) -> None:
+        """Note the response that a Python client got from the site (`own`), or from another server."""
+        if not own:
+            self._client_elsewhere = True
+        elif status >= 500:
+            self._client_got_5xx = True
+        else:
+            self.reached = True
+
     def note_status(
         self, method: str, url: str, role: Role, status: int, *, mocked: bool = False
     ) -> ErrorAnswer | None:
@@ -107,6 +131,8 @@ class Network:
         telling = role in {Role.PAGE, Role.API} or (role is Role.PART and expected)
         if telling and not mocked and self.origins.contains(url):
             self.reached = True
+        elif role is Role.PAGE and not mocked:
+            self._page_elsewhere = True
         if expected:
             return None
         return self._add(ErrorAnswer(method=method, url=url, role=role, status=status))

@@ -107,7 +107,7 @@ class Observation:
         traced: the number of requests that got the trace context.
         answered: the number of responses.
         only_elsewhere: whether no request went to the target.
-        unanswered_by_target: whether no response shows how the target works; see `Network.reached`.
+        unanswered_by_target: whether no response shows how the target works; see `Network.has_visited_site`.
         last_page: the error answer of the last page, if it had one.
         kept_login: whether the try started with the state of an earlier login, or with shared fixtures.
         exception: the last uncaught exception of a page.

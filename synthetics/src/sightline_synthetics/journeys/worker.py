@@ -36,6 +36,7 @@ class Worker:
         wrap(time, "sleep", self._sleep_in_browser)
         wrap(socket, "getaddrinfo", self._resolve)
         wrap(http.client.HTTPConnection, "putrequest", self._request)
+        wrap(http.client.HTTPConnection, "getresponse", self._receive)
 
     def serve(self, request: TryRequest | None, run: Callable[[Attempt], Done]) -> None:
         """Serve this request and the following ones."""
@@ -78,12 +79,23 @@ class Worker:
         self._note_contact(client.host, client.port)  # on a connection that may be open already
         put(client, *args, **options)
 
+    def _receive(
+        self, receive: Callable[..., http.client.HTTPResponse], client: http.client.HTTPConnection
+    ) -> http.client.HTTPResponse:
+        response = receive(client)
+        if self.attempt and self.watchdog.is_in_main():
+            self.attempt.network.note_client_status(
+                response.status, own=_is_site(self.attempt, client.host, client.port)
+            )
+        return response
+
     def _note_contact(self, host: object, port: object) -> None:
         if self.attempt and self.watchdog.is_in_main():
-            network = self.attempt.network
-            network.contacted |= any(
-                network.origins.contains(f"{scheme}://{host}:{port}") for scheme in ("http", "https")
-            )
+            self.attempt.network.contacted |= _is_site(self.attempt, host, port)
+
+
+def _is_site(attempt: Attempt, host: object, port: object) -> bool:
+    return any(attempt.network.origins.contains(f"{scheme}://{host}:{port}") for scheme in ("http", "https"))
 
 
 def connect() -> Channel:
