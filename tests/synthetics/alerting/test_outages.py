@@ -4,6 +4,9 @@ from __future__ import annotations
 
 from contextlib import ExitStack
 from dataclasses import dataclass, field, replace
+from itertools import cycle
+from pathlib import Path
+from tempfile import mkdtemp
 from typing import TYPE_CHECKING
 
 import pytest
@@ -23,8 +26,8 @@ from tests.synthetics.delivery.kit import START, Clock, make_result, serve_intak
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
-    from pathlib import Path
 
+    from sightline_datadog.testing.simulation import SentNotification
     from sightline_synthetics.delivery import Outbox
     from sightline_synthetics.schedule.scheduler import Job
     from sightline_synthetics.schedule.slots import Slot
@@ -42,6 +45,7 @@ HANGS = (Cause.FAILED, 75.0)
 """Two tries of 30 seconds, and the start of their browsers."""
 BROWSERS = 2
 STEP_S = 5
+FIRST_RESULTS_S = 120
 
 
 @dataclass
@@ -77,9 +81,16 @@ class Runner:
             self.outbox.flush()
 
 
+def is_early_recovery(key: str, sent: SentNotification) -> bool:
+    return ".silent" in key and sent.notification.after == "OK" and sent.notification.at <= START + FIRST_RESULTS_S
+
+
 @pytest.fixture
 def simulate(tmp_path: Path) -> Callable[..., list[tuple[float, str]]]:
-    """Give the pages for a site as minute and monitor. `runners` has the location of each runner."""
+    """Give the pages for a site as minute and monitor.
+
+    `runners` has the location of each runner. At the locations in `healthy`, every run passes.
+    """
 
     def run(
         count: int,
@@ -88,18 +99,20 @@ def simulate(tmp_path: Path) -> Callable[..., list[tuple[float, str]]]:
         policy: Policy = COMBINED,
         *,
         runners: Sequence[str] = ("eu",),
+        healthy: Sequence[str] = (),
         dies_at: float = float("inf"),
         **fields: object,
     ) -> list[tuple[float, str]]:
         checks = [Check(name=f"page-{number}", **fields) for number in range(count)]
         clock = Clock()
+        folder = Path(mkdtemp(dir=tmp_path))
         with serve_intake(clock) as intake, ExitStack() as stack:
-            storage = Storage(parse_url("", tmp_path))
+            storage = Storage(parse_url("", folder))
             stack.callback(storage.close)
             storage.prepare()
             started = []
             for number, location in enumerate(runners):
-                runner = Runner(stack.enter_context(intake.open(tmp_path / f"{number}.db")))
+                runner = Runner(stack.enter_context(intake.open(folder / f"{number}.db")))
                 runner.scheduler = Scheduler(Ledger(storage), runner, clock, location=location, runner=str(number))
                 runner.scheduler.configure(checks, ())
                 if runners.count(location) > 1:
@@ -107,20 +120,23 @@ def simulate(tmp_path: Path) -> Callable[..., list[tuple[float, str]]]:
                 started.append(runner)
             for second in range(0, int(min(minutes, dies_at) * 60), STEP_S):
                 clock.now = START + second
-                for runner in started:
-                    runner.work(clock, site)
+                for runner, location in zip(started, runners, strict=True):
+                    runner.work(clock, (lambda *_: PASSES) if location in healthy else site)
         alerts = compile_alerts(Catalog({check.name: check for check in checks}), policy)
         monitors = [document for document in alerts.documents if document.kind is Kind.MONITOR]
-        # The monitors are pushed after the first results, as the manual asks.
         case = Case("", START, minutes * 60, read_series(intake, minutes * 60), (), (), SPAN)
         (outcome,) = run_cases([case], monitors)
         assert not any(run.unevaluated for run in outcome.runs.values())
         sent = [(key, each) for key, run in outcome.runs.items() for each in run.notifications]
         assert not any("{{" in each.message.text for _, each in sent)
+        # The manual asks to push the monitors after the first results. Here they miss the runner until then.
+        started_up = {key: each.notification.at for key, each in sent if is_early_recovery(key, each)}
         return sorted(
             ((each.notification.at - START) / 60, key)
             for key, each in sent
-            if each.message.handles and each.notification.after == "ALERT" and each.notification.at > START + 120
+            if each.message.handles
+            and each.notification.after == "ALERT"
+            and each.notification.at > started_up.get(key, 0)
         )
 
     return run
@@ -156,7 +172,7 @@ def test_100_journeys_on_a_hanging_site_page_once_within_four_minutes(simulate) 
 )
 def test_an_outage_and_its_end_page_once(simulate, runners: tuple[str, ...], fault: tuple[Cause, float]) -> None:
     policy = replace(COMBINED, locations=tuple(set(runners)))
-    ((minute, monitor),) = simulate(12, outage(3, 11, fault), 19, policy, runners=runners)
+    ((minute, monitor),) = simulate(12, outage(3, 11, fault), 24, policy, runners=runners)
     assert (monitor, minute <= 7) == ("site.rooms.failing", True)
 
 
@@ -174,6 +190,38 @@ def test_two_locations_confirm_the_same_journeys(simulate) -> None:
     assert {monitor.rpartition(".")[2] for _, monitor in pages} == {"failing"}
 
 
+def on_and_off(runs: str) -> Site:
+    """Return a site on which the runs of the first check repeat a pattern from minute 3; `F` fails and `P` passes."""
+    letters = cycle(runs)
+
+    def site(name: str, minute: float) -> tuple[Cause, float]:
+        return REFUSED if name == "page-0" and minute >= 3 and next(letters) == "F" else PASSES
+
+    return site
+
+
+@pytest.mark.parametrize(
+    ("runs", "every_s"),
+    [
+        ("FP", 60),
+        ("FF" + "P" * 99, 20),
+        *(
+            pytest.param(runs, every_s, marks=pytest.mark.extended)
+            for runs, every_s in (("FP", 20), ("FP", 300), ("FFP", 60), ("FFPPP", 30), ("FPFPPPPP", 60), ("FFPP", 120))
+        ),
+    ],
+)
+def test_a_journey_that_fails_on_and_off_pages_as_without_the_option(simulate, runs: str, every_s: int) -> None:
+    """As often, and at most four minutes later."""
+    minutes = 8 + 5 * every_s // 60
+    separate = simulate(2, on_and_off(runs), minutes, ALONE, every_s=every_s)
+    combined = simulate(2, on_and_off(runs), minutes + 4, every_s=every_s)
+    assert {monitor for _, monitor in separate} == {"journey.page-0.failing"}
+    for (before, _), (after, monitor) in zip(separate, combined, strict=False):
+        assert (monitor, before < after <= before + 4) == ("journey.page-0.alone", True)
+    assert len(combined) == len(separate)
+
+
 def test_a_journey_that_always_fails_pages_and_hides_no_outage(simulate) -> None:
     assert [page[1] for page in simulate(6, outage(8, broken=1), 13)] == ["journey.page-0.alone", "site.rooms.failing"]
 
@@ -181,7 +229,7 @@ def test_a_journey_that_always_fails_pages_and_hides_no_outage(simulate) -> None
 @pytest.mark.extended
 def test_nor_do_two_that_keep_the_page_for_the_site_alerting(simulate) -> None:
     pages = simulate(4, outage(34, broken=2), 41)
-    assert [page for page in pages if page[0] > 3] == [(pytest.approx(38, abs=2), "site.rooms.worse")]
+    assert pages == [(pytest.approx(2, abs=1), "site.rooms.failing"), (pytest.approx(38, abs=2), "site.rooms.worse")]
 
 
 @pytest.mark.extended
@@ -190,7 +238,12 @@ def test_an_outage_that_takes_long_to_reach_all_journeys_is_one_outage(simulate)
 
 
 def test_one_location_does_not_page_for_the_site(simulate) -> None:
-    assert simulate(4, outage(3), 9, replace(COMBINED, locations=("eu", "us"))) == []
+    policy = replace(COMBINED, locations=("eu", "us"))
+    assert simulate(4, outage(3), 12, policy, runners=("eu", "us"), healthy=("us",)) == []
+
+
+def test_a_location_without_a_runner_pages(simulate) -> None:
+    assert simulate(2, outage(99), 4, replace(COMBINED, locations=("eu", "us"))) == [(0, "site.rooms.silent.us")]
 
 
 @pytest.mark.parametrize("fault", [(Cause.PASSED, float("inf")), (Cause.RUNNER_FAULT, 75.0)])

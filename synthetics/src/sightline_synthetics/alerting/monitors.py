@@ -24,7 +24,8 @@ if TYPE_CHECKING:
     from sightline_synthetics.check_model import Check
 
 # `max` alerts with the first point. The window only delays the recovery, and bridges points that arrive late.
-GAUGE_WINDOW = "max(last_2m)"
+GAUGE_WINDOW_S = 120
+_GAUGE_WINDOW = f"max(last_{notation.format_datadog_window(GAUGE_WINDOW_S)})"
 _MIN_SILENCE_S = 120
 _FLAKY_RUNS, _FLAKY_OUT_OF = 5, 30
 _MAX_WINDOW_S = 7 * 86_400
@@ -48,7 +49,7 @@ def _watch_target(check: Check, policy: Policy, locations: Sequence[str]) -> dic
     series = f"sum:{signals.JOURNEY_FAILING.name}{{{policy.write_scope([check], locations)}}}"
     where = f" at {needed} or more of the locations {', '.join(locations)}" if len(locations) > 1 else ""
     name = f"{check.name} is failing in {policy.env}"
-    query = f"{GAUGE_WINDOW}:{series} >= {needed}"
+    query = f"{_GAUGE_WINDOW}:{series} >= {needed}"
     message = describe_failure(check, policy, where, f"{check.name} is no longer failing{where}.")
     return build_monitor(name, query, message, **_describe(check, policy, "failing"))
 
@@ -78,7 +79,7 @@ def point_to_cause(policy: Policy) -> str:
 def _watch_answers(check: Check, policy: Policy, locations: Sequence[str]) -> dict[str, Any]:
     series = f"max:{signals.JOURNEY_BLIND.name}{{{policy.write_scope([check], locations)}}} by {{location}}"
     name = f"Monitoring is blind: {check.name} has no answer in {policy.env}"
-    query = f"{GAUGE_WINDOW}:{series} >= 1"
+    query = f"{_GAUGE_WINDOW}:{series} >= 1"
     message = _write_message(
         check,
         policy,
@@ -168,12 +169,18 @@ def _write_message(check: Check, policy: Policy, alert: str, where_to_look: str,
     return "\n".join(filter(None, (*lines, " ".join(policy.list_handles(check)))))
 
 
-def _describe(check: Check, policy: Policy, alert: str, **options: object) -> dict[str, Any]:
-    tags = {"service:journeys", f"env:{policy.env}", f"journey:{check.name}", f"alert:{alert}", "severity:page"}
+def list_own_tags(check: Check) -> set[str]:
+    """Return the tags that a check's author has chosen, with that of its owner."""
+    tags = set(check.tags)
     if check.owner:
         tags.add(normalize_tag(f"owner:{check.owner.removeprefix('@')}"))
+    return tags
+
+
+def _describe(check: Check, policy: Policy, alert: str, **options: object) -> dict[str, Any]:
+    tags = {"service:journeys", f"env:{policy.env}", f"journey:{check.name}", f"alert:{alert}", "severity:page"}
     return {
-        "tags": sorted({*tags, *check.tags}),
+        "tags": sorted(tags | list_own_tags(check)),
         "priority": 1 if alert == "failing" else 2,
         "options": {"require_full_window": False, "include_tags": True, "notify_audit": False, **options},
     }

@@ -30,6 +30,10 @@ _WAIT_S = 180
 """Longer than the time between the first two checks that fail when a site hangs."""
 _WAIT = f"last_{notation.format_datadog_window(_WAIT_S)}"
 _LATE_POINTS_S = 30
+_DELAY_S = _WAIT_S + _LATE_POINTS_S
+"""How much later the page for one check comes than it would without the site."""
+_MEMORY_S = monitors.GAUGE_WINDOW_S + 2 * _DELAY_S
+"""How long an outage holds back that page: until the delayed monitor of the last check to recover is OK again."""
 _STEADY_S = 900
 _MAX_RUNBOOKS = 5
 _BLIND_PRIORITY = 2
@@ -50,22 +54,22 @@ def build_site_monitors(checks: Sequence[Check], policy: Policy) -> Iterator[Doc
     bodies |= _watch_retries(checks, policy, locations)
     for key, body in bodies.items():
         yield Document(Kind.MONITOR, f"{site}.{key}", body, checks[0].span)
-    # The composites get a silent copy of the page, because no part of a composite counts as a page of its own.
-    copy = {**bodies["failing"], "name": f"Several checks of {policy.combine_as} fail in {policy.env}"}
+    # The composites get a silent copy of the page, which stays alerting for longer.
+    copy = {**bodies["failing"], "name": f"Several checks of {policy.combine_as} have just failed in {policy.env}"}
+    copy["query"] = copy["query"].replace(_WAIT, f"last_{notation.format_datadog_window(_MEMORY_S)}", 1)
     copy["options"] = {name: value for name, value in copy["options"].items() if name != "renotify_interval"}
     yield _silence(Document(Kind.MONITOR, f"{site}.several", copy, checks[0].span), policy, [f"{site}.failing"])
     for check in checks:
         failing, *others = monitors.build_monitors(check, policy)
-        # `min` needs every point of its window, and the newest ones of some locations may not have arrived.
+        # The same query, only later. One that asked for a lasting failure would miss a check that fails on and off.
         body = {
             **failing.body,
-            "name": f"{check.name} keeps failing in {policy.env}",
-            "query": failing.body["query"].replace(monitors.GAUGE_WINDOW, f"min({_WAIT})", 1),
-            "options": {**failing.body["options"], "evaluation_delay": _LATE_POINTS_S},
+            "name": f"{check.name} was failing a few minutes ago in {policy.env}",
+            "options": {**failing.body["options"], "evaluation_delay": _DELAY_S},
         }
-        lasting = replace(failing, key=f"journey.{check.name}.lasting", body=body)
-        alone = _watch_alone(check, policy, lasting, f"{site}.several")
-        yield _silence(lasting, policy, [f"{site}.failing"])
+        delayed = replace(failing, key=f"journey.{check.name}.delayed", body=body)
+        alone = _watch_alone(check, policy, delayed, f"{site}.several")
+        yield _silence(delayed, policy, [f"{site}.failing"])
         yield alone
         # This one keeps its query, because gates and `status` read it.
         yield _silence(failing, policy, [f"{site}.failing", alone.key])
@@ -74,13 +78,13 @@ def build_site_monitors(checks: Sequence[Check], policy: Policy) -> Iterator[Doc
             yield _silence(part, policy, [f"{site}.{key}" for key in bodies if key.split(".")[0] == kind])
 
 
-def _watch_alone(check: Check, policy: Policy, lasting: Document, site_key: str) -> Document:
+def _watch_alone(check: Check, policy: Policy, delayed: Document, site_key: str) -> Document:
     recovery = f"{check.name} passes again, or more checks fail and the page for {policy.combine_as} has taken over."
     body = build_monitor(
         f"{check.name} is failing alone in {policy.env}",
-        f"${{monitor:{lasting.key}}} && !${{monitor:{site_key}}}",
-        monitors.describe_failure(check, policy, ", and has stayed so for three minutes", recovery),
-        tags=sorted({*lasting.body["tags"], f"site:{policy.combine_as}"}),
+        f"${{monitor:{delayed.key}}} && !${{monitor:{site_key}}}",
+        monitors.describe_failure(check, policy, " a few minutes ago, and no other check has joined it", recovery),
+        tags=sorted({*delayed.body["tags"], f"site:{policy.combine_as}"}),
         priority=PAGE_PRIORITY,
         options={"notify_audit": False},
     )
@@ -122,8 +126,9 @@ def _watch_failures(checks: Sequence[Check], policy: Policy, locations: Sequence
         f"{site} is failing in {policy.env}",
         f"max({_WAIT}):count_nonzero({several}) >= {needed}",
         _write_message([impact, *advice], recovery, handles),
+        checks,
         policy,
-        "failing",
+        alert="failing",
         renotify_interval=RENOTIFY_MINUTES,
     )
     impact = f"Users probably suffer from a new fault: more checks of {site} fail, besides those that failed already."
@@ -132,8 +137,9 @@ def _watch_failures(checks: Sequence[Check], policy: Policy, locations: Sequence
         f"min(last_1m):count_nonzero({more}) >= {needed}",
         # It ends when the new number has become the old one, which is no recovery to tell anybody of.
         _write_message([impact, *advice, handles], "The number of failing checks is no longer rising.", ""),
+        checks,
         policy,
-        "failing",
+        alert="failing",
         evaluation_delay=_LATE_POINTS_S,
     )
     return {"failing": failing, "worse": worse}
@@ -154,8 +160,9 @@ def _watch_runner(checks: Sequence[Check], policy: Policy, location: str) -> dic
         f"Monitoring is blind: {policy.combine_as} has no answers{place} in {policy.env}",
         f"sum(last_{window}):{monitors.sum_signs_of_life(scope, signals.JOURNEY_RUNS)} < 1",
         _write_message([none, advice], f"Answers arrive again{place}.", handles),
+        checks,
         policy,
-        "blind",
+        alert="blind",
     )
     # A check's gauge ends when it stops running. If no check sees, this has no data and leaves the page to `silent`.
     # Checks must also have been missing a while ago, because the gauges of a stuck runner end one by one.
@@ -172,8 +179,9 @@ def _watch_runner(checks: Sequence[Check], policy: Policy, location: str) -> dic
         f"Monitoring is blind: some checks of {policy.combine_as} have no answer{place} in {policy.env}",
         f"min(last_1m):{' * '.join(missing)} >= 1",
         _write_message([some, advice], f"All checks have answers again{place}.", handles),
+        checks,
         policy,
-        "blind",
+        alert="blind",
         evaluation_delay=_LATE_POINTS_S,
         # While it alerts for one broken check, nothing else would tell of the next.
         renotify_interval=RENOTIFY_MINUTES,
@@ -198,8 +206,9 @@ def _watch_retries(checks: Sequence[Check], policy: Policy, locations: Sequence[
             f"{policy.combine_as} often needs a second try within {window} in {policy.env}",
             f"sum(last_{window}):{series}.as_count() >= {needed}",
             _write_message([text], "The checks pass in their first try again.", _join_handles(alike, policy)),
+            alike,
             policy,
-            "flaky",
+            alert="flaky",
             notify_by=["*"],
             new_group_delay=0,
             on_missing_data="default",
@@ -216,8 +225,12 @@ def _write_message(alert: Sequence[str], recovery: str, handles: str) -> str:
     return "\n".join(filter(None, lines))
 
 
-def _build(name: str, query: str, message: str, policy: Policy, alert: str, **options: object) -> dict[str, Any]:
-    tags = ["service:journeys", f"env:{policy.env}", f"site:{policy.combine_as}", f"alert:{alert}", "severity:page"]
+def _build(
+    name: str, query: str, message: str, checks: Sequence[Check], policy: Policy, *, alert: str, **options: object
+) -> dict[str, Any]:
+    """Return a page with the tags that all its checks share, so that their downtimes and notification rules apply."""
+    tags = {"service:journeys", f"env:{policy.env}", f"site:{policy.combine_as}", f"alert:{alert}", "severity:page"}
+    tags |= set.intersection(*map(monitors.list_own_tags, checks))
     priority = PAGE_PRIORITY if alert == "failing" else _BLIND_PRIORITY
     options = {"require_full_window": False, "notify_audit": False, **options}
     return build_monitor(name, query, message, tags=sorted(tags), priority=priority, options=options)

@@ -1,4 +1,4 @@
-"""Checks a plan for SLOs whose paging windows are the parts of one composite monitor (`alerting.combine`).
+"""Checks a plan for pages that notify in place of an SLO's windows (`alerting.combine`) or a site's checks.
 
 https://docs.datadoghq.com/monitors/types/composite/#composites-and-downtimes
 """
@@ -15,14 +15,16 @@ from sightline_core.plan.changes import Action
 from sightline_core.quantities import join_names
 from sightline_datadog.documents import Kind
 from sightline_datadog.evaluate.search_matcher import matches_scope
-from sightline_datadog.monitors import COMBINED_PAGE, WINDOW_PART, find_slo_tags, is_part
+from sightline_datadog.monitors import COMBINED_PAGE, SITE_PART, WINDOW_PART, find_slo_tags, is_part
 from sightline_datadog.references import resolve
 from sightline_datadog.sync.remote import RemoteObject
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
+    from collections.abc import Iterable, Iterator, Mapping, Sequence
 
     from sightline_datadog.sync.plan import Plan
+
+    _Pages = Sequence[tuple[RemoteObject, list[RemoteObject]]]
 
 NO_PAGE = Code(
     "DDP013",
@@ -35,8 +37,11 @@ ONLY_PARTS = Code(
     "DDP014",
     "a downtime or notification rule applies to the parts of a page",
     "A downtime mutes each monitor alone, so one on a window's monitor does not mute the page that `alerting.combine` "
-    "makes of it. A notification rule that matches such a monitor notifies for it, besides the page.",
-    fix="Let the downtime select the tags `slo:KEY` and `severity:page`. Add `NOT part:*` to the scope of the rule.",
+    "makes of it. A notification rule that matches such a monitor notifies for it, besides the page. The same holds "
+    "for the checks of a site with `combine_as`. Its pages have only the tags that all their checks share, so a rule "
+    "for some of the checks misses an outage.",
+    fix="Let the downtime select the tags `slo:KEY` and `severity:page`, or `site:NAME`. Add `NOT part:*` to the scope "
+    "of the rule. If a rule misses a site's pages, let its scope match `site:NAME` too.",
 )
 ROUTING_KINDS = (Kind.DOWNTIME, Kind.NOTIFICATION_RULE)
 """The kinds that `check_routing` needs."""
@@ -61,14 +66,34 @@ def check_pages_remain(plan: Plan, owned: Sequence[RemoteObject]) -> list[Diagno
 
 
 def list_pages(plan: Plan, remote: Sequence[RemoteObject]) -> list[tuple[RemoteObject, list[RemoteObject]]]:
-    """Return each combined page with the monitors of its windows and their guards, as they are after the plan."""
+    """Return each combined page with its parts as they are after the plan: windows and guards, or a site's checks."""
     pages = []
     for part in plan.parts or (plan,):
         planned = {change.id for change in part.of(Action.KEEP) if change.kind is Kind.MONITOR}
         monitors = list(_list_after(part, [existing for existing in remote if existing.id in planned], Kind.MONITOR))
         windows = group_by(monitors, _find_page_tags)
         pages += [(page, windows.get(slo, [])) for page in monitors if (slo := find_slo_tags(page.body, COMBINED_PAGE))]
+        pages += _list_site_pages(monitors)
     return pages
+
+
+def _list_site_pages(monitors: Sequence[RemoteObject]) -> Iterator[tuple[RemoteObject, list[RemoteObject]]]:
+    """Yield each page of a site, with the parts that watch the same kind of fault; for one check's page, its own."""
+    for page in monitors:
+        if is_part(page.tags):
+            continue
+        for site in (tag.removeprefix("site:") for tag in page.tags if tag.startswith("site:")):
+            wanted = {SITE_PART + site, *(tag for tag in page.tags if tag.startswith(("env:", "alert:", "journey:")))}
+            if parts := [monitor for monitor in monitors if wanted.issubset(monitor.tags)]:
+                yield page, parts
+
+
+def _list_former_tags(part: RemoteObject) -> frozenset[str]:
+    """Return the tags that a check's monitor has when it pages by itself; for other parts, their tags."""
+    tags = frozenset(tag for tag in part.tags if not tag.startswith(SITE_PART))
+    if tags == frozenset(part.tags):
+        return tags
+    return tags | {"severity:page"}
 
 
 def _find_page_tags(monitor: RemoteObject) -> frozenset[str]:
@@ -79,26 +104,51 @@ def _find_page_tags(monitor: RemoteObject) -> frozenset[str]:
 
 
 def check_routing(plan: Plan, remote: Sequence[RemoteObject]) -> Iterator[Diagnostic]:
-    """Yield a warning for each downtime that mutes only parts of pages, and each rule that notifies for parts."""
+    """Yield a warning for each downtime or rule that misses the page of its parts, and each rule that matches parts."""
     pages = list_pages(plan, remote)
     for downtime in _list_after(plan, remote, Kind.DOWNTIME):
-        missed = [
-            page.title
-            for page, windows in pages
-            if not _selects(downtime.body, page) and any(_selects(downtime.body, window) for window in windows)
-        ]
-        if missed:
-            message = f"{downtime.title} mutes only parts of {join_names(missed)}, which still pages"
-            yield Diagnostic.warning(ONLY_PARTS, message, fix="let it select the tags `slo:KEY` and `severity:page`")
+        yield from _check_downtime(downtime, pages)
     for rule in _list_after(plan, remote, Kind.NOTIFICATION_RULE):
-        selector = rule.body.get("filter") or {}
-        scope = selector.get("scope") or " AND ".join(selector.get("tags") or ["*"])
-        noisy = [
-            page.title for page, windows in pages if any(matches_scope(scope, frozenset(part.tags)) for part in windows)
-        ]
-        if noisy:
-            message = f"{rule.title} notifies for each part of {join_names(noisy)}"
-            yield Diagnostic.warning(ONLY_PARTS, message, fix="add `NOT part:*` to its scope")
+        yield from _check_rule(rule, pages)
+
+
+def _check_downtime(downtime: RemoteObject, pages: _Pages) -> Iterator[Diagnostic]:
+    selector = downtime.body.get("monitor_identifier") or {}
+    missed = [
+        page
+        for page, parts in pages
+        if not _selects(selector, page.id, page.tags)
+        and any(_selects(selector, part.id, {*part.tags, *_list_former_tags(part)}) for part in parts)
+    ]
+    # A downtime for one check mutes that check's page, and is not meant to hide an outage of the whole site.
+    is_for_one_check = any(str(tag).startswith("journey:") for tag in selector.get("monitor_tags") or ())
+    if not missed or (is_for_one_check and any(_selects(selector, page.id, page.tags) for page, _ in pages)):
+        return
+    fix = "let it select the tags `slo:KEY` and `severity:page`"
+    if not find_slo_tags(missed[0].body, COMBINED_PAGE):
+        fix = "let it select the tag `site:NAME`, or `journey:NAME` for the page of one check"
+    message = f"{downtime.title} mutes only parts of {join_names([page.title for page in missed])}, which still pages"
+    yield Diagnostic.warning(ONLY_PARTS, message, fix=fix)
+
+
+def _check_rule(rule: RemoteObject, pages: _Pages) -> Iterator[Diagnostic]:
+    selector = rule.body.get("filter") or {}
+    scope = selector.get("scope") or " AND ".join(selector.get("tags") or ["*"])
+    noisy = [page.title for page, parts in pages if any(matches_scope(scope, frozenset(part.tags)) for part in parts)]
+    if noisy:
+        message = f"{rule.title} notifies for each part of {join_names(noisy)}"
+        yield Diagnostic.warning(ONLY_PARTS, message, fix="add `NOT part:*` to its scope")
+    missed = [
+        page.title
+        for page, parts in pages
+        if not find_slo_tags(page.body, COMBINED_PAGE)
+        and not matches_scope(scope, frozenset(page.tags))
+        and any(matches_scope(scope, _list_former_tags(part)) for part in parts)
+    ]
+    if missed:
+        message = f"{rule.title} matches some checks, but not what pages in their place: {join_names(missed)}"
+        fix = "let its scope match `site:NAME` too, or give all checks of the site the tags that it selects"
+        yield Diagnostic.warning(ONLY_PARTS, message, fix=fix)
 
 
 def _list_after(plan: Plan, remote: Sequence[RemoteObject], kind: Kind) -> Iterator[RemoteObject]:
@@ -118,8 +168,8 @@ def _list_after(plan: Plan, remote: Sequence[RemoteObject], kind: Kind) -> Itera
                 yield RemoteObject(kind, identity, change.name, resolve(change.body, ids), None)
 
 
-def _selects(downtime: Mapping[str, Any], monitor: RemoteObject) -> bool:
-    selector = downtime.get("monitor_identifier") or {}
+def _selects(selector: Mapping[str, Any], monitor_id: str, tags: Iterable[str]) -> bool:
+    """Whether the `monitor_identifier` of a downtime selects a monitor."""
     if selector.get("monitor_id") is not None:
-        return str(selector["monitor_id"]) == monitor.id
-    return {"*", *monitor.tags}.issuperset(selector.get("monitor_tags") or ())
+        return str(selector["monitor_id"]) == monitor_id
+    return {"*", *tags}.issuperset(selector.get("monitor_tags") or ())

@@ -12,7 +12,7 @@ from sightline_core.lookup_indexes import group_by
 from sightline_core.plan.changes import Action
 from sightline_core.quantities import count_of
 from sightline_datadog.documents import Kind, list_contents
-from sightline_datadog.monitors import WINDOW_PART, find_slo_tags
+from sightline_datadog.monitors import SITE_PART, WINDOW_PART, find_slo_tags
 from sightline_datadog.sync.managed_objects import bare_title
 from sightline_datadog.sync.plan import COPY
 
@@ -102,12 +102,20 @@ def _find_lost_references(plan: Plan, untouched: Sequence[RemoteObject]) -> Iter
                 yield message, "if it is still needed, create it again after the push"
 
 
+def _list_kept_tags(change: Change) -> set[str]:
+    """Return a monitor's new tags. A check hands `severity:page` to its site's pages, which DDP014 covers."""
+    tags = set((change.body or {}).get("tags") or ())
+    if any(str(tag).startswith(SITE_PART) for tag in tags):
+        tags.add("severity:page")
+    return tags
+
+
 def _find_lost_matches(
     changed: Sequence[tuple[RemoteObject, Change]], untouched: Sequence[RemoteObject]
 ) -> Iterator[tuple[str, str]]:
     """Find the downtimes and notification rules that select a monitor by a tag which it loses."""
     retagged = [
-        (change, set(existing.tags), set((change.body or {}).get("tags") or ()))
+        (change, set(existing.tags), _list_kept_tags(change))
         for existing, change in changed
         if change.kind is Kind.MONITOR and change.action is Action.UPDATE
         # The combined page has the tags that its part loses.
