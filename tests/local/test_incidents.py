@@ -4,7 +4,11 @@ import time
 
 import pytest
 
-from tests.local.kit import running, until
+from sightline_investigation.model import Gap, Question
+from sightline_investigation.spans import comparison
+from sightline_local.reads.investigation import compare_stored
+from sightline_local.store.arrow_batches import SpanColumns
+from tests.local.kit import NOW, add_span, running, until
 from tests.local.test_reads import MS, chain, write
 
 pytestmark = pytest.mark.slow
@@ -88,3 +92,20 @@ def test_a_monitor_and_an_slo_select_their_requests(backend):
 def test_an_unknown_subject_is_refused(backend, query, status, text):
     response = backend.send("api", "GET", f"{API}/investigation?{query}")
     assert (response.status, text in response.data.decode()) == (status, True)
+
+
+def test_spans_that_arrive_during_an_analysis_are_left_to_the_next(store, monkeypatch):
+    load_logs = comparison.load_logs
+
+    def store_span_and_load_logs(*databases):
+        spans = SpanColumns()
+        add_span(spans, at=NOW - 5)
+        store.offer_spans(spans)
+        store.flush()
+        store.maintain()
+        return load_logs(*databases)
+
+    monkeypatch.setattr(comparison, "load_logs", store_span_and_load_logs)
+    for is_traced in (False, True):
+        with compare_stored(store, Question(start=(NOW - 60) * 1000, end=NOW * 1000)) as compared:
+            assert (Gap("traces", "none found") not in compared.gaps) is is_traced

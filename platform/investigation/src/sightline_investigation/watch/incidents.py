@@ -133,11 +133,9 @@ class Tracker:
             groups = [Group(tuple(range(len(asked))), _build_gap(env, Gap("telemetry", reason), now))]
         explained = [([traced[position] for position in group.positions], group.report) for group in groups]
         for unread, own in group_by(others, lambda tracked: tracked.alert.symptom.unread).items():
-            reason = (
-                f"what the monitor is about could not be read: {unread}"
-                if unread
-                else "the monitor is not about a service"
-            )
+            reason = "the monitor is not about a service"
+            if unread:
+                reason = f"what the monitor is about could not be read: {unread}"
             explained.append((own, _build_gap(env, Gap("requests", f"none were compared, because {reason}"), now)))
         return explained
 

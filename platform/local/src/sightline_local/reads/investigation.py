@@ -45,6 +45,8 @@ def compare_stored(store: Store, question: Question) -> Iterator[Comparison]:
     """Compare the stored telemetry."""
     with closing(store.cursor()) as cursor:
         cursor.execute(_VIEWS)
+        # The analysis takes many queries, which must all see the same data while the intake writes.
+        cursor.begin()
         with compare(cursor, question, live=True) as comparison:
             yield comparison
 
