@@ -108,4 +108,4 @@ def test_spans_that_arrive_during_an_analysis_are_left_to_the_next(store, monkey
     monkeypatch.setattr(comparison, "load_logs", store_span_and_load_logs)
     for is_traced in (False, True):
         with compare_stored(store, Question(start=(NOW - 60) * 1000, end=NOW * 1000)) as compared:
-            assert (Gap("traces", "none found") not in compared.gaps) is is_traced
+            assert (Gap("traces", "none found") not in compared.missing) is is_traced
