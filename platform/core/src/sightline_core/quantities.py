@@ -20,7 +20,8 @@ def format_size(size: int) -> str:
     return f"{size:,} bytes"
 
 
-def join_names(names: Sequence[str], limit: int = _MAX_NAMES) -> str:
+def join_names(names: Sequence[str], limit: int | None = None) -> str:
     """Return the first few names, and the number of the others."""
+    limit = limit or _MAX_NAMES
     more = f" and {len(names) - limit} more" if len(names) > limit else ""
     return f"{', '.join(names[:limit])}{more}"
