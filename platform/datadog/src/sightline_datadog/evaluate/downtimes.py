@@ -9,6 +9,7 @@ import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from fnmatch import fnmatchcase
+from functools import lru_cache
 from typing import Any
 
 from sightline_datadog.evaluate.group_state import FOREVER, Muting
@@ -55,7 +56,12 @@ def list_query_tags(monitor: Mapping[str, Any]) -> Group:
 
     https://docs.datadoghq.com/monitors/guide/scoping_downtimes/
     """
-    query, _ = read_monitor_query(str(monitor.get("type")), str(monitor.get("query", "")))
+    return _read_query_tags(str(monitor.get("type")), str(monitor.get("query", "")))
+
+
+@lru_cache(maxsize=4096)
+def _read_query_tags(kind: str, text: str) -> Group:
+    query, _ = read_monitor_query(kind, text)
     if not isinstance(query, tree.MetricAlert):
         return ()
     required = [set(_list_required(metric.where)) for metric in tree.queries(query.expression)]
