@@ -123,8 +123,8 @@ def _find_substitutes(part: Monitor, monitors: Sequence[Monitor]) -> list[Monito
     if not pages:
         raise SightlineError(
             f"`{part['name']}` notifies nobody",
-            why="it is a part of a combined page, and that page does not exist",
-            help="push again to create the page",
+            why="`combine` or `combine_as` has silenced it, and the monitor that pages in its place does not exist",
+            help="push the monitors again to create the missing one",
         )
     return pages
 

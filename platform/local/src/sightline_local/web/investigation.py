@@ -88,7 +88,8 @@ async def group_alerts(investigator: Investigator, request: Request) -> Response
     for alert in asked.alerts:
         percentile, slow_ms = alert.symptom.percentile or 0, alert.symptom.slow_ms or 0
         if not (0 <= alert.since <= MAX_TIME_MS and 0 <= percentile <= 1 and 0 <= slow_ms <= MAX_TIME_MS):
-            raise ApiError(400, "Invalid payload: `since`, `percentile` or `slow_ms` of an alert is out of range")
+            ranges = f"`since` and `slow_ms` must be between 0 and {MAX_TIME_MS}, and `percentile` between 0 and 1"
+            raise ApiError(400, f"Invalid payload: {ranges}")
     groups = await run_in_threadpool(investigator.explain, asked.alerts, asked.env)
     return respond({"groups": [asdict(group) for group in groups]})
 

@@ -80,7 +80,7 @@ def require_feasible(settings: LoadSettings, users: int | None, workers: int) ->
             f"the shape `{settings.shape}` needs a rate and a duration", help="add both, such as --rate 20 --for 5m"
         )
     if 0 < settings.duration <= settings.warm_up:
-        raise SightlineError("the warm-up takes the whole run", help="make --for longer than --warm-up")
+        raise SightlineError("--warm-up must be shorter than --for", help="increase --for, or reduce --warm-up")
     if users is not None and users < workers and (settings.rate or settings.visits):
         raise SightlineError(
             f"{count_of(users, 'user')} for {count_of(workers, 'worker')}",
