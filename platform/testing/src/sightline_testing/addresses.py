@@ -1,0 +1,16 @@
+"""Where an application sends its telemetry during the tests."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+
+@dataclass(frozen=True, slots=True)
+class Addresses:
+    """The URLs of the tests' backend, all on 127.0.0.1. `dogstatsd` is `host:port`."""
+
+    api: str
+    agent: str
+    otlp: str
+    otlp_grpc: str
+    dogstatsd: str

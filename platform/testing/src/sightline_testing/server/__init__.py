@@ -1,0 +1,1 @@
+"""The process of the backend, which answers the requests of `connection`."""
