@@ -153,7 +153,7 @@ class Tail:
             del lines[0]
         for line in lines:
             if line.strip():
-                log_records.append(columns, _record(line), service=Path(path).stem, now_ns=now)
+                log_records.append(columns, read_line(line), service=Path(path).stem, now_ns=now)
         before = file.position
         file.position += end
         if not self._store.offer_logs(columns, {path: (file.identity(), file.position)}):
@@ -164,7 +164,7 @@ class Tail:
         return len(lines) or 1
 
 
-def _record(line: bytes) -> dict[str, object]:
+def read_line(line: bytes) -> dict[str, object]:
     """Return a line as a record; a line that is not a JSON object, such as a traceback, is its message."""
     try:
         decoded = orjson.loads(line)
