@@ -1,0 +1,169 @@
+"""`--sightline-coverage`: reports the monitors, SLOs and widgets whose queries matched nothing that the suite sent."""
+
+from __future__ import annotations
+
+from collections import Counter, defaultdict
+from dataclasses import dataclass, replace
+from enum import IntEnum
+from fnmatch import fnmatchcase
+from typing import TYPE_CHECKING, Any
+
+import pytest
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterator, Sequence
+
+_EXCLUDE = "sightline_coverage_exclude"
+_OUTPUT = "sightline_coverage"
+_SELECTIONS = ("keyword", "markexpr", "deselect", "lf", "ignore", "ignore_glob")
+
+
+class State(IntEnum):
+    """The result of a query. An object has the lowest of its queries, and a suite the highest of its workers."""
+
+    NOT_COVERED = 0
+    NOT_CHECKED = 1
+    COVERED = 2
+    EXCLUDED = 3
+
+    @property
+    def label(self) -> str:
+        """The words in the report."""
+        return self.name.lower().replace("_", " ")
+
+
+@dataclass(frozen=True, slots=True)
+class Result:
+    """What one process has found for one query of a monitor, SLO or widget.
+
+    Attributes:
+        user: the object's name, file and line.
+        names: what an exclusion may match.
+        closeness: how much of the query the data matches; the closest worker has the best `detail`.
+        detail: why it is not covered, or a warning.
+    """
+
+    user: str
+    names: Sequence[str]
+    query: str
+    state: int
+    closeness: int = 0
+    detail: str = ""
+
+
+def add_options(parser: pytest.Parser) -> None:
+    """Add the options of the coverage."""
+    group = parser.getgroup("sightline")
+    listing = "list the monitors, SLOs and widgets whose queries match nothing that the tests send"
+    group.addoption("--sightline-coverage", action="store_true", help=listing)
+    group.addoption("--sightline-coverage-fail", action="store_true", help="list them, and fail if there are any")
+    parser.addini(_EXCLUDE, "patterns of keys or metrics that the coverage leaves out, one a line", type="linelist")
+
+
+def is_enabled(config: pytest.Config) -> bool:
+    """Whether the coverage is asked for."""
+    return bool(config.option.sightline_coverage or config.option.sightline_coverage_fail)
+
+
+class CoveragePlugin:
+    """Measures at the end of each process that runs tests, and reports in the main one."""
+
+    def __init__(self, measure: Callable[[], Any]) -> None:
+        """`measure` returns the result of `server.coverage.measure` for the data of this process."""
+        self._measure = measure
+        self._outputs: list[dict[str, Any]] = []
+        self._has_run = False
+        self._lines: list[str] = []
+        self._failure = ""
+
+    @pytest.hookimpl(tryfirst=True)
+    def pytest_runtestloop(self, session: pytest.Session) -> None:
+        """Note whether tests are run, and not only listed."""
+        self._has_run = not (session.config.option.collectonly or session.config.getoption("setuponly", default=False))
+
+    @pytest.hookimpl(optionalhook=True)
+    def pytest_testnodedown(self, node: Any) -> None:
+        """Take the results of a worker of xdist."""
+        lost = {"error": f"the worker {node.gateway.id} has ended without a result"}
+        self._outputs.append(getattr(node, "workeroutput", {}).get(_OUTPUT, lost))
+
+    @pytest.hookimpl(trylast=True)
+    def pytest_sessionfinish(self, session: pytest.Session) -> None:
+        """Measure, after the last fixture has ended, and set the exit code."""
+        config = session.config
+        if not self._has_run:
+            return
+        if not config.pluginmanager.has_plugin("dsession"):
+            try:
+                self._outputs.append({"results": self._measure()})
+            except Exception as error:  # noqa: BLE001 - it is reported, and must not hide the results of the tests
+                self._outputs.append({"error": str(error)})
+        if hasattr(config, "workeroutput"):
+            config.workeroutput[_OUTPUT] = self._outputs[0]
+            return
+        failure = self._report(session)
+        if failure and config.option.sightline_coverage_fail:
+            self._failure = f"FAILED --sightline-coverage-fail: {failure}"
+            session.exitstatus = session.exitstatus or pytest.ExitCode.TESTS_FAILED
+
+    def pytest_terminal_summary(self, terminalreporter: pytest.TerminalReporter) -> None:
+        """Print the report."""
+        if self._lines:
+            terminalreporter.section("sightline coverage")
+            terminalreporter.line("\n".join(self._lines))
+        if self._failure:
+            terminalreporter.line(self._failure, red=True, bold=True)
+
+    def _report(self, session: pytest.Session) -> str:
+        """Write the lines of the report. Return why the coverage fails; "" if it does not."""
+        measured = [output["results"] for output in self._outputs if "results" in output]
+        errors = sorted({output["error"] for output in self._outputs if "error" in output})
+        self._lines = [f"not measured: {error}" for error in errors]
+        if not measured:
+            return "the coverage was not measured"
+        results = [_choose_best([Result(**row) for row in rows]) for rows in zip(*measured, strict=True)]
+        for pattern in session.config.getini(_EXCLUDE):
+            if not any(_is_named(result, pattern) for result in results):
+                self._lines.append(f"warning: `{pattern}` in {_EXCLUDE} matches no key and no metric")
+            results = [replace(one, state=State.EXCLUDED) if _is_named(one, pattern) else one for one in results]
+        self._lines += _describe(results)
+        states: dict[str, int] = {}
+        for result in results:
+            states[result.user] = min(result.state, states.get(result.user, State.EXCLUDED))
+        counts = Counter(states.values())
+        totals = ", ".join(f"{counts[state]} {state.label}" for state in State)
+        self._lines.append(f"monitors, SLOs and widgets: {totals}")
+        if counts[State.NOT_COVERED]:
+            if errors or _is_partial(session):
+                self._lines.append("Tests were selected or have failed, so the whole suite may cover more.")
+            return f"{counts[State.NOT_COVERED]} not covered; send their data in a test, or list them in {_EXCLUDE}"
+        return "" if counts[State.COVERED] else "no monitor, SLO or widget was checked"
+
+
+def _choose_best(results: Sequence[Result]) -> Result:
+    return max(results, key=lambda result: (result.state, result.closeness))
+
+
+def _is_named(result: Result, pattern: str) -> bool:
+    return any(name == pattern or fnmatchcase(name, pattern) for name in result.names)
+
+
+def _is_partial(session: pytest.Session) -> bool:
+    config = session.config
+    is_selected = any(config.getoption(name, default=None) for name in _SELECTIONS)
+    has_stopped = session.testsfailed or session.exitstatus == pytest.ExitCode.INTERRUPTED
+    return bool(is_selected or has_stopped or config.args_source is pytest.Config.ArgsSource.ARGS)
+
+
+def _describe(results: Sequence[Result]) -> Iterator[str]:
+    """Yield each query that needs attention once, with the objects that use it."""
+    users: dict[tuple[int, str, str], list[str]] = defaultdict(list)
+    for result in results:
+        if result.detail and result.state != State.EXCLUDED:
+            users[result.state, result.query, result.detail].append(result.user)
+    for (state, query, detail), names in sorted(users.items()):
+        label = "warning" if state == State.COVERED else State(state).label
+        yield f"{label}: {query}" if query else f"{label}: {detail}"
+        if query:
+            yield f"  {detail}"
+        yield from (f"    {name}" for name in dict.fromkeys(names))
