@@ -22,14 +22,14 @@ def canonical(node: tree.Expression | alert_nodes.AnyMonitorQuery) -> str:
             return f"{head}({node.quote}{node.slo_id}{node.quote}){_windows(node)} {_compared(node)}"
         case alert_nodes.SearchAlert() | alert_nodes.FormulaAlert():
             if isinstance(node, alert_nodes.SearchAlert):
-                head, inner = node.source, _inner_text(node.where)
+                head, inner = node.source, search_text(node.where)
             else:
                 head, inner = "formula", _expression(node.expression, 0)
             return f"{head}({node.quote}{inner}{node.quote}){_calls(node.calls)} {_compared(node)}"
         case alert_nodes.ServiceCheck():
             return f"{node.quote}{node.check}{node.quote}{_calls(node.calls)}"
         case alert_nodes.Composite() | alert_nodes.Verbatim():
-            return _inner_text(node.condition) if isinstance(node, alert_nodes.Composite) else node.text
+            return search_text(node.condition) if isinstance(node, alert_nodes.Composite) else node.text
         case _:
             return _expression(node, 0)
 
@@ -123,7 +123,7 @@ def _filter_text(where: tree.All) -> str:
     return _joined(where, ",", 0)
 
 
-def _inner_text(node: tree.Filter) -> str:
+def search_text(node: tree.Filter) -> str:
     """Return a search or a condition as text."""
     return "" if isinstance(node, tree.All) and not node.parts else _filter(node, 0)
 

@@ -20,7 +20,7 @@ from sightline_datadog.sync.responses import extract
 from sightline_project.doctor.verdicts import Verdict
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator, Sequence
+    from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 
     from sightline_datadog.transport_protocol import Transport
 
@@ -76,7 +76,7 @@ class DataCheck:
         try:
             self._ask(queries, tell)
             empty = [query for query in queries if self._results[_as_text(query)] is False]
-            self._ask(filter(None, map(_find_traffic, empty)), tell)
+            self._ask(filter(None, map(find_traffic, empty)), tell)
         except SightlineError as error:
             failure = Verdict.of("data", error)
         tell("")
@@ -97,7 +97,7 @@ class DataCheck:
             yield replace(failure, message=message, help="" if "push again" in failure.help else failure.help)
 
     def _is_answered(self, query: tree.MetricQuery) -> bool:
-        traffic = _find_traffic(query) if self._results.get(_as_text(query)) is False else None
+        traffic = find_traffic(query) if self._results.get(_as_text(query)) is False else None
         return _as_text(traffic or query) in self._results
 
     def _check(self, query: tree.MetricQuery) -> Verdict | None:
@@ -114,7 +114,7 @@ class DataCheck:
                     fix = suggestion(key, keys, f"it has {join_names(sorted(keys))}")
                     return Verdict("failed", "data", f"{text}: the metric has no tag `{key}`", fix)
             return None
-        traffic = _find_traffic(query)
+        traffic = find_traffic(query)
         if traffic and self._results[_as_text(traffic)] is True:
             return Verdict("ok", "data", f"{text} has no data, because no request has failed")
         self._explained += 1
@@ -122,13 +122,8 @@ class DataCheck:
         return Verdict("failed", "data", f"no data for {text}", fix)
 
     def _explain(self, query: tree.MetricQuery) -> str:
-        wanted = [tag.lower() for tag in _list_filter_tags(query.where)]
-        service = next((tag for tag in wanted if tag.startswith("service:")), "")
-        if service and query.metric.startswith("trace.") and query.metric not in (own := self._metrics(service)):
-            operations = [name[6:-5] for name in own if name.startswith("trace.") and name.endswith(".hits")]
-            if operations:
-                operations.sort(key=lambda name: not name.endswith(".request"))
-                return f"{service} has the operations {join_names(operations)}"
+        if operations := explain_operation(query, self._metrics):
+            return operations
         tags = self._tags(query.metric)
         if self._limited:
             return "no names to compare it with: the rate limit is reached"
@@ -137,12 +132,7 @@ class DataCheck:
                 return "no names to compare it with: nothing is sent, or the key lacks metrics_read"
             near_name = did_you_mean(query.metric, names)
             return "the metric was not sent in this time" + (f"; the nearest is `{near_name}`" if near_name else "")
-        for tag in wanted:
-            if not any(fnmatchcase(known, tag) for known in tags):
-                key = tag.partition(":")[0]
-                near = [known for known in tags if known.startswith(f"{key}:")] or tags
-                return f"the metric has no tag `{tag}`; " + suggestion(tag, near, f"it has {join_names(near)}")
-        return "the metric has each of these tags, but no series matches the whole filter"
+        return explain_tags(query, tags)
 
     def _ask(self, queries: Iterable[tree.MetricQuery], tell: Callable[[str], None]) -> None:
         texts = [text for text in dict.fromkeys(map(_as_text, queries)) if text not in self._results]
@@ -192,7 +182,27 @@ class DataCheck:
         return sorted(extract(answer, read, "list names") or ()) if answer.ok else []
 
 
-def _find_traffic(query: tree.MetricQuery) -> tree.MetricQuery | None:
+def explain_operation(query: tree.MetricQuery, list_metrics: Callable[[str], Sequence[str]]) -> str:
+    """If a trace metric's service has only other operations, name them. `list_metrics` returns those with a tag."""
+    service = next((tag for tag in map(str.lower, list_filter_tags(query.where)) if tag.startswith("service:")), "")
+    if not service or not query.metric.startswith("trace.") or query.metric in (own := list_metrics(service)):
+        return ""
+    operations = [name[6:-5] for name in own if name.startswith("trace.") and name.endswith(".hits")]
+    operations.sort(key=lambda name: not name.endswith(".request"))
+    return f"{service} has the operations {join_names(operations)}" if operations else ""
+
+
+def explain_tags(query: tree.MetricQuery, tags: Sequence[str]) -> str:
+    """Say why the filter of a query matches no series of its metric, which has these tags."""
+    for tag in map(str.lower, list_filter_tags(query.where)):
+        if not any(fnmatchcase(known, tag) for known in tags):
+            key = tag.partition(":")[0]
+            near = [known for known in tags if known.startswith(f"{key}:")] or tags
+            return f"the metric has no tag `{tag}`; " + suggestion(tag, near, f"it has {join_names(near)}")
+    return "the metric has each of these tags, but no series matches the whole filter"
+
+
+def find_traffic(query: tree.MetricQuery) -> tree.MetricQuery | None:
     """For a query of failed requests, of APM or Sightline's telemetry, return one that has data without failures."""
     if query.metric.startswith("trace.") and query.metric.endswith(".errors"):
         return replace(query, metric=query.metric.removesuffix("errors") + "hits")
@@ -213,24 +223,29 @@ def _list_queries(document: Document) -> Iterator[tree.MetricQuery | str]:
     if document.kind is Kind.MONITOR:
         alert = monitor_query(document)
         if isinstance(alert, tree.MetricAlert):
-            yield from map(_simplify, tree.queries(alert.expression))
+            yield from map(simplify, tree.queries(alert.expression))
         elif document.body.get("type") not in {"slo alert", "composite"}:
             yield str(document.body.get("type"))
         return
     if document.kind not in {Kind.SLO, Kind.DASHBOARD, Kind.POWERPACK}:
         return
     for _, mapping in document.contents.mappings:
-        if (source := mapping.get("data_source", "metrics")) != "metrics":
-            yield str(source)
-            continue
-        yield from (name for name in mapping if name.endswith("_query"))
-        for text in (mapping.get(name) for name in _FIELDS):
-            if isinstance(text, str) and _METRIC_QUERY.search(text):
-                expression, _ = parse_metric_query(text)
-                yield from map(_simplify, tree.queries(expression)) if expression else ["unparsed query"]
+        yield from list_mapping_queries(mapping)
 
 
-def _list_filter_tags(node: tree.Filter) -> Iterator[str]:
+def list_mapping_queries(mapping: Mapping[str, Any]) -> Iterator[tree.MetricQuery | str]:
+    """Yield the queries in the fields of one mapping of a document, like `_list_queries`."""
+    if (source := mapping.get("data_source", "metrics")) != "metrics":
+        yield str(source)
+        return
+    yield from (name for name in mapping if name.endswith("_query"))
+    for text in (mapping.get(name) for name in _FIELDS):
+        if isinstance(text, str) and _METRIC_QUERY.search(text):
+            expression, _ = parse_metric_query(text)
+            yield from map(simplify, tree.queries(expression)) if expression else ["unparsed query"]
+
+
+def list_filter_tags(node: tree.Filter) -> Iterator[str]:
     """Yield the tags that a filter asks for, without those that it excludes."""
     match node:
         case tree.Term(negated=False) if node != _ANY:
@@ -239,10 +254,10 @@ def _list_filter_tags(node: tree.Filter) -> Iterator[str]:
             yield from (f"{node.key}:{value}" for value in node.values)
         case tree.All() | tree.Any():
             for part in node.parts:
-                yield from _list_filter_tags(part)
+                yield from list_filter_tags(part)
 
 
-def _simplify(query: tree.MetricQuery) -> tree.MetricQuery:
+def simplify(query: tree.MetricQuery) -> tree.MetricQuery:
     """Drop the functions, which may fill gaps, and the template variables, which a viewer chooses."""
     parts = tuple(part for part in query.where.parts if "$" not in repr(part))
     where = replace(query.where, parts=parts or (_ANY,), words=query.where.words[: max(len(parts) - 1, 0)])

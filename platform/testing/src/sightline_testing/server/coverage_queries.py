@@ -1,0 +1,171 @@
+"""Lists the monitors, SLOs and widgets of a project with the queries that they depend on."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass, replace
+from typing import TYPE_CHECKING, Any
+
+from sightline_core.lookup_indexes import group_by
+from sightline_datadog.document_fields import monitor_query, options, widgets
+from sightline_datadog.documents import Document, Kind, list_contents
+from sightline_datadog.evaluate.composite import monitors_of
+from sightline_datadog.external_documents import ExternalDocument
+from sightline_datadog.query import alert_nodes, tree
+from sightline_datadog.query.printer import search_text
+from sightline_datadog.query.problems import QuerySyntaxError
+from sightline_datadog.query.scanner import Scanner
+from sightline_datadog.query.search import parse_search
+from sightline_datadog.references import references
+from sightline_project.doctor.missing_data import list_mapping_queries, simplify
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Mapping, Sequence
+
+    from sightline_core.diagnostics import Span
+
+_SOURCES = {
+    **dict.fromkeys(("logs", "log_query", "log_stream", "logs_stream", "logs_pattern_stream"), "logs"),
+    **dict.fromkeys(("spans", "apm_query", "trace_stream", "trace-analytics"), "spans"),
+    **dict.fromkeys(("events", "event_query", "event_stream", "event_timeline"), "events"),
+}
+"""What a monitor, a data source, an old field or a type of widget searches."""
+_WITHOUT_TELEMETRY = frozenset({"group", "note", "free_text", "image", "iframe", "manage_status", "slo_list"})
+_TEMPLATE_VARIABLE = re.compile(r"\$[A-Za-z_]")
+
+
+@dataclass(frozen=True, slots=True)
+class Search:
+    """A search of `logs`, `spans` or `events`, and the facets that it groups by or measures."""
+
+    source: str
+    where: tree.Filter
+    facets: tuple[str, ...] = ()
+
+    def __str__(self) -> str:
+        """Return it for the report."""
+        facets = f" with {', '.join(self.facets)}" if self.facets else ""
+        return f'{self.source}("{search_text(self.where)}"){facets}'
+
+
+@dataclass(frozen=True, slots=True)
+class _Reference:
+    """`${slo:key}`, `${monitor:key}`, or an ID."""
+
+    text: str
+
+
+Query = tree.MetricQuery | Search | alert_nodes.ServiceCheck | str
+"""A text is the reason why something is not checked."""
+
+
+def list_uses(documents: Sequence[Document]) -> Iterator[tuple[str, list[str], Query]]:
+    """Yield each query of each object: the object and its place, the keys that lead to the query, and the query."""
+    by_address = group_by(documents, lambda document: document.address)
+
+    def follow(query: Query | _Reference, keys: list[str], seen: frozenset[str]) -> Iterator[tuple[list[str], Query]]:
+        if not isinstance(query, _Reference):
+            yield keys, query
+            return
+        targets = [target for address in references(query.text) for target in by_address.get(address, ())]
+        if not targets or query.text in seen:
+            yield keys, f"`{query.text}` is not in the project" if not targets else "the references form a circle"
+            return
+        for target in targets:
+            for inner in _list_own(target):
+                yield from follow(inner, [*keys, *_list_keys(target)], seen | {query.text})
+
+    for document in documents:
+        for name, span, keys, queries in _list_objects(document):
+            for query in dict.fromkeys(queries):
+                for path, found in follow(query, keys, frozenset()):
+                    yield f"{name} ({span})" if span else name, path, found
+
+
+def _list_keys(document: Document) -> list[str]:
+    return [document.resource if isinstance(document, ExternalDocument) else document.key]
+
+
+def _list_objects(document: Document) -> Iterator[tuple[str, Span | None, list[str], list[Query | _Reference]]]:
+    keys = _list_keys(document)
+    if document.kind in {Kind.MONITOR, Kind.SLO, Kind.SYNTHETICS} or _find_gaps(document):
+        yield document.name, document.place(("query",)) or document.span, keys, _list_own(document)
+        return
+    for number, (path, widget) in enumerate(widgets(document), start=1):
+        definition = widget.get("definition") or {}
+        if definition.get("type") not in _WITHOUT_TELEMETRY:
+            title = definition.get("title")
+            name = f"{document.name}, widget {number}" + (f' "{title}"' if title else "")
+            queries = list(_list_inside(definition)) or [f"no known query in a `{definition.get('type')}` widget"]
+            yield name, document.place(path), [*keys, f"{keys[0]}/{title or number}"], queries
+
+
+def _find_gaps(document: Document) -> str:
+    has_queries = document.kind in {Kind.MONITOR, Kind.SLO, Kind.DASHBOARD, Kind.POWERPACK}
+    return document.lacks if has_queries and isinstance(document, ExternalDocument) else ""
+
+
+def _list_own(document: Document) -> list[Query | _Reference]:
+    """Return the queries of a monitor or SLO; at least one."""
+    if gaps := _find_gaps(document):
+        return [f"the plan or state does not show {gaps}"]
+    if document.kind is Kind.SYNTHETICS:
+        return ["Datadog runs synthetics tests"]
+    found = _list_monitor(document) if document.kind is Kind.MONITOR else _list_inside(document.body)
+    return list(found) or ["no query was found"]
+
+
+def _list_monitor(document: Document) -> Iterator[Query | _Reference]:
+    match alert := monitor_query(document):
+        case tree.MetricAlert():
+            yield from map(simplify, tree.queries(alert.expression))
+        case tree.BurnRate() | tree.ErrorBudget():
+            yield _Reference(alert.slo_id)
+        case alert_nodes.Composite():
+            yield from map(_Reference, monitors_of(alert.condition))
+        case alert_nodes.ServiceCheck():
+            yield alert
+        case alert_nodes.FormulaAlert():
+            yield from _list_inside(options(document).get("variables"))
+        case alert_nodes.SearchAlert() if alert.source in _SOURCES:
+            method, *measure = tree.call_arguments(alert.calls, "rollup") or ["count"]
+            facets = (*tree.call_tags(alert.calls, "by"), *(measure if method != "count" else ()))
+            yield Search(_SOURCES[alert.source], alert.where, tuple(filter(None, facets)))
+        case None:
+            yield "the query does not parse"
+        case _:
+            yield f"the local backend has no data for a `{document.body.get('type')}`"
+
+
+def _list_inside(value: Any) -> Iterator[Query | _Reference]:
+    """Yield the queries of an SLO, a widget or the variables of a formula."""
+    for path, mapping in list_contents(value).mappings:
+        ids = [*map(mapping.get, ("slo_id", "alert_id", "powerpack_id")), *(mapping.get("monitor_ids") or ())]
+        yield from (_Reference(str(identity)) for identity in ids if identity)
+        field = path[-1] if path else ""
+        source = str(mapping.get("data_source") or (field if field in _SOURCES else mapping.get("type")))
+        if source in _SOURCES:
+            yield _read_search(_SOURCES[source], mapping)
+        elif source != "slo" and field != "search":
+            for query in list_mapping_queries(mapping):
+                if not isinstance(query, str):
+                    yield query
+                elif query not in _SOURCES:
+                    yield f"not supported: {query}"
+
+
+def _read_search(source: str, mapping: Mapping[str, Any]) -> Query:
+    text = (mapping.get("search") or mapping).get("query") or mapping.get("query_string") or ""
+    try:
+        where = parse_search(Scanner(str(text)))
+    except QuerySyntaxError:
+        return "the search does not parse"
+    # A viewer chooses the values of template variables.
+    whole = where if isinstance(where, tree.All) else tree.All((where,))
+    parts = tuple(part for part in whole.parts if not _TEMPLATE_VARIABLE.search(search_text(part)))
+    facets: list[str] = []
+    for _, part in list_contents([mapping.get(name) for name in ("group_by", "compute", "multi_compute")]).mappings:
+        if part.get("aggregation") != "count":
+            facets += filter(None, (part.get("facet"), part.get("metric"), *part.get("fields", ())))
+    fixed = tuple(facet for facet in dict.fromkeys(facets) if "$" not in facet)
+    return Search(source, replace(whole, parts=parts, words=("",) * len(parts)), fixed)
