@@ -1,0 +1,5 @@
+import ddtrace.auto
+
+SERVICE = "billing"
+
+ddtrace.config.service = SERVICE
