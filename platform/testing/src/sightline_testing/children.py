@@ -1,0 +1,215 @@
+"""Runs an application, in any language, as a child process that sends to the tests' backend."""
+
+from __future__ import annotations
+
+import os
+import signal
+import socket
+import subprocess
+import tempfile
+import time
+from collections.abc import Mapping, Sequence
+from contextlib import suppress
+from pathlib import Path
+
+from sightline_core.errors import SightlineError
+from sightline_core.outputs import shell
+from sightline_testing import variables
+from sightline_testing.addresses import Addresses
+
+HOST = "127.0.0.1"
+PORT_MARK = "{port}"
+START_TIMEOUT_S = 60.0
+STOP_TIMEOUT_S = 5.0
+_POLL_S = 0.02
+_SHOWN_CHARACTERS = 4000
+# It leads the child's process group, and kills it when its input ends: also if pytest itself is killed.
+_GUARD = ("/bin/sh", "-c", "trap '' TERM; read line; kill -KILL 0")
+
+
+class Child:
+    """A running program. `port` is a free one, which the program gets as `PORT`, and `url` is its URL."""
+
+    def __init__(
+        self,
+        command: list[str],
+        service: str,
+        port: int,
+        environ: Mapping[str, str],
+        *,
+        cwd: str | Path | None,
+        folder: Path,
+    ) -> None:
+        self.service = service
+        self.port = port
+        self.url = f"http://{HOST}:{port}"
+        self._command = shell.command(*command)
+        self._taken = 0
+        descriptor, path = tempfile.mkstemp(".log", dir=folder)
+        self._path = Path(path)
+        self._guard = subprocess.Popen(_GUARD, stdin=subprocess.PIPE, process_group=0)  # noqa: S603 - a constant
+        try:
+            self._process = subprocess.Popen(  # noqa: S603 - the test's own command, without a shell
+                command,
+                env=environ,
+                cwd=cwd,
+                stdin=subprocess.DEVNULL,
+                stdout=descriptor,
+                stderr=descriptor,
+                process_group=self._guard.pid,
+            )
+        except OSError as error:
+            self._guard.communicate()
+            raise SightlineError(
+                "cannot start the program", where=self._command, why=str(error), help="check its path, and `cwd`"
+            ) from None
+        finally:
+            os.close(descriptor)
+
+    @property
+    def output(self) -> str:
+        """Its standard output and standard error so far."""
+        return self._path.read_text(encoding="utf-8", errors="replace")
+
+    @property
+    def running(self) -> bool:
+        """Whether the program has not ended yet."""
+        return self._process.poll() is None
+
+    def wait(self, timeout: float = START_TIMEOUT_S) -> int:
+        """Wait until the program ends by itself, and return its exit code.
+
+        Raises:
+            SightlineError: It still runs after `timeout` seconds; it is stopped.
+        """
+        try:
+            return self._process.wait(timeout)
+        except subprocess.TimeoutExpired:
+            raise self._fail(
+                f"did not end in {timeout:g} s", "raise `timeout`, or end a server with `stop()`"
+            ) from None
+
+    def wait_until_listening(self, timeout: float = START_TIMEOUT_S) -> None:
+        """Wait until the program accepts connections on its port.
+
+        Raises:
+            SightlineError: It has ended, or does not listen after `timeout` seconds; it is stopped.
+        """
+        fix = f"a server must listen on {HOST} at $PORT, or at `{PORT_MARK}` in its command; else pass `listens=False`"
+        for _ in range(int(timeout / _POLL_S) + 1):  # no deadline, since the test may have frozen the clock
+            with socket.socket() as probe:
+                if probe.connect_ex((HOST, self.port)) == 0:
+                    return
+            if not self.running:
+                raise self._fail(f"ended with exit code {self._process.returncode} before it listened", fix)
+            time.sleep(_POLL_S)
+        raise self._fail(f"did not listen on port {self.port} in {timeout:g} s", fix)
+
+    def stop(self) -> None:
+        """Send SIGTERM, so that its tracer can flush. Then kill the program and all that it has started."""
+        if self._guard.returncode is not None:
+            return
+        with suppress(ProcessLookupError, PermissionError, subprocess.TimeoutExpired):
+            os.killpg(self._guard.pid, signal.SIGTERM)
+            self._process.wait(STOP_TIMEOUT_S)
+        with suppress(ProcessLookupError, PermissionError):
+            os.killpg(self._guard.pid, signal.SIGKILL)
+        self._process.kill()  # it may have left the group
+        self._process.wait()
+        self._guard.communicate()
+
+    def take_lines(self) -> list[str]:
+        """Return the complete lines since the last call."""
+        has_ended = not self.running
+        with self._path.open("rb") as file:
+            file.seek(self._taken)
+            data = file.read()
+        if not has_ended:
+            data = data[: data.rfind(b"\n") + 1]
+        self._taken += len(data)
+        return [line for line in data.decode(errors="replace").split("\n") if line.strip()]
+
+    def _fail(self, what: str, fix: str) -> SightlineError:
+        self.stop()
+        output = self.output[-_SHOWN_CHARACTERS:].strip()
+        why = f"its output ends with:\n{output}" if output else "it printed nothing"
+        return SightlineError(f"the program {what}", where=self._command, why=why, help=fix)
+
+
+class Children:
+    """The programs of a test, or of the session. Their output is kept in `folder`."""
+
+    def __init__(self, folder: Path, addresses: Addresses) -> None:
+        self._folder = folder
+        self._addresses = addresses
+        self._children: list[Child] = []
+
+    @property
+    def running(self) -> bool:
+        """Whether any program still runs."""
+        return any(child.running for child in self._children)
+
+    def start(
+        self,
+        command: Sequence[str | Path],
+        *,
+        service: str | None = None,
+        env: Mapping[str, str] | None = None,
+        cwd: str | Path | None = None,
+        listens: bool = True,
+        timeout: float = START_TIMEOUT_S,
+    ) -> Child:
+        """Start a program with the variables of this process and `env`, and wait until it listens, if it `listens`.
+
+        It gets a free port as `PORT`, and in place of `{port}` in `command` and `env`. `service` is its `DD_SERVICE`
+        and `OTEL_SERVICE_NAME`, and the service of log lines that name none.
+
+        Raises:
+            SightlineError: It could send elsewhere, cannot be started, ends, or does not listen in `timeout` seconds.
+        """
+        if isinstance(command, str) or not command:
+            raise SightlineError("the command must be a list of words", help='write it as `["node", "app.js"]`')
+        given = {name: str(value) for name, value in (env or {}).items()}
+        port = int(given.get("PORT", "").replace(PORT_MARK, "") or _find_free_port())
+        words = [str(word).replace(PORT_MARK, str(port)) for word in command]
+        environ = {**os.environ, "PORT": str(port), "PYTHONUNBUFFERED": "1"}
+        variables.set_variables(environ, self._addresses, None)  # the application may have changed them
+        _refuse_destinations(words, given, environ)
+        if service:
+            environ |= {"DD_SERVICE": service, "OTEL_SERVICE_NAME": service}
+        environ |= {name: value.replace(PORT_MARK, str(port)) for name, value in given.items()}
+        service = environ.get("DD_SERVICE") or environ.get("OTEL_SERVICE_NAME") or Path(words[0]).name
+        self._folder.mkdir(parents=True, exist_ok=True)
+        child = Child(words, service, port, environ, cwd=cwd, folder=self._folder)
+        self._children.append(child)
+        if listens:
+            child.wait_until_listening(timeout)
+        return child
+
+    def take_lines(self) -> list[tuple[str, str]]:
+        """Return the default service and the text of each line since the last call."""
+        return [(child.service, line) for child in self._children for line in child.take_lines()]
+
+    def stop(self) -> None:
+        """Stop all programs, the last one first. Their lines can still be taken."""
+        for child in reversed(self._children):
+            child.stop()
+
+
+def _refuse_destinations(words: list[str], given: Mapping[str, str], safe: Mapping[str, str]) -> None:
+    assigned = dict(word.split("=", 1) for word in words if "=" in word)  # as after `env`
+    settings = [*given.items(), *assigned.items()]
+    found = [name for name, value in settings if variables.DESTINATION.fullmatch(name) and value != safe.get(name)]
+    found += variables.find_java_destinations(" ".join([*words, *given.values()]))
+    if found:
+        raise SightlineError(
+            "the program could send its telemetry elsewhere than to the tests' backend",
+            where=", ".join(found),
+            help="leave it out: `start` gives the program the backend's addresses and keys",
+        )
+
+
+def _find_free_port() -> int:
+    with socket.socket() as probe:
+        probe.bind((HOST, 0))
+        return int(probe.getsockname()[1])

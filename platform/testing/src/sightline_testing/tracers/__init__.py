@@ -1,0 +1,52 @@
+"""Connects the tracers and clients in pytest's own process to the tests' backend."""
+
+from __future__ import annotations
+
+from sightline_testing.addresses import Addresses
+from sightline_testing.tracers.api_clients import ApiClients
+from sightline_testing.tracers.ddtrace import Ddtrace
+from sightline_testing.tracers.dogstatsd import DogStatsd
+from sightline_testing.tracers.opentelemetry import OpenTelemetry
+from sightline_testing.tracers.patches import ImportWatcher
+from sightline_testing.tracers.telemetry import Telemetry
+
+
+class Tracers:
+    """All libraries that send telemetry, whenever the application imports them. An empty `env` changes none."""
+
+    def __init__(self, addresses: Addresses, env: str) -> None:
+        self._libraries = [kind(addresses, env) for kind in (Ddtrace, OpenTelemetry, DogStatsd, ApiClients, Telemetry)]
+        self._watcher: ImportWatcher | None = None
+
+    def redirect(self) -> None:
+        """Make the libraries send to the backend from now on, whatever address they are given.
+
+        Raises:
+            SightlineError: One of them cannot be redirected.
+        """
+        if self._watcher is None:
+            hooks = {name: hook for library in self._libraries for name, hook in library.list_hooks().items()}
+            self._watcher = ImportWatcher(hooks)
+        for library in self._libraries:
+            library.check()
+
+    def flush(self) -> bool:
+        """Send everything that is finished, and return whether this process uses any of the libraries."""
+        in_use = [library.flush() for library in self._libraries]
+        return any(in_use)
+
+    def list_unfinished(self) -> list[str]:
+        """Describe the open spans that were started since `begin_test`."""
+        return [span for library in self._libraries for span in library.list_unfinished()]
+
+    def begin_test(self) -> None:
+        """Forget the open spans, so that none becomes the parent of this test's spans."""
+        for library in self._libraries:
+            library.begin_test()
+
+    def close(self) -> None:
+        """Drop what the libraries send from now on, such as at exit. Call it before the backend stops."""
+        for library in self._libraries:
+            library.closed = True
+        if self._watcher is not None:
+            self._watcher.close()

@@ -1,0 +1,51 @@
+"""The DogStatsD clients of the package `datadog`, and ddtrace's copy of them for its runtime metrics."""
+
+from __future__ import annotations
+
+import socket
+from typing import Any
+from weakref import WeakSet
+
+from sightline_testing.addresses import Addresses
+from sightline_testing.tracers.library import Library
+from sightline_testing.tracers.patches import Hooks, find_instances, watch_instances, wrap
+
+
+class DogStatsd(Library):
+    """All clients. They keep their settings, but each socket that they open leads to the backend."""
+
+    def __init__(self, addresses: Addresses, env: str) -> None:
+        super().__init__(addresses, env)
+        self._clients: WeakSet[Any] = WeakSet()
+
+    def list_hooks(self) -> Hooks:
+        """Return what redirects each of its modules."""
+        return {"datadog.dogstatsd.base": self._adopt, "ddtrace.vendor.dogstatsd.base": self._adopt}
+
+    def flush(self) -> bool:
+        """Send the aggregated, buffered and queued values, and return whether a client has ever sent one."""
+        clients = list(self._clients)
+        for client in clients:
+            for name in ("flush_aggregated_metrics", "flush"):  # older versions lack some
+                if hasattr(client, name):
+                    getattr(client, name)()
+            if getattr(client, "_queue", None) is not None:
+                client.wait_for_pending()
+        return any(client.socket for client in clients)
+
+    def _adopt(self, module: Any) -> None:
+        wrap(module.DogStatsd, "_get_udp_socket", self._connect)
+        wrap(module.DogStatsd, "_get_uds_socket", self._connect)
+        watch_instances(module.DogStatsd, self._clients.add)
+        for client in find_instances(module.DogStatsd):
+            self._clients.add(client)
+            client.close_socket()
+            if self.env:
+                kept = [tag for tag in client.constant_tags if not tag.startswith("env:")]
+                client.constant_tags = [*kept, f"env:{self.env}"]
+
+    def _connect(self, *_arguments: Any) -> socket.socket:
+        host, _, port = self.addresses.dogstatsd.rpartition(":")
+        connection = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
+        connection.connect((host, int(port)))
+        return connection

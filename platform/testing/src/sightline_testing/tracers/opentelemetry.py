@@ -1,0 +1,104 @@
+"""OpenTelemetry's SDK: all of its providers, and its exporters for OTLP."""
+
+from __future__ import annotations
+
+import sys
+from collections.abc import Callable
+from functools import partial
+from typing import Any
+from urllib.parse import urlsplit
+from weakref import WeakSet
+
+from sightline_testing.addresses import Addresses
+from sightline_testing.tracers.library import Library
+from sightline_testing.tracers.patches import Hooks, find_instances, watch_instances, wrap
+
+_EXPORTERS = "opentelemetry.exporter.otlp.proto"
+_ENV_ATTRIBUTES = ("deployment.environment.name", "deployment.environment")
+
+
+class OpenTelemetry(Library):
+    """The providers and the open spans."""
+
+    def __init__(self, addresses: Addresses, env: str) -> None:
+        super().__init__(addresses, env)
+        self._providers: WeakSet[Any] = WeakSet()
+        self._open: dict[int, Any] = {}
+
+    def list_hooks(self) -> Hooks:
+        """Return what redirects each of its modules."""
+        return {
+            f"{_EXPORTERS}.http.trace_exporter": partial(self._redirect_http, "OTLPSpanExporter", "traces"),
+            f"{_EXPORTERS}.http.metric_exporter": partial(self._redirect_http, "OTLPMetricExporter", "metrics"),
+            f"{_EXPORTERS}.http._log_exporter": partial(self._redirect_http, "OTLPLogExporter", "logs"),
+            f"{_EXPORTERS}.grpc.exporter": lambda module: wrap(module.OTLPExporterMixin, "_export", self._export_grpc),
+            "opentelemetry.sdk.trace": self._watch_spans,
+            "opentelemetry.sdk.metrics": lambda module: self._watch_providers(module.MeterProvider),
+            "opentelemetry.sdk._logs": lambda module: self._watch_providers(module.LoggerProvider),
+        }
+
+    def flush(self) -> bool:
+        """Export what each provider has, and return whether there is one."""
+        providers = list(self._providers)
+        for provider in providers:
+            if not getattr(provider, "_shutdown", False):
+                provider.force_flush()
+        return bool(providers)
+
+    def list_unfinished(self) -> list[str]:
+        """Describe the open spans that were started since `begin_test`."""
+        return [span.name for span in list(self._open.values())]
+
+    def begin_test(self) -> None:
+        """Forget the open spans, and leave the current one."""
+        self._open.clear()
+        trace = sys.modules.get("opentelemetry.trace")
+        if trace is not None and trace.get_current_span().get_span_context().is_valid:
+            sys.modules["opentelemetry.context"].attach(trace.set_span_in_context(trace.INVALID_SPAN))
+
+    def _watch_spans(self, module: Any) -> None:
+        def start(original: Callable[..., None], span: Any, /, *arguments: Any, **options: Any) -> None:
+            self._open[id(span)] = span
+            original(span, *arguments, **options)
+
+        def end(original: Callable[..., None], span: Any, /, *arguments: Any, **options: Any) -> None:
+            original(span, *arguments, **options)
+            self._open.pop(id(span), None)
+
+        wrap(module.Span, "start", start)
+        wrap(module.Span, "end", end)
+        for earlier in [*self._watch_providers(module.TracerProvider), *find_instances(module.Tracer)]:
+            earlier.sampler = module.sampling.DEFAULT_ON
+
+    def _watch_providers(self, kind: type) -> list[Any]:
+        """Return the providers that exist already, and so have not read our variables."""
+        watch_instances(kind, self._add_provider)
+        earlier = find_instances(kind)
+        for provider in earlier:
+            self._add_provider(provider, replace_env=True)
+        return earlier
+
+    def _add_provider(self, provider: Any, *, replace_env: bool = False) -> None:
+        self._providers.add(provider)
+        resource = getattr(provider, "_sdk_config", provider).resource
+        # `Resource(...)` reads no variables; in production, such telemetry gets the env of the Agent.
+        if self.env and (replace_env or not any(name in resource.attributes for name in _ENV_ATTRIBUTES)):
+            kept = {name: value for name, value in resource.attributes.items() if name not in _ENV_ATTRIBUTES}
+            resource._attributes = type(resource)({**kept, _ENV_ATTRIBUTES[0]: self.env}).attributes
+
+    def _redirect_http(self, name: str, signal: str, module: Any) -> None:
+        def export(original: Callable[..., Any], exporter: Any, /, *arguments: Any, **options: Any) -> Any:
+            # Older versions have no client.
+            getattr(exporter, "_client", exporter)._endpoint = f"{self.addresses.otlp}/v1/{signal}"
+            return self.send_unless_closed(original, exporter, *arguments, **options)
+
+        wrap(getattr(module, name), "export", export)
+
+    def _export_grpc(self, original: Callable[..., Any], exporter: Any, /, *arguments: Any, **options: Any) -> Any:
+        target = urlsplit(self.addresses.otlp_grpc).netloc
+        if exporter._endpoint != target:
+            exporter._endpoint = target
+            exporter._insecure = True
+            exporter._channel = sys.modules["grpc"].insecure_channel(target)
+            exporter._client = exporter._stub(exporter._channel)
+        return self.send_unless_closed(original, exporter, *arguments, **options)
