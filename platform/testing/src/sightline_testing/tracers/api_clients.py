@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Callable
+from contextlib import suppress
 from typing import Any
 
 from sightline_core.loopback import is_loopback
@@ -17,12 +18,20 @@ class ApiClients(Library):
     def list_hooks(self) -> Hooks:
         """Return what redirects each of its modules."""
         return {
-            "datadog.api.api_client": lambda module: wrap(module.APIClient, "_get_http_client", self._set_host),
-            "datadog_api_client.configuration": self._adopt,
+            "datadog.api.api_client": lambda module: wrap(module.APIClient, "submit", self._submit),
+            "datadog_api_client.configuration": lambda module: wrap(
+                module.Configuration, "get_host_from_settings", self._choose_host
+            ),
         }
 
-    def _set_host(self, original: Callable[[], Any], *_arguments: Any) -> Any:
-        return original()
+    def _submit(self, original: Callable[..., Any], /, *arguments: Any, **options: Any) -> Any:
+        api: Any = sys.modules["datadog.api"]
+        if not is_loopback(api._api_host or ""):
+            api._api_host = self.addresses.api
+        return original(*arguments, **options)
 
-    def _adopt(self, module: Any) -> None:
-        pass
+    def _choose_host(self, original: Callable[..., str], /, *arguments: Any, **options: Any) -> str:
+        with suppress(ValueError):  # it refuses our DD_SITE
+            if is_loopback(host := original(*arguments, **options)):
+                return host
+        return self.addresses.api
