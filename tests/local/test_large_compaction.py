@@ -5,7 +5,7 @@ from contextlib import closing
 
 import pytest
 
-from sightline_drills.shop.metric_backfill import Sample
+from sightline_drills.shop.metric_backfill import seed_history
 from sightline_local.store import Store
 
 
@@ -21,8 +21,7 @@ def test_values_that_arrive_after_a_large_compaction_are_read(tmp_path):
             store.flush()
 
         add(now, 1610)
-        with closing(store.cursor()) as cursor:
-            Sample(cursor, now, now + 10, 100).seed_history(now)
+        seed_history(store, now, now + 10, 100)
         store.maintain()
         store.flush()
         add(now + 70, 150)

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 
 from sightline_datadog.evaluate.interface import Sources
 from sightline_local.corrections import find_corrections
+from sightline_local.search.event_source import EventsAndSpans
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -23,7 +24,7 @@ def open_sources(backend: Backend) -> Iterator[Sources]:
         store.source,
         cache(partial(objects.get, "slo")),
         store.checks,
-        store.events,
+        EventsAndSpans(store.rows),
         find_monitor=cache(partial(objects.get, "monitor")),
         find_corrections=cache(partial(find_corrections, objects)),
         find_history=backend.group_states.history,

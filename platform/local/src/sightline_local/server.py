@@ -25,6 +25,7 @@ from sightline_local.evaluator.loop import Evaluator, Runs
 from sightline_local.evaluator.webhook import Webhook
 from sightline_local.intake import Intake
 from sightline_local.listeners import create_server, listen
+from sightline_local.search.event_source import EventsAndSpans
 from sightline_local.store import Store
 from sightline_local.store.retention import Retention
 
@@ -78,7 +79,12 @@ def check(settings: Settings) -> None:
         )
 
 
-async def serve(settings: Settings, ready: Callable[[dict[str, Any], Backend], None], stop: asyncio.Event) -> None:
+async def serve(
+    settings: Settings,
+    ready: Callable[[dict[str, Any], Backend], None],
+    stop: asyncio.Event,
+    open_store: Callable[..., Store] = Store.open,
+) -> None:
     """Run until `stop` is set. `ready` is called with the addresses and the backend once every port accepts requests.
 
     Raises:
@@ -88,7 +94,7 @@ async def serve(settings: Settings, ready: Callable[[dict[str, Any], Backend], N
     async with contextlib.AsyncExitStack() as cleanup:
         listening = _listen(settings, cleanup)
         otlp_grpc_port = _choose_otlp_grpc_port(settings)
-        backend = _assemble(settings, cleanup)
+        backend = _assemble(settings, open_store, cleanup)
         public = not is_loopback(settings.host)
         # Clients may use any host name for a published port (Docker, a proxy). The API key protects it.
         hosts = frozenset({*settings.allow_hosts, *(("*",) if public else ())})
@@ -126,8 +132,8 @@ async def serve(settings: Settings, ready: Callable[[dict[str, Any], Backend], N
         await asyncio.gather(*tasks)
 
 
-def _assemble(settings: Settings, cleanup: contextlib.AsyncExitStack) -> Backend:
-    store = Store.open(settings.data, retention=settings.retention)
+def _assemble(settings: Settings, open_store: Callable[..., Store], cleanup: contextlib.AsyncExitStack) -> Backend:
+    store = open_store(settings.data, retention=settings.retention)
     cleanup.callback(store.close)
     database = Database(settings.data / "config.sqlite")
     cleanup.callback(database.close)
@@ -142,10 +148,11 @@ def _assemble(settings: Settings, cleanup: contextlib.AsyncExitStack) -> Backend
             raise SightlineError("invalid webhook URL", where="--webhook", why=str(error)) from error
         cleanup.callback(webhook.stop)
         notify = webhook
-    evaluator = Evaluator(objects, group_states, store.source, notify, time.time, runs, store.checks, store.events)
+    events = EventsAndSpans(store.rows)
+    evaluator = Evaluator(objects, group_states, store.source, notify, time.time, runs, store.checks, events)
     evaluator.start()
     cleanup.callback(evaluator.stop)
-    return Backend(store, Intake(store), objects, group_states, runs)
+    return Backend(store, Intake(store, clock=store.clock), objects, group_states, runs)
 
 
 def _listen(settings: Settings, cleanup: contextlib.AsyncExitStack) -> dict[str, socket.socket]:

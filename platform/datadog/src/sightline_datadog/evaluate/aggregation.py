@@ -7,7 +7,9 @@ from __future__ import annotations
 
 import math
 import re
-from typing import TYPE_CHECKING
+from contextlib import suppress
+from itertools import accumulate
+from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 
@@ -36,6 +38,35 @@ def aggregate(method: str, values: Sequence[float]) -> float:
         raise NotEvaluatedError(f"unsupported aggregator `{method}` over several series")
     # The nearest-rank percentile; Datadog's sketches are within 1 % of it. Unrounded, 99.9 % of 1,000 exceeds 999.
     return sorted(values)[max(math.ceil(round(level * len(values), 6)), 1) - 1]
+
+
+def aggregate_events(method: str, values: Sequence[tuple[Any, float]]) -> float:
+    """Aggregate the values of an attribute, each with the number of its events. Texts only count as distinct values.
+
+    Raises:
+        NotEvaluatedError: the method needs numbers, and none of the values is one.
+    """
+    if method == "count":
+        return math.fsum(count for _, count in values)
+    if method == "cardinality":
+        return float(len({str(value) for value, _ in values}))
+    numbers = []
+    for value, count in values:
+        with suppress(TypeError, ValueError):
+            if math.isfinite(number := float(value)):
+                numbers.append((number, count))
+    if not numbers:
+        raise NotEvaluatedError(f"`{values[0][0]}` is not a number")
+    numbers.sort()
+    ranks = list(accumulate(count for _, count in numbers))
+    if method in {"sum", "avg"}:
+        total = math.fsum(number * count for number, count in numbers)
+        return total if method == "sum" else total / ranks[-1]
+    level = percentile_of(method.replace("pc", "p"))
+    if level is None:
+        return aggregate(method, [number for number, _ in numbers])
+    wanted = round(level * ranks[-1], 6)
+    return next(number for (number, _), rank in zip(numbers, ranks, strict=True) if round(rank, 6) >= wanted)
 
 
 def _mean(values: Sequence[float]) -> float:

@@ -9,8 +9,7 @@ from typing import TYPE_CHECKING, Any
 from sightline_core.lookup_indexes import TermIndex
 from sightline_datadog.document_fields import monitor_query
 from sightline_datadog.documents import Document, Kind
-from sightline_datadog.evaluate.aggregation import aggregate
-from sightline_datadog.evaluate.errors import NotEvaluatedError
+from sightline_datadog.evaluate.aggregation import aggregate_events
 from sightline_datadog.evaluate.memory_source import Column, MemorySource
 from sightline_datadog.evaluate.search_matcher import attribute_of, groups_of, matches_event
 from sightline_datadog.evaluate.tag_filters import by_key, matches
@@ -97,28 +96,12 @@ class Events:
                 continue
             for group in groups_of(series.attributes, by):
                 values[group].append((value, count))
-        return {group: _measured(method, samples) for group, samples in values.items()}
+        return {group: aggregate_events(method, samples) for group, samples in values.items()}
 
 
 def _count(begins: int, series: EventSeries, window: tuple[int, int]) -> float:
     first, last = (min(max(-(-(edge - begins) // series.interval_s), 0), len(series.values)) for edge in window)
     return sum(value for value in series.values[first:last] if value)
-
-
-def _measured(method: str, values: Sequence[tuple[Any, float]]) -> float:
-    """Aggregate values, each with the number of its events."""
-    if method == "count":
-        return sum(count for _, count in values)
-    if method == "cardinality":
-        return float(len({str(value) for value, _ in values}))
-    try:
-        numbers = [(float(value), count) for value, count in values]
-    except (TypeError, ValueError):
-        raise NotEvaluatedError(f"`{values[0][0]}` is not a number") from None
-    if method in {"sum", "avg"}:
-        total = sum(value * count for value, count in numbers)
-        return total if method == "sum" else total / sum(count for _, count in numbers)
-    return aggregate(method.replace("pc", "p"), [value for value, count in numbers for _ in range(max(int(count), 1))])
 
 
 class Subjects:

@@ -24,7 +24,7 @@ from sightline_drills.monitors import select_monitors
 from sightline_drills.report import to_json
 from sightline_drills.runner import Runner
 from sightline_drills.shop.faults import START_TIMEOUT_S, ShopControl, list_variables
-from sightline_drills.shop.metric_backfill import Sample
+from sightline_drills.shop.metric_backfill import seed_history
 from sightline_drills.shop.simulation import EXPORT_DELAY_S, ShopSource
 from sightline_local.config.database import Database
 from sightline_local.server import Settings, serve
@@ -188,5 +188,4 @@ def _seed_history(context: RunContext, backend: Backend) -> None:
         raise SightlineError("the shop is not healthy before the fault", why=(done.stdout + done.stderr)[-1000:])
     context.interrupt.pause(EXPORT_DELAY_S)
     backend.store.flush()
-    with closing(backend.store.cursor()) as cursor:
-        Sample(cursor, started, int(context.wall()) + 1, SAMPLE_VISITS / context.options.rate).seed_history(started)
+    seed_history(backend.store, started, int(context.wall()) + 1, SAMPLE_VISITS / context.options.rate)

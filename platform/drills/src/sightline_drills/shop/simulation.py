@@ -7,12 +7,12 @@ from typing import TYPE_CHECKING
 from sightline_core.errors import SightlineError
 from sightline_datadog.settings import resolve
 from sightline_drills.monitor_source import MonitorSource
-from sightline_drills.shop.metric_backfill import SLICE_S, Sample
+from sightline_drills.shop.metric_backfill import measure
 from sightline_local.api.monitor_groups import shown_groups
-from sightline_local.config.group_states import GroupStates
-from sightline_local.evaluator.loop import DATADOG_INTERVAL_S, Evaluator, Runs
-from sightline_local.store.metric_buffer import floor_to_slice
-from sightline_local.store.metric_source import StoreSource
+from sightline_local.evaluator.loop import DATADOG_INTERVAL_S
+from sightline_local.simulation.monitors import Simulation
+from sightline_local.simulation.timeline import Phase, Timeline
+from sightline_local.store.metric_buffer import SLICE_S, floor_to_slice
 
 if TYPE_CHECKING:
     from sightline_demo.context import RunContext
@@ -22,31 +22,6 @@ if TYPE_CHECKING:
 
 EXPORT_DELAY_S = 12
 """The time in which all services have exported their metrics."""
-
-
-class Simulation:
-    """Evaluates the backend's monitors as if the traffic from `start` to `end` went on. The backend is not changed.
-
-    Attributes:
-        now: the simulated Unix time.
-        states: the states of the monitors, which are kept in `scratch`.
-    """
-
-    def __init__(self, backend: Backend, scratch: Database, start: int, end: int) -> None:
-        cursor = backend.store.cursor()
-        self.now = end
-        self.states = GroupStates(scratch)
-        self._sample = Sample(cursor, start, end, end - start)
-        self._sample.fork(end)
-        source = StoreSource(backend.store.index, lambda sql, values=(): cursor.execute(sql, values).fetchall())
-        runs = Runs(DATADOG_INTERVAL_S)
-        self._evaluator = Evaluator(backend.objects, self.states, source, lambda _: None, lambda: self.now, runs)
-
-    def advance(self, until: int) -> None:
-        """Go to a later time, which is a multiple of `SLICE_S`, and evaluate the monitors."""
-        self._sample.repeat(self.now, until)
-        self.now = until
-        self._evaluator.run_once()
 
 
 class ShopSource(MonitorSource):
@@ -85,6 +60,9 @@ class ShopSource(MonitorSource):
             self._started_at = self._context.wall() - elapsed_s
             end = floor_to_slice(self._context.wall() - EXPORT_DELAY_S)
             start = floor_to_slice((self._started_at + end) / 2)
-            self._simulation, self.simulated = Simulation(self._backend, self._scratch, start, end), True
+            store = self._backend.store
+            timeline = Timeline(store, [Phase(measure(store, start, end), 1 / (end - start), end)], keep_until=end)
+            self._simulation = Simulation(timeline, self._backend.objects, self._scratch, end)
+            self.simulated = True
         next_s = max(min(elapsed_s + DATADOG_INTERVAL_S, deadline_s), elapsed_s + SLICE_S)
         self._simulation.advance(floor_to_slice(round(self._started_at + next_s, 3)))

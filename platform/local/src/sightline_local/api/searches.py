@@ -27,9 +27,6 @@ if TYPE_CHECKING:
 
     from sightline_local.backend import Backend
 
-# Events and service checks are stored among the logs.
-_ONLY_LOGS = """ AND NOT regexp_matches(coalesce(attributes, ''), '"dogstatsd":"(event|service check)"')"""
-
 
 def routes(backend: Backend) -> list[Route]:
     """Return the routes."""
@@ -73,8 +70,8 @@ def _read_body(body: Record, kind: type[Search | Aggregation], tables: tuple[Tab
 
 
 def _compile_filter(table: Table, wanted: Filter, window_ms: tuple[int, int]) -> str:
-    during = f"{table.time} >= {window_ms[0] * 10**6} AND {table.time} < {(window_ms[1] + 1) * 10**6}"
-    return f"{during} AND {compile_search(table, wanted.query)}{_ONLY_LOGS if table is LOGS else ''}"
+    during = table.select_during(window_ms[0] * 10**6, (window_ms[1] + 1) * 10**6)
+    return f"{during} AND {compile_search(table, wanted.query)}"
 
 
 def _search(backend: Backend, wanted: Search, table: Table) -> list[Record]:

@@ -80,6 +80,10 @@ class Intake:
         self._udp = self._reader(udp, "dogstatsd.udp")
         return self._udp.port
 
+    def drain_dogstatsd(self, timeout_s: float) -> bool:
+        """Wait until the UDP datagrams that have arrived are processed. Return False after the timeout."""
+        return self._udp is None or self._udp.drain(timeout_s)
+
     def _reader(self, bound: socket.socket, protocol: str) -> DatagramReader:
         parser = Dogstatsd(self._store, self._clock)
         return DatagramReader(bound, parser.datagram, self._counters[protocol], protocol)

@@ -38,6 +38,7 @@ class DatagramReader:
         self._take = take
         self._counter = counter
         self._stopping = threading.Event()
+        self._drained = threading.Event()
         self._inode = str(os.fstat(bound.fileno()).st_ino)
         self._thread = threading.Thread(target=self._run, name=name, daemon=True)
         self._thread.start()
@@ -58,6 +59,13 @@ class DatagramReader:
         fields = next((line.split() for line in lines if f" {self._inode} " in line), None)
         return int(fields[-1]) if fields else 0
 
+    def drain(self, timeout_s: float) -> bool:
+        """Wait until the datagrams that have arrived are processed. Return False after the timeout."""
+        self._drained.clear()
+        # An empty datagram marks the end of the queue.
+        self._socket.sendto(b"", self._socket.getsockname())
+        return self._drained.wait(timeout_s)
+
     def stop(self) -> None:
         """Stop the thread and close the socket."""
         self._stopping.set()
@@ -72,6 +80,9 @@ class DatagramReader:
                 continue
             except OSError:
                 return
+            if not data:
+                self._drained.set()
+                continue
             try:
                 self._take(data, self._counter)
             except Exception:  # noqa: BLE001 - an unexpected datagram must not stop the thread

@@ -73,7 +73,16 @@ def compile_search(table: Table, text: str) -> str:
     Raises:
         SearchError: see `read_search`.
     """
-    return _Compiler(table, words_anywhere=table is not LOGS).compile(read_search(text))
+    return compile_filter(table, read_search(text))
+
+
+def compile_filter(table: Table, where: tree.Filter) -> str:
+    """Return the condition for a parsed search.
+
+    Raises:
+        TermError: a term is not supported.
+    """
+    return _Compiler(table, words_anywhere=table is not LOGS).compile(where)
 
 
 def compile_console_search(table: Table, text: str) -> str:

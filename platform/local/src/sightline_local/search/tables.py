@@ -10,6 +10,7 @@ from itertools import product
 from sightline_local.store.records import ALIASES
 
 _MAX_MIXED_DOTS = 5
+_ONLY_LOGS = """NOT regexp_matches(coalesce(attributes, ''), '"dogstatsd":"(event|service check)"')"""
 
 
 @dataclass(frozen=True, slots=True)
@@ -31,6 +32,11 @@ class Table:
     texts: tuple[str, ...]
     columns: Mapping[str, str]
     facets: tuple[str, ...]
+
+    def select_during(self, start_ns: int, end_ns: int) -> str:
+        """Return SQL for the rows of a time, without the events and service checks that are stored among the logs."""
+        during = f"{self.time} >= {start_ns} AND {self.time} < {end_ns}"
+        return f"{during} AND {_ONLY_LOGS}" if self.name == "logs" else during
 
     def values(self, key: str) -> str:
         """Return SQL for a key's values as a list of texts: none, one, or the elements of an array."""

@@ -5,17 +5,19 @@ from __future__ import annotations
 from collections import defaultdict
 from typing import TYPE_CHECKING, Any
 
-from sightline_datadog.evaluate.aggregation import aggregate
+from sightline_datadog.evaluate.aggregation import aggregate_events
 from sightline_datadog.evaluate.errors import NotEvaluatedError
+from sightline_datadog.evaluate.interface import Group
 from sightline_datadog.evaluate.search_matcher import attribute_of, groups_of, matches_event
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
-    from sightline_datadog.evaluate.interface import Group
     from sightline_datadog.query.alert_nodes import SearchAlert
     from sightline_local.store.records import Records
 
+Values = dict[Group, list[tuple[Any, float]]]
+"""The values of each group, each with the number of its events."""
 _KINDS = {"logs": None, "events": "event"}
 
 
@@ -32,14 +34,19 @@ class StoreEvents:
     def measure(
         self, query: SearchAlert, by: Sequence[str], window: tuple[int, int], method: str, measure: str
     ) -> Mapping[Group, float]:
-        """Aggregate the matching records by group; a record without one of the facets is ignored.
+        """Aggregate the result of `list_values` for each group."""
+        values = self.list_values(query, by, window, measure)
+        return {group: aggregate_events(method, measured) for group, measured in values.items()}
+
+    def list_values(self, query: SearchAlert, by: Sequence[str], window: tuple[int, int], measure: str) -> Values:
+        """Return the values of `measure` in the matching records; a record without one of the facets is ignored.
 
         Raises:
             NotEvaluatedError: the source is not supported, or the window has too many records.
         """
         if query.source not in _KINDS:
             raise NotEvaluatedError(f"monitors on `{query.source}` are not supported")
-        values: dict[Group, list[Any]] = defaultdict(list)
+        values: Values = defaultdict(list)
         for event in self._records.find_candidates(window, _KINDS[query.source], query.where):
             if not matches_event(query.where, event):
                 continue
@@ -47,16 +54,5 @@ class StoreEvents:
             if value is None:
                 continue
             for group in groups_of(event, by):
-                values[group].append(value)
-        return {group: _aggregate(method, measured) for group, measured in values.items()}
-
-
-def _aggregate(method: str, values: Sequence[Any]) -> float:
-    if method == "count":
-        return float(len(values))
-    if method == "cardinality":
-        return float(len({str(value) for value in values}))
-    numbers = [float(value) for value in values if isinstance(value, int | float)]
-    if not numbers:
-        raise NotEvaluatedError(f"cannot compute `{method}`: the attribute is not a number")
-    return aggregate(f"p{method[2:]}" if method.startswith("pc") else method, numbers)
+                values[group].append((value, 1))
+        return values

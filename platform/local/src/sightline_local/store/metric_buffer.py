@@ -82,6 +82,14 @@ class MetricBuffer:
             taken, self._pending = self._pending, Pending()
             return taken
 
+    def forget(self) -> None:
+        """Forget the recent values of sets and histograms, and the counts that zeros would follow."""
+        with self._lock:
+            self._uniques.clear()
+            self._counters.clear()
+            self._histograms.clear()
+            self._changed.clear()
+
     def add(self, series: int, ts: int, value: float) -> None:
         """Add a value to a count."""
         with self._lock:

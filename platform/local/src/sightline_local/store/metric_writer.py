@@ -71,6 +71,10 @@ class SliceWriter:
         for key in pending.adds:
             self._known.pop(key, None)
 
+    def forget(self) -> None:
+        """Empty the cache, after values were deleted."""
+        self._known.clear()
+
     def _save_totals(self, cursor: Any, pending: Pending) -> None:
         rows = [
             (key, start, at_ns, value, str(list(counts)))

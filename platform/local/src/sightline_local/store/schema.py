@@ -84,6 +84,8 @@ SPAN_COLUMNS = (
     "tags",
 )
 LOG_COLUMNS = ("at_ns", "service", "level", "message", "trace_lo", "trace_hi", "span_id", "env", "attributes")
+TIME_COLUMNS = {"counts": "ts", "gauges": "ts", "samples": "ts", "bins": "ts", "logs": "at_ns", "spans": "start_ns"}
+"""The tables with telemetry. `ts` is in seconds."""
 
 
 def migrate(connection: Any) -> None:

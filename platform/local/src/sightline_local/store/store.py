@@ -75,11 +75,12 @@ class Store:
             trim = partial(maintenance.trim, max_bytes=max_bytes)
             evidence_bytes = min(evidence_bytes, int(max_bytes * maintenance.EVIDENCE_SHARE))
             connection.execute(f"SET wal_autocheckpoint = '{min(_LOG_BYTES, int(max_bytes * maintenance.LOG_SHARE))}B'")
+        self._slices = SliceWriter(clock, sequence)
         self._writer = Writer(
             connection.cursor(),
             self.index,
             self.metrics,
-            SliceWriter(clock, sequence),
+            self._slices,
             OperationWriter(self.index),
             after_write=trim,
         )

@@ -1,0 +1,154 @@
+"""The hooks and fixtures of pytest."""
+
+from __future__ import annotations
+
+import math
+import warnings
+from contextlib import contextmanager
+from functools import cache
+from typing import TYPE_CHECKING, Any
+
+import pytest
+
+from sightline_core.errors import SightlineError
+from sightline_testing import coverage
+from sightline_testing.fixture import Processes, Sightline
+from sightline_testing.session import EXPORT_DELAY_S, Session
+
+if TYPE_CHECKING:
+    from collections.abc import Generator, Iterator
+
+_PREPARED = pytest.StashKey[bool]()
+_FIXTURE = pytest.StashKey[Sightline]()
+_get_session = cache(Session)
+
+
+def pytest_addoption(parser: pytest.Parser) -> None:
+    """Add the options, and start the backend: with `-p`, no other hook runs before ddtrace's plugin is imported."""
+    env = "the project's environment, or the tag `env`, whose monitors are tested"
+    parser.getgroup("sightline").addoption("--sightline-env", metavar="NAME", help=env)
+    parser.addini("sightline_env", env)
+    parser.addini("sightline_project", "the project file; by default, sightline.yaml in or above pytest's rootdir")
+    delay = "the seconds within which another process sends its telemetry"
+    parser.addini("sightline_export_delay", delay, default=str(EXPORT_DELAY_S))
+    coverage.add_options(parser)
+    with _usage_errors():
+        _get_session()
+
+
+def pytest_load_initial_conftests(early_config: pytest.Config) -> None:
+    """Set `env` before a `conftest.py` imports the application."""
+    _prepare(early_config, early_config.known_args_namespace.sightline_env)
+
+
+def pytest_configure(config: pytest.Config) -> None:
+    """Add the coverage. If a `conftest.py` has loaded the plugin, this is its first hook after the options."""
+    _prepare(config, config.option.sightline_env)
+    _get_session().keeps_all = coverage.is_enabled(config)
+    if coverage.is_enabled(config):
+        config.pluginmanager.register(coverage.CoveragePlugin(_measure_coverage))
+
+
+def _prepare(config: pytest.Config, env: str | None) -> None:
+    session = _get_session()
+    with _usage_errors():
+        if _PREPARED not in config.stash:
+            config.stash[_PREPARED] = True
+            session.export_delay_s = _read_delay(config.getini("sightline_export_delay"))
+            env = env or config.getini("sightline_env") or None
+            session.choose_project(config.rootpath, config.getini("sightline_project"), env)
+        session.connect()
+
+
+def _read_delay(text: str) -> float:
+    try:
+        seconds = float(text)
+    except ValueError:
+        seconds = math.nan
+    if not 0 <= seconds <= 600:
+        raise SightlineError(f"invalid sightline_export_delay `{text}`", help="use seconds from 0 to 600, such as 2.5")
+    return seconds
+
+
+def _measure_coverage() -> Any:
+    session = _get_session()
+    session.wait_for_others()
+    session.flush()
+    return session.connection.call("measure_coverage")
+
+
+@contextmanager
+def _usage_errors() -> Iterator[None]:
+    try:
+        yield
+    except SightlineError as error:
+        raise pytest.UsageError("sightline: " + error.frame().removeprefix("error: ")) from None
+
+
+def _connect() -> None:
+    """Stop the run rather than let a test send telemetry anywhere else."""
+    try:
+        _get_session().connect()
+    except SightlineError as error:
+        pytest.exit("sightline: " + error.frame().removeprefix("error: "), pytest.ExitCode.USAGE_ERROR)
+
+
+def pytest_report_header() -> str:
+    """Name the project and its environment."""
+    return f"sightline: {_get_session().summary}"
+
+
+def pytest_collection_finish() -> None:
+    """Connect what the test modules have imported."""
+    _connect()
+
+
+@pytest.hookimpl(tryfirst=True)
+def pytest_runtest_setup() -> None:
+    """Connect what earlier tests have created, also for a test without the fixture."""
+    _connect()
+
+
+@pytest.hookimpl(tryfirst=True)
+def pytest_runtest_call() -> None:
+    """Connect what the fixtures have created."""
+    _connect()
+
+
+def pytest_runtest_logfinish() -> None:
+    """Do not keep the logs of tests without the fixture in memory."""
+    session = _get_session()
+    session.send_lines(discard=not session.keeps_all)
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_runtest_makereport(item: pytest.Item) -> Generator[None, pytest.TestReport, pytest.TestReport]:
+    """Show with a failed test what its reads have found."""
+    report = yield
+    if report.failed and _FIXTURE in item.stash:
+        try:
+            text = item.stash[_FIXTURE].describe()
+        except SightlineError as error:
+            text = error.frame()
+        # Unlike `report.sections`, these are also shown with `--show-capture=no`.
+        if text and (add_section := getattr(report.longrepr, "addsection", None)):
+            add_section("sightline", text)
+    return report
+
+
+@pytest.fixture(scope="session")
+def sightline_session() -> Iterator[Processes]:
+    """Start programs that serve several tests, with their telemetry sent to the fixture `sightline`."""
+    session = _get_session()
+    yield Processes(session, session.children)
+    session.children.stop()
+
+
+@pytest.fixture
+def sightline(request: pytest.FixtureRequest) -> Iterator[Sightline]:
+    """Read the spans, logs and metrics of this test, and the alerts that they would cause."""
+    fixture = request.node.stash[_FIXTURE] = Sightline(_get_session())
+    yield fixture
+    del request.node.stash[_FIXTURE]
+    if unfinished := fixture.close():
+        warnings.warn(pytest.PytestWarning(unfinished), stacklevel=1)

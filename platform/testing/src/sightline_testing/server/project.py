@@ -1,0 +1,154 @@
+"""The project whose monitors are tested, and the choice of its environment."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from dataclasses import dataclass, replace
+from functools import cached_property
+from typing import TYPE_CHECKING
+
+from sightline_core.errors import SightlineError
+from sightline_core.files import read_text
+from sightline_core.project.choice import choose_tag
+from sightline_core.project.discovery import find_project
+from sightline_core.project.reader import read_project
+from sightline_core.suggestions import suggestion
+from sightline_datadog.external_documents import NOT_CHECKED, ExternalDocument
+from sightline_datadog.references import UNKNOWN_REFERENCE
+from sightline_project.compiler import compile_environment
+from sightline_project.part_compiler import read_external, require_path
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Mapping, Sequence
+    from pathlib import Path
+
+    from sightline_core.diagnostics import Diagnostic
+    from sightline_core.project.model import Environment, Project
+    from sightline_datadog.documents import Document
+
+_PRODUCTION = ("prod", "production")
+_QUERY_FIELDS = frozenset({"query", "numerator", "denominator"})
+_ENV_TAG = re.compile(r"(?<![\w!.@-])env:([\w*./-]+)")
+_CHOOSE = "set `sightline_env` in pytest's configuration, or use --sightline-env"
+
+
+@dataclass(frozen=True, slots=True)
+class Declared:
+    """Documents by the scope of their references, a project name or a file. `skipped` is what has no document."""
+
+    scopes: Mapping[str, Sequence[Document]]
+    skipped: Sequence[Diagnostic]
+
+    @property
+    def documents(self) -> list[Document]:
+        """The documents of all scopes."""
+        return [document for documents in self.scopes.values() for document in documents]
+
+
+class TestedProject:
+    """One environment of a project. It is compiled when it is first needed.
+
+    Attributes:
+        env: the tag `env` that its queries ask for; empty if they ask for none.
+    """
+
+    def __init__(self, project: Project, name: str | None) -> None:
+        """Choose the environment by its name or tag; by default the only one, or production.
+
+        Raises:
+            SightlineError: that is not clear.
+        """
+        self._project = project
+        self._environment = _choose_environment(project, name)
+        self.env = self._environment.variables.get("env") or name or ""
+        if not self.env:
+            self.env = self._find_env()
+
+    def describe(self) -> str:
+        """Return the file and the tag, for pytest's header."""
+        return f"{self._project.file}, " + (f"env:{self.env}" if self.env else "no tag env")
+
+    @cached_property
+    def monitors(self) -> Declared:
+        """The documents that alerts depend on. Raises `SightlineError` if the project has errors."""
+        return self.compile("slos", "monitors")
+
+    def compile(self, *areas: str) -> Declared:
+        """Return the documents of these areas, and those of other tools.
+
+        Raises:
+            SightlineError: they have errors.
+        """
+        parts = tuple(part for part in self._environment.parts if part.area in areas)
+        compiled = compile_environment(self._project, replace(self._environment, parts=parts, gates=(), moves=()))
+        scopes = {owner: list(documents) for owner, documents in compiled.documents.items()}
+        # References to the other areas have no target here. A monitor with one is not evaluated.
+        findings = [finding for finding in compiled.findings if finding.code != UNKNOWN_REFERENCE]
+        for part in self._project.unmanaged:
+            if part.area == "external":
+                require_path(part)
+                documents, problems, _ = read_external(part)
+                findings += problems
+                for document in documents:
+                    file = document.span.file if isinstance(document, ExternalDocument) and document.span else part.path
+                    scopes.setdefault(str(file), []).append(document)
+        _require_valid(findings)
+        return Declared(
+            scopes, [one for one in findings if one.code == NOT_CHECKED and ": not checked: " in one.message]
+        )
+
+    def _find_env(self) -> str:
+        """For a project without `${env}`, return the tag that its queries have."""
+        try:
+            tags = Counter(tag for document in self.monitors.documents for tag in list_envs([document]))
+        except SightlineError:
+            return ""  # `alerts` reports it; the other tests need no monitors
+        exact = [tag for tag, _ in tags.most_common() if "*" not in tag]
+        return next((tag for tag in exact if tag in _PRODUCTION), exact[0] if exact else "")
+
+
+def load_project(root: Path, file: str) -> Project | None:
+    """Return the project of a file that is relative to `root`; without one, that around `root`, if there is any.
+
+    Raises:
+        SightlineError: it cannot be read, or is invalid.
+    """
+    if not file:
+        return find_project(root)
+    project, findings = read_project(read_text(root / file), root / file)
+    _require_valid(findings)
+    return project
+
+
+def list_envs(documents: Iterable[Document]) -> set[str]:
+    """Return the values of `env` that the queries of documents ask for; a query with `NOT` is left out."""
+    queries = [text for document in documents for path, text in document.contents.texts if path[-1] in _QUERY_FIELDS]
+    return {value for query in queries if "NOT" not in query for value in _ENV_TAG.findall(query)}
+
+
+def _choose_environment(project: Project, name: str | None) -> Environment:
+    environments = project.environments
+    names = [environment.name for environment in environments]
+    if name is None:
+        chosen = [env for env in environments if env.name in _PRODUCTION or env.variables.get("env") in _PRODUCTION]
+        problem = "the project has several environments"
+    else:
+        chosen = [env for env in environments if env.name == name] or list(choose_tag(project, name)[0].environments)
+        problem = f"unknown environment `{name}`"
+    if len(environments) == 1 and (name is None or "env" not in environments[0].variables):
+        return environments[0]
+    if len(chosen) != 1:
+        known = ", ".join(env.name or env.variables["env"] for env in environments)
+        fix = suggestion(name or "", names, f"{_CHOOSE}, with one of {known}")
+        raise SightlineError(problem, where=str(project.file), help=fix)
+    return chosen[0]
+
+
+def _require_valid(findings: Iterable[Diagnostic]) -> None:
+    for finding in findings:
+        if finding.is_error:
+            where = str(finding.span or "")
+            raise SightlineError(
+                "the project has an error", where=where, why=finding.message, help="run `sightline check`"
+            )

@@ -1,0 +1,72 @@
+"""A store that holds the telemetry of one test at a time."""
+
+from __future__ import annotations
+
+import time
+from typing import TYPE_CHECKING, Any, Self
+
+from sightline_core.errors import SightlineError
+from sightline_local.store import Store
+from sightline_local.store.schema import TIME_COLUMNS
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+    from pathlib import Path
+
+    from sightline_local.store.arrow_batches import LogColumns, SpanColumns
+
+CURRENT = (86_400, 2**32 - 1)
+"""The Unix seconds of the current test's data, whatever its clock says. Other data is moved to the second 0."""
+_SECOND_NS = 10**9
+
+
+class ClearableStore(Store):
+    """Its clock stands at the last `clear`, so that a test's DogStatsD values are in one slice, and no zeros follow."""
+
+    _opened_ns = _cleared_ns = time.time_ns()
+
+    @classmethod
+    def open(cls, directory: Path, **options: Any) -> Self:  # type: ignore[override]  # it has its own clock
+        """Create the store."""
+        store = super().open(directory, clock=lambda: cls._cleared_ns / _SECOND_NS, **options)
+        assert isinstance(store, cls)  # noqa: S101 - for the type checker
+        return store
+
+    def clear(self, *, archive: bool) -> None:
+        """Delete the current data, or move it to the second 0. The index keeps its series.
+
+        Raises:
+            SightlineError: the database cannot be written.
+        """
+        # Some tracers have only milliseconds.
+        ClearableStore._cleared_ns = time.time_ns() // 10**6 * 10**6
+        failures, _ = self.write_failures
+        self.metrics.forget()
+
+        def remove(cursor: Any) -> None:
+            self._slices.forget()
+            for table, column in TIME_COLUMNS.items():
+                moved = f"UPDATE {table} SET {column} = 0 WHERE {column} > 0"  # noqa: S608 - only constants
+                cursor.execute(moved if archive else f"DELETE FROM {table}")  # noqa: S608 - as above
+
+        self._writer.run_job(remove)
+        self.flush()
+        if self.write_failures[0] > failures:
+            raise SightlineError("cannot remove the telemetry of the last test", why=self.write_failures[1])
+
+    def offer_spans(self, columns: SpanColumns) -> bool:
+        """Queue spans. One that began before the last `clear` is not current, and neither are its trace metrics."""
+        columns.start_ns = [0 if self._is_late(at_ns) else at_ns for at_ns in columns.start_ns]
+        return super().offer_spans(columns)
+
+    def offer_logs(self, columns: LogColumns, offsets: Mapping[str, tuple[str, int]] | None = None) -> bool:
+        """Queue log records, as `offer_spans` does. A time in whole seconds is too coarse to tell."""
+        columns.at_ns = [0 if at_ns % _SECOND_NS and self._is_late(at_ns) else at_ns for at_ns in columns.at_ns]
+        return super().offer_logs(columns, offsets)
+
+    def maintain(self) -> None:
+        """Keep everything, since a test may have set its clock back by years."""
+
+    def _is_late(self, at_ns: int) -> bool:
+        # The clock's own time may have been rounded down, as a float.
+        return self._opened_ns <= at_ns < self._cleared_ns - 1000
