@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import os
 import re
 import shutil
@@ -15,7 +16,7 @@ import pytest
 pytestmark = pytest.mark.slow
 
 ROOT = Path(__file__).resolve().parents[2]
-MODULES = sorted(each for each in (ROOT / "tests/support/tools").iterdir() if each.is_dir())
+MODULES = sorted(path.parent for path in ROOT.glob("tests/support/tools/*/go.mod"))
 MAIN = 'package main\n\nfunc main() { println("one") }\n'
 
 
@@ -100,6 +101,8 @@ def test_builds_each_program_once(checkout: Checkout, go: str) -> None:
     assert checkout.run(go=go).stderr == ""
     with (checkout.module / "go.mod").open("a") as file:
         file.write("// another key\n")
+    assert checkout.run(go=go).stderr.count("building") == 2
+    (checkout.module / "main.go").write_text(MAIN)
     assert checkout.run(go=go).stderr.count("building") == 2
 
 
@@ -226,6 +229,36 @@ def test_every_python_program_is_pinned(lock: Path) -> None:
     entries = lock.read_text().replace("\\\n", "").splitlines()
     assert any(entry.startswith(f"{lock.stem}==") for entry in entries)
     assert [entry for entry in entries if not re.match(r"[\w.-]+==\S+ .*--hash=sha256:", entry) or "://" in entry] == []
+
+
+def test_packages_of_npm_are_installed_once_or_named(checkout: Checkout) -> None:
+    """The program is Node.js with these packages on its path. Another lock gives another installation."""
+    folder = checkout.module.with_name("service")
+    folder.mkdir()
+    (folder / "package-lock.json").write_text("{}")
+    assert "no service, and no Node.js 20" in checkout.run("service").stderr
+    (checkout.root / ".make/node").symlink_to(checkout.program("find-node", f"echo {checkout.path}"))
+    checkout.program("node", 'cat "$NODE_PATH/$1"')
+    checkout.program("npm", "exit 1")
+    done = checkout.run("service", SIGHTLINE_TEST_STRICT="1")
+    assert (done.returncode, "error: no service, as npm could not install it" in done.stderr) == (2, True)
+    assert not list(checkout.bin.iterdir())
+    checkout.program("npm", 'mkdir node_modules; echo "$1 $2" > node_modules/made')
+    assert "installing service" in checkout.run("service").stderr
+    assert subprocess.check_output([checkout.bin / "service", "made"]) == b"ci --ignore-scripts\n"
+    assert checkout.run("service").stderr == ""
+    (folder / "package-lock.json").write_text("{ }")
+    assert "installing service" in checkout.run("service").stderr
+    assert not list(checkout.cache.glob("sightline/tools/.*"))
+
+
+@pytest.mark.parametrize(
+    "lock", sorted(ROOT.glob("tests/support/tools/*/package-lock.json")), ids=lambda path: path.parent.name
+)
+def test_every_package_of_npm_is_pinned(lock: Path) -> None:
+    """Each has a hash, and no registry's address."""
+    packages = json.loads(lock.read_text())["packages"]
+    assert [name for name, each in packages.items() if name and ("resolved" in each or "integrity" not in each)] == []
 
 
 def test_an_unknown_name_is_refused_with_the_valid_names(checkout: Checkout) -> None:

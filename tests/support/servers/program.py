@@ -31,8 +31,19 @@ def missing(*names: str) -> str:
     absent = [name for name in names if find(name) is None]
     if not absent:
         return ""
-    means = "micromamba" if set(absent) <= _list_conda_programs() else "Maven" if absent == ["kafka"] else "Go"
+    means = " and ".join(sorted({_find_installer(name) for name in absent}))
     return f"no {', no '.join(absent)}: run `make tools` (with {means}), or set {', '.join(map(variable, absent))}"
+
+
+def _find_installer(name: str) -> str:
+    tools = CHECKOUT / "tests/support/tools"
+    if name in _list_conda_programs():
+        return "micromamba"
+    if (tools / f"{name}.pom").exists():
+        return "Maven"
+    if (tools / name / "package.json").exists():
+        return "npm"
+    return "Go"
 
 
 def _list_conda_programs() -> set[str]:
