@@ -164,7 +164,7 @@ def test_a_full_store_answers_retryably_and_acknowledges_nothing(
     [
         (2, {"http.request.method": "GET", "http.route": "/a"}, ("http.server.request", "GET /a", "web")),
         (3, {"http.request.method": "_OTHER", "url.full": "x"}, ("http.client.request", "HTTP", "http")),
-        (3, {"db.system": "postgresql", "db.statement": "SELECT 1"}, ("postgresql.query", "SELECT 1", "db")),
+        (3, {"db.system": "postgresql", "db.statement": "SELECT 1"}, ("postgresql.query", "SELECT ?", "sql")),
         (4, {"messaging.system": "kafka", "messaging.operation": "publish", "messaging.destination.name": "orders"},
          ("kafka.publish", "publish orders", "queue")),
         (3, {"rpc.system": "grpc", "rpc.method": "Pay", "rpc.service": "T"}, ("grpc.client.request", "Pay T", "http")),

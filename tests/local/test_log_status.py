@@ -40,7 +40,10 @@ def read_stored(backend, service):
         ({"status": "cancelled"}, "critical", {"status": "cancelled"}, []),
         ({"status": "WARN"}, "warning", {}, []),
         ({"level": 0}, "emergency", {"level": 0}, []),
-        ({"level": 50}, "info", {"level": 50}, []),
+        ({"level": 50}, "info", {"level": 50}, ["level"]),
+        ({"level": 30}, "info", {"level": 30}, []),
+        ({"level": 50, "status": "error"}, "error", {"level": 50}, []),
+        ({"level": "panic"}, "info", {"level": "panic"}, ["level"]),
         ({"syslog": {"severity": 3}}, "error", {"syslog": {"severity": 3}}, []),
         ({"levelname": "ERROR"}, "error", {}, []),
     ],
@@ -119,6 +122,17 @@ def test_the_status_command_names_a_hidden_level_in_a_file(backend, service, tmp
     assert read_stored(backend, service) == (["info", "info"], ["status"])
     output = CliRunner().invoke(cli.status, ["--url", backend.addresses["api"]]).output
     assert f"warning: in 2 logs of '{service}', `status` turns error into info\n" in output
+    assert "help: Datadog takes a log's status from that field" in output
+
+
+@pytest.mark.slow
+def test_a_numbered_level_is_info_with_advice(backend, service, caplog):
+    backend.api("POST", "/api/v2/logs", [{"service": service, "level": 50, "msg": "no stock"}])
+    assert read_stored(backend, service) == (["info"], ["level"])
+    output = CliRunner().invoke(cli.status, ["--url", backend.addresses["api"]]).output
+    assert f"warning: in 1 log of '{service}', `level` turns error into info\n" in output
+    assert "pino's `formatters.level`" in output
+    assert "pino's `formatters.level`" in caplog.text
 
 
 @pytest.mark.slow

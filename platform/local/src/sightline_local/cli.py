@@ -179,8 +179,8 @@ def status(url: str, *, as_json: bool) -> int:
         for hidden in counters.get("hidden_levels", ()):
             logs = f"{count_of(hidden['records'], 'log')} of {hidden['service']!r}"
             console.out(f"warning: in {logs}, `{hidden['field']}` turns {hidden['level']} into {hidden['status']}")
-        if counters.get("hidden_levels"):
-            console.out("help: Datadog takes a log's status from that field; rename it, or give it the level's name")
+        for advice in dict.fromkeys(case["help"] for case in counters.get("hidden_levels", ()) if "help" in case):
+            console.out(f"help: {advice}")
     return ExitCode.FAILED if dropped else ExitCode.OK
 
 

@@ -30,8 +30,11 @@ _CONNECTION = (
     r"|CONNECT|RESOLVE|SSL handshake"  # Netty
     r"|(HTTP (wait_for_connection|connection_setup)|DNS (reverse )?lookup|socket connect|TLS client handshake)( .*)?"
 )
-_STORE_CONNECTION = r"\S*[.-](connect|dial|acquire|getConnection)"
-"""Only spans of a store are asked for these endings, which a service's own operations may have too."""
+_STORE_CONNECTION = r"(?i)(\S| - )*([.-]| - )(connect|dial|acquire|getConnection)"
+"""Only spans of a store are asked for these endings, which a service's own operations may have too.
+
+The Agent takes their names for statements: `pg-pool.connect` becomes `pg - pool.connect`, `redis.dial` `REDIS.DIAL`.
+"""
 _MAX_STATEMENT_LENGTH = 200
 _LITERAL = r"''(?:[^''\\]|\\.|'''')*(?:''|$)|\$\$.*?\$\$|\b0x[0-9a-f]+|(^|[^\w$])\d[\d.]*\b|(:\s*)\x22[^\x22]*\x22"
 

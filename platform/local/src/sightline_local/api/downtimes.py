@@ -85,7 +85,8 @@ class Downtimes(Handlers):
         given = await read_json(request)
         old = await self._load(request, "Downtime not found")
         now = self._backend.now_s()
-        validated = _validate({**old, **given}, now)
+        kept = {key: old[key] for key in ("start", "scope") if given.get(key) is None}  # dogshell sends null for these
+        validated = _validate(old | given | kept, now)
         downtime = {**old, **validated, "modified": now, "updater_id": users.NUMBER}
         downtime.pop("schedule", None)  # the v2 schedule is now outdated
         await run_in_threadpool(self._objects.put, KIND, str(old["id"]), downtime)
@@ -162,7 +163,8 @@ def _validate(body: Mapping[str, Any], now: int) -> dict[str, Any]:
     if not isinstance(scope, list) or not scope or not all(isinstance(tag, str) for tag in scope):
         raise ApiError(400, "Invalid scope parameter")
     numbers = {
-        key: None if body.get(key) is None else fields.epoch(body[key], key) for key in ("start", "end", "monitor_id")
+        key: None if body.get(key) is None else fields.epoch(fields.read_digits(body[key]), key)
+        for key in ("start", "end", "monitor_id")
     }
     start = now if numbers["start"] is None else numbers["start"]
     if numbers["end"] is not None and numbers["end"] <= start:

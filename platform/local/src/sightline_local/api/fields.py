@@ -11,6 +11,7 @@ from sightline_datadog.documents import Document, Kind
 from sightline_datadog.sync.endpoints import ENDPOINTS
 from sightline_datadog.sync.managed_objects import list_fixed_changes
 from sightline_local.api.responses import ApiError, invalid_parameter
+from sightline_local.intake.ids import parse_decimal_id
 
 MAX_TAGS = 80
 MAX_ITEMS = 1000
@@ -71,6 +72,11 @@ def epoch(value: Any, key: str) -> int:
     if not 0 <= result < MAX_EPOCH:
         raise invalid_parameter(key, "expected a whole number in range")
     return int(result)
+
+
+def read_digits(value: Any) -> Any:
+    """Return a string of digits as a number, and any other value as it is. Datadog accepts both from dogshell."""
+    return (isinstance(value, str) and parse_decimal_id(value)) or value
 
 
 def tags(body: Mapping[str, Any]) -> list[str]:

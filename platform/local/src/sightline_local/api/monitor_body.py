@@ -45,13 +45,14 @@ def validate_monitor(body: Mapping[str, Any], stored: Iterable[Document] = ()) -
     Raises:
         ApiError: Datadog would reject it.
     """
+    body = {**body, "priority": fields.read_digits(body.get("priority"))}
     kind = fields.text(body, "type", required=False) if body.get("type") else None
     if kind is None:
         raise ApiError(400, "The parameter 'type' is required")
     query = fields.text(body, "query")
     if kind not in TYPES:
         raise invalid_parameter("type", f"{kind}")
-    options = _complete_options(fields.mapping(body, "options"), str(kind))
+    options = complete_options(fields.mapping(body, "options"), str(kind))
     if not options.get("thresholds", True):
         del options["thresholds"]
     if "thresholds" in options:
@@ -80,20 +81,19 @@ def _normalize_type(kind: str, query: str) -> str:
     return "query alert" if _MONTHLY.match(query) else kind
 
 
-def _complete_options(given: Mapping[str, Any], kind: str) -> dict[str, Any]:
+def complete_options(given: Mapping[str, Any], kind: str) -> dict[str, Any]:
+    """Return the options of a monitor of a type with Datadog's defaults."""
     defaults: dict[str, Any] = {
         "notify_audit": False,
         "new_host_delay": 300,
         "include_tags": True,
         "silenced": {},
     }
-    if "on_missing_data" not in given:
+    if given.get("on_missing_data") is None:
         defaults["notify_no_data"] = False
     if _SEARCH_TYPES.fullmatch(kind):
         defaults["groupby_simple_monitor"] = False
     result = {**defaults, **given}
-    if result.get("on_missing_data") == "default":
-        del result["on_missing_data"]
     if isinstance(result.get("escalation_message"), str):
         result["escalation_message"] = result["escalation_message"].strip()
     return result

@@ -43,23 +43,23 @@ class _PointV2(msgspec.Struct):
 
 
 class _Resource(msgspec.Struct):
-    name: str = ""
-    type: str = ""
+    name: str | None = None
+    type: str | None = None
 
 
 class _SeriesV2(msgspec.Struct):
     metric: str
     points: list[_PointV2]
-    type: int = 0
-    tags: list[str] = []
-    resources: list[_Resource] = []
-    interval: _Interval = 0
+    type: int | None = None
+    tags: list[str] | None = None
+    resources: list[_Resource] | None = None
+    interval: _Interval | None = None
 
 
 class _SeriesV1(msgspec.Struct):
     metric: str
     points: list[tuple[float, float]]
-    type: str = "gauge"
+    type: str | None = None
     tags: list[str] | None = None
     host: str | None = None
     interval: _Interval | None = None
@@ -122,12 +122,12 @@ class DatadogIntake:
     async def _series_v2(self, body: bytes, counter: Counter) -> dict[str, Any]:
         decoded = []
         for series in _decode(_v2, body).series:
-            host = next((resource.name for resource in series.resources if resource.type == "host"), "")
+            host = next((resource.name for resource in series.resources or () if resource.type == "host"), None)
             points = [(float(point.timestamp), point.value) for point in series.points]
-            kind = _V2_TYPES.get(series.type)
+            kind = _V2_TYPES.get(series.type or 0)
             if kind is None:
                 raise IntakeError(400, f"`{series.metric[:80]}`: invalid type {series.type}; use 0, 1, 2 or 3")
-            decoded.append((series.metric, kind, _tags(series.tags, host), series.interval, points))
+            decoded.append((series.metric, kind, _tags(series.tags, host), series.interval or 0, points))
         self._store_points(decoded, counter)
         return {"errors": []}
 
@@ -136,8 +136,8 @@ class DatadogIntake:
             [
                 (
                     series.metric,
-                    series.type,
-                    _tags(series.tags or [], series.host or ""),
+                    series.type or "gauge",
+                    _tags(series.tags, series.host),
                     series.interval or 0,
                     series.points,
                 )
@@ -155,7 +155,7 @@ class DatadogIntake:
             count += sum(len(values) for _, values in series.points)
         self._check_capacity(count, counter)
         for series in distributions:
-            tags = _tags(series.tags or [], series.host or "")
+            tags = _tags(series.tags, series.host)
             number = self._store.index.intern(normalize_metric(series.metric), "distribution", tags)
             for moment, values in series.points:
                 for value in values:
@@ -250,28 +250,22 @@ def _check(metric: str, points: Iterable[tuple[float, float]]) -> None:
             raise IntakeError(400, f"`{metric}`: infinite or NaN value")
 
 
-def _tags(tags: list[str], host: str) -> tuple[str, ...]:
-    if len(tags) > _MAX_TAGS:
+def _tags(tags: list[str] | None, host: str | None) -> tuple[str, ...]:
+    if tags and len(tags) > _MAX_TAGS:
         raise IntakeError(400, f"a series has more than {_MAX_TAGS} tags")
-    return build_tags(tags, host)
+    return build_tags(tags or [], host or "")
 
 
 def _expand(record: dict[str, Any]) -> dict[str, Any]:
     """Return a record without `ddtags`, and with the fields of a JSON message as attributes, like Datadog."""
     expanded = dict(record)
     expanded.pop("ddtags", None)
-    message = expanded.get("message")
-    if isinstance(message, str) and message.startswith("{"):
-        check_json(message.encode())
-        try:
-            inner = orjson.loads(message)
-        except orjson.JSONDecodeError:
-            inner = None
-        if isinstance(inner, dict):
-            del expanded["message"]
-            if log_records.find_levels(inner):
-                expanded.pop("status", None)  # the Agent's default for the stream, such as `info` for standard output
-            expanded = {**expanded, **inner}
+    inner = log_records.read_json_message(expanded.get("message"))
+    if inner is not None:
+        del expanded["message"]
+        if log_records.find_levels(inner):
+            expanded.pop("status", None)  # the Agent's default for the stream, such as `info` for standard output
+        expanded |= {key: value for key, value in inner.items() if value is not None or key not in expanded}
     return expanded
 
 

@@ -15,10 +15,11 @@ from typing import Any
 import msgspec
 from orjson import dumps
 
-from sightline_datadog.names import MAX_RESOURCE_LENGTH, normalize_operation, normalize_service, normalize_tag
+from sightline_datadog.names import normalize_operation, normalize_service, normalize_tag
 from sightline_local.intake.bodies import IntakeError
 from sightline_local.intake.ids import MAX_TIME_NS, U64, parse_hex_id, parse_status_code
 from sightline_local.intake.item_limits import MAX_SHARED_TEXT, check_counts, check_msgpack
+from sightline_local.intake.obfuscation import obfuscate_span
 from sightline_local.intake.span_details import EVENTS, LINKS, Event, Link, read_structs, write_events, write_links
 from sightline_local.store.arrow_batches import SpanColumns
 
@@ -99,10 +100,7 @@ def build_columns(chunks: Sequence[Sequence[Span]]) -> SpanColumns:
         lambda key: [numbers.get(key) for numbers in metrics],
         lambda key: [meta.get(key) for meta in metas],
     )
-    columns.tags = [
-        _tags({**meta, **_read_details(span)}, numbers)
-        for span, meta, numbers in zip(spans, metas, metrics, strict=True)
-    ]
+    _add_tags(columns, ({**meta, **_read_details(span)} for span, meta in zip(spans, metas, strict=True)), metrics)
     return columns
 
 
@@ -152,13 +150,11 @@ def decode_v05(body: bytes) -> SpanColumns:
             lambda key: [numbers.get(index.get(key, -1)) for numbers in metrics],
             tag,
         )
-        columns.tags = [
-            _tags(
-                {strings[key]: strings[value] for key, value in meta.items()},
-                {strings[key]: value for key, value in numbers.items()} if numbers else numbers,
-            )
-            for meta, numbers in zip(metas, metrics, strict=True)
-        ]
+        _add_tags(
+            columns,
+            ({strings[key]: strings[value] for key, value in meta.items()} for meta in metas),
+            ({strings[key]: value for key, value in numbers.items()} if numbers else {} for numbers in metrics),
+        )
     except IndexError as error:
         raise IntakeError(400, "invalid v0.5 payload: string index out of range") from error
     return columns
@@ -189,7 +185,6 @@ def _complete(
     """Normalise names, and fill the columns that are derived from tags and chunks, for both versions."""
     columns.service = [normalize_service(service) for service in columns.service]
     columns.name = [normalize_operation(name) for name in columns.name]
-    columns.resource = [resource[:MAX_RESOURCE_LENGTH] for resource in columns.resource]
     kinds = [kind.lower() if kind else "internal" for kind in tag("span.kind")]
     highs = tag("_dd.p.tid")
     tops = [bool(value) for value in number(TOP)]
@@ -241,8 +236,11 @@ def _read_details(span: Span) -> dict[str, Any]:
     return tags
 
 
-def _tags(tags: dict[str, Any], numbers: Mapping[str, float]) -> str:
-    for key, value in numbers.items():
-        if isfinite(value):
-            tags[key] = int(value) if abs(value) < _MAX_EXACT_INTEGER and value == int(value) else value
-    return dumps(tags).decode()
+def _add_tags(columns: SpanColumns, metas: Iterable[dict[str, Any]], metrics: Iterable[Mapping[str, float]]) -> None:
+    """Fill the column of tags, and remove the values of statements from them and from the resources."""
+    for at, (tags, numbers) in enumerate(zip(metas, metrics, strict=True)):
+        columns.resource[at] = obfuscate_span(columns.type[at], columns.resource[at], tags)
+        for key, value in numbers.items():
+            if isfinite(value):
+                tags[key] = int(value) if abs(value) < _MAX_EXACT_INTEGER and value == int(value) else value
+        columns.tags.append(dumps(tags).decode())

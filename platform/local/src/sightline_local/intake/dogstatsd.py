@@ -33,7 +33,7 @@ _LINE = re.compile(
 )
 _NUMBER = re.compile(r"[+-]?(?:[0-9]+\.?[0-9]*|\.[0-9]+)(?:[eE][+-]?[0-9]+)?")
 _SECONDS = re.compile(r"[0-9]{1,12}")
-_EVENT = re.compile(r"_e\{([0-9]{1,6}),([0-9]{1,6})\}:")
+_EVENT = re.compile(rb"_e\{([0-9]{1,6}),([0-9]{1,6})\}:")
 _KINDS: dict[str, Kind] = {
     "c": "count",
     "g": "gauge",
@@ -58,22 +58,16 @@ class Dogstatsd:
 
     def datagram(self, data: bytes, counter: Counter) -> None:
         """Store the content of a datagram. Invalid lines are counted and skipped."""
-        try:
-            text = data.decode()
-        except UnicodeDecodeError:
-            counter.count(0, taken=True, rejected=1)
-            return
+        lines = [line for part in data.split(b"\n") if (line := part.removesuffix(b"\r"))]
         if self._store.metrics.full:
-            counter.count(len([line for line in text.split("\n") if line]), taken=False)
+            counter.count(len(lines), taken=False)
             return
         now = floor_to_slice(self._clock())
         stored = rejected = 0
         records = LogColumns()
-        for line in text.split("\n"):
-            if not line:
-                continue
-            special = line.startswith(("_e{", "_sc|"))
-            understood = self._record(line, records) if special else self._metric(line, now)
+        for line in lines:
+            special = line.startswith((b"_e{", b"_sc|"))
+            understood = self._record(line, records) if special else self._metric(_decode(line), now)
             stored += understood
             rejected += not understood
         if len(records) and not self._store.offer_logs(records):
@@ -131,7 +125,7 @@ class Dogstatsd:
         ]
         return None if None in ids else HistogramSeries._make(ids)
 
-    def _record(self, line: str, records: LogColumns) -> bool:
+    def _record(self, line: bytes, records: LogColumns) -> bool:
         """Append an event (`_e{5,4}:title|text|…`) or a service check (`_sc|name|status|…`) to the log records."""
         now = self._clock()
         match = _EVENT.match(line)
@@ -140,29 +134,32 @@ class Dogstatsd:
             title_end = int(match[1])
             text_end = title_end + 1 + int(match[2])
             body = line[match.end() :]
-            if body[title_end : title_end + 1] != "|" or len(body) < text_end:
+            # The lengths are bytes. Like the Agent, trust them: a client that counts characters gets its text cut.
+            if not title_end or len(body) < text_end:
                 return False
-            fields = body[text_end:].split("|")
-            level = next((_EVENT_LEVELS.get(field[2:], "info") for field in fields if field.startswith("t:")), "info")
-            more = {"host": _read_host(_read_tags(fields))}
-            more |= {_EVENT_FIELDS[field[:2]]: field[2:] for field in fields if field[:2] in _EVENT_FIELDS}
-            title, text = (part.replace("\\n", "\n") for part in (body[:title_end], body[title_end + 1 : text_end]))
-            record = build_event(title, text, level, _read_tags(fields), more)
+            fields = _read_fields(_decode(body[text_end:]).split("|"))
+            tags = _read_tags(fields)
+            more = {"host": _read_host(tags)} | {
+                name: fields[key] for key, name in _EVENT_FIELDS.items() if key in fields
+            }
+            title, text = (
+                _decode(part).replace("\\n", "\n") for part in (body[:title_end], body[title_end + 1 : text_end])
+            )
+            record = build_event(title, text, _EVENT_LEVELS.get(fields.get("t:", ""), "info"), tags, more)
         else:
-            texts = line.split("|")
-            if len(texts) < 3 or texts[2] not in {"0", "1", "2", "3"}:
+            texts = _decode(line).split("|")
+            if len(texts) < 3 or texts[0] != "_sc" or not texts[1] or texts[2] not in {"0", "1", "2", "3"}:
                 return False
-            fields = texts[3:]
+            fields = _read_fields(texts[3:])
+            tags = _read_tags(fields)
             status = ("OK", "WARNING", "CRITICAL", "UNKNOWN")[int(texts[2])]
-            message = next((field[2:] for field in fields if field.startswith("m:")), "")
+            message = fields.get("m:", "")
             record = {"message": f"{texts[1]} is {status} {message}".strip(), "level": _CHECKS[int(texts[2])]}
             record |= {"dogstatsd": "service check", "check": texts[1], "check_status": int(texts[2])}
-            host = next((field[2:] for field in fields if field.startswith("h:")), "")
-            record["host"] = host or _read_host(_read_tags(fields))
-        for field in fields:
-            if field.startswith("d:") and _SECONDS.fullmatch(field[2:]):
-                record["timestamp"] = int(field[2:])
-        log_records.append(records, record, service="unknown", now_ns=int(now * 1e9), tags=_read_tags(fields))
+            record["host"] = fields.get("h:") or _read_host(tags)
+        if _SECONDS.fullmatch(fields.get("d:", "")):
+            record["timestamp"] = int(fields["d:"])
+        log_records.append(records, record, service="unknown", now_ns=int(now * 1e9), tags=tags)
         return True
 
 
@@ -173,8 +170,17 @@ def _parse_tags(text: str) -> tuple[str, ...] | None:
     return None if len(tags) > _MAX_TAGS else build_agent_tags(tags)
 
 
-def _read_tags(fields: Sequence[str]) -> list[str]:
-    sent = (tag for field in fields if field.startswith("#") for tag in field[1:].split(",")[:_MAX_TAGS])
+def _decode(text: bytes) -> str:
+    return text.decode(errors="replace")
+
+
+def _read_fields(texts: Sequence[str]) -> dict[str, str]:
+    """Return the optional fields of an event or a service check by their prefix, such as `t:` or `#`. The last wins."""
+    return {text[:length]: text[length:] for text in texts for length in [1 if text.startswith("#") else 2]}
+
+
+def _read_tags(fields: dict[str, str]) -> list[str]:
+    sent = fields.get("#", "").split(",")[:_MAX_TAGS]
     return [stored for tag in sent if (stored := normalize_tag(tag))]
 
 

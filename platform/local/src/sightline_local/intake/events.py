@@ -115,7 +115,7 @@ def _is_run(run: Any) -> bool:
     if not isinstance(run, dict) or not isinstance(run.get("check"), str):
         return False
     status = run.get("status")
-    return not isinstance(status, bool) and status in range(len(_CHECKS))
+    return type(status) is int and status in range(len(_CHECKS))
 
 
 def _record(run: dict[str, Any]) -> dict[str, Any]:

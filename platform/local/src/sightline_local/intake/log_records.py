@@ -1,14 +1,12 @@
-"""Convert JSON log records of Datadog, Sightline and common logging libraries, and text lines with trace IDs.
+"""Convert log records: the default attributes of Datadog's preprocessing, and those of common logging libraries.
 
-ddtrace documents `… [dd.service=… dd.env=… dd.version=… dd.trace_id=… dd.span_id=…] - message` for Python's `logging`,
-and OpenTelemetry's instrumentation writes `… [trace_id=… span_id=… resource.service.name=… trace_sampled=…] - message`.
+https://docs.datadoghq.com/logs/log_configuration/pipelines/#preprocessing
 """
 
 from __future__ import annotations
 
 import re
 from collections.abc import Iterable
-from contextlib import suppress
 from datetime import UTC, datetime
 from typing import Any
 
@@ -16,25 +14,36 @@ import orjson
 
 from sightline_core.log_status import STATUS_FIELDS, to_status
 from sightline_local.intake.ids import MAX_TIME_NS, parse_decimal_id, parse_span_id, parse_trace_id
+from sightline_local.intake.item_limits import check_json
+from sightline_local.intake.log_text import read_fields
 from sightline_local.store.arrow_batches import LogColumns
 from sightline_local.store.hidden_levels import HiddenLevel
 from sightline_local.store.schema import LOG_COLUMNS
 
-_TIME = ("timestamp", "@timestamp", "time", "date", "ts")
+_TIME = (
+    *("@timestamp", "timestamp", "_timestamp", "Timestamp", "eventTime", "date", "published_date", "syslog.timestamp"),
+    *("time", "ts", "timeMillis", "instant"),  # at Datadog, these need a pipeline
+)
 _LEVEL = (*STATUS_FIELDS, "levelname")  # at Datadog, the last needs a pipeline
 _MESSAGE = ("message", "msg", "event", "log")
+_CONTEXTS = ("dd.", "contextMap.dd.", "named_tags.dd.", "mdc.dd.")
+"""Where loggers put the fields of a Datadog tracer. At Datadog, the last needs a remapper."""
+_TRACER_FIELDS = {name: [prefix + name for prefix in _CONTEXTS] for name in ("trace_id", "span_id", "service", "env")}
+_NESTED = ("dd", "contextMap", "contextMap.dd", "named_tags", "named_tags.dd", "mdc", "mdc.dd", "syslog", "thrown")
+_ERROR_FIELDS = {
+    "thrown.name": "error.kind",
+    "thrown.message": "error.message",
+    "thrown.extendedStackTrace": "error.stack",
+    "stack_trace": "error.stack",
+}
+"""Of Log4j 2 and Logback, with Datadog's standard attributes for them."""
+_NUMBERED_LEVELS = {"10": "debug", "20": "debug", "40": "warning", "50": "error", "60": "emergency"}
+_MISREAD_LEVELS = _NUMBERED_LEVELS | {"dpanic": "critical", "panic": "emergency", "severe": "error"}
+"""What the `level` of pino, bunyan, zap, logrus and java.util.logging means, where Datadog reads something else."""
 _MORE_PRECISE = {("emergency", "critical"), ("emergency", "alert"), ("info", "notice")}
 _MAX_MESSAGE = 256 * 1024
 _DECIMAL = re.compile(r"[0-9]{1,30}(?:\.[0-9]{0,30})?")
 _TOO_NESTED = '{"sightline.left_out":"attributes nested too deep"}'
-
-_IDS = re.compile(r"\[((?:dd\.[a-z_]+=|trace_id=)[^\]]*)\]\s*(?:-\s+)?")
-_PAIR = re.compile(r"([A-Za-z_.]+)=([^\s,]+)")
-_LOOSE = re.compile(r"\b(dd\.(?:service|env|version|trace_id|span_id))=([^\s,;\])]+)")
-_TIME_PATTERN = re.compile(r"\d{4}-\d\d-\d\d[ T]\d\d:\d\d:\d\d(?:[.,]\d{1,6})?(?:Z|[+-]\d\d:?\d\d)?")
-_LEVEL_PATTERN = re.compile(r"\b(TRACE|DEBUG|INFO|NOTICE|WARN|WARNING|ERROR|CRITICAL|FATAL)\b")
-_LOGGER = re.compile(r"\[([^\]\s]+)\]")
-_NAMES = {"resource.service.name": "service"}
 
 
 def append(columns: LogColumns, record: dict[str, Any], *, service: str, now_ns: int, tags: Iterable[str] = ()) -> None:
@@ -53,30 +62,28 @@ def append(columns: LogColumns, record: dict[str, Any], *, service: str, now_ns:
     record = _with_fields_of_text(record)
     if not has_level and "level" in record:
         levels = {"level": record["level"]}  # a pipeline's parser overrides the status that the shipper gave the text
-    rest = dict(record)
-    at = _parse_time(_pop_first(rest, _TIME), now_ns)
-    message = _pop_first(rest, _MESSAGE)
-    own = rest.pop("service", None)
-    dd = rest.get("dd")
-    nested: dict[str, Any] = dd if isinstance(dd, dict) else {}
-    trace = parse_trace_id(record.get("trace_id")) or _parse_datadog_trace_id(
-        record.get("dd.trace_id") or nested.get("trace_id")
-    )
-    span = parse_span_id(record.get("span_id")) or parse_decimal_id(record.get("dd.span_id") or nested.get("span_id"))
-    env = record.get("env") or record.get("dd.env") or nested.get("env")
-    service = _text(own or record.get("dd.service") or nested.get("service") or service)
+    flat = _flatten(record)
+    rest = {name: flat[own] for own, name in _ERROR_FIELDS.items() if isinstance(flat.get(own), str)} | record
+    at = now_ns
+    for name in _TIME:
+        if name in flat and (parsed := _parse_time(flat[name])):
+            at = parsed
+            rest.pop(name, None)
+            break
+    message = pop_message(rest)
+    own = rest.pop("service", None) or flat.get("syslog.appname")
+    service = _text(own or _find_tracer_field(flat, "service") or service)
+    env = record.get("env") or _find_tracer_field(flat, "env")
     status = choose_status(columns, service, levels)
     _pop_first(rest, tuple(name for name in reversed(levels) if _repeats(levels[name], status)))
     values = (
         at,
         service,
         status,
-        _text(message)[:_MAX_MESSAGE],
-        trace[0] if trace else None,
-        trace[1] if trace else None,
-        span,
+        message,
+        *_find_ids(flat),
         None if env is None else _text(env),
-        _json(rest) or _TOO_NESTED,
+        write_attributes(rest),
     )
     for name, cell in zip(LOG_COLUMNS, values, strict=True):
         getattr(columns, name).append(cell)
@@ -95,11 +102,67 @@ def choose_status(columns: LogColumns, service: str, levels: dict[str, Any]) -> 
         return "info"
     field, *others = levels
     status = to_status(levels[field])
-    level = to_status(levels[others[-1]]) if others else status
+    last = others[-1] if others else field
+    level = to_status(levels[last])
+    if last == "level":
+        level = _MISREAD_LEVELS.get(str(levels[last]).lower(), level)
     # OTLP has one number for several statuses: Python's CRITICAL is its FATAL, and syslog's NOTICE an INFO.
     if level != status and not (field == "severity_text" and (level, status) in _MORE_PRECISE):
-        columns.hidden_levels.append(HiddenLevel(service, field, level, status))
+        numbered = field == "level" and str(levels[field]) in _NUMBERED_LEVELS
+        columns.hidden_levels.append(HiddenLevel(service, field, level, status, numbered))
     return status
+
+
+def read_json_message(message: object) -> dict[str, Any] | None:
+    """Return the fields of a message that is a JSON object, which Datadog makes attributes; else None.
+
+    Raises:
+        IntakeError: it has too many values.
+    """
+    if not isinstance(message, str) or not message.startswith("{"):
+        return None
+    check_json(message.encode())
+    try:
+        return dict(orjson.loads(message))
+    except orjson.JSONDecodeError:
+        return None
+
+
+def write_attributes(attributes: dict[str, Any]) -> str:
+    """Return attributes as they are stored."""
+    return _json(attributes) or _TOO_NESTED
+
+
+def pop_message(record: dict[str, Any]) -> str:
+    """Remove the message from a record, and return it."""
+    return _text(_pop_first(record, _MESSAGE))[:_MAX_MESSAGE]
+
+
+def find_ids(record: dict[str, Any]) -> tuple[int | None, int | None, int | None]:
+    """Return the low and high half of a record's trace ID, and its span ID."""
+    return _find_ids(_flatten(record))
+
+
+def _find_ids(flat: dict[str, Any]) -> tuple[int | None, int | None, int | None]:
+    trace = _parse_datadog_trace_id(_find_tracer_field(flat, "trace_id"))
+    plain = parse_trace_id(flat.get("trace_id"))
+    if trace is None or (plain and trace == (plain[0], None)):  # the same ID, perhaps with its high half
+        trace = plain
+    low, high = trace or (None, None)
+    return low, high, parse_decimal_id(_find_tracer_field(flat, "span_id")) or parse_span_id(flat.get("span_id"))
+
+
+def _flatten(record: dict[str, Any]) -> dict[str, Any]:
+    """Return a record that also has the fields of `_NESTED` under dotted names. Datadog treats the two alike."""
+    flat = record
+    for name in _NESTED:
+        if isinstance(inner := flat.get(name), dict):
+            flat = {f"{name}.{key}": value for key, value in inner.items()} | flat
+    return flat
+
+
+def _find_tracer_field(flat: dict[str, Any], name: str) -> Any:
+    return next(filter(None, map(flat.get, _TRACER_FIELDS[name])), None)
 
 
 def _repeats(value: object, status: str) -> bool:
@@ -108,7 +171,7 @@ def _repeats(value: object, status: str) -> bool:
 
 
 def _with_fields_of_text(record: dict[str, Any]) -> dict[str, Any]:
-    """Add the fields that a tracer wrote into the text of the message; the record's own are kept."""
+    """Add the fields that a logger wrote into the text of the message; the record's own are kept."""
     name = next((field for field in _MESSAGE if record.get(field) is not None), "")
     text = record.get(name)
     fields = read_fields(text) if isinstance(text, str) else None
@@ -132,14 +195,17 @@ def _parse_datadog_trace_id(value: object) -> tuple[int, int | None] | None:
     return (number, None) if number else None
 
 
-def _parse_time(value: Any, now_ns: int) -> int:
+def _parse_time(value: Any) -> int | None:
     """Return a time in Unix nanoseconds, from RFC 3339 or a number of seconds, milli-, micro- or nanoseconds."""
     at_ns = 0
-    if isinstance(value, str):
+    if isinstance(value, dict):  # the `instant` of Log4j 2
+        seconds = parse_decimal_id(value.get("epochSecond")) or 0
+        at_ns = seconds and seconds * 1_000_000_000 + (parse_decimal_id(value.get("nanoOfSecond")) or 0)
+    elif isinstance(value, str):
         try:
             moment = datetime.fromisoformat(value)
         except ValueError:
-            return _parse_time(float(value), now_ns) if _DECIMAL.fullmatch(value) else now_ns
+            return _parse_time(float(value)) if _DECIMAL.fullmatch(value) else None
         if moment.tzinfo is None:
             moment = moment.replace(tzinfo=UTC)
         elapsed = moment - datetime(1970, 1, 1, tzinfo=UTC)
@@ -148,7 +214,7 @@ def _parse_time(value: Any, now_ns: int) -> int:
     elif isinstance(value, int | float) and not isinstance(value, bool) and value > 0:
         scale = next((scale for limit, scale in ((1e11, 1e9), (1e14, 1e6), (1e17, 1e3)) if value < limit), 1)
         at_ns = int(value * scale) if value * scale < MAX_TIME_NS else 0
-    return at_ns if 0 < at_ns < MAX_TIME_NS else now_ns
+    return at_ns if 0 < at_ns < MAX_TIME_NS else None
 
 
 def _text(value: Any) -> str:
@@ -162,26 +228,3 @@ def _json(value: Any) -> str:
         return orjson.dumps(value).decode()
     except TypeError:
         return ""  # orjson parses deeper nesting than it can write
-
-
-def read_fields(text: str) -> dict[str, str]:
-    """Return the fields of a line in such a format, as a JSON line would have them; nothing for other text.
-
-    The message is what follows the IDs. A time without a zone is local, as `logging` writes it.
-    """
-    if "trace_id=" not in text:
-        return {}
-    ids = _IDS.search(text)
-    if ids is None:
-        return dict(_LOOSE.findall(text))
-    fields = {_NAMES.get(key, key): value for key, value in _PAIR.findall(ids[1])}
-    head = text[: ids.start()]
-    if match := _TIME_PATTERN.search(head):
-        with suppress(ValueError, OverflowError):  # 30 February
-            moment = datetime.fromisoformat(match[0].replace(",", "."))
-            fields["timestamp"] = (moment if moment.tzinfo else moment.astimezone()).isoformat()
-    if match := _LEVEL_PATTERN.search(head):
-        fields["level"] = match[0].lower()
-    if match := _LOGGER.search(head):
-        fields["logger"] = match[1]
-    return {**fields, "message": text[ids.end() :]}

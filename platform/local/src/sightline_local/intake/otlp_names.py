@@ -7,12 +7,22 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from sightline_datadog.names import MAX_RESOURCE_LENGTH, normalize_operation
+from sightline_datadog.names import normalize_operation
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
     Get = Callable[..., str]
+
+_SQL_SYSTEMS = (
+    "adabas", "aws.redshift", "cache", "clickhouse", "cloudscape", "cockroachdb", "coldfusion", "db2", "derby", "edb",
+    "filemaker", "firebird", "firebirdsql", "firstsql", "h2", "h2database", "hanadb", "hsqldb", "ibm.db2", "informix",
+    "ingres", "instantdb", "interbase", "mariadb", "maxdb", "microsoft.sql_server", "mssql", "mysql", "netezza",
+    "oracle", "oracle.db", "other_sql", "pervasive", "pointbase", "postgresql", "progress", "redshift", "sap.hana",
+    "sqlite", "sybase", "teradata", "vertica",
+)  # fmt: skip
+_DATABASE_TYPES = dict.fromkeys(_SQL_SYSTEMS, "sql") | {name: name for name in ("cassandra", "redis", "valkey")}
+"""The types whose statements the Agent obfuscates, by the old and new names of OpenTelemetry's systems."""
 
 
 def name_span(name: str, kind: str, attributes: Mapping[str, Any]) -> tuple[str, str, str]:
@@ -24,7 +34,7 @@ def name_span(name: str, kind: str, attributes: Mapping[str, Any]) -> tuple[str,
 
     operation = normalize_operation(get("operation.name") or _name_operation(kind, get))
     resource = get("resource.name") or _name_resource(kind, get) or name or operation
-    return operation, resource[:MAX_RESOURCE_LENGTH], get("span.type") or _name_type(kind, get)
+    return operation, resource, get("span.type") or _name_type(kind, get)
 
 
 def _name_operation(kind: str, get: Get) -> str:
@@ -76,5 +86,6 @@ def _name_type(kind: str, get: Get) -> str:
     if kind == "server":
         return "web"
     if kind == "client":
-        return "db" if get("db.system.name", "db.system") else "http"
+        system = get("db.system.name", "db.system")
+        return _DATABASE_TYPES.get(system, "db") if system else "http"
     return "queue" if get("messaging.system") else "custom"

@@ -10,6 +10,7 @@ import orjson
 from sightline_datadog.names import normalize_service
 from sightline_local.intake.ddtrace import MEASURED_KINDS
 from sightline_local.intake.ids import MAX_TIME_NS, parse_status_code
+from sightline_local.intake.obfuscation import obfuscate_span
 from sightline_local.intake.otlp_common import check_shared_text, read_attributes, read_identity
 from sightline_local.intake.otlp_names import name_span
 from sightline_local.store.arrow_batches import IDS_AND_TIMES, SpanColumns
@@ -116,11 +117,15 @@ def _describe(span: Span, owner: _Owner, start_ns: int, *, is_root: bool) -> _De
     entry = kind in {"server", "consumer"} or is_root or span.flags & _REMOTE_PARENT == _REMOTE_PARENT
     measured = entry or kind in MEASURED_KINDS or get("_dd.measured") == 1
     status = get("http.response.status_code") or get("http.status_code")
+    operation, resource, span_type = name_span(span.name, kind, own)
+    resource = obfuscate_span(span_type, resource, own)
     return _Description(
         owner.service,
         owner.env,
         owner.version,
-        *name_span(span.name, kind, own),
+        operation,
+        resource,
+        span_type,
         kind,
         failed,
         entry,

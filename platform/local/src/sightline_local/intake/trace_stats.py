@@ -11,6 +11,7 @@ from sightline_datadog.names import normalize_operation
 from sightline_local.intake.bodies import IntakeError
 from sightline_local.intake.ids import MAX_TIME_NS
 from sightline_local.intake.item_limits import check_counts, check_msgpack
+from sightline_local.intake.obfuscation import obfuscate_span
 from sightline_local.intake.sketch import decode_sketch
 from sightline_local.store import Store
 from sightline_local.store.bins import Bin
@@ -22,6 +23,7 @@ class _Group(msgspec.Struct, rename="pascal"):
     service: str = ""
     name: str = ""
     resource: str = ""
+    type: str | None = None
     http_status_code: int = msgspec.field(name="HTTPStatusCode", default=0)
     span_kind: str = ""
     peer_tags: list[str] | None = None
@@ -105,7 +107,7 @@ def decode_stats(body: bytes) -> list[StatsGroup]:
                     normalize_operation(group.name),
                     build_operation_tags(
                         group.service,
-                        group.resource,
+                        obfuscate_span(group.type or "", group.resource or group.name, {}),
                         group.http_status_code,
                         env=payload.env or None,
                         version=payload.version or None,
