@@ -17,6 +17,7 @@ import pytest
 from sightline_core.installation import EXTRAS
 from sightline_core.shop_files import shop_path
 from tests.support.paths import SIGHTLINE
+from tests.testing.billing_project import copy_billing
 
 pytestmark = pytest.mark.isolated
 EXTRA = os.environ.get("SIGHTLINE_EXTRA", "all")
@@ -31,6 +32,7 @@ BRINGS = {
     "investigate": {"", "datadog", "investigate"},
     # Its tests bring the vendor's client; `secops` works on files.
     "local": {"", "local", "datadog", "investigate", "secops"},
+    "testing": {"", "testing", "local", "secops"},
     "all": {"", *EXTRAS},
 }
 """The extras that come with one, where there are others."""
@@ -126,6 +128,23 @@ def test_the_console_comes_with_the_backend(tmp_path: Path) -> None:
         with urllib.request.urlopen(f"{address}/console.js", timeout=10) as answer:  # noqa: S310 - our own address
             assert len(answer.read()) > 10_000
         backend.terminate()
+
+
+@pytest.mark.skipif(EXTRA != "testing", reason="optional: only where the extra `testing` is alone")
+def test_the_example_of_the_fixture_passes(tmp_path):
+    """With ddtrace's own plugin loaded as a user's pytest loads it."""
+    command = [sys.executable, "-m", "pytest", "--sightline-coverage-fail"]
+    environment = {name: value for name, value in os.environ.items() if name != "SIGHTLINE_NO_PROJECT"}
+    done = subprocess.run(command, cwd=copy_billing(tmp_path), env=environment, capture_output=True, check=False)
+    assert done.returncode == 0, done.stdout + done.stderr
+
+
+@pytest.mark.skipif(EXTRA != "base", reason="optional: only for the base installation")
+def test_the_plugin_names_its_extra(tmp_path):
+    command = [sys.executable, "-m", "pytest", "-p", "sightline_testing"]
+    done = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=False)
+    assert done.returncode == pytest.ExitCode.USAGE_ERROR
+    assert "sightline-toolkit[testing]" in done.stderr
 
 
 @pytest.mark.skipif(EXTRA not in {"service", "otel", "ddtrace"}, reason="optional: only for the extras of services")

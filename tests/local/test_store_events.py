@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from typing import TYPE_CHECKING, Any
 
 import pytest
@@ -15,8 +16,9 @@ from sightline_datadog.query import read_monitor_query
 from sightline_local.intake import log_records
 from sightline_local.intake.counters import Counter
 from sightline_local.intake.dogstatsd import Dogstatsd
-from sightline_local.store.arrow_batches import LogColumns
-from tests.local.kit import NOW
+from sightline_local.search.event_source import EventsAndSpans
+from sightline_local.store.arrow_batches import LogColumns, SpanColumns
+from tests.local.kit import NOW, add_span
 
 if TYPE_CHECKING:
     from sightline_datadog.evaluate.interface import MonitorResult
@@ -114,3 +116,54 @@ def test_service_checks_of_dogstatsd(store: Store) -> None:
         ("host:b",): State.OK,
     }
     assert not asked(store, "service check", query.replace("prod", "dev")).groups
+
+
+@pytest.fixture
+def traced(store: Store) -> Sources:
+    columns = SpanColumns()
+    for second, (provider, failed) in enumerate([("a", True), ("a", True), ("b", True), ("b", False), (None, True)]):
+        tags = json.dumps({"payment.provider": provider} if provider else {})
+        add_span(columns, at=NOW - 60 + second, error=failed, duration_ns=(second + 1) * 10**9, tags=tags)
+    add_span(columns, at=NOW - 301, error=True)
+    assert store.offer_spans(columns)
+    store.flush()
+    return Sources(store.source, lambda _: None, store.checks, EventsAndSpans(store.rows).cached())
+
+
+@pytest.mark.parametrize(
+    ("query", "values"),
+    [
+        ('("service:web status:error").rollup("count")', {(): 4}),
+        ('("operation_name:flask.request @duration:>3s").index("trace-search").rollup("count")', {(): 2}),
+        ('("service:other").rollup("count")', {(): 0}),
+        ('("*").rollup("pc75", "@duration")', {(): 4e9}),
+        ('("*").rollup("avg", "@duration").by("status")', {("status:error",): 2.75e9, ("status:ok",): 4e9}),
+        ('("*").rollup("cardinality", "@payment.provider")', {(): 2}),
+        (
+            '("status:error").rollup("count").by("service,@payment.provider")',
+            {("@payment.provider:a", "service:web"): 2, ("@payment.provider:b", "service:web"): 1},
+        ),
+    ],
+)
+def test_span_monitors(traced: Sources, query: str, values: dict) -> None:
+    body = {"type": "trace-analytics alert", "query": f'trace-analytics{query}.last("5m") > 1'}
+    assert {group: found.values["value"] for group, found in evaluate(body, traced, NOW).groups.items()} == values
+
+
+def test_a_formula_over_spans(traced: Sources) -> None:
+    variables = [
+        {"name": name, "data_source": "spans", "search": {"query": search}, "compute": {"aggregation": "count"}}
+        for name, search in (("bad", "status:error"), ("all", "service:web"))
+    ]
+    query = 'formula("bad / all").last("5m") > 0.5'
+    result = evaluate(
+        {"type": "trace-analytics alert", "query": query, "options": {"variables": variables}}, traced, NOW
+    )
+    assert (result.groups[()].state, result.groups[()].values["value"]) == (State.ALERT, 0.8)
+
+
+@pytest.mark.parametrize(("kind", "source"), [("log alert", "logs"), ("trace-analytics alert", "trace-analytics")])
+@pytest.mark.parametrize("search", ["CIDR(@network.client.ip,10.0.0.0/8)", "service:(a AND NOT b)"])
+def test_an_unsupported_search_is_not_quiet_without_data(traced: Sources, kind: str, source: str, search: str) -> None:
+    body = {"type": kind, "query": f'{source}("{search}").rollup("count").last("5m") > 1'}
+    assert evaluate(body, traced, NOW).groups[()].state is State.NOT_EVALUATED

@@ -1,1 +1,1 @@
-collect_ignore = ["billing"]  # an example project, whose tests run in a pytest of their own
+collect_ignore = ["billing", "checkout", "plain", "shop"]  # projects whose tests run in a pytest of their own

@@ -60,7 +60,7 @@ class Session:
         self.env, self.summary = self.connection.call("choose_project", root=str(root), file=file, env=env)
         self.variables = set_variables(os.environ, self.addresses, self.env)
         self._tracers = Tracers(self.addresses, self.env)
-        self._logs = LogCapture(self.folder, self.env)
+        self._logs = LogCapture()
 
     @property
     def tracers(self) -> Tracers:

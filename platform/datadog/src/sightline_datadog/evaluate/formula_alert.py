@@ -81,6 +81,7 @@ class FormulaWatch:
         compute = variable.get("compute") or {}
         search = str((variable.get("search") or {}).get("query") or "")
         where = parse_search(Scanner(search))
+        search_alert.refuse_unsupported_search(where)
         calls = tuple(tree.Call("index", (str(index),)) for index in variable.get("indexes") or ())
         query = alert_nodes.SearchAlert(kind.replace("_", "-"), where, calls, ">", 0.0)
         method = str(compute.get("aggregation") or "count")

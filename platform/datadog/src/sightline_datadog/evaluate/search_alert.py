@@ -5,6 +5,7 @@ https://docs.datadoghq.com/monitors/types/log/
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
@@ -17,11 +18,14 @@ from sightline_datadog.evaluate.thresholds import Thresholds, evaluate_value, re
 from sightline_datadog.evaluate.windows import Window, bounds, cumulative_window
 from sightline_datadog.query.alert_nodes import SearchAlert
 from sightline_datadog.query.monitor import parse_duration
-from sightline_datadog.query.tree import Call, call_arguments
+from sightline_datadog.query.printer import search_text
+from sightline_datadog.query.search_terms import TermError, list_terms, read_term
+from sightline_datadog.query.tree import Call, Filter, call_arguments
 
 _METHODS = frozenset(
     {"count", "cardinality", "avg", "sum", "min", "max", "median", "pc75", "pc90", "pc95", "pc98", "pc99"}
 )
+_CIDR = re.compile(r"\bCIDR ?\([^ ,]+,")
 _REFUSED = ("anomaly", "change", "forecast", "new", "impact", "over", "exclude", "source")
 
 
@@ -80,6 +84,7 @@ def read_search_alert(query: SearchAlert, options: Mapping[str, Any]) -> SearchW
         NotEvaluatedError: it is not supported.
     """
     refuse_unsupported_calls(query.calls)
+    refuse_unsupported_search(query.where)
     method, measure = rollup_of(query.calls)
     thresholds = read_thresholds(query.comparator, query.threshold, options)
     by = tuple(part for text in call_arguments(query.calls, "by") for part in text.split(",") if part)
@@ -95,6 +100,22 @@ def refuse_unsupported_calls(calls: Sequence[Call]) -> None:
     for call in calls:
         if call.name in _REFUSED:
             raise NotEvaluatedError(f"unsupported `.{call.name}(…)`")
+
+
+def refuse_unsupported_search(where: Filter) -> None:
+    """Check all terms of a search, so that it is refused also while no event would reach them.
+
+    Raises:
+        NotEvaluatedError: one of them is not supported.
+    """
+    for term in list_terms(where):
+        try:
+            read_term(term)
+        except TermError as error:
+            raise NotEvaluatedError(f"unsupported search `{search_text(term)}`: {error}") from None
+    # The parser takes the function for a word, and its arguments for another search.
+    if _CIDR.search(search_text(where)):
+        raise NotEvaluatedError("unsupported search: CIDR() is not supported")
 
 
 def rollup_of(calls: Sequence[Call]) -> tuple[str, str]:

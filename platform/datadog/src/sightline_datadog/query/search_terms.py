@@ -70,6 +70,17 @@ def read_term(term: tree.Term | tree.Membership) -> tuple[Pattern | Bounds, ...]
     return (_read_value(key[1], term.text[key.end() :]) if key else _read_pattern(FREE_TEXT, term.text),)
 
 
+def list_terms(where: tree.Filter) -> list[tree.Term | tree.Membership]:
+    """Return the terms of a search, left to right."""
+    match where:
+        case tree.All(parts=parts) | tree.Any(parts=parts):
+            return [term for part in parts for term in list_terms(part)]
+        case tree.Not(part=part):
+            return list_terms(part)
+        case _:
+            return [where]
+
+
 def _read_value(key: str, value: str) -> Pattern | Bounds:
     if key.startswith("#"):
         raise TermError("calculated fields are not supported")

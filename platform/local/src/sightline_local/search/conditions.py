@@ -16,6 +16,7 @@ from sightline_datadog.query.search_terms import (
     Bounds,
     Pattern,
     TermError,
+    list_terms,
     read_term,
 )
 from sightline_local.intake.ids import parse_decimal_id, parse_trace_id
@@ -50,7 +51,7 @@ def read_search(text: str) -> tree.Filter:
         reason = f"{problem.message} ({problem.help or problem.label})"
         reason = "the quote is not closed" if problem.label == 'found `"`' else reason
         raise SearchError(reason, problem.start, problem.end) from None
-    for number, term in enumerate(_list_terms(where)):
+    for number, term in enumerate(list_terms(where)):
         if number == MAX_TERMS:
             raise SearchError(f"more than {MAX_TERMS} terms: join values as in `key:(a OR b)`", *term.at)
         if text.startswith("CIDR(", term.at[0]):
@@ -97,7 +98,7 @@ def compile_console_search(table: Table, text: str) -> str:
     except SearchError:
         return pasted
     compiler = _Compiler(table, words_anywhere=True)
-    keys = [read_term(term)[0].key for term in _list_terms(where)]
+    keys = [read_term(term)[0].key for term in list_terms(where)]
     known = [key.startswith("@") or key in table.columns for key in keys]
     match where:
         case tree.All(parts=[*_, tree.Term(brackets=0) as last], words=[*_, ""], brackets=0) if known[-1]:
@@ -170,13 +171,3 @@ def _test(value: str, wanted: Pattern | Bounds) -> str:
 
 def _contains(value: str, text: str) -> str:
     return f"contains(lower({value}), lower({quote(text)}))"
-
-
-def _list_terms(where: tree.Filter) -> list[tree.Term | tree.Membership]:
-    match where:
-        case tree.All(parts=parts) | tree.Any(parts=parts):
-            return [term for part in parts for term in _list_terms(part)]
-        case tree.Not(part=part):
-            return _list_terms(part)
-        case _:
-            return [where]

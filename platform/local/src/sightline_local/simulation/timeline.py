@@ -9,15 +9,17 @@ from __future__ import annotations
 
 import math
 from collections import defaultdict
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
+from functools import lru_cache
 from typing import TYPE_CHECKING, Any
 
-from sightline_datadog.evaluate.source import SumRequest
+from sightline_datadog.evaluate.aggregation import rollup_of
+from sightline_datadog.evaluate.source import Series, SumRequest
 from sightline_local.search.event_source import EventsAndSpans
 from sightline_local.simulation.sample import Sample, write_metrics, write_records
 from sightline_local.store.arrow_batches import build_table_sql
 from sightline_local.store.metric_buffer import SLICE_S
-from sightline_local.store.metric_source import SeriesPlan, StoreSource
+from sightline_local.store.metric_source import StoreSource
 from sightline_local.store.records import Records
 from sightline_local.store.schema import TIME_COLUMNS
 from sightline_local.store.service_checks import KEPT_S, StoreChecks
@@ -36,7 +38,8 @@ if TYPE_CHECKING:
 NEVER = 2**32 - 1
 _SPACING_S = 2 * KEPT_S
 """Between the slices of two phases, so that no query for one of them finds the other."""
-_COPIED_S = 3600
+_HOUR_S = 3600
+_MAX_CACHED_READS = 2000
 _TABLES = {"count": ("counts",), "gauge": ("gauges",), "distribution": ("samples", "bins")}
 
 
@@ -83,9 +86,13 @@ class Timeline:
         return list(self._cursor.execute(sql, parameters).fetchall())
 
 
-class _Metrics(StoreSource):
+class _Metrics:
+    """Implements `sightline_datadog.evaluate.source.MetricSource`."""
+
     def __init__(self, index: SeriesIndex, rows: Rows, phases: Mapping[int, Phase], keep_until: int) -> None:
-        super().__init__(index, rows)
+        self._source = StoreSource(index, rows)
+        self._rows = rows
+        self._read_once = lru_cache(_MAX_CACHED_READS)(self._read)
         self._phases = phases
         self._keep_until = keep_until
         self._sums: dict[SumRequest, float | None] = {}
@@ -94,7 +101,7 @@ class _Metrics(StoreSource):
     def sums(self, requests: Sequence[SumRequest]) -> list[float | None]:
         terms = [self._split(request) for request in requests]
         missing = list({part for parts in terms for part, _ in parts} - self._sums.keys())
-        self._sums.update(zip(missing, super().sums(missing), strict=True))
+        self._sums.update(zip(missing, self._source.sums(missing), strict=True))
         answers: list[float | None] = []
         for parts in terms:
             values = [total * factor for part, factor in parts if (total := self._sums[part]) is not None]
@@ -111,19 +118,30 @@ class _Metrics(StoreSource):
                 parts.append((SumRequest(request.query, second, second + SLICE_S), len(slices)))
         return parts
 
-    def plan_series(self, query: MetricQuery, start: int, end: int, interval: int) -> SeriesPlan:
-        plan = super().plan_series(query, start, end, interval)
+    def series(self, query: MetricQuery, start: int, end: int, interval: int) -> list[Series]:
+        _, width = rollup_of(query, interval)
+        if start % width or end % width or _HOUR_S % width or end - start > 2 * _HOUR_S:
+            return self._read(query, start, end, interval)
+        # The window cuts no point in two, so the windows of many evaluations can be cut from one read.
+        points: dict[Series, list[tuple[int, float]]] = defaultdict(list)
+        for hour in _list_hours(start, end):
+            for series in self._read_once(query, hour, hour + _HOUR_S, interval):
+                points[replace(series, points=())] += [point for point in series.points if start <= point[0] < end]
+        return [replace(series, points=tuple(kept)) for series, kept in points.items() if kept]
+
+    def _read(self, query: MetricQuery, start: int, end: int, interval: int) -> list[Series]:
+        plan = self._source.plan_series(query, start, end, interval)
         wanted = {
             (row.id, second, hour)
             for members in plan.groups.values()
             for row in members
             for second, phase in self._phases.items()
             if (slices := phase.list_slices(start, end))
-            for hour in range(slices[0] - slices[0] % _COPIED_S, slices.stop, _COPIED_S)
+            for hour in _list_hours(slices.start, slices.stop)
         }
         copies = []
         for series, second, hour in wanted - self._copied:
-            slices = self._phases[second].list_slices(hour, hour + _COPIED_S)
+            slices = self._phases[second].list_slices(hour, hour + _HOUR_S)
             copies.append((series, second, slices.start, slices.stop))
         for table in _TABLES[plan.aggregation.kind] if copies else ():
             self._rows(
@@ -132,7 +150,11 @@ class _Metrics(StoreSource):
                 f"JOIN {build_table_sql(('series', 'ts', 'since', 'until'), copies)} USING (series, ts)"
             )
         self._copied |= wanted
-        return plan
+        return self._source.read_series([plan])[0]
+
+
+def _list_hours(start: int, end: int) -> range:
+    return range(start - start % _HOUR_S, end, _HOUR_S)
 
 
 class _Events(EventsAndSpans):

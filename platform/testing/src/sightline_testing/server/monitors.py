@@ -127,6 +127,7 @@ def _find_obstacle(document: Document) -> str:
 
 def _build_body(document: Document, ids: Mapping[Address, str]) -> Body:
     body = {"name": document.key, "tags": [], **resolve(dict(document.body), ids), "id": ids[document.address]}
+    body["key"] = document.key
     if document.kind is Kind.MONITOR:
         body["options"] = complete_options(body.get("options") or {}, body["type"])
         body["tags"] = body["tags"] or []

@@ -22,6 +22,7 @@ from sightline_testing.addresses import Addresses
 from sightline_testing.server import coverage, searches
 from sightline_testing.server.coverage_metrics import explain_metric
 from sightline_testing.server.monitors import Monitor, find_monitor, list_monitors, select_monitors
+from sightline_testing.server.otlp_switch import start_switch
 from sightline_testing.server.project import TestedProject, load_project
 from sightline_testing.server.scenario import START, Scenario, Traffic, read_traffic
 from sightline_testing.server.store import CURRENT, ClearableStore
@@ -50,7 +51,8 @@ class Requests:
 
     def get_addresses(self) -> dict[str, str]:
         """Return the fields of `Addresses`."""
-        return {field.name: self._addresses[field.name] for field in fields(Addresses)}
+        addresses = {field.name: self._addresses[field.name] for field in fields(Addresses)}
+        return addresses | {"otlp": start_switch(addresses["otlp"], addresses["otlp_grpc"])}
 
     def choose_project(self, root: str, file: str, env: str | None) -> tuple[str, str]:
         """Return the tag `env`, and a line that names the project."""

@@ -33,8 +33,9 @@ START = 1_736_942_400
 """Noon in UTC on 15 January 2025. A fixed time gives a window such as `current_1d` the same length in each run."""
 MAX_DURATION_S = 7 * 86_400
 _WARM_UP_S = 92 * 86_400
-"""Monitors have been evaluated for longer than an SLO's longest window, so that none of the baseline's groups is new."""
+"""Monitors have been evaluated for longer than an SLO's longest window, so no group of the baseline is new."""
 _DURATION = Form("smhdw", "[0-9]{1,6}", several=True)
+_ID = re.compile(r"\d+")
 _RATE = re.compile(r"([0-9]{1,9}(?:\.[0-9]+)?)/(s|m|h|d)")
 
 
@@ -126,6 +127,11 @@ class Scenario:
         """Evaluate monitors for each simulated minute."""
         results = {one.id: MonitorResult(one.names[0], State.NOT_EVALUATED, one.obstacle) for one in monitors}
         wanted = [monitor for monitor in monitors if not monitor.obstacle]
+        keys = {body["id"]: body["key"] for monitor in wanted for _, body in monitor.objects}
+
+        def name_part(match: re.Match[str]) -> str:
+            return str(keys.get(match[0], match[0]))
+
         warm_up = (START - _WARM_UP_S, START) if self._has_baseline else ()
         with closing(Database(None)) as scratch:
             objects = Objects(scratch, lambda: 0)
@@ -137,7 +143,8 @@ class Scenario:
                 states = simulation.states.every()
                 for monitor in wanted if now >= START else ():
                     results[monitor.id] = self._update(results[monitor.id], states[monitor.id], now - START)
-        return list(results.values())
+        # The reason of a composite names its parts by their IDs.
+        return [replace(result, reason=_ID.sub(name_part, result.reason)) for result in results.values()]
 
     def _update(self, before: MonitorResult, groups: Mapping[Group, GroupState], elapsed_s: int) -> MonitorResult:
         worst = worst_group(groups)

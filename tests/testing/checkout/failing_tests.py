@@ -1,0 +1,21 @@
+from traffic import serve_ten
+
+
+def test_service(sightline):
+    serve_ten(broken=True)
+    [_, *_] = sightline.spans("service:chekout status:error")
+
+
+def test_field(sightline):
+    serve_ten(broken=True)
+    assert sightline.logs("status:error @reasons:timeout")
+
+
+def test_metric(sightline):
+    serve_ten(broken=True)
+    assert sightline.metric("sum:checkout.decline{*}") == 5
+
+
+def test_alert(sightline):
+    serve_ten(broken=True)
+    assert "too-many-errors" in sightline.alerts(after="5m", rate="2/s")
