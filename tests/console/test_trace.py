@@ -46,7 +46,7 @@ def test_the_treegrid_is_walked_by_keyboard(desk: Desk, world: World) -> None:
     _press(desk, "ArrowDown")
     assert "orders POST /v1/orders" in desk.focused()
     _press(desk, "ArrowUp", "ArrowRight", "ArrowRight")
-    assert "cart GET cart:*" in desk.focused()
+    assert "cart HGETALL" in desk.focused()
     _press(desk, "ArrowLeft", "ArrowLeft", "ArrowLeft")
     assert "storefront POST /checkout" in desk.focused()
     assert desk.attribute("aria-selected") == "true"
@@ -155,17 +155,17 @@ def test_deep_and_cyclic_traces_are_drawn(desk: Desk) -> None:
 
 def test_zoom_by_keyboard_and_by_dragging(desk: Desk, world: World) -> None:
     def measure() -> float:
-        return desk.row("GET cart:*").locator(".bar").evaluate("e => e.offsetWidth / e.parentElement.offsetWidth")
+        return desk.row("HGETALL").locator(".bar").evaluate("e => e.offsetWidth / e.parentElement.offsetWidth")
 
     _open(desk, world.failing[0])
-    desk.row("GET cart:*").click()
+    desk.row("HGETALL").click()
     _press(desk, "z")
     assert measure() == pytest.approx(1, abs=0.01)
     assert "later" in desk.row("POST /v1/orders").inner_text()
     _press(desk, "s", "s")
     desk.page.reload()
     assert measure() == pytest.approx(0.25, abs=0.01)
-    box = desk.row("GET cart:*").locator(".line").bounding_box()
+    box = desk.row("HGETALL").locator(".line").bounding_box()
     desk.page.mouse.move(box["x"] + box["width"] * 0.75, box["y"] + 5)
     desk.page.mouse.down()
     desk.page.mouse.move(box["x"] + box["width"] * 0.25, box["y"] + 5)

@@ -192,9 +192,9 @@ def _buy(trace: Trace, logs: list[dict[str, Any]], rng: random.Random, *, fails:
     ms = (380 if fails else 90) + rng.expovariate(1 / 40)
     root = trace.serve(None, "storefront", ("POST /checkout", 502 if fails else 303), 0, ms + 22)
     cart = trace.serve(root, "cart", ("GET /v1/carts/{cart_id}", 200), 2, 5)
-    trace.add(cart, "cart", "GET cart:*", 3, 1.2, kind="client", db__system="redis")
+    trace.add(cart, "cart", "HGETALL cart:7", 3, 1.2, kind="client", db__system="redis")
     order = trace.serve(root, "orders", ("POST /v1/orders", 502 if fails else 201), 9, ms + 10, order__lines=3)
-    trace.add(order, "orders", "INSERT INTO orders (…) VALUES (…)", 11, 4, kind="client", db__system="postgresql")
+    trace.add(order, "orders", "INSERT INTO orders VALUES (?, ?)", 11, 4, kind="client", db__system="postgresql")
     pay = trace.serve(
         order, "payments", ("POST /v1/payments", 503 if fails else 201), 17, ms, payment__amount_cents=4200
     )

@@ -78,6 +78,10 @@ SHAPES = {
     "outer-header": ([client("GET", BANK, client("GET", BANK), bank())], {"bank": (1, 0)}),
     "retried": ([client("GET", BANK, failed("GET", BANK), client("GET", BANK, bank()))], {"bank": (2, 1)}),
     "pool": ([client("pg-pool.connect", POSTGRES), client("SELECT 1", POSTGRES)], {"pg-1": (1, 0)}),
+    "obfuscated": (
+        [client(resource, POSTGRES) for resource in ("pg - pool.connect", "REDIS.DIAL", "SELECT ?")],
+        {"pg-1": (1, 0)},
+    ),
     "no-database": ([failed("pg-pool.connect", POSTGRES, failed("pg.connect", POSTGRES))], {"pg-1": (1, 1)}),
     "no-socket": ([failed("tcp.connect", {"net.peer.name": "pg-1", "net.peer.port": 5432})], {"pg-1": (1, 1)}),
     "instances": (

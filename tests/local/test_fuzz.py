@@ -156,7 +156,7 @@ def test_datagrams_are_counted_whatever_they_are(store: Store, data: bytes) -> N
     Dogstatsd(store).datagram(data, counter)
     lines = [line for line in data.split(b"\n") if line]
     assert counter.received == counter.stored + counter.rejected
-    assert counter.received in {len(lines), 1}
+    assert counter.received == len(lines)
     store.flush()
     assert store.write_failures == (0, "")
 

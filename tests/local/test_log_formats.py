@@ -38,6 +38,7 @@ LINES = {
     "slog": ('time=2027-01-15T08:00:00Z level=ERROR msg="no stock" status=503 dd.trace_id=7001 dd.span_id=7', JOINED),
     "logrus text": (r'time="2027-01-15T08:00:00Z" level=error msg="\"a\""', ("error", '"a"', None, None)),
     "Go's log": (GO, ("info", GO, 7001, 7)),
+    "a level of water": ("level=3 in tank 2", ("info", "level=3 in tank 2", None, None)),
     "prose": ("an ERROR - 7001 7 - level=error", ("info", "an ERROR - 7001 7 - level=error", None, None)),
 }
 

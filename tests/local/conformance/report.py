@@ -14,6 +14,29 @@ if TYPE_CHECKING:
 
 COMMAND = "python -m tests.local.conformance"
 WANTED = 0.95
+_INTRODUCTION = """\
+# Conformance with Datadog's API
+
+This page shows how far you can rely on the local backend in place of Datadog's API. Requests that were recorded against
+Datadog are sent to the backend, and the table counts those that get the same response.
+`{command}` writes the page from {recordings} (a hash of their names).
+They are [not in the repository](../development/testing.md#test-data-that-is-not-in-the-repository).
+"""
+_COMPARISON = """\
+## What is compared
+
+Each recording is replayed against an empty backend whose clock is set to the time of the recording. Two responses are
+the same if they have the same status, keys, values and error messages, with these exceptions:
+
+- IDs, timestamps and the names of people may differ.
+- In a list, only the objects that the recording created are compared, because the recorded organisation had others too.
+- The backend may return a key that Datadog returned only in some years. It may not leave out a recorded key.
+- A monitor may have the state `No Data`, because the backend does not have the recorded organisation's metrics.
+
+## Responses that differ
+
+Each line names the request, its recording, and the first difference.
+"""
 
 
 def share(outcomes: Sequence[ReplayResult]) -> float:
@@ -41,32 +64,21 @@ def page(conversations: Sequence[Recording], outcomes: Sequence[ReplayResult]) -
 
 
 def _lines(conversations: Sequence[Recording], outcomes: Sequence[ReplayResult]) -> Iterator[str]:
-    yield "# How the local Datadog compares with recordings of the real one"
-    yield ""
-    yield f"Written by `{COMMAND}` from {fingerprint(conversations)}."
-    yield ""
-    yield "Each conversation is held with an empty backend whose clock stands at the recorded time. Compared are the"
-    yield "status, the keys, every value that is no id, clock or name of a person, and the text of errors. Of lists"
-    yield "only what the conversation made itself is compared: the recorded organisation was never empty. Keys that the"
-    yield "vendor answered with in some years only may be extra here; those that a recording has may not be missing."
-    yield "The state of a monitor that is read depends on the data of the recorded organisation: where it had some, and"
-    yield "nothing came here, `No Data` counts as the same."
-    yield ""
-    yield "| Family | Replayed | Requests | Share |"
+    yield _INTRODUCTION.format(command=COMMAND, recordings=fingerprint(conversations))
+    yield "| Family | Same response | Requests | Share |"
     yield "|---|---:|---:|---:|"
     for family, good, total in scoreboard(outcomes):
         yield f"| {family} | {good} | {total} | {100 * good / total:.1f} % |"
     yield ""
-    yield "## Misses"
-    yield ""
+    yield _COMPARISON
     for outcome in outcomes:
         if outcome.differs:
             more = f" (and {len(outcome.differs) - 1} more)" if len(outcome.differs) > 1 else ""
             yield f"- `{outcome.exchange.call}` in {outcome.recording}: {_plain(outcome.differs[0])}{more}"
     yield ""
-    yield "## Calls of other families"
+    yield "## Requests that are not compared"
     yield ""
-    yield "They stand in the same recordings and are not part of the score."
+    yield "The recordings also contain these requests, which the table does not count. Each is listed with its number."
     yield ""
     others = Counter(exchange.call for one in conversations for exchange in one.exchanges if not exchange.family)
     for call, count in sorted(others.items()):

@@ -58,7 +58,7 @@ class Dogstatsd:
 
     def datagram(self, data: bytes, counter: Counter) -> None:
         """Store the content of a datagram. Invalid lines are counted and skipped."""
-        lines = [line for part in data.split(b"\n") if (line := part.removesuffix(b"\r"))]
+        lines = [line.removesuffix(b"\r") for line in data.split(b"\n") if line]
         if self._store.metrics.full:
             counter.count(len(lines), taken=False)
             return

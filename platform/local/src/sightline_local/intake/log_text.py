@@ -38,7 +38,7 @@ def read_fields(text: str) -> dict[str, str]:
 
     A time without a zone is local, as loggers write it.
     """
-    if _PAIRS_START.match(text):
+    if _PAIRS_START.match(text) and " msg=" in text:
         return {_NAMES.get(key, key): _unquote(value) for key, value in _PAIR.findall(text)}
     has_ids = "trace_id" in text
     if has_ids and (ids := _IDS.search(text)):
