@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from dataclasses import dataclass, replace
-from enum import IntEnum
+from dataclasses import replace
 from fnmatch import fnmatchcase
 from typing import TYPE_CHECKING, Any
 
 import pytest
+
+from sightline_testing.coverage_results import Result, State
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Sequence
@@ -16,39 +17,6 @@ if TYPE_CHECKING:
 _EXCLUDE = "sightline_coverage_exclude"
 _OUTPUT = "sightline_coverage"
 _SELECTIONS = ("keyword", "markexpr", "deselect", "lf", "ignore", "ignore_glob")
-
-
-class State(IntEnum):
-    """The result of a query. An object has the lowest of its queries, and a suite the highest of its workers."""
-
-    NOT_COVERED = 0
-    NOT_CHECKED = 1
-    COVERED = 2
-    EXCLUDED = 3
-
-    @property
-    def label(self) -> str:
-        """The words in the report."""
-        return self.name.lower().replace("_", " ")
-
-
-@dataclass(frozen=True, slots=True)
-class Result:
-    """What one process has found for one query of a monitor, SLO or widget.
-
-    Attributes:
-        user: the object's name, file and line.
-        names: what an exclusion may match.
-        closeness: how much of the query the data matches; the closest worker has the best `detail`.
-        detail: why it is not covered, or a warning.
-    """
-
-    user: str
-    names: Sequence[str]
-    query: str
-    state: int
-    closeness: int = 0
-    detail: str = ""
 
 
 def add_options(parser: pytest.Parser) -> None:
@@ -141,7 +109,7 @@ class CoveragePlugin:
 
 
 def _choose_best(results: Sequence[Result]) -> Result:
-    return max(results, key=lambda result: (result.state, result.closeness))
+    return max(results, key=lambda result: (result.state, result.closeness, len(result.detail)))
 
 
 def _is_named(result: Result, pattern: str) -> bool:

@@ -2,58 +2,150 @@
 
 from __future__ import annotations
 
-import time
 from dataclasses import asdict, replace
 from functools import cache
+from itertools import chain
 from typing import TYPE_CHECKING, Any
 
+from sightline_core.errors import SightlineError
 from sightline_core.quantities import join_names
-from sightline_core.suggestions import did_you_mean, suggestion
+from sightline_core.suggestions import suggestion
 from sightline_datadog.evaluate.errors import NotEvaluatedError
-from sightline_datadog.query import alert_nodes, canonical, tree
+from sightline_datadog.query import canonical, tree
+from sightline_datadog.query.alert_nodes import SearchAlert, ServiceCheck
 from sightline_datadog.query.printer import search_text
-from sightline_local.store.metric_scans import read_percentile
+from sightline_local.search.conditions import SearchError, compile_search
+from sightline_local.search.tables import LOGS, SPANS
 from sightline_local.store.metric_source import StoreSource
 from sightline_local.store.records import SERVICE_CHECK, Records
 from sightline_local.store.series import SeriesIndex
 from sightline_local.store.service_checks import KEPT_S
-from sightline_project.doctor.missing_data import explain_operation, explain_tags, find_traffic
+from sightline_project.doctor.missing_data import find_traffic
+from sightline_testing.coverage_results import Result, State
+from sightline_testing.server.coverage_metrics import explain_metric
+from sightline_testing.server.coverage_queries import Query, Search, list_uses
+from sightline_testing.server.searches import explain_search
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Iterator
 
-    from sightline_datadog.documents import Document
     from sightline_local.store import Store
+    from sightline_testing.server.project import Declared
 
+_ALWAYS = (0, 2**32)
 _EVERYTHING = tree.All((tree.Term("*"),))
+_TABLES = {"logs": LOGS, "spans": SPANS}
+_WITH_VALUES = "SELECT series FROM counts UNION SELECT series FROM gauges UNION SELECT series FROM samples"
 
 
-def measure(store: Store, documents: Sequence[Document]) -> list[dict[str, Any]]:
-    """Return a `Result` as JSON for each query of each monitor, SLO and widget."""
-    return []
+def measure(store: Store, declared: Declared) -> list[dict[str, Any]]:
+    """Return a `Result` as JSON for each query of each monitor, SLO and widget, in the same order in every process."""
+    check = cache(_SentData(store).check)
+    results = []
+    for user, keys, query in chain.from_iterable(map(list_uses, declared.scopes.values())):
+        names = [*keys, query.metric] if isinstance(query, tree.MetricQuery) else keys
+        results.append(Result(user, names, _as_text(query), *check(query)))
+    for finding in declared.skipped:
+        address, _, reason = finding.message.partition(": not checked")
+        why = reason.lstrip(":, ") or finding.message
+        results.append(Result(f"{address} ({finding.span})", [address], "", State.NOT_CHECKED, 0, why))
+    return [asdict(result) for result in results]
 
 
-def explain_metric(index: SeriesIndex, query: tree.MetricQuery) -> str:
-    """Say why a query has no value, and name the nearest metric or tag of the index."""
+class _SentData:
+    def __init__(self, store: Store) -> None:
+        self._store = store
+        # The store's index also has series without values, such as the errors of an operation that never failed.
+        sent = {series for (series,) in store.rows(_WITH_VALUES)}
+        rows = (row for name in store.index.names() for row in store.index.find(name) if row.id in sent)
+        self._index = SeriesIndex((row.id, row.name, row.kind, row.tags, row.interval_s) for row in rows)
+        self._metrics = StoreSource(self._index, store.rows)
 
-    def list_metrics(tag: str) -> list[str]:
-        return [name for name in index.names() if index.select(name, tree.Term(tag))]
+    def check(self, query: Query) -> tuple[State, int, str]:
+        """Return the state, closeness and detail of a `Result`."""
+        if isinstance(query, str):
+            return State.NOT_CHECKED, 0, query
+        try:
+            if not self._matches(query):
+                return State.NOT_COVERED, sum(map(self._matches, _list_wider(query))), self._explain(query)
+            if isinstance(query, ServiceCheck):
+                return State.COVERED, 0, ""
+            absent = [key for key in _list_excluded_keys(query.where) if not self._matches(_probe_key(query, key))]
+        except (NotEvaluatedError, SearchError, SightlineError) as error:
+            return State.NOT_CHECKED, 0, str(error)
+        warning = f"it excludes by {join_names([f'`{key}`' for key in absent])}, which nothing has" if absent else ""
+        return State.COVERED, -len(absent), warning
 
-    traffic = find_traffic(query)
-    if traffic and index.select(traffic.metric, traffic.where):
-        return "there were such requests, but none has failed"
-    query = replace(traffic or query, metric=(traffic or query).metric.removesuffix(".by_http_status"))
-    if operations := explain_operation(query, list_metrics):
-        return operations
-    if not (series := index.find(query.metric)):
-        nearest = did_you_mean(query.metric, index.names())
-        return "the metric was not sent" + (f"; the nearest is `{nearest}`" if nearest else "")
-    if not (matching := index.select(query.metric, query.where)):
-        return explain_tags(query, sorted({tag.lower() for row in series for tag in row.tags}))
-    keys = sorted({key for row in matching for key in row.values})
-    for key in query.by:
-        if key.lower() not in keys:
-            return f"the metric has no tag `{key}` to group by; " + suggestion(key, keys, f"it has {join_names(keys)}")
-    if (query.condition or read_percentile(query)) and all(row.kind != "distribution" for row in matching):
-        return f"the query needs a distribution, but the metric is a {matching[0].kind}"
-    return "the metric and its tags are known, but no such series has a value"
+    def _matches(self, query: tree.MetricQuery | Search | ServiceCheck) -> bool:
+        store = self._store
+        if isinstance(query, tree.MetricQuery):
+            return bool(self._metrics.plan_series(query, *_ALWAYS, interval=1).groups)
+        if isinstance(query, ServiceCheck):
+            # Checks are read for a day, and those of earlier tests have the time 0.
+            by = tree.call_tags(query.calls, "by")
+            ends = (KEPT_S, int(store.clock()) + KEPT_S // 2)
+            return any(store.checks.statuses(query, by, 1, end) for end in ends)
+        if query.source not in _TABLES:
+            alert = SearchAlert(query.source, query.where, (), ">", 0)
+            return bool(store.events.measure(alert, query.by, _ALWAYS, "count", ""))
+        table = _TABLES[query.source]
+        during = table.select_during(0, _ALWAYS[1] * 10**9)
+        conditions = [
+            during,
+            compile_search(table, search_text(query.where)),
+            *(f"len({table.values(key)}) > 0" for key in query.by),
+        ]
+        return bool(store.rows(f"SELECT 1 FROM {table.name} WHERE {' AND '.join(conditions)} LIMIT 1"))  # noqa: S608 - texts are quoted
+
+    def _explain(self, query: tree.MetricQuery | Search | ServiceCheck) -> str:
+        if isinstance(query, tree.MetricQuery):
+            return explain_metric(self._index, query)
+        if isinstance(query, ServiceCheck):
+            checks = self._list_values(SERVICE_CHECK, "check")
+            if query.check in checks:
+                return "the check was sent, but not with these tags"
+            return "the check was not sent" + (f"; {near}" if (near := suggestion(query.check, checks, "")) else "")
+        if query.source not in _TABLES:
+            titles = self._list_values("event", "event.title")
+            return f"no event matches; the titles are {join_names(titles)}" if titles else "no event was sent"
+        wanted = tree.All((*query.where.parts, *(tree.Term(f"{key}:*") for key in query.by)))
+        return explain_search(self._store.rows, _TABLES[query.source], search_text(wanted), _ALWAYS)
+
+    def _list_values(self, kind: str, key: str) -> list[str]:
+        records = Records(self._store.rows).find_candidates(_ALWAYS, kind, _EVERYTHING)
+        return sorted({str(record.get(key)) for record in records})
+
+
+def _as_text(query: Query) -> str:
+    if isinstance(query, str):
+        return ""
+    return str(query) if isinstance(query, Search) else canonical(query)
+
+
+def _list_wider(query: tree.MetricQuery | Search | ServiceCheck) -> Iterator[tree.MetricQuery | Search | ServiceCheck]:
+    """Yield queries that each ask for a part of what a query asks for."""
+    if isinstance(query, ServiceCheck):
+        yield replace(query, calls=())
+        return
+    if isinstance(query, tree.MetricQuery):
+        query = find_traffic(query) or query
+    for where in (_EVERYTHING, query.where, *(tree.All((part,)) for part in query.where.parts)):
+        yield replace(query, where=where, by=())
+
+
+def _list_excluded_keys(where: tree.Filter) -> list[str]:
+    """Return the keys of the negated terms. If such a tag is renamed, the filter matches what it was to leave out."""
+    negated = [node.part if isinstance(node, tree.Not) else node for node in tree.walk_filter(where) if _negates(node)]
+    terms = [term for node in negated for term in tree.walk_filter(node)]
+    keys = [
+        term.key for term in terms if isinstance(term, tree.Membership) or (isinstance(term, tree.Term) and term.value)
+    ]
+    return [key for key in dict.fromkeys(keys) if '"' not in key and key != "*"]
+
+
+def _negates(node: tree.Filter) -> bool:
+    return isinstance(node, tree.Not) or getattr(node, "negated", False)
+
+
+def _probe_key(query: tree.MetricQuery | Search, key: str) -> tree.MetricQuery | Search:
+    return replace(query, where=_EVERYTHING, by=(key,))

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.lookup_indexes import group_by
@@ -39,12 +39,12 @@ class Search:
     """A search of `logs`, `spans` or `events`, and the facets that it groups by or measures."""
 
     source: str
-    where: tree.Filter
-    facets: tuple[str, ...] = ()
+    where: tree.All
+    by: tuple[str, ...]
 
     def __str__(self) -> str:
         """Return it for the report."""
-        facets = f" with {', '.join(self.facets)}" if self.facets else ""
+        facets = f" with {', '.join(self.by)}" if self.by else ""
         return f'{self.source}("{search_text(self.where)}"){facets}'
 
 
@@ -94,10 +94,10 @@ def _list_objects(document: Document) -> Iterator[tuple[str, Span | None, list[s
     for number, (path, widget) in enumerate(widgets(document), start=1):
         definition = widget.get("definition") or {}
         if definition.get("type") not in _WITHOUT_TELEMETRY:
-            title = definition.get("title")
-            name = f"{document.name}, widget {number}" + (f' "{title}"' if title else "")
+            title = definition.get("title") or number
+            name = f'{document.name}, widget "{title}"'
             queries = list(_list_inside(definition)) or [f"no known query in a `{definition.get('type')}` widget"]
-            yield name, document.place(path), [*keys, f"{keys[0]}/{title or number}"], queries
+            yield name, document.place(path), [*keys, f"{keys[0]}/{title}"], queries
 
 
 def _find_gaps(document: Document) -> str:
@@ -130,7 +130,7 @@ def _list_monitor(document: Document) -> Iterator[Query | _Reference]:
         case alert_nodes.SearchAlert() if alert.source in _SOURCES:
             method, *measure = tree.call_arguments(alert.calls, "rollup") or ["count"]
             facets = (*tree.call_tags(alert.calls, "by"), *(measure if method != "count" else ()))
-            yield Search(_SOURCES[alert.source], alert.where, tuple(filter(None, facets)))
+            yield Search(_SOURCES[alert.source], _as_parts(alert.where), tuple(filter(None, facets)))
         case None:
             yield "the query does not parse"
         case _:
@@ -161,11 +161,14 @@ def _read_search(source: str, mapping: Mapping[str, Any]) -> Query:
     except QuerySyntaxError:
         return "the search does not parse"
     # A viewer chooses the values of template variables.
-    whole = where if isinstance(where, tree.All) else tree.All((where,))
-    parts = tuple(part for part in whole.parts if not _TEMPLATE_VARIABLE.search(search_text(part)))
+    parts = tuple(part for part in _as_parts(where).parts if not _TEMPLATE_VARIABLE.search(search_text(part)))
     facets: list[str] = []
     for _, part in list_contents([mapping.get(name) for name in ("group_by", "compute", "multi_compute")]).mappings:
         if part.get("aggregation") != "count":
             facets += filter(None, (part.get("facet"), part.get("metric"), *part.get("fields", ())))
     fixed = tuple(facet for facet in dict.fromkeys(facets) if "$" not in facet)
-    return Search(source, replace(whole, parts=parts, words=("",) * len(parts)), fixed)
+    return Search(source, tree.All(parts, ("",) * len(parts)), fixed)
+
+
+def _as_parts(where: tree.Filter) -> tree.All:
+    return where if isinstance(where, tree.All) else tree.All((where,))

@@ -142,7 +142,7 @@ class Requests:
         """Return the coverage of the project by the telemetry of all tests."""
         self._flush()
         declared = self._require_project().compile("slos", "monitors", "dashboards")
-        return coverage.measure(self._store, declared.documents)
+        return coverage.measure(self._store, declared)
 
     @cached_property
     def _monitors(self) -> list[Monitor]:
