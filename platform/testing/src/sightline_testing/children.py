@@ -7,15 +7,15 @@ import signal
 import socket
 import subprocess
 import tempfile
-import time
+import threading
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from pathlib import Path
 
-from sightline_core.errors import SightlineError
 from sightline_core.outputs import shell
 from sightline_testing import variables
 from sightline_testing.addresses import Addresses
+from sightline_testing.connection import FixtureError
 
 HOST = "127.0.0.1"
 PORT_MARK = "{port}"
@@ -60,7 +60,7 @@ class Child:
             )
         except OSError as error:
             self._guard.communicate()
-            raise SightlineError(
+            raise FixtureError(
                 "cannot start the program", where=self._command, why=str(error), help="check its path, and `cwd`"
             ) from None
         finally:
@@ -80,7 +80,7 @@ class Child:
         """Wait until the program ends by itself, and return its exit code.
 
         Raises:
-            SightlineError: It still runs after `timeout` seconds; it is stopped.
+            FixtureError: It still runs after `timeout` seconds; it is stopped.
         """
         try:
             return self._process.wait(timeout)
@@ -93,16 +93,16 @@ class Child:
         """Wait until the program accepts connections on its port.
 
         Raises:
-            SightlineError: It has ended, or does not listen after `timeout` seconds; it is stopped.
+            FixtureError: It has ended, or does not listen after `timeout` seconds; it is stopped.
         """
         fix = f"a server must listen on {HOST} at $PORT, or at `{PORT_MARK}` in its command; else pass `listens=False`"
-        for _ in range(int(timeout / _POLL_S) + 1):  # no deadline, since the test may have frozen the clock
+        for _ in range(int(timeout / _POLL_S) + 1):  # no deadline, since the test may have replaced `time`
             with socket.socket() as probe:
                 if probe.connect_ex((HOST, self.port)) == 0:
                     return
             if not self.running:
                 raise self._fail(f"ended with exit code {self._process.returncode} before it listened", fix)
-            time.sleep(_POLL_S)
+            threading.Event().wait(_POLL_S)
         raise self._fail(f"did not listen on port {self.port} in {timeout:g} s", fix)
 
     def stop(self) -> None:
@@ -129,11 +129,11 @@ class Child:
         self._taken += len(data)
         return [line for line in data.decode(errors="replace").split("\n") if line.strip()]
 
-    def _fail(self, what: str, fix: str) -> SightlineError:
+    def _fail(self, what: str, fix: str) -> FixtureError:
         self.stop()
         output = self.output[-_SHOWN_CHARACTERS:].strip()
         why = f"its output ends with:\n{output}" if output else "it printed nothing"
-        return SightlineError(f"the program {what}", where=self._command, why=why, help=fix)
+        return FixtureError(f"the program {what}", where=self._command, why=why, help=fix)
 
 
 class Children:
@@ -165,10 +165,10 @@ class Children:
         and `OTEL_SERVICE_NAME`, and the service of log lines that name none.
 
         Raises:
-            SightlineError: It could send elsewhere, cannot be started, ends, or does not listen in `timeout` seconds.
+            FixtureError: It could send elsewhere, cannot be started, ends, or does not listen in `timeout` seconds.
         """
         if isinstance(command, str) or not command:
-            raise SightlineError("the command must be a list of words", help='write it as `["node", "app.js"]`')
+            raise FixtureError("the command must be a list of words", help='write it as `["node", "app.js"]`')
         given = {name: str(value) for name, value in (env or {}).items()}
         port = int(given.get("PORT", "").replace(PORT_MARK, "") or _find_free_port())
         words = [str(word).replace(PORT_MARK, str(port)) for word in command]
@@ -202,7 +202,7 @@ def _refuse_destinations(words: list[str], given: Mapping[str, str], safe: Mappi
     found = [name for name, value in settings if variables.DESTINATION.fullmatch(name) and value != safe.get(name)]
     found += variables.find_java_destinations(" ".join([*words, *given.values()]))
     if found:
-        raise SightlineError(
+        raise FixtureError(
             "the program could send its telemetry elsewhere than to the tests' backend",
             where=", ".join(found),
             help="leave it out: `start` gives the program the backend's addresses and keys",

@@ -8,8 +8,8 @@ import os
 import sys
 from collections import deque
 from collections.abc import Callable
+from contextlib import suppress
 from logging.handlers import QueueHandler
-from pathlib import Path
 from typing import Any
 from weakref import WeakKeyDictionary
 
@@ -31,15 +31,14 @@ _STRUCTLOG_METHODS = (
     "critical",
     "exception",
 )
-# Tests without the fixture never take their lines.
-MAX_RECORDS = 100_000
+DEFAULT_SERVICE = "python"
 
 
 class LogCapture:
     """The lines of `logging`, structlog and `sightline_telemetry`. It adds no handler, so pytest's logging is kept."""
 
-    def __init__(self, _folder: Path, _env: str) -> None:
-        self._entries: deque[list[str]] = deque(maxlen=MAX_RECORDS)
+    def __init__(self) -> None:
+        self._entries: deque[list[str]] = deque()
         # A record's entry, which a second handler can improve; None if the record goes out by OTLP.
         self._seen: WeakKeyDictionary[logging.LogRecord, list[str] | None] = WeakKeyDictionary()
         self._basic_handlers: list[logging.Handler] = []
@@ -70,7 +69,9 @@ class LogCapture:
             self._watcher.close()
 
     def _add(self, text: str) -> list[str]:
-        entry = [_find_trace()[0], text.encode(errors="replace").decode()]
+        entry = [DEFAULT_SERVICE, text.encode(errors="replace").decode()]
+        with suppress(Exception):  # a test may have replaced the tracer by a mock
+            entry[0] = str(_find_trace()[0])
         self._entries.append(entry)
         return entry
 
@@ -157,14 +158,16 @@ def _find_trace() -> tuple[str, dict[str, str]]:
     service = os.environ.get("DD_SERVICE") or os.environ.get("OTEL_SERVICE_NAME")
     tracer = getattr(sys.modules.get("ddtrace"), "tracer", None)
     if tracer is not None and (span := tracer.current_span()):
-        return service or tracer.current_root_span().service or "python", _format_ids(span)
+        return service or tracer.current_root_span().service or DEFAULT_SERVICE, _format_ids(span)
     trace = sys.modules.get("opentelemetry.trace")
     if trace is not None and hasattr(trace, "get_tracer_provider"):  # it may log while it is imported
         span = trace.get_current_span()
         if resource := getattr(span, "resource", None) or getattr(trace.get_tracer_provider(), "resource", None):
             context = span.get_span_context()
-            return resource.attributes.get("service.name", "python"), _format_ids(context) if context.is_valid else {}
-    return service or (tracer and sys.modules["ddtrace"].config.service) or "python", {}
+            return resource.attributes.get("service.name", DEFAULT_SERVICE), _format_ids(
+                context
+            ) if context.is_valid else {}
+    return service or (tracer and sys.modules["ddtrace"].config.service) or DEFAULT_SERVICE, {}
 
 
 def _format_ids(span: Any) -> dict[str, str]:

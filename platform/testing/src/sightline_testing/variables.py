@@ -48,7 +48,7 @@ _SWITCHED_OFF = (
 )
 _INTERVALS = {
     "DD_TRACE_WRITER_INTERVAL_SECONDS": "0.1",
-    "DD_TRACE_FLUSH_INTERVAL": "1",  # milliseconds for Node, seconds for Java
+    "DD_TRACE_FLUSH_INTERVAL": "0.1",  # seconds for Java; Node reads it as 0 ms, which means at once
     "OTEL_BSP_SCHEDULE_DELAY": "100",
     "OTEL_BLRP_SCHEDULE_DELAY": "100",
     "OTEL_METRIC_EXPORT_INTERVAL": "500",

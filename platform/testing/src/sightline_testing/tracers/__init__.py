@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from sightline_core.errors import SightlineError
 from sightline_testing.addresses import Addresses
 from sightline_testing.tracers.api_clients import ApiClients
 from sightline_testing.tracers.ddtrace import Ddtrace
@@ -27,6 +28,13 @@ class Tracers:
         if self._watcher is None:
             hooks = {name: hook for library in self._libraries for name, hook in library.list_hooks().items()}
             self._watcher = ImportWatcher(hooks)
+        for module, reason in self._watcher.failures.items():
+            raise SightlineError(
+                "this version of a library cannot be redirected to the tests' backend",
+                where=module,
+                why=reason,
+                help="upgrade the library or Sightline; the manual lists the versions that have run",
+            )
         for library in self._libraries:
             library.check()
 

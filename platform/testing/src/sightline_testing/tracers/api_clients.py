@@ -1,5 +1,6 @@
 """The clients of Datadog's API in the packages `datadog` and `datadog-api-client`."""
 
+# ruff: noqa: SLF001 - the library has no public way to do this
 from __future__ import annotations
 
 import sys

@@ -1,5 +1,6 @@
 """Datadog's tracer. It has no public way to change its address, so this uses the internals of version 4."""
 
+# ruff: noqa: SLF001 - the library has no public way to do this
 from __future__ import annotations
 
 import sys

@@ -1,5 +1,6 @@
 """OpenTelemetry's SDK: all of its providers, and its exporters for OTLP."""
 
+# ruff: noqa: SLF001 - the library has no public way to do this
 from __future__ import annotations
 
 import sys

@@ -42,15 +42,20 @@ def watch_instances(kind: type, on_created: Callable[[Any], None]) -> None:
 
 
 class ImportWatcher:
-    """Calls a hook with its module: at once if it is imported, and after each import. It imports nothing itself."""
+    """Calls a hook with its module: at once if it is imported, and after each import. It imports nothing itself.
+
+    Attributes:
+        failures: by module, what a hook has missed in it. The application's import does not fail for that.
+    """
 
     def __init__(self, hooks: Hooks) -> None:
+        self.failures: dict[str, str] = {}
         self._hooks = hooks
         self._searched: set[str] = set()
         sys.meta_path.insert(0, self)
-        for name, hook in hooks.items():
-            if name in sys.modules:
-                hook(sys.modules[name])
+        for name in hooks:
+            if sys.modules.get(name):
+                self._call_hook(name, sys.modules[name])
 
     def find_spec(self, name: str, _path: object = None, _target: object = None) -> ModuleSpec | None:
         """Return what the other finders find, with a loader that calls the hook."""
@@ -62,13 +67,20 @@ class ImportWatcher:
         finally:
             self._searched.discard(name)
         if spec is not None and spec.loader is not None:
-            spec.loader = _Loader(spec.loader, self._hooks[name])  # type: ignore[assignment]  # it forwards the rest
+            hook = functools.partial(self._call_hook, name)
+            spec.loader = _Loader(spec.loader, hook)  # type: ignore[assignment]  # it forwards the rest
         return spec
 
     def close(self) -> None:
         """Stop watching."""
         if self in sys.meta_path:
             sys.meta_path.remove(self)
+
+    def _call_hook(self, name: str, module: Any) -> None:
+        try:
+            self._hooks[name](module)
+        except (AttributeError, KeyError) as error:
+            self.failures[name] = str(error)
 
 
 class _Loader:

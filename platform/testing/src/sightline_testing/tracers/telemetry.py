@@ -1,8 +1,10 @@
 """Sightline's own library. It sends by the other libraries, except for its KPIs."""
 
+# ruff: noqa: SLF001 - the library has no public way to do this
 from __future__ import annotations
 
 from collections.abc import Callable
+from contextlib import suppress
 from dataclasses import replace
 from typing import Any
 
@@ -10,10 +12,13 @@ from sightline_core.errors import SightlineError
 from sightline_testing.tracers.library import LOAD_EARLY, Library
 from sightline_testing.tracers.patches import Hooks, wrap
 
+_LEASE_WAIT_S = 2.0
+
 
 class Telemetry(Library):
     """Replaces the addresses in its settings."""
 
+    _module: Any = None
     _earlier: Any = None
 
     def list_hooks(self) -> Hooks:
@@ -29,10 +34,19 @@ class Telemetry(Library):
                 help=LOAD_EARLY,
             )
 
+    def flush(self) -> bool:
+        """Send the KPIs that wait in an outbox. The other libraries say whether they are in use."""
+        for relay in self._module._active._relays if self._module and self._module._active else ():
+            if not relay._stop.is_set():
+                with suppress(Exception):  # such as a database that the test has stopped; the relay's thread logs it
+                    relay.drain(_LEASE_WAIT_S)
+        return False
+
     def _adopt(self, module: Any) -> None:
         def start(original: Callable[[Any], Any], settings: Any) -> Any:
             return original(self._redirect(settings))
 
+        self._module = module
         self._earlier = module._active and module._active.settings
         wrap(module, "start", start)
 

@@ -1,0 +1,5 @@
+version: sightline/project/v1
+name: billing
+environments:
+  prod: {}
+slos: slos

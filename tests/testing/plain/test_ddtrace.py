@@ -1,0 +1,51 @@
+import ddtrace.auto  # isort: skip - before Flask
+
+import logging
+import os
+
+import pytest
+from common_cases import *  # noqa: F403 - its tests and fixtures
+from ddtrace.trace import tracer
+
+
+@pytest.fixture
+def start_span():
+    return tracer.trace
+
+
+def test_an_address_in_the_code_is_replaced(sightline):
+    tracer._agent_url = os.environ["REAL_URL"]
+    tracer._recreate(reset_buffer=False)
+    with tracer.trace("moved"):
+        logging.getLogger("ddtrace.writer").error("a log of the tracer itself")
+    assert sightline.spans("operation_name:moved")
+    assert not sightline.logs(timeout=0)
+
+
+def test_the_service_is_kept():
+    assert ddtrace.config.service == "billing"
+
+
+def test_dogstatsd_clients_with_addresses_of_their_own(sightline):
+    import datadog
+
+    port = int(os.environ["REAL_UDP_PORT"])
+    datadog.initialize(statsd_host="127.0.0.1", statsd_port=port)
+    datadog.statsd.increment("sent")
+    datadog.DogStatsd(socket_path=os.path.abspath("agent.socket")).increment("sent")  # noqa: PTH100
+    slow = datadog.DogStatsd("127.0.0.1", port, disable_buffering=False, disable_aggregation=False, flush_interval=600)
+    slow.increment("sent")
+    assert sightline.metric("sum:sent{env:prod}") == 3
+
+
+def test_api_clients_get_the_address_of_the_backend(sightline):
+    import datadog
+    from datadog_api_client import Configuration
+
+    backend = sightline.variables["DD_HOST"]
+    assert Configuration().host == backend
+    assert Configuration(host="https://api.example.invalid").host == backend
+    assert Configuration(host=os.environ["REAL_URL"]).host == os.environ["REAL_URL"], "a test's own mock is kept"
+    datadog.initialize(api_host="https://api.example.invalid")
+    datadog.api.Metric.send(metric="posted", points=7)
+    assert sightline.metric("max:posted{*}") == 7

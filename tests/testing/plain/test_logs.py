@@ -1,0 +1,94 @@
+import json
+import logging
+import logging.handlers
+import queue
+
+import pytest
+import structlog
+
+
+class JsonFormatter(logging.Formatter):
+    def format(self, record):
+        return json.dumps({"level": record.levelname, "message": record.getMessage(), "cause": record.reason})
+
+
+def make_handler(formatter):
+    handler = logging.StreamHandler()
+    handler.setFormatter(formatter)
+    return handler
+
+
+@pytest.fixture
+def logger(request):
+    return logging.getLogger(request.node.name)
+
+
+def test_without_a_handler_a_record_has_its_extras_and_exception(sightline, logger, caplog):
+    logger.error("%d failed", 2, extra={"reason": "timeout", "order": object()}, exc_info=KeyError("card"))
+    [log] = sightline.logs("env:prod service:billing status:error @reason:timeout @error.kind:KeyError")
+    assert log.message == "2 failed"
+    assert caplog.messages == ["2 failed"]
+
+
+def test_a_field_has_the_name_that_the_formatter_gives_it(sightline, logger):
+    logger.addHandler(make_handler(JsonFormatter()))
+    logger.error("failed", extra={"reason": "timeout"})
+    assert sightline.logs("@cause:timeout")
+    assert not sightline.logs("@reason:timeout", timeout=0)
+
+
+def test_a_text_line_has_no_fields(sightline, logger):
+    logger.addHandler(make_handler(logging.Formatter("%(name).4s: %(message)s")))
+    logger.error("failed", extra={"reason": "timeout"})
+    assert [log.message for log in sightline.logs()] == ["test: failed"]
+    assert not sightline.logs("@reason:timeout", timeout=0)
+
+
+def test_of_two_handlers_the_one_with_json_counts(sightline, logger):
+    logger.handlers = [make_handler(logging.Formatter()), make_handler(JsonFormatter())]
+    logger.error("failed", extra={"reason": "timeout"})
+    assert len(sightline.logs()) == len(sightline.logs("@cause:timeout")) == 1
+
+
+def test_what_a_handler_drops_is_not_seen(sightline, logger):
+    logger.addHandler(handler := logging.StreamHandler())
+    handler.setLevel(logging.ERROR)
+    handler.addFilter(lambda record: record.msg != "filtered")
+    logger.warning("too low")
+    logger.error("filtered")
+    logger.error("kept")
+    assert [log.message for log in sightline.logs()] == ["kept"]
+
+
+def test_a_queued_record_counts_once(sightline, logger):
+    records = queue.Queue()
+    logger.addHandler(logging.handlers.QueueHandler(records))
+    listener = logging.handlers.QueueListener(records, make_handler(JsonFormatter()))
+    listener.start()
+    logger.error("failed", extra={"reason": "timeout"})
+    listener.stop()
+    assert len(sightline.logs()) == len(sightline.logs("@cause:timeout")) == 1
+
+
+def test_structlog_prints(sightline):
+    structlog.get_logger().error("as text")
+    structlog.configure([structlog.processors.add_log_level, structlog.processors.JSONRenderer()])
+    structlog.get_logger().error("as JSON", reason="timeout")
+    assert len(sightline.logs()) == 2
+    assert [log.message for log in sightline.logs("status:error @reason:timeout")] == ["as JSON"]
+
+
+def test_basic_config_applies_as_in_production(sightline, logger, caplog):
+    logging.basicConfig(level=logging.INFO, format="%(levelname)s! %(message)s")
+    logger.info("started")
+    assert [log.message for log in sightline.logs()] == ["INFO! started"]
+    assert caplog.messages == ["started"]
+
+
+def test_sightline_telemetry_writes_each_line_once(sightline, logger):
+    import sightline_telemetry
+
+    sightline_telemetry.configure("orders")
+    sightline_telemetry.get_logger("orders").info("by structlog", order=1)
+    logger.error("by logging")
+    assert sorted(log.message for log in sightline.logs("env:prod service:orders")) == ["by logging", "by structlog"]

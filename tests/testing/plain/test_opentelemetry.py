@@ -1,0 +1,57 @@
+import logging
+import os
+
+import pytest
+from common_cases import *  # noqa: F403 - its tests and fixtures
+from opentelemetry import context, trace
+from opentelemetry.exporter.otlp.proto.http._log_exporter import OTLPLogExporter
+from opentelemetry.exporter.otlp.proto.http.metric_exporter import OTLPMetricExporter
+from opentelemetry.exporter.otlp.proto.http.trace_exporter import OTLPSpanExporter
+from opentelemetry.instrumentation.flask import FlaskInstrumentor
+from opentelemetry.sdk._logs import LoggerProvider, LoggingHandler
+from opentelemetry.sdk._logs.export import BatchLogRecordProcessor
+from opentelemetry.sdk.metrics import MeterProvider
+from opentelemetry.sdk.metrics.export import PeriodicExportingMetricReader
+from opentelemetry.sdk.resources import Resource
+from opentelemetry.sdk.trace import TracerProvider
+from opentelemetry.sdk.trace.export import BatchSpanProcessor, SimpleSpanProcessor
+from plain_app import app
+
+REAL_URL = os.environ["REAL_URL"]
+NEVER_MS = 600_000
+
+provider = TracerProvider(resource=Resource({"service.name": "billing"}))
+provider.add_span_processor(BatchSpanProcessor(OTLPSpanExporter(), schedule_delay_millis=NEVER_MS))
+trace.set_tracer_provider(provider)
+FlaskInstrumentor().instrument_app(app)
+meters = MeterProvider([PeriodicExportingMetricReader(OTLPMetricExporter(f"{REAL_URL}/v1/metrics"), NEVER_MS)])
+orders = meters.get_meter("billing").create_counter("orders.placed")
+
+
+@pytest.fixture
+def start_span():
+    return lambda name: context.attach(trace.set_span_in_context(trace.get_tracer("test").start_span(name)))
+
+
+@pytest.mark.parametrize("count", [3, 2])
+def test_a_cumulative_counter_has_the_total_of_the_test(sightline, count):
+    orders.add(count)
+    assert sightline.metric("sum:orders.placed{env:prod}") == count
+
+
+@pytest.mark.parametrize("protocol", ["http", "grpc"])
+def test_an_exporter_with_its_own_address_that_sends_at_once(sightline, protocol):
+    module = pytest.importorskip(f"opentelemetry.exporter.otlp.proto.{protocol}.trace_exporter")
+    own = TracerProvider()
+    own.add_span_processor(SimpleSpanProcessor(module.OTLPSpanExporter(REAL_URL)))
+    own.get_tracer("test").start_span("own").end()
+    assert sightline.spans("env:prod resource_name:own")
+
+
+def test_a_record_that_goes_out_by_otlp_counts_once(sightline):
+    logs = LoggerProvider()
+    logs.add_log_record_processor(BatchLogRecordProcessor(OTLPLogExporter(f"{REAL_URL}/v1/logs"), NEVER_MS))
+    logger = logging.getLogger("exported")
+    logger.handlers = [logging.StreamHandler(), LoggingHandler(logger_provider=logs)]
+    logger.error("once")
+    assert [log.message for log in sightline.logs()] == ["once"]

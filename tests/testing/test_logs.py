@@ -1,0 +1,12 @@
+"""A test sees the log lines that the application would write in production, each once."""
+
+import pytest
+
+from tests.testing.plain_runs import PLUGIN, run_plain
+
+
+@pytest.mark.slow
+def test_the_cases_of_a_plain_application(tmp_path):
+    run = run_plain(tmp_path, *PLUGIN, "-pno:ddtrace", "test_logs.py")
+    assert "9 passed" in run.output, run.output
+    assert run.code == 0

@@ -1,0 +1,75 @@
+"""Real tracers send to the tests' backend and nowhere else, whatever their variables and their code say."""
+
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+from tests.testing.plain_runs import PLUGIN, UNUSED_PLUGINS, run_plain
+
+pytestmark = pytest.mark.slow
+LOAD_LATE = 'pytest_plugins = ["sightline_testing"]'
+
+
+def test_plain_ddtrace(tmp_path):
+    variables = {
+        "DD_TRACE_ENABLED": "false",
+        "DD_CIVISIBILITY_AGENTLESS_ENABLED": "true",
+        "DD_CIVISIBILITY_AGENTLESS_URL": "{url}",
+        "DD_API_KEY": "key",
+        "DD_PROFILING_ENABLED": "true",
+        "http_proxy": "{url}",
+    }
+    run = run_plain(tmp_path, *PLUGIN, "--ddtrace", "test_ddtrace.py", variables=variables)
+    assert "9 passed" in run.output, run.output
+    assert "forgotten" in run.output
+    assert (run.code, run.leaked) == (0, [])
+
+
+def test_plain_opentelemetry(tmp_path):
+    run = run_plain(tmp_path, *PLUGIN, "test_opentelemetry.py", operation="http.server.request")
+    assert "10 passed" in run.output, run.output
+    assert "forgotten" in run.output
+    assert (run.code, run.errors, run.leaked) == (0, "", [])
+
+
+def list_application_data(run):
+    """A ddtrace that starts before the plugin asks its Agent for its features, and reports its own start and end."""
+    return [path for path in run.leaked if path not in {"/info", "/v0.7/config"} and not path.startswith("/telemetry/")]
+
+
+def test_ddtrace_run_is_redirected(tmp_path):
+    run = run_plain(tmp_path, *PLUGIN, "test_started_earlier.py", launcher="ddtrace-run")
+    assert (run.code, list_application_data(run)) == (0, []), run.output
+    assert "failed to send" not in run.errors
+
+
+@pytest.mark.extended
+def test_opentelemetry_instrument_is_redirected(tmp_path):
+    run = run_plain(tmp_path, *PLUGIN, "-pno:ddtrace", "test_started_earlier.py", launcher="opentelemetry-instrument")
+    assert (run.code, run.leaked) == (0, []), run.output
+    assert "export" not in run.errors
+
+
+@pytest.mark.extended
+def test_a_plugin_that_is_loaded_after_the_tracer_redirects_it(tmp_path):
+    (tmp_path / "conftest.py").write_text(f"import ddtrace.auto, datadog\n{LOAD_LATE}")
+    run = run_plain(tmp_path, "test_started_earlier.py")
+    assert (run.code, list_application_data(run)) == (0, []), run.output
+
+
+def test_what_cannot_be_redirected_stops_the_run(tmp_path):
+    (tmp_path / "conftest.py").write_text(LOAD_LATE)
+    run = run_plain(tmp_path, "--ddtrace", "test_started_earlier.py")
+    assert run.code == pytest.ExitCode.USAGE_ERROR, run.output
+    assert not [path for path in run.leaked if path.endswith(("citestcycle", "traces"))]
+    assert "ddtrace has started Test Optimization" in run.errors
+    assert "-p sightline_testing" in run.errors
+
+
+def test_the_shop_s_examples_pass():
+    command = [sys.executable, "-m", "pytest", "-pno:cacheprovider", *UNUSED_PLUGINS]
+    done = subprocess.run(command, cwd=Path(__file__).with_name("shop"), capture_output=True, text=True, check=False)
+    assert "3 passed" in done.stdout, done.stdout
+    assert (done.returncode, done.stderr) == (0, "")
