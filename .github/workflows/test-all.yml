@@ -35,7 +35,7 @@ jobs:
           - demo drills e2e installed
           - eks
           - signing
-          - synthetics
+          - synthetics testing
           - vault
     steps:
       - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
