@@ -18,7 +18,7 @@ LISTEN = "import os, signal, socket, sys; server = socket.create_server(('127.0.
 
 @pytest.fixture
 def children(tmp_path):
-    children = Children(tmp_path, ADDRESSES)
+    children = Children(tmp_path, ADDRESSES, lambda: None)
     yield children
     children.stop()
 
@@ -35,6 +35,22 @@ def test_a_server_can_flush_at_its_end_and_its_lines_stay(children):
     children.stop()
     assert not children.running
     assert children.take_lines() == [("web", "twflushed")]
+
+
+def test_stop_first_waits_for_the_export_of_a_running_program(tmp_path):
+    was_running = []
+    child = Children(tmp_path, ADDRESSES, lambda: was_running.append(child.running)).start(
+        ["sleep", "60"], listens=False
+    )
+    child.stop()
+    child.stop()
+    assert was_running == [True]
+
+
+def test_output_need_not_count_as_logs(children):
+    child = children.start(["echo", "sent by OTLP too"], listens=False, logs=False)
+    child.wait()
+    assert (child.output, children.take_lines()) == ("sent by OTLP too\n", [])
 
 
 def test_a_job_gets_the_variables_even_if_the_application_has_changed_them(children, monkeypatch):
@@ -74,7 +90,7 @@ def test_no_grandchild_survives(tmp_path, end):
 import os, pathlib
 from sightline_testing.addresses import Addresses
 from sightline_testing.children import Children
-children = Children(pathlib.Path(), {ADDRESSES!r})
+children = Children(pathlib.Path(), {ADDRESSES!r}, print)
 children.start(["sh", "-c", "trap '' TERM; exec 3>pipe; sleep 100 &"], listens=False).wait()
 {end}
 """

@@ -23,6 +23,7 @@ def test_plain_ddtrace(tmp_path):
     }
     run = run_plain(tmp_path, *PLUGIN, "--ddtrace", "test_ddtrace.py", variables=variables)
     assert "9 passed" in run.output, run.output
+    assert "--ddtrace is ignored" in run.output
     assert "forgotten" in run.output
     assert (run.code, run.leaked) == (0, [])
 
@@ -39,6 +40,7 @@ def list_application_data(run):
     return [path for path in run.leaked if path not in {"/info", "/v0.7/config"} and not path.startswith("/telemetry/")]
 
 
+@pytest.mark.extended
 def test_ddtrace_run_is_redirected(tmp_path):
     run = run_plain(tmp_path, *PLUGIN, "test_started_earlier.py", launcher="ddtrace-run")
     assert (run.code, list_application_data(run)) == (0, []), run.output
@@ -52,13 +54,13 @@ def test_opentelemetry_instrument_is_redirected(tmp_path):
     assert "export" not in run.errors
 
 
-@pytest.mark.extended
 def test_a_plugin_that_is_loaded_after_the_tracer_redirects_it(tmp_path):
     (tmp_path / "conftest.py").write_text(f"import ddtrace.auto, datadog\n{LOAD_LATE}")
     run = run_plain(tmp_path, "test_started_earlier.py")
     assert (run.code, list_application_data(run)) == (0, []), run.output
 
 
+@pytest.mark.extended
 def test_what_cannot_be_redirected_stops_the_run(tmp_path):
     (tmp_path / "conftest.py").write_text(LOAD_LATE)
     run = run_plain(tmp_path, "--ddtrace", "test_started_earlier.py")

@@ -1,6 +1,7 @@
 import json
 import logging
 import logging.handlers
+import os
 import queue
 
 import pytest
@@ -88,7 +89,8 @@ def test_basic_config_applies_as_in_production(sightline, logger, caplog):
 def test_sightline_telemetry_writes_each_line_once(sightline, logger):
     import sightline_telemetry
 
-    sightline_telemetry.configure("orders")
+    telemetry = sightline_telemetry.configure("orders", otlp_url=os.environ["REAL_URL"])
+    assert telemetry.settings.otlp_url == sightline.variables["SIGHTLINE_OTLP_URL"]
     sightline_telemetry.get_logger("orders").info("by structlog", order=1)
     logger.error("by logging")
     assert sorted(log.message for log in sightline.logs("env:prod service:orders")) == ["by logging", "by structlog"]

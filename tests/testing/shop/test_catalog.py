@@ -28,5 +28,4 @@ def test_slow_lists_page(sightline, catalog):
     for _ in range(3):
         call(f"{catalog.url}/products")
     assert len(sightline.logs('service:catalog "products listed"', at_least=3)) == 3
-    catalog.stop()  # it sends its last metrics
     assert "catalog-list-latency-page" in sightline.alerts(after="1h", rate="700/m")

@@ -8,9 +8,10 @@ import socket
 import subprocess
 import tempfile
 import threading
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from pathlib import Path
+from urllib.parse import quote
 
 from sightline_core.outputs import shell
 from sightline_testing import variables
@@ -39,11 +40,13 @@ class Child:
         *,
         cwd: str | Path | None,
         folder: Path,
+        wait_for_export: Callable[[], None],
     ) -> None:
         self.service = service
         self.port = port
         self.url = f"http://{HOST}:{port}"
         self._command = shell.command(*command)
+        self._wait_for_export = wait_for_export
         self._taken = 0
         descriptor, path = tempfile.mkstemp(".log", dir=folder)
         self._path = Path(path)
@@ -105,8 +108,13 @@ class Child:
             threading.Event().wait(_POLL_S)
         raise self._fail(f"did not listen on port {self.port} in {timeout:g} s", fix)
 
-    def stop(self) -> None:
-        """Send SIGTERM, so that its tracer can flush. Then kill the program and all that it has started."""
+    def stop(self, *, wait: bool = True) -> None:
+        """Send SIGTERM, then kill the program and all that it has started.
+
+        With `wait`, it first gets the time to send its telemetry, which Go and Node would lose at SIGTERM.
+        """
+        if wait and self.running:
+            self._wait_for_export()
         if self._guard.returncode is not None:
             return
         with suppress(ProcessLookupError, PermissionError, subprocess.TimeoutExpired):
@@ -130,7 +138,7 @@ class Child:
         return [line for line in data.decode(errors="replace").split("\n") if line.strip()]
 
     def _fail(self, what: str, fix: str) -> FixtureError:
-        self.stop()
+        self.stop(wait=False)
         output = self.output[-_SHOWN_CHARACTERS:].strip()
         why = f"its output ends with:\n{output}" if output else "it printed nothing"
         return FixtureError(f"the program {what}", where=self._command, why=why, help=fix)
@@ -139,10 +147,12 @@ class Child:
 class Children:
     """The programs of a test, or of the session. Their output is kept in `folder`."""
 
-    def __init__(self, folder: Path, addresses: Addresses) -> None:
+    def __init__(self, folder: Path, addresses: Addresses, wait_for_export: Callable[[], None]) -> None:
+        self._wait_for_export = wait_for_export
         self._folder = folder
         self._addresses = addresses
         self._children: list[Child] = []
+        self._logging: list[Child] = []
 
     @property
     def running(self) -> bool:
@@ -157,12 +167,13 @@ class Children:
         env: Mapping[str, str] | None = None,
         cwd: str | Path | None = None,
         listens: bool = True,
+        logs: bool = True,
         timeout: float = START_TIMEOUT_S,
     ) -> Child:
         """Start a program with the variables of this process and `env`, and wait until it listens, if it `listens`.
 
-        It gets a free port as `PORT`, and in place of `{port}` in `command` and `env`. `service` is its `DD_SERVICE`
-        and `OTEL_SERVICE_NAME`, and the service of log lines that name none.
+        It gets a free port as `PORT`, and in place of `{port}` in `command` and `env`. `service` is the name for its
+        tracer, and for log lines that have none. Its output counts as logs unless `logs` is false.
 
         Raises:
             FixtureError: It could send elsewhere, cannot be started, ends, or does not listen in `timeout` seconds.
@@ -176,24 +187,33 @@ class Children:
         variables.set_variables(environ, self._addresses, None)  # the application may have changed them
         _refuse_destinations(words, given, environ)
         if service:
-            environ |= {"DD_SERVICE": service, "OTEL_SERVICE_NAME": service}
+            environ["DD_SERVICE"] = service
+            environ.pop("OTEL_SERVICE_NAME", None)  # Go's tracer warns if both are set
+            attributes = f"{environ.get('OTEL_RESOURCE_ATTRIBUTES', '')},service.name={quote(service)}"
+            environ["OTEL_RESOURCE_ATTRIBUTES"] = attributes.lstrip(",")
         environ |= {name: value.replace(PORT_MARK, str(port)) for name, value in given.items()}
         service = environ.get("DD_SERVICE") or environ.get("OTEL_SERVICE_NAME") or Path(words[0]).name
         self._folder.mkdir(parents=True, exist_ok=True)
-        child = Child(words, service, port, environ, cwd=cwd, folder=self._folder)
+        child = Child(
+            words, service, port, environ, cwd=cwd, folder=self._folder, wait_for_export=self._wait_for_export
+        )
         self._children.append(child)
+        if logs:
+            self._logging.append(child)
         if listens:
             child.wait_until_listening(timeout)
         return child
 
     def take_lines(self) -> list[tuple[str, str]]:
         """Return the default service and the text of each line since the last call."""
-        return [(child.service, line) for child in self._children for line in child.take_lines()]
+        return [(child.service, line) for child in self._logging for line in child.take_lines()]
 
-    def stop(self) -> None:
-        """Stop all programs, the last one first. Their lines can still be taken."""
+    def stop(self, *, wait: bool = False) -> None:
+        """Stop all programs as `Child.stop` does, the last one first. Their lines can still be taken."""
+        if wait and self.running:
+            self._wait_for_export()
         for child in reversed(self._children):
-            child.stop()
+            child.stop(wait=False)
 
 
 def _refuse_destinations(words: list[str], given: Mapping[str, str], safe: Mapping[str, str]) -> None:

@@ -52,7 +52,7 @@ class Sightline(Processes):
     """
 
     def __init__(self, session: Session) -> None:
-        self._children = Children(session.folder, session.addresses)
+        self._children = Children(session.folder, session.addresses, session.wait_for_export)
         super().__init__(session, self._children)
         self._call = session.connection.call
         self._has_outsiders = False
@@ -134,7 +134,7 @@ class Sightline(Processes):
 
     def close(self) -> str:
         """Stop the test's programs. Return a warning about unfinished spans, if there are any."""
-        self._children.stop()
+        self._children.stop(wait=self._session.keeps_all)
         self._session.flush(self._children)
         return self._describe_unfinished()
 

@@ -93,9 +93,12 @@ def _connect() -> None:
         pytest.exit("sightline: " + error.frame().removeprefix("error: "), pytest.ExitCode.USAGE_ERROR)
 
 
-def pytest_report_header() -> str:
+def pytest_report_header(config: pytest.Config) -> str:
     """Name the project and its environment."""
-    return f"sightline: {_get_session().summary}"
+    header = f"sightline: {_get_session().summary}"
+    if hasattr(config.option, "ddtrace") and (config.option.ddtrace or config.getini("ddtrace")):
+        return f"{header}; --ddtrace is ignored, since nothing may reach Datadog"
+    return header
 
 
 def pytest_collection_finish() -> None:
@@ -141,7 +144,7 @@ def sightline_session() -> Iterator[Processes]:
     """Start programs that serve several tests, with their telemetry sent to the fixture `sightline`."""
     session = _get_session()
     yield Processes(session, session.children)
-    session.children.stop()
+    session.children.stop(wait=session.keeps_all)
 
 
 @pytest.fixture

@@ -48,7 +48,7 @@ class Session:
         self.variables = set_variables(os.environ, self.addresses, None)
         self.env = ""
         self.summary = ""
-        self.children = Children(self.folder, self.addresses)
+        self.children = Children(self.folder, self.addresses, self.wait_for_export)
         self.has_outsiders = False
         self.export_delay_s = EXPORT_DELAY_S
         self.keeps_all = False
@@ -91,6 +91,10 @@ class Session:
         lines += [line for children in (self.children, *others) for line in children.take_lines()]
         if lines and not discard:
             self.connection.call("add_logs", lines=lines)
+
+    def wait_for_export(self) -> None:
+        """Wait for the time within which another process sends its telemetry."""
+        pause(self.export_delay_s)
 
     def wait_for_others(self) -> None:
         """Wait until the processes that serve several tests have sent their telemetry, if there are any."""

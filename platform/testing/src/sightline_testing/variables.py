@@ -21,10 +21,11 @@ DESTINATION = re.compile(
     r"|OTEL_EXPORTER_(?!\w*(PROTOCOL|COMPRESSION|PREFERENCE|AGGREGATION)$)\w+|OTEL_(EXPERIMENTAL_)?CONFIG_FILE"
     r"|SIGHTLINE_(AGENT_URL|OTLP_URL|DOGSTATSD)"
 )
-# What keeps telemetry from the tests.
-_LOSS = re.compile(
+# What keeps telemetry from the tests, or makes Java ask a cloud's metadata service.
+_UNWANTED = re.compile(
     r"DD_(TRACE|SPAN)_(SAMPLE_RATE|SAMPLING_\w+|RATE_LIMIT|COMPUTE_STATS)|DD_(TRACE|APM_TRACING)_ENABLED"
     r"|DD_DOGSTATSD_DISABLE|OTEL_SDK_DISABLED|OTEL_TRACES_SAMPLER(_ARG)?|SIGHTLINE_LOG_FILE"
+    r"|OTEL_RESOURCE_PROVIDERS_\w+_ENABLED"
 )
 _SWITCHED_OFF = (
     "DD_AI_GUARD_ENABLED",
@@ -42,9 +43,6 @@ _SWITCHED_OFF = (
     "DD_TRACE_STARTUP_LOGS",
     "DD_TRACE_STATS_COMPUTATION_ENABLED",
     "DD_TRACE_TRACER_METRICS_ENABLED",
-    "OTEL_RESOURCE_PROVIDERS_AWS_ENABLED",
-    "OTEL_RESOURCE_PROVIDERS_AZURE_ENABLED",
-    "OTEL_RESOURCE_PROVIDERS_GCP_ENABLED",
 )
 _INTERVALS = {
     "DD_TRACE_WRITER_INTERVAL_SECONDS": "0.1",
@@ -73,7 +71,7 @@ def set_variables(environ: MutableMapping[str, str], addresses: Addresses, env: 
     variables |= {"no_proxy": hosts, "NO_PROXY": hosts}
 
     def is_replaced(name: str) -> bool:
-        return name in variables or bool(DESTINATION.fullmatch(name) or _LOSS.fullmatch(name))
+        return name in variables or bool(DESTINATION.fullmatch(name) or _UNWANTED.fullmatch(name))
 
     def keep_property(match: re.Match[str]) -> str:
         name = _to_variable(match[1])

@@ -42,8 +42,7 @@ class OpenTelemetry(Library):
         """Export what each provider has, and return whether there is one."""
         providers = list(self._providers)
         for provider in providers:
-            if not getattr(provider, "_shutdown", False):
-                provider.force_flush()
+            provider.force_flush()
         return bool(providers)
 
     def list_unfinished(self) -> list[str]:
@@ -73,6 +72,12 @@ class OpenTelemetry(Library):
 
     def _watch_providers(self, kind: type) -> list[Any]:
         """Return the providers that exist already, and so have not read our variables."""
+
+        def shut_down(original: Callable[..., Any], provider: Any, /, *arguments: Any, **options: Any) -> Any:
+            self._providers.discard(provider)
+            return original(provider, *arguments, **options)
+
+        wrap(kind, "shutdown", shut_down)
         watch_instances(kind, self._add_provider)
         earlier = find_instances(kind)
         for provider in earlier:

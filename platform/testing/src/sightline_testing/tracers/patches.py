@@ -10,7 +10,7 @@ from collections.abc import Callable, Mapping
 from importlib.machinery import ModuleSpec
 from typing import Any
 
-Hooks = Mapping[str, Callable[[Any], None]]
+Hooks = Mapping[str, Callable[[Any], object]]
 
 
 def wrap(owner: Any, name: str, wrapper: Callable[..., Any]) -> None:
