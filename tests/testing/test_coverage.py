@@ -165,7 +165,7 @@ def test_alerts_and_widgets_follow_what_they_refer_to(store):
 
 
 def test_a_query_is_covered_if_any_worker_has_matched_it(tmp_path):
-    """Each file goes to one worker, and only the second sends the renamed metric, so it has the nearest name."""
+    """Each file goes to one worker, and only the second sends the renamed tag, which must be suggested."""
     project = copy_billing(tmp_path)
     tests = project / "tests/test_billing.py"
     first, _, second = tests.read_text().partition("# These tests do not use the fixture")
@@ -180,16 +180,27 @@ def test_a_query_is_covered_if_any_worker_has_matched_it(tmp_path):
 
 
 def test_a_partial_run_is_named_and_exclusions_apply(tmp_path):
-    """Without `-fail`, the exit code is that of the tests."""
+    """Without `-fail`, the exit code is that of the tests. What a plan does not show is not checked."""
     exclusions = "billing-availability\nbilling/Fail*\ndatadog_monitor.large_payments\nkubernetes.*\ngone"
     options = ("-k", "refund", "-o", f"sightline_coverage_exclude={exclusions}")
-    done = run_pytest(copy_billing(tmp_path), "--sightline-coverage", *options)
+    project = copy_billing(tmp_path)
+    plan = json.loads((project / "terraform/plan.json").read_text())
+    for kind, known, unknown in (
+        ("datadog_monitor", {"name": "n", "type": "slo alert", "message": "m"}, "query"),
+        ("datadog_monitor_json", {}, "monitor"),
+        ("datadog_dashboard", {"title": "t"}, "id"),
+    ):
+        change = {"actions": ["create"], "after": known, "after_unknown": {unknown: True}}
+        plan["resource_changes"].append({"address": f"{kind}.new", "type": kind, "name": "new", "change": change})
+    (project / "terraform/plan.json").write_text(json.dumps(plan))
+    done = run_pytest(project, "--sightline-coverage", *options)
     assert done.returncode == pytest.ExitCode.OK, done.stdout
     assert "warning: `gone` in sightline_coverage_exclude matches no key and no metric" in done.stdout
-    assert "4 not covered, 0 not checked, 1 covered, 8 excluded" in done.stdout
+    assert "4 not covered, 3 not checked, 1 covered, 8 excluded" in done.stdout
     assert "the whole suite may cover more" in done.stdout
 
 
+@pytest.mark.extended
 def test_the_coverage_of_nothing_fails(tmp_path):
     options = ("-k", "refund", "-o", "sightline_coverage_exclude=*")
     done = run_pytest(copy_billing(tmp_path), "--sightline-coverage-fail", *options)
@@ -202,7 +213,7 @@ def test_a_project_with_errors_fails(tmp_path):
     (project / "slos/billing.yaml").write_text("version: sightline/v1\nservce: billing\n")
     done = run_pytest(project, "--sightline-coverage-fail", "-k", "refund")
     assert done.returncode != pytest.ExitCode.OK
-    assert "servce" in done.stdout + done.stderr
+    assert "not measured: the project has an error\n  --> slos/billing.yaml" in done.stdout
 
 
 @pytest.mark.extended

@@ -109,7 +109,11 @@ class CoveragePlugin:
 
 
 def _choose_best(results: Sequence[Result]) -> Result:
-    return max(results, key=lambda result: (result.state, result.closeness, len(result.detail)))
+    """Return the best result of the workers. Each knows only its own names, so equally good ones all explain it."""
+    best = max(results, key=lambda result: (result.state, result.closeness))
+    details = {one.detail for one in results if (one.state, one.closeness) == (best.state, best.closeness)}
+    fullest = [text for text in details if not any(other != text and other.startswith(text) for other in details)]
+    return replace(best, detail="\n  in another worker, ".join(sorted(fullest)))
 
 
 def _is_named(result: Result, pattern: str) -> bool:

@@ -47,7 +47,7 @@ def measure(store: Store, declared: Declared) -> list[dict[str, Any]]:
         results.append(Result(user, names, _as_text(query), *check(query)))
     for finding in declared.skipped:
         address, _, reason = finding.message.partition(": not checked")
-        why = reason.lstrip(":, ") or finding.message
+        why = reason.lstrip(":, ").removeprefix("because ") or finding.message
         results.append(Result(f"{address} ({finding.span})", [address], "", State.NOT_CHECKED, 0, why))
     return [asdict(result) for result in results]
 

@@ -12,7 +12,7 @@ from sightline_local.store.metric_scans import read_percentile
 from sightline_project.doctor.missing_data import explain_operation, explain_tags, find_traffic
 
 if TYPE_CHECKING:
-    from sightline_local.store.series import SeriesIndex
+    from sightline_local.store.series import SeriesIndex, SeriesRow
 
 
 def explain_metric(index: SeriesIndex, query: tree.MetricQuery) -> str:
@@ -32,6 +32,10 @@ def explain_metric(index: SeriesIndex, query: tree.MetricQuery) -> str:
         return "the metric was not sent" + (f"; the nearest is `{nearest}`" if nearest else "")
     if not (matching := index.select(query.metric, query.where)):
         return explain_tags(query, sorted({tag.lower() for row in series for tag in row.tags}))
+    return _explain_matching(query, matching)
+
+
+def _explain_matching(query: tree.MetricQuery, matching: list[SeriesRow]) -> str:
     keys = sorted({key for row in matching for key in row.values})
     for key in query.by:
         if key.lower() not in keys:

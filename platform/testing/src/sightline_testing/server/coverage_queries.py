@@ -167,7 +167,7 @@ def _read_search(source: str, mapping: Mapping[str, Any]) -> Query:
         if part.get("aggregation") != "count":
             facets += filter(None, (part.get("facet"), part.get("metric"), *part.get("fields", ())))
     fixed = tuple(facet for facet in dict.fromkeys(facets) if "$" not in facet)
-    return Search(source, tree.All(parts, ("",) * len(parts)), fixed)
+    return Search(source, tree.All(parts, ("",) * (len(parts) - 1)), fixed)
 
 
 def _as_parts(where: tree.Filter) -> tree.All:

@@ -8,6 +8,7 @@ from dataclasses import dataclass, replace
 from functools import cached_property
 from typing import TYPE_CHECKING
 
+from sightline_core.diagnostics import Severity
 from sightline_core.errors import SightlineError
 from sightline_core.files import read_text
 from sightline_core.project.choice import choose_tag
@@ -94,9 +95,9 @@ class TestedProject:
                     file = document.span.file if isinstance(document, ExternalDocument) and document.span else part.path
                     scopes.setdefault(str(file), []).append(document)
         _require_valid(findings)
-        return Declared(
-            scopes, [one for one in findings if one.code == NOT_CHECKED and ": not checked: " in one.message]
-        )
+        names = {document.name for documents in scopes.values() for document in documents}
+        warnings = [one for one in findings if one.code == NOT_CHECKED and one.severity is Severity.WARNING]
+        return Declared(scopes, [one for one in warnings if one.message.partition(": not checked")[0] not in names])
 
     def _find_env(self) -> str:
         """For a project without `${env}`, return the tag that its queries have."""
