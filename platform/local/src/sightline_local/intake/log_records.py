@@ -28,7 +28,9 @@ _LEVEL = (*STATUS_FIELDS, "levelname")  # at Datadog, the last needs a pipeline
 _MESSAGE = ("message", "msg", "event", "log")
 _CONTEXTS = ("dd.", "contextMap.dd.", "named_tags.dd.", "mdc.dd.")
 """Where loggers put the fields of a Datadog tracer. At Datadog, the last needs a remapper."""
-_TRACER_FIELDS = {name: [prefix + name for prefix in _CONTEXTS] for name in ("trace_id", "span_id", "service", "env")}
+_TRACER_FIELDS = {
+    prefix + name: name for prefix in reversed(_CONTEXTS) for name in ("trace_id", "span_id", "service", "env")
+}
 _NESTED = ("dd", "contextMap", "contextMap.dd", "named_tags", "named_tags.dd", "mdc", "mdc.dd", "syslog", "thrown")
 _ERROR_FIELDS = {
     "thrown.name": "error.kind",
@@ -63,7 +65,8 @@ def append(columns: LogColumns, record: dict[str, Any], *, service: str, now_ns:
     if not has_level and "level" in record:
         levels = {"level": record["level"]}  # a pipeline's parser overrides the status that the shipper gave the text
     flat = _flatten(record)
-    rest = {name: flat[own] for own, name in _ERROR_FIELDS.items() if isinstance(flat.get(own), str)} | record
+    tracer = _rename(flat, _TRACER_FIELDS)
+    rest = _rename(flat, _ERROR_FIELDS) | record
     at = now_ns
     for name in _TIME:
         if name in flat and (parsed := _parse_time(flat[name])):
@@ -72,8 +75,8 @@ def append(columns: LogColumns, record: dict[str, Any], *, service: str, now_ns:
             break
     message = pop_message(rest)
     own = rest.pop("service", None) or flat.get("syslog.appname")
-    service = _text(own or _find_tracer_field(flat, "service") or service)
-    env = record.get("env") or _find_tracer_field(flat, "env")
+    service = _text(own or tracer.get("service") or service)
+    env = record.get("env") or tracer.get("env")
     status = choose_status(columns, service, levels)
     _pop_first(rest, tuple(name for name in reversed(levels) if _repeats(levels[name], status)))
     values = (
@@ -81,7 +84,7 @@ def append(columns: LogColumns, record: dict[str, Any], *, service: str, now_ns:
         service,
         status,
         message,
-        *_find_ids(flat),
+        *_choose_ids(tracer, record),
         None if env is None else _text(env),
         write_attributes(rest),
     )
@@ -140,29 +143,32 @@ def pop_message(record: dict[str, Any]) -> str:
 
 def find_ids(record: dict[str, Any]) -> tuple[int | None, int | None, int | None]:
     """Return the low and high half of a record's trace ID, and its span ID."""
-    return _find_ids(_flatten(record))
+    return _choose_ids(_rename(_flatten(record), _TRACER_FIELDS), record)
 
 
-def _find_ids(flat: dict[str, Any]) -> tuple[int | None, int | None, int | None]:
-    trace = _parse_datadog_trace_id(_find_tracer_field(flat, "trace_id"))
-    plain = parse_trace_id(flat.get("trace_id"))
+def _choose_ids(tracer: dict[str, Any], record: dict[str, Any]) -> tuple[int | None, int | None, int | None]:
+    trace = _parse_datadog_trace_id(tracer.get("trace_id"))
+    plain = parse_trace_id(record.get("trace_id"))
     if trace is None or (plain and trace == (plain[0], None)):  # the same ID, perhaps with its high half
         trace = plain
     low, high = trace or (None, None)
-    return low, high, parse_decimal_id(_find_tracer_field(flat, "span_id")) or parse_span_id(flat.get("span_id"))
+    return low, high, parse_decimal_id(tracer.get("span_id")) or parse_span_id(record.get("span_id"))
 
 
 def _flatten(record: dict[str, Any]) -> dict[str, Any]:
     """Return a record that also has the fields of `_NESTED` under dotted names. Datadog treats the two alike."""
     flat = record
     for name in _NESTED:
-        if isinstance(inner := flat.get(name), dict):
+        if name in flat and isinstance(inner := flat[name], dict):
             flat = {f"{name}.{key}": value for key, value in inner.items()} | flat
     return flat
 
 
-def _find_tracer_field(flat: dict[str, Any], name: str) -> Any:
-    return next(filter(None, map(flat.get, _TRACER_FIELDS[name])), None)
+def _rename(flat: dict[str, Any], names: dict[str, str]) -> dict[str, Any]:
+    """Return the fields of `names` that have a value, under their new names. If two get one name, the last wins."""
+    if flat.keys().isdisjoint(names):
+        return {}
+    return {new: flat[old] for old, new in names.items() if flat.get(old)}
 
 
 def _repeats(value: object, status: str) -> bool:
