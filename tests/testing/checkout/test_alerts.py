@@ -8,7 +8,7 @@ from traffic import serve, serve_ten, statsd
 from sightline_testing import FixtureError
 
 RATE = "120/m"
-UNSUPPORTED = ["anomaly*", "browser-errors", "*computed_query"]
+UNSUPPORTED = ["anomaly*", "browser-errors", "*.computed*"]
 
 
 def break_after_baseline(sightline, after):
@@ -97,6 +97,7 @@ def test_silence_and_recovery(sightline):
         ("anomaly-or-errors", "NOT EVALUATED"),
         ("browser-errors", "`rum` are not supported"),
         ("datadog_monitor.computed_query", "unknown or sensitive values: query"),
+        ("datadog_monitor_json.computed", "unknown until apply"),
         ("staging-only", "it is for env:staging, but the tests have env:prod"),
         ("erors", "did you mean `errors`"),
     ],

@@ -69,7 +69,7 @@ class Alerts:
         states = {result.key: result.state for results in self._results.values() for result in results}
         return f"Alerts({states})"
 
-    def describe(self) -> str:
+    def __str__(self) -> str:
         """Return the assumption, and the results of the monitors that were asked for."""
         lines = dict.fromkeys(str(result) for results in self._results.values() for result in results)
         return self.assumption + indent(lines)

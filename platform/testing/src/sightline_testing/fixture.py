@@ -127,12 +127,12 @@ class Sightline(Processes):
         self._settle(expects_data=False)
         self._clear(begin_test=False)
 
-    def describe(self) -> str:
+    def _describe(self) -> str:
         """Return what a failed test shows: the reads that found too little, the alerts, and missing telemetry."""
-        notes = [note if isinstance(note, str) else note.describe() for note in self._notes]
+        notes = [note if isinstance(note, str) else str(note) for note in self._notes]
         return "\n".join(dict.fromkeys([*notes, *self._list_gaps()]))
 
-    def close(self) -> str:
+    def _close(self) -> str:
         """Stop the test's programs. Return a warning about unfinished spans, if there are any."""
         self._children.stop(wait=self._session.keeps_all)
         self._session.flush(self._children)

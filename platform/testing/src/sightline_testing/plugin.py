@@ -130,7 +130,7 @@ def pytest_runtest_makereport(item: pytest.Item) -> Generator[None, pytest.TestR
     report = yield
     if report.failed and _FIXTURE in item.stash:
         try:
-            text = item.stash[_FIXTURE].describe()
+            text = item.stash[_FIXTURE]._describe()  # noqa: SLF001 - it is not for tests
         except SightlineError as error:
             text = error.frame()
         # Unlike `report.sections`, these are also shown with `--show-capture=no`.
@@ -153,5 +153,5 @@ def sightline(request: pytest.FixtureRequest) -> Iterator[Sightline]:
     fixture = request.node.stash[_FIXTURE] = Sightline(_get_session())
     yield fixture
     del request.node.stash[_FIXTURE]
-    if unfinished := fixture.close():
+    if unfinished := fixture._close():  # noqa: SLF001 - it is not for tests
         warnings.warn(pytest.PytestWarning(unfinished), stacklevel=1)

@@ -44,7 +44,7 @@ class Monitor:
 
 
 def list_monitors(declared: Declared, env: str) -> list[Monitor]:
-    """Return the monitors of all scopes, with IDs that are unique among them."""
+    """Return the monitors of all scopes, with IDs that are unique among them; also those that have no document."""
     monitors = []
     first_id = 10**12  # above any ID of Datadog's that a query may name
     for scope, documents in declared.scopes.items():
@@ -65,6 +65,11 @@ def list_monitors(declared: Declared, env: str) -> list[Monitor]:
                 obstacle = f"it is for env:{envs[0]}, but the tests have env:{env or 'none'}; use --sightline-env"
             objects = tuple((str(part.kind), _build_body(part, ids)) for part in needed)
             monitors.append(Monitor(tuple(names), ids[document.address], objects, obstacle, is_elsewhere))
+    for finding in declared.skipped:
+        address, is_resource, _ = finding.message.partition(": not checked")
+        if not is_resource or "monitor" in address.lower():
+            name = address if is_resource else str(finding.span and finding.span.file)
+            monitors.append(Monitor((name, name), name, (), finding.message, is_elsewhere=False))
     return monitors
 
 
