@@ -172,6 +172,7 @@ OWN_FILES = {
     "sightline_synthetics/journeys/capture.py": "new files in the new folder of a run",
     "sightline_synthetics/recorder/": "a new journey, never over a file; the log of the recorder",
     "sightline_synthetics/suites/session.py": "the null device",
+    "sightline_testing/connection.py": "the log of the backend, in a new temporary folder",
     "sightline_vault/observability/audit/shipper.py": "appends, and leaves what is no file to `atomic_files`",
     "sightline_vault/snapshots/temporary_server.py": "the folder of a temporary server",
 }

@@ -42,7 +42,8 @@ def test_a_failure_shows_the_query_and_the_nearest_data(project):
         "the nearest is `checkout.declined`",
         "alerts: 5m of the telemetry of 10 requests, repeated at 2/s; before it: no traffic",
         "too-many-errors: OK: 120",
-        "4 failed",
+        "`status` turns error into info",
+        "5 failed",
     ):
         assert line in output, output
 

@@ -1,9 +1,16 @@
+import logging
+
 from traffic import serve_ten
 
 
 def test_service(sightline):
     serve_ten(broken=True)
     [_, *_] = sightline.spans("service:chekout status:error")
+
+
+def test_hidden_level(sightline):
+    logging.getLogger("checkout").error("no answer", extra={"status": 503})
+    assert sightline.logs("status:error")
 
 
 def test_field(sightline):

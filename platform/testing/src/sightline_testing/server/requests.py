@@ -94,7 +94,10 @@ class Requests:
     def explain(self, table: str, text: str) -> list[str]:
         """Return the lines that show why a search found too little."""
         arguments = (self._store.rows, searches.TABLES[table], text, CURRENT)
-        return list(filter(None, [searches.explain_search(*arguments), *searches.list_nearest(*arguments)]))
+        lines = [searches.explain_search(*arguments), *searches.list_nearest(*arguments)]
+        for case in self._store.hidden_levels.as_data() if table == "logs" and "status" in text else ():
+            lines.append("in logs of {service}, `{field}` turns {level} into {status}. {help}".format(**case))
+        return list(filter(None, lines))
 
     def read_metric(self, text: str) -> tuple[float | None, str]:
         """Return the value of a query if all current data were in one interval, and why there is none."""
