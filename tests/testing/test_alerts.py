@@ -12,6 +12,7 @@ from pathlib import Path
 import pytest
 
 from sightline_datadog.evaluate.states import State
+from sightline_testing.server import project as project_module
 from tests.local.kit import running
 from tests.support.paths import SIGHTLINE
 from tests.testing.billing_project import run_pytest
@@ -43,7 +44,8 @@ def test_a_failure_shows_the_query_and_the_nearest_data(project):
         "alerts: 5m of the telemetry of 10 requests, repeated at 2/s; before it: no traffic",
         "too-many-errors: OK: 120",
         "`status` turns error into info",
-        "5 failed",
+        "no data for sum:checkout.declined{env:prod} by {provider}: ",
+        "6 failed",
     ):
         assert line in output, output
 
@@ -111,3 +113,20 @@ def read_alerts(backend, since):
         state = str(backend.group_states.of(str(body["id"])).state)
         monitors[body["name"]] = (first, sorted({group for _, group in alerts}), state)
     return monitors
+
+
+@pytest.mark.parametrize(
+    ("scope", "env"),
+    [
+        ("env IN (production,prod-eu)", "production"),
+        ("env:live AND NOT host:a", "live"),
+        ("env:live*", "live"),
+        ("!env:dev", ""),
+    ],
+)
+def test_without_a_variable_the_env_is_that_of_the_queries(tmp_path, scope, env):
+    (tmp_path / "sightline.yaml").write_text("version: sightline/project/v1\nname: shop\nmonitors: jobs.yaml\n")
+    query = f"avg(last_5m):avg:jobs.age{{{scope}}} > 9"
+    monitor = {"kind": "monitor", "key": "jobs", "name": "Jobs", "type": "query alert", "query": query}
+    (tmp_path / "jobs.yaml").write_text(json.dumps(monitor))
+    assert project_module.TestedProject(project_module.load_project(tmp_path, "sightline.yaml"), None).env == env

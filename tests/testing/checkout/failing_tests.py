@@ -1,6 +1,6 @@
 import logging
 
-from traffic import serve_ten
+from traffic import serve_ten, statsd
 
 
 def test_service(sightline):
@@ -21,6 +21,11 @@ def test_field(sightline):
 def test_metric(sightline):
     serve_ten(broken=True)
     assert sightline.metric("sum:checkout.decline{*}") == 5
+
+
+def test_alert_without_data(sightline):
+    statsd.increment("checkout.declines")
+    assert "declined-by-provider" in sightline.alerts(requests=1)
 
 
 def test_alert(sightline):

@@ -1,14 +1,23 @@
+import logging
 import socket
 import time
+from datetime import timedelta
 
 import pytest
 from ddtrace.trace import tracer
+from opentelemetry.exporter.otlp.proto.http.metric_exporter import OTLPMetricExporter
+from opentelemetry.sdk.metrics import MeterProvider
+from opentelemetry.sdk.metrics._internal import instrument as metric_instruments
+from opentelemetry.sdk.metrics._internal import metric_reader_storage as metric_storage
+from opentelemetry.sdk.metrics.export import PeriodicExportingMetricReader
 from traffic import serve, serve_ten, statsd
 
 from sightline_testing import FixtureError
 
 RATE = "120/m"
 UNSUPPORTED = ["anomaly*", "browser-errors", "*.computed*"]
+meters = MeterProvider([PeriodicExportingMetricReader(OTLPMetricExporter())])
+refunds = meters.get_meter("checkout").create_counter("checkout.refunds")
 
 
 def break_after_baseline(sightline, after):
@@ -39,6 +48,7 @@ def test_windows_groups_and_delays_of_a_new_service(sightline):
         "provider-down": 1,
         "errors-and-queue": 3,
         "burn": 1,
+        "uptime-budget": 7,
         "long-queue": 10,
     }
     assert alerts["declined-by-provider"].groups == alerts["provider-down"].groups == ["provider:acme"]
@@ -79,6 +89,28 @@ def test_the_empty_past_of_a_new_service_is_no_alert(sightline):
     assert "few-requests" not in sightline.alerts(rate=RATE)
 
 
+def test_an_slo_of_monitors_has_the_past_of_the_baseline(sightline):
+    # Half of the budget is 21.6 minutes, and the monitor alerts after one.
+    assert break_after_baseline(sightline, "30m")["uptime-budget"].after_s == 23 * 60
+
+
+def test_a_count_at_its_threshold(sightline):
+    for number in range(14):
+        serve("acme", broken=number < 7)
+    alerts = sightline.alerts(rate="200/m")
+    assert (alerts["any-error"].after_s, alerts["busy"].after_s) == (60, 300)
+    assert "any-error" not in sightline.alerts(rate="198/m")
+    with pytest.raises(FixtureError, match=r"99\.5 on average, so some hold 100"):
+        assert "any-error" not in sightline.alerts(rate="199/m")
+
+
+def test_silence_with_a_gauge_that_stays(sightline):
+    serve_ten(broken=False)
+    sightline.baseline(rate=RATE)
+    statsd.gauge("checkout.queue", 5)
+    assert "few-requests" in sightline.alerts()
+
+
 def test_silence_and_recovery(sightline):
     serve_ten(broken=True)
     sightline.baseline(rate=RATE)
@@ -99,6 +131,9 @@ def test_silence_and_recovery(sightline):
         ("datadog_monitor.computed_query", "unknown or sensitive values: query"),
         ("datadog_monitor_json.computed", "unknown until apply"),
         ("staging-only", "it is for env:staging, but the tests have env:prod"),
+        ("europe", "it is for env:prod-eu"),
+        ("not-production", "it is for another env"),
+        ("draft", "notifies nobody"),
         ("erors", "did you mean `errors`"),
     ],
 )
@@ -130,6 +165,7 @@ def test_select_and_ignore(sightline):
         ({"after": "30s"}, "use 1m to 7d"),
         ({"after": "8d"}, "use 1m to 7d"),
         ({"after": 15}, "invalid duration 15"),
+        ({"after": timedelta(minutes=5)}, "invalid duration"),
         ({"rate": "0/m"}, "invalid rate"),
         ({"rate": 200}, "invalid rate 200"),
         ({"requests": 0}, "invalid number of requests"),
@@ -156,6 +192,10 @@ def test_incomplete_telemetry_is_never_quiet(sightline):
         client.sendto(b"checkout.paid:many|c", (statsd.host, statsd.port))
     with tracer.trace("web.request"):
         alerts = sightline.alerts(rate=RATE)
+        with pytest.raises(FixtureError, match="1 unfinished span"):
+            assert not sightline.spans("@provider:other")
+    with pytest.raises(FixtureError, match="1 by dogstatsd"):
+        assert sightline.metric("sum:checkout.other{*}") is None
     assert "errors" in alerts
     with pytest.raises(FixtureError, match=r"1 unfinished span(.|\n)*1 by dogstatsd"):
         assert "too-many-errors" not in alerts
@@ -178,6 +218,9 @@ def test_each_test_has_only_its_own_metrics(sightline, round_number):
     statsd.set("checkout.users", f"user{round_number}")
     assert sightline.metric("sum:trace.web.request.hits{*}") == 10
     assert sightline.metric("sum:checkout.paid{provider:acme}") == [5, None][round_number]
+    assert sightline.metric("max:checkout.paid{provider:zenith}") == 5
+    [statsd.increment, statsd.distribution][round_number]("checkout.changed_kind", 3)
+    assert sightline.metric("sum:checkout.changed_kind{*}") == 3
     assert sightline.metric("max:checkout.items.max{*}") == 10 - round_number
     assert sightline.metric("avg:checkout.users{*}") == 1
     assert sightline.metric("p95:checkout.latency{*}") == pytest.approx([0.2, 3][round_number], rel=0.01)
@@ -190,6 +233,19 @@ def test_a_span_that_began_earlier_is_not_in_the_metrics(sightline):
     span.finish()
     serve("acme", broken=False)
     assert sightline.metric("sum:trace.web.request.hits{*}") == len(sightline.spans()) == 1
+
+
+@pytest.mark.parametrize("offset_s", [-1, -(10**8), 10**8, 0])
+def test_a_stopped_clock_loses_nothing(sightline, monkeypatch, offset_s):
+    now_ns = time.time_ns() + offset_s * 10**9
+    monkeypatch.setattr(time, "time", lambda: now_ns / 10**9)
+    for module in (time, metric_storage, metric_instruments):
+        monkeypatch.setattr(module, "time_ns", lambda: now_ns, raising=False)
+    logging.getLogger("checkout").error("stopped")
+    for total in (1, 2):
+        refunds.add(1)
+        assert sightline.metric("sum:checkout.refunds{*}") == total
+    assert sightline.logs("stopped")
 
 
 def test_there_is_no_limit_of_searches(sightline):

@@ -58,7 +58,7 @@ class Connection:
         assert replies  # noqa: S101 - as above
         with self._lock, contextlib.suppress(BrokenPipeError):
             self._number += 1
-            requests.write(json.dumps([self._number, method, arguments]).encode() + b"\n")
+            requests.write(json.dumps([self._number, method, arguments], default=repr).encode() + b"\n")
             requests.flush()
             while line := replies.readline():
                 # A timeout of a test can interrupt a call, whose reply is then still to be read.
@@ -74,7 +74,7 @@ class Connection:
         """Stop the backend."""
         try:
             self._process.communicate(b"\n", timeout=STOP_TIMEOUT_S)  # a forked process may hold the pipe open
-        except subprocess.TimeoutExpired:
+        except (subprocess.TimeoutExpired, BrokenPipeError):
             self._process.kill()
             self._process.wait()
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import time
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.quantities import count_of, join_names
@@ -57,6 +58,7 @@ class Sightline(Processes):
         self._call = session.connection.call
         self._has_outsiders = False
         self._notes: list[str | Alerts] = []
+        self._quiet_keys: set[str] = set()
         session.wait_for_others()
         self._clear(begin_test=True)
 
@@ -78,6 +80,7 @@ class Sightline(Processes):
         self._settle()
         value, explanation = self._call("read_metric", text=query)
         if value is None:
+            self._require_complete(f"metric({query!r}) found nothing")
             self._notes.append(f"metric({query!r}) found nothing: {explanation}")
             return None
         return float(value)
@@ -86,8 +89,7 @@ class Sightline(Processes):
         """Take the telemetry so far for the traffic that precedes what `alerts` simulates, and remove it."""
         __tracebackhide__ = True
         self._settle()
-        if gaps := self._list_gaps():
-            raise FixtureError("the telemetry of the baseline is incomplete", why="\n".join(gaps))
+        self._require_complete("cannot take a baseline")
         self._call("set_baseline", rate=rate, requests=requests)
         self._clear(begin_test=False)
 
@@ -116,7 +118,10 @@ class Sightline(Processes):
 
         def evaluate(key: str | None) -> list[MonitorResult]:
             __tracebackhide__ = True
-            return [MonitorResult(**result) for result in self._call("evaluate", number=number, key=key, **patterns)]
+            results = [MonitorResult(**result) for result in self._call("evaluate", number=number, key=key, **patterns)]
+            if key is not None and results[0].after_s is None:
+                self._quiet_keys.add(key)
+            return results
 
         alerts = Alerts(assumption, evaluate, self._list_gaps())
         self._notes.append(alerts)
@@ -129,7 +134,8 @@ class Sightline(Processes):
 
     def _describe(self) -> str:
         """Return what a failed test shows: the reads that found too little, the alerts, and missing telemetry."""
-        notes = [note if isinstance(note, str) else str(note) for note in self._notes]
+        notes = list(map(str, self._notes))
+        notes += [line for key in sorted(self._quiet_keys) for line in self._call("explain_monitor", key=key)]
         return "\n".join(dict.fromkeys([*notes, *self._list_gaps()]))
 
     def _close(self) -> str:
@@ -149,7 +155,7 @@ class Sightline(Processes):
     def _clear(self, *, begin_test: bool) -> None:
         self._session.flush(self._children)
         self._session.tracers.begin_test()
-        self._call("clear", archive=self._session.keeps_all, begin_test=begin_test)
+        self._call("clear", archive=self._session.keeps_all, begin_test=begin_test, now_ns=time.time_ns())
 
     def _settle(self, *, expects_data: bool = True) -> None:
         """Wait until all telemetry has arrived. Without a tracer in this process, it must come from another."""
@@ -166,6 +172,8 @@ class Sightline(Processes):
         __tracebackhide__ = True
         if at_least < 1:
             raise FixtureError("`at_least` must be 1 or more", help=f"to expect none, use `assert not {table}(…)`")
+        if not isinstance(timeout, int | float | None):
+            raise FixtureError(f"invalid timeout {timeout!r}", help="use a number of seconds")
         deadline = None
         while True:
             has_tracer = self._session.flush(self._children)
@@ -181,7 +189,15 @@ class Sightline(Processes):
         if len(found) < at_least:
             heading = f"{table}({query!r}) found {len(found) or 'nothing'} within {timeout:g} s"
             self._notes.append(heading + indent(self._call("explain", table=table, text=query)))
+        if not found:
+            self._require_complete(f"{table}({query!r}) found nothing", needs_spans=table == "spans")
         return list(found)
+
+    def _require_complete(self, what: str, *, needs_spans: bool = True) -> None:
+        __tracebackhide__ = True
+        unneeded = "" if needs_spans else self._describe_unfinished()
+        if gaps := [gap for gap in self._list_gaps() if gap != unneeded]:
+            raise FixtureError(f"{what}, and the test's telemetry is incomplete", why="\n".join(gaps))
 
     def _list_gaps(self) -> list[str]:
         return list(filter(None, (self._describe_unfinished(), self._call("describe_losses"))))

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import math
+import os
 import warnings
 from contextlib import contextmanager
 from functools import cache
@@ -14,6 +15,7 @@ from sightline_core.errors import SightlineError
 from sightline_testing import coverage
 from sightline_testing.fixture import Processes, Sightline
 from sightline_testing.session import EXPORT_DELAY_S, Session
+from sightline_testing.variables import set_variables
 
 if TYPE_CHECKING:
     from collections.abc import Generator, Iterator
@@ -38,25 +40,28 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 
 def pytest_load_initial_conftests(early_config: pytest.Config) -> None:
     """Set `env` before a `conftest.py` imports the application."""
-    _prepare(early_config, early_config.known_args_namespace.sightline_env)
+    _prepare(early_config, early_config.known_args_namespace)
 
 
 def pytest_configure(config: pytest.Config) -> None:
     """Add the coverage. If a `conftest.py` has loaded the plugin, this is its first hook after the options."""
-    _prepare(config, config.option.sightline_env)
-    _get_session().keeps_all = coverage.is_enabled(config)
-    if coverage.is_enabled(config):
+    _prepare(config, config.option)
+    if _get_session().keeps_all:
         config.pluginmanager.register(coverage.CoveragePlugin(_measure_coverage))
 
 
-def _prepare(config: pytest.Config, env: str | None) -> None:
+def _prepare(config: pytest.Config, options: Any) -> None:
+    if options.help:
+        return
     session = _get_session()
     with _usage_errors():
         if _PREPARED not in config.stash:
             config.stash[_PREPARED] = True
             session.export_delay_s = _read_delay(config.getini("sightline_export_delay"))
-            env = env or config.getini("sightline_env") or None
+            env = options.sightline_env or config.getini("sightline_env") or None
             session.choose_project(config.rootpath, config.getini("sightline_project"), env)
+            session.keeps_all = options.sightline_coverage or options.sightline_coverage_fail
+            session.logs.switch(enabled=session.keeps_all)
         session.connect()
 
 
@@ -95,14 +100,15 @@ def _connect() -> None:
 
 def pytest_report_header(config: pytest.Config) -> str:
     """Name the project and its environment."""
-    header = f"sightline: {_get_session().summary}"
+    header = "; ".join([f"sightline: {_get_session().summary}", *_get_session().list_gaps()])
     if hasattr(config.option, "ddtrace") and (config.option.ddtrace or config.getini("ddtrace")):
         return f"{header}; --ddtrace is ignored, since nothing may reach Datadog"
     return header
 
 
 def pytest_collection_finish() -> None:
-    """Connect what the test modules have imported."""
+    """Connect what the test modules have imported, and undo what `load_dotenv(override=True)` has set meanwhile."""
+    _get_session().variables |= set_variables(os.environ, _get_session().addresses, None)
     _connect()
 
 
@@ -150,8 +156,11 @@ def sightline_session() -> Iterator[Processes]:
 @pytest.fixture
 def sightline(request: pytest.FixtureRequest) -> Iterator[Sightline]:
     """Read the spans, logs and metrics of this test, and the alerts that they would cause."""
-    fixture = request.node.stash[_FIXTURE] = Sightline(_get_session())
+    session = _get_session()
+    fixture = request.node.stash[_FIXTURE] = Sightline(session)
+    session.logs.switch(enabled=True)
     yield fixture
+    session.logs.switch(enabled=session.keeps_all)
     del request.node.stash[_FIXTURE]
     if unfinished := fixture._close():  # noqa: SLF001 - it is not for tests
         warnings.warn(pytest.PytestWarning(unfinished), stacklevel=1)

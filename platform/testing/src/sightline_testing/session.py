@@ -16,10 +16,11 @@ from sightline_testing.children import Children
 from sightline_testing.connection import Connection
 from sightline_testing.log_capture import LogCapture
 from sightline_testing.tracers import Tracers
-from sightline_testing.variables import set_variables
+from sightline_testing.variables import list_agent_ports, set_variables
 
 EXPORT_DELAY_S = 2.5
 """Go's tracer, the slowest, exports every two seconds."""
+_DISABLED = "OpenTelemetry sends nothing, because OTEL_SDK_DISABLED is true; unset it for the tests"
 
 
 def pause(seconds: float) -> None:
@@ -45,6 +46,7 @@ class Session:
         # Handlers run in reverse order, so a tracer that is imported later still has a backend for its last flush.
         atexit.register(self._close, os.getpid())
         self.addresses = Addresses(**self.connection.call("get_addresses"))
+        self._agent_ports = list_agent_ports(os.environ)
         self.variables = set_variables(os.environ, self.addresses, None)
         self.env = ""
         self.summary = ""
@@ -53,14 +55,17 @@ class Session:
         self.export_delay_s = EXPORT_DELAY_S
         self.keeps_all = False
         self._tracers: Tracers | None = None
-        self._logs: LogCapture | None = None
+        self.logs = LogCapture()
 
     def choose_project(self, root: Path, file: str, env: str | None) -> None:
         """Read the project, and set its `env`. `file` is relative to `root`; if empty, the project is searched."""
+        if self._tracers:  # of an earlier `pytest.main`, whose data must not count for the coverage
+            self.flush()
+            self._tracers.close()
+            self.connection.call("clear", archive=False, begin_test=True)
         self.env, self.summary = self.connection.call("choose_project", root=str(root), file=file, env=env)
         self.variables = set_variables(os.environ, self.addresses, self.env)
-        self._tracers = Tracers(self.addresses, self.env)
-        self._logs = LogCapture()
+        self._tracers = Tracers(self.addresses, self.env, self._agent_ports)
 
     @property
     def tracers(self) -> Tracers:
@@ -75,8 +80,7 @@ class Session:
             SightlineError: one of them sends elsewhere, and cannot be redirected.
         """
         self.tracers.redirect()
-        if self._logs:
-            self._logs.install()
+        self.logs.install()
 
     def flush(self, *others: Children) -> bool:
         """Send all finished telemetry of this process, and the children's output. Return whether it has a tracer."""
@@ -87,10 +91,15 @@ class Session:
 
     def send_lines(self, *others: Children, discard: bool = False) -> None:
         """Take the new log lines of this process and its children, and send them to the backend."""
-        lines = self._logs.take() if self._logs else []
+        lines = self.logs.take()
         lines += [line for children in (self.children, *others) for line in children.take_lines()]
         if lines and not discard:
             self.connection.call("add_logs", lines=lines)
+
+    def list_gaps(self) -> list[str]:
+        """Say why telemetry of the current test has not reached the backend."""
+        is_disabled = os.environ.get("OTEL_SDK_DISABLED", "").strip().lower() == "true"
+        return [*self.tracers.list_failures(), *([_DISABLED] if is_disabled else [])]
 
     def wait_for_export(self) -> None:
         """Wait for the time within which another process sends its telemetry."""
@@ -105,9 +114,9 @@ class Session:
         if os.getpid() != owner:
             return
         with contextlib.suppress(SightlineError):
-            if self._tracers and self._logs:
+            if self._tracers:
                 self.children.stop()
                 self._tracers.flush()
                 self._tracers.close()
-                self._logs.close()
+                self.logs.close()
         self.connection.close()

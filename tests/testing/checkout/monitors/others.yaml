@@ -62,3 +62,59 @@ type: slo alert
 query: 'burn_rate("${slo:availability}").over("30d").long_window("1h").short_window("5m") > 14.4'
 message: Look. @slack-checkout
 options: {"thresholds": {"critical": 14.4}}
+---
+kind: monitor
+key: any-error
+name: any-error
+type: log alert
+query: 'logs("env:${env} status:error").index("*").rollup("count").last("1m") >= 100'
+message: Look. @slack-checkout
+options: {}
+---
+kind: monitor
+key: busy
+name: busy
+type: query alert
+query: 'sum(last_5m):sum:trace.web.request.hits{env:${env}} by {service}.as_count() >= 1000'
+message: Look. @slack-checkout
+options: {"require_full_window": false}
+---
+kind: monitor
+key: draft
+name: draft
+type: query alert
+query: 'avg(last_1m):avg:checkout.queue{env:${env}} > 1'
+message: Look. @slack-checkout
+draft_status: draft
+options: {}
+---
+kind: monitor
+key: europe
+name: europe
+type: log alert
+query: 'logs("env:(prod-eu OR prod-uk) @reason:NOT_FOUND").index("*").rollup("count").last("5m") > 1'
+message: Look. @slack-checkout
+options: {}
+---
+kind: monitor
+key: not-production
+name: not-production
+type: query alert
+query: 'avg(last_1m):avg:checkout.queue{NOT env IN (prod,production) AND host:*} > 1'
+message: Look. @slack-checkout
+options: {}
+---
+kind: slo
+key: uptime
+name: Payments are not declined
+type: monitor
+monitor_ids: ['${monitor:queue-by-host}']
+thresholds: [{timeframe: 30d, target: 99.9}]
+---
+kind: monitor
+key: uptime-budget
+name: uptime-budget
+type: slo alert
+query: 'error_budget("${slo:uptime}").over("30d") > 50'
+message: Look. @slack-checkout
+options: {"thresholds": {"critical": 50}}

@@ -20,6 +20,7 @@ if TYPE_CHECKING:
 _LOG = logging.getLogger(__name__)
 _BUFFER_SIZES = (8 * 1024 * 1024, 4 * 1024 * 1024, 1024 * 1024)
 _MAX_DATAGRAM_BYTES = 65536
+_MARKER_S = 0.5
 
 
 class DatagramReader:
@@ -62,9 +63,12 @@ class DatagramReader:
     def drain(self, timeout_s: float) -> bool:
         """Wait until the datagrams that have arrived are processed. Return False after the timeout."""
         self._drained.clear()
-        # An empty datagram marks the end of the queue.
-        self._socket.sendto(b"", self._socket.getsockname())
-        return self._drained.wait(timeout_s)
+        for _ in range(int(timeout_s / _MARKER_S)):
+            # An empty datagram marks the end of the queue. It is lost while that is full.
+            self._socket.sendto(b"", self._socket.getsockname())
+            if self._drained.wait(_MARKER_S):
+                return True
+        return False
 
     def stop(self) -> None:
         """Stop the thread and close the socket."""

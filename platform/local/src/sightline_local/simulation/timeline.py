@@ -22,6 +22,7 @@ from sightline_local.store.metric_buffer import SLICE_S
 from sightline_local.store.metric_source import StoreSource
 from sightline_local.store.records import Records
 from sightline_local.store.schema import TIME_COLUMNS
+from sightline_local.store.series import SeriesIndex
 from sightline_local.store.service_checks import KEPT_S, StoreChecks
 
 if TYPE_CHECKING:
@@ -33,7 +34,6 @@ if TYPE_CHECKING:
     from sightline_local.store import Store
     from sightline_local.store.events import Values
     from sightline_local.store.metric_scans import Rows
-    from sightline_local.store.series import SeriesIndex
 
 NEVER = 2**32 - 1
 _SPACING_S = 2 * KEPT_S
@@ -74,7 +74,10 @@ class Timeline:
         for second, phase in by_second.items():
             write_metrics(self._cursor, phase.sample, phase.per_second, second, second + SLICE_S)
             write_records(self._cursor, phase.sample, second)
-        self.metrics = _Metrics(store.index, self._rows, by_second, keep_until)
+        # Series without data are left out, since one of another kind would hide those of the same name.
+        used = "SELECT series FROM counts UNION SELECT series FROM gauges UNION SELECT series FROM samples"
+        index = SeriesIndex(self._rows(f"SELECT id, name, kind, tags, interval_s FROM series WHERE id IN ({used})"))  # noqa: S608 - only constants
+        self.metrics = _Metrics(index, self._rows, by_second, keep_until)
         self.checks = _Checks(self._rows, by_second, keep_until)
         self.events = _Events(self._rows, by_second, keep_until)
 
@@ -105,7 +108,7 @@ class _Metrics:
         answers: list[float | None] = []
         for parts in terms:
             values = [total * factor for part, factor in parts if (total := self._sums[part]) is not None]
-            answers.append(math.fsum(values) if values else None)
+            answers.append(_round(math.fsum(values)) if values else None)
         return answers
 
     def _split(self, request: SumRequest) -> list[tuple[SumRequest, int]]:
@@ -121,13 +124,13 @@ class _Metrics:
     def series(self, query: MetricQuery, start: int, end: int, interval: int) -> list[Series]:
         _, width = rollup_of(query, interval)
         if start % width or end % width or _HOUR_S % width or end - start > 2 * _HOUR_S:
-            return self._read(query, start, end, interval)
+            return list(map(_round_total, self._read(query, start, end, interval)))
         # The window cuts no point in two, so the windows of many evaluations can be cut from one read.
         points: dict[Series, list[tuple[int, float]]] = defaultdict(list)
         for hour in _list_hours(start, end):
             for series in self._read_once(query, hour, hour + _HOUR_S, interval):
                 points[replace(series, points=())] += [point for point in series.points if start <= point[0] < end]
-        return [replace(series, points=tuple(kept)) for series, kept in points.items() if kept]
+        return [_round_total(replace(series, points=tuple(kept))) for series, kept in points.items() if kept]
 
     def _read(self, query: MetricQuery, start: int, end: int, interval: int) -> list[Series]:
         plan = self._source.plan_series(query, start, end, interval)
@@ -153,6 +156,21 @@ class _Metrics:
         return self._source.read_series([plan])[0]
 
 
+def _round(value: float) -> float:
+    """Remove the error of floats, by which thirty thirds would stay below a threshold of ten."""
+    return float(f"{value:.12g}")
+
+
+def _round_total(series: Series) -> Series:
+    """Move the last point of a count by as much as `_round` would move its total."""
+    if series.kind != "count":
+        return series
+    *points, (second, last) = series.points
+    values = [value for _, value in series.points]
+    error = math.fsum([*values, -_round(math.fsum(values))])
+    return replace(series, points=(*points, (second, last and last - error)))
+
+
 def _list_hours(start: int, end: int) -> range:
     return range(start - start % _HOUR_S, end, _HOUR_S)
 
@@ -166,6 +184,11 @@ class _Events(EventsAndSpans):
 
     def cached(self) -> _Events:
         return self
+
+    def measure(
+        self, query: SearchAlert, by: Sequence[str], window: tuple[int, int], method: str, measure: str
+    ) -> Mapping[Group, float]:
+        return {group: _round(value) for group, value in super().measure(query, by, window, method, measure).items()}
 
     def list_values(self, query: SearchAlert, by: Sequence[str], window: tuple[int, int], measure: str) -> Values:
         start, end = window

@@ -53,11 +53,16 @@ class Pending:
 
 
 class MetricBuffer:
-    """The values since the last write. Thread-safe. `series` are IDs of the `SeriesIndex`."""
+    """The values since the last write. Thread-safe. `series` are IDs of the `SeriesIndex`.
+
+    Attributes:
+        trusts_clocks: if false, cumulative values count in the order of their arrival, whatever their times.
+    """
 
     def __init__(
         self, totals: Iterable[tuple[CumulativeKey, Total]] = (), clock: Callable[[], float] = time.time
     ) -> None:
+        self.trusts_clocks = True
         self._clock = clock
         self._lock = threading.Lock()
         self._pending = Pending()
@@ -214,6 +219,8 @@ class MetricBuffer:
 
         A baseline is a point at its own start time, or the first one without a start time.
         """
+        if not self.trusts_clocks:
+            now = (time.time_ns(), *now[1:])
         (name, start_ns), at_ns = key, now[0]
         if start_ns == at_ns:
             key = (name, 0)

@@ -198,7 +198,11 @@ def explain_tags(query: tree.MetricQuery, tags: Sequence[str]) -> str:
         if not any(fnmatchcase(known, tag) for known in tags):
             key = tag.partition(":")[0]
             near = [known for known in tags if known.startswith(f"{key}:")] or tags
-            return f"the metric has no tag `{tag}`; " + suggestion(tag, near, f"it has {join_names(near)}")
+            listed = f"it has {join_names(near)}"
+            fix = suggestion(tag, near, listed)
+            if key == "resource_name" and len(near) > 1 and fix != listed:
+                fix += f" That may be another route: {listed}"
+            return f"the metric has no tag `{tag}`; {fix}"
     return "the metric has each of these tags, but no series matches the whole filter"
 
 

@@ -13,7 +13,7 @@ from sightline_datadog.documents import Document, Kind
 from sightline_datadog.external_documents import ExternalDocument
 from sightline_datadog.references import Address, references, resolve
 from sightline_local.api.monitor_body import complete_options
-from sightline_testing.server.project import list_envs
+from sightline_testing.server.envs import excludes_env, list_envs
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -32,15 +32,17 @@ class Monitor:
         names: its key, then its key after its scope, and Terraform's address if it has one.
         id: that of its body in `objects`.
         objects: the kind and body of it and of all that it depends on.
+        documents: the same as they are declared.
         obstacle: why it cannot be evaluated; empty if nothing is known against it.
-        is_elsewhere: whether its queries are for another `env`.
+        is_left_out: whether it is a draft, or its queries are for another `env`.
     """
 
     names: tuple[str, ...]
     id: str
     objects: tuple[tuple[str, Body], ...]
+    documents: Sequence[Document]
     obstacle: str
-    is_elsewhere: bool
+    is_left_out: bool
 
 
 def list_monitors(declared: Declared, env: str) -> list[Monitor]:
@@ -59,28 +61,27 @@ def list_monitors(declared: Declared, env: str) -> list[Monitor]:
             if isinstance(document, ExternalDocument):
                 names.append(document.resource)
             obstacle = next(filter(None, map(_find_obstacle, needed)), "")
-            envs = sorted(list_envs(needed))
-            is_elsewhere = bool(envs) and not any(fnmatchcase(env.lower(), pattern.lower()) for pattern in envs)
-            if is_elsewhere:
-                obstacle = f"it is for env:{envs[0]}, but the tests have env:{env or 'none'}; use --sightline-env"
+            left_out = _explain_left_out(needed, env)
             objects = tuple((str(part.kind), _build_body(part, ids)) for part in needed)
-            monitors.append(Monitor(tuple(names), ids[document.address], objects, obstacle, is_elsewhere))
+            monitors.append(
+                Monitor(tuple(names), ids[document.address], objects, needed, left_out or obstacle, bool(left_out))
+            )
     for finding in declared.skipped:
         address, is_resource, _ = finding.message.partition(": not checked")
         if not is_resource or "monitor" in address.lower():
             name = address if is_resource else str(finding.span and finding.span.file)
-            monitors.append(Monitor((name, name), name, (), finding.message, is_elsewhere=False))
+            monitors.append(Monitor((name, name), name, (), (), finding.message, is_left_out=False))
     return monitors
 
 
 def find_monitor(monitors: Sequence[Monitor], name: str) -> Monitor:
-    """Return the monitor of a name. Of several, one for another `env` does not count.
+    """Return the monitor of a name. Of several, one that is left out does not count.
 
     Raises:
         SightlineError: there is none, or there are several.
     """
     named = [monitor for monitor in monitors if name in monitor.names]
-    named = [monitor for monitor in named if not monitor.is_elsewhere] or named[:1]
+    named = [monitor for monitor in named if not monitor.is_left_out] or named[:1]
     if not named:
         keys = [monitor.names[0] for monitor in monitors]
         otherwise = f"the project has {join_names(keys, 20)}" if keys else "the project has no monitors"
@@ -106,7 +107,7 @@ def select_monitors(monitors: Sequence[Monitor], select: Sequence[str], ignore: 
         return ids
 
     chosen = match(select) - match(ignore) if monitors else set()
-    if left := [monitor for monitor in monitors if monitor.id in chosen and not monitor.is_elsewhere]:
+    if left := [monitor for monitor in monitors if monitor.id in chosen and not monitor.is_left_out]:
         return left
     raise SightlineError("no monitor is selected", help="check `select`, `ignore`, and the env in pytest's header")
 
@@ -119,6 +120,15 @@ def _list_needed(monitor: Document, known: Mapping[Address, Document]) -> list[D
             if address in known and known[address] not in needed:
                 needed.append(known[address])
     return needed
+
+
+def _explain_left_out(needed: Sequence[Document], env: str) -> str:
+    if needed[0].body.get("draft_status") == "draft":
+        return "it is a draft, which notifies nobody"
+    if excludes_env(needed, env):
+        wanted = next((f"env:{value}" for value in list_envs(needed)), "another env")
+        return f"it is for {wanted}, but the tests have env:{env or 'none'}; use --sightline-env"
+    return ""
 
 
 def _find_obstacle(document: Document) -> str:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections import Counter
 from dataclasses import dataclass, replace
 from functools import cached_property
@@ -19,6 +18,7 @@ from sightline_datadog.external_documents import NOT_CHECKED, ExternalDocument
 from sightline_datadog.references import UNKNOWN_REFERENCE
 from sightline_project.compiler import compile_environment
 from sightline_project.part_compiler import read_external, require_path
+from sightline_testing.server.envs import list_envs
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence
@@ -29,8 +29,6 @@ if TYPE_CHECKING:
     from sightline_datadog.documents import Document
 
 _PRODUCTION = ("prod", "production")
-_QUERY_FIELDS = frozenset({"query", "numerator", "denominator"})
-_ENV_TAG = re.compile(r"(?<![\w!.@-])env:([\w*./-]+)")
 _CHOOSE = "set `sightline_env` in pytest's configuration, or use --sightline-env"
 
 
@@ -102,10 +100,12 @@ class TestedProject:
     def _find_env(self) -> str:
         """For a project without `${env}`, return the tag that its queries have."""
         try:
-            tags = Counter(tag for document in self.monitors.documents for tag in list_envs([document]))
+            tags = Counter(tag for documents in self.monitors.scopes.values() for tag in list_envs(documents))
         except SightlineError:
             return ""  # `alerts` reports it; the other tests need no monitors
-        exact = [tag for tag, _ in tags.most_common() if "*" not in tag]
+        # A pattern such as `prod*` stands for its text without the star.
+        exact = [tag.replace("*", "") for tag, _ in tags.most_common() if tag.strip("*")]
+        exact.sort(key=lambda tag: tag not in tags)
         return next((tag for tag in exact if tag in _PRODUCTION), exact[0] if exact else "")
 
 
@@ -120,12 +120,6 @@ def load_project(root: Path, file: str) -> Project | None:
     project, findings = read_project(read_text(root / file), root / file)
     _require_valid(findings)
     return project
-
-
-def list_envs(documents: Iterable[Document]) -> set[str]:
-    """Return the values of `env` that the queries of documents ask for; a query with `NOT` is left out."""
-    queries = [text for document in documents for path, text in document.contents.texts if path[-1] in _QUERY_FIELDS]
-    return {value for query in queries if "NOT" not in query for value in _ENV_TAG.findall(query)}
 
 
 def _choose_environment(project: Project, name: str | None) -> Environment:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import time
 from contextlib import closing
-from dataclasses import asdict, fields
+from dataclasses import asdict, fields, replace
 from functools import cached_property
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -16,14 +16,16 @@ from sightline_local.intake import log_records
 from sightline_local.intake.log_files import read_line
 from sightline_local.simulation.sample import read_sample
 from sightline_local.simulation.timeline import Phase, Timeline
+from sightline_local.store import Store
 from sightline_local.store.arrow_batches import LogColumns
 from sightline_local.store.metric_buffer import SLICE_S
 from sightline_testing.addresses import Addresses
+from sightline_testing.coverage_results import State
 from sightline_testing.server import coverage, searches
 from sightline_testing.server.coverage_metrics import explain_metric
 from sightline_testing.server.monitors import Monitor, find_monitor, list_monitors, select_monitors
 from sightline_testing.server.otlp_switch import start_switch
-from sightline_testing.server.project import TestedProject, load_project
+from sightline_testing.server.project import Declared, TestedProject, load_project
 from sightline_testing.server.scenario import START, Scenario, Traffic, read_traffic
 from sightline_testing.server.store import CURRENT, ClearableStore
 
@@ -31,6 +33,7 @@ if TYPE_CHECKING:
     from sightline_local.backend import Backend
 
 DRAIN_TIMEOUT_S = 10
+_HIDDEN_LEVEL = "in logs of {service}, `{field}` turns {level} into {status}. {help}"
 
 
 class Requests:
@@ -58,7 +61,7 @@ class Requests:
         """Return the tag `env`, and a line that names the project."""
         project = load_project(Path(root), file)
         self._root = root
-        self._project = project and TestedProject(project, env)
+        self._project = TestedProject(project, env) if project else None
         self._env = self._project.env if self._project else env or ""
         vars(self).pop("_monitors", None)
         return self._env, self._project.describe() if self._project else "no sightline.yaml, so no monitors"
@@ -73,13 +76,14 @@ class Requests:
                 log_records.append(columns, record, service=service, now_ns=time.time_ns(), tags=tags)
         if not self._store.has_room(len(columns)):
             self._store.flush()
-        if not self._store.offer_logs(columns):
+        # These lines were taken after the last `clear`, so none is late, whatever its time.
+        if not Store.offer_logs(self._store, columns):
             raise SightlineError(f"the backend cannot take {len(columns)} log lines")
 
-    def clear(self, *, archive: bool, begin_test: bool) -> None:
+    def clear(self, *, archive: bool, begin_test: bool, now_ns: int | None = None) -> None:
         """Remove the current telemetry; for a new test, also the baseline and the scenarios."""
         self._drain()
-        self._store.clear(archive=archive)
+        self._store.clear(archive=archive, now_ns=now_ns)
         self._earlier_losses = self._count_losses()
         if begin_test:
             self._baseline = None
@@ -95,20 +99,21 @@ class Requests:
         """Return the lines that show why a search found too little."""
         arguments = (self._store.rows, searches.TABLES[table], text, CURRENT)
         lines = [searches.explain_search(*arguments), *searches.list_nearest(*arguments)]
-        for case in self._store.hidden_levels.as_data() if table == "logs" and "status" in text else ():
-            lines.append("in logs of {service}, `{field}` turns {level} into {status}. {help}".format(**case))
+        if table == "logs" and "status" in text:
+            lines += map(_HIDDEN_LEVEL.format_map, self._store.hidden_levels.as_data())
         return list(filter(None, lines))
 
     def read_metric(self, text: str) -> tuple[float | None, str]:
         """Return the value of a query if all current data were in one interval, and why there is none."""
-        query, problems = parse_metric_query(text)
-        if not isinstance(query, tree.MetricQuery) or query.by:
-            why = problems[0].message if problems else "formulas and `by` are not supported"
+        query, problems = parse_metric_query(str(text))
+        if not isinstance(query, tree.MetricQuery) or query.by or query.has("as_rate"):
+            why = problems[0].message if problems else "formulas, `by` and `as_rate` are not supported"
             raise SightlineError("invalid query", where=text, why=why, help="use one like sum:orders.placed{env:prod}")
         self._flush()
+        counted = replace(query, calls=(*query.calls, tree.Call("as_count", ())))
         phase = Phase(read_sample(self._store, *CURRENT), 1 / SLICE_S, START)
         with closing(Timeline(self._store, [phase])) as timeline:
-            (value,) = timeline.metrics.sums([SumRequest(query, START, START + SLICE_S)])
+            (value,) = timeline.metrics.sums([SumRequest(counted, START, START + SLICE_S)])
         return value, explain_metric(self._store.index, query) if value is None else ""
 
     def set_baseline(self, rate: str, requests: int | None) -> None:
@@ -134,6 +139,12 @@ class Requests:
         known = self._monitors
         monitors = select_monitors(known, select, ignore) if key is None else [find_monitor(known, key)]
         return [asdict(result) for result in self._scenarios[number].evaluate(monitors)]
+
+    def explain_monitor(self, key: str) -> list[str]:
+        """Return a line for each query of a monitor that has matched no data."""
+        declared = Declared({"": find_monitor(self._monitors, key).documents}, ())
+        missed = [one for one in coverage.measure(self._store, declared) if one["state"] == State.NOT_COVERED]
+        return list(dict.fromkeys(f"no data for {result['query']}: {result['detail']}" for result in missed))
 
     def describe_losses(self) -> str:
         """Say what the backend has refused or lost since `clear`; empty if it has stored everything."""

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 import re
 from contextlib import closing
 from dataclasses import dataclass, replace
@@ -10,8 +11,12 @@ from typing import TYPE_CHECKING
 from sightline_core.durations import Form, format_duration, parse_seconds
 from sightline_core.errors import SightlineError
 from sightline_core.quantities import count_of
+from sightline_datadog.evaluate.search_alert import rollup_of
 from sightline_datadog.evaluate.state_machine import worst_group
 from sightline_datadog.evaluate.states import GroupState, State
+from sightline_datadog.evaluate.thresholds import passes
+from sightline_datadog.query import read_monitor_query, tree
+from sightline_datadog.query.alert_nodes import SearchAlert
 from sightline_local.config.database import Database
 from sightline_local.config.objects import Objects
 from sightline_local.evaluator.loop import DATADOG_INTERVAL_S
@@ -23,7 +28,7 @@ from sightline_testing.results import MonitorResult
 from sightline_testing.server.store import CURRENT
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
+    from collections.abc import Iterable, Mapping, Sequence
 
     from sightline_datadog.evaluate.interface import Group
     from sightline_local.store import Store
@@ -62,6 +67,8 @@ def read_traffic(store: Store, rate: str, requests: int | None) -> Traffic:
     sample = read_sample(store, *CURRENT)
     if sample == Sample([], [], [], [], [], []):
         return Traffic(sample, 0, "no traffic")
+    if not (sample.counts or sample.samples or sample.logs or sample.spans):
+        return Traffic(sample, 1, "no traffic but gauges")
     count = requests or count_requests(store)
     if not count:
         fix = "say how many requests or jobs the test has made, such as `requests=20`"
@@ -132,7 +139,8 @@ class Scenario:
         def name_part(match: re.Match[str]) -> str:
             return str(keys.get(match[0], match[0]))
 
-        warm_up = (START - _WARM_UP_S, START) if self._has_baseline else ()
+        # A new group's history begins with its second evaluation, and an SLO of monitors needs a history.
+        warm_up = [START - 2 * _WARM_UP_S, START - _WARM_UP_S, START] if self._has_baseline else [START - 1]
         with closing(Database(None)) as scratch:
             objects = Objects(scratch, lambda: 0)
             for kind, body in {body["id"]: (kind, body) for one in wanted for kind, body in one.objects}.values():
@@ -143,6 +151,10 @@ class Scenario:
                 states = simulation.states.every()
                 for monitor in wanted if now >= START else ():
                     results[monitor.id] = self._update(results[monitor.id], states[monitor.id], now - START)
+        for monitor in wanted:
+            result = results[monitor.id]
+            if result.after_s is None and (doubt := _find_doubt(monitor, states[monitor.id].values())):
+                results[monitor.id] = replace(result, state=State.NOT_EVALUATED, reason=doubt)
         # The reason of a composite names its parts by their IDs.
         return [replace(result, reason=_ID.sub(name_part, result.reason)) for result in results.values()]
 
@@ -158,6 +170,27 @@ class Scenario:
         if not firing:
             return replace(result, after_s=None, groups=())
         return replace(result, after_s=elapsed_s if before.after_s is None else before.after_s, groups=sorted(firing))
+
+
+def _find_doubt(monitor: Monitor, groups: Iterable[GroupState]) -> str:
+    """Real events are whole: if a window holds 0.5 on average, some windows reach the threshold `>= 1`."""
+    _, body = monitor.objects[0]
+    query, _ = read_monitor_query(body["type"], body["query"])
+    match query:
+        case SearchAlert() if rollup_of(query.calls)[0] == "count":
+            pass
+        case tree.MetricAlert(expression=tree.MetricQuery() as series) if series.has("as_count"):
+            pass
+        case _:
+            return ""
+    for group in groups:
+        value = group.values.get("value") or 0
+        for whole in (
+            {math.floor(value), math.ceil(value)} if not passes(value, query.comparator, query.threshold) else ()
+        ):
+            if passes(whole, query.comparator, query.threshold):
+                return f"a window holds {value:.3g} on average, so some hold {whole}, which alerts; use another rate"
+    return ""
 
 
 def _is_firing(current: GroupState) -> bool:

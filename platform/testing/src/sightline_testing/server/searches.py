@@ -125,7 +125,9 @@ def _list_terms(text: str) -> list[tree.Filter]:
     return list(where.parts) if isinstance(where, tree.All) and where.parts else [where]
 
 
-def _parse(text: str) -> tree.Filter:
+def _parse(text: object) -> tree.Filter:
+    if not isinstance(text, str):
+        raise SightlineError(f"invalid search {text!r}", help='use a text, such as "status:error"')
     try:
         return read_search(text)
     except SearchError as error:

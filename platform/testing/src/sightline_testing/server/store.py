@@ -23,23 +23,27 @@ _SECOND_NS = 10**9
 class ClearableStore(Store):
     """Its clock stands at the last `clear`, so that a test's DogStatsD values are in one slice, and no zeros follow."""
 
-    _opened_ns = _cleared_ns = time.time_ns()
+    _opened_ns = _cleared_ns = _late_until_ns = time.time_ns()
 
     @classmethod
-    def open(cls, directory: Path, **options: Any) -> Self:  # type: ignore[override]  # it has its own clock
+    def open(cls, directory: Path, **options: Any) -> Self:
         """Create the store."""
         store = super().open(directory, clock=lambda: cls._cleared_ns / _SECOND_NS, **options)
         assert isinstance(store, cls)  # noqa: S101 - for the type checker
+        store.metrics.trusts_clocks = False  # a test may stop its clock, or set it back
         return store
 
-    def clear(self, *, archive: bool) -> None:
+    def clear(self, *, archive: bool, now_ns: int | None = None) -> None:
         """Delete the current data, or move it to the second 0. The index keeps its series.
+
+        `now_ns` is the time by the test's clock, which may have been stopped a moment ago.
 
         Raises:
             SightlineError: the database cannot be written.
         """
+        ClearableStore._cleared_ns = time.time_ns()
         # Some tracers have only milliseconds.
-        ClearableStore._cleared_ns = time.time_ns() // 10**6 * 10**6
+        self._late_until_ns = min(self._cleared_ns, now_ns or self._cleared_ns) // 10**6 * 10**6 - 1000
         failures, _ = self.write_failures
         self.metrics.forget()
 
@@ -56,7 +60,9 @@ class ClearableStore(Store):
 
     def offer_spans(self, columns: SpanColumns) -> bool:
         """Queue spans. One that began before the last `clear` is not current, and neither are its trace metrics."""
-        columns.start_ns = [0 if self._is_late(at_ns) else at_ns for at_ns in columns.start_ns]
+        # A span without a duration is from a stopped clock, whose time says nothing.
+        times = zip(columns.start_ns, columns.duration_ns, strict=True)
+        columns.start_ns = [0 if duration_ns and self._is_late(at_ns) else at_ns for at_ns, duration_ns in times]
         return super().offer_spans(columns)
 
     def offer_logs(self, columns: LogColumns, offsets: Mapping[str, tuple[str, int]] | None = None) -> bool:
@@ -68,5 +74,4 @@ class ClearableStore(Store):
         """Keep everything, since a test may have set its clock back by years."""
 
     def _is_late(self, at_ns: int) -> bool:
-        # The clock's own time may have been rounded down, as a float.
-        return self._opened_ns <= at_ns < self._cleared_ns - 1000
+        return self._opened_ns <= at_ns < self._late_until_ns
