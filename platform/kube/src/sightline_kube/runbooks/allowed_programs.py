@@ -28,9 +28,9 @@ class Program:
 _PLAIN = (
     "awk aws base64 basename bash cat cd chmod cmp comm cosign cp crane curl cut date df diff dig dirname docker du "
     "echo ddtrace-run env exit export false find git gpg grep gzip head host hostname id install journalctl jq "
-    "kill ls make mkdir mktemp mv nc nslookup openssl oras opentelemetry-instrument paste pgrep pip printf ps pytest python3 "
-    "pwd read rm sed seq set sh sha256sum shred sleep sort source ss stat sync systemctl tail tar tee terraform test "
-    "timeout touch tr trap true umask uniq unset uv uvx uwsgi wait watch wc which xargs yq [ ["
+    "kill ls make mkdir mktemp mv nc nslookup openssl oras opentelemetry-instrument paste pgrep pip printf ps python3 "
+    "pwd pytest read rm sed seq set sh sha256sum shred sleep sort source ss stat sync systemctl tail tar tee "
+    "terraform test timeout touch tr trap true umask uniq unset uv uvx uwsgi wait watch wc which xargs yq [ ["
 )
 
 PROGRAMS: Mapping[str, Program] = {
