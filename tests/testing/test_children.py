@@ -61,6 +61,14 @@ def test_a_job_gets_the_variables_even_if_the_application_has_changed_them(child
     assert child.output == f"{ADDRESSES.agent} job :{child.port} {child.port}\n"
 
 
+def test_further_attributes_keep_the_service_and_the_env(children, monkeypatch):
+    name = "OTEL_RESOURCE_ATTRIBUTES"
+    monkeypatch.setenv(name, "deployment.environment.name=prod")
+    child = children.start(["printenv", name], service="job", env={name: "service.version=1"}, listens=False)
+    child.wait()
+    assert child.output == "deployment.environment.name=prod,service.name=job,service.version=1\n"
+
+
 @pytest.mark.parametrize(
     ("command", "options", "expected"),
     [

@@ -1,6 +1,8 @@
 """The coverage tells queries that match what was sent from those that do not, and from those that it cannot check."""
 
 import json
+import subprocess
+import sys
 
 import pytest
 
@@ -99,6 +101,10 @@ CASES = [
     (search("logs", "status:error @reasons:timeout"), NOT_COVERED, "@reason"),
     (search("logs", "status:error", '.rollup("count").by("@reasons")'), NOT_COVERED, "@reason"),
     (search("logs", "status:error", '.rollup("avg", "@waited")'), NOT_COVERED, "@wait"),
+    (search("logs", "status:error", '.rollup("avg", "@reason")'), NOT_COVERED, "`@reason` is not a number"),
+    (search("logs", "status:error", '.rollup("cardinality", "@reason")'), COVERED, ""),
+    (search("events", "Deployed", '.rollup("avg", "team")'), NOT_COVERED, "`team` is not a number"),
+    (chart("spans", "", compute={"aggregation": "max", "metric": "@plan"}), NOT_COVERED, "`@plan` is not a number"),
     (search("logs", "Deployed"), NOT_COVERED, "Deployed"),
     (search("logs", "-@cause:timeout"), COVERED, "it excludes by `@cause`"),
     (search("logs", r"-\"a: b\" -hi"), COVERED, ""),
@@ -206,6 +212,16 @@ def test_the_coverage_of_nothing_fails(tmp_path):
     done = run_pytest(copy_billing(tmp_path), "--sightline-coverage-fail", *options)
     assert done.returncode == pytest.ExitCode.TESTS_FAILED, done.stdout
     assert "no monitor, SLO or widget was checked" in done.stdout
+
+
+@pytest.mark.extended
+def test_a_second_run_in_one_process_starts_empty(tmp_path, monkeypatch):
+    monkeypatch.delenv("SIGHTLINE_PROJECT", raising=False)
+    options = ["--disable-plugin-autoload", "--sightline-coverage-fail"]
+    code = f"import pytest; print('codes', *(int(pytest.main({options} + more)) for more in ([], ['-krefund'], [])))"
+    command = [sys.executable, "-c", code]
+    done = subprocess.run(command, cwd=copy_billing(tmp_path), capture_output=True, text=True, check=False)
+    assert done.stdout.endswith("codes 0 1 0\n"), done.stdout
 
 
 def test_a_project_with_errors_fails(tmp_path):

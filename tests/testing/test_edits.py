@@ -15,6 +15,7 @@ HARMFUL = {
     "route": ("/refunds", "/v2/refunds", "did you mean `resource_name:post_/v2/refunds`?"),
     "service": ('SERVICE = "billing"', 'SERVICE = "billing-api"', "did you mean `service:billing-api`?"),
     "log field": ('"reason":', '"error_reason":', "@error_reason"),
+    "removed log handler": ("    logger.addHandler(handler)\n", "", "they have no `@reason`"),
     "log level": ("log.exception", "log.warning", "monitor provider-timeouts"),
     "span tag": ("payment.provider", "payment.provider_name", "@payment.provider_name"),
     "error answered with 200": ('later"}, 502', 'later"}, 200', "there were such requests, but none has failed"),

@@ -8,5 +8,5 @@ from tests.testing.plain_runs import PLUGIN, run_plain
 @pytest.mark.slow
 def test_the_cases_of_a_plain_application(tmp_path):
     run = run_plain(tmp_path, *PLUGIN, "-pno:ddtrace", "test_logs.py")
-    assert "9 passed" in run.output, run.output
+    assert "14 passed" in run.output, run.output
     assert run.code == 0

@@ -22,7 +22,7 @@ def test_plain_ddtrace(tmp_path):
         "http_proxy": "{url}",
     }
     run = run_plain(tmp_path, *PLUGIN, "--ddtrace", "test_ddtrace.py", variables=variables)
-    assert "9 passed" in run.output, run.output
+    assert "11 passed" in run.output, run.output
     assert "--ddtrace is ignored" in run.output
     assert "forgotten" in run.output
     assert (run.code, run.leaked) == (0, [])
@@ -30,7 +30,7 @@ def test_plain_ddtrace(tmp_path):
 
 def test_plain_opentelemetry(tmp_path):
     run = run_plain(tmp_path, *PLUGIN, "test_opentelemetry.py", operation="http.server.request")
-    assert "10 passed" in run.output, run.output
+    assert "15 passed" in run.output, run.output
     assert "forgotten" in run.output
     assert (run.code, run.errors, run.leaked) == (0, "", [])
 
@@ -68,6 +68,11 @@ def test_what_cannot_be_redirected_stops_the_run(tmp_path):
     assert not [path for path in run.leaked if path.endswith(("citestcycle", "traces"))]
     assert "ddtrace has started Test Optimization" in run.errors
     assert "-p sightline_testing" in run.errors
+
+
+def test_help_needs_no_environment(tmp_path):
+    run = run_plain(tmp_path, *PLUGIN, "-pno:ddtrace", "--sightline-env=unknown", "--help")
+    assert (run.code, run.errors) == (0, "")
 
 
 def test_the_shop_s_examples_pass():

@@ -37,14 +37,18 @@ def serve_ten(*, broken):
 
 class JsonFormatter(logging.Formatter):
     def format(self, record):
-        fields = {"reason": record.reason, "provider": record.provider, "env": "prod"}
+        fields = {name: value for name, value in vars(record).items() if name in {"reason", "provider", "status"}}
+        fields["env"] = "prod"
+        if span := tracer.current_span():
+            fields |= {"trace_id": f"{span.trace_id:032x}", "span_id": f"{span.span_id:016x}"}
         return json.dumps({"level": record.levelname, "message": record.getMessage(), **fields})
 
 
+log.addHandler(logging.StreamHandler(sys.stdout))
+log.handlers[0].setFormatter(JsonFormatter())
+
 if __name__ == "__main__":
     started, broken_from = map(float, sys.argv[1:])
-    log.addHandler(logging.StreamHandler(sys.stdout))
-    log.handlers[0].setFormatter(JsonFormatter())
     for number, name in enumerate(itertools.cycle(["acme", "zenith"])):
         due = started + number / 2
         time.sleep(max(due - time.time(), 0))

@@ -3,6 +3,8 @@
 import pytest
 from plain_app import app
 
+from sightline_testing import FixtureError
+
 
 @pytest.fixture
 def client():
@@ -37,7 +39,8 @@ def test_earlier_requests_are_not_seen(sightline, client):
 
 def test_an_open_span_is_reported(sightline, start_span):
     start_span("forgotten")
-    assert not sightline.spans(timeout=0)
+    with pytest.raises(FixtureError, match="forgotten"):
+        sightline.spans(timeout=0)
 
 
 def test_a_leaked_span_is_no_parent(sightline, client):

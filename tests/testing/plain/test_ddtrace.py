@@ -2,10 +2,14 @@ import ddtrace.auto  # isort: skip - before Flask
 
 import logging
 import os
+import socket
+from unittest import mock
 
 import pytest
 from common_cases import *  # noqa: F403 - its tests and fixtures
 from ddtrace.trace import tracer
+
+from sightline_testing import FixtureError
 
 
 @pytest.fixture
@@ -36,6 +40,23 @@ def test_dogstatsd_clients_with_addresses_of_their_own(sightline):
     slow = datadog.DogStatsd("127.0.0.1", port, disable_buffering=False, disable_aggregation=False, flush_interval=600)
     slow.increment("sent")
     assert sightline.metric("sum:sent{env:prod}") == 3
+
+
+def test_dogstatsd_reaches_a_listener_of_the_test():
+    import datadog
+
+    with socket.socket(type=socket.SOCK_DGRAM) as listener:
+        listener.bind(("127.0.0.1", 0))
+        listener.settimeout(10)
+        datadog.DogStatsd(*listener.getsockname()).increment("own")
+        assert listener.recv(999).startswith(b"own:1")
+
+
+def test_a_mock_as_the_writer_is_a_gap(sightline, monkeypatch):
+    monkeypatch.setattr(tracer._span_aggregator, "writer", mock.MagicMock())
+    tracer.trace("mocked").finish()
+    with pytest.raises(FixtureError, match="its writer is a MagicMock"):
+        sightline.spans(timeout=0)
 
 
 def test_api_clients_get_the_address_of_the_backend(sightline):

@@ -3,6 +3,7 @@ import logging
 import logging.handlers
 import os
 import queue
+from unittest import mock
 
 import pytest
 import structlog
@@ -24,11 +25,31 @@ def logger(request):
     return logging.getLogger(request.node.name)
 
 
-def test_without_a_handler_a_record_has_its_extras_and_exception(sightline, logger, caplog):
-    logger.error("%d failed", 2, extra={"reason": "timeout", "order": object()}, exc_info=KeyError("card"))
-    [log] = sightline.logs("env:prod service:billing status:error @reason:timeout @error.kind:KeyError")
+def test_without_a_handler_a_record_has_no_fields(sightline, logger, caplog):
+    logger.error("%d failed", 2, extra={"reason": "timeout"}, exc_info=KeyError("card"))
+    [log] = sightline.logs("env:prod service:billing status:error")
     assert log.message == "2 failed"
+    assert not sightline.logs("@reason:* OR @error.kind:*", timeout=0)
     assert caplog.messages == ["2 failed"]
+
+
+def test_a_silenced_logger_is_not_seen(sightline, logger):
+    logger.addHandler(logging.NullHandler())
+    logger.propagate = False
+    logger.error("silenced")
+    assert not sightline.logs(timeout=0)
+
+
+def test_the_default_format_of_basic_config_keeps_the_level(sightline, logger):
+    logger.addHandler(make_handler(logging.Formatter(logging.BASIC_FORMAT)))
+    logger.error("failed", extra={"reason": "timeout"})
+    assert [(log.status, log.message) for log in sightline.logs("-@reason:*")] == [("error", "failed")]
+
+
+def test_a_mock_of_the_tracer_is_not_called(sightline, logger, capsys):
+    with mock.patch("opentelemetry.trace.get_current_span") as get_span:
+        logger.error("failed")
+    assert (get_span.called, capsys.readouterr().err, len(sightline.logs())) == (False, "", 1)
 
 
 def test_a_field_has_the_name_that_the_formatter_gives_it(sightline, logger):
@@ -79,11 +100,23 @@ def test_structlog_prints(sightline):
     assert [log.message for log in sightline.logs("status:error @reason:timeout")] == ["as JSON"]
 
 
-def test_basic_config_applies_as_in_production(sightline, logger, caplog):
-    logging.basicConfig(level=logging.INFO, format="%(levelname)s! %(message)s")
+def test_basic_config_does_nothing_without_the_fixture(logger, caplog, tmp_path):
+    (file := tmp_path / "app.log").write_text("old")
+    logging.basicConfig(level=logging.INFO, format="%(levelname)s! %(message)s", filename=file, filemode="w")
     logger.info("started")
+    assert (file.read_text(), caplog.messages) == ("old", [])
+
+
+def test_that_basic_config_applies_with_the_fixture(sightline, logger, caplog):
+    logger.info("started")
+    caplog.set_level(logging.DEBUG)
+    logger.debug("only for caplog")
     assert [log.message for log in sightline.logs()] == ["INFO! started"]
-    assert caplog.messages == ["started"]
+    assert caplog.messages == ["started", "only for caplog"]
+
+
+def test_its_level_ends_with_the_fixture(logger):
+    assert not logger.isEnabledFor(logging.INFO)
 
 
 def test_sightline_telemetry_writes_each_line_once(sightline, logger):

@@ -1,7 +1,9 @@
 import logging
 import os
+from unittest import mock
 
 import pytest
+import responses
 from common_cases import *  # noqa: F403 - its tests and fixtures
 from opentelemetry import context, trace
 from opentelemetry.exporter.otlp.proto.http._log_exporter import OTLPLogExporter
@@ -17,8 +19,11 @@ from opentelemetry.sdk.trace import TracerProvider
 from opentelemetry.sdk.trace.export import BatchSpanProcessor, SimpleSpanProcessor
 from plain_app import app
 
+from sightline_testing import FixtureError
+
 REAL_URL = os.environ["REAL_URL"]
 NEVER_MS = 600_000
+os.environ["OTEL_EXPORTER_OTLP_LOGS_ENDPOINT"] = f"{REAL_URL}/v1/logs"
 
 provider = TracerProvider(resource=Resource({"service.name": "billing"}))
 provider.add_span_processor(BatchSpanProcessor(OTLPSpanExporter(), schedule_delay_millis=NEVER_MS))
@@ -46,6 +51,34 @@ def test_an_exporter_with_its_own_address_that_sends_at_once(sightline, protocol
     own.add_span_processor(SimpleSpanProcessor(module.OTLPSpanExporter(REAL_URL)))
     own.get_tracer("test").start_span("own").end()
     assert sightline.spans("env:prod resource_name:own")
+
+
+def test_a_mock_of_requests_does_not_see_the_export(sightline):
+    with responses.RequestsMock() as mocked:
+        provider.get_tracer("test").start_span("own").end()
+        assert sightline.spans("resource_name:own")
+        assert not mocked.calls
+
+
+def test_a_failed_export_is_a_gap(sightline):
+    provider.get_tracer("test").start_span("lost").end()
+    with mock.patch("socket.socket", side_effect=RuntimeError), pytest.raises(FixtureError, match="has failed"):
+        sightline.spans(timeout=0)
+
+
+def test_a_disabled_sdk_is_a_gap(sightline, monkeypatch):
+    monkeypatch.setenv("OTEL_SDK_DISABLED", "true")
+    with pytest.raises(FixtureError, match="OTEL_SDK_DISABLED"):
+        sightline.spans(timeout=0)
+
+
+def test_a_shared_resource_is_not_changed():
+    assert TracerProvider(resource=Resource.get_empty()).resource.attributes
+    assert not Resource.get_empty().attributes
+
+
+def test_an_address_that_a_module_has_set_is_undone():
+    assert not os.environ["OTEL_EXPORTER_OTLP_LOGS_ENDPOINT"].startswith(REAL_URL + "/")
 
 
 def test_a_record_that_goes_out_by_otlp_counts_once(sightline):

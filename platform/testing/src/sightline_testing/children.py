@@ -22,6 +22,7 @@ HOST = "127.0.0.1"
 PORT_MARK = "{port}"
 START_TIMEOUT_S = 60.0
 STOP_TIMEOUT_S = 5.0
+_ATTRIBUTES = "OTEL_RESOURCE_ATTRIBUTES"
 _POLL_S = 0.02
 _SHOWN_CHARACTERS = 4000
 # It leads the child's process group, and kills it when its input ends: also if pytest itself is killed.
@@ -183,15 +184,16 @@ class Children:
         given = {name: str(value) for name, value in (env or {}).items()}
         port = int(given.get("PORT", "").replace(PORT_MARK, "") or _find_free_port())
         words = [str(word).replace(PORT_MARK, str(port)) for word in command]
-        environ = {**os.environ, "PORT": str(port), "PYTHONUNBUFFERED": "1"}
+        given = {name: value.replace(PORT_MARK, str(port)) for name, value in given.items()}
+        attributes = [os.environ.get(_ATTRIBUTES), service and f"service.name={quote(service)}", given.get(_ATTRIBUTES)]
+        environ = {**os.environ, **given, "PORT": str(port), "PYTHONUNBUFFERED": "1"}
         variables.set_variables(environ, self._addresses, None)  # the application may have changed them
         _refuse_destinations(words, given, environ)
         if service:
             environ["DD_SERVICE"] = service
             environ.pop("OTEL_SERVICE_NAME", None)  # Go's tracer warns if both are set
-            attributes = f"{environ.get('OTEL_RESOURCE_ATTRIBUTES', '')},service.name={quote(service)}"
-            environ["OTEL_RESOURCE_ATTRIBUTES"] = attributes.lstrip(",")
-        environ |= {name: value.replace(PORT_MARK, str(port)) for name, value in given.items()}
+        environ |= given
+        environ[_ATTRIBUTES] = ",".join(filter(None, attributes))  # the last value of a key counts
         service = environ.get("DD_SERVICE") or environ.get("OTEL_SERVICE_NAME") or Path(words[0]).name
         self._folder.mkdir(parents=True, exist_ok=True)
         child = Child(

@@ -28,11 +28,6 @@ def add_options(parser: pytest.Parser) -> None:
     parser.addini(_EXCLUDE, "patterns of keys or metrics that the coverage leaves out, one a line", type="linelist")
 
 
-def is_enabled(config: pytest.Config) -> bool:
-    """Whether the coverage is asked for."""
-    return bool(config.option.sightline_coverage or config.option.sightline_coverage_fail)
-
-
 class CoveragePlugin:
     """Measures at the end of each process that runs tests, and reports in the main one."""
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import logging
 import os
+import re
 import sys
 from collections import deque
 from collections.abc import Callable
@@ -17,20 +18,7 @@ from sightline_testing.tracers.patches import ImportWatcher, wrap
 
 _TRACER_LOGGERS = frozenset({"ddtrace", "datadog", "opentelemetry"})
 _OTLP_EXPORTERS = [f"opentelemetry.exporter.otlp.proto.{protocol}._log_exporter" for protocol in ("http", "grpc")]
-_RECORD_FIELDS = frozenset({*vars(logging.makeLogRecord({})), "message", "asctime"})
-_STRUCTLOG_METHODS = (
-    "msg",
-    "log",
-    "debug",
-    "info",
-    "warn",
-    "warning",
-    "fatal",
-    "err",
-    "error",
-    "critical",
-    "exception",
-)
+_STRUCTLOG_METHODS = re.compile("msg|log|debug|info|warn(ing)?|fatal|err(or)?|critical|exception")
 DEFAULT_SERVICE = "python"
 
 
@@ -39,15 +27,19 @@ class LogCapture:
 
     def __init__(self) -> None:
         self._entries: deque[list[str]] = deque()
-        # A record's entry, which a second handler can improve; None if the record goes out by OTLP.
+        # A record's entry, while a second handler can improve it.
         self._seen: WeakKeyDictionary[logging.LogRecord, list[str] | None] = WeakKeyDictionary()
-        self._basic_handlers: list[logging.Handler] = []
+        # What a `basicConfig` would have set, had pytest's handlers not been there. These handlers write nothing.
+        self._basic_handlers: list[logging.Handler] | None = None
+        self._basic_level: int | None = None
+        self._enabled = False
         self._watcher: ImportWatcher | None = None
 
     def install(self) -> None:
-        """Start to collect; further calls do nothing."""
+        """Watch the loggers; further calls do nothing."""
         if self._watcher is None:
             wrap(logging.Logger, "callHandlers", self._call_handlers)
+            wrap(logging.Logger, "getEffectiveLevel", self._lower_level)
             wrap(logging.Handler, "format", self._format)
             wrap(logging, "basicConfig", self._configure)
             self._watcher = ImportWatcher(
@@ -57,6 +49,11 @@ class LogCapture:
                 }
             )
 
+    def switch(self, *, enabled: bool) -> None:
+        """Start or stop to collect. While it is stopped, logging behaves as without the plugin."""
+        self._enabled = enabled
+        logging.root.setLevel(logging.root.level)  # it empties the loggers' caches of levels
+
     def take(self) -> list[tuple[str, str]]:
         """Return the default service and the text of each line since the last call."""
         entries = [self._entries.popleft() for _ in range(len(self._entries))]
@@ -64,110 +61,128 @@ class LogCapture:
 
     def close(self) -> None:
         """Stop collecting."""
-        self._entries = deque(maxlen=0)
+        self.switch(enabled=False)
         if self._watcher is not None:
             self._watcher.close()
 
     def _add(self, text: str) -> list[str]:
-        entry = [DEFAULT_SERVICE, text.encode(errors="replace").decode()]
-        with suppress(Exception):  # a test may have replaced the tracer by a mock
-            entry[0] = str(_find_trace()[0])
+        entry = [_find_trace()[0], text.encode(errors="replace").decode()]
         self._entries.append(entry)
         return entry
 
     def _call_handlers(self, original: Callable[..., None], logger: logging.Logger, record: logging.LogRecord) -> None:
-        handlers = _list_own_handlers(logger)
-        exporting = [handler for handler in handlers if _package_of(handler) == "opentelemetry"]
+        if not self._enabled:
+            original(logger, record)
+            return
+        loggers = _list_receivers(logger)
+        handlers = [handler for receiver in loggers for handler in receiver.handlers]
+        exporting = [handler for handler in handlers if _package_of(type(handler)) == "opentelemetry"]
         is_exported = any(name in sys.modules for name in _OTLP_EXPORTERS) and any(
             record.levelno >= handler.level for handler in exporting
         )
         if is_exported or str(record.name).partition(".")[0] in _TRACER_LOGGERS:
             self._seen[record] = None
         original(logger, record)
-        if record in self._seen or len(handlers) > len(exporting):
-            return
-        try:
-            if not self._basic_handlers:
+        reaches_root = loggers[-1] is logging.root
+        is_discarded = not reaches_root and any(isinstance(handler, logging.NullHandler) for handler in handlers)
+        has_handler = any(_is_own(handler) and handler not in exporting for handler in handlers)
+        with suppress(Exception):  # as in production, a record that cannot be formatted is lost
+            if reaches_root and self._basic_handlers is not None:
+                level = _find_own_level(logger) or self._basic_level or logging.NOTSET
+                for handler in self._basic_handlers:
+                    if record.levelno >= max(level, handler.level) and handler.filter(record):
+                        handler.format(record)
+            elif not (has_handler or is_discarded or record in self._seen):
                 self._add(_to_json(record))
-            for handler in self._basic_handlers:
-                if record.levelno >= handler.level and handler.filter(record):
-                    handler.format(record)
-        except Exception:  # noqa: BLE001 - as in production, a record that cannot be formatted is lost
-            logging.Handler().handleError(record)
+
+    def _lower_level(self, original: Callable[..., int], logger: logging.Logger) -> int:
+        if self._enabled and self._basic_level is not None and not _find_own_level(logger):
+            return min(original(logger), self._basic_level)
+        return original(logger)
 
     def _format(self, original: Callable[..., str], handler: logging.Handler, record: logging.LogRecord) -> str:
         text = original(handler, record)
-        if isinstance(text, str) and _is_own(handler) and not isinstance(handler, QueueHandler):
+        if self._enabled and isinstance(text, str) and _is_own(handler) and not isinstance(handler, QueueHandler):
             if record not in self._seen:
-                self._seen[record] = self._add(text)
-            elif (entry := self._seen[record]) and text.startswith("{") and not entry[1].startswith("{"):
+                is_default = getattr(handler.formatter, "_fmt", None) == logging.BASIC_FORMAT
+                self._seen[record] = self._add(_to_json(record) if is_default else text)
+            if text.startswith("{") and (entry := self._seen[record]):
                 entry[1] = text  # of a line for people and one in JSON, the Agent is given the second
+                self._seen[record] = None
         return text
 
     def _configure(self, original: Callable[..., None], /, **options: Any) -> None:
-        """Apply the level and the format of `basicConfig`, which does nothing while pytest's handlers are there."""
-        root = logging.getLogger()
-        if options.get("force") or not root.handlers or _list_own_handlers(root) or self._basic_handlers:
-            original(**options)
-            return
-        of_pytest = root.handlers
-        root.handlers = []
-        try:
-            original(**options)
-            if "format" in options or "handlers" in options:
-                self._basic_handlers = root.handlers
-        finally:
-            root.handlers = of_pytest
+        """Note the level and the formatters of a `basicConfig` that does nothing because of pytest's handlers."""
+        if options.get("force"):
+            self._basic_handlers = None
+            self._basic_level = None
+        elif self._basic_handlers is None and {_package_of(type(one)) for one in logging.root.handlers} == {"_pytest"}:
+            with suppress(Exception):  # without the plugin, invalid arguments are ignored too
+                style = options.get("style", "%")
+                layout = options.get("format", logging._STYLES[style][1])  # noqa: SLF001 - the default of each style
+                formatter = logging.Formatter(layout, options.get("datefmt"), style)
+                given = filter(_is_own, options.get("handlers") or [logging.Handler()])
+                self._basic_handlers = [_imitate(handler, formatter) for handler in given]
+                self._basic_level = logging.Handler(options["level"]).level if "level" in options else None
+        self.switch(enabled=self._enabled)
+        original(**options)
 
     def _watch_structlog(self, module: Any) -> None:
         for kind in (module.PrintLogger, module.WriteLogger, module.BytesLogger):
-            for name in _STRUCTLOG_METHODS:
+            for name in filter(_STRUCTLOG_METHODS.fullmatch, dir(kind)):
                 wrap(kind, name, self._write)
 
     def _write(self, original: Callable[..., None], writer: Any, message: str | bytes) -> None:
-        self._add(message.decode(errors="replace") if isinstance(message, bytes) else str(message))
+        if self._enabled:
+            self._add(message.decode(errors="replace") if isinstance(message, bytes) else str(message))
         original(writer, message)
 
 
-def _package_of(handler: logging.Handler) -> str:
-    return type(handler).__module__.partition(".")[0]
+def _package_of(definition: object) -> str:
+    return str(getattr(definition, "__module__", "")).partition(".")[0]
 
 
 def _is_own(handler: logging.Handler) -> bool:
     is_silent = isinstance(handler, logging.NullHandler) or handler is logging.lastResort
-    return not is_silent and _package_of(handler) != "_pytest"
+    return not is_silent and _package_of(type(handler)) != "_pytest"
 
 
-def _list_own_handlers(logger: logging.Logger) -> list[logging.Handler]:
-    inherited = _list_own_handlers(logger.parent) if logger.propagate and logger.parent else []
-    return [*filter(_is_own, logger.handlers), *inherited]
+def _imitate(handler: logging.Handler, formatter: logging.Formatter) -> logging.Handler:
+    imitation = logging.Handler(handler.level)
+    imitation.filters = handler.filters
+    imitation.formatter = handler.formatter or formatter
+    return imitation
+
+
+def _list_receivers(logger: logging.Logger) -> list[logging.Logger]:
+    return [logger, *(_list_receivers(logger.parent) if logger.propagate and logger.parent else ())]
+
+
+def _find_own_level(logger: logging.Logger) -> int:
+    """Return the level of a logger, unless it comes from the root logger."""
+    return (logger.level or _find_own_level(logger.parent)) if logger.parent else logging.NOTSET
 
 
 def _to_json(record: logging.LogRecord) -> str:
-    """Return a record with Datadog's standard attributes."""
-    line = {name: value for name, value in vars(record).items() if name not in _RECORD_FIELDS}
-    line |= {"level": record.levelname, "message": record.getMessage(), "logger": {"name": record.name}}
-    if record.exc_info and (error := record.exc_info[1]):
-        stack = logging.Formatter().formatException(record.exc_info)
-        line["error"] = {"kind": type(error).__name__, "message": str(error), "stack": stack}
-    return json.dumps(line | _find_trace()[1], default=str, skipkeys=True)
+    """Return a record without its fields, since only a formatter of the application would write them."""
+    return json.dumps({"level": record.levelname, "message": record.getMessage(), **_find_trace()[1]})
 
 
 def _find_trace() -> tuple[str, dict[str, str]]:
-    """Return the service of the process, and the IDs of the current span if there is one."""
+    """Return the service of the process, and the IDs of the current span if there is one. It calls no test's mock."""
     service = os.environ.get("DD_SERVICE") or os.environ.get("OTEL_SERVICE_NAME")
-    tracer = getattr(sys.modules.get("ddtrace"), "tracer", None)
-    if tracer is not None and (span := tracer.current_span()):
-        return service or tracer.current_root_span().service or DEFAULT_SERVICE, _format_ids(span)
-    trace = sys.modules.get("opentelemetry.trace")
-    if trace is not None and hasattr(trace, "get_tracer_provider"):  # it may log while it is imported
-        span = trace.get_current_span()
-        if resource := getattr(span, "resource", None) or getattr(trace.get_tracer_provider(), "resource", None):
-            context = span.get_span_context()
-            return resource.attributes.get("service.name", DEFAULT_SERVICE), _format_ids(
-                context
-            ) if context.is_valid else {}
-    return service or (tracer and sys.modules["ddtrace"].config.service) or DEFAULT_SERVICE, {}
+    ddtrace: Any = sys.modules.get("ddtrace")
+    trace: Any = sys.modules.get("opentelemetry.trace")
+    with suppress(Exception):  # either may be missing, half imported, or partly a mock
+        if _package_of(ddtrace.tracer.current_span) == "ddtrace" and (span := ddtrace.tracer.current_span()):
+            return service or span._local_root.service or DEFAULT_SERVICE, _format_ids(span)  # noqa: SLF001
+    with suppress(Exception):
+        if _package_of(trace.get_current_span) == _package_of(trace.get_tracer_provider) == "opentelemetry":
+            span = trace.get_current_span()
+            resource = getattr(span, "resource", None) or trace.get_tracer_provider().resource
+            ids = _format_ids(span.get_span_context()) if span.get_span_context().is_valid else {}
+            return str(resource.attributes.get("service.name", DEFAULT_SERVICE)), ids
+    return str(service or getattr(getattr(ddtrace, "config", None), "service", None) or DEFAULT_SERVICE), {}
 
 
 def _format_ids(span: Any) -> dict[str, str]:

@@ -24,7 +24,7 @@ DESTINATION = re.compile(
 # What keeps telemetry from the tests, or makes Java ask a cloud's metadata service.
 _UNWANTED = re.compile(
     r"DD_(TRACE|SPAN)_(SAMPLE_RATE|SAMPLING_\w+|RATE_LIMIT|COMPUTE_STATS)|DD_(TRACE|APM_TRACING)_ENABLED"
-    r"|DD_DOGSTATSD_DISABLE|OTEL_SDK_DISABLED|OTEL_TRACES_SAMPLER(_ARG)?|SIGHTLINE_LOG_FILE"
+    r"|DD_DOGSTATSD_DISABLE|OTEL_TRACES_SAMPLER(_ARG)?|SIGHTLINE_LOG_FILE"
     r"|OTEL_RESOURCE_PROVIDERS_\w+_ENABLED"
 )
 _SWITCHED_OFF = (
@@ -54,6 +54,7 @@ _INTERVALS = {
 }
 JAVA_OPTIONS = ("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS", "JAVA_OPTS")
 _JAVA_PROPERTY = re.compile(r"""(?<!\S)-D((?:dd|otel)\.[\w.-]+)=(?:"[^"]*"|'[^']*'|\S*)""")
+_DOGSTATSD_PORT = "8125"
 _LOCAL_DETECTORS = "env,host,os,process,serviceinstance,container"
 
 
@@ -63,7 +64,7 @@ def set_variables(environ: MutableMapping[str, str], addresses: Addresses, env: 
     Without `env`, the user's own stays.
     """
     variables = {**_name_addresses(addresses), **dict.fromkeys(_SWITCHED_OFF, "false"), **_INTERVALS}
-    variables |= _choose_exporters(environ)
+    variables |= _choose_exporters(environ) | _name_signals(environ, addresses)
     if env:
         variables |= _name_env(environ, env)
     exempt = f"{environ.get('no_proxy', '')},{environ.get('NO_PROXY', '')},127.0.0.1".replace(" ", "").split(",")
@@ -84,6 +85,12 @@ def set_variables(environ: MutableMapping[str, str], addresses: Addresses, env: 
             variables[name] = _JAVA_PROPERTY.sub(keep_property, environ[name])
     environ.update(variables)
     return variables
+
+
+def list_agent_ports(environ: Mapping[str, str]) -> set[str]:
+    """Return the numbers that may be the port of a real Agent's DogStatsD."""
+    values = [value for name, value in environ.items() if DESTINATION.fullmatch(name) or "STATSD" in name]
+    return {_DOGSTATSD_PORT, *re.findall(r"\d+", " ".join(values))}
 
 
 def find_java_destinations(options: str) -> list[str]:
@@ -117,6 +124,16 @@ def _name_addresses(addresses: Addresses) -> dict[str, str]:
         "DD_API_KEY": "0" * 32,
         "DD_APP_KEY": "0" * 40,
     }
+
+
+def _name_signals(environ: Mapping[str, str], addresses: Addresses) -> dict[str, str]:
+    """Return the address of each signal. It wins over the common one, so a `.env` file must not find it unset."""
+    variables = {}
+    for signal in ("TRACES", "METRICS", "LOGS"):
+        protocol = environ.get(f"OTEL_EXPORTER_OTLP_{signal}_PROTOCOL") or environ.get("OTEL_EXPORTER_OTLP_PROTOCOL")
+        path = "" if protocol == "grpc" else f"/v1/{signal.lower()}"
+        variables[f"OTEL_EXPORTER_OTLP_{signal}_ENDPOINT"] = addresses.otlp + path
+    return variables
 
 
 def _choose_exporters(environ: Mapping[str, str]) -> dict[str, str]:

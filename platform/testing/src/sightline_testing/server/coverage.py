@@ -85,15 +85,18 @@ class _SentData:
             by = tree.call_tags(query.calls, "by")
             ends = (KEPT_S, int(store.clock()) + KEPT_S // 2)
             return any(store.checks.statuses(query, by, 1, end) for end in ends)
+        numbers = [key for key in query.by if key in query.numbers]
         if query.source not in _TABLES:
             alert = SearchAlert(query.source, query.where, (), ">", 0)
-            return bool(store.events.measure(alert, query.by, _ALWAYS, "count", ""))
+            found = [store.events.list_values(alert, query.by, _ALWAYS, key).values() for key in numbers or [""]]
+            return all(any(_is_number(value) for value, _ in chain(*groups)) for groups in found)
         table = _TABLES[query.source]
         during = table.select_during(0, _ALWAYS[1] * 10**9)
         conditions = [
             during,
             compile_search(table, search_text(query.where)),
             *(f"len({table.values(key)}) > 0" for key in query.by),
+            *(f"try_cast({table.value(key)} AS DOUBLE) IS NOT NULL" for key in numbers),
         ]
         return bool(store.rows(f"SELECT 1 FROM {table.name} WHERE {' AND '.join(conditions)} LIMIT 1"))  # noqa: S608 - texts are quoted
 
@@ -105,6 +108,8 @@ class _SentData:
             if query.check in checks:
                 return "the check was sent, but not with these tags"
             return "the check was not sent" + (f"; {near}" if (near := suggestion(query.check, checks, "")) else "")
+        if self._matches(replace(query, numbers=())):
+            return f"the value of {join_names([f'`{key}`' for key in query.numbers])} is not a number"
         if query.source not in _TABLES:
             titles = self._list_values("event", "event.title")
             return f"no event matches; the titles are {join_names(titles)}" if titles else "no event was sent"
@@ -114,6 +119,10 @@ class _SentData:
     def _list_values(self, kind: str, key: str) -> list[str]:
         records = Records(self._store.rows).find_candidates(_ALWAYS, kind, _EVERYTHING)
         return sorted({str(record.get(key)) for record in records})
+
+
+def _is_number(value: object) -> bool:
+    return str(value).removeprefix("-").replace(".", "", 1).isdigit() or isinstance(value, float)
 
 
 def _as_text(query: Query) -> str:

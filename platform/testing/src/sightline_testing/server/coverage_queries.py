@@ -31,16 +31,18 @@ _SOURCES = {
 }
 """What a monitor, a data source, an old field or a type of widget searches."""
 _WITHOUT_TELEMETRY = frozenset({"group", "note", "free_text", "image", "iframe", "manage_status", "slo_list"})
+_COUNTING = (None, "count", "cardinality")
 _TEMPLATE_VARIABLE = re.compile(r"\$[A-Za-z_]")
 
 
 @dataclass(frozen=True, slots=True)
 class Search:
-    """A search of `logs`, `spans` or `events`, and the facets that it groups by or measures."""
+    """A search of `logs`, `spans` or `events`, and the facets that it groups by or measures; some are `numbers`."""
 
     source: str
     where: tree.All
     by: tuple[str, ...]
+    numbers: tuple[str, ...] = ()
 
     def __str__(self) -> str:
         """Return it for the report."""
@@ -130,7 +132,8 @@ def _list_monitor(document: Document) -> Iterator[Query | _Reference]:
         case alert_nodes.SearchAlert() if alert.source in _SOURCES:
             method, *measure = tree.call_arguments(alert.calls, "rollup") or ["count"]
             facets = (*tree.call_tags(alert.calls, "by"), *(measure if method != "count" else ()))
-            yield Search(_SOURCES[alert.source], _as_parts(alert.where), tuple(filter(None, facets)))
+            numbers = () if method in _COUNTING else tuple(measure)
+            yield Search(_SOURCES[alert.source], _as_parts(alert.where), tuple(filter(None, facets)), numbers)
         case None:
             yield "the query does not parse"
         case _:
@@ -163,11 +166,14 @@ def _read_search(source: str, mapping: Mapping[str, Any]) -> Query:
     # A viewer chooses the values of template variables.
     parts = tuple(part for part in _as_parts(where).parts if not _TEMPLATE_VARIABLE.search(search_text(part)))
     facets: list[str] = []
+    numbers: list[str] = []
     for _, part in list_contents([mapping.get(name) for name in ("group_by", "compute", "multi_compute")]).mappings:
         if part.get("aggregation") != "count":
             facets += filter(None, (part.get("facet"), part.get("metric"), *part.get("fields", ())))
+        if part.get("aggregation") not in _COUNTING:
+            numbers += filter(None, [part.get("metric") or part.get("facet")])
     fixed = tuple(facet for facet in dict.fromkeys(facets) if "$" not in facet)
-    return Search(source, tree.All(parts, ("",) * (len(parts) - 1)), fixed)
+    return Search(source, tree.All(parts, ("",) * (len(parts) - 1)), fixed, tuple(numbers))
 
 
 def _as_parts(where: tree.Filter) -> tree.All:

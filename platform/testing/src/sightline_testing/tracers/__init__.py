@@ -15,8 +15,9 @@ from sightline_testing.tracers.telemetry import Telemetry
 class Tracers:
     """All libraries that send telemetry, whenever the application imports them. An empty `env` changes none."""
 
-    def __init__(self, addresses: Addresses, env: str) -> None:
-        self._libraries = [kind(addresses, env) for kind in (Ddtrace, OpenTelemetry, DogStatsd, ApiClients, Telemetry)]
+    def __init__(self, addresses: Addresses, env: str, agent_ports: set[str]) -> None:
+        others = [kind(addresses, env) for kind in (Ddtrace, OpenTelemetry, ApiClients, Telemetry)]
+        self._libraries = [*others, DogStatsd(addresses, env, agent_ports)]
         self._watcher: ImportWatcher | None = None
 
     def redirect(self) -> None:
@@ -47,9 +48,14 @@ class Tracers:
         """Describe the open spans that were started since `begin_test`."""
         return [span for library in self._libraries for span in library.list_unfinished()]
 
+    def list_failures(self) -> list[str]:
+        """Describe what could not be sent since `begin_test`."""
+        return sorted(failure for library in self._libraries for failure in library.failures.copy())
+
     def begin_test(self) -> None:
         """Forget the open spans, so that none becomes the parent of this test's spans."""
         for library in self._libraries:
+            library.failures.clear()
             library.begin_test()
 
     def close(self) -> None:

@@ -17,6 +17,7 @@ _PRODUCTS = {
     "Test Optimization": ("ddtrace.internal.ci_visibility.recorder", "CIVisibility"),
     "the profiler": ("ddtrace.profiling.profiler", "Profiler"),
 }
+_NETWORK_WRITERS = frozenset({"HTTPWriter", "NativeWriter"})
 
 
 class Ddtrace(Library):
@@ -38,7 +39,9 @@ class Ddtrace(Library):
                 why="it started before the plugin was loaded",
                 help=f"{LOAD_EARLY}, and replace `ddtrace-run` by `import ddtrace.auto` in conftest.py",
             )
-        if self._tracer is not None and self._tracer.agent_trace_url != self.addresses.agent:
+        if self._has_other_writer():
+            self.failures.add(f"ddtrace sends no spans, because its writer is a {type(self._writer).__name__}")
+        elif self._tracer is not None and self._tracer.agent_trace_url != self.addresses.agent:
             raise SightlineError(
                 "ddtrace cannot be redirected to the tests' backend",
                 where=self._tracer.agent_trace_url or "a writer without an Agent",
@@ -47,11 +50,10 @@ class Ddtrace(Library):
 
     def flush(self) -> bool:
         """Send the finished traces. Its own pytest plugin imports it, so only a span shows that it is in use."""
-        if self._tracer is None:
-            return False
+        if self._tracer is None or self._has_other_writer():
+            return self._tracer is not None
         self._tracer.flush()
-        writer = getattr(getattr(self._tracer, "_span_aggregator", None), "writer", None)
-        return writer is None or writer.status.value == "running" or bool(self._list_open())
+        return self._writer is None or self._writer.status.value == "running" or bool(self._list_open())
 
     def list_unfinished(self) -> list[str]:
         """Describe the open spans that were started since `begin_test`."""
@@ -64,6 +66,15 @@ class Ddtrace(Library):
         if self._tracer is not None:
             self._tracer.context_provider.activate(None)
 
+    @property
+    def _writer(self) -> Any:
+        return getattr(getattr(self._tracer, "_span_aggregator", None), "writer", None)
+
+    def _has_other_writer(self) -> bool:
+        """Whether the writer is one that sends nothing, such as a test's mock."""
+        kinds = {kind.__name__ for kind in type(self._writer).__mro__ if kind.__module__.startswith("ddtrace.")}
+        return self._writer is not None and not kinds & _NETWORK_WRITERS
+
     def _list_open(self) -> list[Any]:
         traces = getattr(getattr(self._tracer, "_span_aggregator", None), "_traces", {})
         return [span for trace in list(traces.values()) for span in trace.spans if span.duration_ns is None]
@@ -72,7 +83,7 @@ class Ddtrace(Library):
         self._tracer = getattr(ddtrace, "tracer", None)
         if self.env:
             ddtrace.config.env = self.env
-        writer = getattr(getattr(self._tracer, "_span_aggregator", None), "writer", None)
+        writer = self._writer
         if not hasattr(writer, "_exporter_lock"):
             return  # another version, which `check` accepts if it has read our variables
         wrap(type(writer), "_create_exporter", self._create_exporter)

@@ -3,19 +3,22 @@
 from __future__ import annotations
 
 import socket
+from collections.abc import Callable
 from typing import Any
 from weakref import WeakSet
 
+from sightline_core.loopback import is_loopback
 from sightline_testing.addresses import Addresses
 from sightline_testing.tracers.library import Library
 from sightline_testing.tracers.patches import Hooks, find_instances, watch_instances, wrap
 
 
 class DogStatsd(Library):
-    """All clients. They keep their settings, but each socket that they open leads to the backend."""
+    """All clients. They keep their settings, but each socket that they open leads to the backend, or a test's mock."""
 
-    def __init__(self, addresses: Addresses, env: str) -> None:
+    def __init__(self, addresses: Addresses, env: str, agent_ports: set[str]) -> None:
         super().__init__(addresses, env)
+        self._agent_ports = agent_ports
         self._clients: WeakSet[Any] = WeakSet()
 
     def list_hooks(self) -> Hooks:
@@ -34,8 +37,8 @@ class DogStatsd(Library):
         return any(client.socket for client in clients)
 
     def _adopt(self, module: Any) -> None:
-        wrap(module.DogStatsd, "_get_udp_socket", self._connect)
-        wrap(module.DogStatsd, "_get_uds_socket", self._connect)
+        wrap(module.DogStatsd, "_get_udp_socket", self._connect_unless_mock)
+        wrap(module.DogStatsd, "_get_uds_socket", lambda *_arguments: self.note_failure(self._connect))
         watch_instances(module.DogStatsd, self._clients.add)
         for client in find_instances(module.DogStatsd):
             self._clients.add(client)
@@ -44,7 +47,13 @@ class DogStatsd(Library):
                 kept = [tag for tag in client.constant_tags if not tag.startswith("env:")]
                 client.constant_tags = [*kept, f"env:{self.env}"]
 
-    def _connect(self, *_arguments: Any) -> socket.socket:
+    def _connect_unless_mock(self, original: Callable[..., Any], _client: Any, host: str, port: int, *rest: Any) -> Any:
+        is_backend = self.addresses.dogstatsd.endswith(f":{port}")
+        if is_loopback(host or "") and str(port) not in self._agent_ports and not is_backend:
+            return original(host, port, *rest)
+        return self.note_failure(self._connect)
+
+    def _connect(self) -> socket.socket:
         host, _, port = self.addresses.dogstatsd.rpartition(":")
         connection = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
         connection.connect((host, int(port)))

@@ -18,6 +18,7 @@ class Library:
         self.addresses = addresses
         self.env = env
         self.closed = False
+        self.failures: set[str] = set()
 
     def list_hooks(self) -> Hooks:
         """Return what redirects each of its modules."""
@@ -39,4 +40,16 @@ class Library:
 
     def send_unless_closed(self, original: Callable[..., Any], /, *arguments: Any, **options: Any) -> Any:
         """Wrap a function that sends: at exit the backend is gone, and the library would retry and complain."""
-        return None if self.closed else original(*arguments, **options)
+        return None if self.closed else self.note_failure(original, *arguments, **options)
+
+    def note_failure(self, send: Callable[..., Any], /, *arguments: Any, **options: Any) -> Any:
+        """Call a function that sends, and add to `failures` if it raises or returns OpenTelemetry's `FAILURE`."""
+        failure = f"an export of {type(self).__name__} has failed; if the test blocks sockets, allow 127.0.0.1"
+        try:
+            result = send(*arguments, **options)
+        except Exception:
+            self.failures.add(failure)
+            raise
+        if getattr(result, "name", None) == "FAILURE":
+            self.failures.add(failure)
+        return result

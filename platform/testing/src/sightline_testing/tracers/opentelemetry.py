@@ -5,7 +5,11 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Callable
+from contextlib import closing
 from functools import partial
+from http import HTTPStatus
+from http.client import HTTPConnection
+from types import SimpleNamespace
 from typing import Any
 from urllib.parse import urlsplit
 from weakref import WeakSet
@@ -16,6 +20,7 @@ from sightline_testing.tracers.patches import Hooks, find_instances, watch_insta
 
 _EXPORTERS = "opentelemetry.exporter.otlp.proto"
 _ENV_ATTRIBUTES = ("deployment.environment.name", "deployment.environment")
+_EXPORT_TIMEOUT_S = 10
 
 
 class OpenTelemetry(Library):
@@ -90,15 +95,30 @@ class OpenTelemetry(Library):
         # `Resource(...)` reads no variables; in production, such telemetry gets the env of the Agent.
         if self.env and (replace_env or not any(name in resource.attributes for name in _ENV_ATTRIBUTES)):
             kept = {name: value for name, value in resource.attributes.items() if name not in _ENV_ATTRIBUTES}
-            resource._attributes = type(resource)({**kept, _ENV_ATTRIBUTES[0]: self.env}).attributes
+            changed = type(resource)({**kept, _ENV_ATTRIBUTES[0]: self.env}, resource.schema_url)
+            if replace_env and resource.attributes:
+                resource._attributes = changed.attributes  # its tracers have the same object
+            elif hasattr(provider, "_sdk_config"):
+                provider._sdk_config.resource = changed
+            else:
+                provider._resource = changed
 
     def _redirect_http(self, name: str, signal: str, module: Any) -> None:
         def export(original: Callable[..., Any], exporter: Any, /, *arguments: Any, **options: Any) -> Any:
-            # Older versions have no client.
-            getattr(exporter, "_client", exporter)._endpoint = f"{self.addresses.otlp}/v1/{signal}"
+            client = getattr(exporter, "_client", exporter)  # older versions have none
+            client._endpoint = f"{self.addresses.otlp}/v1/{signal}"
+            setattr(client, "_export" if client is exporter else "export", partial(self._post, f"/v1/{signal}"))
             return self.send_unless_closed(original, exporter, *arguments, **options)
 
         wrap(getattr(module, name), "export", export)
+
+    def _post(self, path: str, data: bytes, *_timeout: float) -> SimpleNamespace:
+        """Send without `requests`, which tests often mock. The result has the fields that any version reads."""
+        with closing(HTTPConnection(urlsplit(self.addresses.otlp).netloc, timeout=_EXPORT_TIMEOUT_S)) as connection:
+            connection.request("POST", path, data, {"Content-Type": "application/x-protobuf"})
+            status = connection.getresponse().status
+        is_ok = status == HTTPStatus.OK
+        return SimpleNamespace(ok=is_ok, success=is_ok, status_code=status, reason="", text="", error=None)
 
     def _export_grpc(self, original: Callable[..., Any], exporter: Any, /, *arguments: Any, **options: Any) -> Any:
         target = urlsplit(self.addresses.otlp_grpc).netloc
