@@ -85,3 +85,34 @@ def test_fields_of_the_record_come_first() -> None:
 def test_other_text_is_a_message(text: str) -> None:
     """Nothing is joined by accident."""
     assert read(message=text)["trace_lo"] is None
+
+
+@pytest.mark.parametrize(
+    "record",
+    [
+        {"time": "2027-01-15T08:00:00Z", "log": "2027-01-14 03:00:00 ERROR Orders:41 - no stock"},
+        {"time": "2027-01-15T08:00:00Z", "msg": "booking failed", "date": "2026-12-24"},
+        {"message": 'time=2027-01-15T08:00:00Z level=ERROR msg="slow" time=12ms date=2026-12-24T10:00:00Z'},
+    ],
+)
+def test_other_times_do_not_move_a_record(record: dict[str, Any]) -> None:
+    assert read(**record)["at_ns"] == 1_800_000_000 * 10**9
+
+
+@pytest.mark.parametrize(
+    ("text", "kept"),
+    [
+        ('level=ERROR msg="refused" message="card expired" level=2', ["refused", "card expired"]),
+        ('level=ERROR msg="panic"\ngoroutine 1 [running]:', ["goroutine 1"]),
+        ("level=error msg=could not connect", ["could not connect"]),
+    ],
+)
+def test_pairs_lose_no_text(text: str, kept: list[str]) -> None:
+    found = read(message=text)
+    assert found["level"] == "error"
+    assert kept[0] in found["message"]
+    assert all(part in str(found["attributes"]) for part in kept[1:])
+
+
+def test_quoted_json_does_not_name_the_service() -> None:
+    assert read(message='got {"dd.service": "other", "dd.trace_id": "5"}')["service"] != "other"

@@ -13,6 +13,7 @@ from sightline_datadog.evaluate.monitor import evaluate
 from sightline_datadog.evaluate.search_matcher import matches_event
 from sightline_datadog.evaluate.states import State
 from sightline_datadog.query import read_monitor_query
+from sightline_local.hostname import HOSTNAME
 from sightline_local.intake import log_records
 from sightline_local.intake.counters import Counter
 from sightline_local.intake.dogstatsd import Dogstatsd
@@ -135,6 +136,8 @@ def traced(store: Store) -> Sources:
     [
         ('("service:web status:error").rollup("count")', {(): 4}),
         ('("operation_name:flask.request @duration:>3s").index("trace-search").rollup("count")', {(): 2}),
+        ('("status:error").rollup("count", "count").by("*")', {(): 4}),
+        ('("status:error host:*").rollup("count").by("host")', {(f"host:{HOSTNAME}",): 4}),
         ('("service:other").rollup("count")', {(): 0}),
         ('("*").rollup("pc75", "@duration")', {(): 4e9}),
         ('("*").rollup("avg", "@duration").by("status")', {("status:error",): 2.75e9, ("status:ok",): 4e9}),
@@ -151,8 +154,9 @@ def test_span_monitors(traced: Sources, query: str, values: dict) -> None:
 
 
 def test_a_formula_over_spans(traced: Sources) -> None:
+    count = {"aggregation": "count", "metric": "count"}
     variables = [
-        {"name": name, "data_source": "spans", "search": {"query": search}, "compute": {"aggregation": "count"}}
+        {"name": name, "data_source": "spans", "search": {"query": search}, "compute": count}
         for name, search in (("bad", "status:error"), ("all", "service:web"))
     ]
     query = 'formula("bad / all").last("5m") > 0.5'
@@ -167,3 +171,19 @@ def test_a_formula_over_spans(traced: Sources) -> None:
 def test_an_unsupported_search_is_not_quiet_without_data(traced: Sources, kind: str, source: str, search: str) -> None:
     body = {"type": kind, "query": f'{source}("{search}").rollup("count").last("5m") > 1'}
     assert evaluate(body, traced, NOW).groups[()].state is State.NOT_EVALUATED
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("query", "selected"),
+    [
+        ('("status:error").rollup("count").last("5m") > 0', {"error": True}),
+        ('("@duration:>1s").rollup("count").last("5m") > 0', {}),
+        ('("*").rollup("avg", "@duration").last("5m") > 1500000000', {"min_ms": 1500}),
+    ],
+)
+def test_the_page_of_a_span_monitor_links_to_its_traces(backend, query, selected):
+    monitor = {"name": "spans", "type": "trace-analytics alert", "query": f"trace-analytics{query}"}
+    created = backend.api("POST", "/api/v1/monitor", monitor)
+    evidence = backend.api("GET", f"/api/local/v1/monitors/{created['id']}")["evidence"]
+    assert {key: evidence[key] for key in evidence.keys() - {"from", "to"}} == selected

@@ -216,7 +216,7 @@ def test_the_coverage_of_nothing_fails(tmp_path):
 
 @pytest.mark.extended
 def test_a_second_run_in_one_process_starts_empty(tmp_path, monkeypatch):
-    monkeypatch.delenv("SIGHTLINE_PROJECT", raising=False)
+    monkeypatch.delenv("SIGHTLINE_NO_PROJECT")
     options = ["--disable-plugin-autoload", "--sightline-coverage-fail"]
     code = f"import pytest; print('codes', *(int(pytest.main({options} + more)) for more in ([], ['-krefund'], [])))"
     command = [sys.executable, "-c", code]

@@ -85,7 +85,8 @@ class FormulaWatch:
         calls = tuple(tree.Call("index", (str(index),)) for index in variable.get("indexes") or ())
         query = alert_nodes.SearchAlert(kind.replace("_", "-"), where, calls, ">", 0.0)
         method = str(compute.get("aggregation") or "count")
-        return sources.events.measure(query, _by(variable), window, method, str(compute.get("metric") or ""))
+        measure = search_alert.read_measure(method, compute.get("metric"))
+        return sources.events.measure(query, _by(variable), window, method, measure)
 
 
 def _of_metric(

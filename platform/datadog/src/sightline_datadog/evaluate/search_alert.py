@@ -87,7 +87,7 @@ def read_search_alert(query: SearchAlert, options: Mapping[str, Any]) -> SearchW
     refuse_unsupported_search(query.where)
     method, measure = rollup_of(query.calls)
     thresholds = read_thresholds(query.comparator, query.threshold, options)
-    by = tuple(part for text in call_arguments(query.calls, "by") for part in text.split(",") if part)
+    by = tuple(part for text in call_arguments(query.calls, "by") for part in text.split(",") if part not in {"", "*"})
     return SearchWatch(query, window_of(query.calls), thresholds, by, method, measure, options)
 
 
@@ -123,7 +123,12 @@ def rollup_of(calls: Sequence[Call]) -> tuple[str, str]:
     method, *measure = call_arguments(calls, "rollup") or ["count"]
     if method not in _METHODS:
         raise NotEvaluatedError(f"unsupported `.rollup({method})` for events")
-    return method, measure[0] if measure else ""
+    return method, read_measure(method, measure[0] if measure else "")
+
+
+def read_measure(method: str, metric: object) -> str:
+    """Return the facet that an aggregation reads; empty for a plain count, whose metric may be written as `count`."""
+    return "" if method == "count" and metric in ("count", "*") else str(metric or "")
 
 
 def window_of(calls: Sequence[Call]) -> Window:

@@ -11,6 +11,7 @@ from sightline_datadog.evaluate import functions, pointwise_formulas
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.evaluate.interface import Group, Sources
 from sightline_datadog.evaluate.percentiles import compute_percentiles
+from sightline_datadog.evaluate.search_alert import read_measure
 from sightline_datadog.evaluate.series_arithmetic import Line, Lines, Value, combine, resolve_shifts
 from sightline_datadog.query import alert_nodes, parse_formula, parse_metric_query, tree
 from sightline_datadog.query.filters import MIXED_ANSWER, find_mixed_filters
@@ -224,4 +225,4 @@ def _measure(query: Mapping[str, Any], window: tuple[int, int], now: int, source
     by = [str(entry.get("facet")) for entry in grouped or () if isinstance(entry, dict)]
     method = str((compute or {}).get("aggregation") or "count")
     alert = alert_nodes.SearchAlert(kind, where, (), ">", 0.0)
-    return dict(sources.events.measure(alert, by, window, method, str((compute or {}).get("metric") or "")))
+    return dict(sources.events.measure(alert, by, window, method, read_measure(method, (compute or {}).get("metric"))))

@@ -45,6 +45,7 @@ _MISREAD_LEVELS = _NUMBERED_LEVELS | {"dpanic": "critical", "panic": "emergency"
 _MORE_PRECISE = {("emergency", "critical"), ("emergency", "alert"), ("info", "notice")}
 _MAX_MESSAGE = 256 * 1024
 _DECIMAL = re.compile(r"[0-9]{1,30}(?:\.[0-9]{0,30})?")
+_DAY = re.compile(r"[0-9]{4}-[0-9]{2}-[0-9]{2}")
 _TOO_NESTED = '{"sightline.left_out":"attributes nested too deep"}'
 
 
@@ -184,6 +185,9 @@ def _with_fields_of_text(record: dict[str, Any]) -> dict[str, Any]:
     if not fields:
         return record
     own = {key: value for key, value in record.items() if key != name}
+    flat = _flatten(own)
+    if any(_parse_time(flat.get(key)) for key in _TIME):
+        fields = {key: value for key, value in fields.items() if key not in _TIME}
     return {**fields, **own, "message": fields.get("message", text)}
 
 
@@ -207,7 +211,7 @@ def _parse_time(value: Any) -> int | None:
     if isinstance(value, dict):  # the `instant` of Log4j 2
         seconds = parse_decimal_id(value.get("epochSecond")) or 0
         at_ns = seconds and seconds * 1_000_000_000 + (parse_decimal_id(value.get("nanoOfSecond")) or 0)
-    elif isinstance(value, str):
+    elif isinstance(value, str) and not _DAY.fullmatch(value):  # a day is the application's, as that of a booking
         try:
             moment = datetime.fromisoformat(value)
         except ValueError:

@@ -22,7 +22,7 @@ _LEVEL = re.compile(r"\b(?:TRACE|DEBUG|INFO|NOTICE|WARN|WARNING|ERROR|CRITICAL|F
 _LOGGER = re.compile(r"\[([^\[\]\s]+)\]")
 _IDS = re.compile(r"\[((?:dd\.[a-z_]+=|trace_id=)[^\[\]]*)\]\s*(?:-\s+)?")
 _ID_PAIR = re.compile(r"(?<![A-Za-z_.])([A-Za-z_.]+)=([^\s,]+)")
-_LOOSE_ID = re.compile(r'\b(dd\.(?:service|env|version|trace_id|span_id))(?:=|": ?)"?([^\s,;\])}"]+)')
+_LOOSE_ID = re.compile(r'\b(dd\.(?:service|env|version|trace_id|span_id))(?:=|(?<=_id)": ?)"?([^\s,;\])}"]+)')
 _THREAD = r"(?:\[[^\]]*\] +)?"
 _JAVA = re.compile(
     rf'"?{_TIME.pattern} +{_THREAD}(?P<level>{_LEVEL.pattern}) +{_THREAD}(?P<logger>[^\s:]+)(?::[\d?]+)? +- '
@@ -39,7 +39,7 @@ def read_fields(text: str) -> dict[str, str]:
     A time without a zone is local, as loggers write it.
     """
     if _PAIRS_START.match(text) and " msg=" in text:
-        return {_NAMES.get(key, key): _unquote(value) for key, value in _PAIR.findall(text)}
+        return _read_pairs(text)
     has_ids = "trace_id" in text
     if has_ids and (ids := _IDS.search(text)):
         fields = {_NAMES.get(key, key): value for key, value in _ID_PAIR.findall(ids[1])}
@@ -57,6 +57,17 @@ def read_fields(text: str) -> dict[str, str]:
         if text.startswith('"'):  # Datadog's pattern for Logback has quotes, which Logback writes too
             message = message.removesuffix('"')
         fields |= {"level": java["level"].lower(), "logger": java["logger"], **_read_time(java[0]), "message": message}
+    return fields
+
+
+def _read_pairs(text: str) -> dict[str, str]:
+    """The logger writes its own pairs first. An attribute of the same name gets the suffix `_`."""
+    fields: dict[str, str] = {}
+    for number, (key, value) in enumerate(_PAIR.findall(text)):
+        name = "@timestamp" if number == 0 and key != "level" else _NAMES.get(key, key)
+        fields[f"{name}_" if name in fields else name] = _unquote(value)
+    if _PAIR.sub("", text).strip():  # such as a stack trace, which must not be lost
+        fields["message"] = text
     return fields
 
 

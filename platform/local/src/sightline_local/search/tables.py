@@ -7,6 +7,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from itertools import product
 
+from sightline_local.hostname import HOSTNAME
 from sightline_local.store.records import ALIASES
 
 _MAX_MIXED_DOTS = 5
@@ -55,6 +56,8 @@ class Table:
         texts = f"list_transform({first}, lambda j: if(starts_with(j, '['), j ->> '$[*]', [j ->> '$']))[1]"
         # The intake moves some attributes into columns. `@status` is spelled as it is stored.
         column = "level" if (self.name, bare) == ("logs", "status") else self.columns.get(bare)
+        if (self.name, key) == ("spans", "host"):
+            column = quote(HOSTNAME)  # a tracer runs on the Agent's host, as in its trace metrics
         otherwise = _list_column(column) if column else "[]"
         return f"coalesce(if({mentioned}, {texts}, NULL), {otherwise})"
 

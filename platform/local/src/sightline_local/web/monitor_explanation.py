@@ -92,7 +92,14 @@ class Explanation:
             with suppress(NotEvaluatedError):
                 return tags | slo_figures.find_trace_filter(read_slo(self.slo), start, end)
         min_ms = self._find_slow_ms()
-        return {"from": start * 1000, "to": end * 1000, **tags, **({"min_ms": min_ms} if min_ms else {"error": True})}
+        selected = {"min_ms": min_ms} if min_ms else {"error": True}
+        if not min_ms and self._is_on_spans and "error" not in self.body["query"]:
+            selected = {}
+        return {"from": start * 1000, "to": end * 1000, **tags, **selected}
+
+    @property
+    def _is_on_spans(self) -> bool:
+        return bool(self.body["type"] == "trace-analytics alert")
 
     def list_queries(self) -> Sequence[tree.MetricQuery]:
         """Return the metric queries of the monitor's SLO, else its own."""
@@ -128,16 +135,19 @@ class Explanation:
         if isinstance(watch, MetricWatch):
             return self.metadata.find_unit(watch.expression, self.group)
         if isinstance(watch, SearchWatch) and watch.method == "count":
-            return Unit("log line" if watch.query.source == "logs" else "event")
+            return Unit("span" if self._is_on_spans else "log line" if watch.query.source == "logs" else "event")
+        if isinstance(watch, SearchWatch) and watch.measure == "@duration" and watch.method != "cardinality":
+            return Unit("nanosecond")
         return Unit()
 
     def _find_slow_ms(self) -> float | None:
         """Return the lowest threshold of a monitor that alerts on long durations; None for other monitors."""
         watch, unit = self.monitor.watch, self._find_unit()
-        if not isinstance(watch, MetricWatch) or unit.name not in _MILLISECONDS or unit.per:
+        if not isinstance(watch, MetricWatch | SearchWatch) or unit.name not in _MILLISECONDS or unit.per:
             return None
         thresholds = watch.thresholds
-        if watch.window.aggregator == "sum" or watch.window.shift_s or thresholds.comparator not in {">", ">="}:
+        aggregator = watch.method if isinstance(watch, SearchWatch) else watch.window.aggregator
+        if aggregator == "sum" or watch.window.shift_s or thresholds.comparator not in {">", ">="}:
             return None
         lowest = round((thresholds.warning or thresholds.critical) * _MILLISECONDS[unit.name], 3)
         return lowest if 0 < lowest < _MAX_REQUEST_MS else None

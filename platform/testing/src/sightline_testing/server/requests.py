@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Any
 from sightline_core.errors import SightlineError
 from sightline_datadog.evaluate.source import SumRequest
 from sightline_datadog.query import parse_metric_query, tree
+from sightline_local.hostname import HOSTNAME
 from sightline_local.intake import log_records
 from sightline_local.intake.log_files import read_line
 from sightline_local.simulation.sample import read_sample
@@ -69,7 +70,7 @@ class Requests:
     def add_logs(self, lines: list[tuple[str, str]]) -> None:
         """Store lines, each with its default service, as the Agent does for a file."""
         columns = LogColumns()
-        tags = [f"env:{self._env}"] if self._env else []
+        tags = [f"host:{HOSTNAME}", *([f"env:{self._env}"] if self._env else [])]
         for service, line in lines:
             if line.strip():
                 record = read_line(line.encode(errors="replace"))
