@@ -16,7 +16,7 @@ from sightline_testing.children import Children
 from sightline_testing.connection import Connection
 from sightline_testing.log_capture import LogCapture
 from sightline_testing.tracers import Tracers
-from sightline_testing.variables import list_agent_ports, set_variables
+from sightline_testing.variables import set_variables
 
 EXPORT_DELAY_S = 2.5
 """Go's tracer, the slowest, exports every two seconds."""
@@ -46,7 +46,6 @@ class Session:
         # Handlers run in reverse order, so a tracer that is imported later still has a backend for its last flush.
         atexit.register(self._close, os.getpid())
         self.addresses = Addresses(**self.connection.call("get_addresses"))
-        self._agent_ports = list_agent_ports(os.environ)
         self.variables = set_variables(os.environ, self.addresses, None)
         self.env = ""
         self.summary = ""
@@ -65,7 +64,7 @@ class Session:
             self.connection.call("clear", archive=False, begin_test=True)
         self.env, self.summary = self.connection.call("choose_project", root=str(root), file=file, env=env)
         self.variables = set_variables(os.environ, self.addresses, self.env)
-        self._tracers = Tracers(self.addresses, self.env, self._agent_ports)
+        self._tracers = Tracers(self.addresses, self.env)
 
     @property
     def tracers(self) -> Tracers:

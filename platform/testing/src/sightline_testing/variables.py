@@ -54,7 +54,6 @@ _INTERVALS = {
 }
 JAVA_OPTIONS = ("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS", "JAVA_OPTS")
 _JAVA_PROPERTY = re.compile(r"""(?<!\S)-D((?:dd|otel)\.[\w.-]+)=(?:"[^"]*"|'[^']*'|\S*)""")
-_DOGSTATSD_PORT = "8125"
 _LOCAL_DETECTORS = "env,host,os,process,serviceinstance,container"
 
 
@@ -85,12 +84,6 @@ def set_variables(environ: MutableMapping[str, str], addresses: Addresses, env: 
             variables[name] = _JAVA_PROPERTY.sub(keep_property, environ[name])
     environ.update(variables)
     return variables
-
-
-def list_agent_ports(environ: Mapping[str, str]) -> set[str]:
-    """Return the numbers that may be the port of a real Agent's DogStatsD."""
-    values = [value for name, value in environ.items() if DESTINATION.fullmatch(name) or "STATSD" in name]
-    return {_DOGSTATSD_PORT, *re.findall(r"\d+", " ".join(values))}
 
 
 def find_java_destinations(options: str) -> list[str]:

@@ -33,13 +33,14 @@ export function SloPage({ id }: { id: string }): JSX.Element {
 /** Links to the traces and logs behind a state. */
 export function Evidences({ evidence }: { evidence: Evidence }): JSX.Element {
   const { from, to, service } = evidence;
+  const others = evidence.error ? "Failing traces" : "Traces";
   return (
     <>
       <a class="button" href={tracesOf(evidence)}>
-        {evidence.min_ms ? "Slow traces" : "Failing traces"}
+        {evidence.min_ms ? "Slow traces" : others}
       </a>
-      <a class="button" href={link(["logs"], { service, level: evidence.min_ms ? null : "error", from, to })}>
-        {evidence.min_ms ? "Logs" : "Error logs"}
+      <a class="button" href={link(["logs"], { service, level: evidence.error ? "error" : null, from, to })}>
+        {evidence.error ? "Error logs" : "Logs"}
       </a>
     </>
   );

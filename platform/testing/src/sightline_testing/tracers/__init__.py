@@ -15,9 +15,8 @@ from sightline_testing.tracers.telemetry import Telemetry
 class Tracers:
     """All libraries that send telemetry, whenever the application imports them. An empty `env` changes none."""
 
-    def __init__(self, addresses: Addresses, env: str, agent_ports: set[str]) -> None:
-        others = [kind(addresses, env) for kind in (Ddtrace, OpenTelemetry, ApiClients, Telemetry)]
-        self._libraries = [*others, DogStatsd(addresses, env, agent_ports)]
+    def __init__(self, addresses: Addresses, env: str) -> None:
+        self._libraries = [kind(addresses, env) for kind in (Ddtrace, OpenTelemetry, DogStatsd, ApiClients, Telemetry)]
         self._watcher: ImportWatcher | None = None
 
     def redirect(self) -> None:

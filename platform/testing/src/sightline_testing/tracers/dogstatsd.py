@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import socket
 from collections.abc import Callable
+from contextlib import suppress
 from typing import Any
 from weakref import WeakSet
 
@@ -16,9 +17,8 @@ from sightline_testing.tracers.patches import Hooks, find_instances, watch_insta
 class DogStatsd(Library):
     """All clients. They keep their settings, but each socket that they open leads to the backend, or a test's mock."""
 
-    def __init__(self, addresses: Addresses, env: str, agent_ports: set[str]) -> None:
+    def __init__(self, addresses: Addresses, env: str) -> None:
         super().__init__(addresses, env)
-        self._agent_ports = agent_ports
         self._clients: WeakSet[Any] = WeakSet()
 
     def list_hooks(self) -> Hooks:
@@ -49,7 +49,7 @@ class DogStatsd(Library):
 
     def _connect_unless_mock(self, original: Callable[..., Any], _client: Any, host: str, port: int, *rest: Any) -> Any:
         is_backend = self.addresses.dogstatsd.endswith(f":{port}")
-        if is_loopback(host or "") and str(port) not in self._agent_ports and not is_backend:
+        if is_loopback(host or "") and not is_backend and _is_own_port(int(port)):
             return original(host, port, *rest)
         return self.note_failure(self._connect)
 
@@ -58,3 +58,12 @@ class DogStatsd(Library):
         connection = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
         connection.connect((host, int(port)))
         return connection
+
+
+def _is_own_port(port: int) -> bool:
+    """Whether this process listens on a UDP port, which is then a test's mock, and no Agent."""
+    for candidate in find_instances(socket.socket):
+        with suppress(OSError):  # it is closed
+            if candidate.type == socket.SOCK_DGRAM and candidate.getsockname()[1:2] == (port,):
+                return True
+    return False
