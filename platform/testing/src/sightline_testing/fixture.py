@@ -200,9 +200,8 @@ class Sightline(Processes):
             raise FixtureError(f"{what}, and the test's telemetry is incomplete", why="\n".join(gaps))
 
     def _list_gaps(self) -> list[str]:
-        return list(
-            filter(None, (self._describe_unfinished(), self._call("describe_losses"), *self._session.list_gaps()))
-        )
+        gaps = [self._describe_unfinished(), self._call("describe_losses"), *self._session.list_gaps()]
+        return [gap for gap in gaps if gap]
 
     def _describe_unfinished(self) -> str:
         names = self._session.tracers.list_unfinished()

@@ -176,21 +176,22 @@ def _find_doubt(monitor: Monitor, groups: Iterable[GroupState]) -> str:
     """Real events are whole: if a window holds 0.5 on average, some windows reach the threshold `>= 1`."""
     _, body = monitor.objects[0]
     query, _ = read_monitor_query(body["type"], body["query"])
-    match query:
-        case SearchAlert() if rollup_of(query.calls)[0] == "count":
-            pass
-        case tree.MetricAlert(expression=tree.MetricQuery() as series) if series.has("as_count"):
-            pass
-        case _:
-            return ""
+    if not isinstance(query, SearchAlert | tree.MetricAlert) or not _is_count(query):
+        return ""
     for group in groups:
         value = group.values.get("value") or 0
-        for whole in (
-            {math.floor(value), math.ceil(value)} if not passes(value, query.comparator, query.threshold) else ()
-        ):
+        if passes(value, query.comparator, query.threshold):
+            continue  # it is quiet for another reason, such as a delay
+        for whole in (math.floor(value), math.ceil(value)):
             if passes(whole, query.comparator, query.threshold):
                 return f"a window holds {value:.3g} on average, so some hold {whole}, which alerts; use another rate"
     return ""
+
+
+def _is_count(query: SearchAlert | tree.MetricAlert) -> bool:
+    if isinstance(query, SearchAlert):
+        return rollup_of(query.calls)[0] == "count"
+    return isinstance(query.expression, tree.MetricQuery) and query.expression.has("as_count")
 
 
 def _is_firing(current: GroupState) -> bool:
