@@ -246,3 +246,9 @@ def test_a_wrong_type_is_reported_once() -> None:
         ("DDC009", "slo broken"),
         ("DDC014", "slo s"),
     ]
+
+
+@pytest.mark.parametrize("wrong", [[], {}], ids=str)
+def test_a_synthetics_type_that_is_no_text_is_a_finding(wrong: Any) -> None:
+    body = dict(BODIES)[Kind.SYNTHETICS] | {"type": wrong}
+    assert [finding.code for finding in check([Document(Kind.SYNTHETICS, "s", body)])] == ["DDC007"]

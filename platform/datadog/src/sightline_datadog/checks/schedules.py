@@ -73,7 +73,7 @@ def check_synthetics_limits(document: Document, _among: DocumentIndex) -> Iterat
     """Only warn, because an organisation may have other limits."""
     if document.kind is Kind.SYNTHETICS and document.body.get("type") == "api":
         yield from _find_excess(document.body.get("config"), ("config",))
-    most = _MAX_RETRIES.get(document.body.get("type", "")) if document.kind is Kind.SYNTHETICS else None
+    most = _MAX_RETRIES.get(str(document.body.get("type"))) if document.kind is Kind.SYNTHETICS else None
     if most and (count := (options(document).get("retry") or {}).get("count") or 0) > most:
         message = f"{count} retries, but Datadog's limit is {most}"
         yield RuleProblem(message, f"use at most {most}", ("options", "retry", "count"), severity=Severity.WARNING)
