@@ -161,7 +161,7 @@ class Sightline(Processes):
         """Wait until all telemetry has arrived. Without a tracer in this process, it must come from another."""
         has_tracer = self._session.flush(self._children)
         if self._has_other_processes or (expects_data and not has_tracer):
-            pause(self._session.export_delay_s)
+            self._session.wait_for_export()
         elif self._session.tracers.list_unfinished():
             pause(IN_PROCESS_TIMEOUT_S)
         else:

@@ -82,12 +82,16 @@ def _measure_coverage() -> Any:
     return session.connection.call("measure_coverage")
 
 
+def _format_error(error: SightlineError) -> str:
+    return "sightline: " + error.frame().removeprefix("error: ")
+
+
 @contextmanager
 def _usage_errors() -> Iterator[None]:
     try:
         yield
     except SightlineError as error:
-        raise pytest.UsageError("sightline: " + error.frame().removeprefix("error: ")) from None
+        raise pytest.UsageError(_format_error(error)) from None
 
 
 def _connect() -> None:
@@ -95,7 +99,7 @@ def _connect() -> None:
     try:
         _get_session().connect()
     except SightlineError as error:
-        pytest.exit("sightline: " + error.frame().removeprefix("error: "), pytest.ExitCode.USAGE_ERROR)
+        pytest.exit(_format_error(error), pytest.ExitCode.USAGE_ERROR)
 
 
 def pytest_report_header(config: pytest.Config) -> str:

@@ -107,7 +107,7 @@ class Session:
     def wait_for_others(self) -> None:
         """Wait until the processes that serve several tests have sent their telemetry, if there are any."""
         if self.children.running or self.has_outsiders:
-            pause(self.export_delay_s)
+            self.wait_for_export()
 
     def _close(self, owner: int) -> None:
         if os.getpid() != owner:

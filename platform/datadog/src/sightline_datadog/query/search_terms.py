@@ -72,13 +72,7 @@ def read_term(term: tree.Term | tree.Membership) -> tuple[Pattern | Bounds, ...]
 
 def list_terms(where: tree.Filter) -> list[tree.Term | tree.Membership]:
     """Return the terms of a search, left to right."""
-    match where:
-        case tree.All(parts=parts) | tree.Any(parts=parts):
-            return [term for part in parts for term in list_terms(part)]
-        case tree.Not(part=part):
-            return list_terms(part)
-        case _:
-            return [where]
+    return [node for node in tree.walk_filter(where) if isinstance(node, tree.Term | tree.Membership)]
 
 
 def _read_value(key: str, value: str) -> Pattern | Bounds:

@@ -45,10 +45,9 @@ def measure(store: Store, declared: Declared) -> list[dict[str, Any]]:
     for user, keys, query in chain.from_iterable(map(list_uses, declared.scopes.values())):
         names = [*keys, query.metric] if isinstance(query, tree.MetricQuery) else keys
         results.append(Result(user, names, _as_text(query), *check(query)))
-    for finding in declared.skipped:
-        address, _, reason = finding.message.partition(": not checked")
-        why = reason.lstrip(":, ").removeprefix("because ") or finding.message
-        results.append(Result(f"{address} ({finding.span})", [address], "", State.NOT_CHECKED, 0, why))
+    for skipped in declared.skipped:
+        user = f"{skipped.subject} ({skipped.finding.span})"
+        results.append(Result(user, [skipped.subject], "", State.NOT_CHECKED, 0, skipped.reason))
     return [asdict(result) for result in results]
 
 

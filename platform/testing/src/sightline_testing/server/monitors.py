@@ -66,10 +66,10 @@ def list_monitors(declared: Declared, env: str) -> list[Monitor]:
             monitors.append(
                 Monitor(tuple(names), ids[document.address], objects, needed, left_out or obstacle, bool(left_out))
             )
-    for finding in declared.skipped:
-        address, is_resource, _ = finding.message.partition(": not checked")
-        if not is_resource or "monitor" in address.lower():
-            name = address if is_resource else str(finding.span and finding.span.file)
+    for skipped in declared.skipped:
+        finding = skipped.finding
+        if not skipped.is_resource or "monitor" in skipped.subject.lower():
+            name = skipped.subject if skipped.is_resource else str(finding.span and finding.span.file)
             monitors.append(Monitor((name, name), name, (), (), finding.message, is_left_out=False))
     return monitors
 

@@ -29,7 +29,31 @@ if TYPE_CHECKING:
     from sightline_datadog.documents import Document
 
 _PRODUCTION = ("prod", "production")
+_NOT_CHECKED = ": not checked"
 _CHOOSE = "set `sightline_env` in pytest's configuration, or use --sightline-env"
+
+
+@dataclass(frozen=True, slots=True)
+class Skipped:
+    """The warning that a resource of another tool, or a part of its file, was not read."""
+
+    finding: Diagnostic
+
+    @property
+    def subject(self) -> str:
+        """The resource's address; the whole message if it is about a file."""
+        return self.finding.message.partition(_NOT_CHECKED)[0]
+
+    @property
+    def is_resource(self) -> bool:
+        """Whether it is about one resource."""
+        return _NOT_CHECKED in self.finding.message
+
+    @property
+    def reason(self) -> str:
+        """Why it was not read."""
+        reason = self.finding.message.partition(_NOT_CHECKED)[2]
+        return reason.lstrip(":, ").removeprefix("because ") or self.finding.message
 
 
 @dataclass(frozen=True, slots=True)
@@ -37,7 +61,7 @@ class Declared:
     """Documents by the scope of their references, a project name or a file. `skipped` is what has no document."""
 
     scopes: Mapping[str, Sequence[Document]]
-    skipped: Sequence[Diagnostic]
+    skipped: Sequence[Skipped]
 
     @property
     def documents(self) -> list[Document]:
@@ -94,8 +118,8 @@ class TestedProject:
                     scopes.setdefault(str(file), []).append(document)
         _require_valid(findings)
         names = {document.name for documents in scopes.values() for document in documents}
-        warnings = [one for one in findings if one.code == NOT_CHECKED and one.severity is Severity.WARNING]
-        return Declared(scopes, [one for one in warnings if one.message.partition(": not checked")[0] not in names])
+        warnings = [Skipped(one) for one in findings if one.code == NOT_CHECKED and one.severity is Severity.WARNING]
+        return Declared(scopes, [one for one in warnings if one.subject not in names])
 
     def _find_env(self) -> str:
         """For a project without `${env}`, return the tag that its queries have."""
