@@ -35,7 +35,7 @@ class Alerts:
     def __getitem__(self, key: str) -> MonitorResult:
         __tracebackhide__ = True
         if not isinstance(key, str):
-            raise FixtureError(f"a monitor's key must be a text, not {key!r}")
+            raise FixtureError(f"monitor key must be a string, got {key!r}")
         (result,) = self._get(key)
         self._require_certain([result], "ask for another monitor, or test this one with `sightline datadog test`")
         return result

@@ -171,7 +171,9 @@ class Sightline(Processes):
     def _search(self, table: str, query: str, at_least: int, timeout: float | None) -> list[dict[str, Any]]:
         __tracebackhide__ = True
         if at_least < 1:
-            raise FixtureError("`at_least` must be 1 or more", help=f"to expect none, use `assert not {table}(…)`")
+            raise FixtureError(
+                "`at_least` must be 1 or more", help=f"to check that nothing matches, use `assert not {table}(…)`"
+            )
         if not isinstance(timeout, int | float | None):
             raise FixtureError(f"invalid timeout {timeout!r}", help="use a number of seconds")
         deadline = None

@@ -50,7 +50,7 @@ class EventsAndSpans(StoreEvents):
             f"WHERE value IS NOT NULL GROUP BY value{groups} LIMIT {MAX_RECORDS + 1}"
         )
         if len(rows) > MAX_RECORDS:
-            raise NotEvaluatedError(f"more than {MAX_RECORDS} different values in the window")
+            raise NotEvaluatedError(f"more than {MAX_RECORDS} distinct values in the window")
         values: Values = defaultdict(list)
         for value, count, *facets in rows:
             group = sorted(f"{key}:{text}" for key, text in zip(by, facets, strict=True))

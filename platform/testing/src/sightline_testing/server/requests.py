@@ -79,7 +79,7 @@ class Requests:
             self._store.flush()
         # These lines were taken after the last `clear`, so none is late, whatever its time.
         if not Store.offer_logs(self._store, columns):
-            raise SightlineError(f"the backend cannot take {len(columns)} log lines")
+            raise SightlineError(f"cannot store {len(columns)} log lines", why="the backend's queue is full")
 
     def clear(self, *, archive: bool, begin_test: bool, now_ns: int | None = None) -> None:
         """Remove the current telemetry; for a new test, also the baseline and the scenarios."""

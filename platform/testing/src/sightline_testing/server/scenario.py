@@ -72,7 +72,7 @@ def read_traffic(store: Store, rate: str, requests: int | None) -> Traffic:
     count = requests or count_requests(store)
     if not count:
         fix = "say how many requests or jobs the test has made, such as `requests=20`"
-        raise SightlineError("cannot count the test's requests", why="it has sent no spans", help=fix)
+        raise SightlineError("cannot count the test's requests", why="the test sent no spans", help=fix)
     per_second = float(match[1]) / (parse_seconds(f"1{match[2]}") or 1) / count
     return Traffic(sample, per_second, f"the telemetry of {count_of(count, 'request')}, repeated at {rate}")
 

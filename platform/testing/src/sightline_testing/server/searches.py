@@ -127,7 +127,7 @@ def _list_terms(text: str) -> list[tree.Filter]:
 
 def _parse(text: object) -> tree.Filter:
     if not isinstance(text, str):
-        raise SightlineError(f"invalid search {text!r}", help='use a text, such as "status:error"')
+        raise SightlineError(f"invalid search {text!r}", help='use a string, such as "status:error"')
     try:
         return read_search(text)
     except SearchError as error:

@@ -56,7 +56,7 @@ class ClearableStore(Store):
         self._writer.run_job(remove)
         self.flush()
         if self.write_failures[0] > failures:
-            raise SightlineError("cannot remove the telemetry of the last test", why=self.write_failures[1])
+            raise SightlineError("cannot delete the previous test's telemetry", why=self.write_failures[1])
 
     def offer_spans(self, columns: SpanColumns) -> bool:
         """Queue spans. One that began before the last `clear` is not current, and neither are its trace metrics."""

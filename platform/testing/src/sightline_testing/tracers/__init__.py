@@ -33,7 +33,7 @@ class Tracers:
                 "this version of a library cannot be redirected to the tests' backend",
                 where=module,
                 why=reason,
-                help="upgrade the library or Sightline; the manual lists the versions that have run",
+                help="upgrade the library or Sightline; the manual lists the tested versions",
             )
         for library in self._libraries:
             library.check()

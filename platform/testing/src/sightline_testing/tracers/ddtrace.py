@@ -37,7 +37,7 @@ class Ddtrace(Library):
             raise SightlineError(
                 f"ddtrace has started {self._products[0]}, which cannot be redirected to the tests' backend",
                 why="it started before the plugin was loaded",
-                help=f"{LOAD_EARLY}, and replace `ddtrace-run` by `import ddtrace.auto` in conftest.py",
+                help=f"{LOAD_EARLY}, and replace `ddtrace-run` with `import ddtrace.auto` in conftest.py",
             )
         if self._has_other_writer():
             self.failures.add(f"ddtrace sends no spans, because its writer is a {type(self._writer).__name__}")
