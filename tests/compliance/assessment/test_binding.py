@@ -59,10 +59,10 @@ def use(small, monkeypatch):
 
 
 @pytest.mark.parametrize(
-    ("expires", "status"), [(None, "declared"), ("2999-01-01", "declared"), ("2026-06-15", "proven")]
+    ("expires", "status"), [(None, "declared"), ("2999-01-01", "declared"), ("2026-06-15", "partly proven")]
 )
 def test_an_exception_proves_only_until_a_near_end(expires, status, small, use):
-    """It stands beside the status in any case."""
+    """It stands beside the status in any case. A digest shows no up-to-date tool, so PW.6.1 is never proven."""
     entry = {"check": "base-images", "where": "Dockerfile", "reason": "Soon.", "owner": "Team A", "expires": expires}
     use("base-images", {"Dockerfile": "FROM a"}, development={"source": ".", "accepted": [entry]})
     small.record("base-images")
@@ -70,7 +70,7 @@ def test_an_exception_proves_only_until_a_near_end(expires, status, small, use):
     small.call("status", "ssdf:PW.6.1")
     assert small.out.startswith(f"{status} ssdf:PW.6.1 (with 1 exception)")
     assert "exception: Dockerfile:1: a has no digest (accepted by Team A " in small.out
-    assert small.status("ssdf:PW.6.1", "--at", "2026-06-16") == status.replace("proven", "not-satisfied")
+    assert small.status("ssdf:PW.6.1", "--at", "2026-06-16") == status.replace("partly proven", "not-satisfied")
 
 
 def test_one_test_under_a_wildcard_is_declared_with_a_warning(small, use):

@@ -21,7 +21,7 @@ def test_the_starter_works_with_and_without_its_examples(small):
     assert "source: ." in (folder / "compliance.yaml").read_text()
     (folder / "compliance.yaml").write_text(re.sub("(?m)^#  ", "  ", (folder / "compliance.yaml").read_text()))
     (folder / "compliance.yaml").write_text(
-        (folder / "compliance.yaml").read_text().replace("vault-*", "'*'") + "plugins: [../own.py]\n"
+        (folder / "compliance.yaml").read_text().replace("fuzz-tests", "'*'") + "plugins: [../own.py]\n"
     )
     data = small.run(*config)
     assert (data["system"], data["controls"][POLICY]["status"]) == ("no: 1", "declared")
@@ -41,6 +41,12 @@ def test_the_starter_works_with_and_without_its_examples(small):
         ({"declarations": [DECLARATION | {"expires": "2026-01-01"}]}, "expires before its date"),
         ({"declarations": [DECLARATION | {"date": "01/02/2026"}]}, "not a date"),
         ({"declarations": [DECLARATION | {"documents": ["absent.pdf"]}]}, "cannot read the document"),
+        ({"absent": ["scanner"]}, "kubernetes"),
+        (
+            {"absent": ["vault"], "operations": {"vault": {"spec": "a.yaml"}}},
+            "`vault` is absent, but `operations.vault`",
+        ),
+        ({"absent": ["kubernetes"], "operations": {"eks": "eks"}}, "`kubernetes` is absent, but `operations.eks`"),
         ({"plugins": ["absent.py"]}, "cannot import absent.py"),
         ({"keys": [{"public": "key"}]}, "invalid public key"),
         ({"keys": [{"public": "key.pub"}] * 2}, "listed twice"),
@@ -153,7 +159,9 @@ def test_a_failing_check_leaves_only_by_a_signed_justification(small):
     assert (small.status(BACKUP, "--strict"), small.code) == ("partly-proven", 1)
     data = small.run()
     assert (data["controls"][BACKUP]["status"], list(data["outcomes"])) == ("partly-proven", ["backup", "review"])
-    assert data["controls"][BACKUP]["reason"].endswith("restore (failed before); with 1 check switched off")
+    assert data["controls"][BACKUP]["reason"].endswith(
+        "restore (failed before); needs a declaration dated after the failure of 2026-06-15; with 1 check switched off"
+    )
     assert data["checks"]["restore"]["detail"] == "Nothing to restore."
     assert data["notices"][0] == "restore failed in run 1, and is now switched off"
     assert list_changes(small) == {"restore": "regression"}

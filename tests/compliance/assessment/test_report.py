@@ -45,7 +45,10 @@ def report(small):
         system=MARKUP[:40],
         description=MARKUP,
         checks={"unused": {"not_applicable": MARKUP}},
-        declarations=[DECLARATION | {"owner": "@" + MARKUP, "statement": MARKUP}],
+        declarations=[
+            DECLARATION | {"owner": "@" + MARKUP, "statement": MARKUP},
+            DECLARATION | {"owner": MARKUP, "statement": MARKUP, "controls": ["iso27001:A.5.2"], "planned": True},
+        ],
         inclusions=[{"controls": ["iso27001:A.5.*"], "justification": " =1+1;-2"}],
     )
     small.record()
@@ -91,7 +94,7 @@ def test_every_reference_of_oscal_resolves(report):
     documents = read_oscal(report)
     everything = list(documents.values())
     assert set(find_values(everything, "control-id|target-id")) <= set(find_values(everything, "id"))
-    assert set(find_values(everything, "subject-uuid")) <= set(find_values(everything, "uuid"))
+    assert set(find_values(everything, "(subject|component)-uuid")) <= set(find_values(everything, "uuid"))
     for file, document in documents.items():
         own = set(find_values(document, "uuid"))
         assert set(find_values(document, "(observation|risk|finding)-uuid")) <= own
@@ -104,11 +107,11 @@ def test_every_reference_of_oscal_resolves(report):
 
 
 def test_oscal_keeps_proven_and_declared_apart(report):
-    """They are two results, and partly proven is not satisfied."""
+    """They are two results, and what nobody declares is not satisfied unless it is proven."""
     (results,) = find_values(list(read_oscal(report).values()), "results")
     statuses = {result["title"]: {finding["props"][0]["value"] for finding in result["findings"]} for result in results}
     assert statuses == {
-        "Checked": {"proven", "partly-proven", "not-satisfied", "no-evidence"},
+        "Checked": {"proven", "partly-proven", "declared", "not-satisfied", "no-evidence"},
         "Declared": {"declared"},
     }
     satisfied = [each for each in results[0]["findings"] if each["target"]["status"]["state"] == "satisfied"]

@@ -29,11 +29,21 @@ SAMPLE = random.Random(1).sample(list(find_checks()), 6)
 
 
 def test_the_catalogues_are_complete():
-    """Each control is in a group, and has checks or says what to declare."""
+    """Each control is in a group, and says what remains for people."""
     controls = load_controls().values()
     assert Counter(control.framework for control in controls) == {"iso27001": 93, "ssdf": 42, "samm": 90}
     assert [each.id for each in controls if each.group not in load_frameworks()[each.framework].groups] == []
-    assert [control.id for control in controls if not control.declare and control.id not in list_automated()] == []
+    assert [control.id for control in controls if not control.declare] == []
+
+
+def test_only_a_control_whose_checks_can_pass_is_provable():
+    """A dispensable check is one of the control's own, and never its only one."""
+    for name in list_automated():
+        own = {
+            check.id: check for check in find_checks().values() if name in check.controls and not check.supplementary
+        }
+        assert set(load_controls()[name].dispensable) < own.keys(), name
+        assert not any(check.declared for check in own.values()), name
 
 
 def test_each_control_is_related_or_says_why_not():
@@ -90,6 +100,10 @@ def test_the_good_company_proves_exactly_the_automated_controls(good):
     _, assessment = good
     assert list_not_passed(assessment) == {}
     assert {name for name, verdict in assessment.verdicts.items() if verdict.status == "proven"} == list_automated()
+    for name in ("ssdf:PW.6.1", "iso27001:A.5.26", "iso27001:A.8.12"):
+        verdict = assessment.verdicts[name]
+        assert (verdict.status, verdict.implemented) == ("partly-proven", "partly")
+        assert "cover only a part of this control" in verdict.reason
     assert [name for name, each in assessment.evidence.items() if not each.observation.inputs] == []
 
 
@@ -104,15 +118,18 @@ def test_every_check_that_reads_a_report_is_in_the_table_of_bad_reports(good):
 
 @pytest.mark.slow
 def test_one_of_two_tools_is_enough_if_the_other_is_switched_off(tmp_path):
-    """Static analysis by SARIF proves secure coding without GitHub's code scanning; finding no secret does not."""
+    """Static analysis by SARIF replaces GitHub's code scanning. Without either, the dynamic analysis proves nothing."""
     run = {"tool": {"driver": {"name": "ruff"}}, "invocations": [{"endTimeUtc": "2026-06-15T00:00:00Z"}], "results": []}
     run["artifacts"] = [{"location": {"uri": "a.py"}}]
     generate(tmp_path / "key")
     (tmp_path / "a.sarif").write_text(json.dumps({"version": "2.1.0", "runs": [run]}))
     (tmp_path / "src").mkdir()
     (tmp_path / "src/a.py").write_text("pass")
+    dynamic = run | {"tool": {"driver": {"name": "ZAP"}}, "artifacts": [{"location": {"uri": "https://shop.test/"}}]}
+    (tmp_path / "b.sarif").write_text(json.dumps({"version": "2.1.0", "runs": [dynamic]}))
+    analysis = {"static": ["a.sarif"], "dynamic": ["b.sarif"], "targets": ["shop.test"]}
     fields = {"version": VERSION, "system": "shop", "keys": [{"public": "key.pub", "private": "key"}]}
-    fields["development"] = {"source": "src", "analysis": {"static": ["a.sarif"]}}
+    fields["development"] = {"source": "src", "analysis": analysis}
     for off, status in (
         ([], "partly-proven"),
         (["code-scanning-*"], "proven"),
@@ -120,7 +137,7 @@ def test_one_of_two_tools_is_enough_if_the_other_is_switched_off(tmp_path):
     ):
         checks = {name: {"not_applicable": "We do not use it."} for name in off}
         (tmp_path / "compliance.yaml").write_text(json.dumps(fields | {"checks": checks}))
-        assert run_all(tmp_path).verdicts["iso27001:A.8.28"].status == status
+        assert run_all(tmp_path).verdicts["samm:V-ST-1-A"].status == status
 
 
 @pytest.mark.extended

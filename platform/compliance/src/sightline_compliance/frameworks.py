@@ -38,6 +38,8 @@ class Control:
         declare: What a person must show where checks do not reach.
         related: Similar controls of the other frameworks. They are for navigation, and never pass on a status.
         unrelated: Why the other frameworks have no similar control.
+        provable: Whether the built-in checks test what it mainly asks. If not, `declare` names the rest.
+        dispensable: The checks that its proof does not need if the project does not have the system that they examine.
     """
 
     framework: str
@@ -47,6 +49,8 @@ class Control:
     declare: str = ""
     related: tuple[str, ...] = ()
     unrelated: str = ""
+    provable: bool = False
+    dispensable: tuple[str, ...] = ()
 
     @property
     def id(self) -> str:
@@ -73,6 +77,7 @@ def load_controls() -> Mapping[str, Control]:
     for one, other in pairs:
         related[one].add(other)
         related[other].add(one)
+    provable = {f"{name}:{number}" for name, data in _read().items() for number in data["provable"]}
     order = {name: index for index, name in enumerate(entries)}
     return MappingProxyType(
         {
@@ -84,6 +89,8 @@ def load_controls() -> Mapping[str, Control]:
                 declare=entry.get("declare", "").strip(),
                 related=tuple(sorted(related[name], key=order.__getitem__)),
                 unrelated=entry.get("unrelated", "").strip(),
+                provable=name in provable,
+                dispensable=tuple(entry.get("dispensable", ())),
             )
             for name, entry in entries.items()
         }

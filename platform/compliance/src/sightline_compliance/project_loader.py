@@ -6,6 +6,7 @@ import hashlib
 import re
 from dataclasses import dataclass, replace
 from fnmatch import fnmatchcase
+from operator import attrgetter
 from typing import TYPE_CHECKING
 
 from sightline_compliance.discovery import find_checks
@@ -13,7 +14,7 @@ from sightline_compliance.frameworks import select_controls, suggest_control
 from sightline_compliance.plugins import CHECK_ID, add_plugins
 from sightline_compliance.project import codes
 from sightline_compliance.project.declarations import Document, check_dates, read_documents
-from sightline_compliance.project.spec import VERSION, ComplianceSpec, Declaration, Justification, Key
+from sightline_compliance.project.spec import SYSTEM_FIELDS, VERSION, ComplianceSpec, Declaration, Justification, Key
 from sightline_core.diagnostics import Diagnostic, has_errors, ordered
 from sightline_core.errors import SightlineError
 from sightline_core.files import read_text
@@ -96,6 +97,7 @@ def load_configuration(file: Path, *, for_run: bool = False, today: date | None 
         return LoadResult(None, ordered([_explain_comma(finding, text) for finding in findings]), sources)
     root = file.parent.resolve()
     _check_statements(spec)
+    _check_absent(spec)
     if for_run:
         _check_unbounded(spec)
     if today:
@@ -163,6 +165,15 @@ def _check_statements(spec: Spec[ComplianceSpec]) -> None:
         if declaration.expires < declaration.date:
             span, fix = spec.span(declaration, "expires"), f"use a day after {declaration.date}"
             spec.report(codes.CONTRADICTION, "the declaration expires before its date", span, help=fix)
+
+
+def _check_absent(spec: Spec[ComplianceSpec]) -> None:
+    unset = ComplianceSpec(system=spec.value.system, keys=())
+    for index, system in enumerate(spec.value.absent):
+        for name in SYSTEM_FIELDS[system]:
+            if attrgetter(name)(spec.value) != attrgetter(name)(unset):
+                message = f"`{system}` is absent, but `{name}` is set"
+                spec.report(codes.CONTRADICTION, message, spec.span(spec.value, "absent", index), help="remove one")
 
 
 def _select(spec: Spec[ComplianceSpec], entry: Declaration | Justification) -> list[str]:

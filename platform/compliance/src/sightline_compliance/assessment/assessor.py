@@ -16,6 +16,7 @@ from sightline_compliance.assessment.model import (
     Chain,
     CheckHistory,
     Evidence,
+    Implemented,
     State,
     Status,
     Verdict,
@@ -26,6 +27,7 @@ from sightline_compliance.evidence.history import CLOCK_SKEW, Entry, find_proble
 from sightline_compliance.evidence.model import CheckOutcome, Declared, Definition, Run, Scope
 from sightline_compliance.evidence.writer import define_checks
 from sightline_compliance.frameworks import Control, load_controls, load_frameworks
+from sightline_compliance.project.spec import SYSTEM_FIELDS
 from sightline_core.durations import format_duration
 from sightline_core.errors import SightlineError
 from sightline_core.outputs.times import format_timestamp
@@ -127,9 +129,17 @@ def _list_evidence(
         if why := scope.switched_off.get(check.id):
             yield Evidence(check, State.SWITCHED_OFF, why, track=track)
         elif check.id in present:
-            yield replace(_find_evidence(configuration, entries, check, time), track=track)
+            yield _mark_absent(replace(_find_evidence(configuration, entries, check, time), track=track), scope)
         else:
             yield Evidence(check, State.NOT_CONFIGURED, "the check was removed while it failed", track=track)
+
+
+def _mark_absent(evidence: Evidence, scope: Scope) -> Evidence:
+    """Mark a check that is not configured because it lacks a field of a system that the project does not have."""
+    for system in scope.absent if evidence.state is State.NOT_CONFIGURED else ():
+        if any(f"`{name}" in evidence.detail for name in SYSTEM_FIELDS.get(system, ())):
+            return replace(evidence, state=State.ABSENT, detail=f"`absent` lists {system}")
+    return evidence
 
 
 def _list_checks(configuration: Configuration, entries: Sequence[Entry]) -> Iterator[Definition]:
@@ -187,13 +197,19 @@ def _select_evidence(control: str, evidence: Iterable[Evidence], time: datetime)
             yield item
 
 
-def _is_proven(evidence: Sequence[Evidence]) -> bool:
-    passed = {item.check.id for item in evidence if item.state is State.PASSED and not item.check.supplementary}
-    return bool(passed) and all(
-        item.state is State.PASSED
-        or (item.state is State.SWITCHED_OFF and not item.withdrawn and passed & _EQUIVALENTS.get(item.check.id, set()))
-        for item in evidence
-    )
+def _is_needed(control: Control, item: Evidence, passed: Sequence[Definition]) -> bool:
+    """Whether the proof of a control lacks this check, beside those that passed."""
+    if item.state is State.PASSED:
+        return False
+    if item.withdrawn or item.exceptions or item.state in {State.NOT_CONFIGURED, State.NOT_RUN}:
+        return True
+    if any(check.id in _EQUIVALENTS.get(item.check.id, ()) for check in passed):
+        return False
+    if item.state is State.SWITCHED_OFF:
+        return True
+    # Its system is absent, or its pass is only declared, which must not be worse than not having the check at all.
+    optional = item.check.supplementary or item.check.plugin or item.check.id in control.dispensable
+    return not (optional or any(check.plugin for check in passed))
 
 
 def _find_changes(
@@ -261,7 +277,15 @@ def _assess_control(
     """Return the verdict at a time, from the evidence of all checks and the `present` digests of documents."""
     own, day = tuple(_select_evidence(control.id, evidence, time)), time.date()
     stated = [declaration for declaration in scope.declarations if control.id in declaration.controls]
-    in_force = tuple(declared for declared in stated if declared.is_in_force(day, present))
+    # A plan holds until a later declaration replaces it: to miss its date implements nothing.
+    begun = [declared for declared in stated if declared.date <= day]
+    newest = max(begun, key=lambda declared: (declared.date, declared.planned), default=None)
+    plan = newest if newest and newest.planned else None
+    claims = [declared for declared in stated if not declared.planned]
+    in_force = () if plan else tuple(declared for declared in claims if declared.is_in_force(day, present))
+    passed = [item.check for item in own if item.state is State.PASSED and not item.check.supplementary]
+    # The project answers for what its plug-ins test, so they can show what the built-in checks do not reach.
+    reached = control.provable or any(check.plugin for check in passed)
     adverse = _describe(item for item in own if item.state in ADVERSE)
     states = {item.state for item in own}
     if control.id in scope.exclusions:
@@ -269,20 +293,46 @@ def _assess_control(
     elif adverse:
         status, reasons = Status.NOT_SATISFIED, [adverse]
     elif State.PASSED in states:
-        status = Status.PROVEN if _is_proven(own) else Status.PARTLY_PROVEN
+        complete = passed and reached and not plan and not any(_is_needed(control, item, passed) for item in own)
+        status = Status.PROVEN if complete else Status.PARTLY_PROVEN
         reasons = ["only for the parts that checks show", _describe(own)]
-        if all(item.check.supplementary for item in own):
+        if not passed:
             reasons.append("another tool's verdicts alone prove no control")
+        elif not reached:
+            reasons.append("the built-in checks cover only a part of this control")
     elif in_force or State.DECLARED in states:
         status, reasons = (
             Status.DECLARED,
             [*(f"by {declared.owner} until {declared.expires}" for declared in in_force), _describe(own)],
         )
     else:
-        status, reasons = Status.NO_EVIDENCE, [_describe(own), _explain_lapse(stated, day, present)]
+        status, reasons = Status.NO_EVIDENCE, [_describe(own), "" if plan else _explain_lapse(claims, day, present)]
     justification = scope.exclusions.get(control.id) or scope.inclusions.get(control.id, "")
-    verdict = Verdict(control, status, "", own, in_force, justification)
-    return replace(verdict, reason="; ".join(filter(None, [*reasons, verdict.caveat])))
+    verdict = Verdict(control, status, "", own, in_force, justification, Implemented.UNKNOWN, plan)
+    implemented, why = _decide_implemented(verdict, day)
+    return replace(verdict, implemented=implemented, reason="; ".join(filter(None, [*reasons, why, verdict.caveat])))
+
+
+def _decide_implemented(verdict: Verdict, day: date) -> tuple[Implemented, str]:
+    """Return whether a control is implemented, with the reason if its status does not give that."""
+    if verdict.status is Status.NOT_APPLICABLE:
+        return Implemented.NOT_APPLICABLE, ""
+    if plan := verdict.plan:
+        answer = Implemented.PLANNED if day <= plan.expires else Implemented.NO
+        return answer, f"planned by {plan.owner}, due on {plan.expires}"
+    if verdict.status is Status.NOT_SATISFIED:
+        failed = any(item.state is State.FAILED for item in verdict.evidence)
+        return Implemented.NO if failed else Implemented.UNKNOWN, ""
+    # To silence a failing check must not bring back a declaration that the failure contradicted.
+    failures = [
+        item.track.last_failed_at.date() for item in verdict.evidence if item.withdrawn and item.track.last_failed_at
+    ]
+    if failures and all(declared.date <= max(failures) for declared in verdict.declarations):
+        return Implemented.UNKNOWN, f"needs a declaration dated after the failure of {max(failures)}"
+    if verdict.status is Status.PROVEN or verdict.declarations:
+        return Implemented.YES, ""
+    shown = any(item.state is State.PASSED and not item.check.supplementary for item in verdict.evidence)
+    return Implemented.PARTLY if shown else Implemented.UNKNOWN, ""
 
 
 def _describe(evidence: Iterable[Evidence]) -> str:

@@ -21,7 +21,7 @@ class Direction(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Change:
-    """A change of a status, a state or a digest; `kind` is `control`, `check` or `document`."""
+    """A change of a status, a state or a digest; `kind` is `control`, `implemented`, `check` or `document`."""
 
     kind: str
     id: str
@@ -73,12 +73,16 @@ def _compare_documents(old: Assessment, new: Assessment) -> Iterator[Change]:
 
 def _compare_controls(old: Assessment, new: Assessment) -> Iterator[Change]:
     for name, verdict in new.verdicts.items():
-        before, after = old.verdicts[name].status, verdict.status
+        was = old.verdicts[name]
+        before, after = was.status, verdict.status
+        if before is after and was.is_open != verdict.is_open:
+            direction = Direction.REGRESSION if verdict.is_open else Direction.IMPROVEMENT
+            yield Change("implemented", name, was.implemented, verdict.implemented, direction, verdict.reason)
         if before is after:
             continue
         if Status.NOT_APPLICABLE in {before, after}:
             direction = Direction.REGRESSION if Status.NOT_SATISFIED in {before, after} else Direction.OTHER
-        elif _RANK[after] < _RANK[before]:
+        elif _RANK[after] < _RANK[before] or (verdict.is_open and not was.is_open):
             direction = Direction.REGRESSION
         else:
             # It is no improvement that a check is no longer asked.
@@ -86,7 +90,7 @@ def _compare_controls(old: Assessment, new: Assessment) -> Iterator[Change]:
             withdrawn = any(
                 (item.state in ADVERSE and states.get(item.check.id) not in PASSING)
                 or (item.state is not State.SWITCHED_OFF and states.get(item.check.id) is State.SWITCHED_OFF)
-                for item in old.verdicts[name].evidence
+                for item in was.evidence
             )
             direction = Direction.OTHER if withdrawn else Direction.IMPROVEMENT
         yield Change("control", name, before, after, direction, verdict.reason)

@@ -33,6 +33,17 @@ class Status(StrEnum):
     NOT_APPLICABLE = "not-applicable"
 
 
+class Implemented(StrEnum):
+    """Whether a control is implemented, which ISO/IEC 27001:2022 asks of the Statement of Applicability (6.1.3 d)."""
+
+    YES = "yes"
+    PARTLY = "partly"
+    PLANNED = "planned"
+    NO = "no"
+    UNKNOWN = "unknown"
+    NOT_APPLICABLE = "not-applicable"
+
+
 class State(StrEnum):
     """The state of a check's evidence: its outcome, or why that does not count."""
 
@@ -45,13 +56,14 @@ class State(StrEnum):
     NOT_CONFIGURED = "not-configured"
     NOT_RUN = "not-run"
     SWITCHED_OFF = "switched-off"
+    ABSENT = "system-absent"
 
 
 ADVERSE = frozenset({State.FAILED, State.ERROR, State.STALE, State.UNTRUSTED})
 """The states that make a control not satisfied."""
 PASSING = frozenset({State.PASSED, State.DECLARED})
 """The states of a current pass; a declared one rests on the project's own word."""
-SILENT = frozenset({State.NOT_CONFIGURED, State.NOT_RUN, State.SWITCHED_OFF})
+SILENT = frozenset({State.NOT_CONFIGURED, State.NOT_RUN, State.SWITCHED_OFF, State.ABSENT})
 """The states that are no evidence, for or against."""
 
 
@@ -167,8 +179,10 @@ class Verdict:
         status: Its status.
         reason: Why, in one line.
         evidence: That of all checks that are mapped to it.
-        declarations: Those that are in force.
+        declarations: Those that are in force and say that it is implemented.
         justification: Why it is excluded or included, if the project says so.
+        implemented: Whether it is implemented. All reports take this from here, so that they agree.
+        plan: Its newest declaration, if that says "planned".
     """
 
     control: Control
@@ -177,6 +191,8 @@ class Verdict:
     evidence: tuple[Evidence, ...]
     declarations: tuple[Declared, ...]
     justification: str
+    implemented: Implemented
+    plan: Declared | None
 
     @property
     def switched_off(self) -> list[Evidence]:
@@ -192,12 +208,9 @@ class Verdict:
         return f"with {' and '.join(parts)}" if parts else ""
 
     @property
-    def is_incomplete(self) -> bool:
-        """Whether it has no evidence, or still needs a check's result or a declaration of what is not proven."""
-        waiting = any(item.state in {State.NOT_CONFIGURED, State.NOT_RUN} for item in self.evidence)
-        partial = self.status is Status.PARTLY_PROVEN and (waiting or not self.declarations)
-        undeclared = self.status is Status.DECLARED and waiting and not self.declarations
-        return partial or undeclared or self.status is Status.NO_EVIDENCE
+    def is_open(self) -> bool:
+        """Whether it applies, and neither proof nor a declaration shows that it is implemented."""
+        return self.implemented not in {Implemented.YES, Implemented.NOT_APPLICABLE}
 
     @property
     def remains(self) -> str:
@@ -283,6 +296,8 @@ def list_notices(assessment: Assessment) -> Iterator[str]:
         yield f"the statuses hold with {count_of(number, 'exception')}, which each control and the report list"
     if removed := assessment.chain.removed:
         yield f"the history begins with run {removed + 1}: earlier runs were removed"
+    if planned := [name for name, verdict in assessment.verdicts.items() if verdict.plan]:
+        yield f"planned, and not implemented yet: {', '.join(planned)}"
     yield from _list_by_date(assessment)
     if number := sum(not verdict.justification for verdict in assessment.select("iso27001")) if assessment.run else 0:
         yield f"`inclusions` gives no reason for {count_of(number, 'control')} of ISO/IEC 27001 (clause 6.1.3 d)"
@@ -291,7 +306,8 @@ def list_notices(assessment: Assessment) -> Iterator[str]:
 def _list_by_date(assessment: Assessment) -> Iterator[str]:
     today, declarations = assessment.time.date(), assessment.scope.declarations
     for declared in declarations:
-        renewed = {name for other in declarations if other.expires > declared.expires for name in other.controls}
+        later = (other for other in declarations if other.expires > declared.expires and not other.planned)
+        renewed = {name for other in later for name in other.controls}
         verdicts = (assessment.verdicts.get(name) for name in declared.controls if name not in renewed)
         names = [verdict.control.id for verdict in verdicts if verdict and verdict.status is not Status.NOT_APPLICABLE]
         if declared.date > today:

@@ -32,7 +32,7 @@ if TYPE_CHECKING:
 @_options.json_option
 def command(names: tuple[str, ...], file: Path, *, as_json: bool) -> int:
     """Print each outcome as it arrives, then the totals and the digest of the run."""
-    from sightline_compliance.assessment.model import spell
+    from sightline_compliance.assessment.model import State, spell
     from sightline_compliance.evidence.check_runner import observe
     from sightline_compliance.evidence.model import CheckOutcome
     from sightline_compliance.evidence.writer import open_signer, record_run
@@ -63,7 +63,9 @@ def command(names: tuple[str, ...], file: Path, *, as_json: bool) -> int:
         whole = json_report.describe_assessment(assessment, assessment.verdicts.values())
         console.out(dumps(envelope(whole | {"outcomes": outcomes})), end="")
     else:
-        lines = [*terminal.describe_unconfigured(observations, console), "", *terminal.describe_summary(assessment)]
+        absent = {name for name, item in assessment.evidence.items() if item.state is State.ABSENT}
+        wanted = [observation for observation in observations if observation.check not in absent]
+        lines = [*terminal.describe_unconfigured(wanted, console), "", *terminal.describe_summary(assessment)]
         console.out_lines("\n".join([*lines, "", f"run {run.number}: {digest}"]))
     if {CheckOutcome.FAILED, CheckOutcome.ERROR} & set(outcomes.values()):
         return ExitCode.FAILED

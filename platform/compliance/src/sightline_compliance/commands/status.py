@@ -28,8 +28,7 @@ if TYPE_CHECKING:
 @click.option(
     "--strict",
     is_flag=True,
-    help="Verify all runs, and also exit with 1 for a warning, a control without evidence, or a partly proven one "
-    "unless all its enabled checks ran and it is declared.",
+    help="Verify all runs, and also exit with 1 for a warning, or a control that is not shown to be implemented.",
 )
 @_options.at_option
 @_options.anchor_option
@@ -55,7 +54,7 @@ def command(
         console.out_lines("\n".join(terminal.describe_status(assessment, console)))
     statuses = {verdict.status for verdict in verdicts}
     untrusted = assessment.warnings and not assessment.run
-    incomplete = any(verdict.is_incomplete for verdict in verdicts) or assessment.warnings
+    incomplete = any(verdict.is_open for verdict in verdicts) or assessment.warnings
     if Status.NOT_SATISFIED in statuses or untrusted or (strict and incomplete):
         return ExitCode.FAILED
     return ExitCode.OK if statuses & {Status.PROVEN, Status.PARTLY_PROVEN, Status.DECLARED} else ExitCode.NOTHING

@@ -3,6 +3,7 @@ name: ISO/IEC 27001:2022, Annex A
 source: >-
   The numbers of the controls are those of ISO/IEC 27001:2022, which is copyrighted by ISO and IEC. Titles, descriptions and
   relations are Sightline's own, written by a model; they do not replace the standard, which an audit needs.
+provable: [A.5.3, A.8.3, A.8.8, A.8.9, A.8.16, A.8.17, A.8.18, A.8.19, A.8.20, A.8.22, A.8.31, A.8.32]
 groups:
   A.5: Organisation
   A.6: Staff
@@ -92,7 +93,7 @@ controls:
   A.5.17:
     group: A.5
     title: Passwords, keys and tokens are issued and kept safely
-    declare: How credentials are issued, stored, rotated and revoked, and what users are told.
+    declare: How people's passwords and other credentials are issued, stored, rotated and revoked, and what users are told.
     related: ["samm:I-SD-1-B", "samm:I-SD-2-B", "samm:I-SD-3-B"]
   A.5.18:
     group: A.5
@@ -132,12 +133,12 @@ controls:
   A.5.25:
     group: A.5
     title: Security events are triaged
-    declare: The criteria that make an event an incident, and recent decisions.
+    declare: The criteria that make an event an incident, and recent decisions, also on what people and other tools reported.
     related: ["ssdf:RV.2.1", "samm:O-IM-1-A", "samm:O-IM-2-A"]
   A.5.26:
     group: A.5
     title: Incidents are handled by the plan
-    declare: "Records of recent incidents: containment, communication and closure."
+    declare: Records of recent security incidents, which show that the plan was followed to contain, report and close each.
     related: ["ssdf:RV.2.2", "samm:O-IM-2-B", "samm:O-OM-3-A"]
   A.5.27:
     group: A.5
@@ -157,7 +158,7 @@ controls:
   A.5.30:
     group: A.5
     title: Systems can be recovered in the time the business needs
-    declare: Recovery objectives, recovery plans, and results of their tests.
+    declare: Recovery objectives and plans for every system that the business needs, and results of their tests.
     unrelated: The other frameworks do not cover business continuity.
   A.5.31:
     group: A.5
@@ -167,12 +168,12 @@ controls:
   A.5.32:
     group: A.5
     title: Licences and copyright are respected
-    declare: The register of licences, and the rules for using others' work.
+    declare: The register of licences, also of bought software and content, how their terms are met, and the rules for using others' work.
     related: ["ssdf:PW.4.4", "samm:I-SB-2-B"]
   A.5.33:
     group: A.5
     title: Records are kept intact for as long as required
-    declare: The retention schedule, and how records are kept from loss, change and disclosure.
+    declare: The retention schedule of all kinds of record, and how they are kept from loss, change and disclosure.
     related: ["ssdf:PS.3.1", "ssdf:PO.3.3", "ssdf:PO.4.2"]
   A.5.34:
     group: A.5
@@ -318,6 +319,7 @@ controls:
     group: A.8
     title: Systems let each identity reach only what it needs
     declare: How each system enforces the access rules on its data.
+    dispensable: [vault-policies]
     related: ["ssdf:PS.1.1", "samm:I-SD-1-B", "samm:O-OM-1-A"]
   A.8.4:
     group: A.8
@@ -327,7 +329,7 @@ controls:
   A.8.5:
     group: A.8
     title: Sign-in is strong enough for what it guards
-    declare: The sign-in methods of each system, second factors and session limits.
+    declare: The sign-in methods, second factors and session limits of each system, including the product and the cloud accounts.
     related: ["ssdf:PO.5.1", "ssdf:PO.5.2", "ssdf:PW.1.3"]
   A.8.6:
     group: A.8
@@ -343,16 +345,18 @@ controls:
     group: A.8
     title: Known weaknesses are found and fixed in time
     declare: Sources of advisories, deadlines by severity, and how they were met.
+    dispensable: [kubernetes-supported]
     related: ["ssdf:RV.1.1", "ssdf:RV.1.2", "ssdf:RV.1.3", "ssdf:RV.2.1", "ssdf:RV.2.2", "ssdf:RV.3.3", "samm:I-DM-1-A", "samm:I-DM-2-A", "samm:I-DM-3-A", "samm:I-SB-3-B", "samm:O-EM-1-B", "samm:O-EM-2-B", "samm:O-EM-3-B", "samm:O-OM-3-B"]
   A.8.9:
     group: A.8
     title: Settings follow a baseline and stay there
     declare: The baselines, and how deviations are noticed and corrected.
+    dispensable: [monitors-deployed, vault-drift, vault-hardening]
     related: ["ssdf:PW.9.1", "ssdf:PW.9.2", "ssdf:PO.3.2", "samm:O-EM-1-A", "samm:O-EM-2-A", "samm:O-EM-3-A"]
   A.8.10:
     group: A.8
     title: Data is erased when it is no longer needed
-    declare: Retention periods, and records of erasure.
+    declare: Retention periods and records of erasure for all data, including databases, backups and devices.
     related: ["samm:O-OM-2-A", "samm:O-OM-2-B"]
   A.8.11:
     group: A.8
@@ -362,17 +366,17 @@ controls:
   A.8.12:
     group: A.8
     title: Sensitive data is stopped from leaving
-    declare: The channels that are watched or blocked, and recent detections.
+    declare: How mail, devices, networks and applications are watched or blocked for sensitive data, and recent detections.
     related: ["samm:O-OM-3-A", "samm:I-SD-1-B"]
   A.8.13:
     group: A.8
     title: Backups are made and can be restored
-    declare: What is backed up and how often, and the last restore test.
+    declare: What is backed up and how often, and the last restore test of the applications' data.
     related: ["ssdf:PS.3.1"]
   A.8.14:
     group: A.8
     title: No single failure stops a service
-    declare: The availability that is required, the spare components, and failover tests.
+    declare: The availability that is required, the spare components, also of databases and networks, and failover tests.
     unrelated: The other frameworks do not cover availability.
   A.8.15:
     group: A.8
@@ -403,6 +407,7 @@ controls:
     group: A.8
     title: Network traffic is controlled
     declare: Network diagrams, filtering rules, and their last review.
+    dispensable: [vault-network]
     related: ["ssdf:PO.5.1", "samm:O-EM-1-A"]
   A.8.21:
     group: A.8
@@ -413,6 +418,7 @@ controls:
     group: A.8
     title: Networks are split into zones
     declare: The zones, and what may pass between them.
+    dispensable: [vault-network]
     related: ["ssdf:PO.5.1"]
   A.8.23:
     group: A.8
@@ -422,7 +428,7 @@ controls:
   A.8.24:
     group: A.8
     title: Encryption and its keys follow rules
-    declare: What is encrypted or signed, with which algorithms, and how keys are managed.
+    declare: The rules for what is encrypted or signed and with which algorithms, and how keys are made, kept and retired.
     related: ["ssdf:PS.2.1", "ssdf:PW.1.3", "samm:I-SD-3-B", "samm:O-OM-1-A"]
   A.8.25:
     group: A.8
@@ -442,7 +448,7 @@ controls:
   A.8.28:
     group: A.8
     title: Code is written to avoid weaknesses
-    declare: The coding rules, and the reviews and tools that enforce them.
+    declare: The coding rules, how developers learn them, and that reviews and tools apply them to all code.
     related: ["ssdf:PW.5.1", "ssdf:PW.6.1", "ssdf:PW.6.2", "ssdf:PW.7.1", "ssdf:PW.7.2", "samm:V-ST-1-A", "samm:I-SB-3-A"]
   A.8.29:
     group: A.8
@@ -463,6 +469,7 @@ controls:
     group: A.8
     title: Changes are assessed, approved and traceable
     declare: The change procedure, and recent changes with their approvals and tests.
+    dispensable: [deployment-gates, vault-drift]
     related: ["ssdf:PS.1.1", "ssdf:PW.7.2", "samm:I-SD-1-A", "samm:I-SD-2-A"]
   A.8.33:
     group: A.8

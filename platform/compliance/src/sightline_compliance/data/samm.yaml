@@ -3,6 +3,7 @@ name: OWASP SAMM 2
 source: >-
   The ids are those of the OWASP Software Assurance Maturity Model, version 2 (github.com/owaspsamm/core, CC BY-SA 4.0), whose text is not
   included. The wording and the relations are Sightline's (model-labelled), and do not replace the model.
+provable: [I-SB-1-B, I-SB-2-A, I-SB-2-B, I-SB-3-A, I-SD-1-A, I-SD-1-B, I-SD-2-B, I-SD-3-A, V-ST-1-A, O-EM-1-A, O-EM-3-A]
 groups:
   G-SM: "Governance: strategy and measurement"
   G-PC: "Governance: policies and obligations"
@@ -258,12 +259,12 @@ controls:
   I-SD-3-B:
     group: I-SD
     title: Secrets are generated, rotated and audited
-    declare: The lifetime of each kind of secret, and the log of access.
+    declare: How each kind of secret is generated and how often it is replaced, and the log of access.
     related: ["iso27001:A.5.17", "iso27001:A.8.24"]
   I-DM-1-A:
     group: I-DM
     title: Security defects are recorded in known places
-    declare: The tracker, and who can see it.
+    declare: The tracker of defects from all sources, such as tests and outsiders' reports, and who can see it.
     related: ["iso27001:A.8.8"]
   I-DM-1-B:
     group: I-DM
@@ -273,7 +274,7 @@ controls:
   I-DM-2-A:
     group: I-DM
     title: Defects have a severity and a deadline
-    declare: The scale of severities, and the time allowed for each.
+    declare: The one scale of severities for all defects, the time allowed for each, and reports on meeting it.
     related: ["iso27001:A.8.8"]
   I-DM-2-B:
     group: I-DM
@@ -283,7 +284,7 @@ controls:
   I-DM-3-A:
     group: I-DM
     title: Missed deadlines are detected and escalated
-    declare: Overdue defects, and how each was escalated.
+    declare: Overdue defects of every kind, and how each was escalated.
     related: ["iso27001:A.8.8"]
   I-DM-3-B:
     group: I-DM
@@ -373,7 +374,7 @@ controls:
   V-ST-3-A:
     group: V-ST
     title: Security tests run in the pipeline
-    declare: Where in the pipeline each tool runs, and where its results go.
+    declare: Where in the build and the deployment each tool runs, and how its results reach the tracker of defects.
     related: ["iso27001:A.8.29", "iso27001:A.8.25"]
   V-ST-3-B:
     group: V-ST
@@ -388,7 +389,7 @@ controls:
   O-IM-1-B:
     group: O-IM
     title: It is known who responds to an incident
-    declare: The responders, and how they are reached.
+    declare: The responders to security incidents, how they are reached, and the record of incidents.
     related: ["iso27001:A.5.24"]
   O-IM-2-A:
     group: O-IM
@@ -418,7 +419,7 @@ controls:
   O-EM-1-B:
     group: O-EM
     title: Components get patches
-    declare: How outdated components are found, and recent updates.
+    declare: How vulnerable components are found, also in images and operating systems, and recent updates.
     related: ["iso27001:A.8.8"]
   O-EM-2-A:
     group: O-EM
@@ -434,11 +435,12 @@ controls:
     group: O-EM
     title: Departures from the baseline are detected
     declare: Recent comparisons with the baseline, and the defects raised.
+    dispensable: [vault-drift]
     related: ["iso27001:A.8.9", "iso27001:A.5.36"]
   O-EM-3-B:
     group: O-EM
     title: Missing patches are tracked as defects
-    declare: The sources of advisories, and the patch level of each component.
+    declare: The sources of advisories, the patch level of each component, and that missing patches are applied in time.
     related: ["iso27001:A.8.8", "iso27001:A.5.7"]
   O-OM-1-A:
     group: O-OM
@@ -468,5 +470,5 @@ controls:
   O-OM-3-B:
     group: O-OM
     title: The end of support of each component is planned for
-    declare: Dates of end of support, and plans for migration.
+    declare: The dates of end of support of all software and infrastructure, and plans for migration.
     related: ["iso27001:A.8.8", "iso27001:A.5.9"]

@@ -3,6 +3,7 @@ name: NIST SSDF 1.1
 source: >-
   The ids are those of NIST SP 800-218, Secure Software Development Framework, version 1.1, a work of the US government.
   The wording and the relations are Sightline's (model-labelled), and do not replace the publication.
+provable: [PO.4.1, PO.5.1, PS.3.2, PW.4.4, PW.7.1, PW.7.2, RV.1.1, RV.1.2]
 groups:
   PO.1: Security requirements
   PO.2: Roles and training
@@ -57,7 +58,7 @@ controls:
   PO.3.1:
     group: PO.3
     title: The security tools of each toolchain are specified
-    declare: Which tools each pipeline must run, and the risk that each addresses.
+    declare: Which tools each pipeline must run, the risk that each addresses, and how they work together.
     related: ["iso27001:A.8.25", "samm:I-SB-2-A", "samm:V-ST-3-A"]
   PO.3.2:
     group: PO.3
@@ -67,7 +68,7 @@ controls:
   PO.3.3:
     group: PO.3
     title: Tools leave records of what they did
-    declare: Which records the tools produce, and how long they are kept.
+    declare: Which records each tool produces, not only the build, and how long they are kept.
     related: ["iso27001:A.5.33", "iso27001:A.8.15", "samm:I-SB-2-A"]
   PO.4.1:
     group: PO.4
@@ -102,7 +103,7 @@ controls:
   PS.3.1:
     group: PS.3
     title: Each release is archived with what verifies it
-    declare: Where releases are kept, for how long, and who can alter them.
+    declare: That every release is kept, where and for how long, and who can alter it.
     related: ["iso27001:A.5.33", "iso27001:A.8.13"]
   PS.3.2:
     group: PS.3
@@ -143,16 +144,17 @@ controls:
     group: PW.4
     title: Third-party components keep meeting the requirements
     declare: How components are checked for vulnerabilities, integrity and end of life.
+    dispensable: [image-admission]
     related: ["iso27001:A.5.21", "iso27001:A.5.22", "iso27001:A.8.8", "iso27001:A.5.32", "samm:I-SB-2-B", "samm:I-SB-3-B", "samm:O-OM-3-B"]
   PW.5.1:
     group: PW.5
     title: Code follows secure coding rules
-    declare: The coding rules for each language, and how they are enforced.
+    declare: The coding rules for each language, and how they are enforced on all code.
     related: ["iso27001:A.8.28", "samm:G-EG-3-A"]
   PW.6.1:
     group: PW.6
     title: Build tools are current and able to harden the product
-    declare: The approved compilers and build tools, and how their versions are controlled.
+    declare: That compilers, interpreters and build tools are up to date and offer hardening, and how their versions are controlled.
     related: ["iso27001:A.8.25", "iso27001:A.8.19", "samm:I-SB-1-A"]
   PW.6.2:
     group: PW.6
@@ -207,12 +209,12 @@ controls:
   RV.2.1:
     group: RV.2
     title: The risk of each vulnerability is assessed
-    declare: The severity and exploitability recorded for each vulnerability.
+    declare: The severity and exploitability recorded for each vulnerability, also for those in the product's own code.
     related: ["iso27001:A.8.8", "iso27001:A.5.25", "samm:I-DM-2-A"]
   RV.2.2:
     group: RV.2
     title: Each vulnerability gets a response in time
-    declare: Fixes, mitigations and accepted risks with their dates, and advisories sent.
+    declare: Fixes, mitigations and accepted risks with their dates, also for the product's own code, and advisories sent.
     related: ["iso27001:A.8.8", "iso27001:A.5.26", "samm:I-DM-3-A", "samm:O-EM-2-B"]
   RV.3.1:
     group: RV.3

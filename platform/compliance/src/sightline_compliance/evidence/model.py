@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import asdict, dataclass, field
+from dataclasses import asdict, dataclass, field, replace
 from datetime import date, datetime
 from datetime import date as Day  # noqa: N812 - a field is called `date`
 from enum import StrEnum
@@ -89,6 +89,7 @@ class Declared:
     documents: Mapping[str, str]
     # OSCAL's UUID of a declaration is derived from its repr, and must stay.
     bound: Mapping[str, str] = field(default_factory=dict, repr=False)
+    planned: bool = field(default=False, repr=False)
 
     def list_changed(self, present: Mapping[str, str]) -> list[str]:
         """Return the bound documents that had another digest in the run, or have another one in `present`."""
@@ -112,6 +113,7 @@ class Scope:
     exclusions: Mapping[str, str]
     inclusions: Mapping[str, str]
     switched_off: Mapping[str, str]
+    absent: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -202,6 +204,8 @@ def read_run(statement: Statement) -> Run:
     fields, (configuration, observations) = statement.predicate, _read_subjects(statement)
     scope = fields["scope"]
     declarations = tuple(map(_read_declaration, scope["declarations"]))
+    exclusions, inclusions, switched_off = (dict(scope[key]) for key in _JUSTIFICATIONS)
+    absent = tuple(scope.get("absent", ()))
     return Run(
         system=fields["system"],
         number=int(fields["number"]),
@@ -212,20 +216,21 @@ def read_run(statement: Statement) -> Run:
         checks=tuple(Definition(**check) for check in fields["checks"]),
         observations=observations,
         outcomes={name: CheckOutcome(outcome) for name, outcome in dict(fields["outcomes"]).items()},
-        scope=Scope(scope["description"], declarations, *(dict(scope[key]) for key in _JUSTIFICATIONS)),
+        scope=Scope(scope["description"], declarations, exclusions, inclusions, switched_off, absent),
     )
 
 
 def describe_declaration(declared: Declared) -> dict[str, Any]:
-    """Return a declaration as JSON values, with `bound` only if there is any."""
+    """Return a declaration as JSON values, with `bound` and `planned` only if they are set."""
     fields = asdict(declared) | {"date": str(declared.date), "expires": str(declared.expires)}
-    return {name: value for name, value in fields.items() if value or name != "bound"}
+    return {name: value for name, value in fields.items() if value or name not in {"bound", "planned"}}
 
 
 def _read_declaration(fields: Mapping[str, Any]) -> Declared:
     begins, ends = date.fromisoformat(fields["date"]), date.fromisoformat(fields["expires"])
     documents, bound = fields["documents"], dict(fields.get("bound", {}))
-    return Declared(tuple(fields["controls"]), fields["owner"], fields["statement"], begins, ends, documents, bound)
+    declared = Declared(tuple(fields["controls"]), fields["owner"], fields["statement"], begins, ends, documents, bound)
+    return replace(declared, planned=bool(fields.get("planned")))
 
 
 def _list_subjects(configuration: str, digests: Mapping[str, str]) -> tuple[Subject, ...]:

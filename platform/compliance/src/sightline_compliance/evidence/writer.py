@@ -104,7 +104,8 @@ def _describe_run(
     declarations = tuple(_describe_declaration(declaration, configuration) for declaration in spec.declarations)
     names = [*configuration.checks, *filter(CHECK_ID.fullmatch, spec.checks)]
     off = {name: why for name in names if (why := spec.find_settings(name).not_applicable)}
-    scope = Scope(spec.description.strip(), declarations, _expand(spec.exclusions), _expand(spec.inclusions), off)
+    description = spec.description.strip()
+    scope = Scope(description, declarations, _expand(spec.exclusions), _expand(spec.inclusions), off, spec.absent)
     checks = define_checks(configuration.checks.values(), spec)
     return Run(
         spec.system, last + 1, clock(), previous, configuration.digest, version(), checks, digests, outcomes, scope
@@ -117,7 +118,8 @@ def _describe_declaration(given: Declaration, configuration: Configuration) -> D
     # If a document is listed twice, a digest that does not fit wins.
     bound = {document.name: document.bound for document in documents if document.bound == document.digest}
     bound |= {document.name: document.bound for document in documents if document.bound not in {"", document.digest}}
-    return Declared(given.controls, given.owner, given.statement.strip(), given.date, given.expires, digests, bound)
+    statement = given.statement.strip()
+    return Declared(given.controls, given.owner, statement, given.date, given.expires, digests, bound, given.planned)
 
 
 def _expand(entries: Iterable[Justification]) -> dict[str, str]:

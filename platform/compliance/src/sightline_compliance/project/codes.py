@@ -17,7 +17,7 @@ UNKNOWN = Code(
 CONTRADICTION = Code(
     "CMP003",
     "contradictory statements",
-    "A control is both declared and excluded, or a declaration expires before its date.",
+    "A control is both declared and excluded, an absent system is configured, or a declaration ends before its date.",
     fix="Remove or correct one of the two.",
 )
 UNUSABLE_FILE = Code(

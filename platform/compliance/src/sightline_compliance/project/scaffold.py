@@ -25,12 +25,16 @@ keys:
 development:{source}
 operations:
 
-# A control is proven only if all its checks pass. One that is switched off leaves it at most partly proven.
-checks:
-#  vault-*:
-#    not_applicable: We have no Vault.
+# Systems that you do not have: datadog, github, kubernetes or vault.
+absent:
+#  - vault
 
-# What people state where no check reaches. It is shown as declared, never as proven.
+# Safeguards that you do without. Each is an accepted risk, and leaves its controls at most partly proven.
+checks:
+#  fuzz-tests:
+#    not_applicable: We do not fuzz.
+
+# What people state where no check reaches. It is never shown as proven. For work still to do, add `planned: true`.
 declarations:
 #  - controls: [iso27001:A.5.1]
 #    owner: Head of security

@@ -15,7 +15,13 @@ from sightline_compliance.project.time_values import AS_AGE, AS_DAY, parse_time
 from sightline_core.spec import Doc, Parsed, Pattern, Range, spec_class
 
 VERSION = "sightline/compliance/v1"
-
+SYSTEM_FIELDS = {
+    "datadog": ("operations.datadog",),
+    "github": ("development.github",),
+    "kubernetes": ("operations.clusters", "operations.eks"),
+    "vault": ("operations.vault",),
+}
+"""The systems that a project may not have, with the fields that configure each."""
 
 Day = Annotated[date, AS_DAY]
 Words = Annotated[str, Pattern(r"\s*\S[\s\S]*", why="it is empty", help="write a text")]
@@ -45,7 +51,7 @@ class CheckSettings:
 
 @spec_class
 class Declaration:
-    """A person's statement that controls are implemented."""
+    """A person's statement that controls are implemented, or planned."""
 
     controls: Annotated[tuple[str, ...], Range(least=1), Doc("Such as iso27001:A.5.1.")]
     owner: Annotated[Words, Doc("Who answers for the statement.")]
@@ -55,6 +61,7 @@ class Declaration:
     documents: Annotated[
         tuple[File, ...], Doc("Files that support it. With FILE@sha256:DIGEST, it counts only for that content.")
     ] = ()
+    planned: Annotated[bool, Doc("The controls are not implemented yet, and are due on the day of `expires`.")] = False
 
 
 @spec_class
@@ -80,6 +87,9 @@ class ComplianceSpec:
     checks: Annotated[Mapping[str, CheckSettings], Doc("By check, or by a pattern such as vault-*.")] = field(
         default_factory=dict
     )
+    absent: Annotated[
+        tuple[Literal["datadog", "github", "kubernetes", "vault"], ...], Doc("Systems that the project does not have.")
+    ] = ()
     declarations: tuple[Declaration, ...] = ()
     exclusions: Annotated[tuple[Justification, ...], Doc("Controls that do not apply.")] = ()
     inclusions: Annotated[tuple[Justification, ...], Doc("Why controls apply, such as a risk or a contract.")] = ()

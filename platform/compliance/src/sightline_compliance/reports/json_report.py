@@ -51,6 +51,8 @@ def _describe_verdict(verdict: Verdict) -> dict[str, Any]:
         "title": control.title,
         "status": verdict.status,
         "reason": verdict.reason,
+        "implemented": verdict.implemented,
+        "plan": verdict.plan and describe_declaration(verdict.plan),
         "exceptions": [
             asdict(risk) | {"check": item.check.id} for item in verdict.evidence for risk in item.exceptions
         ],

@@ -19,6 +19,7 @@ _HEADER = (
     "Declarations",
     "Remains for people",
     "Exceptions",
+    "Implemented",
 )
 _FORMULA = tuple("=+-@\uff1d\uff0b\uff0d\uff20")
 """What spreadsheets take for the start of a formula, also in full width."""
@@ -35,6 +36,7 @@ def render_applicability(assessment: Assessment) -> str:
 
 def _list_cells(verdict: Verdict) -> tuple[str, ...]:
     declarations = (f"{item.owner}, {item.date} to {item.expires}: {item.statement}" for item in verdict.declarations)
+    plan = f"planned by {verdict.plan.owner}: {verdict.plan.statement}" if verdict.plan else ""
     return (
         verdict.control.number,
         verdict.control.title,
@@ -43,16 +45,17 @@ def _list_cells(verdict: Verdict) -> tuple[str, ...]:
         spell(verdict.status),
         verdict.reason,
         " | ".join(map(_describe_check, verdict.evidence)),
-        " | ".join(declarations),
+        plan or " | ".join(declarations),
         "" if verdict.status is Status.NOT_APPLICABLE else verdict.remains,
         " | ".join(f"{item.check.id}: {risk}" for item in verdict.evidence for risk in item.exceptions),
+        spell(verdict.implemented),
     )
 
 
 def _describe_check(evidence: Evidence) -> str:
     notes = (
         evidence.check.plugin and f"plug-in {evidence.check.plugin}",
-        evidence.detail if evidence.state is State.SWITCHED_OFF else "",
+        evidence.detail if evidence.state in {State.SWITCHED_OFF, State.ABSENT} else "",
         str(evidence.track) if evidence.track.runs else "",
         evidence.file.path if evidence.file else "",
     )

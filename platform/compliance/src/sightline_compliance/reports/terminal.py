@@ -111,10 +111,12 @@ def describe_verdict(verdict: Verdict, console: Console, *, details: bool) -> It
     """Yield a line for a control; with `details`, also the way to its evidence."""
     control = verdict.control
     caveat = f" ({verdict.caveat})" if verdict.caveat else ""
-    yield f"{_label(verdict.status, console, 0 if details else 14)} {control.id}{caveat}: {control.title}"
+    planned = " (planned)" if verdict.plan else ""
+    yield f"{_label(verdict.status, console, 0 if details else 14)} {control.id}{caveat}{planned}: {control.title}"
     if not details:
         return
     yield f"  reason: {visible(verdict.reason)}"
+    yield f"  implemented: {spell(verdict.implemented)}"
     if verdict.justification:
         yield f"  justification: {visible(verdict.justification)}"
     for evidence in verdict.evidence:
@@ -129,8 +131,9 @@ def describe_verdict(verdict: Verdict, console: Console, *, details: bool) -> It
             yield f"    history: {evidence.track}"
         if evidence.file and evidence.observation and evidence.state is not State.NOT_CONFIGURED:
             yield f"    signed: {evidence.file.path}, observed at {format_timestamp(evidence.observation.time)}"
-    for declared in verdict.declarations:
-        yield f"  declared by {visible(declared.owner)} on {declared.date}: {visible(declared.statement)}"
+    for declared in filter(None, (verdict.plan, *verdict.declarations)):
+        verb = "planned" if declared.planned else "declared"
+        yield f"  {verb} by {visible(declared.owner)} on {declared.date}: {visible(declared.statement)}"
         for name, digest in declared.documents.items():
             yield f"    {visible(format_binding(name, digest))}"
         if declared.documents.keys() - declared.bound.keys():

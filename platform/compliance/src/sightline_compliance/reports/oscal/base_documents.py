@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from sightline_compliance.assessment.model import Assessment, Status, Verdict
+from sightline_compliance.assessment.model import Assessment, Implemented, Status, Verdict
 from sightline_compliance.reports.oscal import common
 from sightline_compliance.reports.oscal.common import Json, escape, identify, list_properties, name_control, refer
 
@@ -13,7 +13,14 @@ if TYPE_CHECKING:
 
     from sightline_compliance.frameworks import Control, Framework
 
-_UNKNOWN = "Not described here: this plan only says which controls apply."
+_UNKNOWN = "Not described here: this plan only says which controls apply, and which are implemented."
+_STATES = {
+    Implemented.YES: "implemented",
+    Implemented.PARTLY: "partial",
+    Implemented.PLANNED: "planned",
+    Implemented.NOT_APPLICABLE: "not-applicable",
+}
+"""OSCAL has no `implementation-status` for "no" and "unknown" (https://pages.nist.gov/OSCAL-Reference/)."""
 
 
 def name_catalogue(framework: Framework) -> str:
@@ -118,9 +125,16 @@ def _describe_control(control: Control) -> Json:
 
 def _describe_requirement(assessment: Assessment, verdict: Verdict) -> Json:
     excluded = verdict.status is Status.NOT_APPLICABLE
+    component = {
+        "component-uuid": identify(assessment, "system"),
+        "uuid": identify(assessment, "implementation", verdict.control.id),
+        "description": escape(verdict.plan.statement if verdict.plan else verdict.reason),
+        "implementation-status": {"state": _STATES.get(verdict.implemented)},
+    }
     return {
         "uuid": identify(assessment, "requirement", verdict.control.id),
         "control-id": name_control(verdict.control.id),
-        "props": list_properties(applicable="no" if excluded else "yes"),
+        "props": list_properties(applicable="no" if excluded else "yes", implemented=verdict.implemented),
+        "by-components": [component],
         "remarks": escape(verdict.justification) if verdict.justification else None,
     }

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 
 from sightline_compliance.assessment.model import (
     ADVERSE,
+    PASSING,
     Assessment,
     Evidence,
     State,
@@ -25,18 +26,18 @@ if TYPE_CHECKING:
 
     from sightline_compliance.evidence.model import Declared, SignedFile
 
-_OPEN = (Status.NOT_SATISFIED, Status.PARTLY_PROVEN, Status.NO_EVIDENCE)
 _TO_DO = {
     Status.PARTLY_PROVEN: "Configure and run its other checks, prove what is only declared, or declare the rest.",
+    Status.DECLARED: "Prove what is only declared, or let an owner declare the whole control.",
     Status.NO_EVIDENCE: "Configure and run its checks, or declare it.",
 }
 _RESULTS = (
     (
         "Checked",
         "What is open, and what signed evidence proves: the checked parts, not what remains for people.",
-        (Status.PROVEN, *_OPEN),
+        False,
     ),
-    ("Declared", "What rests on the project's own word. Do not add it to what is proven.", (Status.DECLARED,)),
+    ("Declared", "What rests on the project's own word. Do not add it to what is proven.", True),
 )
 
 
@@ -44,10 +45,11 @@ def describe_results(assessment: Assessment) -> Json:
     """Return the results: one for checked and open controls, and another for the declared ones."""
     results: list[Json] = []
     files = []
-    for title, description, statuses in _RESULTS:
-        verdicts = [verdict for verdict in assessment.verdicts.values() if verdict.status in statuses]
+    applicable = [verdict for verdict in assessment.verdicts.values() if verdict.status is not Status.NOT_APPLICABLE]
+    for title, description, declared in _RESULTS:
+        verdicts = [item for item in applicable if declared != (item.is_open or item.status is Status.PROVEN)]
         if verdicts or not results:
-            content, used = _describe_findings(assessment, verdicts, declared=Status.DECLARED in statuses)
+            content, used = _describe_findings(assessment, verdicts, declared=declared)
             files += used
             result = {
                 "uuid": common.identify_revision(assessment, f"result {title}"),
@@ -71,7 +73,7 @@ def describe_poam(assessment: Assessment) -> Json | None:
     """Return an item for each adverse check, exception and control that lacks evidence; None if there is none."""
     exceptions = assessment.list_exceptions()
     excepted = {name for controls in exceptions.values() for name in controls}
-    verdicts = [verdict for name, verdict in assessment.verdicts.items() if verdict.status in _OPEN or name in excepted]
+    verdicts = [verdict for name, verdict in assessment.verdicts.items() if verdict.is_open or name in excepted]
     if not verdicts:
         return None
     items = [
@@ -89,11 +91,15 @@ def describe_poam(assessment: Assessment) -> Json | None:
         {
             "uuid": identify(assessment, "item", verdict.control.id),
             "title": escape(f"{verdict.control.id}: {spell(verdict.status)}"),
-            "description": escape(f"{_TO_DO[verdict.status]} Remains for people: {verdict.remains}"),
+            "description": escape(
+                f"Planned by {verdict.plan.owner}, due on {verdict.plan.expires}: {verdict.plan.statement}"
+                if verdict.plan
+                else f"{_TO_DO[verdict.status]} Remains for people: {verdict.remains}"
+            ),
             "related-findings": _refer_to_findings(assessment, [verdict.control.id]),
         }
         for verdict in verdicts
-        if verdict.status in _TO_DO
+        if verdict.plan or (verdict.is_open and verdict.status in _TO_DO)
     ]
     content, files = _describe_findings(assessment, verdicts, declared=False)
     for (check, risk), controls in exceptions.items():
@@ -123,7 +129,7 @@ def _describe_findings(
     for verdict in verdicts:
         if declared:
             own = [_describe_declaration(assessment, declaration) for declaration in verdict.declarations]
-            checks = [item for item in verdict.evidence if item.state is State.DECLARED]
+            checks = [item for item in verdict.evidence if item.state in PASSING]
             # The other result may have the same observations, and a document has each UUID once.
             own += [
                 _describe_observation(assessment, item) | {"uuid": identify(assessment, "declared", item.check.id)}
@@ -152,7 +158,7 @@ def _describe_findings(
 def _describe_finding(assessment: Assessment, verdict: Verdict) -> Json:
     control = verdict.control
     reason = {Status.PROVEN: "pass", Status.NOT_SATISFIED: "fail"}.get(verdict.status, "other")
-    status = {"state": "not-satisfied" if verdict.status in _OPEN else "satisfied", "reason": reason}
+    status = {"state": "not-satisfied" if verdict.is_open else "satisfied", "reason": reason}
     remarks = [
         *(
             f"{item.check.id} ({spell(item.state)}) is about: {item.check.controls[control.id]}"
@@ -168,7 +174,7 @@ def _describe_finding(assessment: Assessment, verdict: Verdict) -> Json:
         "uuid": identify(assessment, "finding", control.id),
         "title": escape(f"{control.id}: {spell(verdict.status)} {verdict.caveat}".strip()),
         "description": escape(verdict.reason),
-        "props": list_properties(status=verdict.status),
+        "props": list_properties(status=verdict.status, implemented=verdict.implemented),
         "target": {"type": "statement-id", "target-id": common.name_statement(control.id), "status": status},
         "remarks": "\n\n".join(map(escape, remarks)),
     }
@@ -183,7 +189,7 @@ def _describe_observation(assessment: Assessment, evidence: Evidence) -> Json:
         "props": list_properties(
             check=evidence.check.id, state=evidence.state, origin=origin, history=str(evidence.track)
         ),
-        "methods": ["UNKNOWN" if evidence.state is State.SWITCHED_OFF else "TEST"],
+        "methods": ["UNKNOWN" if evidence.state in {State.SWITCHED_OFF, State.ABSENT} else "TEST"],
         "subjects": [{"subject-uuid": identify(assessment, "system"), "type": "component"}],
         "relevant-evidence": _refer_to_file(assessment, evidence.file),
         "collected": evidence.observation.time if evidence.observation else assessment.time,
