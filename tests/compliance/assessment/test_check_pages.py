@@ -43,7 +43,7 @@ def test_the_good_example_has_no_findings(name, load):
 
 def test_the_project_of_the_guide_runs(small, load):
     """Its plug-in proves its control, and its declaration counts."""
-    check = "\nvault = check('vault-tls', 'TLS', controls={'iso27001:A.5.14': 'A part.'})(print)\n"
+    check = "\nfuzz = check('fuzz-tests', 'Fuzzing', controls={'iso27001:A.5.14': 'A part.'})(print)\n"
     (small.root / "on_call.py").write_text((small.root / "on_call.py").read_text() + check)
     assert load("compliance.yaml", re.search(r"(?s)```yaml\n(version: .*?)```", GUIDE)[1]).findings == []
     (small.root / "on-call.json").write_text('{"payments": ["user-17"]}')

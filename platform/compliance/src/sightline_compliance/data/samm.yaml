@@ -3,7 +3,7 @@ name: OWASP SAMM 2
 source: >-
   The ids are those of the OWASP Software Assurance Maturity Model, version 2 (github.com/owaspsamm/core, CC BY-SA 4.0), whose text is not
   included. The wording and the relations are Sightline's (model-labelled), and do not replace the model.
-provable: [I-SB-1-B, I-SB-2-A, I-SB-2-B, I-SB-3-A, I-SD-1-A, I-SD-1-B, I-SD-2-B, I-SD-3-A, V-ST-1-A, O-EM-1-A, O-EM-3-A]
+provable: [I-SB-1-B, I-SB-2-A, I-SB-2-B, I-SD-1-A, I-SD-1-B, I-SD-2-B, I-SD-3-A, V-ST-1-A, O-EM-1-A, O-EM-3-A]
 groups:
   G-SM: "Governance: strategy and measurement"
   G-PC: "Governance: policies and obligations"
@@ -224,7 +224,7 @@ controls:
   I-SB-3-A:
     group: I-SB
     title: A build that fails a security check stops
-    declare: The mandatory checks, and approved exceptions.
+    declare: What the mandatory checks test, the severity at which they fail, and approved exceptions.
     related: ["iso27001:A.8.29", "iso27001:A.8.32"]
   I-SB-3-B:
     group: I-SB
