@@ -3,7 +3,7 @@
 Without arguments, it counts the flagged files among the labelled examples, each filled with 10 random values.
 With folders, it counts the flagged lines in each; `--list` prints their places.
 
-    python -m benchmarks.secret_search [--list] [FOLDER ...]
+    python benchmarks/secret_search.py [--list] [FOLDER ...]
 """
 
 from __future__ import annotations
@@ -13,9 +13,12 @@ import json
 import os
 import shutil
 import subprocess
+import sys
 import tempfile
 from datetime import UTC, datetime
 from pathlib import Path
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
 from tests.compliance.development.secret_examples import HARMLESS, SECRETS, fill
 

@@ -10,8 +10,10 @@ import pytest
 
 from sightline_compliance.checking import NotConfiguredError
 from sightline_compliance.checks.development import source
+from sightline_compliance.collectors.development.secret_scanner import find_secrets
 from sightline_compliance.reports.html_report import HASH_FILES
 from sightline_core.errors import SightlineError
+from tests.compliance.development.secret_examples import HARMLESS, SECRETS, fill
 from tests.support import fast_yaml as yaml
 
 RANDOM = base64.b32encode(hashlib.sha512(b"1").digest()).decode()
@@ -45,6 +47,51 @@ def test_a_secret_is_named_by_its_line_and_kind_only(line, kind, encoding, shop)
     """Placeholders and references are none."""
     shop.write({"app.txt": f"first\n{line}\n".replace("\n", "\r\n").encode(encoding)}, source=".")
     assert shop.problems("tracked-secrets") == ([f"app.txt:2: {kind}"] if kind else [])
+
+
+def test_keys_are_found_in_common_syntaxes_and_their_look_alikes_are_not():
+    """The exceptions have neither a name nor a known form. A random password can look like a phrase."""
+    missed = [text for _, text in SECRETS if sum(bool(find_secrets(fill(text, seed))) for seed in range(10)) < 6]
+    assert [text[:8] for text in missed] == [
+        "git clon",
+        "mysql -u",
+        "dop_v1_«",
+        "shpat_«h",
+        "glsa_«mi",
+        "dckr_pat",
+        "eyJhbGci",
+    ]
+    assert [text for _, text in HARMLESS if any(find_secrets(fill(text, seed)) for seed in range(10))] == []
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "api_key: &shared «hex32»",
+        "api_keys:\n  - «hex32»",
+        "- name: DD_API_KEY\n  value: >-\n    «hex32»",
+        'API_KEY: Optional[bytes] = (\n    b"«hex32»"\n)',
+        "<key>API_KEY</key>\n<string>«hex32»</string>",
+        'apiKey: {{ .Values.apiKey | default "«hex32»" }}',
+        "echo DATADOG_KEY=«hex32»>.env",
+        "STATUSPAGE_TOKEN=«hex32»",
+        "VAULT_SECRET_ID=«hex8»-«hex4»-«hex4»-«hex4»-«hex12»",
+    ],
+)
+def test_a_key_is_found_in_rarer_syntaxes(text):
+    """These are not among the examples that the manual counts."""
+    assert find_secrets(fill(text, 0))
+
+
+def test_a_hexadecimal_key_is_found_however_its_digits_fall():
+    """In about one of Datadog's keys in ten, letters and digits alternate no more than in a name."""
+    assert all(find_secrets(fill("DD_API_KEY=«hex32»", seed)) for seed in range(300))
+
+
+def test_a_key_below_its_name_is_reported_at_its_own_line():
+    """An entry of `accepted` with a line names the value."""
+    text = fill("- name: DD_API_KEY\n  value: «hex32»\n- value: «hex40»\n  name: DD_APP_KEY", 0)
+    assert [line for line, _ in find_secrets(text)] == [2, 3]
 
 
 def test_a_secret_across_two_pieces_of_a_large_file_is_found_once(shop, monkeypatch):

@@ -28,12 +28,50 @@ _FORMS = {
 _PATTERNS = {kind: re.compile(form, re.ASCII) for kind, form in _FORMS.items()}
 _IN_URL = re.compile(r"://[\w.%+-]{0,64}:([\w.~%+!=-]{8,255})@([\w.-]{1,255})", re.ASCII)
 _LOCAL_HOST = re.compile(r"[^.]*|127\.[0-9.]+|(.*\.)?(example(\.\w+)?|test|invalid|localhost)")
-_ASSIGNED = re.compile(
-    r"(?:password|passwd|secret|token|(?:api|app|access|secret)[_-]?key)[\"']?[ \t]{0,8}(?:=>|:=|[:=])[ \t]{0,8}"
-    r"(?:[\"']([a-z0-9+/_=!@#%^&*~-]{16,128})[\"']|([a-z0-9+/_=-]{16,128})[ \t]{0,8}$)",
-    re.MULTILINE,
+
+# The patterns for named values are applied to the text in lower case, and each begins with fixed text.
+# Both make the search several times faster.
+_QUOTE = r"""(?:\\?["'`])"""
+_BREAK = r"""\s"'`\\,;&|<>)}\]"""
+# A value can follow brackets, a folded or indented line, a YAML anchor or tag, or the prefix of a string.
+_VALUE = rf"""(?:[ \t(\[]|[>|]-?(?=\n)|\n[ \t]++(?:-[ ])?|[&!][!\w]++[ ]|""(?=")|[bur](?=["'])){{0,40}}+
+    {_QUOTE}?(?:(?:bearer|basic|token)[ ])?
+    (?P<value>(?<=["'`])[^\s"'`\\]{{16,2048}}+(?={_QUOTE})|[^{_BREAK}({{\[]{{16,2048}}+(?![^{_BREAK}]))"""
+_IS = rf"{_QUOTE}?[ \t]*+[:=][ \t]*+"
+_LINK = rf"""{_QUOTE}?\]?(?:
+    (?::[ ]?[\w&\[\]]++)?[ \t]*+(?:=>|:-|[:?]?=|:|\|\||\?\?|\|[ ]default)[ \t]*+  # KEY = VALUE, also typed or a default
+    |(?:[,(]|\)?[ ]or)\s*+(?={_QUOTE})                                            # set("KEY", "VALUE"), setKey("VALUE")
+    |>|</key>\s*+<string>|(?<![\s(]token)(?<![\s(]secret)[ \t]++                  # XML, --key VALUE; not prose
+    |[ ]?[,:{{]?(?:\s++(?:\#|(?:type|description|sensitive|noecho)\b).{{0,200}}+){{0,5}}
+     \s*+{_QUOTE}?(?:parameter)?(?:value|default){_IS})                           # name: KEY, then value: VALUE
+"""
+_NAME_END = r"(?P<end>[\w.-]{0,60}+)"
+_KEYWORDS = ("pass", "pwd", "secret", "token", "key", "auth", "credential")
+_NAMED = [
+    *(re.compile(word + _NAME_END + _LINK + _VALUE, re.VERBOSE) for word in _KEYWORDS),
+    re.compile(rf"value{_IS}{_VALUE}{_QUOTE}?,?\s++{_QUOTE}?(?:name|key){_IS}{_QUOTE}?{_NAME_END}", re.VERBOSE),
+]
+_LOGIN_OPTION = re.compile(r""" -(?:u|-user)[ =]["']?[\w.@-]{0,64}:([\w.~%+/!=-]{16,255})(?![^\s"'])""")
+_NAME_BACKWARDS = re.compile(r"[\w./-]*")
+_WORD_BREAK = re.compile(r"[./-]|(?<=[a-z0-9])(?=[A-Z])")
+_SECRET_NAME = re.compile(
+    r"(?:pass(?:word|wd|phrase)|secret|token|credentials?|(?:api|app|access|secret|[a-z0-9]_)key(?:s|base)?"
+    r"|(?<![a-z])(?:pass|pwd|auth|authorization))(?![a-z])"
 )
-"""Applied to the text in lower case, which is several times faster than ignoring case."""
+_HARMLESS_NAME = re.compile(
+    r"checksum|public_?key(?:_token)?$|(?:^page|^next|next_page|continuation)_?token$"
+    r"|(?<![a-z])(?:pub|publishable|site|host|gpg|pgp|recv|kms|cache|idempotency|partition|row|object)_keys?$"
+    # The `secret_id` of Vault's AppRole is a password: https://developer.hashicorp.com/vault/docs/auth/approle
+    r"|(?<!secret)_ids?$|_(?:name|file|path|url|arn|address|hash|sha\d*|digest|fingerprint|commit|version|py|js|go)$"
+)
+_HARMLESS_VALUE = re.compile(
+    r"\$[{(]|\{\{|://|^(?:[\w.]+\.[A-Za-z_]+\d?$|\$[A-Z_]{4}|[A-Z_]{4,}=[^=]|arn:|\^|\$\w+\$|sha\d+[:-]"
+    r"|pk_|pub[0-9a-f]{32}$|ENC\[|Ag.{500})"
+)
+"""References, patterns, hashes, public keys of Stripe and Datadog, and what SOPS or Sealed Secrets has encrypted."""
+_HEXADECIMAL = re.compile(r"(?=.*[a-f])[0-9a-f-]{32,}", re.IGNORECASE)
+_MIN_CHANGES_IN_ONE_CASE = 0.2
+_MAX_NAME_LENGTH = 100
 _MIN_DISTINCT_CHARACTERS = 8
 _MIN_CHANGES_PER_CHARACTER = 0.35
 _LOWER = str.maketrans("ABCDEFGHIJKLMNOPQRSTUVWXYZ", "abcdefghijklmnopqrstuvwxyz")
@@ -66,14 +104,34 @@ def _search_forms(text: str) -> Iterator[tuple[int, str]]:
 
 
 def _search_names(text: str) -> Iterator[tuple[int, str]]:
-    for match in _ASSIGNED.finditer(text.lower() if text.isascii() else text.translate(_LOWER)):
-        if _is_random(text[slice(*match.span(match.lastindex or 0))]):
-            yield match.start(), "a random value that is named like a secret"
+    lower = text.lower() if text.isascii() else text.translate(_LOWER)
+    for pattern in _NAMED:
+        position = 0
+        while match := pattern.search(lower, position):
+            # What was taken for a value can hold the next name, as in `--secret api_key=VALUE`.
+            position = match.start() + 1
+            start, end = match.span("value")
+            value = text[start:end].rstrip(".")
+            if _is_secret_name(text, match.end("end")) and _is_random(value) and not _HARMLESS_VALUE.search(value):
+                yield start, "a random value that is named like a secret"
+    for match in _LOGIN_OPTION.finditer(text):
+        if _is_random(match[1]):
+            yield match.start(1), "a random value that is given as a password"
+
+
+def _is_secret_name(text: str, end: int) -> bool:
+    """Whether the name that ends at this position is that of a secret, and not of its ID, file or digest."""
+    name = _NAME_BACKWARDS.findall(text[max(end - _MAX_NAME_LENGTH, 0) : end][::-1])[0][::-1]
+    words = _WORD_BREAK.sub("_", name).lower()
+    return bool(_SECRET_NAME.search(words)) and not _HARMLESS_NAME.search(words)
 
 
 def _is_random(value: str) -> bool:
-    """Whether it changes between digits, capitals and small letters more often than names and phrases do."""
+    """Whether it is long and hexadecimal, or changes between digits, capitals and small letters more than names do."""
+    if len(set(value)) < _MIN_DISTINCT_CHARACTERS or not any(map(str.isdigit, value)) or _PLACEHOLDER.search(value):
+        return False
     kinds = [(character.isdigit(), character.isupper()) for character in value if character.isalnum()]
     changes = sum(one != other for one, other in pairwise(kinds))
-    varied = len(set(value)) >= _MIN_DISTINCT_CHARACTERS and any(map(str.isdigit, value))
-    return varied and changes >= _MIN_CHANGES_PER_CHARACTER * len(value) and not _PLACEHOLDER.search(value)
+    in_one_case = value.isalnum() and (value.islower() or value.isupper())
+    least = _MIN_CHANGES_IN_ONE_CASE if in_one_case else _MIN_CHANGES_PER_CHARACTER
+    return changes >= least * len(value) or bool(_HEXADECIMAL.fullmatch(value))
