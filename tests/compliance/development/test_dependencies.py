@@ -98,7 +98,7 @@ def test_a_manifest_needs_a_lock_of_its_kind_beside_or_above_it(shop):
     files |= {"web/package.json": needs, "vendor/a/package.json": needs, "tools/package.json": {"name": "tools"}}
     shop.write(files | {"docs/requirements.txt": "\nmkdocs>=1\n", "pom.xml": "<dependency>"}, source=".")
     places = [each.partition(": ")[0] for each in shop.problems("locked-dependencies")]
-    assert places == ["docs/requirements.txt:2", "pom.xml", "web/package.json"]
+    assert places == ["pom.xml", "web/package.json", "docs/requirements.txt:2"]
 
 
 def test_gradle_is_locked_by_its_verification_metadata(shop):

@@ -52,7 +52,7 @@ def check_two_factor(project: Project) -> Result:
     "repository-access",
     "Few people administer the repository, and write access is not given by default or to a deploy key",
     controls={
-        "ssdf:PS.1.1": "Write and administrative access to the code is granted explicitly, and to few.",
+        "ssdf:PS.1.1": "Few people administer the code, and no default or deploy key gives write access.",
         "iso27001:A.8.2": "The number of the repository's administrators is limited.",
         "iso27001:A.8.4": "Membership of the organisation alone gives no write access to the code.",
     },

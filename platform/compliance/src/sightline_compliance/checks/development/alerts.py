@@ -52,10 +52,10 @@ def _check_deadlines(
     "Dependabot watches the dependencies, and none of its alerts is overdue",
     controls={
         "ssdf:RV.1.1": "New advisories about the dependencies raise alerts.",
-        "ssdf:RV.2.2": "Each alert is fixed or dismissed within the time for its severity.",
+        "ssdf:RV.2.2": "No open alert is past the deadline of its severity; closed alerts are not examined.",
         "samm:I-DM-1-A": "Vulnerable dependencies are recorded in the repository's tracker of alerts.",
-        "samm:I-DM-3-A": "The deadlines for alerts about dependencies are kept.",
-        "iso27001:A.8.8": "Vulnerable dependencies are reported, and treated within set times.",
+        "samm:I-DM-3-A": "No open alert about a dependency is past its deadline.",
+        "iso27001:A.8.8": "Dependabot reports vulnerable dependencies, and no open alert is overdue.",
     },
     fix="Turn on Dependabot alerts; update the dependency, or dismiss the alert with a reason.",
 )
@@ -71,11 +71,11 @@ def check_dependabot(project: Project) -> Result:
     "code-scanning-alerts",
     "Code scanning recently analysed the released branch, and none of its security alerts is overdue",
     controls={
-        "ssdf:RV.1.2": "The released code is analysed again and again for undetected vulnerabilities.",
-        "ssdf:PW.7.2": "Findings in the code are recorded, and fixed or dismissed in time.",
+        "ssdf:RV.1.2": "The released branch was recently analysed for undetected vulnerabilities.",
+        "ssdf:PW.7.2": "Findings in the code are recorded, and no open security alert is overdue.",
         "samm:I-DM-1-A": "Security findings in the code are recorded in the repository's tracker of alerts.",
         "samm:V-ST-1-A": "A static tool searches the released branch for vulnerabilities.",
-        "iso27001:A.8.28": "Insecure code is found by tools, and corrected within set times.",
+        "iso27001:A.8.28": "Tools search for insecure code, and no open security alert is overdue.",
     },
     fix="Run code scanning on a schedule; fix the finding, or dismiss the alert with a reason.",
 )
@@ -112,7 +112,7 @@ def check_code_scanning(project: Project) -> Result:
     "GitHub blocks pushes with secrets, and has found none that is unresolved",
     controls={
         "samm:I-SD-2-B": "The repository and its history are searched for secrets, and new ones are blocked.",
-        "iso27001:A.5.17": "Leaked credentials are detected and dealt with.",
+        "iso27001:A.5.17": "GitHub searches for the credentials that it knows, and no alert is open.",
     },
     fix="Turn on secret scanning and push protection; revoke each found secret, and close its alert.",
 )
@@ -136,9 +136,9 @@ def check_secret_scanning(project: Project) -> Result:
     "vulnerability-reporting",
     "Outsiders can report vulnerabilities privately, and no report waits too long",
     controls={
-        "ssdf:RV.1.3": "There is a private channel for reports, and somebody answers it in time.",
-        "ssdf:RV.1.1": "Reports from users and researchers are investigated.",
-        "iso27001:A.8.8": "Reports of vulnerabilities from outside are received and handled.",
+        "ssdf:RV.1.3": "There is a private channel for reports, and none has waited too long in triage.",
+        "ssdf:RV.1.1": "Users and researchers can report. How reports are investigated is not shown.",
+        "iso27001:A.8.8": "Outsiders can report vulnerabilities, and no report has waited too long in triage.",
     },
     fix="Turn on private vulnerability reporting, and accept or close each report in triage.",
 )

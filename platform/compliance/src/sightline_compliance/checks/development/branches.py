@@ -43,9 +43,9 @@ def _doubt_names(project: Project, names: tuple[str, ...]) -> list[Objection]:
     "branch-protection",
     "The released branch changes only by pull request, and its history cannot be rewritten",
     controls={
-        "ssdf:PS.1.1": "Nobody can push to, rewrite or delete the released branch.",
+        "ssdf:PS.1.1": "The current rules let nobody push to, rewrite or delete the released branch.",
         "iso27001:A.8.4": "Write access to the released code is restricted by the platform.",
-        "iso27001:A.8.32": "Every change has to pass through a pull request.",
+        "iso27001:A.8.32": "Every change to the released branch has to pass through a pull request.",
     },
     fix="Add a ruleset without a bypass list that requires pull requests, and blocks force pushes and deletion.",
 )
@@ -89,8 +89,8 @@ def check_review_rules(project: Project) -> Result:
     "reviews-given",
     "Every recent change was approved by other people before it was merged",
     controls={
-        "ssdf:PW.7.2": "Each change of the period was reviewed, and the review is recorded.",
-        "iso27001:A.8.32": "Each change of the period was authorised before it took effect.",
+        "ssdf:PW.7.2": "Each change of the period has a recorded approval. What the reviewer read is not shown.",
+        "iso27001:A.8.32": "Each change of the period was approved before it was merged.",
         "iso27001:A.5.3": "No change of the period was approved only by its author.",
     },
     fix="Review the change now, record that in `development.accepted`, and remove the way around the rule.",
@@ -175,7 +175,7 @@ def check_required(project: Project) -> Result:
     "The security checks passed on every recent change before it was merged",
     controls={
         "ssdf:PO.4.2": "The pipeline records the result of each security check for each change.",
-        "samm:V-ST-3-A": "Security tools ran in the pipeline on each change of the period.",
+        "samm:V-ST-3-A": "The named security checks passed, or were skipped, on each change of the period.",
         "iso27001:A.8.29": "The named security checks passed, or were skipped, before each merge.",
     },
     fix="Require the check in the branch's ruleset; test past changes now, and record that in `development.accepted`.",

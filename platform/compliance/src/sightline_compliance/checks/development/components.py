@@ -33,7 +33,7 @@ def _list_unlisted(project: Project) -> list[Problem]:
         "ssdf:PS.3.2": "Each component is recorded with its version and a package URL.",
         "samm:I-SB-1-B": "The bill of materials identifies each dependency well enough to look up its vulnerabilities.",
         "iso27001:A.5.9": "There is an inventory of the software components in the product.",
-        "iso27001:A.5.21": "The third-party components of the product are known.",
+        "iso27001:A.5.21": "The SBOMs list the locked packages that are shipped; other components can be missing.",
     },
     fix="Create the SBOM from the locks of the release, and name only those in `development.dependencies.shipped`.",
 )
@@ -59,9 +59,9 @@ def check_complete(project: Project) -> Result:
     "dependency-licences",
     "Every component can be used under an allowed licence",
     controls={
-        "iso27001:A.5.32": "Third-party software is used only under licences that the organisation has approved.",
+        "iso27001:A.5.32": "Each component in the SBOMs states a licence that the project allows.",
         "samm:I-SB-2-B": "Dependencies are held to a list of allowed licences.",
-        "ssdf:PW.4.4": "Components meet the organisation's requirements for licences.",
+        "ssdf:PW.4.4": "The components in the SBOMs state licences that the project allows.",
     },
     fix="Replace the component, or have its licence approved and add it to `development.dependencies.licences`.",
 )

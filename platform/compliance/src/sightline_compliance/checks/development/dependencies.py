@@ -3,21 +3,24 @@
 from __future__ import annotations
 
 import re
+from collections import Counter
 from typing import TYPE_CHECKING
 
 from sightline_compliance.checking import NotConfiguredError, Result, check
+from sightline_compliance.collectors.development import dockerfiles
 from sightline_compliance.collectors.development.accepted_problems import (
     Objection,
     OwnWord,
     Problem,
     conclude,
     find_acceptance,
-    match,
+    group_with_entries,
     shorten,
 )
 from sightline_compliance.collectors.development.checkout import find_source
 from sightline_compliance.collectors.development.input_files import count_days, read_text
-from sightline_compliance.collectors.development.lock_finder import find_locked
+from sightline_compliance.collectors.development.install_commands import find_unpinned
+from sightline_compliance.collectors.development.lock_finder import find_locked, is_locked
 from sightline_compliance.collectors.development.package_indexes import Release, fetch_releases, parse_version
 from sightline_compliance.project.model import Project, require
 from sightline_compliance.project.time_values import DAY
@@ -31,19 +34,22 @@ if TYPE_CHECKING:
 
     from sightline_compliance.collectors.development.locks import Package
 
-_DOCKERFILE = re.compile(r"(.*[/.])?(Dockerfile|Containerfile)([._-][^/]+)?|.*\.dockerfile")
+_DOCKERFILE = re.compile(r"(.*[/.])?(Dockerfile|Containerfile)([._-][^/]+)?|.*\.(docker|container)file")
 _NO_DOCKERFILE = (".dockerignore", ".md", ".rst", ".txt", ".go", ".py", ".js", ".ts", ".rb", ".java", ".json", ".yaml")
-_HEREDOC = re.compile(r"(?<!<)<<-?[\"']?([A-Za-z_]\w*)")
-_VARIABLE = re.compile(r"\$(?:\{(\w+)(?::?-([^}]*))?\}|(\w+))")
+_UNSHIPPED = re.compile(
+    r"(?i)(?:^|[/._-])(?:devcontainer|gitpod|dev|development|debug|tests?|testing|fixtures?|e2e|docs?|examples?"
+    r"|samples?|demos?|benchmarks?)(?:$|[/._-])"
+)
+"""A word in a path that suggests a file for editors, tests or readers."""
 
 
 @check(
     "locked-dependencies",
     "The dependencies of each manifest are in a lock file, with a version and a hash",
     controls={
-        "ssdf:PW.4.4": "The integrity of each third-party package can be verified when it is installed.",
+        "ssdf:PW.4.4": "Each locked package has a hash. That builds install from the locks is not shown.",
         "samm:I-SB-1-A": "A build that installs from the lock files gets the same dependencies.",
-        "iso27001:A.5.21": "A package that a supplier or a registry alters does not match its recorded hash.",
+        "iso27001:A.5.21": "A locked package that a supplier or a registry alters does not match its recorded hash.",
     },
     fix="Commit a lock file with hashes, such as that of `uv lock`, `pip-compile --generate-hashes` or `npm install`.",
 )
@@ -63,16 +69,17 @@ def check_locked(project: Project) -> Result:
         problems.append("no lock file has a package")
     problems += [OwnWord(f"{name} cannot be compared with a lock, as its list is not read") for name in locked.unread]
     summary = f"{count_of(sum(sizes.values()), 'package')} in {count_of(len(sizes), 'lock file')}"
-    return conclude(project, "locked-dependencies", summary, problems, packages=dict(list(sizes.items())[:100]))
+    grouped = _group_unshipped(project, "locked-dependencies", problems)
+    return conclude(project, "locked-dependencies", summary, grouped, packages=dict(list(sizes.items())[:100]))
 
 
 @check(
     "dependency-age",
     "Locked packages keep up with their releases",
     controls={
-        "ssdf:PW.4.1": "Third-party packages are updated when new versions appear.",
-        "samm:I-SB-2-B": "Dependencies are held to a limit of age.",
-        "samm:O-EM-1-B": "The libraries of the application receive their updates.",
+        "ssdf:PW.4.1": "The share of locked packages that are far behind their latest version is within the limit.",
+        "samm:I-SB-2-B": "Locked packages are held to a limit of age, apart from an allowed share.",
+        "samm:O-EM-1-B": "Few locked libraries lack their updates; systems and images are not examined.",
         "iso27001:A.8.8": "Few locked libraries are far behind their latest version.",
     },
     fix="Update the packages that are furthest behind, and let a tool propose updates.",
@@ -135,81 +142,50 @@ def _measure_lag(project: Project, package: Package, releases: Mapping[Version, 
 
 @check(
     "base-images",
-    "Every image that a Dockerfile builds on is pinned by its digest",
+    "Dockerfiles name their images by digest, and have no known unpinned install command",
     controls={
-        "ssdf:PW.6.1": "The images of the Dockerfiles, with the build tools in them, cannot change unnoticed.",
-        "ssdf:PW.4.1": "Base images are taken in a known, fixed version.",
-        "samm:I-SB-1-A": "Each build of a Dockerfile starts from the same images.",
-        "iso27001:A.5.21": "A base image that its publisher or a registry replaces is not used.",
+        "ssdf:PW.6.1": "The base images are fixed by digest. That their build tools are up to date is not shown.",
+        "ssdf:PW.4.1": "Base images are taken in a fixed version. That it is maintained is not shown.",
+        "samm:I-SB-1-A": "Images and known install commands are pinned; system packages and called files are not read.",
+        "iso27001:A.5.21": "With the default arguments, a build does not use a base image that was replaced.",
     },
-    fix="Write `FROM IMAGE:TAG@sha256:…`; `crane digest IMAGE:TAG` prints the digest.",
+    fix="Write `FROM IMAGE:TAG@sha256:…`; `crane digest IMAGE:TAG` prints the digest. "
+    "In `RUN`, install from a lock file, and verify downloads by checksum.",
 )
 def check_base_images(project: Project) -> Result:
-    """Read `FROM` and `COPY --from`, with the defaults of arguments."""
+    """Read `FROM`, `--from` and the commands of `RUN`, with the defaults of arguments."""
     source = find_source(project)
     names = [name for name in source.list_own() if _DOCKERFILE.fullmatch(name) and not name.endswith(_NO_DOCKERFILE)]
     if not names:
         raise NotConfiguredError(source.describe_lack("Dockerfile"))
-    problems, count = [], 0
+    problems: list[Objection] = []
+    counts: Counter[str] = Counter()
     for name in names:
-        images = list(_list_images(read_text(project, source.locate(name))))
-        count += sum(image != "scratch" for _, image in images)
+        instructions = list(dockerfiles.list_instructions(read_text(project, source.locate(name))))
+        images = list(dockerfiles.list_images(instructions))
+        counts["image"] += sum(image != "scratch" for _, image in images)
+        counts["RUN"] += sum(instruction.name == "RUN" for instruction in instructions)
         problems += [] if images else [Problem(name, "has no FROM")]
         for line, image in images:
             if image != "scratch" and not re.search(r"@sha256:[0-9a-f]{64}$", image):
                 why = "is chosen when it is built" if "$" in image else "has no digest"
                 problems.append(Problem(f"{name}:{line}", f"{image[:200]} {why}"))
-    if not count and not problems:
+        problems += _list_unpinned(project, name, instructions)
+    if not counts["image"] and not problems:
         raise NotConfiguredError("the Dockerfiles use no base image")
-    return conclude(
-        project, "base-images", f"{count_of(count, 'image')} in {count_of(len(names), 'Dockerfile')}", problems
-    )
+    examined = f"{count_of(counts['image'], 'image')} and {count_of(counts['RUN'], 'RUN instruction')}"
+    summary = f"{examined} in {count_of(len(names), 'Dockerfile')}"
+    return conclude(project, "base-images", summary, _group_unshipped(project, "base-images", problems))
 
 
-def _list_instructions(text: str) -> Iterator[tuple[int, list[str]]]:
-    escape = "`" if re.match(r"(#.*\n){0,3}#\s*escape\s*=\s*`", text, re.IGNORECASE) else "\\"
-    words: list[str] = []
-    ends: list[str] = []
-    start = 0
-    for number, line in enumerate(map(str.strip, [*text.split("\n"), "END"]), 1):
-        if ends:
-            ends = ends[1:] if line == ends[0] else ends
-        elif line and not line.startswith("#"):
-            start = start if words else number
-            words += line.removesuffix(escape).split()
-            if words and not line.endswith(escape):
-                yield start, words
-                ends = [
-                    delimiter
-                    for word in words
-                    if (heredoc := _HEREDOC.match(word.lstrip("0123456789")))
-                    for delimiter in heredoc.groups()
-                ]
-                words = []
+def _list_unpinned(project: Project, file: str, instructions: list[dockerfiles.Instruction]) -> Iterator[Problem]:
+    def is_pinned(kind: str, name: str) -> bool:
+        return is_locked(project, file, kind, dockerfiles.find_origin(instructions, name) if kind == "pypi" else name)
+
+    downloads: set[str] = set()
+    for line, script in dockerfiles.list_scripts(instructions):
+        yield from (Problem(f"{file}:{line}", text) for text in find_unpinned(script, is_pinned, downloads))
 
 
-def _list_images(text: str) -> Iterator[tuple[int, str]]:
-    arguments: dict[str, str] = {}
-    stages: set[str] = set()
-
-    def resolve(word: str) -> str:
-        return _VARIABLE.sub(lambda use: arguments.get(use[1] or use[3]) or use[2] or use[0], word.strip("\"'"))[:1000]
-
-    for line, (instruction, *words) in _list_instructions(text):
-        plain = [word for word in words if not word.startswith("--")]
-        used = []
-        if instruction.upper() == "ARG" and not stages:
-            arguments |= {name: resolve(value) for name, _, value in (word.partition("=") for word in words)}
-        elif instruction.upper() == "FROM":
-            used = plain[:1]
-        elif instruction.upper() in {"COPY", "RUN"}:
-            used = [
-                image for word in words if word.startswith("--") for image in re.findall(r"[-,=]from=([^,]+)", word)
-            ]
-        for image in map(resolve, used):
-            # A name such as `build-$TARGETARCH` chooses among stages.
-            chosen = _VARIABLE.sub("*", image).lower()
-            if not image.isdigit() and not (chosen.strip("*") and any(match(stage, chosen) for stage in stages)):
-                yield line, image
-        if instruction.upper() == "FROM":
-            stages |= {"", *(word.lower() for word in plain[2:3])}
+def _group_unshipped(project: Project, name: str, problems: list[Objection]) -> list[Objection]:
+    return group_with_entries(project, name, problems, lambda path, _: _UNSHIPPED.search(path), "Not shipped")

@@ -24,8 +24,8 @@ from sightline_signing.predicates import NAMES, SIGNATURE
     "release-signatures",
     "Every released file and image satisfies the signing policy",
     controls={
-        "ssdf:PS.2.1": "Each artifact has a signature or attestation that verifies against the published policy.",
-        "iso27001:A.8.24": "Signatures by trusted keys or identities protect the integrity of released software.",
+        "ssdf:PS.2.1": "Each named artifact has a signature or attestation that verifies against the signing policy.",
+        "iso27001:A.8.24": "Signatures by trusted keys or identities protect the integrity of the named artifacts.",
     },
     fix="Run `sightline verify blob FILE` or `sightline verify image IMAGE` for the next step.",
 )
@@ -50,11 +50,11 @@ def check_signatures(project: Project) -> Result:
     "build-provenance",
     "Every released file and image has verified provenance of the required SLSA level",
     controls={
-        "ssdf:PO.3.3": "The build platform leaves a signed record of each build.",
+        "ssdf:PO.3.3": "The build platform left a signed record of the build of each named artifact.",
         "ssdf:PS.3.2": "The source and the builder of each artifact are recorded and signed.",
-        "ssdf:PW.6.2": "Releases are built on a hosted platform that the policy trusts.",
+        "ssdf:PW.6.2": "The named artifacts were built on a trusted platform. Compiler settings are not examined.",
         "samm:I-SB-2-A": "Releases come from an automated build platform, which signs for them.",
-        "iso27001:A.8.25": "Released software comes from the controlled build, not from a workstation.",
+        "iso27001:A.8.25": "The named artifacts come from the controlled build, not from a workstation.",
     },
     fix="Run `sightline slsa level ARTIFACT`, which says how to meet each requirement.",
 )
@@ -77,7 +77,7 @@ def check_provenance(project: Project) -> Result:
     "Every released file and image has a signed SBOM",
     controls={
         "ssdf:PS.3.2": "Each artifact has a list of its components, bound to its digest by a trusted signer.",
-        "samm:I-SB-1-B": "Each released artifact has a bill of materials.",
+        "samm:I-SB-1-B": "Each named artifact has a bill of materials. That it is complete is not shown.",
     },
     fix="Attach it with `sightline sign attest ARTIFACT --type sbom --predicate FILE`.",
 )

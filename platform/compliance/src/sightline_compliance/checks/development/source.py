@@ -2,13 +2,11 @@
 
 from __future__ import annotations
 
-import json
 import re
 from dataclasses import replace
-from datetime import timedelta
 
 from sightline_compliance.checking import NotConfiguredError, Result, check
-from sightline_compliance.collectors.development.accepted_problems import Problem, conclude, find_acceptance, match
+from sightline_compliance.collectors.development.accepted_problems import Problem, conclude, group_with_entries
 from sightline_compliance.collectors.development.checkout import find_source
 from sightline_compliance.collectors.development.input_files import decode, read_text
 from sightline_compliance.collectors.development.secret_scanner import find_secrets
@@ -33,9 +31,9 @@ _SELF_MADE = re.compile(r"private key|random value")
     "tracked-secrets",
     "No tracked file contains a credential of a known form",
     controls={
-        "samm:I-SD-1-B": "No credential of a known form is in the source code or its configuration.",
+        "samm:I-SD-1-B": "No credential of a known form is in the tracked text files; weak passwords are not found.",
         "iso27001:A.5.17": "No key or token of a known form is in the tracked text files; the history is not read.",
-        "iso27001:A.8.28": "Credentials of a known form are not written into code.",
+        "iso27001:A.8.28": "No credential of a known form is written into the tracked text files.",
     },
     fix="Revoke the credential, since the history keeps it; then read it from a secret store. "
     "List one that was made only for tests in `development.accepted`.",
@@ -62,28 +60,12 @@ def check_secrets(project: Project) -> Result:
                 before += content.count(b"\n", 0, max(len(content) - _OVERLAP, 0))
                 content = more and content[-_OVERLAP:] + more
     summary = f"{count_of(searched, 'text file')} searched, {len(source.files) - searched} binary"
-    grouped = _group_tests(project, list(dict.fromkeys(problems))) if searched else ["no text file"]
-    return conclude(project, "tracked-secrets", summary, grouped, **source.describe())
+    grouped = group_with_entries(project, "tracked-secrets", problems, _is_made_for_tests, "Made for tests")
+    return conclude(project, "tracked-secrets", summary, grouped if searched else ["no text file"], **source.describe())
 
 
-def _group_tests(project: Project, problems: list[Problem]) -> list[Problem | str]:
-    """Put last what tests seem to have made, with entries that accept it and no other finding."""
-    files = {problem: re.sub(r":[0-9]+$", "", problem.where) for problem in problems}
-    unaccepted = (problem for problem in problems if not find_acceptance(project, "tracked-secrets", problem.where))
-    made = (problem for problem in unaccepted if _SELF_MADE.search(problem.text))
-    tests = {problem: files[problem] for problem in made if _TEST_FILE.search(files[problem])}
-    others = [problem for problem in problems if problem not in tests]
-    groups: dict[str, list[Problem]] = {}
-    for problem, file in tests.items():
-        patterns = [f"{file.rpartition('/')[0]}/*", file] if re.search(_TEST_FOLDER, file) else [file]
-        safe = (pattern for pattern in patterns if not any(match(files[other], pattern) for other in others))
-        groups.setdefault(next(safe, problem.where), []).append(problem)
-    end = project.now.date() + timedelta(days=364)
-    return others + [
-        f"{first}{f', and {len(rest)} more' if rest else ''}; if only for tests, add to `development.accepted`: "
-        f"{{check: tracked-secrets, where: {json.dumps(pattern)}, reason: Made for tests., expires: {end}}}"
-        for pattern, (first, *rest) in groups.items()
-    ]
+def _is_made_for_tests(path: str, kind: str) -> bool:
+    return bool(_SELF_MADE.search(kind) and _TEST_FILE.search(path))
 
 
 @check(

@@ -53,7 +53,7 @@ def _conclude(project: Project, name: str, summary: str, problems: Sequence[Obje
     "vulnerability-scans",
     "Every product was recently scanned with current data on vulnerabilities",
     controls={
-        "ssdf:RV.1.1": "Public advisories are matched against the components of each product.",
+        "ssdf:RV.1.1": "Public advisories were recently matched against the components of each named product.",
         "samm:O-EM-3-B": "The patch level of each product's components is monitored.",
         "iso27001:A.8.8": "Information about vulnerabilities in the software in use is obtained in time.",
     },
@@ -70,9 +70,9 @@ def check_scans(project: Project) -> Result:
     "vulnerability-triage",
     "Serious vulnerabilities are assessed in time",
     controls={
-        "ssdf:RV.2.1": "For each serious vulnerability, a VEX statement says whether it affects the product.",
+        "ssdf:RV.2.1": "Each serious vulnerability in the scans has a VEX statement, or is still new.",
         "samm:I-DM-2-A": "Vulnerabilities in components are rated, and the serious ones assessed within a set time.",
-        "iso27001:A.8.8": "The exposure to each serious vulnerability is evaluated.",
+        "iso27001:A.8.8": "No serious vulnerability in the scans has waited too long for an evaluation.",
     },
     fix="Add an OpenVEX statement with the status `affected`, `not_affected` or `fixed`, or update the package.",
 )
@@ -91,11 +91,11 @@ def check_triage(project: Project) -> Result:
     "vulnerability-deadlines",
     "No vulnerability is open beyond the deadline of its severity",
     controls={
-        "ssdf:RV.2.2": "Each vulnerability is fixed, ruled out or accepted within the time for its severity.",
-        "ssdf:PW.4.4": "Components do not keep known vulnerabilities.",
-        "samm:I-DM-3-A": "The deadlines for vulnerabilities in components are kept.",
-        "samm:I-SB-2-B": "Vulnerable dependencies are replaced in time.",
-        "iso27001:A.8.8": "Vulnerabilities are treated within set times.",
+        "ssdf:RV.2.2": "No vulnerability in the latest scans is open past the deadline of its severity.",
+        "ssdf:PW.4.4": "The scanned components have no known vulnerability that is overdue.",
+        "samm:I-DM-3-A": "No open vulnerability in the scanned components is past its deadline.",
+        "samm:I-SB-2-B": "No scanned dependency has a vulnerability that is overdue.",
+        "iso27001:A.8.8": "No vulnerability that the latest scans list is overdue.",
     },
     fix="Update the package, state in VEX why the product is not affected, or accept the risk until a date.",
 )

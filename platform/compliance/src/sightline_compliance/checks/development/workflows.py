@@ -5,14 +5,12 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 from functools import partial
-from posixpath import normpath
 
 from sightline_compliance.checking import NotConfiguredError, Result, check
 from sightline_compliance.collectors.development.accepted_problems import Problem, conclude
-from sightline_compliance.collectors.development.checkout import find_source
 from sightline_compliance.collectors.development.gitlab_ci import list_gitlab_uses
 from sightline_compliance.collectors.development.install_commands import find_unpinned
-from sightline_compliance.collectors.development.lock_finder import find_locked
+from sightline_compliance.collectors.development.lock_finder import is_locked
 from sightline_compliance.collectors.development.workflow_flow import follow
 from sightline_compliance.collectors.development.workflows import Workflow, read_workflows
 from sightline_compliance.project.model import Project
@@ -70,30 +68,19 @@ def check_pinned(project: Project) -> Result:
         uses += [use for workflow in workflows for use in workflow.list_uses()]
         places.append(_summarise(workflows))
         problems += invalid
-    is_locked, downloads = partial(_is_locked, project), dict[str, set[str]]()
+    downloads: dict[str, set[str]] = {}
     for use in uses:
         files = downloads.setdefault(use.where.partition(":")[0], set())
         if use.name and not (use.name.startswith("./") or _PINNED.fullmatch(use.name) or _BY_TAG.fullmatch(use.name)):
             problems.append(Problem(use.where, f"{use.name[:200]} is not pinned"))
-        problems += [Problem(use.where, text) for text in find_unpinned(use.script, is_locked, files)]
+        problems += [
+            Problem(use.where, text) for text in find_unpinned(use.script, partial(is_locked, project, ""), files)
+        ]
     references, scripts = sum(bool(use.name) for use in uses), sum(bool(use.script) for use in uses)
     if not (references or problems or any(_INSTALLS.search(use.script) for use in uses)):
         raise NotConfiguredError("the pipeline names no action, include or image, and installs nothing")
     summary = f"{count_of(references, 'reference')} and {count_of(scripts, 'script')} in {', '.join(places)}"
     return conclude(project, "pinned-actions", summary, problems)
-
-
-def _is_locked(project: Project, kind: str, name: str) -> bool:
-    locks = project.once(find_locked).locks
-    if kind == "npm":
-        # A lock does not always say which programs a package has, so `@biomejs/biome` stands for `biome`.
-        known = (package.name for packages in locks.values() for package in packages if package.kind == kind)
-        name = "typescript" if name == "tsc" else name
-        return any(name in {package, *package.lstrip("@").split("/")} for package in known)
-    # The step may run in any folder.
-    lists = [locks.get(file) for file in find_source(project).files if f"/{file}".endswith(f"/{normpath(name)}")]
-    lists = [locks[name]] if name in locks else lists
-    return bool(lists) and all(packages and all(package.pinned for package in packages) for packages in lists)
 
 
 @check(
@@ -137,9 +124,9 @@ def check_permissions(project: Project) -> Result:
     "workflow-injection",
     "No workflow puts outsiders' text into a script, or checks out their code with its secrets",
     controls={
-        "ssdf:PO.5.1": "No workflow of GitHub runs titles or branch names as code, or checks out a fork with secrets.",
-        "ssdf:PO.3.2": "GitHub's workflows are free of these two ways to inject commands.",
-        "samm:I-SB-2-A": "The repository's own workflows and actions keep outsiders' text out of scripts.",
+        "ssdf:PO.5.1": "GitHub's workflows show no known way to run outsiders' text, or a fork's code with secrets.",
+        "ssdf:PO.3.2": "Neither way to inject commands was found in GitHub's workflows; called files are not read.",
+        "samm:I-SB-2-A": "No expression puts a known field of outsiders' text into the repository's own scripts.",
     },
     fix='Pass the value in `env:` and use "$NAME"; build pull requests on `pull_request`, which has no secrets.',
 )

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import json
 import re
-from collections.abc import Iterable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass, replace
+from datetime import timedelta
 from fnmatch import fnmatchcase
 from typing import Any
 
@@ -14,6 +16,7 @@ from sightline_compliance.project.model import Project
 from sightline_core.quantities import count_of
 
 _MAX_LINES = 100
+_SUGGESTED_TERM = timedelta(days=364)
 _LINE = re.compile(r":[0-9]+$")
 
 
@@ -57,6 +60,31 @@ def match(text: str, pattern: str) -> bool:
     """Whether the whole text matches a pattern, in which `*` is any text and `?` any character."""
     # Brackets are common in the names of tests and bots.
     return fnmatchcase(text, pattern.replace("[", "[[]"))
+
+
+def group_with_entries(
+    project: Project, check: str, problems: Sequence[Objection], is_likely: Callable[[str, str], object], reason: str
+) -> list[Objection]:
+    """Put last the problems that are likely to be harmless, with entries to paste that accept no other problem.
+
+    `is_likely` gets a path and a problem's text. If it also holds for the file's folder, one entry covers that folder.
+    """
+    files = {problem: _LINE.sub("", problem.where) for problem in problems if isinstance(problem, Problem)}
+    unaccepted = (problem for problem in files if not find_acceptance(project, check, problem.where))
+    likely = {problem: files[problem] for problem in unaccepted if is_likely(files[problem], problem.text)}
+    other_files = {file for problem, file in files.items() if problem not in likely}
+    groups: dict[str, list[Problem]] = {}
+    for problem, file in likely.items():
+        folder = f"{file.rpartition('/')[0]}/"
+        patterns = [f"{folder}*", file] if is_likely(folder, problem.text) else [file]
+        safe = (pattern for pattern in patterns if not any(match(other, pattern) for other in other_files))
+        groups.setdefault(next(safe, problem.where), []).append(problem)
+    end = project.now.date() + _SUGGESTED_TERM
+    return [problem for problem in problems if problem not in likely] + [
+        f"{first}{f', and {len(rest)} more' if rest else ''}; if {reason.lower()}, add to `development.accepted`: "
+        f"{{check: {check}, where: {json.dumps(pattern, ensure_ascii=False)}, reason: {reason}., expires: {end}}}"
+        for pattern, (first, *rest) in groups.items()
+    ]
 
 
 def conclude(project: Project, check: str, summary: str, problems: Iterable[Objection], **facts: Any) -> Result:

@@ -11,8 +11,8 @@ _PREFIX = re.compile(
     r"(?:(?:if|then|do|else|time|exec|env|sudo|timeout \w+|[!{]|-u \S+|-\S*|\w+=\S*|\S*python[\d.]* -m) )*(?:\S*/)?"
 )
 _DOWNLOAD = r"(?:curl|wget|iwr|irm|Invoke-WebRequest|Invoke-RestMethod)\b"
-_RUNNER = r"(?:(?:ba|z|da|k)?sh|python[\d.]*|perl|ruby|node|php|pwsh|iex|Invoke-Expression|source|eval|\.)"
-_SUBSTITUTED = re.compile(rf"""(?m)(?:^|[\s/]){_RUNNER}(?: +-\w+)*[ <]+["']?[$<]?[(`] *{_DOWNLOAD}""")
+_RUNNER = r"(?:(?:ba|z|da|k|a)?sh|python[\d.]*|perl|ruby|node|php|pwsh|iex|Invoke-Expression|source|eval|\.)"
+_SUBSTITUTED = re.compile(rf"""(?m)(?:^|[\s/;&]|c '){_RUNNER}(?: +-\w+)*[ <]+["']?[$<]?[(`] *{_DOWNLOAD}""")
 _VERIFIES = re.compile(r"(?i)\S*(sha\d*|check)sum.*( -?-c|[|)]$)|(cosign|slsa-verifier|gh attestation|gpg) .*verify")
 _UNPINNED = re.compile(
     r"pipx (?:install|run)\b|uvx\b|uv tool (?:install|run)\b|gem install\b|(?:pnpm|yarn) (?:dlx|add|global add)\b"
@@ -22,7 +22,10 @@ _UNPINNED = re.compile(
     r"|choco install\b(?!.*--require-?checksum)"
 )
 _PIP = re.compile(r"(?:uv )?pip[\d.]*(?: -\S+)* install\b")
-_PIP_VALUE = re.compile(r" (?:-[ciftp]|--(?:constraint|[a-z-]*index-url|find-links|target|python|[a-z]+-binary)) \S+")
+_PIP_VALUE = re.compile(
+    r" (?:-[ciftp]|--(?:(?:build-)?constraints?|[a-z-]*index-url|find-links|target|python|(?:no|only)-binary"
+    r"|prefix|cache-dir|(?:default-)?timeout|retries|trusted-host|root-user-action)) \S+"
+)
 _REQUIREMENTS = re.compile(r" (?:-r ?|--requirement[ =])(\S+)")
 
 
@@ -41,7 +44,7 @@ def find_unpinned(script: str, is_locked: Callable[[str, str], bool], files: set
         program, *words = command.split(" ")
         plain = [word for word in words if not word.startswith("-")]
         is_runner = re.fullmatch(_RUNNER, program)
-        installs = not verifies and re.match(r"chmod .*(?:\+x|7\d\d) |install ", command)
+        installs = not verifies and re.match(r"chmod .*(?:\+\w*x|[57]\d\d) |install ", command)
         executed = plain[:1] if is_runner else plain if installs else []
         reads_input = is_runner and (program.endswith("sh") or not plain or re.match(r"--?$|\d?>", words[0]))
         if (piped and reads_input) or files & {program, *map(basename, executed)}:
@@ -66,7 +69,7 @@ def _list_commands(script: str) -> Iterator[tuple[str, str]]:
     words: list[str] = []
     for token in _TOKEN.findall(script + "\n"):
         if token[0] in ";&|()`\n":
-            if len(words) > 2 and words[-2] == "-c" and words[-3].endswith("sh"):
+            if re.search(r"sh(?: \S+){0,4} -[a-z]*c[a-z]*$", " ".join(words[:-1])):
                 yield from _list_commands(words[-1][1:-1])
             command = " ".join(re.sub(r"""["'\s]""", "", word) for word in words)
             yield _PREFIX.sub("", command, count=1), token

@@ -6,6 +6,7 @@ import re
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from pathlib import PurePosixPath
+from posixpath import normpath
 
 from packaging.specifiers import SpecifierSet
 from packaging.utils import canonicalize_name
@@ -73,6 +74,21 @@ def find_locked(project: Project) -> Locked:
     compared = list(_compare_manifests(project, source, locks))
     unread = [name for name in own if name.rpartition("/")[2] in _UNREAD] + [name for name, why in compared if not why]
     return Locked(locks, (*problems, *(Problem(name, why) for name, why in compared if why)), tuple(unread))
+
+
+def is_locked(project: Project, caller: str, kind: str, name: str) -> bool:
+    """Whether a lock has the npm program, or pip's list has hashes. Lists beside or above `caller` come first."""
+    locks = project.once(find_locked).locks
+    if kind == "npm":
+        # A lock does not always say which programs a package has, so `@biomejs/biome` stands for `biome`.
+        known = (package.name for packages in locks.values() for package in packages if package.kind == kind)
+        name = "typescript" if name == "tsc" else name
+        return any(name in {package, *package.lstrip("@").split("/")} for package in known)
+    # The command may run in any folder.
+    files = [file for file in find_source(project).files if f"/{file}".endswith(f"/{normpath(name)}")]
+    near = {normpath(folder / name) for folder in (PurePosixPath(), *PurePosixPath(caller).parents)}
+    lists = [locks.get(file) for file in near.intersection(files) or files]
+    return bool(lists) and all(packages and all(package.pinned for package in packages) for packages in lists)
 
 
 def _can_skip(project: Project, name: str) -> bool:
