@@ -18,7 +18,7 @@ RUN if [ -f ca/ca-bundle.crt ]; then export PIP_CERT=/build/ca/ca-bundle.crt SSL
     && python3 -m venv --without-pip /opt/venv && python3 -m venv tools \
     && awk '/^uv==/ {keep = 1; print; next} /^[^ ]/ {keep = 0} keep' requirements.lock > tools.txt \
     && tools/bin/pip install --quiet --require-hashes --requirement tools.txt \
-    && tools/bin/uv pip install --quiet --python /opt/venv/bin/python --constraint requirements.lock \
+    && tools/bin/uv pip install --quiet --python /opt/venv/bin/python --require-hashes --constraint requirements.lock \
          --requirement pyproject.toml --extra vault \
     && $COMPILE /opt/venv/lib
 COPY README.md /build/
