@@ -33,7 +33,8 @@ def list_kinds(rendered):
     ],
 )
 def test_the_version_and_the_field_choose_the_kind(folder, version, kind, kinds, findings):
-    rendered = render_policies(make(folder, rule={"legacy": False}, kyverno=version, **{"kind": kind} if kind else {}))
+    admission = {"kyverno": version, "strict": True} | ({"kind": kind} if kind else {})
+    rendered = render_policies(make(folder, rule={"legacy": False}, **admission))
     assert list_kinds(rendered) == kinds
     assert {f"{item.code}:{item.severity.value}" for item in rendered.findings} - {"SIG028:info"} == {*findings.split()}
 
@@ -42,6 +43,7 @@ def test_a_new_policy_gets_the_new_kind(folder):
     text = write_starter(CI, ["ghcr.io/acme/shop"], [], "public").replace("# namespaces", "namespaces")
     policy = read_policy(text, folder / "signing.yaml").policy
     assert (list_kinds(render_policies(policy)), policy.spec.admission.kyverno) == ({IMAGE_POLICY}, NEWEST)
+    assert policy.spec.admission.strict
 
 
 def test_the_upgrade_first_only_adds_and_then_prunes_only_cluster_policies(folder):
@@ -61,11 +63,11 @@ def test_each_field_that_is_not_enforced_gets_a_warning_at_its_line(folder, kind
         {"type": "vsa"},
     ]
     rule = {"attestations": attestations, "require_signature": False, "legacy": False}
-    policy = make(folder, {"ci": {"github": CI["github"] | limits}}, rule, kyverno=NEWEST, kind=kind)
+    policy = make(folder, {"ci": {"github": CI["github"] | limits}}, rule, kyverno=NEWEST, kind=kind, strict=True)
     keys = [line.partition(":")[0].strip("- ") for line in policy.file.read_text().splitlines()]
     warned = [keys[item.span.line - 1] for item in render_policies(policy).findings if item.code == "SIG029"]
-    own = ["source"] if kind == CLUSTER_POLICY else ["type", "legacy"]
-    assert sorted(warned) == sorted([*limits, "source_ref", "fail_on", *own])
+    own = [] if kind == CLUSTER_POLICY else ["type", "legacy", "fail_on"]
+    assert sorted(warned) == sorted([*limits, "source_ref", *own])
     assert [item.name for item in list_requirements(policy)] == ["shop.provenance", "shop.vulnerabilities", "shop.vsa"]
 
 

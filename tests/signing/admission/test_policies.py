@@ -49,8 +49,9 @@ def test_the_signature_is_required_by_its_type_after_the_tag_is_pinned(folder):
 def test_no_field_of_a_policy_is_overlooked():
     """A new field must be rendered or refused, and then be added here."""
     rendered = "name images signers threshold attestations legacy type source github kubernetes keyless key public log"
-    refused, noted, not_for_images = "max_age not_after require_repository", "signed_as", "files min_version private"
-    known = f"{rendered} require_signature {refused} {noted} source_ref fail_on bare_payloads {not_for_images}".split()
+    refused, not_for_images = "max_age not_after", "files min_version private"
+    strict = "source_ref fail_on signed_as require_repository"
+    known = f"{rendered} require_signature {refused} {strict} bare_payloads {not_for_images}".split()
     assert {each.name for part in (Rule, Attestation, SignerSpec, Key) for each in fields(part)} <= set(known)
 
 

@@ -9,6 +9,7 @@ import json
 import re
 from typing import TYPE_CHECKING, Any
 
+from sightline_signing.admission import strict_conditions
 from sightline_signing.admission.image_patterns import (
     CONTAINERS,
     list_in_cel,
@@ -17,7 +18,8 @@ from sightline_signing.admission.image_patterns import (
     to_inert_regex,
 )
 from sightline_signing.admission.kubernetes import match_pods, select_namespaces
-from sightline_signing.admission.kyverno import SOURCE_URI, SOURCES, TIMEOUT_S, UNUSED_LOG, build_credentials
+from sightline_signing.admission.kyverno import LAST_SOURCE, SOURCES, TIMEOUT_S, UNUSED_LOG, build_credentials
+from sightline_signing.admission.strict_conditions import SOURCE_URI
 from sightline_signing.admission.versions import IMAGE_POLICY
 from sightline_signing.policy.model import KeySigner, TrustedSigner
 from sightline_signing.predicates import PROVENANCE, list_result_fields
@@ -97,17 +99,27 @@ def _list_conditions(requirement: Requirement, uri: str) -> Iterator[str]:
     """Yield the CEL for what `sightline verify` asks of the statement `p`."""
     if fields := list_result_fields(uri):
         yield f"{_list_values(fields)}.distinct() == ['PASSED']"
-    if requirement.source:
-        paths = [f"buildDefinition.{path}" for path in (*SOURCES, "externalParameters.source.repository")]
+    checkouts = ["invocation.configSource", "materials[0]"]
+    if uri == PROVENANCE:
         checkouts = ["buildDefinition.resolvedDependencies[0]"]
+    if requirement.source:
+        paths = [f"buildDefinition.{path}" for path in (*SOURCES, LAST_SOURCE)]
         if uri != PROVENANCE:
-            checkouts = ["invocation.configSource", "materials[0]"]
             paths = [f"{checkout}.uri" for checkout in checkouts]
         first = f"({_list_values(paths)}.filter(v, type(v) == string) + [''])[0]"
         named = match_in_cel("u", [re.sub(SOURCE_URI, r"\1", requirement.source)])
         trimmed = f"regex.replace({first}, {json.dumps(SOURCE_URI)}, r'\\1')"
         yield f"[{trimmed}].all(u, u != '' && {named} && !('..' in u.split('/')))"
+    if requirement.source or (requirement.strict and requirement.source_ref):
         yield _list_values([f"{checkout}.annotations.dirty" for checkout in checkouts]) + ".all(v, v == false)"
+    if not requirement.strict:
+        return
+    if requirement.source_ref:
+        yield strict_conditions.check_ref_in_cel(requirement.source_ref, uri)
+    if requirement.fail_on:
+        yield strict_conditions.check_scan_in_cel(requirement.fail_on)
+    if requirement.binds_repository:
+        yield strict_conditions.check_repository_in_cel(requirement.rule)
 
 
 def _list_values(paths: Sequence[str]) -> str:
@@ -119,6 +131,12 @@ def _list_values(paths: Sequence[str]) -> str:
 def _explain(requirement: Requirement) -> str:
     names = ", ".join(signer.name for signer in requirement.signers)
     why = f"lacks it by {requirement.threshold} of {names}" if len(requirement.signers) > 1 else f"lacks it by {names}"
+    if requirement.strict and requirement.binds_repository:
+        why += ", or it was signed for another repository"
+    if requirement.strict and requirement.source_ref:
+        return f"{why}, or the provenance names another source, another ref, no ref or a dirty tree"
+    if requirement.strict and requirement.fail_on:
+        return f"{why}, or the scan found vulnerabilities or has no result"
     if requirement.source:
         return f"{why}, or the provenance names another source or a dirty tree"
     return f"{why}, or the verification summary did not pass" if list_result_fields(requirement.type) else why

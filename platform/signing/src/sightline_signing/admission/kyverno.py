@@ -6,6 +6,7 @@ import re
 from itertools import permutations
 from typing import TYPE_CHECKING, Any
 
+from sightline_signing.admission import strict_conditions
 from sightline_signing.admission.image_patterns import (
     CONTAINERS,
     build_extractors,
@@ -14,12 +15,13 @@ from sightline_signing.admission.image_patterns import (
     to_inert_regex,
 )
 from sightline_signing.admission.requirements import Format, Requirement
+from sightline_signing.admission.strict_conditions import SOURCE_URI
 from sightline_signing.admission.versions import CLUSTER_POLICY
 from sightline_signing.policy.model import KeySigner, TrustedSigner
 from sightline_signing.predicates import list_result_fields
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Iterator, Sequence
 
     from sightline_signing.policy.spec import Admission
 
@@ -36,7 +38,7 @@ SOURCES = (
     "externalParameters.repository",
     "resolvedDependencies[0].uri",
 )
-SOURCE_URI = r"^(?:git[+])?([a-z]+://[^/]+/[^@#?]*?)(?:[.]git)?/?(?:[@#?].*)?$"
+LAST_SOURCE = "externalParameters.source.repository"
 
 
 def build_policy(name: str, rules: Sequence[dict[str, Any]], *, fail: bool = False, **spec: Any) -> dict[str, Any]:
@@ -105,10 +107,7 @@ def build_check(requirement: Requirement, form: Format, *, lenient: bool = False
         return {"type": "Cosign", "attestors": list_attestors()}
     # `attestors` alone accepts any bundle, even an attestation. So a signature is asked for by its predicate type.
     attestation: dict[str, Any] = {"type": requirement.type, "attestors": list_attestors()}
-    conditions = [_require_source(requirement.source)] if requirement.source else []
-    if fields := list_result_fields(requirement.type):
-        conditions.append(_require_passed(fields))
-    if conditions:
+    if conditions := list(_list_conditions(requirement)):
         attestation["conditions"] = [{"all": conditions}]
     # Only for `attestors` does Kyverno tell a network error from a missing signature.
     return {"type": "SigstoreBundle", "attestations": [attestation]} | (
@@ -148,25 +147,45 @@ def _require_changed_images() -> dict[str, Any]:
     return {"key": f"{{{{ {new} == {old} }}}}", "operator": "Equals", "value": False}
 
 
-def _require_source(pattern: str) -> dict[str, Any]:
+def _list_conditions(requirement: Requirement) -> Iterator[dict[str, Any]]:
+    if requirement.source:
+        yield _require_source(requirement.source, (*SOURCES, LAST_SOURCE) if requirement.strict else SOURCES)
+    if fields := list_result_fields(requirement.type):
+        yield _require_passed(fields)
+    if not requirement.strict:
+        return
+    if requirement.source_ref:
+        check = strict_conditions.check_ref_in_jmespath(requirement.source_ref, requirement.type)
+        yield _require(check, "the provenance names another ref, or none")
+    if requirement.source or requirement.source_ref:
+        check = strict_conditions.check_clean_in_jmespath(requirement.type)
+        yield _require(check, "the provenance is of a dirty tree")
+    if requirement.fail_on:
+        check = strict_conditions.check_scan_in_jmespath(requirement.fail_on)
+        yield _require(check, "the scan found vulnerabilities, or has no result")
+
+
+def _require(expression: str, message: str) -> dict[str, Any]:
+    return {"key": f"{{{{ {expression} }}}}", "operator": "Equals", "value": True, "message": message}
+
+
+def _require_source(pattern: str, paths: Sequence[str]) -> dict[str, Any]:
     """Return the condition that finds and trims the source of a provenance as `sightline verify` does."""
-    stated = ", ".join(f"buildDefinition.{path} || ''" for path in SOURCES)
+    stated = ", ".join(f"buildDefinition.{path} || ''" for path in paths)
     regex = to_inert_regex(re.sub(SOURCE_URI, r"\1", pattern))
     steps = [
         f"[{stated}][?type(@) == 'string' && @ != '']",
         f"regex_replace_all('{SOURCE_URI}', [0] || '', '$1')",
         f"@ != '' && regex_match('{regex}', @) && !contains(split(@, '/'), '..')",
     ]
-    message = "the provenance names another source"
-    return {"key": f"{{{{ {' | '.join(steps)} }}}}", "operator": "Equals", "value": True, "message": message}
+    return _require(" | ".join(steps), "the provenance names another source")
 
 
 def _require_passed(fields: Sequence[str]) -> dict[str, Any]:
     """Return the condition that one of the fields is set, and that all which are set are `PASSED`."""
     # Compared in JMESPath, where a missing field gives false. As the key itself, it would be an error without a reason.
     passed = " && ".join(f"({' || '.join(order)}) == 'PASSED'" for order in permutations(fields))
-    message = "the verification summary did not pass"
-    return {"key": f"{{{{ {passed} }}}}", "operator": "Equals", "value": True, "message": message}
+    return _require(passed, "the verification summary did not pass")
 
 
 def _describe(signer: TrustedSigner) -> dict[str, Any]:

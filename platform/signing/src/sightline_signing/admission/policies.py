@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import base64
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.diagnostics import Diagnostic, has_errors, ordered
@@ -21,7 +21,9 @@ if TYPE_CHECKING:
     from sightline_signing.policy.spec import Admission, PolicySpec
 
 PREFIX = "sightline-images"
-"""The beginning of the name of each object."""
+"""The beginning of the name of each object but `PREVIEW`."""
+PREVIEW = "sightline-strict-preview"
+"""The policy that audits the strict conditions. Monitors count results by `PREFIX`, so it alerts nobody."""
 TIMEOUT_S = kyverno.TIMEOUT_S
 """How long the API server waits for each call of a webhook."""
 LABELS = {"app.kubernetes.io/name": PREFIX}
@@ -91,8 +93,33 @@ def _build_objects(policy: Policy, requirements: Sequence[Requirement]) -> Itera
     elif kinds and "enforce" in modes and admission.on_failure == "deny":
         # It has one name for both kinds, so that a change of the kind replaces it and never prunes it.
         yield from kubernetes.require_webhook(f"{PREFIX}-verified", spec, f"{PREFIX}-enforce", modes["enforce"])
+    if not admission.strict:
+        yield from _build_previews(policy, requirements)
     yield kubernetes.build_coverage(f"{PREFIX}-known", spec)
     yield from (kubernetes.bind(f"{PREFIX}-known", mode, names) for mode, names in modes.items())
+
+
+def _build_previews(policy: Policy, requirements: Sequence[Requirement]) -> Iterator[dict[str, Any]]:
+    """Yield a policy of each kind that audits, in all checked namespaces, what `admission.strict` would add."""
+    names = sorted(policy.spec.admission.namespaces)
+    admission = replace(policy.spec.admission, namespaces=dict.fromkeys(names, "audit"))
+    for kind in list_kinds(admission):
+        changed = [item for item in requirements if item.list_strict_fields(kind)]
+        strict = [replace(item, name=f"{item.name}.strict", strict=True) for item in changed]
+        if changed and kind == IMAGE_POLICY:
+            yield image_policy.build_policy(PREVIEW, strict, admission, names, _encode_root(policy))
+        elif changed:
+            # The last rule for an image decides its verdict in `kyverno.VERDICTS`, even one that only audits, and the
+            # API server refuses a failed verdict. So the enforced checks follow, among them all that can end in an
+            # error instead of a refusal. They use the cache, as they do where they are enforced.
+            # https://github.com/kyverno/kyverno/blob/v1.19.1/pkg/engine/api/imageverifymetadata.go
+            usual = [
+                item for item in requirements if item in changed or item.choose_format(admission.kyverno) == "legacy"
+            ]
+            rules = kyverno.build_rules([*strict, *usual], admission, names)
+            for rule in rules[len(strict) :]:
+                rule["verifyImages"][0]["useCache"] = True
+            yield kyverno.build_policy(PREVIEW, rules, background=True, emitWarning=True)
 
 
 def _build_cluster_policies(spec: PolicySpec, requirements: Sequence[Requirement]) -> Iterator[dict[str, Any]]:

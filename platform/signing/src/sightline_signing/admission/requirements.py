@@ -34,6 +34,26 @@ class Requirement:
     source: str = ""
     older_types: tuple[str, ...] = ()
     """Other predicate types that also meet it."""
+    source_ref: str = ""
+    fail_on: str | None = None
+    strict: bool = False
+    """Whether the conditions of `list_strict_fields` are part of it."""
+
+    @property
+    def binds_repository(self) -> bool:
+        """Whether it is the evidence that ties an image to its repository."""
+        return self.type == SIGNATURE or not self.rule.require_signature
+
+    def list_strict_fields(self, kind: str) -> list[str]:
+        """Return the fields of which this kind of policy checks more with `admission.strict`."""
+        fields = {
+            "source_ref": self.source_ref,
+            "source": self.source and kind == CLUSTER_POLICY,
+            "fail_on": self.fail_on,
+            # A ClusterPolicy sees only the predicate of a statement, and the repository is in its subject.
+            "images": self.binds_repository and kind != CLUSTER_POLICY,
+        }
+        return [field for field, applies in fields.items() if applies]
 
     def choose_format(self, version: str, kind: str = CLUSTER_POLICY) -> Format | None:
         """Return the format in which this version of Kyverno verifies it for all its signers, if there is one."""
@@ -48,12 +68,14 @@ class Requirement:
 
 def list_requirements(policy: Policy) -> Iterator[Requirement]:
     """Yield what the rules for images need, each with a name of its own."""
+    strict = policy.spec.admission.strict
     for index, rule in enumerate(policy.spec.rules):
         if not rule.images:
             continue
         place, signers = ("rules", index), _find_signers(policy, rule.signers)
         if rule.require_signature:
-            yield Requirement(f"{rule.name}.signature", place, rule, SIGNATURE, signers, rule.threshold, rule.max_age)
+            name = f"{rule.name}.signature"
+            yield Requirement(name, place, rule, SIGNATURE, signers, rule.threshold, rule.max_age, strict=strict)
         types = [attestation.type for attestation in rule.attestations]
         for number, need in enumerate(rule.attestations):
             name = name_predicate_type(need.type)
@@ -61,9 +83,8 @@ def list_requirements(policy: Policy) -> Iterator[Requirement]:
                 name = f"attestation-{number + 1}"
             where, attesters = (*place, "attestations", number), _find_signers(policy, need.signers) or signers
             older = tuple(uri for uri in policy.list_types(need) if uri != need.type)
-            yield Requirement(
-                f"{rule.name}.{name}", where, rule, need.type, attesters, 1, need.max_age, need.source, older
-            )
+            conditions = (need.max_age, need.source, older, need.source_ref, need.fail_on)
+            yield Requirement(f"{rule.name}.{name}", where, rule, need.type, attesters, 1, *conditions, strict=strict)
 
 
 def _classify(signer: TrustedSigner) -> str:

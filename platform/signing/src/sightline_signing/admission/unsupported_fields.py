@@ -73,15 +73,17 @@ LEGACY = Code(
 WEAKER = Code(
     "SIG028",
     "the cluster checks less than `sightline verify`",
-    "Kyverno reads neither the repository that a signature names, nor the repository that called a GitHub workflow. "
-    "So it admits a signed image that was copied to another repository with the same signers. "
-    "It also ignores a failed verification summary if those of another signer passed.",
+    "Kyverno does not read the repository that called a GitHub workflow. Only an ImageValidatingPolicy with "
+    "`admission.strict` checks the repository that a signature names: other policies admit a signed image that was "
+    "copied to another repository with the same signers. "
+    "Kyverno also ignores a failed verification summary or scan if those of another signer passed.",
     fix="Give repositories that must not share images different signers, and no signing workflow `workflow_call`.",
 )
 IGNORED = Code(
     "SIG029",
     "the cluster does not enforce all of this field",
-    "Kyverno sees no extension of a bundle's certificate, and its policies read only some fields of an attestation. "
+    "Kyverno sees no extension of a bundle's certificate, and an ImageValidatingPolicy reads only one of a signer's "
+    "attestations of a type. "
     "So the cluster admits images that `sightline verify` refuses.",
     fix="Run `sightline verify image` before the deployment.",
 )
@@ -104,11 +106,26 @@ WRONG_KIND = Code(
     "In 1.18, an ImageValidatingPolicy neither pins digests nor sees ephemeral containers. 1.20 refuses ClusterPolicy.",
     fix="Change the kind while the cluster has Kyverno 1.19, and name that in `admission.kyverno`.",
 )
+AUDITED = Code(
+    "SIG033",
+    "the cluster only audits this condition",
+    "Without `admission.strict`, the cluster admits an image whose ref, dirty tree, scan or repository `sightline "
+    "verify` refuses, so that running services can still start pods. The policy "
+    "sightline-strict-preview reports such images.",
+    fix="Run `kubectl get events -A | grep sightline-strict-preview`, replace the images that it names, "
+    "and then set `admission.strict: true`.",
+)
 
 
+_AUDITED = {
+    "source_ref": "a build of any ref, or of a dirty tree, is admitted",
+    "source": "a build of a dirty tree is admitted",
+    "fail_on": "a scan with any result is admitted",
+    "images": "an image that was signed for another repository is admitted",
+}
 _NAMESPACE = re.compile("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?")
 _LEFT_OUT = frozenset({"kube-system", "kube-public", "kube-node-lease", "kyverno"})
-_SEVERITIES = dict.fromkeys((LEGACY, IGNORED, DEPRECATED), Severity.WARNING)
+_SEVERITIES = dict.fromkeys((LEGACY, IGNORED, DEPRECATED, AUDITED), Severity.WARNING)
 _SEVERITIES |= dict.fromkeys((WEAKER, STRICTER), Severity.INFO)
 
 
@@ -134,10 +151,12 @@ def find_unsupported_fields(policy: Policy, requirements: Sequence[Requirement])
     ):
         yield _report(policy, TRUST, ("sigstore",), "the cluster would trust public Sigstore")
     if requirements:
-        why = "not checked: the repository in a signature, and the caller of a GitHub workflow"
+        why = "not checked: the caller of a GitHub workflow"
+        if IMAGE_POLICY not in list_kinds(admission):
+            why = "not checked: the repository in a signature, and the caller of a GitHub workflow"
         yield _report(policy, WEAKER, ("admission",), why)
         yield from _check_kind(policy, requirements)
-        yield from _check_attestations(policy)
+        yield from dict.fromkeys(finding for item in requirements for finding in _check_conditions(policy, item))
 
 
 def _check_version(policy: Policy) -> Iterator[Diagnostic]:
@@ -168,25 +187,30 @@ def _check_kind(policy: Policy, requirements: Sequence[Requirement]) -> Iterator
             unread.append(f"the `.{'sig' if item.type == SIGNATURE else 'att'}` tags of cosign 2")
         if item.older_types and CLUSTER_POLICY in kinds:
             unread.append("provenance v0.2")
+        if item.fail_on and CLUSTER_POLICY in kinds:
+            unread.append("a later scan that replaces a failed one")
     if unread:
         yield _report(policy, STRICTER, ("admission",), f"do not rely on {', '.join(dict.fromkeys(unread))}")
 
 
-def _check_attestations(policy: Policy) -> Iterator[Diagnostic]:
+def _check_conditions(policy: Policy, item: Requirement) -> Iterator[Diagnostic]:
     kinds = list_kinds(policy.spec.admission)
-    for index, rule in enumerate(policy.spec.rules):
-        if rule.images and CLUSTER_POLICY not in kinds and not (rule.legacy or rule.require_signature):
-            yield _report(policy, IGNORED, ("rules", index, "legacy"), "`.att` tags count if an image has no bundle")
-        for number, need in enumerate(rule.attestations if rule.images else ()):
-            gaps = (
-                ("source_ref", need.source_ref, "a build of any ref is admitted"),
-                ("source_ref", need.source_ref and not need.source, "a build of a dirty tree is admitted"),
-                ("source", need.source and IMAGE_POLICY not in kinds, "a build of a dirty tree is admitted"),
-                ("fail_on", need.fail_on, "a scan with any result is admitted"),
-                ("type", list_result_fields(need.type) and CLUSTER_POLICY not in kinds, "only one summary is read"),
-            )
-            place = ("rules", index, "attestations", number)
-            yield from (_report(policy, IGNORED, (*place, field), why) for field, applies, why in gaps if applies)
+    rule_place = item.place[:2]
+    # With both kinds, the ImageValidatingPolicy enforces all that the other does.
+    for field in () if item.strict else item.list_strict_fields(kinds[-1]):
+        yield _report(policy, AUDITED, (*(rule_place if field == "images" else item.place), field), _AUDITED[field])
+    if CLUSTER_POLICY not in kinds:
+        if not (item.rule.legacy or item.rule.require_signature):
+            yield _report(policy, IGNORED, (*rule_place, "legacy"), "`.att` tags count if an image has no bundle")
+        if list_result_fields(item.type):
+            yield _report(policy, IGNORED, (*item.place, "type"), "only one summary is read")
+        if item.fail_on:
+            yield _report(policy, IGNORED, (*item.place, "fail_on"), "only one scan is read, maybe not the latest")
+    # An identity that ends with the ref already restricts the certificate.
+    identities = [signer.identity for signer in item.signers if isinstance(signer, IdentitySigner)]
+    if item.source_ref and not all(identity.endswith(f"@{item.source_ref}") for identity in identities):
+        why = "only the provenance's ref is compared, not the certificate's"
+        yield _report(policy, IGNORED, (*item.place, "source_ref"), why)
 
 
 def _check_signer(policy: Policy, signer: TrustedSigner) -> Iterator[Diagnostic]:
@@ -219,16 +243,19 @@ def _check_requirement(policy: Policy, requirement: Requirement) -> Iterator[Dia
         yield _report(policy, UNSUPPORTED, place, why, fix)
     elif form == "legacy":
         yield _report(policy, LEGACY, (*place, "signers"), why)
-    if requirement.type == SIGNATURE and requirement.rule.require_repository:
-        why, fix = "it does not read the repository in a signature", "leave this field to `sightline verify`"
+    reads_repository = requirement.strict and IMAGE_POLICY in kinds
+    if requirement.type == SIGNATURE and requirement.rule.require_repository and not reads_repository:
+        why = "it does not read the repository in a signature"
+        fix = f"set `admission.kind: {IMAGE_POLICY}` and `admission.strict: true`, or leave this to `sightline verify`"
         yield _report(policy, UNSUPPORTED, (*place, "require_repository"), why, fix)
     if requirement.source and requirement.type != PROVENANCE and CLUSTER_POLICY in kinds:
         why, fix = "a ClusterPolicy reads only the source of provenance v1", f"set `admission.kind: {IMAGE_POLICY}`"
         yield _report(policy, UNSUPPORTED, (*place, "source"), why, fix)
     if requirement.max_age is not None:
         yield _report(policy, TIME, (*place, "max_age"), "older evidence would be admitted")
-    if list_result_fields(requirement.type) and len(requirement.signers) > 1:
-        why = "a summary that did not pass is ignored if those of another signer passed"
+    if (requirement.fail_on or list_result_fields(requirement.type)) and len(requirement.signers) > 1:
+        evidence = "scan" if requirement.fail_on else "summary"
+        why = f"a {evidence} that did not pass is ignored if those of another signer passed"
         yield _report(policy, WEAKER, place, why, "name one signer in `signers` of the attestation")
     if requirement.threshold > 1:
         for one, other in combinations(requirement.signers, 2):

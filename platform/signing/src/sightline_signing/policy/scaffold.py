@@ -33,6 +33,7 @@ rules:
 admission:
   kind: ImageValidatingPolicy
   kyverno: 1.19.1
+  strict: true
   # namespaces: {{default: audit}}
 """
 

@@ -196,6 +196,10 @@ class Admission:
         Literal["ClusterPolicy", "ImageValidatingPolicy", "both"] | None,
         Doc("The kind of Kyverno's policies. Default: ImageValidatingPolicy from Kyverno 1.20, else ClusterPolicy."),
     ] = None
+    strict: Annotated[
+        bool,
+        Doc("Whether to enforce refs, dirty trees, `fail_on` and signed repositories. Otherwise they are audited."),
+    ] = False
 
 
 @spec_class

@@ -7,6 +7,8 @@ signers:
 rules:
   - name: sightline
     images: [registry.example.com/$name/sightline-*]  # replace the registry with `hub.registry`
+    # If you copy the images to this registry, name the repositories in which they were signed:
+    # signed_as: [ghcr.io/your.org/sightline-*]
     signers: [release]
     attestations:
       - {type: provenance, source: https://github.com/your.org/sightline}
@@ -14,6 +16,7 @@ rules:
 admission:
   kind: ImageValidatingPolicy
   kyverno: 1.19.1
+  strict: true
   on_failure: deny
   # Other makers' images in the checked namespaces: the shop's stores, and Vault with its agent. images.lock pins them.
   exempt: [docker.io/library/postgres, docker.io/library/redis, docker.io/hashicorp/vault]
