@@ -23,6 +23,9 @@ inputs:
   sbom:
     description: Whether to attest an SBOM of each image and each wheel
     default: "false"
+  platform:
+    description: For the SBOM of an image, the one platform to describe, such as linux/arm64; by default, each
+    default: ""
   lock:
     description: For the SBOM of a wheel, the lock file with its dependencies
     default: ""
@@ -51,6 +54,7 @@ runs:
         IMAGES: ${{ inputs.images }}
         LEGACY: ${{ inputs.legacy }}
         LOCK: ${{ inputs.lock }}
+        PLATFORM: ${{ inputs.platform }}
         PROVENANCE: ${{ inputs.provenance }}
         SBOM: ${{ inputs.sbom }}
         SIGHTLINE_SIGNING_POLICY: ${{ inputs.policy }}

@@ -12,6 +12,7 @@ import pytest
 from sightline_core.cli import run
 from sightline_core.errors import SightlineError
 from sightline_signing.sbom.locks import read_lock
+from tests.signing.sbom.indexes import push_index
 from tests.support.servers.fixtures import require
 from tests.support.servers.program import need
 
@@ -58,7 +59,7 @@ def test_a_wheel_has_what_it_needs_with_hashes_and_licences(tmp_path, monkeypatc
     assert widget["externalReferences"][0]["hashes"] == [{"alg": "SHA-256", "content": "a" * 64}]
     assert widget["licenses"][0]["license"]["id"] == "MIT"
     assert {"ref": "pkg:pypi/widget@1.0", "dependsOn": ["pkg:pypi/inner@3.0"]} in bom["dependencies"]
-    assert [each for each in ("planted", str(tmp_path), "timestamp") if each in out] == []
+    assert [each for each in ("planted", str(tmp_path)) if each in out] == []
 
 
 def test_a_wheel_without_a_lock_is_incomplete_and_reproducible(tmp_path, capsys):
@@ -69,6 +70,30 @@ def test_a_wheel_without_a_lock_is_incomplete_and_reproducible(tmp_path, capsys)
     assert first == second
     assert json.loads(first[1].out)["compositions"][0]["aggregate"] == "incomplete"
     assert "give --lock" in first[1].err
+
+
+def test_the_time_is_that_of_the_variable_or_of_the_commit(tmp_path, monkeypatch, capsys):
+    """Without both there is none, and a warning. The source's repository counts, wherever the command runs."""
+    (source := tmp_path / "source").mkdir()
+    with zipfile.ZipFile(source / "shop.whl", "w") as wheel:
+        wheel.writestr("shop-1.dist-info/METADATA", describe("shop", "1"))
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setenv("GIT_CEILING_DIRECTORIES", str(tmp_path.parent))
+
+    def read_time(epoch):
+        monkeypatch.setenv("SOURCE_DATE_EPOCH", epoch)
+        code = run(["sbom", "python", "source/shop.whl"])
+        out, err = capsys.readouterr()
+        return code, json.loads(out)["metadata"].get("timestamp") if out else None, "SOURCE_DATE_EPOCH" in err
+
+    assert read_time("") == (0, None, True)
+    monkeypatch.setenv("GIT_COMMITTER_DATE", "2026-03-01T12:00:00+02:00")
+    for command in ("init -q", "-c user.name=a -c user.email=a@example.test commit -q --allow-empty -m a"):
+        subprocess.run(["git", *command.split()], cwd=source, check=True)
+    assert read_time("") == (0, "2026-03-01T10:00:00Z", False)
+    assert read_time("1790000000") == (0, "2026-09-21T14:13:20Z", False)
+    assert read_time("0") == (0, "1970-01-01T00:00:00Z", False)
+    assert {read_time(epoch) for epoch in ("yesterday", "-1", "1.5", "1790000000000")} == {(2, None, True)}
 
 
 @pytest.mark.parametrize(
@@ -113,3 +138,44 @@ def test_an_image_is_read_from_a_registry_a_layout_and_an_archive(registry, tmp_
         outputs.append(capsys.readouterr().out)
     assert outputs[0] == outputs[1]
     assert all("pkg:deb/debian/libwidget@2.0-1" in output and str(tmp_path) not in output for output in outputs)
+
+
+@pytest.mark.extended
+@pytest.mark.real_servers
+@pytest.mark.parametrize("form", ["registry", "layout"])
+def test_an_index_is_described_by_platform(registry, tmp_path, monkeypatch, capsys, form):
+    """The only platform needs no option. Of several, each is described or one is named; no error blames the login."""
+    require("syft")
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setenv("SIGHTLINE_SYFT", need("syft"))
+    monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
+    monkeypatch.setenv("SOURCE_DATE_EPOCH", "1790000000")
+
+    def push(*architectures):
+        name = "-".join(architectures)
+        image = push_index(registry, f"sbom/{name}", *architectures)
+        subprocess.run([need("crane"), "pull", "--format=oci", image, name], env={"HOME": str(tmp_path)}, check=True)
+        return image if form == "registry" else name
+
+    def summarise(text):
+        bom = json.loads(text)
+        assert bom["metadata"]["timestamp"] == "2026-09-21T14:13:20Z"
+        return bom["metadata"]["properties"][-1]["value"], bom["components"][-1]["name"]
+
+    def call(*arguments, code=0):
+        result = run(["sbom", "image", *arguments])
+        out, err = capsys.readouterr()
+        assert (result, "docker login" in err) == (code, False), err
+        return out, " ".join(err.split())
+
+    arm = ("linux/arm64", "only-arm64")
+    assert summarise(call(push("arm64"))[0]) == arm
+    both = push("amd64", "arm64")
+    assert summarise(call(both, "--platform=linux/arm64")[0]) == arm
+    assert "the image is for linux/amd64, linux/arm64, and only" in call(both)[1]
+    call(both, "--out-dir=sboms")
+    written = {file.name: summarise(file.read_text()) for file in (tmp_path / "sboms").iterdir()}
+    assert written == {"linux-amd64.json": ("linux/amd64", "only-amd64"), "linux-arm64.json": arm}
+    assert "linux/amd64, linux/arm64" in call(both, "--platform=linux/s390x", code=2)[1]
+    assert "linux/ppc64le, linux/s390x" in call(push("ppc64le", "s390x"), code=2)[1]
+    call(f"{registry.host}/sbom/missing:1", code=2)

@@ -2,17 +2,21 @@
 
 from __future__ import annotations
 
+import json
 import os
 import re
 import shutil
 import subprocess
 import sys
 import zipfile
+from base64 import b64decode
 from pathlib import Path
+from textwrap import dedent
 
 import pytest
 
 from sightline_signing.cosign.program import TESTED_VERSION
+from tests.signing.sbom.indexes import push_index
 from tests.signing.sign.tokens import GITHUB, github_endpoint
 from tests.support import fast_yaml as yaml
 from tests.support.servers.fixtures import require
@@ -21,6 +25,16 @@ from tests.support.servers.program import CHECKOUT, need
 FOLDER = CHECKOUT / ".github/actions/sign"
 ACTION = yaml.safe_load((FOLDER / "action.yml").read_text())
 INSTALL, INSTALLER, SIGN = ACTION["runs"]["steps"]
+JOB = {
+    "ACTIONS": "true",
+    "SERVER_URL": "https://github.com",
+    "REPOSITORY": "acme/shop",
+    "WORKFLOW_REF": "acme/shop/.github/workflows/release.yml@refs/heads/main",
+    "REF": "refs/heads/main",
+    "SHA": "c0ffee00" * 5,
+    "RUN_ID": "3",
+    "RUN_ATTEMPT": "1",
+}
 
 
 def run_step(step, inputs, **variables):
@@ -74,6 +88,59 @@ def test_inputs_stay_single_arguments(user, tmp_path):
     assert done.stdout == "sign|blob|--signer=x; `id`|--|-a b.txt|c.txt|"
 
 
+@pytest.mark.parametrize(
+    ("given", "signed"),
+    [
+        ("GHCR.io/Acme/Shop:V1", "ghcr.io/acme/shop:V1"),
+        ("localhost:5000/Shop", "localhost:5000/shop"),
+        ("localhost:5000/Shop:RC@sha256:0", "localhost:5000/shop:RC"),
+        ("ghcr.io/Acme/shop@sha256:0", "ghcr.io/acme/shop"),
+    ],
+)
+@pytest.mark.usefixtures("user")
+def test_the_repository_is_put_in_lower_case_and_the_tag_is_not(tmp_path, given, signed):
+    digest = f"sha256:{'a' * 64}"
+    done = run_step(SIGN, {"images": given}, PATH=put_on_path(tmp_path, sightline=f'echo {digest} "$@"'))
+    assert done.stdout.split()[-1] == f"{signed}@{digest}"
+
+
+@pytest.mark.real_servers
+@pytest.mark.extended
+@pytest.mark.usefixtures("cosign")
+@pytest.mark.parametrize(
+    ("architectures", "platform", "described"),
+    [
+        (["arm64"], "", ["arm64"]),
+        (["amd64", "arm64"], "", ["amd64", "arm64"]),
+        (["amd64", "arm64"], "linux/arm64", ["arm64"]),
+    ],
+)
+def test_the_guide_s_workflow_for_a_key_signs_an_index(user, registry, architectures, platform, described):
+    """It has an SBOM of each platform, or of the named one."""
+    require("syft")
+    page = (CHECKOUT / "docs/signing/README.md").read_text()
+    *_, policy, workflow = (dedent(block) for block in re.findall(r"(?s)```yaml\n(.*?) *```", page))
+    step = yaml.safe_load(workflow)["jobs"]["image"]["steps"][-1]
+    folder = f"action-{len(architectures)}-{len(described)}"
+    image = push_index(registry, f"{folder}/shop", *architectures)
+    user.write("signing.yaml", policy.replace("ghcr.io/acme", f"{registry.host}/{folder}"))
+    user.create_key("release")
+    secrets = {"SIGNING_KEY": Path("release.key").read_text(), "COSIGN_PASSWORD": os.environ["COSIGN_PASSWORD"]}
+    assert step["env"].keys() == secrets.keys()
+    user.export(**{f"GITHUB_{name}": value for name, value in JOB.items()}, RUNNER_ENVIRONMENT="github-hosted")
+    user.export(PATH=f"{Path(sys.executable).parent}:{os.environ['PATH']}", SIGHTLINE_SYFT=need("syft"), **secrets)
+    inputs = {name: str(value).lower() for name, value in step["with"].items()}
+    inputs |= {"images": image.replace("/shop", "/Shop"), "platform": platform}
+    done = run_step(SIGN, inputs)
+    assert done.returncode == 0, done.stderr
+    user.run("verify", "image", image)
+    download = [need("cosign"), "download", "attestation", image]
+    bundles = subprocess.run(download, capture_output=True, text=True, check=True).stdout.splitlines()
+    statements = [json.loads(b64decode(json.loads(bundle)["dsseEnvelope"]["payload"])) for bundle in bundles]
+    boms = [statement["predicate"] for statement in statements if "cyclonedx" in statement["predicateType"]]
+    assert sorted(bom["components"][-1]["name"] for bom in boms) == [f"only-{name}" for name in described]
+
+
 @pytest.mark.usefixtures("user")
 def test_a_download_with_another_checksum_is_not_unpacked(tmp_path):
     """The installation stops there."""
@@ -113,17 +180,7 @@ def test_a_job_signs_an_image_and_a_wheel_with_provenance_and_sbom(user, sigstor
         archive.writestr("shop-1.0.dist-info/METADATA", "Metadata-Version: 2.1\nName: shop\nVersion: 1.0\n")
     attestations = [{"type": "provenance", "source": "https://github.com/acme/shop"}, {"type": "sbom"}]
     user.write_policy({"ci": GITHUB}, {"files": ["*.whl"], "attestations": attestations}, sigstore=trust)
-    job = {
-        "ACTIONS": "true",
-        "SERVER_URL": "https://github.com",
-        "REPOSITORY": "acme/shop",
-        "WORKFLOW_REF": "acme/shop/.github/workflows/release.yml@refs/heads/main",
-        "REF": "refs/heads/main",
-        "SHA": "c0ffee00" * 5,
-        "RUN_ID": "3",
-        "RUN_ATTEMPT": "1",
-    }
-    user.export(**{f"GITHUB_{name}": value for name, value in job.items()}, RUNNER_ENVIRONMENT="github-hosted")
+    user.export(**{f"GITHUB_{name}": value for name, value in JOB.items()}, RUNNER_ENVIRONMENT="github-hosted")
     user.export(
         PATH=f"{Path(sys.executable).parent}:{os.environ['PATH']}",
         SIGHTLINE_SYFT=need("syft"),

@@ -31,7 +31,13 @@ class Registry:
     host: str
     server: Server
 
-    def push(self, repository: str, tag: str = "latest", files: Mapping[str, bytes] | None = None) -> str:
+    def push(
+        self,
+        repository: str,
+        tag: str = "latest",
+        files: Mapping[str, bytes] | None = None,
+        architecture: str = "amd64",
+    ) -> str:
         """Push an image of one layer, and return `HOST/REPOSITORY@DIGEST`. Without `files`, its content is random."""
         layer = io.BytesIO()
         with tarfile.open(fileobj=layer, mode="w") as archive:
@@ -40,7 +46,7 @@ class Registry:
                 member.size = len(content)
                 archive.addfile(member, io.BytesIO(content))
         root = {"type": "layers", "diff_ids": [_hash(layer.getvalue())]}
-        config = json.dumps({"architecture": "amd64", "os": "linux", "config": {}, "rootfs": root}).encode()
+        config = json.dumps({"architecture": architecture, "os": "linux", "config": {}, "rootfs": root}).encode()
         manifest = {
             "schemaVersion": 2,
             "mediaType": f"{_OCI}.manifest.v1+json",

@@ -1,6 +1,7 @@
 """Write the SBOM of a virtual environment, a lock file or a wheel.
 
-SOURCE is the folder of an environment, a lock in pip's format, or a wheel. The same source gives the same bytes.
+SOURCE is the folder of an environment, a lock in pip's format, or a wheel. The same source gives the same bytes:
+the SBOM's time is that of SOURCE_DATE_EPOCH, or else of the current commit.
 """
 
 from __future__ import annotations
@@ -35,11 +36,13 @@ def command(source: Path, lock: Path | None, environment: Path | None, out: Path
     require_extra("sbom", "cyclonedx_py", "packageurl", what="the SBOM of Python packages")
     from sightline_signing.sbom.normal_form import normalise
     from sightline_signing.sbom.python import add_hashes, describe_environment
+    from sightline_signing.sbom.timestamps import NO_TIMESTAMP, find_timestamp
     from sightline_signing.sbom.wheels import describe_wheel, narrow_to_wheel, read_wheel
 
     console, is_wheel = Console.detect(), source.suffix == ".whl"
     if environment and not (is_wheel and lock):
         raise click.UsageError("--environment is for a wheel with --lock.")
+    timestamp = find_timestamp(os.environ, source.parent, Path.cwd())
     if is_wheel:
         wheel = read_wheel(source)
         bom = describe_wheel(wheel, _describe_lock(lock, console) if lock else None)
@@ -55,8 +58,10 @@ def command(source: Path, lock: Path | None, environment: Path | None, out: Path
         raise click.UsageError("--lock can only be used with a wheel or a virtual environment.")
     else:
         bom = _describe_lock(source, console)
-    bom = normalise(bom)
+    bom = normalise(bom, timestamp)
     write_document(bom, out, console)
+    if not timestamp:
+        console.warn(NO_TIMESTAMP)
     console.note(f"components: {len(bom['components'])}")
 
 

@@ -1,0 +1,35 @@
+"""The time of an SBOM, which is that of its source, so that a second run gives the same bytes.
+
+A timestamp is one of NTIA's minimum elements: https://www.ntia.gov/report/2021/minimum-elements-software-bill-materials-sbom
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from pathlib import Path
+
+from sightline_core.errors import SightlineError
+from sightline_core.git import query_git
+from sightline_core.outputs.times import format_timestamp
+
+NO_TIMESTAMP = "the SBOM has no timestamp; set SOURCE_DATE_EPOCH, or run this in the Git repository of the source"
+_SECONDS = re.compile("[0-9]{1,11}")
+
+
+def find_timestamp(environ: Mapping[str, str], *folders: Path) -> str:
+    """Return the time of SOURCE_DATE_EPOCH, or else of the commit of the first folder that has one; else nothing.
+
+    Raises:
+        SightlineError: The variable is malformed: https://reproducible-builds.org/specs/source-date-epoch/
+    """
+    if seconds := environ.get("SOURCE_DATE_EPOCH"):
+        if not _SECONDS.fullmatch(seconds):
+            fix = "set it to seconds since 1970, as `git log -1 --format=%ct` prints them"
+            raise SightlineError("invalid time", where="SOURCE_DATE_EPOCH", help=fix)
+        return format_timestamp(int(seconds))
+    for folder in folders:
+        seconds = query_git(folder, "log", "-1", "--no-show-signature", "--format=%ct")
+        if _SECONDS.fullmatch(seconds):
+            return format_timestamp(int(seconds))
+    return ""
