@@ -9,7 +9,8 @@ runs:
   using: composite
   steps:
     - shell: bash
-      run: |
+      # Putting the command on the PATH is this action's purpose. The folder is a fixed one that no input can change.
+      run: | # zizmor: ignore[github-env]
         root=$(cd "$GITHUB_ACTION_PATH/../../.." && pwd)
         case $REF in v[0-9]*) export SETUPTOOLS_SCM_PRETEND_VERSION="${REF#v}" ;; esac
         python3 -m venv "$RUNNER_TEMP/sightline"
