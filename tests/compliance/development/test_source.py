@@ -38,6 +38,7 @@ DIGEST = "@sha256:" + "a" * 64
         ("token = ghp_" + "x" * 36, None),
         (f'if text.startswith("{KEY}"):', None),
         ("postgres://shop:${PASSWORD}@db.shop.internal/shop", None),
+        ("if !hasApiKey || !e2eAwsKeypairNameBool {", None),
         ("token = read_token_from_s3_bucket", None),
         ("password: ${{ secrets.REGISTRY_PASSWORD }}", None),
     ],

@@ -39,11 +39,11 @@ _VALUE = rf"""(?:[ \t(\[]|[>|]-?(?=\n)|\n[ \t]++(?:-[ ])?|[&!][!\w]++[ ]|""(?=")
     (?P<value>(?<=["'`])[^\s"'`\\]{{16,2048}}+(?={_QUOTE})|[^{_BREAK}({{\[]{{16,2048}}+(?![^{_BREAK}]))"""
 _IS = rf"{_QUOTE}?[ \t]*+[:=][ \t]*+"
 _LINK = rf"""{_QUOTE}?\]?(?:
-    (?::[ ]?[\w&\[\]]++)?[ \t]*+(?:=>|:-|[:?]?=|:|\|\||\?\?|\|[ ]default)[ \t]*+  # KEY = VALUE, also typed or a default
-    |(?:[,(]|\)?[ ]or)\s*+(?={_QUOTE})                                            # set("KEY", "VALUE"), setKey("VALUE")
-    |>|</key>\s*+<string>|(?<![\s(]token)(?<![\s(]secret)[ \t]++                  # XML, --key VALUE; not prose
+    (?::[ ]?[\w&\[\]]++)?[ \t]*+(?:=>|:-|[:?]?=|:)[ \t]*+         # KEY = VALUE, also with a type
+    |(?:[,(]|\)?[ ](?:or|\|\||\?\?|\|[ ]default))\s*+(?={_QUOTE}) # set("KEY", "VALUE"), setKey("VALUE"), KEY or "VALUE"
+    |>|</key>\s*+<string>|(?<![\s(]token)(?<![\s(]secret)[ \t]++  # XML, --key VALUE; not prose
     |[ ]?[,:{{]?(?:\s++(?:\#|(?:type|description|sensitive|noecho)\b).{{0,200}}+){{0,5}}
-     \s*+{_QUOTE}?(?:parameter)?(?:value|default){_IS})                           # name: KEY, then value: VALUE
+     \s*+{_QUOTE}?(?:parameter)?(?:value|default){_IS})           # name: KEY, then value: VALUE
 """
 _NAME_END = r"(?P<end>[\w.-]{0,60}+)"
 _KEYWORDS = ("pass", "pwd", "secret", "token", "key", "auth", "credential")
