@@ -12,6 +12,7 @@ from sightline_secops.model.settings import Settings
 from tests.secops.detection.company import DAY, SECRET, act, at, break_in, raised, resume, run, work
 
 STOP = "cloudtrail:StopLogging"
+DANGEROUS = "ec2:DisableEbsEncryptionByDefault"
 RISKY = ("iam:CreateAccessKey", "iam:CreateLoginProfile", "iam:AttachUserPolicy", "iam:CreateUser", "iam:PutRolePolicy")
 EXPECTED = Feedback("f-1", "user-1", (STOP,), (), (), at(7, 0), at(8, 0), "analyst", "planned")
 
@@ -61,8 +62,9 @@ def test_shares_are_recomputed_scores():
 def test_the_share_of_a_network_is_that_of_the_same_attack_from_home():
     """Removing a signal from the evidence equals removing its cause from the events."""
     seen = []
-    run(break_in(), detector=resume(witness=lambda _, evidence: seen.append(evidence)))
-    (at_home,) = run([event._replace(address="192.0.2.10") for event in break_in()])
+    attack = break_in()[2:]  # at home, the first two steps would be merely new
+    run(attack, detector=resume(witness=lambda _, evidence: seen.append(evidence)))
+    (at_home,) = run([event._replace(address="192.0.2.10") for event in attack])
     assert score_evidence(remove_signal(seen[-1], "network")) == pytest.approx(at_home.score)
 
 
@@ -85,14 +87,14 @@ def test_without_history_there_are_still_three_reasons():
 def test_shadow_incidents_do_not_notify_and_do_not_swallow_later_ones():
     """The same actor's attack just after the shadow period is a new incident."""
     detector = Detector(Settings())
-    events = [*work(0, 4), act(at(2, 23.5), "user-1", STOP), act(at(3, 0.5), "user-1", RISKY[0])]
+    events = [*work(0, 4), act(at(2, 23.5), "user-1", STOP), act(at(3, 0.5), "user-1", DANGEROUS)]
     incidents = detector.observe(sorted(events)).incidents
     assert [incident.status for incident in incidents if incident.actor == "user-1"] == ["shadow", "raised"]
 
 
 @pytest.mark.slow
 def test_the_budget_holds_and_what_exceeds_it_is_kept_within_bounds():
-    """Two hundred different grave cases on each of two days."""
+    """Two hundred different dangerous cases on each of two days."""
     events = [
         act(
             at(day, 0) + 400 * n,
@@ -111,9 +113,9 @@ def test_the_budget_holds_and_what_exceeds_it_is_kept_within_bounds():
 
 
 def test_a_noisy_morning_leaves_room_for_an_evening_attack():
-    """Twenty grave cases before noon do not use up the budget."""
+    """Twenty dangerous cases before noon do not use up the budget."""
     morning = [act(at(7, 1 + n / 2), f"app-new-{n}", f"service{n}:Do", marks=("logging-off",)) for n in range(20)]
-    incidents = run([*morning, *break_in()])
+    incidents = run([*morning, *break_in()[:3]])
     assert "user-1" in {each.actor for each in raised(incidents)}
     assert any(incident.status == "over-budget" for incident in incidents)
 
@@ -139,7 +141,7 @@ def test_the_last_incident_of_a_day_is_kept_for_a_severe_case():
 
 def test_a_budget_of_nothing_raises_nothing():
     """The incident is still kept."""
-    assert [each.status for each in run(break_in(), detector=resume(Settings(budget=0)))] == ["over-budget"]
+    assert [each.status for each in run(break_in()[:3], detector=resume(Settings(budget=0)))] == ["over-budget"]
 
 
 def test_feedback_suppresses_visibly():
@@ -177,9 +179,9 @@ def test_the_timeline_has_the_routine_secrets_that_followed():
 
 
 def test_leftovers_do_not_spend_the_next_budget():
-    """A refused case that goes on unchanged past midnight stays over budget; one that gets graver is raised."""
-    first = act(at(7, 20), "user-2", STOP)
+    """A refused case that goes on unchanged past midnight stays over budget; one that gets worse is raised."""
+    first = act(at(7, 20), "user-2", DANGEROUS)
     going_on = [act(at(7, hour), "app-0", RISKY[0]) for hour in (22, 23, 25)]
-    for later, status in (([], "over-budget"), ([act(at(7, 26), "app-0", STOP)], "raised")):
+    for later, status in (([], "over-budget"), ([act(at(7, 26), "app-0", DANGEROUS)], "raised")):
         incidents = run([first, *going_on, *later], days=2, detector=resume(Settings(budget=1)))
         assert {incident.actor: incident.status for incident in incidents} == {"user-2": "raised", "app-0": status}

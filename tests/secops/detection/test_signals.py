@@ -131,8 +131,9 @@ def test_nothing_is_learned_within_a_window():
 
 @pytest.mark.parametrize("name", ["user-{}", "app-new-{}"], ids=["known", "new"])
 def test_a_roll_out_takes_less_than_half_of_the_budget(name):
-    """Thirty actors begin the same grave thing, and keep doing it."""
-    events = [act(at(day, 10) + 300 * n, name.format(n), "cloudtrail:StopLogging") for day in (7, 8) for n in range(30)]
+    """Thirty actors begin the same dangerous thing, and keep doing it."""
+    action = "s3:DeleteAccountPublicAccessBlock"
+    events = [act(at(day, 10) + 300 * n, name.format(n), action) for day in (7, 8) for n in range(30)]
     days = Counter(incident.end // DAY for incident in raised(run(events, days=2)))
     assert 1 <= max(days.values()) <= 3
 

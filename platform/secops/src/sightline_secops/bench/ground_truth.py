@@ -33,13 +33,22 @@ class Episode(msgspec.Struct, frozen=True):
     end: float = 0.0
 
 
+class Chore(msgspec.Struct, frozen=True):
+    """Unusual honest work, with the IDs of its events and of those that controllers sent because of it."""
+
+    name: str = ""
+    events: tuple[str, ...] = ()
+    consequences: tuple[str, ...] = ()
+
+
 class Truth(msgspec.Struct, frozen=True):
-    """The attacks in some logs, and the detector's settings for them."""
+    """The attacks and the chores in some logs, and the detector's settings for them."""
 
     version: Literal["sightline/secops-truth/v1"]
     episodes: tuple[Episode, ...]
     budget: Annotated[int, msgspec.Meta(ge=1)] = _DEFAULTS.budget
     shadow_s: Annotated[float, msgspec.Meta(ge=0)] = _DEFAULTS.shadow_s
+    harmless: tuple[Chore, ...] = ()
 
 
 def read_truth(path: Path) -> Truth:

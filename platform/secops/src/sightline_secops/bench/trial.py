@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import math
 from collections import Counter
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
 from sightline_secops.bench.company.roster import DAY
+from sightline_secops.bench.ground_truth import Episode
 from sightline_secops.detection.detector import Detector
 from sightline_secops.detection.score_model import Evidence, remove_signal, score_evidence
 
@@ -16,7 +17,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
     from sightline_secops.bench.generator import RollOut
-    from sightline_secops.bench.ground_truth import Episode
+    from sightline_secops.bench.ground_truth import Chore
     from sightline_secops.model.events import Event
     from sightline_secops.model.incidents import Incident, Step
     from sightline_secops.model.settings import Settings
@@ -57,6 +58,7 @@ class Trial:
         roll_out: The false ones about the roll-out's actors in its first 24 hours; None if there is no roll-out.
         sessions: The harmless visits to AWS's console.
         sessions_raised: Those that a false incident shows, as any of its steps.
+        chores: For each piece of unusual honest work, by its name, whether a raised incident shows it.
     """
 
     events: int
@@ -70,6 +72,7 @@ class Trial:
     roll_out: int | None
     sessions: int = 0
     sessions_raised: int = 0
+    chores: dict[str, bool] = field(default_factory=dict)
 
 
 def run_trial(
@@ -78,6 +81,8 @@ def run_trial(
     settings: Settings,
     roll_out: RollOut | None = None,
     sessions: Sequence[Episode] = (),
+    *,
+    chores: Sequence[Chore] = (),
 ) -> Trial:
     """Run a new detector over events in order of time. It does not see the episodes.
 
@@ -93,6 +98,7 @@ def run_trial(
 
     detector = Detector(settings, witness=witness)
     wanted = {event_id for episode in episodes for event_id in episode.events}
+    wanted |= {event_id for chore in chores for event_id in (*chore.events, *chore.consequences)}
     attacks: dict[str, Event] = {}
     events, watched, shadow_ends = 0, 0, math.inf
     for batch in filter(None, batches):
@@ -112,6 +118,11 @@ def run_trial(
         finding, incidents = find_episode(episode, own, revisions)
         findings.append(finding)
         true |= incidents
+    raised_chores = {}
+    for chore in chores:
+        if own := [attacks[event_id] for event_id in (*chore.events, *chore.consequences) if event_id in attacks]:
+            as_episode = Episode(chore.name, "harmless", tuple(event.id for event in own))
+            raised_chores[chore.name] = bool(find_episode(as_episode, own, revisions)[1])
     firsts = list({revision.id: revision for revision in reversed(revisions)}.values())
     false = [incident for incident in firsts if incident.id not in true]
     shown = {step.event_id for revision in revisions if revision.id not in true for step in revision.timeline}
@@ -129,6 +140,7 @@ def run_trial(
         else None,
         len(sessions),
         sum(not shown.isdisjoint(session.events) for session in sessions),
+        raised_chores,
     )
 
 

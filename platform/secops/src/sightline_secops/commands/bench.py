@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Any
 import click
 
 from sightline_core.console import Console
+from sightline_core.outputs.log import visible
 from sightline_core.quantities import count_of
 from sightline_secops.commands._options import FOLDER, json_option, print_json
 from sightline_secops.model.settings import Settings
@@ -141,12 +142,16 @@ def try_logs(folder: Path, *, as_json: bool) -> None:
     from sightline_secops.events.stream import EventStream
 
     truth, stream = read_truth(folder / TRUTH), EventStream([str(folder / LOGS)])
-    trial = run_trial(stream.read(), truth.episodes, Settings(truth.budget, truth.shadow_s))
+    trial = run_trial(stream.read(), truth.episodes, Settings(truth.budget, truth.shadow_s), chores=truth.harmless)
     summary = summarise([trial], truth.budget)
     if stream.counts.broken:
         broken = count_of(stream.counts.broken, "record")
         Console.detect().warn(f"{broken} could not be read; `sightline secops replay` says which")
-    _print_result({**asdict(summary), "trials": [asdict(trial)]}, format_summaries({"logs": summary}), as_json=as_json)
+    text = format_summaries({"logs": summary})
+    if trial.chores:
+        raised = [visible(name) for name, is_raised in trial.chores.items() if is_raised]
+        text += f"\n\n{len(raised)} of {count_of(len(trial.chores), 'chore')} raised: {', '.join(raised) or 'none'}"
+    _print_result({**asdict(summary), "trials": [asdict(trial)]}, text, as_json=as_json)
 
 
 @command.command("generate")

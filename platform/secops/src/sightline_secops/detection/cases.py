@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import hashlib
+import math
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
@@ -14,11 +15,14 @@ from sightline_secops.detection.signals import Assessment
 from sightline_secops.detection.volume import Excess
 
 if TYPE_CHECKING:
+    from collections.abc import Sequence
+
     from sightline_secops.detection.profile_store import ProfileStore
     from sightline_secops.model.events import Event
     from sightline_secops.model.incidents import Status
 
 _MAX_PAUSE = 4 * HOUR
+_GRAVE_PAUSE = HOUR
 _MAX_TARGETS = 200
 _ENTRY_LOAD, _BYTES_PER_LOAD = 12, 200
 
@@ -28,6 +32,9 @@ ROLL_OUT_SPAN, ROLL_OUT_WAIT = 60 * MINUTE, 15 * MINUTE
 In a roll-out, several programs begin the same action, and the first cannot be distinguished from an attack.
 """
 
+MIN_HARVEST = 4
+"""From so many targets on, reading others' data counts more."""
+
 _MAX_CHANGE_KNOWLEDGE = 10.0
 _MIN_ADOPTERS = 3
 _BULK_CALLS, _BULK_GAP = 30, 5.0
@@ -36,7 +43,7 @@ _BULK_CALLS, _BULK_GAP = 30, 5.0
 
 @dataclass(slots=True)
 class Entry:
-    """The events of a case that have one action and outcome; those from new networks are kept apart.
+    """The events of a case that have one action and outcome; those from new networks or namespaces are kept apart.
 
     Attributes:
         first: The first of them.
@@ -65,7 +72,7 @@ class Entry:
     def __post_init__(self) -> None:
         if type(self.finding) is not Assessment:  # from a snapshot
             evidence, excess, *rest = self.finding
-            self.finding = Assessment._make((Evidence._make(evidence), Excess._make(excess), *rest))
+            self.finding = Assessment._make((Evidence(*evidence), Excess._make(excess), *rest))
             self.first, self.worst = restore_event(self.first), restore_event(self.worst)
 
 
@@ -87,6 +94,8 @@ class Case:
         told_at: When that was.
         refused: The score with which the budget last refused it.
         grown: Whether an entry was added or got a higher score since the last review.
+        grave: Its grave actions, as in `Incident`.
+        grave_at: When each of them last occurred.
     """
 
     opened: float
@@ -102,6 +111,8 @@ class Case:
     told_at: float = 0.0
     refused: float = 0.0
     grown: bool = False
+    grave: list[str] = field(default_factory=list)
+    grave_at: dict[str, float] = field(default_factory=dict)
 
     def is_over(self, now: float, *, shadow: bool) -> bool:
         """Whether later events belong to a new case."""
@@ -114,6 +125,8 @@ class Case:
         if score >= self.top / 10:
             self.top, self.fed = max(self.top, score), now
         key = f"{name_habit(event)} {event.outcome} {finding.evidence.network > 1.5} {feedback}"
+        if event.source == "kubernetes" and finding.evidence.place > 1.5:
+            key += event.place
         entry = self.entries.get(key)
         if entry is None:
             if len(self.entries) >= memory.settings.max_steps:
@@ -132,9 +145,20 @@ class Case:
             if len(entry.targets) < _MAX_TARGETS:
                 entry.targets[event.target] = True
                 load += 1
+                self.grown |= len(entry.targets) == MIN_HARVEST
             else:
                 entry.more_targets += 1
         return load
+
+    def add_grave(self, actions: Sequence[str], now: float) -> None:
+        """Add an event's grave actions. One that is new, or comes again after a pause, makes the next review report."""
+        self.fed = max(self.fed, now)
+        for action in actions:
+            if now - self.grave_at.get(action, -math.inf) > _GRAVE_PAUSE:
+                self.grave.append(action)
+                self.grown = True
+                self.told = 0.0
+            self.grave_at[action] = now
 
     def name(self) -> str:
         """Return an ID that depends only on the first event."""

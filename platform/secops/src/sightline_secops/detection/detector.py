@@ -8,18 +8,22 @@ from typing import TYPE_CHECKING, NamedTuple
 import numpy as np
 
 from sightline_secops.detection.actor_descriptions import describe_actor
-from sightline_secops.detection.cases import ROLL_OUT_SPAN, ROLL_OUT_WAIT, Case, excuse_changes, is_change
+from sightline_secops.detection.cases import ROLL_OUT_SPAN, ROLL_OUT_WAIT, Case, Entry, excuse_changes, is_change
 from sightline_secops.detection.clock import DAY, MINUTE, measure_maturity
 from sightline_secops.detection.console_pages import fold_page
-from sightline_secops.detection.event_features import find_network, is_sign_in
+from sightline_secops.detection.danger import weigh_entries
+from sightline_secops.detection.event_features import MANY_ACTORS, find_grave, find_network, is_sign_in, name_habit
 from sightline_secops.detection.incident_budget import FLOOR
 from sightline_secops.detection.incident_builder import write_incident
 from sightline_secops.detection.inheritance import inherit
 from sightline_secops.detection.password_spraying import count_crowd, count_wave, is_usual_network
-from sightline_secops.detection.score_model import NOTABLE, Evidence, score_event, score_evidence
+from sightline_secops.detection.recent_commands import find_command, note_command
+from sightline_secops.detection.score_model import NOTABLE, Evidence, make_grave, score_event, score_evidence
 from sightline_secops.detection.signals import Assessment, Signals
 from sightline_secops.detection.snapshots import State, list_pieces, read_state, write_state
 from sightline_secops.detection.volume import NO_EXCESS, Excess
+from sightline_secops.knowledge.actions import FINISH
+from sightline_secops.knowledge.grave_actions import list_grave
 from sightline_secops.model.events import split_actor
 
 if TYPE_CHECKING:
@@ -37,6 +41,7 @@ __all__ = ["Detector"]
 _REVIEW_DELAY, _REVISION_INTERVAL = MINUTE, 30 * MINUTE
 # A case whose strongest event scores less hardly reaches the floor.
 _MIN_REVIEW_SCORE = 3.0
+_WITHOUT_SCORE = Assessment(Evidence(rarity=0.0), windows=1)
 
 
 class Observed(NamedTuple):
@@ -53,6 +58,8 @@ class Detector:
         settings: They may differ from those of the snapshot.
         saved: A snapshot to continue.
         witness: Gets each revision of an incident with the evidence from which its score was computed.
+        watching: Whether the logs are followed as they are written. Then grave actions do not wait for the end of the
+            shadow period.
 
     Raises:
         SightlineError: If the snapshot is damaged.
@@ -64,7 +71,9 @@ class Detector:
         saved: bytes | None = None,
         *,
         witness: Callable[[Incident, tuple[Evidence, ...]], None] | None = None,
+        watching: bool = False,
     ) -> None:
+        self._watching = watching
         self._settings, self._witness = settings, witness
         self._state = State() if saved is None else read_state(saved)
         self._state.memory.settings = settings
@@ -82,7 +91,7 @@ class Detector:
         """The estimate that is compared with `Settings.max_profile_bytes`."""
         return self._state.memory.size
 
-    def observe(self, events: Sequence[Event], feedback: Sequence[Feedback] = ()) -> Observed:
+    def observe(self, events: Sequence[Event], feedback: Sequence[Feedback] = ()) -> Observed:  # noqa: C901 - a call for each event costs speed
         """Score events, in the order given. Those that feedback covers score 0."""
         clock, crowds, assess = self._state.clock, self._state.crowds, self._signals.assess
         memory, learning, scores = self._state.memory, self._settings.learning, []
@@ -96,6 +105,9 @@ class Detector:
                 self._review_due(clock.age)
             if event.cluster or "/system:" in event.actor:
                 inherit(memory, event, clock.age)
+            if event.source == "kubernetes" and self._follow_command(event):
+                scores.append(0.0)
+                continue
             if event.console or event.session:
                 event = fold_page(event, memory.actors.get(event.actor))
             cover = self._find_feedback(given, event, logged) if given else ""
@@ -109,8 +121,10 @@ class Detector:
                 if signs_in and not cover and crowd is NO_EXCESS:
                     self._follow_wave(event, given)
                 score, finding = assess(event, crowd, expected=bool(cover))
+            if list_grave(event.source, event.action, event.marks) and (grave := self._find_grave(event)):
+                score = self._add_grave(event, finding, grave, cover, given)
             # A spray's denials and strangers' sign-ins are one incident of the address, not one of each account.
-            if finding and not (crowd.count and (event.outcome == "denied" or crowd.kind == "strangers")):
+            elif finding and not (crowd.count and (event.outcome == "denied" or crowd.kind == "strangers")):
                 self._add_to_case(event, finding, cover)
             scores.append(0.0 if cover else score)
         return Observed(np.array(scores, dtype=np.float64), self._take())
@@ -170,6 +184,52 @@ class Detector:
         emitted, self._emitted = tuple(self._emitted), []
         return emitted
 
+    def _follow_command(self, event: Event) -> bool:
+        """Return whether a controller only finishes a command. That is a step of whoever gave it, and no habit."""
+        state = self._state
+        command = find_command(state.commands, event) if "system:" in event.actor else None
+        if command is None or not state.memory.is_control_plane(event, state.clock):
+            if event.writes:
+                note_command(state.commands, event, state.memory, state.clock)
+            return False
+        if event.writes and (case := self._find_case(command.actor, event.time)):
+            giver = next(iter(case.entries.values())).first
+            step = event._replace(actor=giver.actor, kind=giver.kind, group=giver.group, action=FINISH)
+            step = step._replace(target=event.actor, outcome="ok", address="", marks=(), parameters="")
+            self._add_to_case(step, _WITHOUT_SCORE, "")
+        return True
+
+    def _find_grave(self, event: Event) -> tuple[str, ...]:
+        return find_grave(event) if self._settings.knowledge else ()
+
+    def _add_grave(
+        self,
+        event: Event,
+        finding: Assessment | None,
+        grave: Sequence[str],
+        cover: str,
+        given: dict[str, list[Feedback]],
+    ) -> float:
+        """Add a grave event to the case of its actor, or in a flood to that of its source. Return its score."""
+        if finding is None:
+            actor = self._state.memory.actors.get(event.actor)
+            habit = actor.actions.get(name_habit(event)) if actor else None
+            finding = Assessment(Evidence(), windows=habit.windows if habit else 0)
+        finding = finding._replace(evidence=make_grave(finding.evidence))
+        case = self._find_case(event.actor, event.time)
+        new = [action for action in grave if case is None or action not in case.grave_at]
+        if new and not cover and not self._state.budget.admit_grave(event.time, new):
+            event = event._replace(actor=MANY_ACTORS + event.source, kind="anonymous", group="", target=event.actor)
+            cover = self._find_feedback(given, event, event)
+        self._add_to_case(event, finding, cover, () if cover else grave)
+        return score_event(finding.evidence)
+
+    def _find_case(self, actor: str, time: float) -> Case | None:
+        """Return the case that an actor's event would join, if one is open."""
+        now = self._state.clock.age_at(time)
+        case = self._state.docket.cases.get(actor)
+        return None if case is None or case.is_over(now, shadow=now < self._settings.shadow_s) else case
+
     def _follow_crowd(self, event: Event, given: dict[str, list[Feedback]]) -> Excess:
         """Add an event to the case of its address, if that sprays, and return the excess."""
         state = self._state
@@ -189,7 +249,7 @@ class Detector:
             if finding := self._signals.weigh(event, crowd)[1]:
                 self._add_to_case(event, finding, self._find_feedback(given, event, event))
 
-    def _add_to_case(self, event: Event, finding: Assessment, cover: str) -> None:
+    def _add_to_case(self, event: Event, finding: Assessment, cover: str, grave: Sequence[str] = ()) -> None:
         clock, docket = self._state.clock, self._state.docket
         # The first events after a pause are ahead of the clock, and belong with those that follow them.
         now = clock.age_at(event.time)
@@ -201,6 +261,8 @@ class Detector:
         if case is None:
             case = docket.cases[event.actor] = Case(now, now, shadow)
         docket.load += case.add(event, finding, cover, now, self._state.memory)
+        if grave:
+            case.add_grave(grave, now)
         if case.status and case.status != "suppressed" and not cover and score_event(finding.evidence) >= NOTABLE:
             self._state.memory.withhold(event)
         if (case.grown or case.status) and case.top >= _MIN_REVIEW_SCORE and event.actor not in docket.reviews:
@@ -227,7 +289,9 @@ class Detector:
         # Of cases that are due together, the strongest has the first claim on the budget.
         for actor in sorted(due, key=lambda actor: -docket.cases[actor].top):
             del docket.reviews[actor]
-            if not self._review(docket.cases[actor], now):
+            case = docket.cases[actor]
+            # A case that began after a silence falls due as soon as the clock jumps, but has not had its minute.
+            if 0 <= now - case.opened < _REVIEW_DELAY / 2 or not self._review(case, now):
                 docket.reviews[actor] = now + _REVIEW_DELAY
         self._next_review = next(iter(docket.reviews.values()), math.inf)
 
@@ -236,27 +300,32 @@ class Detector:
         recent = case.status is not None and now - case.told_at < _REVISION_INTERVAL
         if recent and not case.grown:
             return False
-        if case.status not in {"raised", "shadow"} and self._awaits_roll_out(case, now):
+        if case.status not in {"raised", "shadow"} and not case.grave and self._awaits_roll_out(case, now):
             return False
         case.grown = False
-        counted = [entry for entry in case.entries.values() if not entry.feedback]
+        entries = list(case.entries.values())
+        if self._settings.knowledge and self._settings.learning:
+            entries = weigh_entries(entries, self._state)
+        counted = [entry for entry in entries if not entry.feedback]
         evidence = tuple(entry.finding.evidence for entry in counted)
         score = score_evidence(evidence)
-        status = self._decide(case, score)
+        status = self._decide(case, entries, score)
         if status is None:
             return True
         if status == "suppressed":
-            counted = list(case.entries.values())
+            counted = entries
             evidence = tuple(entry.finding.evidence for entry in counted)
             score = score_evidence(evidence)
         elif case.status in {None, "suppressed"}:
-            for event in (entry.worst for entry in counted if entry.score >= NOTABLE):
+            for event in (
+                entry.worst for entry in case.entries.values() if entry.score >= NOTABLE and not entry.feedback
+            ):
                 self._state.memory.withhold(event)
         if recent and status == case.status and score < 1.25 * case.told:
             return False
         case.status, case.revision, case.told = status, case.revision + 1, score
         case.told_at = min(now, self._state.clock.age + _REVIEW_DELAY)
-        incident = write_incident(case, status, counted, self._state.memory, self._state.clock)
+        incident = write_incident(case, status, entries, counted, self._state)
         self._emitted.append(incident)
         if self._witness:
             self._witness(incident, evidence)
@@ -270,8 +339,12 @@ class Detector:
         young = abs((clock.time or 0.0) + now - clock.age - entry.start) < ROLL_OUT_WAIT
         return young and is_change(entry) and self._state.budget.follows_change(entry.start, ROLL_OUT_SPAN)
 
-    def _decide(self, case: Case, score: float) -> Status | None:
-        budget, size, entries = self._state.budget, self._settings.budget, case.entries.values()
+    def _decide(self, case: Case, entries: Sequence[Entry], score: float) -> Status | None:
+        if case.grave:
+            case.id = case.id or case.name()
+            waits = case.shadow and case.status != "raised" and not self._watching
+            return "shadow" if waits else "raised"
+        budget, size = self._state.budget, self._settings.budget
         time = max(entry.end for entry in entries)
         # While learned evidence counts little, all scores are lower, and so are the thresholds.
         scale = 1 / math.sqrt(measure_maturity(case.fed))

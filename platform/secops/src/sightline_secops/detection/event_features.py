@@ -9,8 +9,9 @@ from functools import lru_cache
 from sightline_secops.detection.profiles import FOLDER, NETWORK, PLACE, PREFIX, ROLE
 from sightline_secops.detection.score_model import weigh_risk
 from sightline_secops.knowledge.actions import CONSOLE_PAGE, describe_action
+from sightline_secops.knowledge.grave_actions import list_grave
 from sightline_secops.knowledge.marks import MARKS
-from sightline_secops.model.events import Event
+from sightline_secops.model.events import SERVICE_ACCOUNT, Event
 from sightline_secops.model.techniques import Meaning
 
 AVERAGE_RISK = 0.3
@@ -18,6 +19,9 @@ AVERAGE_RISK = 0.3
 
 MANY_ADDRESSES = "many-addresses:"
 """With a source, the actor of a wave of denied sign-ins."""
+
+MANY_ACTORS = "many-actors:"
+"""With a source, the actor of a flood of grave actions."""
 
 _SERVICE_DISCOUNTS = {"cloudtrail": 0.3, "vault": 0.3, "kubernetes": 0.6}
 _NODES = "system:nodes"
@@ -52,6 +56,16 @@ def weigh_event(event: Event, *, knowledge: bool) -> tuple[float, float, str]:
         _SERVICE_DISCOUNTS.get(event.source, 1) if event.kind == "service" and event.group != _NODES else 1
     )
     return risk, factor, meaning.technique.tactic if meaning.technique else ""
+
+
+def find_grave(event: Event) -> tuple[str, ...]:
+    """Return what makes an event grave. An attempt counts, unless anybody could have made it without credentials."""
+    grave = list_grave(event.source, event.action, event.marks)
+    if not grave or (event.outcome != "ok" and (event.kind == "anonymous" or is_sign_in(event))):
+        return ()
+    # The API server and EKS keep the built-in bindings themselves. Nobody can get a token in their names.
+    is_platform = event.kind == "service" and event.group != _NODES and SERVICE_ACCOUNT not in event.actor
+    return () if event.source == "kubernetes" and is_platform else grave
 
 
 def name_habit(event: Event, *, with_cluster: bool = True) -> str:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import math
+from collections.abc import Sequence
 from dataclasses import dataclass, field
 
 from sightline_secops.detection.clock import DAY
@@ -11,6 +12,8 @@ FLOOR = 15.0
 """No lower score is an incident, however quiet the day."""
 MAX_SIMILAR_INCIDENTS = 2
 """After so many incidents of a day about one action, another needs four times their score."""
+MAX_GRAVE_ACTORS = 10
+"""So many actors a day get an incident of their own for one grave action. The others share one."""
 
 _MAX_DAYS, _MAX_SCORES = 400, 256
 _MIN_LAST_SCORE = 400.0
@@ -29,6 +32,7 @@ class Day:
         unraised: How many incidents were emitted without being raised.
         best_unraised: The highest score among those.
         changed: The time of the last incident that a roll-out could explain.
+        grave: For each grave action, how many cases met it.
     """
 
     scores: dict[str, float] = field(default_factory=dict)
@@ -38,6 +42,7 @@ class Day:
     unraised: int = 0
     best_unraised: float = 0.0
     changed: float = 0.0
+    grave: dict[str, int] = field(default_factory=dict)
 
 
 @dataclass(slots=True)
@@ -89,6 +94,13 @@ class Budget:
             return False
         day.actions[prefix + case], day.topics[key] = topic[1], True
         return True
+
+    def admit_grave(self, time: float, actions: Sequence[str]) -> bool:
+        """Whether a case may take up grave actions that are new to it. They cost nothing, but a flood is grouped."""
+        counts = self._open(time).grave
+        for action in actions:
+            counts[action] = counts.get(action, 0) + 1
+        return any(counts[action] <= MAX_GRAVE_ACTORS for action in actions)
 
     def list_granted(self, time: float) -> list[str]:
         """Return the leading actions of a day's incidents; those of the shadow period only if it has no others."""

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from sightline_secops.detection.actor_descriptions import count_things, describe_actor, describe_event
 from sightline_secops.detection.event_features import find_meaning, is_guess
-from sightline_secops.detection.score_model import SIGNALS, remove_signal, score_event, score_evidence
+from sightline_secops.detection.score_model import CRITICAL, HIGH, SIGNALS, remove_signal, score_event, score_evidence
 from sightline_secops.detection.signal_descriptions import FALLBACK_DESCRIPTIONS, SIGNAL_DESCRIPTIONS, SignalContext
 from sightline_secops.detection.volume import CROWDS
 from sightline_secops.knowledge.actions import describe_action
@@ -19,6 +19,7 @@ if TYPE_CHECKING:
     from sightline_secops.detection.cases import Case, Entry
     from sightline_secops.detection.clock import Clock
     from sightline_secops.detection.profile_store import ProfileStore
+    from sightline_secops.detection.snapshots import State
     from sightline_secops.model.techniques import Technique
 
 _SPRAYING, _STUFFING, _GUESSING, _VALID_ACCOUNTS = (
@@ -26,7 +27,6 @@ _SPRAYING, _STUFFING, _GUESSING, _VALID_ACCOUNTS = (
 )
 _CROWD_TECHNIQUES = {"accounts": _SPRAYING, "strangers": _VALID_ACCOUNTS, "wave": _STUFFING}
 _MAX_TARGETS = 20
-_HIGH, _CRITICAL = 100.0, 400.0
 _CIRCUMSTANCES = {
     "network": " from a new network",
     "place": " where it does not normally work",
@@ -40,20 +40,22 @@ _ASK = "Ask the owner of {actor} whether this was intended; if not, revoke its s
 
 
 def write_incident(
-    case: Case, status: Status, counted: Sequence[Entry], memory: ProfileStore, clock: Clock
+    case: Case, status: Status, entries: Sequence[Entry], counted: Sequence[Entry], state: State
 ) -> Incident:
-    """Return the current revision of a case, whose score comes from the entries `counted`."""
+    """Return the current revision of a case, with its weighed `entries`. Its score comes from those `counted`."""
+    memory = state.memory
+    clock = state.clock
     ranked = sorted(counted, key=lambda entry: -entry.score)
     # Entries that weigh nothing beside the strongest stay in the timeline, but do not name the incident.
     leading = [entry for entry in ranked if entry.score >= ranked[0].score / 10]
-    entries, event = list(case.entries.values()), ranked[0].worst
+    event = ranked[0].worst
     shown = sorted(entries, key=lambda entry: -entry.score)[:MAX_STEPS]
     reasons = _find_reasons(counted, memory, clock)
     return Incident(
         id=case.id,
         revision=case.revision,
         status=status,
-        severity="critical" if case.told >= _CRITICAL else "high" if case.told >= _HIGH else "medium",
+        severity="critical" if case.told >= CRITICAL else "high" if case.told >= HIGH else "medium",
         score=case.told,
         actor=event.actor,
         kind=event.kind,
@@ -68,6 +70,7 @@ def write_incident(
         timeline=tuple(_write_step(entry) for entry in sorted(shown, key=lambda entry: entry.start)),
         event_count=case.count,
         feedback=tuple(dict.fromkeys(entry.feedback for entry in entries if entry.feedback)),
+        grave=tuple(case.grave),
     )
 
 

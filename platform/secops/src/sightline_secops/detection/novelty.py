@@ -110,8 +110,8 @@ class Novelty:
         damping = self._join(in_group, in_all, new=new)
         if not new:
             edge.reopen(clock)
-        elif facet == PREFIX:
-            # After a silence the clock jumps only with the third event, which must not make the folder a habit.
+        else:
+            # After a silence the clock jumps only with the third event, which must not make the edge a habit.
             edge.due += clock.age_at(event.time) - clock.age
         actor.networks += new and facet == NETWORK
         surprise = 0.0

@@ -9,6 +9,7 @@ from typing import TypeVar
 
 from sightline_secops.detection.clock import DAY, Clock
 from sightline_secops.detection.event_features import (
+    MANY_ACTORS,
     MANY_ADDRESSES,
     find_network,
     is_object,
@@ -126,12 +127,23 @@ class ProfileStore:
 
     def knows_network(self, event: Event, clock: Clock) -> bool:
         """Whether an event has no network, or one that was learned for its actor. It changes nothing."""
-        is_wave = event.kind == "anonymous" and event.actor.startswith(MANY_ADDRESSES)
-        if is_wave or event.address == event.actor or not find_network(event.address):
+        is_group = event.kind == "anonymous" and event.actor.startswith((MANY_ADDRESSES, MANY_ACTORS))
+        if is_group or event.address == event.actor or not find_network(event.address):
             return True
-        edge = self.find_network_edge(event)
-        # A window that has closed is only counted at the edge's next use.
-        return edge is not None and (edge.windows > 0 or (clock.age >= edge.due and not edge.suspect))
+        return _is_learned(self.find_network_edge(event), clock)
+
+    def is_control_plane(self, event: Event, clock: Clock) -> bool:
+        """Whether an event comes from a network that was learned for Kubernetes' own services."""
+        services = self.groups.get(name_groups(event._replace(kind="service"))[1])
+        return _is_learned(
+            services.contexts.get(f"{NETWORK}{find_network(event.address)}") if services else None, clock
+        )
+
+    def count_namespace_windows(self, place: str, clock: Clock) -> int:
+        """Return in how many closed windows a place in Kubernetes was used, by the kind of actor that used it most."""
+        groups = filter(None, (self.groups.get(f"kubernetes {kind} ") for kind in ("person", "workload", "service")))
+        edges = (group.contexts.get(f"{PLACE}{place}") for group in groups)
+        return max((edge.windows + (clock.age >= edge.due) for edge in edges if edge), default=0)
 
     def withhold(self, event: Event) -> None:
         """Keep the open windows of what an event of an incident used from being learned."""
@@ -216,6 +228,11 @@ class ProfileStore:
         profile = table[name] = Profile(clock.age + window, window)
         self.size += PROFILE_BYTES + len(name)
         return profile
+
+
+def _is_learned(edge: Edge | None, clock: Clock) -> bool:
+    # A window that has closed is only counted at the edge's next use.
+    return edge is not None and (edge.windows > 0 or (clock.age >= edge.due and not edge.suspect))
 
 
 def _rank(edge: Edge) -> float:

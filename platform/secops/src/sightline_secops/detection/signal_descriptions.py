@@ -17,6 +17,7 @@ from sightline_secops.detection.actor_descriptions import (
     list_usual,
 )
 from sightline_secops.detection.event_features import (
+    find_grave,
     find_meaning,
     find_network,
     is_guess,
@@ -97,6 +98,8 @@ def _describe_knowledge(context: SignalContext) -> tuple[str, str]:
     outcome = "" if event.outcome == "ok" else f", {event.outcome}"
     verdict = next(words for least, words in _RISKS if meaning.risk >= least)
     technique = f" ({meaning.technique.id} {meaning.technique.name})" if meaning.technique else ""
+    if find_grave(event):
+        verdict = "is a grave action, which no habit excuses"
     if is_guess(event):
         verdict, technique = "is how passwords are guessed", " (T1110 Brute Force)"
     calls = f"{count_things(entry.count, 'call')} of {event.action}{targets}{outcome}"

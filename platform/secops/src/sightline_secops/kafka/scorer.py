@@ -86,7 +86,7 @@ class Scorer:
     def _configure(self, saved: bytes | None) -> None:
         options = self.state.options
         self.settings = Settings(**{part.name: options[part.name] for part in fields(Settings) if part.name in options})
-        self.detector = Detector(self.settings, saved)
+        self.detector = Detector(self.settings, saved, watching=True)
         self._buffer = ReorderBuffer(self.state.held, self.state.counts, Limits.select(options))
 
     def _apply(self, number: int, message: Message) -> list[Incident]:

@@ -23,6 +23,8 @@ _BUILT_IN_GROUP = re.compile(r"\.(?:apps|batch|policy|autoscaling|extensions|[a-
 
 CONSOLE_PAGE = ":ConsolePage"
 """After a service, the action that stands for the reads of its pages in AWS's console."""
+FINISH = "finish command"
+"""The action that stands for all that Kubernetes' controllers did on an actor's commands."""
 _MAX_PAGE_RISK = 0.25
 _CONTENT = re.compile(
     r"Credential|Token|Password(?!Policy)|Object(?!Lock)|Item|Records|Results|Content|Image$|Download"
@@ -65,6 +67,8 @@ def describe_action(source: Source, action: str, writes: bool) -> Meaning:  # no
         return known
     if key.endswith(CONSOLE_PAGE):
         return replace(load_table("unknown")["other list"], does=f"views {key.partition(':')[0]} in AWS's console")
+    if key == FINISH:
+        return replace(load_table("unknown")["other use"], does="has controllers finish its command")
     subject, verb, thing = _split(source, key)
     does, effect = _load_verbs().get(verb.lower(), (f"calls {verb} on", "change" if writes else "read"))
     rules = load_table("unknown")

@@ -61,6 +61,8 @@ def find_marks(_action: str, record: dict[str, Any]) -> list[str]:
     body = record.get("requestObject")
     if body and verb in _CHANGES and (rule := _RULES.get(resource)) and target.get("subresource") != "status":
         marks.extend(rule(_read_body(body)))
+        if rule is _mark_binding and _binds_caller(record, _read_body(body)):
+            marks.append("own-permissions")
     return marks
 
 
@@ -117,6 +119,12 @@ def _mark_binding(body: object) -> Iterator[str]:
         yield "cluster-admin"
     if not _EVERYBODY.isdisjoint(find_texts(list(find(body, "subjects")), "name")):
         yield "public-role"
+
+
+def _binds_caller(record: dict[str, Any], body: object) -> bool:
+    subjects = [subject for subjects in find(body, "subjects") for subject in as_list(subjects)]
+    users = {pick_text(subject, "name") for subject in subjects if pick(subject, "kind") == "User"}
+    return pick_text(record, "user", "username") in users - {""}
 
 
 def _mark_role(body: object) -> Iterator[str]:

@@ -46,8 +46,13 @@ def read_rows(name: str) -> Iterator[tuple[str, Meaning]]:
         for keys, row in group["rows"].items():
             risk, does = row.split(" ", 1)
             meaning = Meaning(float(risk), does, technique, group.get("next", ""))
-            for words in product(*(word.split("|") for word in keys.split(" "))):
-                yield " ".join(words), meaning
+            for key in expand_keys(keys):
+                yield key, meaning
+
+
+def expand_keys(keys: str) -> list[str]:
+    """Return a key for each choice of alternatives: `get|list pods` gives `get pods` and `list pods`."""
+    return [" ".join(words) for words in product(*(word.split("|") for word in keys.split(" ")))]
 
 
 @cache

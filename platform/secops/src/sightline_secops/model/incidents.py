@@ -85,6 +85,8 @@ class Incident:
         timeline: In order of time; of more than `MAX_STEPS`, those with the highest scores.
         event_count: The number of events, also of those that the timeline omits.
         feedback: The IDs of the feedback that lowered the score.
+        grave: The grave actions or marks for which it notifies whatever the budget, in order. One that came again
+            after an hour's pause is listed again.
     """
 
     id: str
@@ -105,3 +107,4 @@ class Incident:
     timeline: tuple[Step, ...]
     event_count: int
     feedback: tuple[str, ...] = ()
+    grave: tuple[str, ...] = ()

@@ -25,7 +25,7 @@ class Settings:
     """How many incidents a detector raises, from when, and how much it remembers.
 
     Attributes:
-        budget: The most incidents that are raised on one day, in UTC.
+        budget: The most incidents that are raised on one day, in UTC, besides those with a grave action.
         shadow_s: For this long after the first event, incidents do not notify.
         knowledge: Whether the table of techniques is used; the bench switches it off.
         learning: Whether what was learned is used; the bench switches it off.

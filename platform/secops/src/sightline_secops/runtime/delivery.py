@@ -246,12 +246,17 @@ def deliver_in_background(
 
 
 def build_log(item: Item, env: str, now: float, *more: str) -> dict[str, Any]:
-    """Return an item of `POST /api/v2/logs`, with the attribute `incident` or `sigma`."""
+    """Return an item of `POST /api/v2/logs`, with the attribute `incident` or `sigma`.
+
+    `grave` is an incident's latest grave action. Its monitor has a group for each, so that the next one alerts again.
+    """
     finding = item.finding
     details = asdict(finding) | {"start": format_timestamp(finding.start), "end": format_timestamp(finding.end)}
+    grave = {}
     if isinstance(finding, Incident):
         strongest = sorted(details["timeline"], key=lambda step: -step["score"])[:_MAX_LOGGED_STEPS]
         details["timeline"] = sorted(strongest, key=lambda step: step["start"])
+        grave = {"grave": finding.grave[-1]} if finding.grave else {}
     return {
         "ddsource": "sightline",
         "service": SERVICE,
@@ -261,6 +266,7 @@ def build_log(item: Item, env: str, now: float, *more: str) -> dict[str, Any]:
         "message": _write_title(finding),
         "notify": item.notify,
         "incident" if isinstance(finding, Incident) else "sigma": details,
+        **grave,
     }
 
 

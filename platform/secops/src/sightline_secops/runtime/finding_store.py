@@ -27,10 +27,10 @@ HISTORY_S = 18 * 3600
 
 
 def _rate_urgency(finding: Finding) -> int:
-    """Return 0 if it does not notify, and more for each severity from `medium` up."""
+    """Return 0 if it does not notify, and more for each severity from `medium` up and for each grave action."""
     if isinstance(finding, Match):
         return max(LEVELS.index(finding.level) - 1, 0)
-    return LEVELS.index(finding.severity) - 1 if finding.status == "raised" else 0
+    return LEVELS.index(finding.severity) - 1 + len(finding.grave) if finding.status == "raised" else 0
 
 
 def save_finding(state: State, finding: Finding) -> bool:

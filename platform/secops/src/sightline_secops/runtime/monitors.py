@@ -47,10 +47,19 @@ def render_monitors(
         "incident": build(
             "an incident was raised",
             2,
-            count_logs("@notify:true @incident.status:raised", "@incident.id"),
+            count_logs("@notify:true @incident.status:raised -@grave:*", "@incident.id"),
             "{{log.attributes.[incident.severity]}} {{log.message}}\n\n"
             "The detector raised an incident. Its log has the reasons and the next step; so has "
             f"`{explain} {{{{[@incident.id].name}}}}`.",
+            enable_logs_sample=True,
+        ),
+        "grave": build(
+            "a grave action was seen",
+            1,
+            count_logs("@notify:true @grave:*", "@incident.id,@grave"),
+            "{{log.attributes.[incident.severity]}} {{log.message}}\n\n"
+            "The incident has the grave action {{[@grave].name}}, which notifies whatever the budget. Its log has the "
+            f"next step; so has `{explain} {{{{[@incident.id].name}}}}`.",
             enable_logs_sample=True,
         ),
         "sigma": build(

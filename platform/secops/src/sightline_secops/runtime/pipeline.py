@@ -111,7 +111,7 @@ class Pipeline:
         earlier = state.read_settings()
         self.settings = replace(earlier, **{key: value for key, value in given.items() if value is not None})
         self.rejected: deque[dict[str, str]] = deque(state.read_note("rejected", []), MAX_REJECTED_RECORDS)
-        self._detector = Detector(self.settings, state.read_snapshot("detector"))
+        self._detector = Detector(self.settings, state.read_snapshot("detector"), watching=options.follow)
         self.stream = self._open_stream(process)
         self._before = replace(self.stream.counts)
         self._warnings = InputWarnings(self.stream, warn, clock, follow=options.follow)
@@ -222,7 +222,7 @@ class Pipeline:
         if incident.status != "raised" or incident.end < self._clock() - DAY:
             return False
         saved = read_finding(self._state, incident.id)
-        return not isinstance(saved, Incident) or saved.status != "raised"
+        return not isinstance(saved, Incident) or saved.status != "raised" or saved.grave != incident.grave
 
     def _read_feedback(self, batch: Sequence[Event]) -> list[Feedback]:
         try:

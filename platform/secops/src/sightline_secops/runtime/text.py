@@ -36,6 +36,8 @@ def summarise_finding(finding: Finding) -> str:
 def outline_incident(incident: Incident) -> list[str]:
     """Return the line of an incident, its reasons and the next step."""
     lines = [*(f"  - {reason.text}" for reason in incident.reasons), f"  Next: {incident.next_step}"]
+    if incident.grave:
+        lines.insert(0, f"  Grave: {_name_grave(incident)}")
     return [summarise_finding(incident), *map(visible, lines)]
 
 
@@ -80,6 +82,8 @@ def _describe_incident(incident: Incident, steps: int, status: Sequence[str]) ->
     yield f"  incident   {incident.id}, revision {incident.revision}, {incident.status}"
     # Rounded up, it could reach the limit of the next severity.
     yield f"  severity   {incident.severity}, score {math.floor(incident.score * 10) / 10:.1f}"
+    if incident.grave:
+        yield f"  grave      {_name_grave(incident)}"
     yield f"  actor      {incident.actor} ({', '.join(filter(None, (incident.kind, incident.group)))})"
     yield f"  time       {_format_period(incident)}, {count_of(incident.event_count, 'event')}"
     yield from (
@@ -134,6 +138,10 @@ def _describe_match(match: Match) -> Iterator[str]:
     }
     yield match.title
     yield from (f"  {name:6} {text}" for name, text in facts.items() if text)
+
+
+def _name_grave(incident: Incident) -> str:
+    return ", ".join(dict.fromkeys(incident.grave))
 
 
 def _name_actor(match: Match) -> str:
