@@ -12,7 +12,7 @@ from tests.secops.work_set.making import RECORDERS, make_half
 
 
 @click.command()
-@click.argument("scenarios", type=click.Choice(["development", "held_out"]))
+@click.argument("scenarios", type=click.Choice(["development", "after_freeze", "held_out"]))
 @click.argument("folder", type=click.Path(file_okay=False, path_type=Path))
 @click.option("--seed", default=1, show_default=True, help="Decides who does what in the routine, and when.")
 @click.option("--only", type=click.Choice(list(RECORDERS)), help="Record one system, and keep the other's log.")
