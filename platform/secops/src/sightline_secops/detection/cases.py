@@ -33,7 +33,7 @@ In a roll-out, several programs begin the same action, and the first cannot be d
 """
 
 MIN_HARVEST = 4
-"""From so many targets on, reading others' data counts more."""
+"""From so many targets on, reading others' data counts more, and denials are no slips."""
 
 _MAX_CHANGE_KNOWLEDGE = 10.0
 _MIN_ADOPTERS = 3
