@@ -183,11 +183,11 @@ HARMLESS = [
 ]
 
 
-def fill(template, seed):
+def fill(template: str, seed: int) -> str:
     """Return the text of a file, with random values that depend only on the template and the seed."""
     generator = random.Random(f"{seed} {template}")
 
-    def invent(slot):
+    def invent(slot: re.Match[str]) -> str:
         return "".join(generator.choices(_ALPHABETS[slot[1]], k=int(slot[2])))
 
     return re.sub(r"«([A-Za-z]+)([0-9]+)»", invent, template) + "\n"
