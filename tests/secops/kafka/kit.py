@@ -41,6 +41,8 @@ def replay_scopes(folder):
         )
         found = json.loads(done.stdout)["data"]["incidents"]
         assert found, done.stderr
+        # Only a replay leaves grave actions in the shadow.
+        found = [incident | {"status": "raised"} if incident["grave"] else incident for incident in found]
         incidents |= {(file.stem, incident["id"]): without_origins(incident) for incident in found}
     return incidents
 

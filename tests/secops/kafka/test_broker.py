@@ -9,6 +9,7 @@ import zlib
 import pytest
 
 from tests.secops.kafka.kit import Group, replay_scopes, wait_for, write_company
+from tests.secops.runtime.grave import list_grave_records
 from tests.secops.runtime.kit import ATTACK, START, attack, routine, secops
 from tests.support.mock_server import MockServer, json_response
 from tests.support.servers import ports, program
@@ -200,3 +201,19 @@ def test_the_outbox_and_feedback_move_with_their_scope(group, capsys):
     assert all("scope:prod" in series["tags"] for series in bodies["series"][0]["series"])
     assert "a drill" in secops(capsys, "feedback", "list", "--state", second.folder / state)[1]
     assert secops(capsys, "explain", raised["id"], "--state", second.folder / state)[0] == 0
+
+
+def test_every_grave_action_notifies_in_the_shadow_and_beyond_the_budget(group):
+    def answer(request):
+        if request.path.endswith("/logs"):
+            logs = json.loads(zlib.decompress(request.get_data(), 47) if request.content_encoding else request.data)
+            notified.update(name for log in logs if log["notify"] for name in log["incident"]["grave"])
+        return json_response({})
+
+    notified = set()
+    records, expected = list_grave_records(int(time.time()) - 3600)
+    group.send(as_messages(records))
+    with MockServer(answer) as server:
+        worker = group.start("--budget=1", "--datadog", environment={"DD_HOST": server.url, "DD_API_KEY": "local"})
+        worker.until(lambda: notified >= expected, 180, "notify of all")
+        worker.stop(60)

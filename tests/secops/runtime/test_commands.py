@@ -11,6 +11,7 @@ from sightline_secops.runtime.reader.messages import MAX_REJECTED_RECORDS
 from sightline_secops.runtime.state import lock_folder
 from tests.secops.events.kit import USER, call
 from tests.secops.events.test_actors import assume, role, session
+from tests.secops.runtime.grave import list_grave_records
 from tests.secops.runtime.kit import ATTACK, RULES, START, attack, routine, secops, write
 
 WHO = ("--author", "analyst-1", "--reason", "planned work")
@@ -172,3 +173,12 @@ def test_sigma_matches_keep_the_users_of_a_role_apart(capsys, tmp_path):
     records = [assume(0, None, users[0]), *(call(n, userIdentity=user, **stop) for n, user in enumerate(users, 1))]
     matches = secops(capsys, "sigma", "run", RULES, write(tmp_path / "role.jsonl", records), "--json")[1]["matches"]
     assert [match["actor"] for match in matches] == [USER, users[1]["arn"], users[2]["arn"], role("admin")]
+
+
+def test_replay_names_every_grave_action_of_raw_records(capsys, tmp_path):
+    records, expected = list_grave_records(START)
+    log = tmp_path / "audit.jsonl"
+    log.write_text("".join(json.dumps(record) + "\n" for record in records))
+    printed = secops(capsys, "replay", log, "--budget=1", "--shadow=0s")[1].splitlines()
+    grave = [line.removeprefix("  Grave: ") for line in printed if line.startswith("  Grave: ")]
+    assert {name for line in grave for name in line.split(", ")} == expected

@@ -85,6 +85,15 @@ def test_only_a_rise_in_urgency_notifies(world):
     assert {path for path, _, key in world.taken if key == "the-key"} == {LOGS, NOTICES}
 
 
+def test_each_grave_action_notifies_and_has_its_own_group(world):
+    """The ordinary monitor leaves out the logs with `grave`."""
+    for revision, grave in enumerate([(), ("no-mfa",), ("no-mfa",), ("no-mfa", "root-user")], 1):
+        world.add(incident(revision=revision, severity="critical", grave=grave))
+        assert world.deliver() == 0
+    told = [(log["notify"], log.get("grave")) for log in world.logs()]
+    assert told == [(True, None), (True, "no-mfa"), (False, "no-mfa"), (True, "root-user")]
+
+
 @pytest.mark.parametrize("status", [403, 429, 503])
 def test_an_outage_of_two_days_loses_no_notification(world, status):
     """Afterwards the latest revision is sent once, with a time that the intake takes."""

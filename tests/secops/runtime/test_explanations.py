@@ -98,7 +98,7 @@ def test_explain_says_why_an_incident_did_not_notify(capsys, status, why, advice
 def test_explain_says_what_became_of_the_budget(capsys, budget, said, advises_more):
     """A larger one is advised only where it can help."""
     records = routine(300) + [
-        each for user in range(3) for each in attack(START + 5 * DAY + user * 600, f"user-{user}")
+        each for user in range(3) for each in attack(START + 5 * DAY + user * 600, f"user-{user}")[:2]
     ]
     found = secops(capsys, "replay", write(Path("log"), records), *STATE, f"--budget={budget}", "--json")[1]
     *_, last = (each for each in found["incidents"] if each["status"] == "over-budget")

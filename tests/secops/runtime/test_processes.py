@@ -12,6 +12,8 @@ from importlib.util import find_spec
 
 import pytest
 
+from tests.secops.events.kit import lines
+from tests.secops.runtime.grave import list_grave_records
 from tests.secops.runtime.kit import RULES, START, attack, routine, secops, write
 from tests.support.paths import SIGHTLINE
 from tests.vault.observability.backend import call, serving, states, within
@@ -50,7 +52,9 @@ def watch(*words, **environ):
 
 
 def write_attacks(folder, count):
-    attacks = [each for number in range(8) for each in attack(START + number * 50_000, f"user-{number}")]
+    attacks = [
+        each for number in range(8) for each in attack(START + number * 50_000, f"user-{number}")[: 2 + number % 2]
+    ]
     log = write(folder / "trail.jsonl", routine(count) + attacks)
     with log.open("a") as file:
         file.write("broken\n")
@@ -126,9 +130,10 @@ def test_watch_continues_a_replay_and_pages_once(capsys, tmp_path):
         write(log, attack(now - 3600))
         with watch(*words, **environ) as process:
             found = json.loads(process.stdout.readline())["data"]["incident"]
-            within(60, lambda: states(url)["an incident was raised"] == "Alert", lambda: states(url))
+            within(60, lambda: states(url)["a grave action was seen"] == "Alert", lambda: states(url))
             within(60, lambda: states(url)["the detector is silent"] == "OK", lambda: states(url))
             within(60, lambda: call(url, "/api/local/v1/security/incidents")["incidents"], lambda: "the queue")
+        assert states(url)["an incident was raised"] != "Alert"
         assert states(url)["the budget of incidents is exceeded"] != "Alert"
         with watch(*words, **environ) as process:
             triage = {"verdict": "expected", "revision": found["revision"], "author": "analyst-1", "note": "planned"}
@@ -142,3 +147,16 @@ def test_watch_continues_a_replay_and_pages_once(capsys, tmp_path):
         events = call(url, f"/api/v1/events?start={now - 60}&end={now + 600}")["events"]
     assert sum(event["title"].startswith(f"Incident {found['id']}") for event in events) == 1
     assert any(f"secops explain --state secops-state {found['id']}" in event["text"] for event in events)
+
+
+@pytest.mark.extended
+def test_watch_reports_every_grave_action_in_the_shadow_although_the_logs_end(tmp_path):
+    """Each is a raw record of its source. No budget could hold them."""
+    records, expected = list_grave_records(int(time.time()) - 3600)
+    log = tmp_path / "audit.jsonl"
+    log.write_bytes(lines(records))
+    with watch(log, "--budget=1", "--json", "--state", tmp_path / "state") as process:
+        while expected:
+            found = json.loads(process.stdout.readline())["data"]["incident"]
+            assert found["status"] == "raised" or not found["grave"]
+            expected -= set(found["grave"])

@@ -10,7 +10,7 @@ from sightline_secops.detection.cases import MIN_HARVEST
 from sightline_secops.detection.event_features import find_meaning, is_guess
 from sightline_secops.detection.recent_commands import is_new_namespace
 from sightline_secops.detection.score_model import HIGH, score_event
-from sightline_secops.knowledge.controllers import classify_work
+from sightline_secops.knowledge.controllers import classify_work, is_controller
 from sightline_secops.knowledge.marks import MARKS
 from sightline_secops.model.events import split_actor
 
@@ -26,6 +26,9 @@ _NOVELTY = 1 / 6
 _DESTRUCTION = 0.5
 _ODD_HOUR = 0.9
 _HARVEST = 2.0
+
+_OFF_JOB = 4.0
+"""The factor `first_seen` of a controller without a history. Its job is known all the same."""
 
 # Risks, as knowledge/data/README.md explains them.
 _MAX_ORDINARY_RISK = 0.55
@@ -111,7 +114,9 @@ class _Step:
     def weigh(self) -> Evidence:
         """Return its evidence with `danger`."""
         evidence = self.evidence
-        if _reads_data(self.entry):
+        if evidence.first_seen == 1 and self._leaves_job():
+            evidence = evidence._replace(first_seen=_OFF_JOB)
+        if _reads_data(self.entry) and (self.reach >= _FAR or not self.entry.finding.windows):
             is_harvest = self.reach >= _FAR and len(self.entry.targets) >= MIN_HARVEST
             return evidence._replace(danger=_HARVEST if is_harvest else 1.0)
         signs = (self._is_risky, self._is_stranger, self._is_probe, self._intrudes, self._is_bulk, self._leaves_role)
@@ -180,6 +185,14 @@ class _Step:
         if tactic in _TAKING or tactic == "discovery":
             return True
         return bool(tactic) and not any(habit.windows and habit.tactic in _BUILDING for habit in actor.actions.values())
+
+    def _leaves_job(self) -> bool:
+        """Whether one of Kubernetes' controllers does something new that no command explains."""
+        event = self.entry.worst
+        actor = split_actor(event)[1]
+        if self.entry.finding.windows or self.risk < _MIN_CHANGE_RISK or not is_controller(actor):
+            return False
+        return self._is_risky() or self._leaves_role()
 
     def _looks_around(self) -> bool:
         event = self.entry.worst

@@ -38,7 +38,8 @@ if TYPE_CHECKING:
 
 __all__ = ["Detector"]
 
-_REVIEW_DELAY, _REVISION_INTERVAL = MINUTE, 30 * MINUTE
+REVIEW_DELAY = MINUTE
+_REVISION_INTERVAL = 30 * MINUTE
 # A case whose strongest event scores less hardly reaches the floor.
 _MIN_REVIEW_SCORE = 3.0
 _WITHOUT_SCORE = Assessment(Evidence(rarity=0.0), windows=1)
@@ -266,8 +267,8 @@ class Detector:
         if case.status and case.status != "suppressed" and not cover and score_event(finding.evidence) >= NOTABLE:
             self._state.memory.withhold(event)
         if (case.grown or case.status) and case.top >= _MIN_REVIEW_SCORE and event.actor not in docket.reviews:
-            docket.reviews[event.actor] = clock.age + _REVIEW_DELAY
-            self._next_review = min(self._next_review, clock.age + _REVIEW_DELAY)
+            docket.reviews[event.actor] = clock.age + REVIEW_DELAY
+            self._next_review = min(self._next_review, clock.age + REVIEW_DELAY)
         if docket.is_full(self._settings.max_case_bytes):
             for actor in docket.list_surplus(clock.age, self._settings.max_case_bytes):
                 self._state.memory.dropped["max_case_bytes"] += not docket.cases[actor].is_over(clock.age, shadow=True)
@@ -291,8 +292,8 @@ class Detector:
             del docket.reviews[actor]
             case = docket.cases[actor]
             # A case that began after a silence falls due as soon as the clock jumps, but has not had its minute.
-            if 0 <= now - case.opened < _REVIEW_DELAY / 2 or not self._review(case, now):
-                docket.reviews[actor] = now + _REVIEW_DELAY
+            if 0 <= now - case.opened < REVIEW_DELAY / 2 or not self._review(case, now):
+                docket.reviews[actor] = now + REVIEW_DELAY
         self._next_review = next(iter(docket.reviews.values()), math.inf)
 
     def _review(self, case: Case, now: float) -> bool:
@@ -324,7 +325,7 @@ class Detector:
         if recent and status == case.status and score < 1.25 * case.told:
             return False
         case.status, case.revision, case.told = status, case.revision + 1, score
-        case.told_at = min(now, self._state.clock.age + _REVIEW_DELAY)
+        case.told_at = min(now, self._state.clock.age + REVIEW_DELAY)
         incident = write_incident(case, status, entries, counted, self._state)
         self._emitted.append(incident)
         if self._witness:

@@ -12,6 +12,7 @@ from sightline_secops.model.events import SERVICE_ACCOUNT
 
 _MANAGER = "system:kube-controller-manager"
 """The name of all controllers, unless they use service accounts of their own."""
+_ACCOUNTS = f"{SERVICE_ACCOUNT}kube-system:"
 _REPORTS = re.compile(r"(create|update|patch) events")
 
 
@@ -29,10 +30,14 @@ def classify_work(actor: str, action: str) -> tuple[tuple[int, float], ...]:
     found = []
     for number, group in enumerate(_load_groups()):
         for name, job in group["controllers"].items():
-            is_controller = actor in {_MANAGER, f"{SERVICE_ACCOUNT}kube-system:{name}"}
-            if is_controller and (re.fullmatch(job, key) or _REPORTS.fullmatch(key)):
+            if actor in {_MANAGER, _ACCOUNTS + name} and (re.fullmatch(job, key) or _REPORTS.fullmatch(key)):
                 found.append((number, group["within_s"]))
     return tuple(dict.fromkeys(found))
+
+
+def is_controller(actor: str) -> bool:
+    """Whether an actor is the service account of a controller in the table."""
+    return any(actor == _ACCOUNTS + name for group in _load_groups() for name in group["controllers"])
 
 
 @cache

@@ -17,7 +17,7 @@ from sightline_core import atomic_files
 from sightline_core.errors import SightlineError
 from sightline_core.garbage_collector import collect_rarely
 from sightline_secops.detection.clock import DAY
-from sightline_secops.detection.detector import Detector
+from sightline_secops.detection.detector import REVIEW_DELAY, Detector
 from sightline_secops.events.limits import Limits
 from sightline_secops.events.stream import EventStream
 from sightline_secops.model.incidents import Incident
@@ -203,7 +203,9 @@ class Pipeline:
             for source, moment in {event.source: event.time for event in batch}.items():
                 newest[source] = max(moment, newest.get(source, 0))
         else:
-            incidents = self._detector.advance(self.stream.watermark)
+            # While an input cannot be read, the watermark stands still. An attacker may have caused that.
+            ahead = REVIEW_DELAY if self.stream.problem else 0
+            incidents = self._detector.advance(self.stream.watermark + ahead)
         self._pending |= {incident.id: incident for incident in incidents}
         self._has_news |= bool(incidents)
         self._is_urgent |= self._options.follow and any(map(self._is_newly_raised, incidents))
