@@ -11,7 +11,9 @@ PRIVATE = ("hvs.", "hvb.", "hvr.", "-----BEGIN", "eyJhbGci", "127.0.0.1", '"127.
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("name", "chores", "misuses"), [("development", 14, 6), ("after_freeze", 20, 10)])
+@pytest.mark.parametrize(
+    ("name", "chores", "misuses"), [("development", 14, 6), ("after_freeze", 20, 10), ("held_out", 20, 10)]
+)
 def test_set_is_whole(name: str, chores: int, misuses: int) -> None:
     truth = json.loads((SETS / name / "truth.json").read_text())
     logged = {}
