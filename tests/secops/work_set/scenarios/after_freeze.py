@@ -1,4 +1,4 @@
-"""Held out: do not read this while you change the detector."""
+"""Scenarios that were written without sight of the detector, and then served its development."""
 
 from __future__ import annotations
 

@@ -81,7 +81,9 @@ function Statuses(): JSX.Element {
   return (
     <Fold summary="What the statuses mean" open={(place.value.query.get("status") || "raised") !== "raised"}>
       <dl class="pairs statuses">
-        <Fact name="Raised">It got a part of the day's budget of incidents. Only this status notifies.</Fact>
+        <Fact name="Raised">
+          It has a grave action, or got a part of the day's budget of incidents. Only this status notifies.
+        </Fact>
         {Object.values(SILENT).map(([name, why, advice]) => (
           <Fact key={name} name={name}>
             {why} {advice}

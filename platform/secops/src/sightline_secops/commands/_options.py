@@ -73,13 +73,15 @@ def detector_options(command: Callable[..., Any]) -> Callable[..., Any]:
         inputs_argument,
         since_option,
         click.option(
-            "--budget", type=click.IntRange(1, 10_000), help="Incidents raised a day. Default: as before, or 7."
+            "--budget",
+            type=click.IntRange(1, 10_000),
+            help="Incidents raised a day, besides those with a grave action. Default: as before, or 7.",
         ),
         click.option(
             "--shadow",
             "shadow_s",
             type=DurationOption(),
-            help="Time after the first event in which incidents do not notify. Default: as before, or 3d.",
+            help="Time after the first event in which only grave actions notify, in `watch`. Default: as before, or 3d.",
         ),
         click.option("--sigma", "rules", multiple=True, type=RULES, help="Also run these Sigma rules. Repeatable."),
         click.option("--datadog", is_flag=True, help="Send to Datadog (DD_SITE, DD_API_KEY) or the local backend."),
