@@ -160,7 +160,19 @@ def publish(stage, repository, *evidence):
         (stage.folder / "predicate.json").write_text(json.dumps(attestation.predicate))
         options = [f"--policy={policy}", f"--signer={attestation.signer}", f"--type={attestation.type}"]
         assert run(["sign", "attest", image, "--predicate=predicate.json", *options]) == 0
+    if evidence:
+        correct_referrers(stage.registry, f"shop/{repository}", image.partition("@")[2])
     return image
+
+
+def correct_referrers(images, repository, digest):
+    """Give each entry the type of its manifest. cosign 3.0.4 lists another, so a ClusterPolicy finds no bundle."""
+    path = f"{repository}/manifests/{digest.replace(':', '-')}"
+    index = json.loads(images.ask("GET", path))
+    for entry in index["manifests"]:
+        manifest = json.loads(images.ask("GET", f"{repository}/manifests/{entry['digest']}"))
+        entry["artifactType"] = manifest["artifactType"]
+    images.ask("PUT", path, json.dumps(index).encode(), index["mediaType"])
 
 
 def list_rules(stage):
