@@ -67,6 +67,29 @@ def test_a_flood_of_actors_is_grouped_and_hides_no_other_action():
     assert len(raised(run(events, detector=resume(SPENT), feedback=[feedback]))) == MAX_GRAVE_ACTORS + 1
 
 
+def test_attempts_hide_no_success():
+    """Neither that of the same actor, nor that of another after a flood of them."""
+    attempts = [act(at(7) + number, f"user-{number}", STOP, outcome="denied") for number in range(20)]
+    events = [*attempts, act(at(7, 12.2), "user-1", STOP), act(at(7, 12.3), "user-30", STOP)]
+    incidents = {incident.actor: incident for incident in raised(run(events, detector=resume(SPENT)))}
+    assert (incidents["user-1"].grave, incidents["user-30"].grave) == ((f"{STOP} (attempt)", STOP), (STOP,))
+    assert "denied" not in incidents["user-1"].title
+    assert "are the actors" in incidents["many-actors:cloudtrail"].next_step
+
+
+@pytest.mark.parametrize("is_expected", [True, False])
+def test_a_full_case_makes_room_for_it(is_expected):
+    """Also if the other steps score more."""
+    others = ("iam:CreateAccessKey", "iam:CreateLoginProfile")
+    events = [act(at(7, 20), "user-1", action, address="203.0.113.9", marks=("other-user",)) for action in others]
+    feedback = Feedback("a", "user-1", others, (), ("other-user",), 0, at(9), "me", "known", "", ("203.0.113.9",))
+    grave = act(at(7, 20) + 1, "user-1", "kms:DisableKey")
+    detector = resume(Settings(max_steps=2))
+    incidents = run([*events, grave], detector=detector, feedback=[feedback] if is_expected else [])
+    (incident,) = (incident for incident in raised(incidents) if incident.actor == "user-1")
+    assert grave.action in {step.action for step in incident.timeline}
+
+
 def test_no_habit_excuses_it():
     incidents = raised(run([act(at(day), "app-0", STOP) for day in range(7, 19)], days=12))
     assert [incident.grave for incident in incidents] == [(STOP,)] * 12
@@ -112,7 +135,13 @@ def test_an_attempt_counts_unless_anybody_could_make_it(changes, counts):
 
 @pytest.mark.parametrize(
     ("actor", "counts"),
-    [("system:apiserver", False), ("system:serviceaccount:kube-system:clusterrole-aggregation-controller", True)],
+    [
+        ("system:apiserver", False),
+        ("eks:addon-manager", False),
+        ("system:serviceaccount:kube-system:clusterrole-aggregation-controller", True),
+        ("system:node", True),
+        ("system:bootstrap", True),
+    ],
 )
 def test_only_the_api_server_may_keep_its_own_bindings(actor, counts):
     changes = {"source": "kubernetes", "kind": "service", "marks": ("cluster-admin",)}

@@ -160,6 +160,21 @@ EXAMPLES = [
         {"roleRef": {"name": "view"}, "subjects": [{"name": "system:anonymous"}]},
         "public-role",
     ),
+    kube(
+        "patch",
+        "clusterrolebindings",
+        [{"op": "add", "path": "/subjects/-", "value": {"kind": "User", "name": "user-18"}}],
+        "cluster-admin",
+        responseObject={"roleRef": {"name": "cluster-admin"}},
+    ),
+    kube("patch", "clusterrolebindings", {"subjects": [{"name": "a"}]}, responseObject={"roleRef": {"name": "view"}}),
+    kube("patch", "clusterrolebindings", {"metadata": {}}, responseObject={"roleRef": {"name": "cluster-admin"}}),
+    kube(
+        "patch",
+        "clusterrolebindings",
+        marks="cluster-admin",
+        objectRef={"resource": "clusterrolebindings", "name": "cluster-admin"},
+    ),
     kube("create", "rolebindings", {"metadata": {"name": "cluster-admin"}, "roleRef": {"name": "view"}}),
     kube(
         "create", "clusterroles", {"rules": [{"apiGroups": ["*"], "verbs": ["*"], "resources": ["*"]}]}, "wildcard-role"

@@ -12,7 +12,7 @@ from sightline_datadog.settings import Target
 from sightline_secops.model.feedback import Feedback
 from sightline_secops.runtime.delivery import Destinations, OutboxSender, build_event, build_log
 from sightline_secops.runtime.feedback_journal import Journal
-from sightline_secops.runtime.finding_store import HISTORY_S, Item, Outbox, save_finding
+from sightline_secops.runtime.finding_store import HISTORY_S, Item, Outbox, delete_oldest, save_finding
 from sightline_secops.runtime.health import EVENTS, SILENCE, Health, build_series
 from sightline_secops.runtime.state import open_state
 from sightline_secops.runtime.text import describe_finding
@@ -92,6 +92,22 @@ def test_each_grave_action_notifies_and_has_its_own_group(world):
         assert world.deliver() == 0
     told = [(log["notify"], log.get("grave")) for log in world.logs()]
     assert told == [(True, None), (True, "no-mfa"), (False, "no-mfa"), (True, "root-user")]
+
+
+def test_a_grave_action_notifies_although_the_severity_falls(world):
+    """As when an earlier release, which weighed no steps, has raised the incident."""
+    for finding in (incident(severity="critical"), incident(revision=2, severity="high", grave=("no-mfa",))):
+        world.add(finding)
+        world.deliver()
+    assert [log["notify"] for log in world.logs()] == [True, True]
+
+
+def test_the_limit_of_findings_spares_one_that_is_about_to_notify(world):
+    world.add(incident("late", start=START - 1, grave=("no-mfa",)))
+    world.add(incident("quiet", status="over-budget"))
+    assert delete_oldest(world.state, 1) == 1
+    world.deliver()
+    assert [log["incident"]["id"] for log in world.logs()] == ["late"]
 
 
 @pytest.mark.parametrize("status", [403, 429, 503])

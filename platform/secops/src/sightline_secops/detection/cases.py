@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 from sightline_secops.detection.clock import DAY, HOUR, MINUTE
 from sightline_secops.detection.event_features import name_groups, name_habit
 from sightline_secops.detection.password_spraying import restore_event
-from sightline_secops.detection.score_model import Evidence, score_event
+from sightline_secops.detection.score_model import HIGH, Evidence, score_event
 from sightline_secops.detection.signals import Assessment
 from sightline_secops.detection.volume import Excess
 
@@ -129,13 +129,14 @@ class Case:
             key += event.place
         entry = self.entries.get(key)
         if entry is None:
+            entry = Entry(event, event, finding, score, event.time, event.time, feedback)
             if len(self.entries) >= memory.settings.max_steps:
                 memory.dropped["max_steps"] += 1
-                weakest = min(self.entries, key=lambda key: self.entries[key].score)
-                if self.entries[weakest].score >= score:
+                weakest = min(self.entries, key=lambda key: _rank(self.entries[key]))
+                if _rank(self.entries[weakest]) >= _rank(entry):
                     return 0
                 del self.entries[weakest]
-            entry = self.entries[key] = Entry(event, event, finding, score, event.time, event.time, feedback)
+            self.entries[key] = entry
             load, self.grown = _ENTRY_LOAD, True
         elif score > entry.score:
             entry.worst, entry.finding, entry.score, self.grown = event, finding, score, True
@@ -194,6 +195,11 @@ class OpenCases:
             else:
                 self.load += load
         return surplus
+
+
+def _rank(entry: Entry) -> tuple[bool, bool, float]:
+    """Return an entry's claim to a place in a full case. An incident needs the steps that count, the grave first."""
+    return entry.score > 0 and not entry.feedback, entry.finding.evidence.knowledge >= HIGH, entry.score
 
 
 def is_change(entry: Entry) -> bool:

@@ -11,7 +11,7 @@ from sightline_secops.detection.score_model import weigh_risk
 from sightline_secops.knowledge.actions import CONSOLE_PAGE, describe_action
 from sightline_secops.knowledge.grave_actions import list_grave
 from sightline_secops.knowledge.marks import MARKS
-from sightline_secops.model.events import SERVICE_ACCOUNT, Event
+from sightline_secops.model.events import Event, split_actor
 from sightline_secops.model.techniques import Meaning
 
 AVERAGE_RISK = 0.3
@@ -25,6 +25,9 @@ MANY_ACTORS = "many-actors:"
 
 _SERVICE_DISCOUNTS = {"cloudtrail": 0.3, "vault": 0.3, "kubernetes": 0.6}
 _NODES = "system:nodes"
+_BINDING_KEEPERS = ("system:apiserver", "eks:")
+"""They keep the built-in bindings. Nodes and controllers do not, and their credentials can be stolen."""
+_ROOT_MARKS = frozenset({"root-user", "root-token"})
 _MIN_GUESS_RISK = 0.2
 _KV_PREFIXES = frozenset({"data", "metadata", "subkeys", "delete", "undelete", "destroy"})
 _AWS_SERVICE = re.compile(r"AWS Internal(?:/.*)?|.+\.(?:amazonaws\.com(?:\.cn)?|amazon\.com|aws\.internal)")
@@ -59,13 +62,16 @@ def weigh_event(event: Event, *, knowledge: bool) -> tuple[float, float, str]:
 
 
 def find_grave(event: Event) -> tuple[str, ...]:
-    """Return what makes an event grave. An attempt counts, unless anybody could have made it without credentials."""
+    """Return what makes an event grave. An attempt counts, unless anybody could have made it without credentials.
+
+    An attempt has a name of its own, so that a success after it notifies again. Root is used whatever the outcome.
+    """
     grave = list_grave(event.source, event.action, event.marks)
     if not grave or (event.outcome != "ok" and (event.kind == "anonymous" or is_sign_in(event))):
         return ()
-    # The API server and EKS keep the built-in bindings themselves. Nobody can get a token in their names.
-    is_platform = event.kind == "service" and event.group != _NODES and SERVICE_ACCOUNT not in event.actor
-    return () if event.source == "kubernetes" and is_platform else grave
+    if event.source == "kubernetes" and event.kind == "service" and split_actor(event)[1].startswith(_BINDING_KEEPERS):
+        return ()
+    return tuple(name if event.outcome == "ok" or name in _ROOT_MARKS else f"{name} (attempt)" for name in grave)
 
 
 def name_habit(event: Event, *, with_cluster: bool = True) -> str:

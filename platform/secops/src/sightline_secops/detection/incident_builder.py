@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from sightline_secops.detection.actor_descriptions import count_things, describe_actor, describe_event
-from sightline_secops.detection.event_features import find_meaning, is_guess
+from sightline_secops.detection.event_features import MANY_ACTORS, find_meaning, is_guess
 from sightline_secops.detection.score_model import CRITICAL, HIGH, SIGNALS, remove_signal, score_event, score_evidence
 from sightline_secops.detection.signal_descriptions import FALLBACK_DESCRIPTIONS, SIGNAL_DESCRIPTIONS, SignalContext
 from sightline_secops.detection.volume import CROWDS
@@ -49,6 +49,9 @@ def write_incident(
     # Entries that weigh nothing beside the strongest stay in the timeline, but do not name the incident.
     leading = [entry for entry in ranked if entry.score >= ranked[0].score / 10]
     event = ranked[0].worst
+    # A denial scores more, but must not name the notification of the success that followed it.
+    successes = (entry for entry in ranked if entry.worst.outcome == "ok" and entry.worst.action == event.action)
+    headline = next(successes, ranked[0]) if case.grave else ranked[0]
     shown = sorted(entries, key=lambda entry: -entry.score)[:MAX_STEPS]
     reasons = _find_reasons(counted, memory, clock)
     return Incident(
@@ -62,7 +65,7 @@ def write_incident(
         group=event.group,
         start=min(entry.start for entry in entries),
         end=max(entry.end for entry in entries),
-        title=_name_crowd(ranked) if _is_crowd(ranked[0]) else _write_title(ranked[0], len(shown), reasons),
+        title=_name_crowd(ranked) if _is_crowd(ranked[0]) else _write_title(headline, len(shown), reasons),
         techniques=_list_techniques(leading),
         reasons=reasons,
         profile=describe_actor(memory.actors.get(event.actor), clock),
@@ -131,6 +134,8 @@ def _write_next_step(leading: Sequence[Entry]) -> str:
     if _is_crowd(leading[0]):
         return f"Block {event.address}. Reset the credentials of each account that it got into, and end their sessions."
     advice = next((step for entry in leading if (step := find_meaning(entry.worst).next_step)), "")
+    if event.actor.startswith(MANY_ACTORS):
+        return f"The targets in the timeline are the actors who did this. Look for a common cause. {advice}".strip()
     if all(entry.worst.outcome != "ok" for entry in leading):
         advice = f"None of this succeeded. {_ASK.format(actor=event.actor)}"
     if leading[0].finding.evidence.network > 2:

@@ -63,6 +63,8 @@ def find_marks(_action: str, record: dict[str, Any]) -> list[str]:
         marks.extend(rule(_read_body(body)))
         if rule is _mark_binding and _binds_caller(record, _read_body(body)):
             marks.append("own-permissions")
+    if resource == "clusterrolebindings" and verb in _CHANGES and _changes_administrators(record, _read_body(body)):
+        marks.append("cluster-admin")
     return marks
 
 
@@ -119,6 +121,12 @@ def _mark_binding(body: object) -> Iterator[str]:
         yield "cluster-admin"
     if not _EVERYBODY.isdisjoint(find_texts(list(find(body, "subjects")), "name")):
         yield "public-role"
+
+
+def _changes_administrators(record: dict[str, Any], body: object) -> bool:
+    """A patch has no role. The response has it, and so has the name of the built-in binding at any audit level."""
+    role = pick(record, "responseObject", "roleRef", "name") or pick(record, "objectRef", "name")
+    return role == "cluster-admin" and (not body or any(find(body, "subjects")))
 
 
 def _binds_caller(record: dict[str, Any], body: object) -> bool:

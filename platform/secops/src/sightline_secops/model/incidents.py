@@ -86,7 +86,7 @@ class Incident:
         event_count: The number of events, also of those that the timeline omits.
         feedback: The IDs of the feedback that lowered the score.
         grave: The grave actions or marks for which it notifies whatever the budget, in order. One that came again
-            after an hour's pause is listed again.
+            after an hour's pause is listed again. One that did not succeed ends in `(attempt)`.
     """
 
     id: str

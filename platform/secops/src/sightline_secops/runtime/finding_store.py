@@ -30,7 +30,9 @@ def _rate_urgency(finding: Finding) -> int:
     """Return 0 if it does not notify, and more for each severity from `medium` up and for each grave action."""
     if isinstance(finding, Match):
         return max(LEVELS.index(finding.level) - 1, 0)
-    return LEVELS.index(finding.severity) - 1 + len(finding.grave) if finding.status == "raised" else 0
+    # A grave action outweighs any fall in severity.
+    urgency = LEVELS.index(finding.severity) - 1 + len(LEVELS) * len(finding.grave)
+    return urgency if finding.status == "raised" else 0
 
 
 def save_finding(state: State, finding: Finding) -> bool:
@@ -85,10 +87,11 @@ def mark_shown(state: State) -> None:
 
 
 def delete_oldest(state: State, max_findings: int = DEFAULTS["max_findings"]) -> int:
-    """Keep `max_findings` findings, and return how many were deleted."""
+    """Keep `max_findings` findings, and return how many were deleted. Those that are about to notify go last."""
     (count,) = state.database.execute("SELECT count(*) FROM findings").fetchone()
     if count > max_findings:
-        oldest = "SELECT id FROM findings ORDER BY start LIMIT ?"
+        waiting = "SELECT id FROM outbox WHERE notify AND channel != 'console'"
+        oldest = f"SELECT id FROM findings ORDER BY id IN ({waiting}), start LIMIT ?"  # noqa: S608 - a constant
         state.database.execute(f"DELETE FROM findings WHERE id IN ({oldest})", (count - max_findings,))  # noqa: S608 - a constant
         state.database.execute("DELETE FROM outbox WHERE id NOT IN (SELECT id FROM findings)")
     return max(0, int(count) - max_findings)
