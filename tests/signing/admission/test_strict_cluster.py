@@ -229,7 +229,11 @@ def test_a_side_branch_is_reported_until_the_field_refuses_it(stage, kind):
         events = stage.kyverno.kubectl.run("get", "events", "-A").stdout.splitlines()
         return any(PREVIEW in line and side in line for line in events)
 
-    stage.until(is_in_events)
+    # The command of the warning. A ClusterPolicy writes no event for a pod whose name is generated.
+    probe = ("run", "probe", "--dry-run=server", "-n", namespace, "--image")
+    assert [PREVIEW in stage.kyverno.kubectl.run(*probe, image).stderr for image in (side, main)] == [True, False]
+    if kind == IMAGE_POLICY:
+        stage.until(is_in_events)
 
 
 def test_the_cluster_and_verify_agree(stage):

@@ -112,8 +112,8 @@ AUDITED = Code(
     "Without `admission.strict`, the cluster admits an image whose ref, dirty tree, scan or repository `sightline "
     "verify` refuses, so that running services can still start pods. The policy "
     "sightline-strict-preview reports such images.",
-    fix="Run `kubectl get events -A | grep sightline-strict-preview`, replace the images that it names, "
-    "and then set `admission.strict: true`.",
+    fix="Run `kubectl run probe --dry-run=server -n NAMESPACE --image IMAGE` for each running image. Replace those "
+    "that sightline-strict-preview warns of, and then set `admission.strict: true`.",
 )
 
 
