@@ -113,11 +113,12 @@ def test_a_deleted_namespace_is_one_incident_of_the_person():
     [
         calls(at(10, 11) + 40, NAMESPACES, PURGE, "shop"),
         calls(at(10, 11) + 40, NAMESPACES, PURGE, "billing", address="203.0.113.9"),
+        [calls(at(10, 11) + 40 + n, COLLECTOR, ["get secrets"], "billing", target=str(n))[0] for n in range(30)],
         calls(at(10, 11) + 40, NAMESPACES, ["list secrets"], "", marks=("all-secrets",)),
         calls(at(10, 11) + 40, REPLICAS, ["create pods"], "billing", marks=("privileged-pod",)),
         calls(at(10, 11) + 40, REPLICAS, ["list secrets", "create pods/exec", "create clusterrolebindings"], "billing"),
     ],
-    ids=["another namespace", "another network", "all secrets", "a mark", "not its job"],
+    ids=["another namespace", "another network", "secrets", "all secrets", "a mark", "not its job"],
 )
 def test_a_controller_outside_its_job_counts(misuse):
     assert misuse[0].actor in detect(*delete_namespace("billing"), misuse)

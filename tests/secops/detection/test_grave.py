@@ -6,6 +6,7 @@ import pytest
 
 from sightline_secops.detection.detector import Detector
 from sightline_secops.detection.incident_budget import MAX_GRAVE_ACTORS
+from sightline_secops.events.parser import parse_record
 from sightline_secops.knowledge.grave_actions import load_grave
 from sightline_secops.knowledge.marks import MARKS
 from sightline_secops.knowledge.tables import load_table
@@ -13,6 +14,7 @@ from sightline_secops.model.events import SOURCES
 from sightline_secops.model.feedback import Feedback
 from sightline_secops.model.settings import Settings
 from tests.secops.detection.company import act, at, break_in, raised, resume, run, work
+from tests.secops.events.kit import audit
 
 STOP = "cloudtrail:StopLogging"
 SPENT = Settings(budget=0)
@@ -147,3 +149,17 @@ def test_only_the_api_server_may_keep_its_own_bindings(actor, counts):
     changes = {"source": "kubernetes", "kind": "service", "marks": ("cluster-admin",)}
     event = act(at(7), actor, "create clusterrolebindings", **changes)
     assert bool(raised(run([event], detector=resume(SPENT)))) == counts
+
+
+@pytest.mark.parametrize(
+    ("query", "marks"),
+    [
+        ("", {"cluster-admin", "own-permissions"}),
+        ("a=dryRun=All", {"cluster-admin", "own-permissions"}),
+        ("a=b&dryRun=All", set()),
+    ],
+)
+def test_a_dry_run_grants_nothing(query, marks):
+    binding = {"roleRef": {"name": "cluster-admin"}, "subjects": [{"kind": "User", "name": "user-17"}]}
+    request = {"verb": "patch", "objectRef": {"resource": "clusterrolebindings"}, "requestObject": binding}
+    assert set(parse_record(audit(0, requestURI=f"/apis/x?{query}", **request), "").marks) == marks

@@ -81,7 +81,7 @@ def detector_options(command: Callable[..., Any]) -> Callable[..., Any]:
             "--shadow",
             "shadow_s",
             type=DurationOption(),
-            help="Time after the first event in which only grave actions notify, in `watch`. Default: as before, or 3d.",
+            help="Time after the first event in which at most grave actions notify. Default: as before, or 3d.",
         ),
         click.option("--sigma", "rules", multiple=True, type=RULES, help="Also run these Sigma rules. Repeatable."),
         click.option("--datadog", is_flag=True, help="Send to Datadog (DD_SITE, DD_API_KEY) or the local backend."),

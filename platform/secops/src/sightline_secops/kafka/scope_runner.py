@@ -102,7 +102,13 @@ class ScopeRunner:
         self._snapshot_due = time.monotonic() + max(_MIN_WAIT_S, cost_s * _WAIT_PER_SNAPSHOT)
 
     def _keep(self, incident: Incident) -> bool:
-        if (known := read_finding(self._state, incident.id)) and known.revision >= incident.revision:
+        known = read_finding(self._state, incident.id)
+        # After an upgrade, the journal can give lower revisions than the earlier release has reported.
+        if (
+            isinstance(known, Incident)
+            and known.revision >= incident.revision
+            and len(known.grave) >= len(incident.grave)
+        ):
             return False
         Outbox(self._state).add(incident, notify=save_finding(self._state, incident), datadog="logs" in self._channels)
         return True

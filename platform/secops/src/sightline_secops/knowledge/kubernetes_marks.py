@@ -5,6 +5,7 @@ from __future__ import annotations
 import posixpath
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any
+from urllib.parse import parse_qs
 
 from sightline_core.typed_values import pick, pick_text
 from sightline_secops.knowledge.typed_values import as_list, as_number, as_texts, find, find_texts, is_on
@@ -58,6 +59,8 @@ def find_marks(_action: str, record: dict[str, Any]) -> list[str]:
         marks.append("system-namespace")
     if resource in _SETTINGS and verb in _CHANGES and target.get("namespace") == "kube-system" and not _is_own(record):
         marks.append("system-settings")
+    if resource.endswith("rolebindings") and _is_dry_run(record):
+        return marks
     body = record.get("requestObject")
     if body and verb in _CHANGES and (rule := _RULES.get(resource)) and target.get("subresource") != "status":
         marks.extend(rule(_read_body(body)))
@@ -66,6 +69,11 @@ def find_marks(_action: str, record: dict[str, Any]) -> list[str]:
     if resource == "clusterrolebindings" and verb in _CHANGES and _changes_administrators(record, _read_body(body)):
         marks.append("cluster-admin")
     return marks
+
+
+def _is_dry_run(record: dict[str, Any]) -> bool:
+    """GitOps tools compare each object in this way every few minutes. It grants nothing."""
+    return "All" in parse_qs(pick_text(record, "requestURI").partition("?")[2]).get("dryRun", ())
 
 
 def _is_unexpectedly_allowed(record: dict[str, Any]) -> bool:

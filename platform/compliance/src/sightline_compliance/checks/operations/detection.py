@@ -105,7 +105,7 @@ def check_detector(project: Project) -> Result:
     if not shadow:
         problems.append(f"no detector has reported {lately}")
     elif any(values[-1] for values in shadow.values()):
-        problems.append("the detector is in shadow mode, so its incidents notify nobody")
+        problems.append("the detector is in shadow mode, so only grave actions notify")
     if shadow and not any(events.values()):
         problems.append(f"the detector has read no event {lately}")
     return Result(f"{count_of(sum(events.values()), 'event')} {lately}", problems, {"events": events})

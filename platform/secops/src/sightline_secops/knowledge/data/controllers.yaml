@@ -9,7 +9,8 @@
 - follows: delete(collection)? (?!leases|events)[^/]+
   within_s: 600
   controllers:
-    generic-garbage-collector: (get|delete|patch) [^/]+
+    # It also looks at a secret that it deletes, but a thief of its token would do the same.
+    generic-garbage-collector: (get (?!secrets)|delete |patch )[^/]+
 - follows: >-
     (create|update|patch|delete|deletecollection) (namespaces|nodes|pods|deployments|replicasets|statefulsets|daemonsets|jobs|cronjobs|services|persistentvolumeclaims|horizontalpodautoscalers|poddisruptionbudgets|resourcequotas)(/scale|/eviction)?
   within_s: 600
