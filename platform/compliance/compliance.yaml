@@ -7,6 +7,14 @@ version: sightline/compliance/v1
 system: sightline
 keys:
   - {public: compliance.key.pub, private: compliance.key}
+# The other checks that need only the source code. Each is an accepted risk, so none of its controls is proven.
+checks:
+  code-owners:
+    not_applicable: The repository has no CODEOWNERS, so no review by an owner is enforced.
+  dependency-updates:
+    not_applicable: No bot proposes updates. `make lock` updates the lock; a weekly job tests the newest versions.
+  security-policy:
+    not_applicable: There is no SECURITY.md, because the project has no address for reports of vulnerabilities.
 development:
   source: ../..
   accepted:
@@ -26,6 +34,6 @@ development:
     - check: pinned-actions
       where: .github/actions/setup/action.yml
       reason: >-
-        The action installs Sightline in a user's workflow, with the extras that the user names. pip cannot combine
-        the lock's hashes with a package from a folder, so the dependencies are those that pyproject.toml allows.
+        The action installs Sightline in a user's workflow as `pip install` does, with the extras that the user names.
+        Its dependencies are the newest that pyproject.toml allows, and no hash fixes them.
       expires: 2027-12-31

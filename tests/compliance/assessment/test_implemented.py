@@ -70,6 +70,8 @@ def test_a_plan_holds_until_a_later_declaration(small):
     assert small.ask("status", "--at", "2026-06-17")["controls"][POLICY]["implemented"] == "no"
     small.configure(declarations=[DECLARATION | {"date": "2026-06-03"}, PLAN])
     assert small.run()["controls"][POLICY]["implemented"] == "yes"
+    small.configure(declarations=[DECLARATION, PLAN, DECLARATION | {"date": "2026-06-03", "expires": "2026-06-04"}])
+    assert small.run()["controls"][POLICY]["implemented"] == "unknown"
 
 
 def test_silence_and_stale_evidence_give_no_answer(small):

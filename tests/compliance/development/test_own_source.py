@@ -5,6 +5,7 @@ from pathlib import Path
 
 import pytest
 
+from sightline_compliance.checking import NotConfiguredError
 from sightline_compliance.collectors.development.accepted_problems import find_acceptance
 from sightline_compliance.project.model import Project
 from sightline_compliance.project.spec import VERSION, ComplianceSpec
@@ -38,3 +39,11 @@ def test_each_finding_in_this_repository_is_accepted_and_each_entry_is_needed():
         ("base-images", "${BASE_IMAGE} is chosen when it is built"),
         ("pinned-actions", "`pip install` takes packages that no hash fixes"),
     }
+    # Every other check either lacks a field of compliance.yaml, or is switched off there with a reason.
+    lacking = set()
+    for name in Shop.checks.keys() - results.keys():
+        with pytest.raises(NotConfiguredError) as error:
+            Shop.checks[name].run(project)
+        if "`development." not in error.value.message:
+            lacking.add(name)
+    assert lacking == {name for name, settings in spec.value.checks.items() if settings.not_applicable}

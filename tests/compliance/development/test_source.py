@@ -77,11 +77,47 @@ def test_keys_are_found_in_common_syntaxes_and_their_look_alikes_are_not():
         "echo DATADOG_KEY=«hex32»>.env",
         "STATUSPAGE_TOKEN=«hex32»",
         "VAULT_SECRET_ID=«hex8»-«hex4»-«hex4»-«hex4»-«hex12»",
+        "exporters:\n  datadog:\n    api:\n      site: datadoghq.eu\n      key: «hex32»",
+        "args:\n  - --api-key\n  - «hex32»",
+        '{"DD_API_KEY": {"value": "«hex32»"}}',
+        'headers = {"Authorization": f"Bearer «mix40»"}',
+        "gh secret set DD_API_KEY --body «hex32»",
+        "aws ssm put-parameter --name /datadog/api_key --value «hex32»",
+        "<name>dd.api.key</name><value>«hex32»</value>",
+        "<password><![CDATA[«hex32»]]></password>",
+        'var apiKey string = "«hex32»"',
+        'apiKey := []byte("«hex32»")',
+        'ApiKey: aws.String("«hex32»"),',
+        'char api_key[] = "«hex32»";',
+        'api_key: str | None = "«hex32»"',
+        'var apiKey = @"«hex32»";',
+        "licensekey: «hex40»",
+        "REDIS_AUTH=«hex32»",
     ],
 )
 def test_a_key_is_found_in_rarer_syntaxes(text):
     """These are not among the examples that the manual counts."""
     assert find_secrets(fill(text, 0))
+
+
+@pytest.mark.parametrize(
+    ("file", "text"),
+    [
+        ("ios/Podfile.lock", "SPEC CHECKSUMS:\n  FirebaseAuth: «hex40»"),
+        ("Shop.sln", 'Project("{A}") = "Auth", "Auth", "{«HEX8»-«HEX4»-«HEX4»-«HEX4»-«HEX12»}"'),
+        ("a.yaml", "image: registry.shop.internal/shop/token-service:«hex40»"),
+        ("a.yaml", "image: auth-service:«hex40»"),
+        ("a.yaml", "auth.audience: «hex8»-«hex4»-«hex4»-«hex4»-«hex12»"),
+        ("a.yaml", "api:\n  site: datadoghq.eu\n  key: ${env:DD_API_KEY}"),
+        ("a.json", '{"src/token.ts": "«hex64»", "publicKeyHex": "«hex64»", "translationKey": "«hex32»"}'),
+        ("a.go", 's3ForcePathStyleKey = "s3ForcePathStyle"'),
+        (".secrets.baseline", '{"hashed_secret": "«hex40»"}'),
+        ("a.tf", 's3_key = "lambda/«hex64».zip"\nssh_key = "AAAAC3NzaC1lZDI1NTE5AAAA«base43»"'),
+    ],
+)
+def test_an_ordinary_digest_or_id_is_no_secret(file, text, shop):
+    """Each stands beside a word such as `auth`, `token` or `key`."""
+    assert shop.write({file: fill(text, 0)}, source=".").problems("tracked-secrets") == []
 
 
 def test_a_hexadecimal_key_is_found_however_its_digits_fall():

@@ -282,7 +282,8 @@ def _assess_control(
     newest = max(begun, key=lambda declared: (declared.date, declared.planned), default=None)
     plan = newest if newest and newest.planned else None
     claims = [declared for declared in stated if not declared.planned]
-    in_force = () if plan else tuple(declared for declared in claims if declared.is_in_force(day, present))
+    replaced = {claim.date for claim in claims for other in begun if other.planned and claim.date <= other.date}
+    in_force = tuple(claim for claim in claims if claim.date not in replaced and claim.is_in_force(day, present))
     passed = [item.check for item in own if item.state is State.PASSED and not item.check.supplementary]
     # The project answers for what its plug-ins test, so they can show what the built-in checks do not reach.
     reached = control.provable or any(check.plugin for check in passed)

@@ -20,6 +20,8 @@ _OWNER = re.compile(r"@@?[\w./-]+|[^@\s]+@[\w.-]+")
 _SECTION = re.compile(r"\^?\[[^\]]+\](?:\[[0-9]+\])?(?=\s|$)")
 _Section = list[tuple[re.Pattern[str], list[str]]]
 _KEY_STORES = (".p12", ".pfx")
+_GENERATED = ("Podfile.lock", ".sln")
+"""Files that put a checksum or an ID beside a package's name, such as `FirebaseAuth`."""
 _OVERLAP = 4096
 _TEST_FOLDER = r"(^|/)_*(?i:tests?|testing|test[_-]?data|fixtures?|spec|e2e)_*/"
 _TEST_FILE = re.compile(rf"{_TEST_FOLDER}|(^|/)(test[_.-]|conftest\.)[^/]*$|([_.-](test|spec)|Tests?)\.\w+$")
@@ -53,7 +55,7 @@ def check_secrets(project: Project) -> Result:
             searched += 1
             content, before = start + file.read(MAX_FILE_BYTES), 0
             while content:
-                secrets = find_secrets(decode(content), by_name=name in own)
+                secrets = find_secrets(decode(content), by_name=name in own and not name.endswith(_GENERATED))
                 problems += [Problem(f"{name}:{before + line}", kind) for line, kind in secrets]
                 # The end of a piece is searched again, as a credential may lie across the cut.
                 more = file.read(MAX_FILE_BYTES)

@@ -15,8 +15,8 @@ from sightline_compliance.collectors.development.accepted_problems import match
 _HEREDOC = re.compile(r"(?<!\S)\d*<<-? ?[\"']?([A-Za-z_][\w.-]*)[\"']?")
 _READS_SCRIPT = re.compile(r"^\s*$|(?:^|[\s/|])(?:(?:ba|z|da|k|a)?sh|pwsh)(?:\s|$)")
 _OTHER_LANGUAGE = re.compile(r"#!(?!.*sh\b)")
-_VARIABLE = re.compile(r"\$(?:\{(\w+)(?::?-([^}]*))?\}|(\w+))")
-_ASSIGNMENT = re.compile(r"""(\w+)=("[^"]*"|'[^']*'|\S*)""")
+_VARIABLE = re.compile(r"\$(?:\{(\w+)(?::?-([^}]{0,1000}+))?\}|(\w+))")
+_ASSIGNMENT = re.compile(r"""\b(\w++)=("[^"]*"|'[^']*'|\S*)""")
 _MAX_VALUE_LENGTH = 1000
 
 

@@ -6,25 +6,28 @@ import re
 from collections.abc import Callable, Iterator
 from posixpath import basename
 
-_TOKEN = re.compile(r"""#.*|\|\||[;&|()`\n]|(?:"[^"]*"|'[^']*'|[^\s;&|()`"'])+""")
+_TOKEN = re.compile(r"""#.*|\|\||[;&|()`\n]|(?:\\["']|"[^"]*"|'[^']*'|[^\s;&|()`"'])+""")
 _PREFIX = re.compile(
-    r"(?:(?:if|then|do|else|time|exec|env|sudo|timeout \w+|[!{]|-u \S+|-\S*|\w+=\S*|\S*python[\d.]* -m) )*(?:\S*/)?"
+    r"(?:(?:if|then|do|else|time|exec|env|sudo|nice|(?:timeout|gosu|su-exec) [\w:-]+|(?:poetry|uv) run|[!{]"
+    r"|-u \S+|-\S*|\w+=\S*|\S*python[\d.]*(?: -[A-Za-ln-z]+)* -m) )*(?:\S*/)?"
 )
 _DOWNLOAD = r"(?:curl|wget|iwr|irm|Invoke-WebRequest|Invoke-RestMethod)\b"
 _RUNNER = r"(?:(?:ba|z|da|k|a)?sh|python[\d.]*|perl|ruby|node|php|pwsh|iex|Invoke-Expression|source|eval|\.)"
 _SUBSTITUTED = re.compile(rf"""(?m)(?:^|[\s/;&]|c '){_RUNNER}(?: +-\w+)*[ <]+["']?[$<]?[(`] *{_DOWNLOAD}""")
+_NOT_RUN = re.compile(r"""(?m)^[ \t]*(?:#.*|echo (?:"[^"\n]*"|'[^'\n]*'|[^;&\n])*+)""")
 _VERIFIES = re.compile(r"(?i)\S*(sha\d*|check)sum.*( -?-c|[|)]$)|(cosign|slsa-verifier|gh attestation|gpg) .*verify")
 _UNPINNED = re.compile(
     r"pipx (?:install|run)\b|uvx\b|uv tool (?:install|run)\b|gem install\b|(?:pnpm|yarn) (?:dlx|add|global add)\b"
-    r"|npm (?:install|i|add|update)(?= |$)(?!.*#[0-9a-f]{40}$)"
+    r"|npm(?: -g| --global)? (?:install|i|add|update)(?= |$)(?!.*#[0-9a-f]{40}$)"
     r"|go (?:install|run|get)(?= .*@(?!v\d+\.\d+\.\d|[0-9a-f]{40}))"
     r"|cargo install\b(?! --list|(?=.*--locked).*(?:--version|--rev|--path|@\d))"
     r"|choco install\b(?!.*--require-?checksum)"
 )
-_PIP = re.compile(r"(?:uv )?pip[\d.]*(?: -\S+)* install\b")
+_PIP = re.compile(r"(?:uv(?: -\S+)* )?pip[\d.]*(?: -\S+)* install\b")
 _PIP_VALUE = re.compile(
     r" (?:-[ciftp]|--(?:(?:build-)?constraints?|[a-z-]*index-url|find-links|target|python|(?:no|only)-binary"
-    r"|prefix|cache-dir|(?:default-)?timeout|retries|trusted-host|root-user-action)) \S+"
+    r"|prefix|cache-dir|(?:default-)?timeout|retries|trusted-host|root-user-action"
+    r"|root|proxy|upgrade-strategy|link-mode)) \S+"
 )
 _REQUIREMENTS = re.compile(r" (?:-r ?|--requirement[ =])(\S+)")
 
@@ -36,7 +39,8 @@ def find_unpinned(script: str, is_locked: Callable[[str, str], bool], files: set
     `files` has the unverified downloads of earlier steps, and is updated.
     """
     script = re.sub(r"\\\n|(?<=\|)[ \t]*\n", " ", re.sub(r"\$\{\{.{0,2000}?\}\}", "$_", script))
-    if _SUBSTITUTED.search(re.sub(r"(?m)^[ \t]*(?:#|echo ).*", "", script)):
+    script = re.sub(r"(?<!\S)`#[^`\n]*`", "", script)  # a comment within a command
+    if _SUBSTITUTED.search(_NOT_RUN.sub("", script)):
         yield "a download is run without verification"
     piped, commands = False, list(_list_commands(script))
     verifies = any(_VERIFIES.match(command + end) for command, end in commands)
@@ -69,7 +73,7 @@ def _list_commands(script: str) -> Iterator[tuple[str, str]]:
     words: list[str] = []
     for token in _TOKEN.findall(script + "\n"):
         if token[0] in ";&|()`\n":
-            if re.search(r"sh(?: \S+){0,4} -[a-z]*c[a-z]*$", " ".join(words[:-1])):
+            if re.search(r"(?:sh|\bsu)(?: \S+){0,4} -[a-z]*c[a-z]*$", " ".join(words[:-1])):
                 yield from _list_commands(words[-1][1:-1])
             command = " ".join(re.sub(r"""["'\s]""", "", word) for word in words)
             yield _PREFIX.sub("", command, count=1), token

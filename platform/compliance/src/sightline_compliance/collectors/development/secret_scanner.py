@@ -33,16 +33,19 @@ _LOCAL_HOST = re.compile(r"[^.]*|127\.[0-9.]+|(.*\.)?(example(\.\w+)?|test|inval
 # Both make the search several times faster.
 _QUOTE = r"""(?:\\?["'`])"""
 _BREAK = r"""\s"'`\\,;&|<>)}\]"""
-# A value can follow brackets, a folded or indented line, a YAML anchor or tag, or the prefix of a string.
-_VALUE = rf"""(?:[ \t(\[]|[>|]-?(?=\n)|\n[ \t]++(?:-[ ])?|[&!][!\w]++[ ]|""(?=")|[bur](?=["'])){{0,40}}+
+# A value can follow brackets, a folded or indented line, a YAML anchor or tag, a string's prefix, or a conversion.
+_VALUE = rf"""(?:[ \t(\[]|[>|\\]-?(?=\n)|\n[ \t]++(?:-[ ])?|[&!][!\w]++[ ]|""(?=")|[bfur@](?=["'])
+    |(?:\]byte|buffer\.from|(?:\w{{1,20}}\.)?string|sensitive)(?=\(["'])|<!\[cdata\[){{0,40}}+
     {_QUOTE}?(?:(?:bearer|basic|token)[ ])?
     (?P<value>(?<=["'`])[^\s"'`\\]{{16,2048}}+(?={_QUOTE})|[^{_BREAK}({{\[]{{16,2048}}+(?![^{_BREAK}]))"""
 _IS = rf"{_QUOTE}?[ \t]*+[:=][ \t]*+"
 _LINK = rf"""{_QUOTE}?\]?(?:
-    (?::[ ]?[\w&\[\]]++)?[ \t]*+(?:=>|:-|[:?]?=|:)[ \t]*+         # KEY = VALUE, also with a type
+    (?::[ ]?[\w&\[\]?]++(?:[ ](?:\|[ ]\w++|str))?|:[ ]&'static[ ]str|[ ]string|\[\d*\])?
+     [ \t]*+(?:=>|:-|<-|[:?]?=|:)[ \t]*+                          # KEY = VALUE, also with a type
+    |[ ](?:--value|--body|-b)[ =]|\n[ \t]*+-[ ]|</name>\s*+<value> # the value is the next option, item or element
     |(?:[,(]|\)?[ ](?:or|\|\||\?\?|\|[ ]default))\s*+(?={_QUOTE}) # set("KEY", "VALUE"), setKey("VALUE"), KEY or "VALUE"
     |>|</key>\s*+<string>|(?<![\s(]token)(?<![\s(]secret)[ \t]++  # XML, --key VALUE; not prose
-    |[ ]?[,:{{]?(?:\s++(?:\#|(?:type|description|sensitive|noecho)\b).{{0,200}}+){{0,5}}
+    |[ ]?[,:]?(?:[ ]?\{{)?(?:\s++(?:\#|(?:type|description|sensitive|noecho)\b).{{0,200}}+){{0,5}}
      \s*+{_QUOTE}?(?:parameter)?(?:value|default){_IS})           # name: KEY, then value: VALUE
 """
 _NAME_END = r"(?P<end>[\w.-]{0,60}+)"
@@ -51,24 +54,31 @@ _NAMED = [
     *(re.compile(word + _NAME_END + _LINK + _VALUE, re.VERBOSE) for word in _KEYWORDS),
     re.compile(rf"value{_IS}{_VALUE}{_QUOTE}?,?\s++{_QUOTE}?(?:name|key){_IS}{_QUOTE}?{_NAME_END}", re.VERBOSE),
 ]
+# Datadog's exporter: https://github.com/open-telemetry/opentelemetry-collector-contrib/tree/main/exporter/datadogexporter
+_COLLECTOR_KEY = re.compile(r"""api:(?:\s++(?:site|fail_on_invalid_key):.{0,99}){0,2}\s++key: ["']?([0-9a-f]{32})\b""")
 _LOGIN_OPTION = re.compile(r""" -(?:u|-user)[ =]["']?[\w.@-]{0,64}:([\w.~%+/!=-]{16,255})(?![^\s"'])""")
+_NAMED_KIND = "a random value that is named like a secret"
 _NAME_BACKWARDS = re.compile(r"[\w./-]*")
 _WORD_BREAK = re.compile(r"[./-]|(?<=[a-z0-9])(?=[A-Z])")
 _SECRET_NAME = re.compile(
-    r"(?:pass(?:word|wd|phrase)|secret|token|credentials?|(?:api|app|access|secret|[a-z0-9]_)key(?:s|base)?"
-    r"|(?<![a-z])(?:pass|pwd|auth|authorization))(?![a-z])"
+    r"(?:pass(?:word|wd|phrase)|secret|token|credentials?|(?<![a-z])(?:pass|pwd|authorization|auth(?=$|_header|_str))"
+    r"|(?:api|app|access|secret|private|master|license|auth|[a-z0-9]_)key(?:s|base)?)(?![a-z])"
 )
 _HARMLESS_NAME = re.compile(
-    r"checksum|public_?key(?:_token)?$|(?:^page|^next|next_page|continuation)_?token$"
+    r"checksum|^hashed_|public_?keys?(?:_token|_hex|_pem|_base64)?$|(?:^page|^next|next_page|continuation)_?token$"
     r"|(?<![a-z])(?:pub|publishable|site|host|gpg|pgp|recv|kms|cache|idempotency|partition|row|object)_keys?$"
+    r"|(?<![a-z])(?:sort|foreign|translation|message|apt|sonar_project|web_socket)_keys?$"
+    r"|_(?:ref|revision|tag|uid|tenant|subscription|class|tsx?|java|rs|rb|html|css)$"
     # The `secret_id` of Vault's AppRole is a password: https://developer.hashicorp.com/vault/docs/auth/approle
     r"|(?<!secret)_ids?$|_(?:name|file|path|url|arn|address|hash|sha\d*|digest|fingerprint|commit|version|py|js|go)$"
 )
 _HARMLESS_VALUE = re.compile(
     r"\$[{(]|\{\{|://|^(?:[\w.]+\.[A-Za-z_]+\d?$|\$[A-Z_]{4}|[A-Z_]{4,}=[^=]|arn:|\^|\$\w+\$|sha\d+[:-]"
-    r"|pk_|pub[0-9a-f]{32}$|ENC\[|Ag.{500})"
+    r"|pk_|pub[0-9a-f]{32}$|ENC\[|Ag.{500}|(?:vault:)?v\d:|AAAA[BC]3Nza|0x[0-9a-fA-F]{40}$|\{bcrypt\}|pbkdf2_)"
+    r"|\.(?:zip|jar|json|gz)$"
 )
-"""References, patterns, hashes, public keys of Stripe and Datadog, and what SOPS or Sealed Secrets has encrypted."""
+"""References, files, patterns, hashes, public keys and addresses, and what a known tool has encrypted."""
+_IMAGE_TAG = re.compile(r"/[\w.-]++:[0-9a-f]{40}$")
 _HEXADECIMAL = re.compile(r"(?=.*[a-f])[0-9a-f-]{32,}", re.IGNORECASE)
 _MIN_CHANGES_IN_ONE_CASE = 0.2
 _MAX_NAME_LENGTH = 100
@@ -112,8 +122,14 @@ def _search_names(text: str) -> Iterator[tuple[int, str]]:
             position = match.start() + 1
             start, end = match.span("value")
             value = text[start:end].rstrip(".")
-            if _is_secret_name(text, match.end("end")) and _is_random(value) and not _HARMLESS_VALUE.search(value):
-                yield start, "a random value that is named like a secret"
+            if not _is_secret_name(text, match.end("end")) or _HARMLESS_VALUE.search(value):
+                continue
+            before = max(start - _MAX_NAME_LENGTH, 0)
+            # A constant can spell out its own name, as in `s3BucketPathKey = "s3BucketPath"`.
+            repeats_name = lower.endswith(f"{value.lower()}key", 0, match.end("end"))
+            if _is_random(value) and not repeats_name and not _IMAGE_TAG.search(text, before, end):
+                yield start, _NAMED_KIND
+    yield from ((match.start(1), _NAMED_KIND) for match in _COLLECTOR_KEY.finditer(text) if _is_random(match[1]))
     for match in _LOGIN_OPTION.finditer(text):
         if _is_random(match[1]):
             yield match.start(1), "a random value that is given as a password"
