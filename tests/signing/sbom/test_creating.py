@@ -93,7 +93,8 @@ def test_the_time_is_that_of_the_variable_or_of_the_commit(tmp_path, monkeypatch
     assert read_time("") == (0, "2026-03-01T10:00:00Z", False)
     assert read_time("1790000000") == (0, "2026-09-21T14:13:20Z", False)
     assert read_time("0") == (0, "1970-01-01T00:00:00Z", False)
-    assert {read_time(epoch) for epoch in ("yesterday", "-1", "1.5", "1790000000000")} == {(2, None, True)}
+    malformed = ("yesterday", "-1", "1.5", "1790000000000")
+    assert {read_time(epoch) for epoch in malformed} == {(0, "2026-03-01T10:00:00Z", True)}
 
 
 @pytest.mark.parametrize(

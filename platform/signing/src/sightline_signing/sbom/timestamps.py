@@ -6,10 +6,9 @@ A timestamp is one of NTIA's minimum elements: https://www.ntia.gov/report/2021/
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from pathlib import Path
 
-from sightline_core.errors import SightlineError
 from sightline_core.git import query_git
 from sightline_core.outputs.times import format_timestamp
 
@@ -17,17 +16,15 @@ NO_TIMESTAMP = "the SBOM has no timestamp; set SOURCE_DATE_EPOCH, or run this in
 _SECONDS = re.compile("[0-9]{1,11}")
 
 
-def find_timestamp(environ: Mapping[str, str], *folders: Path) -> str:
+def find_timestamp(environ: Mapping[str, str], *folders: Path, warn: Callable[[str], None]) -> str:
     """Return the time of SOURCE_DATE_EPOCH, or else of the commit of the first folder that has one; else nothing.
 
-    Raises:
-        SightlineError: The variable is malformed: https://reproducible-builds.org/specs/source-date-epoch/
+    A malformed value is ignored with a warning. Its format: https://reproducible-builds.org/specs/source-date-epoch/
     """
     if seconds := environ.get("SOURCE_DATE_EPOCH"):
-        if not _SECONDS.fullmatch(seconds):
-            fix = "set it to seconds since 1970, as `git log -1 --format=%ct` prints them"
-            raise SightlineError("invalid time", where="SOURCE_DATE_EPOCH", help=fix)
-        return format_timestamp(int(seconds))
+        if _SECONDS.fullmatch(seconds):
+            return format_timestamp(int(seconds))
+        warn("SOURCE_DATE_EPOCH is ignored; set it to seconds since 1970, as `git log -1 --format=%ct` prints them")
     for folder in folders:
         seconds = query_git(folder, "log", "-1", "--no-show-signature", "--format=%ct")
         if _SECONDS.fullmatch(seconds):

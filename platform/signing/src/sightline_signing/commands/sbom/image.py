@@ -33,7 +33,7 @@ def command(image: str, platform: str | None, out_dir: Path | None, out: Path | 
     if out and out_dir:
         raise click.UsageError("Give either --out or --out-dir.")
     console = Console.detect()
-    timestamp = find_timestamp(os.environ, Path.cwd())
+    timestamp = find_timestamp(os.environ, Path.cwd(), warn=console.warn)
     platforms = list_platforms(image, os.environ, required=bool(out_dir and not platform))
     for name in choose_platforms(platforms, platform, every=bool(out_dir)):
         bom = normalise(describe_image(image, os.environ, platform=name, platforms=platforms), timestamp)

@@ -42,7 +42,7 @@ def command(source: Path, lock: Path | None, environment: Path | None, out: Path
     console, is_wheel = Console.detect(), source.suffix == ".whl"
     if environment and not (is_wheel and lock):
         raise click.UsageError("--environment is for a wheel with --lock.")
-    timestamp = find_timestamp(os.environ, source.parent, Path.cwd())
+    timestamp = find_timestamp(os.environ, source.parent, Path.cwd(), warn=console.warn)
     if is_wheel:
         wheel = read_wheel(source)
         bom = describe_wheel(wheel, _describe_lock(lock, console) if lock else None)
