@@ -6,8 +6,8 @@ signers:
 rules:
   - name: sightline
     images: [registry.example.com/platform/sightline-*]
-    # If you copy the images to this registry, name the repositories in which they were signed:
-    # signed_as: [ghcr.io/your.org/sightline-*]
+    # The release workflow signs the images there. Without this line, a cluster refuses their copies.
+    signed_as: [ghcr.io/your.org/sightline-*]
     signers: [release]
     attestations:
       - {type: provenance, source: https://github.com/your.org/sightline}

@@ -25,6 +25,10 @@ def write(folder, namespaces, **fields):
     return folder
 
 
+def load_yaml(file):
+    return yaml.safe_load(file.read_text())
+
+
 def test_each_environment_has_its_own_modes():
     """From one policy file; no other namespace reaches Kyverno's webhooks."""
     for name, namespace, mode in (("hub", "vault", "audit"), ("nonprod", "shop", "audit"), ("prod", "shop", "enforce")):
@@ -33,6 +37,13 @@ def test_each_environment_has_its_own_modes():
         assert names & {"sightline-images-audit", "sightline-images-enforce"} == {f"sightline-images-{mode}"}
         selector = component(env, "kyverno").release.values["config"]["webhooks"]["namespaceSelector"]
         assert [(each["operator"], each["values"]) for each in selector["matchExpressions"]] == [("In", [namespace])]
+
+
+def test_the_sample_and_the_starter_accept_copies_of_a_release():
+    """They are strict, and name another registry than that in which the release workflow signs."""
+    (released,) = (rule for rule in load_yaml(SPECS.parent / "signing/signing.yaml")["rules"] if "images" in rule)
+    for file in (SPECS / "signing.yaml", SPECS / "src/sightline_eks/data/starter/signing.yaml"):
+        assert load_yaml(file)["rules"][0]["signed_as"] == released["images"]
 
 
 def test_argo_cd_may_apply_the_new_kind_and_prune_the_old():

@@ -2,13 +2,13 @@
 version: sightline/signing/v1
 signers:
   release:
-    # Replace it with the repository whose release workflow publishes the images, here and in `source`.
+    # Replace it with the repository whose release workflow publishes the images, here, in `signed_as` and in `source`.
     github: {repository: your.org/sightline, workflow: release.yml, ref: refs/tags/v*}
 rules:
   - name: sightline
     images: [registry.example.com/$name/sightline-*]  # replace the registry with `hub.registry`
-    # If you copy the images to this registry, name the repositories in which they were signed:
-    # signed_as: [ghcr.io/your.org/sightline-*]
+    # The release workflow signs the images there. Without this line, a cluster refuses their copies.
+    signed_as: [ghcr.io/your.org/sightline-*]
     signers: [release]
     attestations:
       - {type: provenance, source: https://github.com/your.org/sightline}
