@@ -61,6 +61,12 @@ def test_the_preview_cannot_have_the_last_word_on_an_image(folder):
     assert last == [enforced[0] | {"failureAction": "Audit"}]
 
 
+def test_the_preview_does_not_ask_the_registry_again_for_an_image_that_passed(folder):
+    """It shares the time of one webhook with the enforcing policy."""
+    (preview,), _ = split(make_shop(folder, CLUSTER_POLICY, ON_MAIN))
+    assert {rule["verifyImages"][0]["useCache"] for rule in preview["spec"]["rules"]} == {True}
+
+
 def test_no_monitor_counts_the_results_of_the_preview(folder):
     files = render_monitoring(make_shop(folder, IMAGE_POLICY, ON_MAIN), ["prod"])
     names = {part.split(",")[0] for text in files.values() for part in text.split(",policy_name:")[1:]}

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import signal
 import subprocess
 from contextlib import ExitStack
 from dataclasses import dataclass
@@ -234,6 +235,19 @@ def test_a_side_branch_is_reported_until_the_field_refuses_it(stage, kind):
     assert [PREVIEW in stage.kyverno.kubectl.run(*probe, image).stderr for image in (side, main)] == [True, False]
     if kind == IMAGE_POLICY:
         stage.until(is_in_events)
+
+
+def test_a_remembered_image_starts_with_the_preview_while_the_registry_is_silent(stage):
+    """Not one that the preview reports: Kyverno remembers no failure, as the manual says."""
+    namespace = stage.create_namespace()
+    images = publish(stage, "main", built()), publish(stage, "main", built(SIDE))
+    install(stage, CLUSTER_POLICY, namespace, list_rules(stage)[:1])
+    stage.until(lambda: [judge(stage, namespace, image) for image in images] == ["admitted", "reported"])
+    stage.registry.server.signal(signal.SIGSTOP)
+    try:
+        assert [judge(stage, namespace, image) for image in images] == ["admitted", "refused"]
+    finally:
+        stage.registry.server.signal(signal.SIGCONT)
 
 
 def test_the_cluster_and_verify_agree(stage):

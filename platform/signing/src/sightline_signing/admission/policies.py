@@ -111,13 +111,15 @@ def _build_previews(policy: Policy, requirements: Sequence[Requirement]) -> Iter
         elif changed:
             # The last rule for an image decides its verdict in `kyverno.VERDICTS`, even one that only audits, and the
             # API server refuses a failed verdict. So the enforced checks follow, among them all that can end in an
-            # error instead of a refusal. They use the cache, as they do where they are enforced.
+            # error instead of a refusal.
             # https://github.com/kyverno/kyverno/blob/v1.19.1/pkg/engine/api/imageverifymetadata.go
             usual = [
                 item for item in requirements if item in changed or item.choose_format(admission.kyverno) == "legacy"
             ]
             rules = kyverno.build_rules([*strict, *usual], admission, names)
-            for rule in rules[len(strict) :]:
+            # All ClusterPolicies share one webhook. Without the cache, a silent registry would use up its time, and so
+            # refuse an image that the enforcing policy remembers.
+            for rule in rules:
                 rule["verifyImages"][0]["useCache"] = True
             yield kyverno.build_policy(PREVIEW, rules, background=True, emitWarning=True)
 
