@@ -23,6 +23,7 @@ from sightline_secops.detection.signals import Assessment, Signals
 from sightline_secops.detection.snapshots import State, list_pieces, read_state, write_state
 from sightline_secops.detection.volume import NO_EXCESS, Excess
 from sightline_secops.knowledge.actions import FINISH
+from sightline_secops.knowledge.controllers import may_concern_command
 from sightline_secops.knowledge.grave_actions import list_grave
 from sightline_secops.model.events import split_actor
 
@@ -106,7 +107,11 @@ class Detector:
                 self._review_due(clock.age)
             if event.cluster or "/system:" in event.actor:
                 inherit(memory, event, clock.age)
-            if event.source == "kubernetes" and self._follow_command(event):
+            if (
+                event.source == "kubernetes"
+                and may_concern_command(event.actor, event.action)
+                and self._follow_command(event)
+            ):
                 scores.append(0.0)
                 continue
             if event.console or event.session:
@@ -188,10 +193,9 @@ class Detector:
     def _follow_command(self, event: Event) -> bool:
         """Return whether a controller only finishes a command. That is a step of whoever gave it, and no habit."""
         state = self._state
-        command = find_command(state.commands, event) if "system:" in event.actor else None
+        command = find_command(state.commands, event)
         if command is None or not state.memory.is_control_plane(event, state.clock):
-            if event.writes:
-                note_command(state.commands, event, state.memory, state.clock)
+            note_command(state.commands, event, state.memory, state.clock)
             return False
         if event.writes and (case := self._find_case(command.actor, event.time)):
             giver = next(iter(case.entries.values())).first

@@ -16,6 +16,12 @@ _ACCOUNTS = f"{SERVICE_ACCOUNT}kube-system:"
 _REPORTS = re.compile(r"(create|update|patch) events")
 
 
+@lru_cache(maxsize=16384)
+def may_concern_command(actor: str, action: str) -> bool:
+    """Whether an action can be a command, or work on one. It spares most events the exact questions."""
+    return bool(classify_command(action) or classify_work(actor.rpartition("/")[2], action))
+
+
 @lru_cache(maxsize=4096)
 def classify_command(action: str) -> tuple[int, ...]:
     """Return the numbers of the groups in `data/controllers.yaml` that follow an action."""
