@@ -76,6 +76,7 @@ class Incident(Struct, frozen=True):
     timeline: Annotated[list[Step], Meta(max_length=100)]
     event_count: int
     feedback: Texts
+    grave: list[Text] = []
 
 
 class Delivery(Struct, frozen=True):
