@@ -31,3 +31,24 @@ def test_only_a_new_and_recent_incident_is_saved_at_any_cost(now, saved, tmp_pat
     ):
         assert list(steps) == [*saved, True]
         assert [row for (row,) in state.database.execute("SELECT revision FROM findings ORDER BY start")] == [1, 2]
+
+
+@pytest.mark.parametrize(("problem", "reported"), [("access to the bucket is denied", 1), ("", 0)])
+def test_the_last_events_are_reviewed_although_the_logs_cannot_be_read(problem, reported, tmp_path, monkeypatch):
+    """Without a problem, the review waits for the watermark, which then goes on."""
+
+    def read(stream):
+        yield [parse_record(line, "log") for line in routine(300) + attack(END)]
+        stream.watermark, stream.problem = END + 3, problem
+        yield []
+
+    monkeypatch.setattr(EventStream, "read", read)
+    monkeypatch.setattr(pipeline, "_WORK_PER_CHECKPOINT", 0)
+    options = pipeline.RunOptions([str(tmp_path)], follow=True)
+    with (
+        open_state(tmp_path, create=True) as state,
+        closing(pipeline.Pipeline(state, options, print, clock=lambda: END).run()) as steps,
+    ):
+        next(steps)
+        next(steps)
+        assert state.database.execute("SELECT count(*) FROM findings").fetchone() == (reported,)

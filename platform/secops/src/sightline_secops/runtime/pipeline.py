@@ -204,7 +204,8 @@ class Pipeline:
                 newest[source] = max(moment, newest.get(source, 0))
         else:
             # While an input cannot be read, the watermark stands still. An attacker may have caused that.
-            ahead = REVIEW_DELAY if self.stream.problem else 0
+            # A review can have been put off once.
+            ahead = 2 * REVIEW_DELAY if self.stream.problem else 0
             incidents = self._detector.advance(self.stream.watermark + ahead)
         self._pending |= {incident.id: incident for incident in incidents}
         self._has_news |= bool(incidents)
