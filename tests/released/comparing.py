@@ -6,11 +6,15 @@ BY_POSITION = re.compile(
     r"\.(?:memory\..+\.surprises|docket\..+\.(?:first|worst)|(?:crowds|waves)\..+\.waiting\[\d+\])"
 )
 """The detector's records that are lists. They may have gained empty fields at their end."""
+EVIDENCE = re.compile(r"\.docket\..+\.finding\[0\]")
+"""A step's factors. They have gained one at their end, which must be the neutral 1."""
 
 
 def list_differences(old, new, path=""):
     """Yield what a recorded value has and the current one lacks. Objects may have gained keys."""
     if BY_POSITION.fullmatch(path) and isinstance(new, list) and not any(new[len(old) :]):
+        new = new[: len(old)]
+    if EVIDENCE.fullmatch(path) and isinstance(new, list) and new[len(old) :] == [1.0]:
         new = new[: len(old)]
     if isinstance(old, dict) and isinstance(new, dict):
         for key in old:
