@@ -75,13 +75,14 @@ def detector_options(command: Callable[..., Any]) -> Callable[..., Any]:
         click.option(
             "--budget",
             type=click.IntRange(1, 10_000),
-            help="Incidents raised a day, besides those with a grave action. Default: as before, or 7.",
+            help="Maximum incidents to raise per day. Grave actions do not count. Default: as before, or 7.",
         ),
         click.option(
             "--shadow",
             "shadow_s",
             type=DurationOption(),
-            help="Time after the first event in which at most grave actions notify. Default: as before, or 3d.",
+            help="Learning period after the first event, in which incidents do not notify; `watch` still "
+            "notifies of grave actions. Default: as before, or 3d.",
         ),
         click.option("--sigma", "rules", multiple=True, type=RULES, help="Also run these Sigma rules. Repeatable."),
         click.option("--datadog", is_flag=True, help="Send to Datadog (DD_SITE, DD_API_KEY) or the local backend."),

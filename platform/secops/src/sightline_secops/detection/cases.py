@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 from sightline_secops.detection.clock import DAY, HOUR, MINUTE
 from sightline_secops.detection.event_features import name_groups, name_habit
 from sightline_secops.detection.password_spraying import restore_event
-from sightline_secops.detection.score_model import HIGH, Evidence, score_event
+from sightline_secops.detection.score_model import Evidence, is_grave, score_event
 from sightline_secops.detection.signals import Assessment
 from sightline_secops.detection.volume import Excess
 
@@ -199,7 +199,7 @@ class OpenCases:
 
 def _rank(entry: Entry) -> tuple[bool, bool, float]:
     """Return an entry's claim to a place in a full case. An incident needs the steps that count, the grave first."""
-    return entry.score > 0 and not entry.feedback, entry.finding.evidence.knowledge >= HIGH, entry.score
+    return entry.score > 0 and not entry.feedback, is_grave(entry.finding.evidence), entry.score
 
 
 def is_change(entry: Entry) -> bool:

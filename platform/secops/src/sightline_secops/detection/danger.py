@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 from sightline_secops.detection.cases import MIN_HARVEST
 from sightline_secops.detection.event_features import find_meaning, is_guess
 from sightline_secops.detection.recent_commands import is_new_namespace
-from sightline_secops.detection.score_model import HIGH, score_event
+from sightline_secops.detection.score_model import is_grave, score_event
 from sightline_secops.knowledge.controllers import classify_work, is_controller
 from sightline_secops.knowledge.marks import MARKS
 from sightline_secops.model.events import split_actor
@@ -133,7 +133,7 @@ class _Step:
 
     def _is_risky(self) -> bool:
         """Whether the action is grave or dangerous in itself, weakens a defence, or has a risky mark."""
-        if self.evidence.knowledge >= HIGH or self.risk > _MAX_ORDINARY_RISK:
+        if is_grave(self.evidence) or self.risk > _MAX_ORDINARY_RISK:
             return True
         if self.evidence.tactic == "defense-evasion" and self.risk >= _MIN_EVASION_RISK:
             return True

@@ -56,11 +56,18 @@ def make_grave(evidence: Evidence) -> Evidence:
     return evidence._replace(knowledge=max(evidence.knowledge, HIGH), rarity=1.0)
 
 
+def is_grave(evidence: Evidence) -> bool:
+    """Whether evidence is from `make_grave`. No risk in the tables has such a factor."""
+    return evidence.knowledge >= HIGH
+
+
 def score_event(evidence: Evidence) -> float:
     """Return the score of one event. A habit excuses the action, but not what is unusual about its circumstances."""
-    risk, rarity, first, peers, network, place, role, target, hour, volume, crowd, denials, order, _, danger = evidence
+    knowledge, rarity, first, peers, network, place, role, target, hour, volume, crowd, denials, sequence, _, danger = (
+        evidence
+    )
     unusual = first * peers * network * place * role * target * hour * volume * crowd
-    return danger * risk * denials * order * (rarity + unusual - 1)
+    return danger * knowledge * denials * sequence * (rarity + unusual - 1)
 
 
 def find_tactics(evidence: Sequence[Evidence]) -> list[str]:
