@@ -23,6 +23,8 @@ from sightline_core.project.reader import read_project
 from sightline_drills.spec import read_drills
 from sightline_eks.assembly import components_of
 from sightline_eks.loading import load
+from sightline_investigation.watch.model import State as WatcherState
+from sightline_investigation.watch.state_folder import SEARCHES, STATE, StateFolder
 from sightline_local.config.database import Database
 from sightline_local.config.group_states import GroupStates
 from sightline_local.config.objects import Objects
@@ -126,6 +128,11 @@ def _read_project():
         found[f"{name} environments"] = [
             (env.name, env.variables, [gate for gate, _ in env.gates]) for env in project.environments
         ]
+        found[f"{name} changes"] = {
+            "moved": [env.moves for env in project.environments],
+            "removed": project.removed,
+            "repository": project.repository,
+        }
     drills, findings = read_drills(Path("drills.yaml").read_text(), "drills.yaml")
     assert drills, findings
     return found | {"drills": drills.value}
@@ -205,6 +212,11 @@ def _read_detector():
         }
 
 
+def _read_watcher():
+    folder = StateFolder(Path("watch"), print)
+    return {**_simplify(folder.load(STATE, WatcherState)), "searches": folder.load(SEARCHES, list[float])}
+
+
 READERS = {
     "specs": _read_specs,
     "backend": _read_backend,
@@ -215,4 +227,5 @@ READERS = {
     "external-hub": _read_external_hub,
     "baseline": _read_baseline,
     "scope": read_scope,
+    "watcher": _read_watcher,
 }

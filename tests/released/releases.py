@@ -3,7 +3,7 @@
 from pathlib import Path
 
 HERE = Path(__file__).parent
-COMMITS = ("862d970", "5abf7925", "d3369c5d")
+COMMITS = ("862d970", "5abf7925", "d3369c5d", "23fcf26c")
 FOLDERS = (HERE, *(HERE / commit for commit in COMMITS[1:]))
 
 

@@ -4,6 +4,8 @@ The readers import all areas, so only the tests that run them import them.
 """
 
 import json
+import shutil
+from contextlib import contextmanager
 
 import pytest
 
@@ -18,6 +20,13 @@ CONTENTS = [
     for name in sorted({file.name for file in HERE.glob("*/contents/*.jsonl")})
     if (file := find_file(release, f"contents/{name}"))
 ]
+
+
+def each_stored(name):
+    """Run a test with the `file` of each release that has written it."""
+    files = sorted(HERE.glob(f"*/stored/{name}"))
+    assert files
+    return pytest.mark.parametrize("file", files, ids=[file.relative_to(HERE).parts[0] for file in files])
 
 
 @pytest.mark.parametrize(("release", "file"), CONTENTS)
@@ -54,3 +63,40 @@ def test_a_runner_sends_the_stored_spool_and_finds_its_evidence(release):
         assert log.read_text() == "error: no such cart\n"
         evidence.prune(NOW + 7200)
         assert not log.exists()
+
+
+@each_stored("watch/incidents.json")
+def test_a_watcher_resumes_the_stored_incidents_and_sends_the_waiting_messages(file, tmp_path):
+    """Standard output has had these messages, and does not get them again."""
+    from werkzeug import Response
+
+    from tests.investigation.watch.test_command import watching
+    from tests.local.kit import running, until
+    from tests.support.mock_server import MockServer
+
+    stored = json.loads(file.read_text())
+    messages = [queued["message"] for queued in stored["outbox"]]
+    state = shutil.copytree(file.parent, tmp_path / "state")
+    with running(tmp_path / "backend") as backend, MockServer(lambda _: Response()) as chat:
+        host = backend.addresses["api"]
+        (state / file.name).write_text(json.dumps(stored | {"host": host}))
+        with watching(tmp_path, f"--state={state}", f"--notify={chat.url}", "--source=local", DD_HOST=host):
+            until(lambda: len(chat.requests) >= len(messages), 60)
+    received = [json.loads(request.get_data()) for request in chat.requests[: len(messages)]]
+    for field in ("id", "kind", "at", "title", "links"):
+        assert [message[field] for message in received] == [message[field] for message in messages]
+    assert f"resuming {len(stored['incidents'])} open incidents" in (tmp_path / "err").read_text()
+    assert [message["id"] for message in messages if message["title"] in (tmp_path / "out").read_text()] == []
+
+
+@each_stored("kpis.sql")
+def test_a_relay_counts_each_stored_kpi_on_postgresql_once(file, postgres_url, monkeypatch):
+    """1 cart was sent, 10 were numbered, and 100 were only committed. A new row must get an ID after theirs."""
+    from tests.service.kpi_kit import CARTS, count, open_team
+
+    with contextmanager(open_team)(postgres_url, monkeypatch) as team:
+        team.sql(file.read_text())
+        store = team.start()
+        assert sum(store.totals().values()) == 1
+        store.add(CARTS, 1000)
+        assert count(store) == 1111
