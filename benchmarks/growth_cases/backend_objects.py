@@ -52,7 +52,7 @@ def manage_objects(kind: Kind, server: Server) -> None:
     for page in range(server.count // PAGE_SIZE):
         offset = cursor if paging.cursor else page if paging.counts_pages else page * PAGE_SIZE
         listed = server.send("GET", f"{endpoint.path}?{paging.size_name}={PAGE_SIZE}&{paging.offset_name}={offset}")
-        cursor = endpoint.next_cursor(listed) if paging.cursor else ""
+        cursor = endpoint.parse_page(listed).cursor
     for identity, body in bodies.items():
         for call in (endpoint.read(identity, body), endpoint.update(identity, body), endpoint.delete(identity)):
             server.send(call.method, call.path, call.body)

@@ -69,6 +69,30 @@ FOUNDATIONS = {
     ),
     "build_spread_constraint": (r'"maxSkew":', {"sightline_kube.builders"}),
     "build_network_policy": (r'"(policyTypes|podSelector)":', {"sightline_kube.network_policies"}),
+    "list_monitors or walk_pages": (
+        r'"/api/v1/monitor"',
+        {
+            "sightline_datadog.sync.endpoints",
+            "sightline_investigation.sources.datadog.alerts",  # names it in the gaps of an answer
+            "sightline_local.api.monitors",  # serves it
+        },
+    ),
+    "ParsedMonitor": (
+        r'(GUARD_PARTS\.|(WINDOW_PART|COMBINED_PAGE) in |== WINDOW_PART)|findall\(r"(\\b)?\\d\+(\\b)?", .*quer',
+        {"sightline_datadog.monitor_roles"},
+    ),
+    "matches_scope and selects_monitor": (
+        r'get\("monitor_id"\) is not None|\.split\(" AND "\)|" AND "\.join\(selector',
+        {
+            "sightline_datadog.evaluate.scopes",
+            "sightline_local.api.downtimes_v2",  # stores a scope in the form of API v1
+            "sightline_project.doctor.mutes",  # recognises the parts of that form in `silenced`
+        },
+    ),
+    "identify and match_objects": (
+        r'\["sightline_key"\]|follow_key\(.*mark\.key',
+        {"sightline_datadog.ownership", "sightline_datadog.sync.moves"},
+    ),
     "build_monitor": (
         r'"type": "((query|metric|log|slo) alert|service check|composite)"|"thresholds": \{"|"renotify_statuses":',
         {"sightline_datadog.monitors"},

@@ -56,6 +56,8 @@ class Remote:
         refused = self.refuse(method, path, body)
         if refused:
             return Answer(400, {"errors": [refused]}, {})
+        if path == "/api/v2/monitor/policy":
+            return Answer(200, {"data": []}, {})
         if path.startswith("/api/v2/metrics/"):
             return self._metric(method, path.split("/")[4], body)
         base, _, object_id = path.rpartition("/") if path not in FAMILIES else (path, "", "")

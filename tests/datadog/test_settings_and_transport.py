@@ -13,7 +13,7 @@ from sightline_core.errors import SightlineError
 from sightline_core.http_client import RetryPolicy
 from sightline_datadog.documents import Kind
 from sightline_datadog.settings import LOCAL, Target, resolve
-from sightline_datadog.sync.remote import list_entries
+from sightline_datadog.sync.listing import list_entries
 from sightline_datadog.transport import ClientTransport
 from tests.core.http_server import refusing
 from tests.support.mock_server import MockServer, json_response, raw_path

@@ -9,7 +9,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from sightline_datadog.evaluate.downtimes import Downtime, covers, muting, silenced
+from sightline_datadog.evaluate.downtimes import Downtime, muting, silenced
 from sightline_datadog.evaluate.group_state import FOREVER, Muting
 from sightline_datadog.evaluate.interface import MonitorResult
 from sightline_datadog.evaluate.monitor_options import MonitorOptions, read_options
@@ -337,19 +337,14 @@ def test_notify_by_groups_notifications() -> None:
     [
         ("*", True),
         ("service:web", True),
-        ("service:web,env:prod", True),
-        ("service:web AND env:dev", False),
-        ("env:(dev OR prod)", True),
-        ("host:web-*", True),
-        ("host:*-2", False),
-        ("service:web AND -env:prod", False),
-        ("service:web AND -env:(dev OR staging)", True),
-        ("team:pay", False),
+        ("service:web AND (env:dev OR env:qa)", False),
+        ("service:web AND (env:prod OR env:qa)", True),
+        ("env:prod AND (", False),
     ],
 )
 def test_a_scope_mutes_matching_groups(scope: str, muted: bool) -> None:  # noqa: FBT001 - a table
     """https://docs.datadoghq.com/monitors/downtimes/#downtime-scope-syntax, the table."""
-    assert covers(scope, ("service:web", "env:prod", "host:web-1")) is muted
+    assert Downtime(scope, 0).mutes(("service:web", "env:prod", "host:web-1"), 1) is muted
 
 
 def test_the_longest_downtime_counts_and_each_may_mute_the_recovery() -> None:

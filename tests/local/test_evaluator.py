@@ -196,6 +196,14 @@ def test_a_silenced_scope_mutes_its_group_alone(world: World) -> None:
     assert world.look() == [("host:b", "ALERT")]
 
 
+@pytest.mark.parametrize(("envs", "told"), [("env:dev OR env:qa", 1), ("env:prod OR env:qa", 0)])
+def test_a_scope_with_alternatives_mutes_only_its_environments(world: World, envs: str, told: int) -> None:
+    query = BY_HOST.replace("{host}", "{env,service}")
+    world.monitor(1, query=query, options=options(silenced={f"service:web AND ({envs})": None}))
+    world.hits(9, "env:prod", "service:web")
+    assert len(world.look()) == told
+
+
 def test_a_composite_goes_by_the_states_of_the_same_run(world: World) -> None:
     """Both of its parts alert, and so does it, whatever the order in which they were pushed."""
     world.monitor(3, type="composite", query="1 && 2", options=options())
@@ -318,9 +326,10 @@ def test_webhooks_are_sent_in_order_and_retried(world: World) -> None:
 
 def test_an_undelivered_webhook_becomes_an_event(world: World) -> None:
     with refusing() as closed:
-        webhook = Webhook(closed, world.group_states, pause=lambda _: None)
+        webhook = Webhook(f"{closed}/s3cret", world.group_states, pause=lambda _: None)
         webhook(told(1))
         webhook.stop()
     (event,) = world.group_states.events()
     assert (event["kind"], event["monitor_id"]) == ("webhook", "1")
+    assert "s3cret" not in str(event)
     assert "title 1" in event["text"]

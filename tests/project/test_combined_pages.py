@@ -129,7 +129,11 @@ def test_plan_warns_of_downtimes_that_mute_only_parts(cli, backend, guard):
 
 @pytest.mark.parametrize(
     ("selector", "codes"),
-    [({"tags": ["severity:page"]}, ["DDP014"]), ({"scope": "severity:page AND NOT part:*"}, [])],
+    [
+        ({"tags": ["severity:page"]}, ["DDP014"]),
+        ({"scope": "severity:page AND NOT part:*"}, []),
+        ({"scope": "service:billing AND (severity:low OR severity:page)"}, ["DDP014"]),
+    ],
 )
 def test_plan_warns_of_a_notification_rule_that_makes_parts_notify(cli, backend, selector, codes):
     push_slo(cli, COMBINED)

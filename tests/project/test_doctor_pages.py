@@ -75,6 +75,7 @@ def test_muted_pages_with_a_misspelt_handle_fail_and_nothing_is_written(cli, api
         ("*", ["team:a", "team:b"], "ok"),
         ("env:prod", ["*"], "failed"),
         ("env:(dev OR pro*)", ["*"], "failed"),
+        ("host:* AND (env:prod OR env:qa) AND -host:a", ["*"], "warning"),
         ("-env:staging", ["*"], "failed"),
         ("env:staging", ["*"], "ok"),
         ("-env:prod", ["*"], "ok"),
@@ -87,6 +88,13 @@ def test_muted_pages_with_a_misspelt_handle_fail_and_nothing_is_written(cli, api
 def test_a_downtime_by_tags_and_scope(cli, backend, scope, tags, state):
     push_monitor(cli)
     mute(backend, scope, monitor_tags=tags)
+    assert [verdict["state"] for verdict in read(cli)] == [state]
+
+
+@pytest.mark.parametrize(("envs", "state"), [("env:dev OR env:qa", "ok"), ("env:prod OR env:qa", "failed")])
+def test_a_scope_with_alternatives_mutes_only_its_environments(cli, backend, envs, state):
+    push_monitor(cli, query="avg:queue.depth{service:web,env:prod}")
+    mute(backend, f"service:web AND ({envs})")
     assert [verdict["state"] for verdict in read(cli)] == [state]
 
 

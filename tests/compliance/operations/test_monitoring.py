@@ -73,6 +73,7 @@ def test_a_remote_address_needs_keys(root):
     [
         ({"tags": ["team:db"]}, True),
         ({"scope": "team:db AND env:prod"}, True),
+        ({"scope": "team:(db OR web) AND NOT part:*"}, True),
         ({"tags": ["team:db", "tier:1"]}, False),
         ({"scope": "env:prod AND NOT team:db"}, False),
         ({}, False),
@@ -114,6 +115,9 @@ def test_a_silent_monitor_needs_no_recipient_while_its_combined_page_exists(root
         (["*"], None, "*", True),
         (["env:prod"], None, "*", True),
         (["env:(dev OR prod)", "service:d*"], None, "service:db", True),
+        (["service:web AND (env:prod OR env:qa)"], None, "service:web", True),
+        (["service:web", "(env:dev OR env:qa)"], None, "service:web", False),
+        (["NOT (host:a OR host:b)"], None, "*", False),
         (["-env:staging"], None, "*", True),
         (["*"], int(NOW.timestamp()) + 3600, "*", False),
         (["env:staging"], None, "*", False),

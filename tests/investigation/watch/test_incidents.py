@@ -404,7 +404,7 @@ def read_state(group="*", fields=None, **state):
 @pytest.mark.parametrize(
     ("downtime", "muted"),
     [
-        *(({"scope": [scope]}, True) for scope in ("*", "host:c*", "env:prod", "host:(a OR c)", "host:a OR team:b")),
+        *(({"scope": [scope]}, True) for scope in ("*", "host:c*", "env:prod", "host:(a OR c)", "host:c OR team:b")),
         *(({"scope": [scope]}, False) for scope in ("env:staging", "-env:prod", "zone:a", "service:web")),
         *(({"scope": [scope]}, False) for scope in ("host:(a OR b)", "host:web-*", "-host:c", "env:prod AND host:a")),
         ({"scope": ["*"], "active": False}, False),
@@ -414,6 +414,12 @@ def test_a_downtime_mutes_only_its_groups(downtime, muted):
     query = "avg(last_5m):avg:load{env:prod AND (service:web OR service:cart)} by {host} > 1"
     fields = {"type": "query alert", "query": query, "matching_downtimes": [downtime]}
     assert read_state("host:c", fields, status="Alert").muted is muted
+
+
+@pytest.mark.parametrize(("envs", "muted"), [("env:dev OR env:qa", False), ("env:prod OR env:qa", True)])
+def test_a_scope_with_alternatives_mutes_only_its_environments(envs, muted):
+    fields = {"matching_downtimes": [{"scope": [f"service:web AND ({envs})"]}]}
+    assert read_state("env:prod,service:web", fields, status="Alert").muted is muted
 
 
 @pytest.mark.parametrize(("tags", "is_watched"), [([], True), (["severity:ticket"], False)])

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
 import click
@@ -20,6 +21,7 @@ from sightline_datadog.sync.plan import Change, Plan, plan
 from sightline_datadog.sync.printer import PLANNED, as_data
 from sightline_datadog.sync.repositories import find_foreign
 from sightline_datadog.sync.stale_plans import documents_of, refresh
+from sightline_datadog.sync.tag_policies import check_tag_policies
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -42,13 +44,17 @@ def run_apply(path: Path, console: Console, *, yes: bool, as_json: bool) -> int:
     console.note(f"project: {planned.project}, planned at {saved.made_at}")
     kinds = tuple(dict.fromkeys(change.kind for change in planned.pending))
     left = refresh(planned, session.read(documents_of(planned), kinds, planned.project))
+    # A policy may have been added since the plan was saved.
+    violations = check_tag_policies(left, session.transport, {})
+    left = replace(left, problems=(*left.problems, *violations))
     if left.blocked:
         return _print_findings(as_data(left), left.problems, console, as_json=as_json)
     if not as_json:
         print_plan(left, console, PLANNED)
+        console.findings(violations, {})
     if not yes and needs_confirmation(left, session):
         confirm(left, session.target.host, console, PLANNED, printed=not as_json)
-    return apply_plan(left, session, console, as_json=as_json)
+    return apply_plan(left, session, console, findings=violations, as_json=as_json)
 
 
 def run_destroy(

@@ -2,21 +2,18 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from sightline_datadog.evaluate.downtimes import covers, list_query_tags
+from sightline_datadog.evaluate.downtimes import list_query_tags, read_mutes
 from sightline_datadog.evaluate.message_handles import handles
 from sightline_datadog.evaluate.monitor_options import notifies_no_data
+from sightline_datadog.evaluate.scopes import matches_scope
 from sightline_datadog.monitors import PAGE_PRIORITY
 from sightline_datadog.names import normalize_tag
 
 _PAGERS = frozenset({"pagerduty", "opsgenie", "oncall", "victorops"})
-_VALUE = r"[a-z0-9_.:/*-]+"
-_TERM = re.compile(rf"(?:-|NOT )?[\w.-]+:(?:{_VALUE}|\({_VALUE}(?: OR {_VALUE})*\))")
-"""The terms of a downtime's scope whose meaning is certain."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -60,9 +57,7 @@ def list_states(monitor: Mapping[str, Any], group_tags: Sequence[str] = ()) -> I
     """Yield the states of the groups that have these tags. No Data is an alert if the monitor notifies of it."""
     options = monitor.get("options") or {}
     no_data_fires = notifies_no_data(options)
-    downtimes = monitor.get("matching_downtimes") or ()
-    scopes = [downtime.get("scope") or () for downtime in downtimes if downtime.get("active") is not False]
-    scopes += [scope.split(",") for scope in options.get("silenced") or ()]
+    scopes = [downtime.scope for downtime in read_mutes(monitor)]
     query_tags = list_query_tags(monitor) if scopes else ()
     notify_by = options.get("notify_by")
     groups = (monitor.get("state") or {}).get("groups")
@@ -72,7 +67,7 @@ def list_states(monitor: Mapping[str, Any], group_tags: Sequence[str] = ()) -> I
     for name, group in groups.items():
         status, tags = group.get("status") or "Unknown", name.split(",")
         if has_tags(tags, group_tags):
-            in_downtime = any(_may_cover(scope, (*tags, *query_tags)) for scope in scopes)
+            in_downtime = any(matches_scope(scope, frozenset((*tags, *query_tags))) for scope in scopes)
             yield GroupState(
                 monitor["id"],
                 monitor["name"],
@@ -90,9 +85,3 @@ def list_states(monitor: Mapping[str, Any], group_tags: Sequence[str] = ()) -> I
 def has_tags(tags: Iterable[str], wanted: Iterable[str]) -> bool:
     """Whether all wanted tags are among the tags, in any spelling that Datadog takes for the same."""
     return set(map(normalize_tag, wanted)) <= set(map(normalize_tag, tags))
-
-
-def _may_cover(scope: Iterable[str], tags: tuple[str, ...]) -> bool:
-    """Whether a downtime of the monitor may mute a group: yes, unless a term whose meaning is certain excludes it."""
-    terms = (term for part in scope for term in part.split(" AND "))
-    return all(covers(term, tags) for term in terms if _TERM.fullmatch(term))

@@ -46,24 +46,6 @@ def build_monitor(
     return body | {"options": dict(options)}
 
 
-def is_part(tags: Iterable[str]) -> bool:
-    """Whether these are the tags of a monitor that is only a condition of an alert, and is meant to notify nobody."""
-    return any(tag in GUARD_PARTS or tag == WINDOW_PART or tag.startswith(SITE_PART) for tag in tags)
-
-
-def find_slo_tags(body: Mapping[str, Any] | None, role: str) -> frozenset[str]:
-    """Return the tags that name a monitor's SLO, if it has the tag `role`, such as `COMBINED_PAGE`; otherwise none."""
-    tags = (body or {}).get("tags") or ()
-    return frozenset(tag for tag in tags if str(tag).startswith("slo:")) if role in tags else frozenset()
-
-
-def explain_refusal(body: Mapping[str, Any] | None, why: str) -> str:
-    """Return why Datadog refused an object; for a combined page, with the field that avoids it."""
-    if why and find_slo_tags(body, COMBINED_PAGE):
-        return f"{why}; if Datadog does not accept this page, remove `alerting.combine`, so that each window pages"
-    return why
-
-
 def build_check_query(check: str, scope: str, failures: int) -> str:
     """Return the query for a service check that fails several times in a row in one pod. `scope` is like `a:1,b:2`."""
     tags = ",".join(f'"{tag}"' for tag in scope.split(","))

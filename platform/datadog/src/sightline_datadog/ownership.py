@@ -9,7 +9,7 @@ where releases that do not know it take it for text.
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -85,12 +85,19 @@ def _list_tags(mark: Mark) -> list[str]:
     return [f"sightline_key:{tag_value(mark.key)}", f"sightline_project:{tag_value(mark.project)}"]
 
 
-def read_tags(kind: Kind, tags: Iterable[str]) -> Mark | None:
-    """Return the mark that the tags of an object repeat, as `tag_value` spells it; None if one is missing."""
-    values = {name: value for name, _, value in (tag.partition(":") for tag in tags)}
+def identify(kind: Kind, body: Mapping[str, Any], project: str = "") -> Mark | None:
+    """Return the mark of an object; if its text was overwritten in Datadog, the one that its tags repeat.
+
+    Tags spell both names as `tag_value` does. If they name `project`, the mark has that spelling instead.
+    """
+    if mark := read_mark(kind, body):
+        return mark
+    values = {name: value for name, _, value in (str(tag).partition(":") for tag in body.get("tags") or ())}
     if "sightline_project" not in values or "sightline_key" not in values:
         return None
-    return Mark(values["sightline_project"], kind, values["sightline_key"])
+    if values["sightline_project"] != tag_value(project):
+        project = values["sightline_project"]
+    return Mark(project, kind, values["sightline_key"])
 
 
 def read_mark(kind: Kind, body: Mapping[str, Any]) -> Mark | None:

@@ -31,10 +31,11 @@ from sightline_datadog.sync.deletion_guard import (
     is_unused_guard,
 )
 from sightline_datadog.sync.losses import DEPENDENT_KINDS, LOSS, find_losses, keep_gates_armed, may_lose
-from sightline_datadog.sync.lost_marks import restore_marks
+from sightline_datadog.sync.matching import match_objects
 from sightline_datadog.sync.moves import apply_moves, find_collisions, find_dead_ends, find_reused_names, find_stranded
 from sightline_datadog.sync.plan import Plan, combine, level_deletions, plan
 from sightline_datadog.sync.repositories import claim, find_foreign, report_foreign
+from sightline_datadog.sync.tag_policies import check_tag_policies
 from sightline_datadog.sync.target_filter import drop_other_deletions, leave_deletions, select_targets
 from sightline_datadog.sync.validation import validate_monitors
 
@@ -118,8 +119,16 @@ def _add_losses(planned: Plan, request: PushRequest, remote: Sequence[RemoteObje
     return _with(planned, [*find_losses(planned, objects), *check_routing(planned, objects), *unread])
 
 
-def validate_plan(planned: Plan, request: PushRequest, session: Session) -> Plan:
-    """Return the plan with Datadog's verdicts on its new and changed monitors."""
+def validate_plan(planned: Plan, request: PushRequest, session: Session, *, asks_datadog: bool) -> Plan:
+    """Return the plan with the verdicts of the tag policies on its monitors; with `asks_datadog`, also Datadog's."""
+    documents = [(part.project, document) for part in request.parts for document in part.documents]
+    documents = documents or [("", document) for document in request.documents]
+    places = {(project, document.name): document.span for project, document in documents}
+    violations = check_tag_policies(planned, session.transport, places)
+    planned = _with(planned, violations)
+    # Datadog would refuse the same monitors again, without saying how to mend them.
+    if has_errors(violations) or not asks_datadog:
+        return planned
     pairs = zip(planned.parts or (planned,), request.parts or (request,), strict=True)
     validated = combine([validate_monitors(plan, part.documents, session) for plan, part in pairs], planned.project)
     # Losses are found for all project names together, so no part has them.
@@ -189,7 +198,7 @@ def _plan_in_scope(request: PushRequest, remote: Sequence[RemoteObject]) -> Plan
     origin = request.origin
     declared = _list_declared(request) if origin.moves else {}
     move = partial(apply_moves, moves=origin.moves, declared=declared, may_delete=origin.may_delete)
-    remote = restore_marks(move(remote), request.documents, request.project, move)
+    remote = match_objects(remote, request.documents, request.project, move)
     planned = request.scope(request, remote, _compare) if request.scope else _compare(request, remote)
     unused = origin.list_former_names(request.project) - {*origin.owners}
     managed = [existing for existing in remote if existing.kind in request.kinds]
@@ -243,6 +252,7 @@ def _compare(request: PushRequest, remote: Sequence[RemoteObject]) -> Plan:
             adopt=request.adopt,
             others={*others, *protected},
             repository=repository if request.records_origin else "",
+            moves=request.origin.moves,
         )
 
     planned = plan_beside(own)

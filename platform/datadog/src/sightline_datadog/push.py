@@ -48,9 +48,8 @@ def run_plan(request: PushRequest, console: Console) -> int:
             against = f"the snapshot of {code(taken.target)}, taken at {code(taken.taken_at)}"
             return build_offline_plan(request, taken), against
         session = connect(console, project=request.project, cache=request.cache)
-        planned = build_plan(request, session)
-        if request.complete or session.target.has_keys:
-            planned = validate_plan(planned, request, session)
+        asks_datadog = request.complete or session.target.has_keys
+        planned = validate_plan(build_plan(request, session), request, session, asks_datadog=asks_datadog)
         if request.out is not None:
             _save(planned, session, request.out, console)
         return planned, code(session.target.host)
@@ -82,7 +81,7 @@ def run_push(request: PushRequest, console: Console) -> int:
     _print_warnings(request, console)
     session = connect(console, project=request.project, cache=request.cache)
     compared = build_plan(request, session)
-    planned = validate_plan(compared, request, session) if request.complete else compared
+    planned = validate_plan(compared, request, session, asks_datadog=request.complete)
     report = report_plan(planned, request)
     if planned.blocked:
         print_report(request.output_format, console, about, report)

@@ -67,9 +67,14 @@ def resolve(value: Any, ids: Mapping[Address, str], field: str = "") -> Any:
 
 
 def check_references(
-    documents: Iterable[Document], elsewhere: Callable[[Address], bool] = lambda _address: False
+    documents: Iterable[Document],
+    elsewhere: Callable[[Address], bool] = lambda _address: False,
+    follow: Callable[[Kind, str], Iterable[str]] = lambda _kind, _key: (),
 ) -> list[Diagnostic]:
-    """Find duplicate keys, and references to documents that are neither given nor `elsewhere`."""
+    """Find duplicate keys, and references to documents that are neither given nor `elsewhere`.
+
+    `follow` returns the keys to which `moved` has renamed a key.
+    """
     known: dict[Address, Document] = {}
     findings = []
     everything = list(documents)
@@ -88,17 +93,20 @@ def check_references(
             )
         known.setdefault(document.address, document)
     keys = {kind: KnownNames(key for other, key in known if other is kind) for kind in Kind}
+
+    def exists(address: Address) -> bool:
+        return address in known or elsewhere(address)
+
     for document in everything:
         for (kind, key), (path, at) in _locate_references(document).items():
-            if (kind, key) not in known and not elsewhere((kind, key)):
-                findings.append(
-                    Diagnostic.error(
-                        UNKNOWN_REFERENCE,
-                        f"{document.name} references the {kind} `{key}`, which does not exist",
-                        document.place(path, at),
-                        suggestion(key, keys[kind], f"push the {kind} together with it, or earlier"),
-                    )
-                )
+            if exists((kind, key)):
+                continue
+            if renamed := next((new for new in follow(kind, key) if exists((kind, new))), ""):
+                fix = f"`moved` has renamed it: write `{renamed}`"
+            else:
+                fix = suggestion(key, keys[kind], f"push the {kind} together with it, or earlier")
+            message = f"{document.name} references the {kind} `{key}`, which does not exist"
+            findings.append(Diagnostic.error(UNKNOWN_REFERENCE, message, document.place(path, at), fix))
     return findings
 
 

@@ -4,8 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from sightline_datadog.documents import Kind
-from sightline_datadog.sync.remote import list_entries
+from sightline_datadog.sync.listing import WITH_STATES, list_monitors
 from sightline_datadog.sync.responses import extract
 from sightline_datadog.transport import ClientTransport
 
@@ -35,13 +34,12 @@ class MonitorSource:
 
     def list_monitors(self) -> list[Monitor]:
         """Return all monitors, without their groups. IDs are numbers, as in `read`."""
-        return [{**monitor, "id": int(monitor["id"])} for monitor in list_entries(self._transport, Kind.MONITOR)]
+        return [*list_monitors(self._transport)]
 
     def read(self, monitor_id: int) -> Monitor:
         """Return a monitor with its groups and downtimes."""
         self.interrupt.check()
-        query = [("group_states", "all"), ("with_downtimes", "true")]
-        answer = self._transport.request("GET", f"/api/v1/monitor/{monitor_id}", query=query)
+        answer = self._transport.request("GET", f"/api/v1/monitor/{monitor_id}", query=WITH_STATES)
         return extract(
             answer, lambda body: {**body, "id": body["id"], "name": body["name"]}, f"read monitor {monitor_id}"
         )

@@ -11,7 +11,7 @@ from sightline_datadog.documents import Kind
 from sightline_datadog.evaluate.composite import list_part_ids
 from sightline_datadog.evaluate.message_handles import handles
 from sightline_datadog.monitor_groups import has_tags, is_paging, notifies_pager
-from sightline_datadog.monitors import SITE_PART, WINDOW_PART, is_part
+from sightline_datadog.monitor_roles import ParsedMonitor, Role
 from sightline_datadog.ownership import read_mark
 from sightline_drills.spec import Selector
 
@@ -44,7 +44,7 @@ def select_monitors(drill: Drill, monitors: Sequence[Monitor], tags: Sequence[st
     """
     known = [monitor for monitor in monitors if has_tags(monitor.get("tags") or (), tags)]
     parts = {part for monitor in monitors for part in list_part_ids(monitor)}
-    parts |= {str(monitor["id"]) for monitor in monitors if is_part(monitor.get("tags") or ())}
+    parts |= {str(monitor["id"]) for monitor in monitors if ParsedMonitor(monitor).is_part}
     # Such a part has the name and the tags of an alert, and fires before it.
     notifying = [
         monitor for monitor in known if str(monitor["id"]) not in parts or handles(monitor.get("message") or "")
@@ -109,7 +109,7 @@ def _find_substitutes(part: Monitor, monitors: Sequence[Monitor]) -> list[Monito
         SightlineError: the handles were moved, but no such page exists.
     """
     message = part.get("message") or ""
-    is_combined = any(tag == WINDOW_PART or tag.startswith(SITE_PART) for tag in part.get("tags") or ())
+    is_combined = ParsedMonitor(part).role in {Role.WINDOW, Role.SITE_CHECK}
     if not is_combined or handles(message):
         return []
     # A check's monitor links to its pages. For a window with a guard, the page names the window's own parts.

@@ -186,7 +186,7 @@ def _find_own_slo(wanted: str, choice: Choice, address: str) -> str:
     """Return the ID of the SLO that has a key in the chosen environments; `wanted` itself if there is none."""
     from sightline_datadog.documents import Kind
     from sightline_datadog.ownership import read_mark
-    from sightline_datadog.sync.remote import list_entries
+    from sightline_datadog.sync.listing import list_entries
     from sightline_datadog.transport import ClientTransport
 
     target = settings.resolve({**os.environ, "DD_HOST": address})

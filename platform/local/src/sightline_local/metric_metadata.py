@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.evaluate.tag_filters import by_key
 from sightline_datadog.query import tree
+from sightline_datadog.query.filter_tags import list_fixed_tags
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
@@ -109,9 +110,7 @@ class Metadata:
 
 def read_fixed_tags(where: tree.Filter, group: Iterable[str] = ()) -> dict[str, str]:
     """Return the tags to which a filter or a group gives exactly one value."""
-    parts = where.parts if isinstance(where, tree.All) else (where,)
-    terms = [part.text for part in parts if isinstance(part, tree.Term) and not part.negated and "*" not in part.text]
-    return {key: values[-1] for key, values in by_key([*terms, *group]).items()}
+    return {key: values[-1] for key, values in by_key([*list_fixed_tags(where), *group]).items()}
 
 
 def _name_unit(ucum: str) -> str | None:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
+from functools import partial
 
 from sightline_core.diagnostics import Diagnostic, Severity, has_errors, ordered
 from sightline_core.lookup_indexes import group_by
@@ -14,7 +15,7 @@ from sightline_core.variables import VARIABLE
 from sightline_datadog.checks import check
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.references import UNKNOWN_REFERENCE, check_references
-from sightline_datadog.sync.moves import find_reused_names
+from sightline_datadog.sync.moves import find_reused_names, follow_key
 from sightline_project.part_compiler import CompiledPart, compile_part
 from sightline_slo import model
 from sightline_slo.backends.datadog.gates import GateOptions, gates
@@ -53,7 +54,7 @@ def compile_environment(project: Project, env: Environment, owner: str | None = 
             note = f"only objects of the project name `{name}` can be referenced" if len(env.owners) > 1 else ""
             findings += [
                 replace(finding, note=note) if finding.code == UNKNOWN_REFERENCE else finding
-                for finding in check_references(documents[name])
+                for finding in check_references(documents[name], follow=partial(follow_key, moves=env.moves))
             ]
     findings += find_reused_names(env.moves, [document for part in parts for document in part.documents])
     sources = {name: text for part in parts for name, text in part.sources.items()}

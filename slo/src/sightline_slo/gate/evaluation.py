@@ -7,10 +7,10 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_core.diagnostics import Diagnostic, Span
 from sightline_core.lookup_indexes import TermIndex
-from sightline_core.project.moves import SERVICE, Move, fold
+from sightline_core.project.moves import Move
 from sightline_core.suggestions import KnownNames, suggestion
 from sightline_datadog.documents import Kind
-from sightline_datadog.sync.moves import follow_key
+from sightline_datadog.sync.moves import follow_key, follow_service
 from sightline_slo.gate.policy import (
     EXPIRED,
     FREEZE,
@@ -101,11 +101,7 @@ def _list_moved(match: Match, moves: Sequence[Move]) -> Iterator[Match]:
     tags = dict(match.tags)
     service = match.service or tags.pop("service", None)
     key = match.slo or tags.pop("slo", None)
-    service_moves = [move for move in moves if move.kind == SERVICE]
-    services: list[str | None] = [service]
-    for name in services:
-        following = [move.new for move in service_moves if name and fold(move.old) == fold(name)]
-        services += [new for new in following if new not in services]
+    services: Iterable[str | None] = follow_service(service, moves) if service else [None]
     keys: Iterable[str | None] = follow_key(Kind.SLO, key, moves) if key else [None]
     for new_key in keys:
         yield from (Match(new_key, new_service, tags) for new_service in services)

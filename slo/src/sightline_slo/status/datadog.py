@@ -3,15 +3,13 @@
 from __future__ import annotations
 
 import itertools
-import re
-from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.documents import Kind
 from sightline_datadog.evaluate.metric_slo import TIMEFRAMES
-from sightline_datadog.monitors import COMBINED_PAGE, GUARD_PARTS
-from sightline_datadog.ownership import read_mark, read_tags
-from sightline_datadog.query import parse_monitor_query, tree
+from sightline_datadog.monitor_roles import ParsedMonitor, Role
+from sightline_datadog.ownership import identify
+from sightline_datadog.sync.listing import list_monitors
 from sightline_datadog.sync.responses import extract
 from sightline_slo.status.model import SloStatus, State, TriggeredAlert, find_env, tag_value
 
@@ -22,13 +20,9 @@ if TYPE_CHECKING:
 
 SLO_PAGE_SIZE = 100
 """The maximum number of SLOs in a response of Datadog's search."""
-MONITOR_PAGE_SIZE = 1000
-"""The number of monitors per request."""
 STATES = {"ok": State.OK, "warning": State.WARNING, "breached": State.BREACHED, "no_data": State.NO_DATA}
 NO_EVENTS = "The denominator is zero valued"
 """The error by which Datadog says that an SLO had no events."""
-_REPEATS_FAILING = re.compile(r"journey\.[^.]+\.(delayed|alone)")
-"""The keys of the monitors that `combine_as` adds for a journey. They alert for the same failure as `failing`."""
 Triggered = dict[str | tuple[str, str], tuple[TriggeredAlert, ...]]
 """Alerts by the ID of their SLO, or by its project and key: the query of a monitor on traffic names no SLO."""
 
@@ -70,10 +64,7 @@ def _parse_search(answer: Any) -> list[Mapping[str, Any]]:
 
 def _make_status(slo: Mapping[str, Any], slo_id: str, triggered: Triggered, project: str | None) -> SloStatus | None:
     tags = tuple(str(tag) for tag in slo.get("all_tags") or ())
-    mark = read_mark(Kind.SLO, {"description": slo.get("description")})
-    # An SLO whose description was overwritten in Datadog still has its tags, which are in lower case.
-    if mark is None and (mark := read_tags(Kind.SLO, tags)) and project and mark.project == project.lower():
-        mark = replace(mark, project=project)
+    mark = identify(Kind.SLO, {"description": slo.get("description"), "tags": tags}, project or "")
     # The search also finds other texts that contain the project's name.
     if project and (mark is None or mark.project != project):
         return None
@@ -115,55 +106,15 @@ def _read_triggered(transport: Transport) -> Triggered:
 
     Of a combined page these are its windows, because the page keeps its last state when they have no data.
     """
-    monitors = _read_monitors(transport)
-    slo_ids = {str(monitor["id"]): slo_id for monitor in monitors if (slo_id := _slo_id(monitor)) is not None}
+    bodies = {str(body["id"]): body for body in list_monitors(transport)}
     triggered: Triggered = {}
-    for monitor in monitors:
-        tags = tuple(map(str, monitor.get("tags") or ()))
-        if monitor.get("overall_state") != "Alert" or not GUARD_PARTS.isdisjoint(tags) or COMBINED_PAGE in tags:
+    for monitor in map(ParsedMonitor, bodies.values()):
+        if monitor.body.get("overall_state") != "Alert" or monitor.role in {Role.GUARD, Role.COMBINED_PAGE}:
             continue
-        is_composite = monitor.get("type") == "composite"
-        parts = re.findall(r"\d+", str(monitor.get("query"))) if is_composite else [str(monitor["id"])]
-        alert = TriggeredAlert(str(monitor["name"]), tag_value(tags, "severity") or "page")
-        named = {slo_ids[part] for part in parts if part in slo_ids}
-        for slo in named or [(name.lower(), key.lower()) for name, key in _list_implied(monitor, tags)]:
+        alert = TriggeredAlert(str(monitor.body["name"]), tag_value(monitor.tags, "severity") or "page")
+        slos: list[str | tuple[str, str]] = [*monitor.list_slo_ids(bodies.get)]
+        if not slos and (implied := monitor.implied_slo):
+            slos.append((implied.project.lower(), implied.key.lower()))
+        for slo in slos:
             triggered[slo] = (*triggered.get(slo, ()), alert)
     return triggered
-
-
-def _list_implied(monitor: Mapping[str, Any], tags: tuple[str, ...]) -> list[tuple[str, str]]:
-    """Return the project and key of the SLO that a monitor on its traffic, or on its journey, alerts for."""
-    mark = read_mark(Kind.MONITOR, monitor) or read_tags(Kind.MONITOR, tags)
-    if mark and _REPEATS_FAILING.fullmatch(mark.key):
-        return []
-    if mark and (journey := tag_value(tags, "journey")) and "service:journeys" in tags:
-        return [(mark.project, f"journeys-{journey}runs" if journey.endswith("-") else f"journeys-{journey}")]
-    if mark and mark.key.endswith("-traffic"):
-        return [(mark.project, mark.key.removesuffix("-traffic"))]
-    return []
-
-
-def _slo_id(monitor: Mapping[str, Any]) -> str | None:
-    if monitor.get("type") != "slo alert":
-        return None
-    query, _ = parse_monitor_query("slo alert", str(monitor["query"]))
-    return query.slo_id if isinstance(query, tree.BurnRate | tree.ErrorBudget) else None
-
-
-def _read_monitors(transport: Transport) -> list[Mapping[str, Any]]:
-    monitors: list[Mapping[str, Any]] = []
-    for number in itertools.count():
-        query = (("page_size", str(MONITOR_PAGE_SIZE)), ("page", str(number)))
-        page: list[Mapping[str, Any]] = extract(
-            transport.request("GET", "/api/v1/monitor", query=query), _check_list, "list monitors"
-        )
-        monitors += page
-        if len(page) < MONITOR_PAGE_SIZE:
-            break
-    return monitors
-
-
-def _check_list(body: Any) -> list[Mapping[str, Any]]:
-    if not isinstance(body, list):
-        raise TypeError("not a list")
-    return body

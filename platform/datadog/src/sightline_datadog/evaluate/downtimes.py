@@ -1,25 +1,18 @@
-"""Finds the downtimes that mute a group, from the monitor's option `silenced` and from downtime objects.
-
-https://docs.datadoghq.com/monitors/downtimes/#downtime-scope-syntax
-"""
+"""Finds the downtimes that mute a group, from the monitor's option `silenced` and from downtime objects."""
 
 from __future__ import annotations
 
-import re
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
-from fnmatch import fnmatchcase
 from functools import lru_cache
 from typing import Any
 
 from sightline_datadog.evaluate.group_state import FOREVER, Muting
 from sightline_datadog.evaluate.interface import Group
+from sightline_datadog.evaluate.scopes import matches_scope
 from sightline_datadog.evaluate.states import State
 from sightline_datadog.query import read_monitor_query, tree
-
-_AND = re.compile(r"\s+AND\s+|\s*,\s*")
-_ONE_OF = re.compile(r"([^\s():]+):\((.*)\)")
-_OR = re.compile(r"\s+OR\s+")
+from sightline_datadog.query.filter_tags import list_fixed_tags
 
 
 @dataclass(frozen=True, slots=True)
@@ -33,22 +26,7 @@ class Downtime:
 
     def mutes(self, group: Group, now: float) -> bool:
         """Whether it mutes a group at `now`."""
-        return self.start <= now < self.end and covers(self.scope, group)
-
-
-def covers(scope: str, group: Group) -> bool:
-    """Whether a scope such as `service:web AND env:(dev OR staging) AND -host:a*` matches a group; `*` matches all."""
-    return all(_holds(part.strip(), group) for part in _AND.split(scope.strip()) if part.strip() not in {"", "*"})
-
-
-def _holds(part: str, group: Group) -> bool:
-    if part.startswith(("-", "NOT ")):
-        return not _holds(part.removeprefix("-").removeprefix("NOT ").strip(), group)
-    several = _ONE_OF.fullmatch(part)
-    wanted = [f"{several[1]}:{value.strip()}" for value in _OR.split(several[2])] if several else [part]
-    # Only `*` is a wildcard here; fnmatch has others.
-    patterns = [re.sub(r"([\[?])", r"[\1]", text) for text in wanted]
-    return any(fnmatchcase(tag, pattern) for tag in group for pattern in patterns)
+        return self.start <= now < self.end and bool(matches_scope(self.scope, frozenset(group)))
 
 
 def list_query_tags(monitor: Mapping[str, Any]) -> Group:
@@ -64,15 +42,8 @@ def _read_query_tags(kind: str, text: str) -> Group:
     query, _ = read_monitor_query(kind, text)
     if not isinstance(query, tree.MetricAlert):
         return ()
-    required = [set(_list_required(metric.where)) for metric in tree.queries(query.expression)]
+    required = [{tag.lower() for tag in list_fixed_tags(metric.where)} for metric in tree.queries(query.expression)]
     return tuple(sorted(set.intersection(*required))) if required else ()
-
-
-def _list_required(where: tree.Filter) -> Iterator[str]:
-    if isinstance(where, tree.All):
-        yield from (tag for part in where.parts for tag in _list_required(part))
-    elif isinstance(where, tree.Term) and not where.negated and "*" not in where.text:
-        yield where.text.lower()
 
 
 def silenced(options: Mapping[str, Any], now: float) -> tuple[Downtime, ...]:
@@ -82,6 +53,20 @@ def silenced(options: Mapping[str, Any], now: float) -> tuple[Downtime, ...]:
         return ()
     ends = ((scope, float(end) if isinstance(end, int | float) else FOREVER) for scope, end in held.items())
     return tuple(Downtime(str(scope), 0.0, end, Muting(end)) for scope, end in ends if now < end)
+
+
+def read_mutes(monitor: Mapping[str, Any]) -> list[Downtime]:
+    """Return what mutes a monitor that was read `with_downtimes`: its active downtimes, and the rest of `silenced`."""
+    listed = monitor.get("matching_downtimes") or ()
+    active = [
+        Downtime(",".join(body.get("scope") or ["*"]), 0.0, float(body.get("end") or FOREVER))
+        for body in listed
+        if body.get("active") is not False
+    ]
+    # `silenced` may repeat each tag of a scope as an entry of its own, which would mute more than the downtime does.
+    repeated = {tag for body in listed for tag in body.get("scope") or ()}
+    own = silenced(monitor.get("options") or {}, now=0.0)
+    return [*active, *(downtime for downtime in own if downtime.scope not in repeated)]
 
 
 def muting(downtimes: Sequence[Downtime], group: Group, now: float) -> Muting | None:

@@ -14,9 +14,6 @@ from typing import TYPE_CHECKING, Any
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.evaluate.thresholds import passes
 from sightline_datadog.query import tree
-from sightline_datadog.query.problems import QuerySyntaxError
-from sightline_datadog.query.scanner import Scanner
-from sightline_datadog.query.search import parse_search
 from sightline_datadog.query.search_terms import (
     FREE_TEXT,
     FREE_TEXT_KEYS,
@@ -31,19 +28,6 @@ if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
     from sightline_datadog.evaluate.interface import Group
-
-
-@lru_cache(maxsize=4096)
-def matches_scope(scope: str, tags: frozenset[str]) -> bool | None:
-    """Whether the scope of a downtime or a notification rule, which is a search, matches; None if it is unreadable."""
-    values: dict[str, list[str]] = {}
-    for tag in tags:
-        key, _, value = tag.partition(":")
-        values.setdefault(key, []).append(value)
-    try:
-        return scope.strip() == "*" or matches_event(parse_search(Scanner(scope)), values)
-    except (QuerySyntaxError, NotEvaluatedError):
-        return None
 
 
 def matches_event(where: tree.Filter, event: Mapping[str, Any]) -> bool:

@@ -13,7 +13,8 @@ from sightline_datadog.documents import Kind
 from sightline_datadog.importer.documents import ImportedObject
 from sightline_datadog.ownership import without_mark
 from sightline_datadog.sync.endpoints import ENDPOINTS
-from sightline_datadog.sync.remote import WORKERS, list_entries
+from sightline_datadog.sync.listing import list_entries
+from sightline_datadog.sync.remote import WORKERS
 from sightline_datadog.sync.responses import extract
 
 if TYPE_CHECKING:

@@ -11,7 +11,7 @@ from sightline_core.errors import SightlineError
 from sightline_core.plan.apply import Outcome, apply_levels
 from sightline_core.plan.changes import Action
 from sightline_datadog.documents import Kind
-from sightline_datadog.monitors import explain_refusal
+from sightline_datadog.monitor_roles import explain_refusal
 from sightline_datadog.normalise.common import without
 from sightline_datadog.ownership import Mark
 from sightline_datadog.references import Address, references, resolve

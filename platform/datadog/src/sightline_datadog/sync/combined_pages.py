@@ -6,7 +6,7 @@ https://docs.datadoghq.com/monitors/types/composite/#composites-and-downtimes
 from __future__ import annotations
 
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic
@@ -14,13 +14,14 @@ from sightline_core.lookup_indexes import group_by
 from sightline_core.plan.changes import Action
 from sightline_core.quantities import join_names
 from sightline_datadog.documents import Kind
-from sightline_datadog.evaluate.search_matcher import matches_scope
-from sightline_datadog.monitors import COMBINED_PAGE, SITE_PART, WINDOW_PART, find_slo_tags, is_part
+from sightline_datadog.evaluate.scopes import matches_scope, read_rule_scope, selects_monitor
+from sightline_datadog.monitor_roles import ParsedMonitor, Role
+from sightline_datadog.monitors import SITE_PART
 from sightline_datadog.references import resolve
 from sightline_datadog.sync.remote import RemoteObject
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping, Sequence
+    from collections.abc import Iterator, Sequence
 
     from sightline_datadog.sync.plan import Plan
 
@@ -50,18 +51,20 @@ ROUTING_KINDS = (Kind.DOWNTIME, Kind.NOTIFICATION_RULE)
 def check_pages_remain(plan: Plan, owned: Sequence[RemoteObject]) -> list[Diagnostic]:
     """Return an error for each SLO that the plan leaves with silent windows and no page; `owned` are the project's."""
     after = list(_list_after(plan, owned, Kind.MONITOR))
-    pages = {find_slo_tags(monitor.body, COMBINED_PAGE) for monitor in after}
+    pages = {ParsedMonitor(existing.body).find_slo_keys(Role.COMBINED_PAGE) for existing in after}
     deleted = {change.id for change in plan.of(Action.DELETE) if change.kind is Kind.MONITOR}
-    touched = {find_slo_tags(existing.body, COMBINED_PAGE) for existing in owned if existing.id in deleted}
-    touched |= {find_slo_tags(change.body, WINDOW_PART) for change in plan.pending}
-    silent = {find_slo_tags(monitor.body, WINDOW_PART) for monitor in after} & touched
+    touched = {
+        ParsedMonitor(existing.body).find_slo_keys(Role.COMBINED_PAGE) for existing in owned if existing.id in deleted
+    }
+    touched |= {change.monitor.find_slo_keys(Role.WINDOW) for change in plan.pending}
+    silent = {ParsedMonitor(existing.body).find_slo_keys(Role.WINDOW) for existing in after} & touched
     return [
         Diagnostic.error(
             NO_PAGE,
-            f"the windows of `{tag}` would notify nobody, and have no combined page (`alerting.combine`)",
-            fix=f"push them together, such as with --target 'monitor.{tag.removeprefix('slo:')}-page*'",
+            f"the windows of `slo:{key}` would notify nobody, and have no combined page (`alerting.combine`)",
+            fix=f"push them together, such as with --target 'monitor.{key}-page*'",
         )
-        for tag in sorted(min(slo) for slo in silent - pages if slo)
+        for key in sorted(min(slo) for slo in silent - pages if slo)
     ]
 
 
@@ -71,8 +74,9 @@ def list_pages(plan: Plan, remote: Sequence[RemoteObject]) -> list[tuple[RemoteO
     for part in plan.parts or (plan,):
         planned = {change.id for change in part.of(Action.KEEP) if change.kind is Kind.MONITOR}
         monitors = list(_list_after(part, [existing for existing in remote if existing.id in planned], Kind.MONITOR))
-        windows = group_by(monitors, _find_page_tags)
-        pages += [(page, windows.get(slo, [])) for page in monitors if (slo := find_slo_tags(page.body, COMBINED_PAGE))]
+        windows = group_by(monitors, _find_paged_slos)
+        combined = [(page, ParsedMonitor(page.body).find_slo_keys(Role.COMBINED_PAGE)) for page in monitors]
+        pages += [(page, windows.get(slos, [])) for page, slos in combined if slos]
         pages += _list_site_pages(monitors)
     return pages
 
@@ -80,9 +84,9 @@ def list_pages(plan: Plan, remote: Sequence[RemoteObject]) -> list[tuple[RemoteO
 def _list_site_pages(monitors: Sequence[RemoteObject]) -> Iterator[tuple[RemoteObject, list[RemoteObject]]]:
     """Yield each page of a site, with the parts that watch the same kind of fault; for one check's page, its own."""
     for page in monitors:
-        if is_part(page.tags):
+        if ParsedMonitor(page.body).is_part:
             continue
-        for site in (tag.removeprefix("site:") for tag in page.tags if tag.startswith("site:")):
+        for site in ParsedMonitor(page.body).list_values("site:"):
             wanted = {SITE_PART + site, *(tag for tag in page.tags if tag.startswith(("env:", "alert:", "journey:")))}
             if parts := [monitor for monitor in monitors if wanted.issubset(monitor.tags)]:
                 yield page, parts
@@ -96,11 +100,12 @@ def _list_former_tags(part: RemoteObject) -> frozenset[str]:
     return tags | {"severity:page"}
 
 
-def _find_page_tags(monitor: RemoteObject) -> frozenset[str]:
-    """Return the tags that name the SLO of a paging window's monitor, or of its guard; none for other monitors."""
-    if not is_part(monitor.tags):
-        return frozenset()
-    return find_slo_tags(monitor.body, WINDOW_PART) or find_slo_tags(monitor.body, "severity:page")
+def _find_paged_slos(existing: RemoteObject) -> frozenset[str]:
+    """Return the SLO of a paging window's monitor, or of its guard; none for other monitors."""
+    monitor = ParsedMonitor(existing.body)
+    if monitor.role is Role.GUARD and "severity:page" in monitor.tags:
+        return monitor.find_slo_keys(Role.GUARD)
+    return monitor.find_slo_keys(Role.WINDOW)
 
 
 def check_routing(plan: Plan, remote: Sequence[RemoteObject]) -> Iterator[Diagnostic]:
@@ -117,23 +122,22 @@ def _check_downtime(downtime: RemoteObject, pages: _Pages) -> Iterator[Diagnosti
     missed = [
         page
         for page, parts in pages
-        if not _selects(selector, page.id, page.tags)
-        and any(_selects(selector, part.id, {*part.tags, *_list_former_tags(part)}) for part in parts)
+        if not selects_monitor(selector, page.id, page.tags)
+        and any(selects_monitor(selector, part.id, {*part.tags, *_list_former_tags(part)}) for part in parts)
     ]
     # A downtime for one check mutes that check's page, and is not meant to hide an outage of the whole site.
     is_for_one_check = any(str(tag).startswith("journey:") for tag in selector.get("monitor_tags") or ())
-    if not missed or (is_for_one_check and any(_selects(selector, page.id, page.tags) for page, _ in pages)):
+    if not missed or (is_for_one_check and any(selects_monitor(selector, page.id, page.tags) for page, _ in pages)):
         return
     fix = "let it select the tags `slo:KEY` and `severity:page`"
-    if not find_slo_tags(missed[0].body, COMBINED_PAGE):
+    if ParsedMonitor(missed[0].body).role is not Role.COMBINED_PAGE:
         fix = "let it select the tag `site:NAME`, or `journey:NAME` for the page of one check"
     message = f"{downtime.title} mutes only parts of {join_names([page.title for page in missed])}, which still pages"
     yield Diagnostic.warning(ONLY_PARTS, message, fix=fix)
 
 
 def _check_rule(rule: RemoteObject, pages: _Pages) -> Iterator[Diagnostic]:
-    selector = rule.body.get("filter") or {}
-    scope = selector.get("scope") or " AND ".join(selector.get("tags") or ["*"])
+    scope = read_rule_scope(rule.body)
     noisy = [page.title for page, parts in pages if any(matches_scope(scope, frozenset(part.tags)) for part in parts)]
     if noisy:
         message = f"{rule.title} notifies for each part of {join_names(noisy)}"
@@ -141,7 +145,7 @@ def _check_rule(rule: RemoteObject, pages: _Pages) -> Iterator[Diagnostic]:
     missed = [
         page.title
         for page, parts in pages
-        if not find_slo_tags(page.body, COMBINED_PAGE)
+        if ParsedMonitor(page.body).role is not Role.COMBINED_PAGE
         and not matches_scope(scope, frozenset(page.tags))
         and any(matches_scope(scope, _list_former_tags(part)) for part in parts)
     ]
@@ -166,10 +170,3 @@ def _list_after(plan: Plan, remote: Sequence[RemoteObject], kind: Kind) -> Itera
             if change.kind is kind:
                 identity = change.id or f"${{{kind}:{change.key}}}"
                 yield RemoteObject(kind, identity, change.name, resolve(change.body, ids), None)
-
-
-def _selects(selector: Mapping[str, Any], monitor_id: str, tags: Iterable[str]) -> bool:
-    """Whether the `monitor_identifier` of a downtime selects a monitor."""
-    if selector.get("monitor_id") is not None:
-        return str(selector["monitor_id"]) == monitor_id
-    return {"*", *tags}.issuperset(selector.get("monitor_tags") or ())

@@ -10,7 +10,7 @@ from sightline_core.http_client.retry_policy import BROKEN, IDEMPOTENT, RetryPol
 from sightline_datadog.documents import NATURAL
 from sightline_datadog.ownership import Mark, read_mark
 from sightline_datadog.sync.endpoints import ENDPOINTS, Call
-from sightline_datadog.sync.remote import list_entries
+from sightline_datadog.sync.listing import list_entries
 from sightline_datadog.sync.responses import describe_refusal, extract, require_available, require_object_answer
 
 if TYPE_CHECKING:

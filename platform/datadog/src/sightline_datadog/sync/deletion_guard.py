@@ -13,7 +13,7 @@ from sightline_core.diagnostics import Diagnostic
 from sightline_core.plan.changes import Action
 from sightline_core.quantities import count_of, join_names
 from sightline_datadog.documents import Kind
-from sightline_datadog.monitors import COMBINED_PAGE, WINDOW_PART, is_part
+from sightline_datadog.monitor_roles import ParsedMonitor, Role
 from sightline_datadog.references import references
 from sightline_datadog.sync.endpoints import ENDPOINTS
 
@@ -115,9 +115,9 @@ def check_kept(
 def is_unused_guard(existing: RemoteObject, deleted_tags: Collection[str]) -> bool:
     """Whether an object only shapes the alerts of an SLO that stays: a part of a composite, or a combined page."""
     slos = [tag for tag in existing.tags if tag.startswith("slo:")]
-    is_shaping = existing.kind is Kind.MONITOR and (is_part(existing.tags) or COMBINED_PAGE in existing.tags)
     # A window that is deleted no longer pages, whether it did so by itself or as a part.
-    return is_shaping and WINDOW_PART not in existing.tags and any(tag not in deleted_tags for tag in slos)
+    is_shaping = ParsedMonitor(existing.body).role in {Role.GUARD, Role.SITE_CHECK, Role.COMBINED_PAGE}
+    return existing.kind is Kind.MONITOR and is_shaping and any(tag not in deleted_tags for tag in slos)
 
 
 def _list_lost(plan: Plan, expected: Collection[tuple[Kind, str]]) -> list[Change]:

@@ -27,6 +27,15 @@ class Call:
 
 
 @dataclass(frozen=True, slots=True)
+class Page:
+    """The objects in one answer for a list. `cursor` is that of the next page, if the list has cursors."""
+
+    entries: list[dict[str, Any]]
+    is_last: bool
+    cursor: str = ""
+
+
+@dataclass(frozen=True, slots=True)
 class Paging:
     """How to read a list page by page.
 
@@ -65,6 +74,7 @@ class Endpoint:
         cleared: the defaults that an update must send for missing fields, which it would otherwise not change.
         partial: whether an entry of the list lacks parts, so that the object must be read alone.
         dead: whether an entry of the list was deleted or has ended.
+        required: fields without which an entry shows that an answer is not Datadog's.
         merges: whether an update is known to keep the top-level fields that it leaves out.
     """
 
@@ -83,6 +93,7 @@ class Endpoint:
     cleared: Mapping[str, Any] = field(default_factory=dict)
     partial: Callable[[Mapping[str, Any]], bool] = lambda _body: False
     dead: Callable[[Mapping[str, Any]], bool] = lambda _body: False
+    required: tuple[str, ...] = ()
     merges: bool = False
 
     def titled(self, body: Mapping[str, Any]) -> str:
@@ -123,23 +134,28 @@ class Endpoint:
 
     def listed(self, answer: Any) -> list[dict[str, Any]]:
         """Return the objects of a page, including deleted ones, because the size of a page counts them."""
-        if answer is None:
-            # Treating this as an empty list would create every object again.
-            raise TypeError("a list has a body")
+        if not self.results and not isinstance(answer, list):
+            # Taking a proxy's `{}` for an empty list would create every object again, and end every incident.
+            raise TypeError("not a list")
         entries = answer
         for step in self.results.split(".") if self.results else ():
             entries = entries[step]
         return [self._flat(entry) for entry in entries or []]
 
+    def parse_page(self, answer: Any) -> Page:
+        """Return the objects of a page, and whether another one follows."""
+        entries = self.listed(answer)
+        if any(name not in entry for entry in entries for name in self.required):
+            raise TypeError("an entry lacks a field")
+        if self.paging and self.paging.cursor:
+            cursor = str(answer.get("meta", {}).get("page", {}).get("next_cursor") or "")
+            return Page(entries, not cursor, cursor)
+        return Page(entries, self.paging is None or len(entries) < self.paging.size)
+
     def unwrap(self, answer: Any) -> dict[str, Any]:
         """Return the object from the answer to a create, an update or a read."""
         data = answer.get("data", answer)
         return self._flat(data[0] if isinstance(data, list) else data)
-
-    @staticmethod
-    def next_cursor(answer: Any) -> str:
-        """Return the cursor of the next page; "" after the last one."""
-        return str(answer.get("meta", {}).get("page", {}).get("next_cursor") or "")
 
     def _family(self, body: Mapping[str, Any]) -> str:
         return str(body.get(self.family) or "") if self.family else ""
@@ -167,7 +183,7 @@ def _pages(size: int) -> Paging:
 
 ENDPOINTS = {
     Kind.SLO: Endpoint(
-        "/api/v1/slo", "name", Paging("limit", 1000, "offset"), results="data", fixed=("type",)
+        "/api/v1/slo", "name", Paging("limit", 1000, "offset"), results="data", fixed=("type",), required=("id",)
     ),
     Kind.SLO_CORRECTION: Endpoint(
         "/api/v1/slo/correction", "description", Paging("limit", 1000, "offset"),
@@ -176,7 +192,7 @@ ENDPOINTS = {
     ),
     Kind.MONITOR: Endpoint(
         "/api/v1/monitor", "name", Paging("page_size", 1000, "page", counts_pages=True),
-        fixed=("type",), cleared={"priority": None}, merges=True,
+        fixed=("type",), cleared={"priority": None}, required=("id", "name"), merges=True,
     ),
     Kind.SYNTHETICS: Endpoint(
         "/api/v1/synthetics/tests", "name", Paging("page_size", 100, "page_number", counts_pages=True),

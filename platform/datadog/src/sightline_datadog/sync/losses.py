@@ -12,7 +12,7 @@ from sightline_core.lookup_indexes import group_by
 from sightline_core.plan.changes import Action
 from sightline_core.quantities import count_of
 from sightline_datadog.documents import Kind, list_contents
-from sightline_datadog.monitors import SITE_PART, WINDOW_PART, find_slo_tags
+from sightline_datadog.monitor_roles import ParsedMonitor, Role
 from sightline_datadog.sync.managed_objects import bare_title
 from sightline_datadog.sync.plan import COPY
 
@@ -71,7 +71,6 @@ def _describe(existing: RemoteObject) -> str:
 def _list_used(existing: RemoteObject) -> list[tuple[Kind, str]]:
     """Return the kinds and IDs of the objects that an object is tied to."""
     body = existing.body
-    query = str(body.get("query"))
     match existing.kind:
         case Kind.SLO_CORRECTION:
             return [(Kind.SLO, str(body.get("slo_id")))]
@@ -79,10 +78,10 @@ def _list_used(existing: RemoteObject) -> list[tuple[Kind, str]]:
             return [(Kind.MONITOR, str((body.get("monitor_identifier") or {}).get("monitor_id")))]
         case Kind.SLO:
             return [(Kind.MONITOR, str(monitor_id)) for monitor_id in body.get("monitor_ids") or ()]
-        case Kind.MONITOR if body.get("type") == "composite":
-            return [(Kind.MONITOR, monitor_id) for monitor_id in dict.fromkeys(re.findall(r"\d+", query))]
-        case Kind.MONITOR if body.get("type") == "slo alert":
-            return [(Kind.SLO, slo_id) for slo_id in re.findall(r'\("([^"]+)"\)', query)[:1]]
+        case Kind.MONITOR if slo_id := ParsedMonitor(body).slo_id:
+            return [(Kind.SLO, slo_id)]
+        case Kind.MONITOR:
+            return [(Kind.MONITOR, monitor_id) for monitor_id in dict.fromkeys(ParsedMonitor(body).part_ids)]
     return []
 
 
@@ -104,8 +103,8 @@ def _find_lost_references(plan: Plan, untouched: Sequence[RemoteObject]) -> Iter
 
 def _list_kept_tags(change: Change) -> set[str]:
     """Return a monitor's new tags. A check hands `severity:page` to its site's pages, which DDP014 covers."""
-    tags = set((change.body or {}).get("tags") or ())
-    if any(str(tag).startswith(SITE_PART) for tag in tags):
+    tags = set(change.monitor.tags)
+    if change.monitor.role is Role.SITE_CHECK:
         tags.add("severity:page")
     return tags
 
@@ -119,7 +118,7 @@ def _find_lost_matches(
         for existing, change in changed
         if change.kind is Kind.MONITOR and change.action is Action.UPDATE
         # The combined page has the tags that its part loses.
-        if not find_slo_tags(change.body, WINDOW_PART)
+        if change.monitor.role is not Role.WINDOW
     ]
     for existing in untouched:
         if existing.kind not in {Kind.DOWNTIME, Kind.NOTIFICATION_RULE}:

@@ -79,6 +79,15 @@ def follow_key(kind: Kind, key: str, moves: Sequence[Move], tags: Sequence[str] 
                 pending.append((following, [other for other in unused if other is not move]))
 
 
+def follow_service(name: str, moves: Sequence[Move]) -> list[str]:
+    """Return the name of a service and all names that it was moved to, the nearest first."""
+    names = [name]
+    for current in names:
+        following = [move.new for move in moves if move.kind == SERVICE and fold(move.old) == fold(current)]
+        names += [new for new in following if new not in names]
+    return names
+
+
 def _covers(scope: str, name: str, address: Address, tags: Sequence[str]) -> bool:
     """Whether an address is that of the object `scope.name`, or of one that belongs to that SLO or service."""
     kind, key = address

@@ -4,13 +4,14 @@ from __future__ import annotations
 
 import re
 from dataclasses import dataclass, replace
+from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.lookup_indexes import group_by
 from sightline_core.plan import changes as core
 from sightline_core.plan.changes import Action
 from sightline_datadog.documents import Document, Kind
-from sightline_datadog.monitors import COMBINED_PAGE, WINDOW_PART, find_slo_tags
+from sightline_datadog.monitor_roles import ParsedMonitor, Role
 from sightline_datadog.normalise.comparison import diff
 from sightline_datadog.ownership import Mark, marked
 from sightline_datadog.references import Address, check_references, resolve
@@ -26,6 +27,7 @@ from sightline_datadog.sync.managed_objects import (
     title,
 )
 from sightline_datadog.sync.metric_tags import find_unapplied, new_configuration
+from sightline_datadog.sync.moves import follow_key
 from sightline_datadog.sync.order import creation_levels, creation_order, deletion_levels, deletion_order
 from sightline_datadog.sync.updates import complete
 
@@ -33,6 +35,7 @@ if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Mapping, Sequence
 
     from sightline_core.diagnostics import Diagnostic
+    from sightline_core.project.moves import Move
     from sightline_datadog.sync.remote import RemoteObject
 
 NOT_IN_FILES = "in the project but not in these files"
@@ -67,6 +70,11 @@ class Change(core.Change):
     after: str = ""
 
     @property
+    def monitor(self) -> ParsedMonitor:
+        """The monitor that it writes; an empty one if it writes none."""
+        return ParsedMonitor(self.body if self.body and self.kind is Kind.MONITOR else {})
+
+    @property
     def label(self) -> str:
         """The name and the title."""
         return f'{self.name}  "{" ".join(self.title.split())}"' + (f" in {self.project}" if self.project else "")
@@ -95,6 +103,7 @@ def plan(
     adopt: bool = False,
     others: Collection[Address] = (),
     repository: str = "",
+    moves: Sequence[Move] = (),
 ) -> Plan:
     """Compare the documents with the remote objects.
 
@@ -109,6 +118,7 @@ def plan(
         adopt: whether to take over the unmanaged objects that documents were imported from, or that have their titles.
         others: documents of the project that are not pushed now, as with `--target`. Their objects are kept.
         repository: the name to record in objects that have none.
+        moves: the entries of `moved`, by which a reference to an old name is explained.
 
     Returns:
         The plan. If `problems` has errors, it must not be applied.
@@ -118,7 +128,9 @@ def plan(
     wanted = {*others, *(document.address for document in desired)}
     # References to objects that this push deletes are errors.
     problems = check_references(
-        desired, elsewhere=lambda address: address in ids and (address in wanted or address[0] not in managed_kinds)
+        desired,
+        elsewhere=lambda address: address in ids and (address in wanted or address[0] not in managed_kinds),
+        follow=partial(follow_key, moves=moves),
     )
     levels = creation_levels(desired)
     undeclared = {address for address in inventory.managed if address not in wanted and address[0] in managed_kinds}
@@ -176,10 +188,10 @@ def plan(
 
 def _wait_for_pages(changes: Sequence[Change]) -> list[Change]:
     """Return the changes with the updates of a combined page's parts after that page, since they lose their handles."""
-    pages = {slo: change for change in changes if (slo := find_slo_tags(change.body, COMBINED_PAGE))}
+    pages = {slo: change for change in changes if (slo := change.monitor.find_slo_keys(Role.COMBINED_PAGE))}
     ordered = []
     for change in changes:
-        page = pages.get(find_slo_tags(change.body, WINDOW_PART))
+        page = pages.get(change.monitor.find_slo_keys(Role.WINDOW))
         if page is not None and change.action is Action.UPDATE:
             ordered.append(replace(change, level=page.level + 1, after=page.key))
         else:

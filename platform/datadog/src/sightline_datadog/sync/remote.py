@@ -13,10 +13,11 @@ from sightline_datadog.ownership import TEXT, Mark, read_mark
 from sightline_datadog.references import references
 from sightline_datadog.sync.cache import Cache
 from sightline_datadog.sync.endpoints import ENDPOINTS, metric_path
+from sightline_datadog.sync.listing import list_entries
 from sightline_datadog.sync.responses import RESTRICTED, extract
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+    from collections.abc import Callable, Iterable, Mapping, Sequence
 
     from sightline_datadog.transport_protocol import Transport
 
@@ -97,7 +98,7 @@ def read_remote(
             for (kind, entry), body in zip(incomplete, ordered(reader.read, incomplete, workers), strict=True)
         }
         objects = [
-            _to_object(kind, entry, body)
+            to_object(kind, entry, body)
             for kind, entry in entries
             if (body := complete.get((kind, entry["id"]), entry)) is not None
         ]
@@ -170,32 +171,9 @@ class _Reader:
         return [RemoteObject(Kind.METRIC, name, name, attributes, None)]
 
 
-def _to_object(kind: Kind, entry: Mapping[str, Any], body: Mapping[str, Any]) -> RemoteObject:
+def to_object(kind: Kind, entry: Mapping[str, Any], body: Mapping[str, Any]) -> RemoteObject:
+    """Return the object for an entry of a list; `body` is that entry, or what was read alone."""
     return RemoteObject(kind, entry["id"], ENDPOINTS[kind].titled(entry), body, read_mark(kind, body))
-
-
-def list_entries(transport: Transport, kind: Kind) -> Iterator[dict[str, Any]]:
-    """Yield every entry of a kind's list, page by page; for gate rules, those of every gate.
-
-    Raises:
-        SightlineError: the API refused or did not answer.
-    """
-    endpoint = ENDPOINTS[kind]
-    parents = [""]
-    if kind is Kind.GATE_RULE:
-        parents = [entry["id"] for entry in list_entries(transport, Kind.GATE)]
-    for parent in parents:
-        number, cursor, more = 0, "", True
-        while more:
-            call = endpoint.page(number, cursor=cursor, parent=parent)
-            answer = transport.request("GET", call.path, query=call.query)
-            page = extract(answer, endpoint.listed, f"list {kind.plural}")
-            yield from page
-            number += 1
-            cursor = endpoint.next_cursor(answer.body) if endpoint.paging and endpoint.paging.cursor else ""
-            more = bool(cursor) or (
-                endpoint.paging is not None and not endpoint.paging.cursor and len(page) >= endpoint.paging.size
-            )
 
 
 def _attributes(answer: Any) -> Mapping[str, Any]:

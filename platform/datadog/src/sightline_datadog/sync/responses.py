@@ -23,6 +23,10 @@ _HINTS = {
 }
 
 
+class RefusedKeysError(SightlineError):
+    """Datadog does not accept the keys, which waiting will not change."""
+
+
 def require_available(answer: Answer, what: str) -> Answer:
     """Return an answer, also if Datadog refused this object.
 
@@ -76,7 +80,8 @@ def _failure(answer: Answer, what: str) -> SightlineError:
         )
     elif answer.status >= 500:
         hint = "push again; finished changes are detected"
-    return SightlineError(f"cannot {what}", where=answer.where, why=_why(answer), help=hint)
+    error = RefusedKeysError if answer.status in {401, 403} else SightlineError
+    return error(f"cannot {what}", where=answer.where, why=_why(answer), help=hint)
 
 
 def _why(answer: Answer) -> str:

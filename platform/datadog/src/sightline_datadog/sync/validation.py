@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Severity, page
@@ -13,7 +13,7 @@ from sightline_core.plan.changes import Action
 from sightline_core.progress import Progress
 from sightline_core.quantities import count_of
 from sightline_datadog.documents import Document, Kind
-from sightline_datadog.monitors import explain_refusal
+from sightline_datadog.monitor_roles import explain_refusal
 from sightline_datadog.references import references, resolve
 from sightline_datadog.sync.remote import WORKERS
 
@@ -26,14 +26,15 @@ if TYPE_CHECKING:
 REFUSED = Code(
     "DDP010",
     "Datadog refuses a monitor",
-    "Datadog's validate endpoint refused a new or changed monitor of the plan.",
-    fix="Correct the monitor by Datadog's message.",
+    "A new or changed monitor of the plan violates a tag policy of the organisation, or Datadog's validate endpoint "
+    "refused it. For a Synthetics test it is a warning, because a setting decides whether the policies apply to tests.",
+    fix="Add the tag that the help names, or correct the monitor by Datadog's message.",
 )
 NOT_VALIDATED = Code(
     "DDP011",
     "monitors not validated by Datadog",
     "Datadog cannot validate a monitor before the SLO, monitor or metric configuration that it needs is pushed, or it "
-    "did not answer. Only the offline checks have run.",
+    "did not answer, or its tag policies could not be read. The offline checks have run.",
     fix=(
         "Nothing is wrong if the monitors only wait for the push. Otherwise, validation needs the permission "
         "`monitors_read`; for log monitors also `logs_read_data` and an unscoped key."
@@ -51,7 +52,7 @@ def validate_monitors(plan: Plan, documents: Sequence[Document], session: Sessio
     ready = [
         replace(change, body=body)
         for change in monitors
-        if not references(body := resolve(change.body, ids))
+        if not references(body := _fill_message(resolve(change.body, ids)))
         and not any(metric in body.get("query", "") for metric in metrics)
     ]
     refusals, failures = _request_validation(ready, session)
@@ -71,6 +72,13 @@ def validate_monitors(plan: Plan, documents: Sequence[Document], session: Sessio
         message = f"Datadog cannot validate {count_of(waiting, 'monitor')} before their dependencies are pushed"
         problems.append(Diagnostic(NOT_VALIDATED, Severity.INFO, message, url=url))
     return replace(plan, problems=(*plan.problems, *problems))
+
+
+def _fill_message(body: dict[str, Any]) -> dict[str, Any]:
+    """Return a monitor with a made-up ID for each reference in its message, where an ID is only part of a link."""
+    if waiting := references(body.get("message")):
+        return {**body, "message": resolve(body["message"], dict.fromkeys(waiting, "0"))}
+    return body
 
 
 def _changes_limits(change: Change) -> bool:

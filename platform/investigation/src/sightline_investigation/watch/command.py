@@ -24,11 +24,12 @@ from sightline_datadog.intake import Answer, SendResult
 from sightline_datadog.monitor_groups import has_tags
 from sightline_datadog.names import normalize_tag, normalize_tag_value
 from sightline_datadog.ownership import tag_value
+from sightline_datadog.sync.responses import RefusedKeysError
 from sightline_investigation.sources.choice import choose_server
 from sightline_investigation.watch.incidents import describe_error
 from sightline_investigation.watch.messages import format_body
 from sightline_investigation.watch.model import Message, State
-from sightline_investigation.watch.monitors import RefusedKeysError, Selection
+from sightline_investigation.watch.monitors import Selection
 from sightline_investigation.watch.outbox import Sender
 from sightline_investigation.watch.receivers import Receiver, open_events, open_url
 from sightline_investigation.watch.state_folder import SEARCHES, STATE, StateFolder

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from itertools import count
 from typing import Any
 
-from sightline_core.errors import SightlineError
 from sightline_datadog.evaluate.composite import list_part_ids
 from sightline_datadog.monitor_groups import GroupState, is_paging, list_states
-from sightline_datadog.sync.responses import extract
+from sightline_datadog.sync.endpoints import Query
+from sightline_datadog.sync.listing import WITH_STATES, list_monitors
+from sightline_datadog.sync.responses import RefusedKeysError
 from sightline_datadog.transport_protocol import Transport
 from sightline_investigation.alert_groups import Alert
 from sightline_investigation.sources.datadog.alerts import find_values, read_symptoms
@@ -18,12 +18,7 @@ from sightline_investigation.sources.datadog.api import Api
 from sightline_investigation.watch.model import Key
 
 Body = dict[str, Any]
-_PAGE_SIZE = 1000  # the API's limit
 _PARTS_VALID_MS = 600_000  # finding the parts of composites takes the list of all monitors
-
-
-class RefusedKeysError(SightlineError):
-    """Datadog does not accept the keys, which waiting will not change."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -61,9 +56,8 @@ class MonitorReader:
 
     def read_states(self) -> dict[Key, GroupState]:
         """Return the state of each watched group. A part of a composite that notifies nobody counts as muted."""
-        query = [("group_states", "all"), ("with_downtimes", "true")]
         filters = [[("monitor_tags", tag)] for tag in self.selection.tags] or [[]]
-        self._monitors = {body["id"]: body for tagged in filters for body in self._list([*query, *tagged])}
+        self._monitors = {body["id"]: body for tagged in filters for body in self._list((*WITH_STATES, *tagged))}
         parts = {part for body in self._monitors.values() for part in list_part_ids(body)}
         states = {}
         for body in filter(self.selection.includes, self._monitors.values()):
@@ -93,25 +87,13 @@ class MonitorReader:
 
     def _is_part(self, monitor_id: int, now: int) -> bool:
         if self._parts_read_at is None or now >= self._parts_read_at + _PARTS_VALID_MS:
-            self._all_parts = frozenset(part for body in self._list([]) for part in list_part_ids(body))
+            self._all_parts = frozenset(part for body in self._list(()) for part in list_part_ids(body))
             self._parts_read_at = now
         return str(monitor_id) in self._all_parts
 
-    def _list(self, query: Sequence[tuple[str, str]]) -> Iterator[Body]:
-        for page in count():
-            paging = [("page", str(page)), ("page_size", str(_PAGE_SIZE))]
-            answer = self.transport.request("GET", "/api/v1/monitor", query=[*query, *paging])
-            if answer.status in {401, 403}:
-                fix = "check DD_SITE and DD_API_KEY, and that DD_APP_KEY has the scope `monitors_read`"
-                raise RefusedKeysError("Datadog refused the keys", where=answer.where, why=answer.errors, help=fix)
-            bodies = extract(answer, _parse_list, "list monitors")
-            yield from bodies
-            if len(bodies) < _PAGE_SIZE:
-                return
-
-
-def _parse_list(body: Any) -> list[Body]:
-    # An empty object, as from a proxy, must not end every incident.
-    if not isinstance(body, list):
-        raise TypeError
-    return [{**monitor, "id": monitor["id"], "name": monitor["name"]} for monitor in body]
+    def _list(self, query: Query) -> list[Body]:
+        try:
+            return list_monitors(self.transport, query)
+        except RefusedKeysError as error:
+            fix = "check DD_SITE and DD_API_KEY, and that DD_APP_KEY has the scope `monitors_read`"
+            raise RefusedKeysError("Datadog refused the keys", where=error.where, why=error.why, help=fix) from error

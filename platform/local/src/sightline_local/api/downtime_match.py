@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
+from sightline_datadog.evaluate.scopes import selects_monitor
 from sightline_local.api.downtime_schedules import Period, find_active_period, find_period
 from sightline_local.tag_index import SelectorIndex
 
@@ -16,14 +17,6 @@ KIND = "downtime"
 _SOON_S = 86_400
 
 
-def applies_to(body: Mapping[str, Any], monitor: Mapping[str, Any]) -> bool:
-    """Return whether a downtime names a monitor's ID, or only tags that the monitor has."""
-    if body["monitor_id"] is not None:
-        return bool(body["monitor_id"] == monitor["id"])
-    tags = set(body["monitor_tags"]) - {"*"}
-    return tags <= set(monitor["tags"])
-
-
 def list_required_keys(body: Mapping[str, Any]) -> list[int | str]:
     """Return the ID or the tags that a monitor must have for a downtime to apply."""
     return [tag for tag in body["monitor_tags"] if tag != "*"] if body["monitor_id"] is None else [body["monitor_id"]]
@@ -32,7 +25,7 @@ def list_required_keys(body: Mapping[str, Any]) -> list[int | str]:
 def _find_downtimes(objects: Objects, monitor: Mapping[str, Any]) -> list[dict[str, Any]]:
     """Return the downtimes for a monitor that are not cancelled."""
     candidates = objects.derive(KIND, _index_downtimes).find_candidates([monitor["id"], *monitor["tags"]])
-    return [body for body in candidates if applies_to(body, monitor)]
+    return [body for body in candidates if selects_monitor(body, monitor["id"], monitor["tags"])]
 
 
 def _index_downtimes(downtimes: Sequence[dict[str, Any]]) -> SelectorIndex[dict[str, Any]]:

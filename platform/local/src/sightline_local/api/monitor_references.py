@@ -6,20 +6,17 @@ DataDog/terraform-provider-datadog#439.
 
 from __future__ import annotations
 
-import re
 from collections.abc import Collection, Iterable, Mapping
 from typing import Any
 
 from sightline_datadog.documents import Document, Kind
-from sightline_datadog.query import parse_monitor_query, tree
+from sightline_datadog.evaluate.composite import list_part_ids
+from sightline_datadog.monitor_roles import ParsedMonitor
 from sightline_local.api.responses import ApiError, invalid_parameter
 from sightline_local.config.objects import Body, Index, Objects
 
-_NUMBER = re.compile(r"\d+")
 _REFERRERS = {
-    "composite monitors": Index(
-        "monitor", lambda monitor: _NUMBER.findall(monitor["query"]) if monitor["type"] == "composite" else ()
-    ),
+    "composite monitors": Index("monitor", list_part_ids),
     "slos": Index("slo", lambda slo: map(str, slo.get("monitor_ids") or ())),
 }
 
@@ -46,20 +43,18 @@ def load_referenced(objects: Objects, monitor: Mapping[str, Any]) -> list[Docume
     Raises:
         ApiError: a part or the SLO does not exist.
     """
-    text = str(monitor.get("query"))
-    if monitor.get("type") == "composite":
-        ids = set(_NUMBER.findall(text))
+    if ids := set(list_part_ids(monitor)):
         parts = _load_monitors(objects, ids)
         if len(parts) < len(ids):
             raise ApiError(400, "Some monitor IDs are invalid")  # DataDog/terraform-provider-datadog#2440
         return parts
-    query, _ = parse_monitor_query(str(monitor.get("type")), text)
-    if not isinstance(query, tree.BurnRate | tree.ErrorBudget):
+    slo_id = ParsedMonitor(monitor).slo_id
+    if slo_id is None:
         return []
-    slo = objects.get("slo", query.slo_id)
+    slo = objects.get("slo", slo_id)
     if slo is None:
-        raise invalid_parameter("query", f"SLO {query.slo_id} not found")
-    return [Document(Kind.SLO, query.slo_id, slo), *_load_monitors(objects, map(str, slo.get("monitor_ids") or ()))]
+        raise invalid_parameter("query", f"SLO {slo_id} not found")
+    return [Document(Kind.SLO, slo_id, slo), *_load_monitors(objects, map(str, slo.get("monitor_ids") or ()))]
 
 
 def _load_monitors(objects: Objects, ids: Iterable[str]) -> list[Document]:

@@ -59,11 +59,16 @@ def routes(backend: Backend) -> list[Route]:
         Route("/api/v1/monitor/{id}", handlers.get, methods=["GET"]),
         Route("/api/v1/monitor/{id}", handlers.update, methods=["PUT"]),
         Route("/api/v1/monitor/{id}", handlers.delete, methods=["DELETE"]),
+        Route("/api/v2/monitor/policy", handlers.list_policies, methods=["GET"]),
     ]
 
 
 class Monitors(Handlers):
     """The handlers."""
+
+    async def list_policies(self, _request: Request) -> Response:
+        """Answer as for an organisation without tag policies."""
+        return respond({"data": []})
 
     async def create(self, request: Request) -> Response:
         """Create a monitor with Datadog's defaults. Like Datadog, reject a duplicate."""

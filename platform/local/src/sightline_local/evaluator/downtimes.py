@@ -2,18 +2,16 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
 from sightline_datadog.evaluate.downtimes import Downtime, end_states, list_query_tags, muting, silenced
 from sightline_datadog.evaluate.group_state import FOREVER, Muting
 from sightline_datadog.evaluate.interface import Group
-from sightline_local.api.downtime_match import applies_to, list_required_keys
+from sightline_datadog.evaluate.scopes import list_scope_tags, selects_monitor
+from sightline_local.api.downtime_match import list_required_keys
 from sightline_local.api.downtime_schedules import Period, find_active_period
 from sightline_local.tag_index import SelectorIndex
-
-_PLAIN_TAG = re.compile(r"\w[\w./:-]*")
 
 
 class ActiveDowntimes:
@@ -30,19 +28,23 @@ class ActiveDowntimes:
         own_downtimes = silenced(monitor.get("options") or {}, self._now)
         own = SelectorIndex(own_downtimes, _list_scope_tags)
         query_tags = list_query_tags(monitor) if own_downtimes or self._has_active else ()
+        monitor_tags = monitor.get("tags", ())
 
         def find_muting(group: Group) -> Muting | None:
             tags = (*group, *query_tags)
-            candidates = self._index.find_candidates([monitor["id"], *monitor.get("tags", ()), *tags])
-            scheduled = [downtime for body, downtime in candidates if applies_to(body, monitor)]
-            return muting(own.find_candidates(tags) + scheduled, tags, self._now)
+            lowered = [tag.lower() for tag in tags]
+            candidates = self._index.find_candidates([monitor["id"], *monitor_tags, *lowered])
+            scheduled = [
+                downtime for body, downtime in candidates if selects_monitor(body, monitor["id"], monitor_tags)
+            ]
+            return muting(own.find_candidates(lowered) + scheduled, tags, self._now)
 
         return find_muting
 
 
 def _list_scope_tags(downtime: Downtime) -> list[str]:
     """Return tags that every group in the scope of a downtime has."""
-    return [part for part in downtime.scope.replace(",", " AND ").split(" AND ") if _PLAIN_TAG.fullmatch(part)]
+    return list_scope_tags(downtime.scope)
 
 
 def _downtime(body: Mapping[str, Any], period: Period) -> Downtime:

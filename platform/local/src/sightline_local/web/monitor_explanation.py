@@ -13,7 +13,7 @@ from sightline_datadog.evaluate.search_alert import SearchWatch
 from sightline_datadog.evaluate.slo_alert import SloWatch
 from sightline_datadog.evaluate.slos import read_slo
 from sightline_datadog.evaluate.tag_filters import by_key
-from sightline_datadog.monitors import is_part
+from sightline_datadog.monitor_roles import ParsedMonitor
 from sightline_datadog.query import tree
 from sightline_local.metric_metadata import Metadata, Unit, read_fixed_tags
 from sightline_local.web import slo_figures
@@ -74,8 +74,8 @@ class Explanation:
             **{key: self.body[key] for key in ("id", "name", "type", "query", "tags", "message")},
             **self.describe_state(),
             "at": self.state.at * 1000 if self.state else None,
-            "slo_id": self.slo["id"] if self.slo else slo_figures.find_slo_id(self.body),
-            "is_part": is_part(self.body["tags"]),
+            "slo_id": self.slo["id"] if self.slo else ParsedMonitor(self.body).slo_id,
+            "is_part": ParsedMonitor(self.body).is_part,
             "slo_name": self.slo["name"] if self.slo else None,
             "service": self._find_tag("service") or None,
         }

@@ -11,7 +11,7 @@ from starlette.routing import Route
 from sightline_datadog.evaluate.composite import list_part_ids
 from sightline_datadog.evaluate.monitor import prepare
 from sightline_datadog.evaluate.state_machine import worst_group
-from sightline_datadog.monitors import is_part
+from sightline_datadog.monitor_roles import ParsedMonitor
 from sightline_datadog.query import canonical, parse_monitor_query, tree
 from sightline_local.api.responses import ApiError, respond
 from sightline_local.evaluation_sources import open_sources
@@ -58,7 +58,7 @@ def count_states(backend: Backend) -> dict[str, int]:
     states = backend.group_states.all()
     counted = dict.fromkeys(_STATES, 0)
     for monitor in backend.objects.all("monitor"):
-        if is_part(monitor["tags"]):
+        if ParsedMonitor(monitor).is_part:
             continue
         state = states.get(str(monitor["id"]))
         counted[state.state if state else "NO DATA"] += 1
@@ -143,7 +143,7 @@ class MonitorPages:
 
     def _list_alerts(self) -> list[Alert]:
         firing = (group for groups in self._explain_all(firing=True) for group in groups)
-        groups = (group for group in firing if not is_part(group.body["tags"]))
+        groups = (group for group in firing if not ParsedMonitor(group.body).is_part)
         return list_alerts(groups, self._backend.now_s())
 
     def _explain_all(self, *, firing: bool = False) -> Iterator[list[Explanation]]:
@@ -154,7 +154,7 @@ class MonitorPages:
         for monitor_id, body in monitors.items():
             groups = states.get(monitor_id, {})
             if not firing or any(group.state in FIRING for group in groups.values()):
-                slo_id = slo_figures.find_slo_id(body) or slo_figures.find_slo_of_parts(body, monitors.get)
+                slo_id = slo_figures.find_slo_id(body, monitors.get)
                 yield _explain(body, groups, slos.get(slo_id), metadata)
 
     def _explain_one(self, monitor_id: str) -> list[Explanation]:
@@ -163,7 +163,7 @@ class MonitorPages:
         if body is None:
             raise ApiError(404, "Monitor not found")
         find_monitor = partial(backend.objects.get, "monitor")
-        slo_id = slo_figures.find_slo_id(body) or slo_figures.find_slo_of_parts(body, find_monitor)
+        slo_id = slo_figures.find_slo_id(body, find_monitor)
         slo = backend.objects.get("slo", slo_id) if slo_id else None
         return _explain(body, backend.group_states.groups(monitor_id), slo, Metadata(backend))
 

@@ -13,7 +13,8 @@ from sightline_datadog.evaluate.slos import Slo, measure, read_slo, statuses
 from sightline_datadog.evaluate.source import MetricSource
 from sightline_datadog.evaluate.states import GroupState
 from sightline_datadog.evaluate.time_slice import TimeSliceSli
-from sightline_datadog.monitors import is_part
+from sightline_datadog.evaluate.windows import read_delay_s
+from sightline_datadog.monitor_roles import ParsedMonitor
 from sightline_datadog.query import parse_monitor_query, tree
 from sightline_local.slo_statuses import compute_statuses
 from sightline_local.store.metric_buffer import SLICE_S
@@ -37,8 +38,8 @@ def list_slos(
         if (
             group_state is not None
             and group_state.state == "ALERT"
-            and not is_part(monitor["tags"])
-            and (key := find_slo_id(monitor) or find_slo_tags(monitor))
+            and not ParsedMonitor(monitor).is_part
+            and (key := ParsedMonitor(monitor).slo_id or find_slo_tags(monitor))
         ):
             alerting.setdefault(key, []).append(monitor["name"])
     measured = compute_statuses(slos, now, sources, primary_only=True)
@@ -67,22 +68,16 @@ def _row(slo: Mapping[str, Any], measured: list[Status] | str, alerting: Sequenc
     }
 
 
-def find_slo_id(monitor: Mapping[str, Any]) -> str | None:
-    """Return the ID of a monitor's SLO, or None if it is not an SLO alert."""
-    query, _ = parse_monitor_query(monitor["type"], monitor["query"])
-    return query.slo_id if isinstance(query, tree.BurnRate | tree.ErrorBudget) else None
-
-
-def find_slo_of_parts(monitor: Mapping[str, Any], find: Callable[[str], Mapping[str, Any] | None]) -> str | None:
-    """Return the ID of the SLO that the SLO alerts in a composite monitor share, if any; `find` looks up a monitor."""
-    slo_ids = {find_slo_id(part) for part in map(find, list_part_ids(monitor)) if part} - {None}
+def find_slo_id(monitor: Mapping[str, Any], find: Callable[[str], Mapping[str, Any] | None]) -> str | None:
+    """Return the ID of the one SLO that a monitor or its parts alert for, if any; `find` looks up a monitor."""
+    slo_ids = ParsedMonitor(monitor).list_slo_ids(find)
     return slo_ids.pop() if len(slo_ids) == 1 else None
 
 
 def find_composites(monitors: Sequence[Mapping[str, Any]]) -> dict[str, Mapping[str, Any]]:
     """Return by the ID of each part the composite monitor that notifies for it."""
-    parts = {str(body["id"]) for body in monitors if is_part(body["tags"])}
-    notifying = [body for body in monitors if not is_part(body["tags"])]
+    parts = {str(body["id"]) for body in monitors if ParsedMonitor(body).is_part}
+    notifying = [body for body in monitors if not ParsedMonitor(body).is_part]
     return {part: body for body in notifying for part in list_part_ids(body) if part in parts}
 
 
@@ -114,7 +109,8 @@ def measure_burn_rate(slo: Slo, monitor: Mapping[str, Any], now: int, sources: S
     target = slo.target(query.over) if isinstance(query, tree.BurnRate) else None
     if not isinstance(query, tree.BurnRate) or target is None:
         return None
-    long, short = burn_rates(slo, target, (query.long_window_s, query.short_window_s), now, sources)
+    end = now - read_delay_s(monitor.get("options") or {})
+    long, short = burn_rates(slo, target, (query.long_window_s, query.short_window_s), end, sources)
     return {
         "query": monitor["query"],
         "threshold": query.threshold,

@@ -10,6 +10,7 @@ from starlette.routing import Route
 from sightline_datadog.evaluate.formula import NotEvaluatedError
 from sightline_datadog.evaluate.metric_slo import TIMEFRAMES
 from sightline_datadog.evaluate.slos import Slo, read_slo
+from sightline_datadog.monitor_roles import ParsedMonitor
 from sightline_local.api.responses import ApiError, Handlers, read_int, respond
 from sightline_local.config.objects import Index
 from sightline_local.evaluation_sources import open_sources
@@ -29,7 +30,7 @@ RECENT_S = 3600
 RECENT_INTERVAL_S = 30
 BUDGET_INTERVAL_S = 3600
 MONITORS_BY_SLO = Index(
-    "monitor", lambda monitor: [slo_figures.find_slo_id(monitor) or slo_figures.find_slo_tags(monitor)]
+    "monitor", lambda monitor: [ParsedMonitor(monitor).slo_id or slo_figures.find_slo_tags(monitor)]
 )
 
 

@@ -8,13 +8,11 @@ from datetime import datetime
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.outputs.times import format_time
-from sightline_datadog.document_fields import monitor_query
 from sightline_datadog.documents import Document, Kind
-from sightline_datadog.evaluate.downtimes import silenced
+from sightline_datadog.evaluate.downtimes import list_query_tags, silenced
 from sightline_datadog.evaluate.group_state import FOREVER
-from sightline_datadog.evaluate.search_matcher import matches_scope
+from sightline_datadog.evaluate.scopes import list_scope_keys, matches_scope, selects_monitor
 from sightline_datadog.ownership import read_mark
-from sightline_datadog.query import tree
 from sightline_datadog.references import Address, references
 
 if TYPE_CHECKING:
@@ -43,15 +41,10 @@ class Mute:
 
 def list_mutes(monitor: Mapping[str, Any], downtimes: Iterable[Mapping[str, Any]], now: int) -> Iterator[Mute]:
     """Yield the downtimes (API v2) that select a monitor by its ID or its tags, then the rest of `silenced`."""
-    tags = {"*", *(monitor.get("tags") or ())}
+    monitor_id = monitor.get("monitor_id", monitor["id"])
     repeated = set()
     for downtime in downtimes:
-        selector = downtime.get("monitor_identifier") or {}
-        if selector.get("monitor_id") is not None:
-            selected = str(selector["monitor_id"]) == str(monitor.get("monitor_id", monitor["id"]))
-        else:
-            selected = tags.issuperset(selector.get("monitor_tags") or ())
-        if selected:
+        if selects_monitor(downtime.get("monitor_identifier") or {}, monitor_id, monitor.get("tags") or ()):
             schedule = downtime.get("schedule") or {}
             text = (schedule.get("current_downtime") or schedule).get("end")
             end = datetime.fromisoformat(text).timestamp() if text else FOREVER
@@ -83,25 +76,18 @@ class Groups:
     @classmethod
     def of(cls, document: Document, others: Mapping[Address, Document]) -> Groups:
         """Read them from a monitor's document."""
-        alert = monitor_query(document)
-        queries = tree.queries(alert.expression) if isinstance(alert, tree.MetricAlert) else ()
-        filters = [
-            {part.text for part in query.where.parts if isinstance(part, tree.Term) and not part.negated}
-            for query in queries
-        ]
         text = " ".join(_list_texts(document, others, levels=2))
         keys = frozenset(key for listed in _GROUPING.findall(text) for key in re.findall(r"[\w.-]+", listed))
         possible = frozenset(f"{key}:{value}" for key, value in _TAG.findall(text))
-        return cls(frozenset(set.intersection(*filters) if filters else ()), possible, keys)
+        return cls(frozenset(list_query_tags(document.body)), possible, keys)
 
     def match(self, scope: str, tags: Collection[str] = ()) -> bool | None:
         """Whether all alerts, with these further tags, are in a scope; None if some are, or if that is unknown."""
-        # A group may have any value that the scope names, also one that it excludes.
-        named = _TAG.findall(re.sub(r"(?<![\w*])-", "", scope))
-        grouped = [f"{key}:{value}" for key, value in named if key in self.keys]
+        named = list_scope_keys(scope)
+        varying = (named & self.keys) - {tag.partition(":")[0] for tag in self.certain}
         answers = {
-            matches_scope(scope, frozenset(tag for tag in (*known, *tags) if tag.partition(":")[0] in scope))
-            for known in (self.certain, self.possible, [*self.possible, *grouped])
+            matches_scope(scope, frozenset(tag for tag in (*known, *tags) if tag.partition(":")[0] in named), varying)
+            for known in (self.certain, self.possible)
         }
         return answers.pop() if len(answers) == 1 else None
 

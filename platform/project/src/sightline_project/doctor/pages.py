@@ -4,21 +4,25 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import dataclass, replace
-from itertools import product
+from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.errors import SightlineError
 from sightline_core.lookup_indexes import group_by
-from sightline_core.project.moves import Move, follow_project
+from sightline_core.project.moves import Move
 from sightline_core.quantities import count_of, join_names
 from sightline_datadog.documents import Document, Kind
+from sightline_datadog.evaluate.scopes import read_rule_scope
 from sightline_datadog.external_documents import ExternalDocument
-from sightline_datadog.monitors import is_part
-from sightline_datadog.ownership import Mark, read_mark, read_tags
+from sightline_datadog.monitor_roles import ParsedMonitor
+from sightline_datadog.ownership import Mark
 from sightline_datadog.references import references
 from sightline_datadog.sync.endpoints import ENDPOINTS
-from sightline_datadog.sync.moves import follow_key
-from sightline_datadog.sync.remote import list_entries
+from sightline_datadog.sync.listing import list_entries
+from sightline_datadog.sync.managed_objects import take_inventory
+from sightline_datadog.sync.matching import match_objects
+from sightline_datadog.sync.moves import apply_moves
+from sightline_datadog.sync.remote import to_object
 from sightline_project.doctor.handles import Directory, list_handles
 from sightline_project.doctor.mutes import Groups, Mute, list_mutes
 from sightline_project.doctor.verdicts import Verdict
@@ -43,6 +47,8 @@ class Alert:
     groups: Groups
     forgotten: bool
     """Whether it is the page of an SLO whose spec neither names a handle nor says that it is quiet."""
+    declared: Sequence[Document]
+    """All documents of its project name."""
     moves: tuple[Move, ...] = ()
     """The moves of its environment, which may not be pushed yet."""
 
@@ -60,13 +66,13 @@ def list_alerts(owner: str, documents: Sequence[Document], forgotten: Collection
     by_address = {document.address: document for document in documents}
     wholes = [document.body for document in documents if document.kind in {Kind.MONITOR, Kind.SLO}]
     parts = {address for body in wholes for address in references([body.get("query"), body.get("monitor_ids")])}
-    parts |= {document.address for document in documents if is_part(document.body.get("tags") or ())}
+    parts |= {document.address for document in documents if ParsedMonitor(document.body).is_part}
     forgotten_tags = {f"slo:{key}" for key in forgotten}
     for document in documents:
         if document.kind in _ALERTS and (document.address not in parts or _list_recipients(document.body)):
             tags = document.body.get("tags") or ()
             is_forgotten = _PAGE_TAG in tags and not forgotten_tags.isdisjoint(tags)
-            yield Alert(owner, document, Groups.of(document, by_address), is_forgotten)
+            yield Alert(owner, document, Groups.of(document, by_address), is_forgotten, documents)
 
 
 class PageCheck:
@@ -86,9 +92,9 @@ class PageCheck:
             yield Verdict("unknown", "page", "no valid file declares an alert, so none was checked")
             return
         tell("reading monitors and downtimes")
-        moves = list(dict.fromkeys(move for alert in alerts for move in alert.moves))
         for kind in {Kind.SLO, Kind.DOWNTIME, Kind.NOTIFICATION_RULE} | {alert.document.kind for alert in alerts}:
-            self._read(kind, moves)
+            self._read(kind)
+        self._match(alerts)
         reasons: dict[Verdict, list[str]] = {}
         users: dict[Handle, dict[str, None]] = {}
         for alert in alerts:
@@ -114,7 +120,7 @@ class PageCheck:
                 where = join_names(list({name: None for handle in shown for name in users[handle]}))
                 yield replace(verdict, message=message, where=where)
 
-    def _read(self, kind: Kind, moves: Sequence[Move]) -> None:
+    def _read(self, kind: Kind) -> None:
         try:
             self._lists[kind] = [body for body in list_entries(self._transport, kind) if not ENDPOINTS[kind].dead(body)]
         except SightlineError as error:
@@ -123,16 +129,17 @@ class PageCheck:
         for body in self._lists[kind]:
             self._objects[kind, str(body.get("name"))] = body
             self._objects[kind, body["id"]] = body
-            if mark := read_mark(kind, body):
-                # A clone has the mark of its original, which is listed first.
-                self._objects.setdefault(mark, body)
-        # What the next push recognises: an object under its old name, or one whose message was overwritten.
-        for body in self._lists[kind]:
-            tags = body.get("tags") or ()
-            if mark := read_mark(kind, body) or read_tags(kind, tags):
-                names = follow_project(mark.project, moves)
-                for name, key in product(names, follow_key(kind, mark.key, moves, tags)):
-                    self._objects.setdefault(Mark(name, kind, key), body)
+
+    def _match(self, alerts: Sequence[Alert]) -> None:
+        """Find the object of each document, as the next push would."""
+        remote = [to_object(kind, body, body) for kind, bodies in self._lists.items() for body in bodies]
+        by_owner = {alert.owner: alert for alert in alerts if alert.owner}
+        declared = {owner: {document.address for document in alert.declared} for owner, alert in by_owner.items()}
+        for owner, alert in by_owner.items():
+            move = partial(apply_moves, moves=alert.moves, declared=declared, may_delete=lambda _existing: False)
+            matched = match_objects(remote, alert.declared, owner, move)
+            for address, objects in take_inventory(matched, owner).managed.items():
+                self._objects[Mark(owner, *address)] = objects[0].body
 
     def _find(self, alert: Alert) -> _Body | None:
         document = alert.document
@@ -164,9 +171,7 @@ class PageCheck:
         if Kind.NOTIFICATION_RULE in self._unread:
             return Verdict("unknown", "page", f"no handle, and {self._unread[Kind.NOTIFICATION_RULE]}")
         for rule in self._lists[Kind.NOTIFICATION_RULE]:
-            selector = rule.get("filter") or {}
-            scope = selector.get("scope") or " AND ".join(selector.get("tags") or ["*"])
-            if alert.groups.match(scope, body.get("tags") or ()) is not False:
+            if alert.groups.match(read_rule_scope(rule), body.get("tags") or ()) is not False:
                 return Verdict("unknown", "page", f"no handle; the notification rule `{rule['name']}` is not checked")
         if alert.forgotten:
             return Verdict("failed", "page", "a page without a handle or a notification rule", "add `notify:`")
@@ -181,19 +186,19 @@ class PageCheck:
         return Verdict("warning", "page", "not pushed yet", "run `sightline push`" if alert.owner else "apply it")
 
     def _check_mutes(self, alert: Alert, live: _Body) -> Iterator[Verdict]:
-        partial: list[Mute] = []
+        doubtful: list[Mute] = []
         for mute in list_mutes(live, self._lists[Kind.DOWNTIME], self._now):
             covered = alert.groups.match(mute.scope)
             if covered is None:
-                partial.append(mute)
+                doubtful.append(mute)
             elif covered and not mute.active:
                 yield Verdict("warning", "page", f"will be muted by {mute}")
             elif covered and alert.owner and mute.owner == alert.owner:
                 yield Verdict("warning", "page", f"muted by {mute}, which the project declares")
             elif covered:
                 yield Verdict("failed", "page", f"muted by {mute}", "end it in Datadog, unless it is intended")
-        if partial:
-            scopes = join_names([f"`{mute.scope}` by {mute}" for mute in partial])
+        if doubtful:
+            scopes = join_names([f"`{mute.scope}` by {mute}" for mute in doubtful])
             yield Verdict("warning", "page", f"may be muted, in whole or in part: {scopes}")
         if Kind.DOWNTIME in self._unread:
             fix = "reading downtimes needs the permission monitors_downtime"

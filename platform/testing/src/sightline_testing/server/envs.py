@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING
 
 from sightline_datadog.evaluate.tag_filters import matches
 from sightline_datadog.query import alert_nodes, tree
+from sightline_datadog.query.filter_tags import list_selected_tags
 from sightline_testing.server.coverage_queries import list_uses
 
 if TYPE_CHECKING:
@@ -16,7 +17,8 @@ if TYPE_CHECKING:
 
 def list_envs(documents: Sequence[Document]) -> list[str]:
     """Return the values that their queries ask for, once for each query, without those that they exclude."""
-    return [value.strip('"\\') for where in _list_filters(documents) for value in _list_values(where)]
+    tags = [tag for where in _list_filters(documents) for tag in list_selected_tags(where)]
+    return [tag.removeprefix("env:").strip('"\\') for tag in tags if tag.startswith("env:")]
 
 
 def excludes_env(documents: Sequence[Document], env: str) -> bool:
@@ -31,17 +33,6 @@ def _list_filters(documents: Sequence[Document]) -> Iterator[tree.Filter]:
             yield tree.All(tuple(map(tree.Term, tree.call_tags(query.calls, "over"))))
         elif not isinstance(query, str):
             yield query.where
-
-
-def _list_values(where: tree.Filter) -> Iterator[str]:
-    match where:
-        case tree.Term(key="env", value=str(value), negated=False):
-            yield value
-        case tree.Membership(key="env", negated=False):
-            yield from where.values
-        case tree.All() | tree.Any():
-            for part in where.parts:
-                yield from _list_values(part)
 
 
 def _decide(where: tree.Filter, env: str) -> bool | None:

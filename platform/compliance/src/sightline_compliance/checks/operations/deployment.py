@@ -140,7 +140,7 @@ def check_gates(project: Project) -> Result:
     services, transport = list_critical(project), connect(project)
 
     from sightline_datadog.documents import Kind
-    from sightline_datadog.sync.remote import list_entries
+    from sightline_datadog.sync.listing import list_entries
 
     ruled = {entry.get("gate_id") for entry in list_entries(transport, Kind.GATE_RULE) if not entry.get("dry_run")}
     gated = {

@@ -13,7 +13,6 @@ from sightline_compliance.collectors.operations.datadog import (
     find_settings,
     is_muted_indefinitely,
     list_monitors,
-    list_mutes,
 )
 from sightline_compliance.collectors.operations.files import read_files
 from sightline_compliance.collectors.operations.findings import describe
@@ -87,8 +86,9 @@ def check_deployed(project: Project) -> Result:
 def check_recipients(project: Project) -> Result:
     """Look for a recipient in each message, or for a notification rule that gives one."""
     from sightline_datadog.documents import Kind
+    from sightline_datadog.evaluate.downtimes import read_mutes
     from sightline_datadog.evaluate.message_handles import handles
-    from sightline_datadog.sync.remote import list_entries
+    from sightline_datadog.sync.listing import list_entries
 
     monitors = _list_notifying(project)
     silent = [
@@ -99,7 +99,7 @@ def check_recipients(project: Project) -> Result:
     rules = list(list_entries(connect(project), Kind.NOTIFICATION_RULE)) if silent else []
     problems = [f"{_name(item)} notifies nobody" for item in silent if not any(_routes(rule, item) for rule in rules)]
     muted = {
-        _name(item): is_muted_indefinitely(item, find_settings(project).env) for item in monitors if list_mutes(item)
+        _name(item): is_muted_indefinitely(item, find_settings(project).env) for item in monitors if read_mutes(item)
     }
     problems += [f"{name} is muted without an end" for name, indefinitely in muted.items() if indefinitely]
     others = [name for name, indefinitely in muted.items() if not indefinitely]
@@ -178,18 +178,17 @@ def _check_subject(project: Project) -> list[str]:
 
 def _list_notifying(project: Project) -> list[Monitor]:
     """Return the monitors, except for the parts of composite ones, and those that a combined page stands for."""
-    from sightline_datadog.monitors import COMBINED_PAGE, SITE_PART, WINDOW_PART, find_slo_tags
+    from sightline_datadog.monitor_roles import ParsedMonitor, Role
+    from sightline_datadog.monitors import SITE_PART
 
-    monitors = list_monitors(project)
-    queries = (str(monitor.get("query")) for monitor in monitors if monitor.get("type") == "composite")
-    parts = {number for query in queries for number in re.findall(r"\d+", query)}
-    pages = {slo for monitor in monitors if (slo := find_slo_tags(monitor, COMBINED_PAGE))}
-    tags = {tag for monitor in monitors for tag in monitor.get("tags") or ()}
-    sites = {SITE_PART + tag.removeprefix("site:") for tag in tags if tag.startswith("site:")}
+    monitors = [ParsedMonitor(body) for body in list_monitors(project)]
+    parts = {number for monitor in monitors for number in monitor.part_ids}
+    pages = {slo for monitor in monitors if (slo := monitor.find_slo_keys(Role.COMBINED_PAGE))}
+    sites = {site for monitor in monitors for site in monitor.list_values("site:")}
     for monitor in monitors:
-        if find_slo_tags(monitor, WINDOW_PART) in pages or not sites.isdisjoint(monitor.get("tags") or ()):
-            parts.add(str(monitor.get("id")))
-    return [monitor for monitor in monitors if str(monitor.get("id")) not in parts]
+        if monitor.find_slo_keys(Role.WINDOW) in pages or sites & {*monitor.list_values(SITE_PART)}:
+            parts.add(str(monitor.body["id"]))
+    return [monitor.body for monitor in monitors if str(monitor.body["id"]) not in parts]
 
 
 def _name(monitor: Monitor) -> str:
@@ -198,10 +197,10 @@ def _name(monitor: Monitor) -> str:
 
 def _routes(rule: Mapping[str, Any], monitor: Monitor) -> bool:
     """Whether a notification rule has recipients for a monitor."""
-    chosen, tags = rule.get("filter") or {}, set(monitor.get("tags") or ())
-    # Of scopes, only tags joined by AND are understood; any other never matches, so nothing passes by mistake.
-    wanted = chosen.get("tags") or re.split(r"\s+(?:AND\s+)?", str(chosen.get("scope")).strip())
-    return bool(rule.get("recipients") or rule.get("conditional_recipients")) and tags.issuperset(wanted)
+    from sightline_datadog.evaluate.scopes import matches_scope, read_rule_scope
+
+    is_complete = rule.get("filter") and (rule.get("recipients") or rule.get("conditional_recipients"))
+    return bool(is_complete and matches_scope(read_rule_scope(rule), frozenset(monitor.get("tags") or ())))
 
 
 def _list_pages(monitor: Monitor) -> set[str]:

@@ -3,19 +3,24 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
+from itertools import islice
 from typing import Any, Literal
 
 from sightline_core.errors import SightlineError
-from sightline_datadog.evaluate.composite import monitors_of
+from sightline_datadog.documents import Kind
 from sightline_datadog.evaluate.monitor_options import notifies_no_data
+from sightline_datadog.monitor_roles import ParsedMonitor
 from sightline_datadog.names import normalize_tag_value
 from sightline_datadog.query import alert_nodes, guessed_type, parse_metric_query, read_monitor_query, tree
+from sightline_datadog.query.filter_tags import list_selected_tags
 from sightline_datadog.query.problems import QuerySyntaxError
 from sightline_datadog.query.scanner import Scanner
 from sightline_datadog.query.search import parse_search
+from sightline_datadog.sync.endpoints import ENDPOINTS, Call, Page
+from sightline_datadog.sync.listing import walk_pages
 from sightline_investigation.alert_groups import Symptom
 from sightline_investigation.metrics.analysis import abridge
 from sightline_investigation.model import Event, Question
@@ -27,8 +32,7 @@ Body = dict[str, Any]
 _MONITORS = Endpoint("/api/v1/monitor", "monitors", "monitors_read", needed=True)
 _SLOS = Endpoint("/api/v1/slo", "SLOs", "slos_read", needed=True)
 _STATES = {"group_states": "alert,warn,no data"}
-_PAGE = 1000  # the API's limit
-_MAX_PAGES = 10  # more would take longer than the analysis
+_MAX_LISTED = 10_000  # more would take longer than the analysis
 _MAX_DEPTH = 3  # a composite, its SLO alert, the SLO and its monitors
 _SAME_INCIDENT_MS = 3_600_000  # the longest window of a paging alert on a burn rate
 _JOURNEYS = "service:journeys"
@@ -158,7 +162,7 @@ class _Objects:
         return self.monitors[number]
 
     def list_firing(self) -> list[Body]:
-        bodies = self._list(self.endpoint, lambda page: {**_STATES, "page": page, "page_size": _PAGE})
+        bodies = self._list(Kind.MONITOR, self.endpoint, _STATES)
         self.monitors.update(bodies)
         return [body for body in bodies.values() if any(_list_firing_groups(body))]
 
@@ -178,7 +182,7 @@ class _Objects:
             body
             for body in self.list_firing()
             if slo_id in str(body.get("query"))
-            or body["id"] in (slo.get("monitor_ids") or ())
+            or body["id"] in map(str, slo.get("monitor_ids") or ())
             or (named and tags <= set(body.get("tags") or ()))
         ]
         return [_describe(self.expand(slo)), *(subject for body in firing for subject in self.describe_monitor(body))]
@@ -193,12 +197,12 @@ class _Objects:
 
     def expand(self, body: Body, depth: int = 0) -> list[Body]:
         """Return a monitor or SLO, and those that it is made of."""
-        query, _ = read_monitor_query(str(body.get("type")), str(body.get("query")))
-        numbers = monitors_of(query.condition) if isinstance(query, alert_nodes.Composite) else body.get("monitor_ids")
+        monitor = ParsedMonitor(body)
+        numbers = monitor.part_ids or body.get("monitor_ids")
         parts = [self.read_monitor(str(number)) for number in numbers or () if str(number).isdigit()]
         parts = [part for part in parts if part and any(_list_firing_groups(part))] or parts
-        if isinstance(query, tree.BurnRate | tree.ErrorBudget):
-            parts = [self._list_slos().get(query.slo_id)]
+        if slo_id := monitor.slo_id:
+            parts = [self._list_slos().get(slo_id)]
         return [
             body,
             *(nested for part in parts if part and depth < _MAX_DEPTH for nested in self.expand(part, depth + 1)),
@@ -206,22 +210,20 @@ class _Objects:
 
     def _list_slos(self) -> dict[str, Body]:
         if self.slos is None:
-            self.slos = self._list(
-                _SLOS._replace(needed=self.endpoint.needed), lambda page: {"offset": page * _PAGE, "limit": _PAGE}
-            )
+            self.slos = self._list(Kind.SLO, _SLOS._replace(needed=self.endpoint.needed), {})
         return self.slos
 
-    def _list(self, endpoint: Endpoint, paging: Callable[[int], dict[str, object]]) -> dict[str, Body]:
-        def parse(body: Any) -> dict[str, Body]:
-            return {str(entry["id"]): entry for entry in (body if isinstance(body, list) else body["data"])}
+    def _list(self, kind: Kind, endpoint: Endpoint, query: dict[str, str]) -> dict[str, Body]:
+        """Return objects by their ID. A page that cannot be read is a gap of the answer, and ends the list."""
 
-        bodies: dict[str, Body] = {}
-        for number in range(_MAX_PAGES):
-            bodies |= (page := self.api.read(endpoint, parse, paging(number)) or {})
-            if len(page) < _PAGE:
-                return bodies
-        self.api.report(endpoint.signal, f"only the first {len(bodies):,} were read", needed=endpoint.needed)
-        return bodies
+        def read(call: Call) -> Page:
+            page = self.api.read(endpoint, ENDPOINTS[kind].parse_page, query | dict(call.query))
+            return page or Page([], is_last=True)
+
+        entries = list(islice(walk_pages(kind, read), _MAX_LISTED))
+        if len(entries) == _MAX_LISTED:
+            self.api.report(endpoint.signal, f"only the first {_MAX_LISTED:,} were read", needed=endpoint.needed)
+        return {entry["id"]: entry for entry in entries}
 
 
 def _list_firing_groups(monitor: Body) -> Iterator[tuple[str, str, int]]:
@@ -268,7 +270,7 @@ def find_values(
 
     Values with wildcards are left out, unless `patterns` are wanted.
     """
-    selected = (tag for query in queries for where in _parse_filters(query) for tag in _list_selected(where))
+    selected = (tag for query in queries for where in _parse_filters(query) for tag in list_selected_tags(where))
     for source in (group, selected, tags):
         values = {tag.partition(":")[2].strip('"') for tag in source if tag.startswith(f"{key}:")}
         if values := {value for value in values if patterns or "*" not in value} - {"N/A", "", "*"}:
@@ -289,15 +291,3 @@ def _parse_filters(text: str) -> list[tree.Filter]:
     with suppress(QuerySyntaxError):
         return [parse_search(Scanner(text))]
     return []
-
-
-def _list_selected(where: tree.Filter) -> Iterator[str]:
-    match where:
-        case tree.Term(text=text, negated=False):
-            yield text
-        case tree.Membership(key=key, values=values, negated=False):
-            yield from (f"{key}:{value}" for value in values)
-        case tree.All(parts=parts) | tree.Any(parts=parts):
-            yield from (tag for part in parts for tag in _list_selected(part))
-        case _:
-            return

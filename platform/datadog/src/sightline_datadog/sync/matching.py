@@ -1,4 +1,7 @@
-"""Recognises managed objects whose text was overwritten in Datadog. They have lost their mark, but not its tags."""
+"""Decides which remote object belongs to which document: by its mark, by `moved`, or by its tags.
+
+An object whose text was overwritten in Datadog has lost its mark, but not the tags that repeat it.
+"""
 
 from __future__ import annotations
 
@@ -6,7 +9,7 @@ from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from sightline_datadog.documents import CREATE_ORDER
-from sightline_datadog.ownership import Mark, read_tags, tag_value
+from sightline_datadog.ownership import Mark, identify, tag_value
 from sightline_datadog.sync.adoption import measures_same
 from sightline_datadog.sync.managed_objects import take_inventory, title
 
@@ -17,20 +20,22 @@ if TYPE_CHECKING:
     from sightline_datadog.sync.remote import RemoteObject
 
 
-def restore_marks(
+def match_objects(
     remote: Sequence[RemoteObject],
     documents: Sequence[Document],
     project: str,
     move: Callable[[Sequence[RemoteObject]], Sequence[RemoteObject]],
 ) -> list[RemoteObject]:
-    """Return the objects with the marks that their tags name, after `move` has applied the project's moves to these.
+    """Return the objects with the marks of their documents. `move` is `apply_moves` with the project's moves.
 
-    A clone has the tags too. So only a document without an object gets one, and its title or its query must agree.
+    A clone has the tags too. So only a document without an object gets one by these, and its title or its query must
+    agree.
     """
+    remote = move(remote)
     tagged = [
         replace(existing, mark=mark)
         for existing in remote
-        if existing.mark is None and (mark := read_tags(existing.kind, existing.tags))
+        if existing.mark is None and (mark := identify(existing.kind, existing.body, project))
     ]
     if not tagged:
         return list(remote)

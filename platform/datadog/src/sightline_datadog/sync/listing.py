@@ -1,0 +1,58 @@
+"""Reads Datadog's lists of objects, page by page. A list that fails or breaks off is an error, never a shorter list."""
+
+from __future__ import annotations
+
+from itertools import count
+from typing import TYPE_CHECKING, Any
+
+from sightline_datadog.documents import Kind
+from sightline_datadog.sync.endpoints import ENDPOINTS
+from sightline_datadog.sync.responses import extract
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterator
+
+    from sightline_datadog.sync.endpoints import Call, Page, Query
+    from sightline_datadog.transport_protocol import Transport
+
+WITH_DOWNTIMES = (("with_downtimes", "true"),)
+WITH_STATES = (("group_states", "all"), *WITH_DOWNTIMES)
+"""The parameters that add to a monitor what `monitor_groups` reads."""
+
+
+def list_monitors(transport: Transport, query: Query = ()) -> list[dict[str, Any]]:
+    """Return all monitors, with numbers as IDs. `query` has further parameters, such as `WITH_STATES`.
+
+    Raises:
+        SightlineError: a page was refused, did not come, or is no list of monitors.
+    """
+    return [{**entry, "id": int(entry["id"])} for entry in list_entries(transport, Kind.MONITOR, query)]
+
+
+def list_entries(transport: Transport, kind: Kind, query: Query = ()) -> Iterator[dict[str, Any]]:
+    """Yield every entry of a kind's list; for gate rules, those of every gate.
+
+    Raises:
+        SightlineError: the API refused or did not answer.
+    """
+
+    def read(call: Call) -> Page:
+        answer = transport.request("GET", call.path, query=(*query, *call.query))
+        return extract(answer, ENDPOINTS[kind].parse_page, f"list {kind.plural}")
+
+    parents = [""]
+    if kind is Kind.GATE_RULE:
+        parents = [entry["id"] for entry in list_entries(transport, Kind.GATE)]
+    for parent in parents:
+        yield from walk_pages(kind, read, parent)
+
+
+def walk_pages(kind: Kind, read: Callable[[Call], Page], parent: str = "") -> Iterator[dict[str, Any]]:
+    """Yield the entries of each page that `read` returns, up to the last one."""
+    cursor = ""
+    for number in count():
+        page = read(ENDPOINTS[kind].page(number, cursor=cursor, parent=parent))
+        yield from page.entries
+        if page.is_last:
+            return
+        cursor = page.cursor
