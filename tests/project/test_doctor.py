@@ -5,7 +5,6 @@ import time
 
 import pytest
 
-from sightline_project.doctor.missing_data import split_batches
 from tests.project.files import (
     write,
     write_monitor,
@@ -160,7 +159,3 @@ def test_tags_that_cannot_be_listed_are_not_checked(cli, api):
     write_queries(["avg:queue.depth{*} by {servce}"])
     api.before = lambda _, __, path: FORBIDDEN if "all-tags" in path else None
     assert [verdict["state"] for verdict in cli("doctor --json").data if verdict["subject"] == "data"] == ["unknown"]
-
-
-def test_a_batch_fits_into_a_url():
-    assert [len(batch) for batch in split_batches(["{" * 1000] * 5 + ["a" * 8000])] == [2, 2, 1, 1]

@@ -20,10 +20,11 @@ from sightline_datadog.evaluate.intervals import Interval, clip, subtract, total
 from sightline_datadog.evaluate.metric_slo import count_intervals, parse_slo
 from sightline_datadog.evaluate.time_slice import read_time_slice
 from sightline_datadog.query import canonical, tree
+from sightline_datadog.series import read_series, require_counts
 from sightline_datadog.sync.remote import read_remote
 from sightline_datadog.sync.responses import extract
 from sightline_slo.report.model import HOUR_S, Hours, Month, MonthResult, SloReport, Verdict, summarize
-from sightline_slo.status.datadog_history import parse_series, parse_sli
+from sightline_slo.status.datadog_history import parse_sli
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
@@ -141,10 +142,10 @@ class _Reader:
             replace(query, calls=(*(call for call in query.calls if call.name not in {"rollup", "fill"}), rollup))
             for query in queries
         )
-        parameters = (("from", str(start)), ("to", str(end - 1)), ("query", ",".join(map(canonical, hourly))))
-        answer = self.transport.request("GET", "/api/v1/query", query=parameters)
-        by_index = extract(answer, parse_series, "read the metrics")
-        return {query: by_index.get(index, {}) for index, query in enumerate(queries)}
+        results = read_series(self.transport, map(canonical, hourly), start, end - 1)
+        return {
+            query: require_counts(result, "read the metrics") for query, result in zip(queries, results, strict=True)
+        }
 
 
 def _count_seconds(changes: Sequence[Sequence[float]], month: Month, corrected: Sequence[Interval]) -> Hours:

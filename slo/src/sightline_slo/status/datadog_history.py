@@ -8,18 +8,18 @@ hours. For time slice and monitor SLOs `/history` has the exact time of each cha
 from __future__ import annotations
 
 import itertools
-from collections import defaultdict, deque
+from collections import defaultdict
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any
 
-from sightline_core.errors import SightlineError
 from sightline_core.lookup_indexes import group_by
 from sightline_datadog.documents import Kind
 from sightline_datadog.evaluate.corrections import corrected_intervals, matches_slo
 from sightline_datadog.evaluate.formula import NotEvaluatedError
 from sightline_datadog.evaluate.metric_slo import Count, MetricSlo, count_intervals, parse_slo
 from sightline_datadog.query import canonical, tree
+from sightline_datadog.series import read_batch, require_counts, split_batches
 from sightline_datadog.sync.remote import read_remote
 from sightline_datadog.sync.responses import extract
 from sightline_slo.status.datadog import NO_EVENTS
@@ -35,8 +35,9 @@ HOUR_S = 3600
 DOWN = 1
 """The state for downtime in `/history`; 0 is uptime, 2 is no data."""
 
-MAX_QUERIES, MAX_QUERY_TEXT = 20, 2000
-"""The most queries in one request, and their characters: they are part of its URL."""
+
+class _NoTotalError(Exception):
+    """An SLO has events but no total, so it only looks idle."""
 
 
 @dataclass(slots=True)
@@ -48,42 +49,19 @@ class _Reader:
 
     transport: Transport
     now: int
-    expected: dict[int, deque[str]]
+    expected: dict[int, list[str]]
     known: dict[tuple[str, int], dict[int, float]]
 
     def points(self, query: tree.MetricQuery, period_s: int) -> dict[int, float]:
         """Return the counts of a query by the start of each interval; groups are added up."""
         text = canonical(query)
         if (text, period_s) not in self.known:
-            batch = self._fill_batch(text, period_s)
-            joined = ",".join(batch)
-            parameters = (("from", str(self.now - period_s)), ("to", str(self.now)), ("query", joined))
-            answer = self.transport.request("GET", "/api/v1/query", query=parameters)
-            by_query = extract(answer, parse_series, f"read the series of {joined}")
-            self.known |= {(asked, period_s): by_query.get(index, {}) for index, asked in enumerate(batch)}
+            wanted = dict.fromkeys([text, *self.expected[period_s]])
+            batch = next(split_batches([other] for other in wanted if (other, period_s) not in self.known))
+            results = read_batch(self.transport, batch, self.now - period_s, self.now)
+            for asked, result in zip(batch, results, strict=True):
+                self.known[asked, period_s] = require_counts(result, "read the metrics of the SLOs")
         return self.known[text, period_s]
-
-    def _fill_batch(self, first: str, period_s: int) -> list[str]:
-        batch, waiting = [first], self.expected[period_s]
-        while waiting and len(batch) < MAX_QUERIES and sum(map(len, [*batch, waiting[0]])) <= MAX_QUERY_TEXT:
-            text = waiting.popleft()
-            if text not in batch and (text, period_s) not in self.known:
-                batch.append(text)
-        return batch
-
-
-def parse_series(answer: Any) -> dict[int, dict[int, float]]:
-    """Return the points of each query, by its position in the request."""
-    if answer.get("status") == "error":  # with HTTP status 200, and no series
-        raise SightlineError("Datadog could not answer a query", why=str(answer.get("error")), help="try again")
-    by_query: dict[int, dict[int, float]] = {}
-    for series in answer["series"]:
-        points = by_query.setdefault(series["query_index"], {})
-        for millisecond, value in series["pointlist"]:
-            if value is not None:
-                second = int(millisecond) // 1000
-                points[second] = points.get(second, 0.0) + float(value)
-    return by_query
 
 
 def with_history(
@@ -105,7 +83,7 @@ def with_history(
         (correction.body for correction in remote if correction.kind is Kind.SLO_CORRECTION),
         lambda body: body.get("slo_id") or "",
     )
-    reader = _Reader(transport, now, defaultdict(deque), {})
+    reader = _Reader(transport, now, defaultdict(list), {})
     for slo_id, status in statuses.items():
         with suppress(NotEvaluatedError, KeyError, TypeError):  # `_add_history` reports it
             for period_s in (status.period_s, HOUR_S):
@@ -126,7 +104,7 @@ def _add_burn_rate(
 ) -> SloStatus:
     try:
         ratio = _read_error_ratio(body, corrections, reader)
-    except NotEvaluatedError as error:
+    except (NotEvaluatedError, _NoTotalError) as error:
         return replace(status, note=status.note or f"no burn rate: {error}", error=status.error or str(error))
     if ratio is None or not status.budget:
         return replace(status, note=status.note or "no burn rate: no events in the last hour")
@@ -140,6 +118,7 @@ def _read_error_ratio(
 
     Raises:
         NotEvaluatedError: Datadog could not compute it.
+        _NoTotalError: only a part of its queries has data.
     """
     hour = (reader.now - HOUR_S, reader.now)
     with suppress(NotEvaluatedError, KeyError, TypeError):  # Datadog computes what is not supported here
@@ -152,6 +131,8 @@ def _read_error_ratio(
             # Sums come first, as in a monitor: a failure may be counted in another interval than its request.
             sums = {query: {0: sum(points.values())} if points else {} for query, points in series.items()}
             counts = count_intervals(slo, sums)
+            if not counts and any(any(points.values()) for points in series.values()):
+                raise _NoTotalError("good or bad events were counted in the last hour, but the total has no data")
             return Count(*hour, sum(bad for _, bad, _ in counts), sum(total for *_, total in counts)).error_ratio
     query = (("from_ts", str(hour[0])), ("to_ts", str(hour[1])))
     answer = reader.transport.request("GET", f"/api/v1/slo/{body['id']}/history", query=query)

@@ -8,22 +8,26 @@ from typing import TYPE_CHECKING, Any
 import numpy as np
 
 from sightline_core.errors import SightlineError
+from sightline_datadog.series import QUERY_PATH, Data, Failed, read_series, roll_up
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
+    from collections.abc import Iterator, Mapping, Sequence
 
     from numpy.typing import NDArray
 
-    from sightline_datadog.transport_protocol import Transport
+    from sightline_datadog.transport_protocol import Answer, Transport
 
 MAX_POINTS = 1440
 """The points of a series in one request; Datadog returns at most 1,500."""
-_MAX_CHARACTERS = 4000
-"""The queries of one request, which are part of its address."""
+_PERMISSIONS = {"/api/v2/apm/services": "apm_read", "/api/v1/metrics": "metrics_read", QUERY_PATH: "timeseries_query"}
 
 
 class RequestError(SightlineError):
     """A request failed for a reason that need not affect other requests."""
+
+
+class InvalidQueryError(RequestError):
+    """Datadog does not accept a query, so it would fail again."""
 
 
 class RateLimitError(SightlineError):
@@ -44,38 +48,30 @@ class Api:
 
     def list_services(self, env: str | None) -> list[str]:
         """Return the services of an environment, or of all."""
-        body = self._get("/api/v2/apm/services", "apm_read", {"filter[env]": env or "*"})
+        body = self._get("/api/v2/apm/services", {"filter[env]": env or "*"})
         return sorted(((body.get("data") or {}).get("attributes") or {}).get("services") or ())
 
     def list_operations(self, scope: str, since: int) -> list[str]:
         """Return the operations that have trace metrics within a filter of tags."""
-        body = self._get("/api/v1/metrics", "metrics_read", {"from": str(since), "tag_filter": scope})
+        body = self._get("/api/v1/metrics", {"from": str(since), "tag_filter": scope})
         names = [name for name in body.get("metrics") or () if name.startswith("trace.") and name.endswith(".hits")]
         return sorted(name.removeprefix("trace.").removesuffix(".hits") for name in names)
 
     def read_groups(
         self, queries: Sequence[str], start: int, step_s: int
-    ) -> Iterator[tuple[int, dict[str, str], dict[int, float]]]:
+    ) -> Iterator[tuple[int, Mapping[str, str], dict[int, float]]]:
         """Yield the index of the query, the values of its `by` tags, and the counts above zero by Unix time."""
-        size = max(_MAX_CHARACTERS // max(map(len, queries), default=1), 1)
-        for first in range(0, len(queries), size):
-            for index, tags, points in self._read_batch(queries[first : first + size], start, step_s):
-                yield first + index, tags, points
-
-    def _read_batch(
-        self, queries: Sequence[str], start: int, step_s: int
-    ) -> Iterator[tuple[int, dict[str, str], dict[int, float]]]:
-        # The rollup of a distribution has no method.
-        text = ",".join(f"{query}.rollup({'sum, ' if query.startswith('sum:') else ''}{step_s})" for query in queries)
+        texts = [roll_up(query, step_s) for query in queries]
         for begin in range(start - start % step_s, self.now, MAX_POINTS * step_s):
             end = min(begin + MAX_POINTS * step_s, self.now)
-            body = self._get("/api/v1/query", "timeseries_query", {"from": str(begin), "to": str(end), "query": text})
-            for series in body.get("series") or ():
-                points = {
-                    int(ms) // 1000: count for ms, count in series["pointlist"] if count and begin <= ms / 1000 < end
-                }
-                if points:
-                    yield series["query_index"], dict(tag.split(":", 1) for tag in series.get("tag_set") or ()), points
+            for index, result in enumerate(read_series(self, texts, begin, end)):
+                if isinstance(result, Failed):
+                    kind = InvalidQueryError if result.answer.status == 400 else RequestError
+                    raise kind(f"cannot read {QUERY_PATH}", where=result.answer.where, why=result.reason)
+                for line in result.lines if isinstance(result, Data) else ():
+                    points = {second: count for second, count in line.points.items() if count and begin <= second < end}
+                    if points:
+                        yield index, line.tags, points
 
     def read_counts(self, queries: Sequence[str], start: int, step_s: int) -> NDArray[np.float64]:
         """Return a row of counts for each query, from `start`, a multiple of `step_s`; zeros if it has no series."""
@@ -85,21 +81,23 @@ class Api:
                 counts[index, (second - start) // step_s] += count
         return counts
 
-    def _get(self, path: str, permission: str, query: dict[str, str]) -> dict[str, Any]:
+    def _get(self, path: str, query: dict[str, str]) -> dict[str, Any]:
+        answer = self.request("GET", path, query=list(query.items()))
+        if not answer.ok or not isinstance(answer.body, dict):
+            raise RequestError(f"cannot read {path}", where=answer.where, why=answer.errors)
+        return answer.body
+
+    def request(self, method: str, path: str, *, query: Sequence[tuple[str, str]] = (), body: object = None) -> Answer:
+        """Send a request, and raise the errors that would affect the next ones too."""
         if self._limit is not None:
             raise self._limit
         self.requests += 1
-        answer = self.transport.request("GET", path, query=list(query.items()))
+        answer = self.transport.request(method, path, query=query, body=body)
         message = f"cannot read {path}"
         if answer.status in {401, 403}:
-            fix = f"check DD_SITE and the keys; the application key needs `{permission}`"
+            fix = f"check DD_SITE and the keys; the application key needs `{_PERMISSIONS[path]}`"
             raise SightlineError(message, where=answer.where, why=answer.errors, help=fix)
         if answer.status == 429:
             self._limit = RateLimitError(message, where=answer.where, why=answer.errors, help="try again later")
             raise self._limit
-        if not answer.ok or not isinstance(answer.body, dict):
-            raise RequestError(message, where=answer.where, why=answer.errors)
-        # A query can fail with status 200.
-        if answer.body.get("status", "ok") != "ok":
-            raise RequestError(message, where=answer.where, why=str(answer.body.get("error")))
-        return answer.body
+        return answer

@@ -9,10 +9,11 @@ from dataclasses import dataclass, replace
 
 import numpy as np
 
+from sightline_slo.backtest.gaps import describe_gaps
 from sightline_slo.evaluate.engine import intervals
 from sightline_slo.evaluate.history import STEP_S, History
 from sightline_slo.model import Severity
-from sightline_slo.suggestions.api import Api, RequestError
+from sightline_slo.suggestions.api import Api, InvalidQueryError
 from sightline_slo.suggestions.discovery import COARSE_STEP_S, DAY_S, Entry, NotMeasurableError
 from sightline_slo.suggestions.known_names import AMBIGUOUS, GUESSED, is_health_check, resembles_health_check
 from sightline_slo.suggestions.objectives import DEFAULT_OBJECTIVE, HOUR_S, Proposal, Traffic, choose_objective, propose
@@ -97,6 +98,7 @@ def measure(api: Api, service: str, entries: Sequence[Entry]) -> Measurement:
     history = History(entry.first, np.minimum(bad, total), total, step_s)
     availability, limit = choose_objective(history, traffic)
     warnings = [*_find_warnings(spans, availability, silent_s=api.now - int(active[-1])), *_find_doubts(entry, busiest)]
+    warnings += [f"{gap}, so the objectives say nothing about that time" for gap in describe_gaps(history)]
     silence = choose_silence(history, lambda: _is_continuous(api, spans))
     if silence is None:
         warnings.append("its requests pause for days, so no alert notices if it dies; add a probe or a journey")
@@ -106,8 +108,8 @@ def measure(api: Api, service: str, entries: Sequence[Entry]) -> Measurement:
     latency = None
     try:
         latency = _choose_latency(api, spans, traffic, entry.first, STEP_S if young else COARSE_STEP_S)
-    except (NotMeasurableError, RequestError) as error:
-        warnings.append(f"no latency SLO: {error.why if isinstance(error, RequestError) else error}")
+    except (NotMeasurableError, InvalidQueryError) as error:
+        warnings.append(f"no latency SLO: {error.why if isinstance(error, InvalidQueryError) else error}")
     return Measurement(spans, traffic, availability, limit, latency, tuple(warnings), silence, busiest)
 
 

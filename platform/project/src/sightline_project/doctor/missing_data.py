@@ -7,7 +7,7 @@ from dataclasses import replace
 from fnmatch import fnmatchcase
 from functools import cache
 from typing import TYPE_CHECKING, Any
-from urllib.parse import quote, quote_plus
+from urllib.parse import quote
 
 from sightline_core.errors import SightlineError
 from sightline_core.progress import Progress
@@ -16,6 +16,7 @@ from sightline_core.suggestions import did_you_mean, suggestion
 from sightline_datadog.document_fields import monitor_query
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.query import canonical, parse_metric_query, tree
+from sightline_datadog.series import Data, Failed, read_batch, split_batches
 from sightline_datadog.sync.responses import extract
 from sightline_project.doctor.verdicts import Verdict
 
@@ -24,30 +25,14 @@ if TYPE_CHECKING:
 
     from sightline_datadog.transport_protocol import Transport
 
-MAX_BATCH_QUERIES = 30
-MAX_BATCH_LENGTH = 7000
-"""Characters in the URL; the Cluster Agent keeps to this, to avoid a 414 (`autoscalers/processor.go`)."""
 MAX_EXPLAINED = 25
 """Each explanation may list metrics or tags, and the hourly limit for that is shared by the whole organisation."""
-_REFUSED = frozenset({400, 413, 414})
 _MIN_TAG_WINDOW_S = 4 * 3600
 _FAILED = tree.Term("outcome:bad")
 
 _FIELDS = ("query", "q", "numerator", "denominator")
 _METRIC_QUERY = re.compile(r"[\w.]\{")
 _ANY = tree.Term("*")
-
-
-def split_batches(texts: Iterable[str]) -> Iterator[list[str]]:
-    """Yield the queries in lists that fit into one request."""
-    batch: list[str] = []
-    for text in texts:
-        if batch and (len(batch) == MAX_BATCH_QUERIES or len(quote_plus(",".join([*batch, text]))) > MAX_BATCH_LENGTH):
-            yield batch
-            batch = []
-        batch.append(text)
-    if batch:
-        yield batch
 
 
 class DataCheck:
@@ -69,7 +54,7 @@ class DataCheck:
         """
         users: dict[tree.MetricQuery | str, dict[str, Document]] = {}
         for document in documents:
-            for query in _list_queries(document):
+            for query in list_queries(document):
                 users.setdefault(query, {})[document.name] = document
         queries = [query for query in users if not isinstance(query, str)]
         failure = None
@@ -94,7 +79,7 @@ class DataCheck:
                 yield Verdict("unknown", "data", f"{source}: only metrics are queried", where=join_names(list(named)))
         if failure:
             message = f"{len(queries) - len(checked)} of {len(queries)} queries were not checked: {failure.message}"
-            yield replace(failure, message=message, help="" if "push again" in failure.help else failure.help)
+            yield replace(failure, message=message)
 
     def _is_answered(self, query: tree.MetricQuery) -> bool:
         traffic = find_traffic(query) if self._results.get(_as_text(query)) is False else None
@@ -137,7 +122,7 @@ class DataCheck:
     def _ask(self, queries: Iterable[tree.MetricQuery], tell: Callable[[str], None]) -> None:
         texts = [text for text in dict.fromkeys(map(_as_text, queries)) if text not in self._results]
         progress = Progress("querying", tell)
-        batches = list(split_batches(texts))
+        batches = list(split_batches([text] for text in texts))
         progress.expect(len(batches))
         for batch in batches:
             self._query(batch)
@@ -145,22 +130,16 @@ class DataCheck:
 
     def _query(self, texts: Sequence[str]) -> None:
         """Send queries in one request. One bad query spoils it, so a refused request is sent again in halves."""
-
-        def read(body: Any) -> set[int] | str:
-            if body.get("status") == "error":
-                return str(body.get("error"))
-            filled = [series for series in body["series"] or () if any(y is not None for _, y in series["pointlist"])]
-            return {series["query_index"] if len(texts) > 1 else 0 for series in filled}
-
-        parameters = [("from", str(self._start)), ("to", str(self._end)), ("query", ",".join(texts))]
-        answer = self._transport.request("GET", "/api/v1/query", query=parameters)
-        if answer.status == 403:
+        results = read_batch(self._transport, texts, self._start, self._end)
+        first = results[0]
+        if not isinstance(first, Failed):
+            self._results.update({text: isinstance(found, Data) for text, found in zip(texts, results, strict=True)})
+        elif first.answer.status == 403:
             raise SightlineError("the permission timeseries_query is missing")
-        found = answer.errors if answer.status in _REFUSED else extract(answer, read, "query metrics")
-        if isinstance(found, set):
-            self._results.update({text: index in found for index, text in enumerate(texts)})
+        elif not first.refused:
+            raise first.as_error("query metrics")
         elif len(texts) == 1:
-            self._results[texts[0]] = found
+            self._results[texts[0]] = first.reason
         else:
             self._query(texts[: len(texts) // 2])
             self._query(texts[len(texts) // 2 :])
@@ -222,7 +201,7 @@ def _as_text(query: tree.MetricQuery) -> str:
     return canonical(replace(query, by=()))
 
 
-def _list_queries(document: Document) -> Iterator[tree.MetricQuery | str]:
+def list_queries(document: Document) -> Iterator[tree.MetricQuery | str]:
     """Yield the series that each metric query reads, as a plain query; for any other query, its data source."""
     if document.kind is Kind.MONITOR:
         alert = monitor_query(document)
@@ -238,7 +217,7 @@ def _list_queries(document: Document) -> Iterator[tree.MetricQuery | str]:
 
 
 def list_mapping_queries(mapping: Mapping[str, Any]) -> Iterator[tree.MetricQuery | str]:
-    """Yield the queries in the fields of one mapping of a document, like `_list_queries`."""
+    """Yield the queries in the fields of one mapping of a document, like `list_queries`."""
     if (source := mapping.get("data_source", "metrics")) != "metrics":
         yield str(source)
         return

@@ -11,7 +11,7 @@ import hashlib
 import json
 import time
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 import numpy as np
 
@@ -19,12 +19,13 @@ from sightline_core.atomic_files import write_text
 from sightline_core.errors import SightlineError
 from sightline_datadog.evaluate.formula import NotEvaluatedError, compute_on_sums
 from sightline_datadog.query import canonical, parse_metric_query, tree
+from sightline_datadog.series import read_series, require_counts
 from sightline_slo.backtest.resolution import spread_rows
 from sightline_slo.evaluate.history import STEP_S, History
 from sightline_slo.model import Backend, Events, Query, Slo
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
+    from collections.abc import Callable, Sequence
     from pathlib import Path
 
     from numpy.typing import NDArray
@@ -39,6 +40,9 @@ LOCAL_SPAN_S = 10 * 86400
 
 SPARE_REQUESTS = 2
 """Requests that are left to other users of the API before waiting for the rate limit to reset."""
+
+_CACHE_VERSION = 2
+"""Files without a version may hold a failed query as an empty one."""
 
 
 @dataclass(slots=True)
@@ -116,23 +120,25 @@ class Datadog:
                 return [(int(second), float(value)) for second, value in points]
             except (ValueError, TypeError):
                 pass  # invalid files are requested again
-        answer = self.transport.request(
-            "GET", "/api/v1/query", query=[("from", str(begin)), ("to", str(end)), ("query", text)]
-        )
-        self.requests += 1
-        if not answer.ok:
-            raise SightlineError("cannot get the history", where=answer.where, why=answer.errors, help=text)
-        points = _pointlist(answer)
+        (result,) = read_series(self, [text], begin, end)
+        points = list(require_counts(result, f"get the history of {text}").items())
         # Datadog accepts points up to an hour late, so newer spans may still change.
         if cached is not None and end < time.time() - 3600:
             write_text(cached, json.dumps(points))
-        self._wait_for_rate_limit(answer)
         return points
+
+    def request(self, method: str, path: str, *, query: Sequence[tuple[str, str]] = (), body: object = None) -> Answer:
+        """Send and count a request, and wait if the rate limit is nearly used up."""
+        answer = self.transport.request(method, path, query=query, body=body)
+        self.requests += 1
+        if answer.ok:
+            self._wait_for_rate_limit(answer)
+        return answer
 
     def _cache_file(self, text: str, begin: int, end: int) -> Path | None:
         if self.cache is None:
             return None
-        name = hashlib.sha256(f"{self.host}\n{text}\n{begin}\n{end}".encode()).hexdigest()
+        name = hashlib.sha256(f"{_CACHE_VERSION}\n{self.host}\n{text}\n{begin}\n{end}".encode()).hexdigest()
         return self.cache / f"{name[:32]}.json"
 
     def _wait_for_rate_limit(self, answer: Answer) -> None:
@@ -143,14 +149,3 @@ class Datadog:
             return
         if left <= SPARE_REQUESTS:
             self.sleep(min(max(reset, 0.0), 3600.0))
-
-
-def _pointlist(answer: Answer) -> list[tuple[int, float]]:
-    body: Any = answer.body
-    series = body.get("series", []) if isinstance(body, dict) else []
-    return [
-        (int(milliseconds) // 1000, float(value))
-        for group in series
-        for milliseconds, value in group.get("pointlist", [])
-        if value is not None
-    ]

@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple, TypeVar
 
 from sightline_core.errors import SightlineError
 from sightline_core.http_client.responses import NoAnswerError
 from sightline_core.http_client.retry_policy import RetryPolicy
+from sightline_datadog.series import Failed, Result, read_batch
 from sightline_datadog.transport_protocol import Answer, Transport
 from sightline_investigation.model import Gap
 
@@ -62,20 +63,11 @@ class Api:
         try:
             answer = self.transport.request("POST" if body else "GET", endpoint.path, query=pairs, body=body)
         except NoAnswerError as error:
-            if not self.answered:
-                fix = "check DD_SITE or DD_HOST, and the network"
-                raise SightlineError(error.message, where=error.where, why=error.why, help=fix) from error
-            self._closed.add(endpoint.path)
-            self.report(endpoint.signal, error.message, needed=endpoint.needed)
+            self._report_silence(endpoint, error)
             return None
-        if answer.status == 401 and not self.answered:
-            fix = "check DD_SITE, DD_API_KEY and DD_APP_KEY"
-            raise SightlineError("Datadog refused the keys", where=answer.where, why=answer.errors, help=fix)
-        self.answered = True
+        self._note_status(endpoint, answer)
         if answer.status == 404 and if_absent is not None:
             return if_absent
-        if answer.status in {401, 403, 429} or answer.status >= 500:
-            self._closed.add(endpoint.path)
         if not (problem := _find_problem(answer, endpoint.scope)):
             try:
                 return parse(answer.body)
@@ -83,6 +75,39 @@ class Api:
                 problem = "unexpected form of the answer"
         self.report(endpoint.signal, f"{endpoint.path}: {problem}", needed=endpoint.needed)
         return None
+
+    def read_batch(self, endpoint: Endpoint, queries: Sequence[str], start: int, end: int) -> list[Result]:
+        """Return the results of metric queries between two Unix seconds, or none with a gap; errors as in `read`."""
+        if endpoint.path in self._closed:
+            return []
+        try:
+            results = read_batch(self.transport, queries, start, end)
+        except NoAnswerError as error:
+            self._report_silence(endpoint, error)
+            return []
+        if isinstance(first := results[0], Failed):
+            self._note_status(endpoint, first.answer)
+            problem = _find_problem(first.answer, endpoint.scope) or first.reason[:200]
+            self.report(endpoint.signal, f"{endpoint.path}: {problem}", needed=endpoint.needed)
+            return []
+        self.answered = True
+        return results
+
+    def _report_silence(self, endpoint: Endpoint, error: NoAnswerError) -> None:
+        if not self.answered:
+            fix = "check DD_SITE or DD_HOST, and the network"
+            raise SightlineError(error.message, where=error.where, why=error.why, help=fix) from error
+        self._closed.add(endpoint.path)
+        self.report(endpoint.signal, error.message, needed=endpoint.needed)
+
+    def _note_status(self, endpoint: Endpoint, answer: Answer) -> None:
+        """Close an endpoint whose next request would fail too."""
+        if answer.status == 401 and not self.answered:
+            fix = "check DD_SITE, DD_API_KEY and DD_APP_KEY"
+            raise SightlineError("Datadog refused the keys", where=answer.where, why=answer.errors, help=fix)
+        self.answered = True
+        if answer.status in {401, 403, 429} or answer.status >= 500:
+            self._closed.add(endpoint.path)
 
     def report(self, signal: str, reason: str, *, needed: bool = False) -> None:
         """Add a gap."""
@@ -95,9 +120,4 @@ def _find_problem(answer: Answer, scope: str) -> str:
         return f"status {answer.status}; the application key must be valid and have the scope `{scope}`"
     if answer.status == 429:
         return f"status 429, the rate limit is used up (scope `{scope}`); try again later"
-    if not answer.ok:
-        return answer.errors[:200]
-    # A query can fail with status 200.
-    if isinstance(answer.body, dict) and answer.body.get("status") == "error":
-        return str(answer.body.get("error") or "the query failed")[:200]
-    return ""
+    return "" if answer.ok else answer.errors[:200]

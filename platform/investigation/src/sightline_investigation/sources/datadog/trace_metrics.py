@@ -14,6 +14,7 @@ from typing import Any
 import numpy as np
 
 from sightline_datadog.names import normalize_service
+from sightline_datadog.series import QUERY_PATH, Data, split_batches
 from sightline_investigation.metrics.series import (
     ENTRIES,
     INNER,
@@ -36,11 +37,9 @@ from sightline_slo.suggestions.known_names import AMBIGUOUS, is_health_check, is
 from sightline_slo.telemetry.traces import OUTGOING_KINDS
 
 _NAMES = Endpoint("/api/v1/metrics", "uncommon operations", "metrics_read", needed=True)
-_QUERY = Endpoint("/api/v1/query", "trace metrics", "timeseries_query", needed=True)
+_QUERY = Endpoint(QUERY_PATH, "trace metrics", "timeseries_query", needed=True)
 _DEPENDENCIES = Endpoint("/api/v1/service_dependencies", "calls between services", "apm_read")
-_MAX_OPERATIONS = 400  # about ten requests, of an allowance that the whole organisation shares
-_MAX_CHARACTERS = 4000
-"""The queries of one request, which are part of its address."""
+_MAX_OPERATIONS = 400  # 14 requests, of an allowance that the whole organisation shares
 MAX_LISTED = 25
 """The services in the filter of a query."""
 
@@ -268,27 +267,14 @@ class Reader:
 
 def _query(api: Api, grid: Metrics, groups: Iterable[Sequence[str]]) -> Iterator[_Line]:
     """Send many queries in few requests. Those of a group stay together: hits without their errors look healthy."""
-    batches: list[list[str]] = []
-    for group in groups:
-        if not batches or sum(map(len, [*batches[-1], *group])) > _MAX_CHARACTERS:
-            batches.append([])
-        batches[-1] += group
-    times, first = {"from": grid.start // 1000, "to": grid.time_at(grid.size) // 1000}, 0
-    for batch in batches:
-        lines = api.read(_QUERY, _parse_lines, {**times, "query": ",".join(batch)}) or ()
-        yield from ((first + index, tags, points) for index, tags, points in lines)
+    first = 0
+    for batch in split_batches(groups):
+        results = api.read_batch(_QUERY, batch, grid.start // 1000, grid.time_at(grid.size) // 1000)
+        for index, result in enumerate(results, first):
+            for line in result.lines if isinstance(result, Data) else ():
+                tags = {key: value for key, value in line.tags.items() if value != "N/A"}
+                yield index, tags, [(second * 1000, value) for second, value in line.points.items()]
         first += len(batch)
-
-
-def _parse_lines(body: Any) -> list[_Line]:
-    return [
-        (
-            int(series["query_index"]),
-            dict(tag.split(":", 1) for tag in series["tag_set"] if not tag.endswith(":N/A")),
-            [(int(time), float(value)) for time, value in series["pointlist"] if value is not None],
-        )
-        for series in body["series"] or ()
-    ]
 
 
 def assign_roles(service: str, hits: Mapping[str, float]) -> dict[str, Role]:
