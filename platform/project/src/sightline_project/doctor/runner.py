@@ -15,6 +15,7 @@ from sightline_project.compiler import CompiledEnvironment, compile_environment
 from sightline_project.doctor.access import check_keys, check_reading, check_writing
 from sightline_project.doctor.handles import Directory
 from sightline_project.doctor.installation import check_installation, has_extra
+from sightline_project.doctor.late_data import Wait, check_ages, list_waits
 from sightline_project.doctor.missing_data import DataCheck
 from sightline_project.doctor.mixed_kinds import check_span_kinds
 from sightline_project.doctor.pages import Alert, PageCheck, list_alerts
@@ -35,6 +36,7 @@ def examine(env: str | None, period: tuple[int, int], tell: Callable[[str], None
     project, findings, _ = load_project() if find_file() else (None, [], {})
     documents: list[Document] = []
     alerts: list[Alert] = []
+    waits: list[Wait] = []
     kinds = {Kind.SLO, Kind.MONITOR, Kind.DASHBOARD}
     if project is not None:
         for environment in project.select(env):
@@ -42,6 +44,7 @@ def examine(env: str | None, period: tuple[int, int], tell: Callable[[str], None
             documents += [document for owned in compiled.documents.values() for document in owned]
             findings += compiled.findings
             alerts += _list_alerts(compiled)
+            waits += [wait for owned in compiled.documents.values() for wait in list_waits(owned)]
         kinds = {document.kind for document in documents}
         for part in (part for part in project.unmanaged if part.area == "external"):
             try:
@@ -50,18 +53,20 @@ def examine(env: str | None, period: tuple[int, int], tell: Callable[[str], None
                 external, part_findings = [], [report_failure(part, error)]
             documents, findings = [*documents, *external], [*findings, *part_findings]
             alerts += list_alerts("", external)
+            waits += list_waits(external)
     if first := next((finding for finding in findings if finding.is_error), None):
         fix = "run `sightline check`; files with errors are not checked"
         yield Verdict("failed", "project", first.message, fix, str(first.span or ""))
         broken = {finding.span.file for finding in findings if finding.is_error and finding.span}
         documents = [document for document in documents if document.span and document.span.file not in broken]
         alerts = [alert for alert in alerts if alert.document.span and alert.document.span.file not in broken]
+        waits = [wait for wait in waits if wait.monitor.span and wait.monitor.span.file not in broken]
     elif project is None:
         yield Verdict("unknown", "project", "no sightline.yaml, so there are no queries", "run `sightline init`")
     else:
         yield Verdict("ok", "project", f"{project.name} ({project.file})")
     yield from check_installation(sorted({part.area for part in project.parts}) if project else ())
-    yield from _check_target(documents, alerts if project else None, kinds, period, tell)
+    yield from _check_target(documents, alerts if project else None, waits, kinds=kinds, period=period, tell=tell)
 
 
 def _list_alerts(compiled: CompiledEnvironment) -> Iterator[Alert]:
@@ -75,6 +80,8 @@ def _list_alerts(compiled: CompiledEnvironment) -> Iterator[Alert]:
 def _check_target(
     documents: Sequence[Document],
     alerts: Sequence[Alert] | None,
+    waits: Sequence[Wait],
+    *,
     kinds: Collection[Kind],
     period: tuple[int, int],
     tell: Callable[[str], None],
@@ -104,6 +111,7 @@ def _check_target(
         if not is_backend:
             yield from check_writing(transport, kinds, target.app_key)
         yield from DataCheck(transport, *period).run(documents, tell)
+        yield from check_ages(transport, waits, period[1])
         yield from check_span_kinds(transport, documents, *period)
     except SightlineError as error:
         yield Verdict.of("data", error)

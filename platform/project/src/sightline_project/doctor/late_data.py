@@ -1,0 +1,126 @@
+"""Finds the monitors whose points arrive later than they wait, so that their shortest window is empty."""
+
+from __future__ import annotations
+
+import itertools
+import math
+from dataclasses import dataclass, replace
+from typing import TYPE_CHECKING
+
+from sightline_core.lookup_indexes import group_by
+from sightline_core.outputs.times import format_elapsed
+from sightline_core.quantities import join_names
+from sightline_core.typed_values import pick
+from sightline_datadog.document_fields import find_referenced, monitor_query
+from sightline_datadog.documents import Document, Kind
+from sightline_datadog.query import canonical, tree
+from sightline_datadog.series import Data, Failed, read_series, roll_up
+from sightline_project.doctor.missing_data import list_queries
+from sightline_project.doctor.verdicts import Verdict
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Mapping, Sequence
+
+    from sightline_datadog.transport_protocol import Transport
+
+_DAY_S = 86400
+_STEP_S = 60
+"""A day of such steps is within Datadog's limit of 1,500 points."""
+_MIN_POINTS = 3  # fewer show no rhythm
+_RECENT_AGES = 10
+"""Pauses count for this multiple of the age, so that last night's do not hide a delay of minutes."""
+_MAX_DELAY_S = 3600
+"""Datadog refuses points that are older, so a metric of this age has stopped."""
+
+
+@dataclass(frozen=True, slots=True)
+class Wait:
+    """How old a monitor's newest point may be. `slo_queries` are those of the SLOs that count what it reads."""
+
+    monitor: Document
+    seconds: int
+    queries: frozenset[str]
+    slo_queries: frozenset[str]
+
+
+def list_waits(documents: Sequence[Document]) -> Iterator[Wait]:
+    """Yield the wait of each metric and burn-rate monitor among the documents of one project name."""
+    slos = {(Kind.SLO, slo.key): slo for slo in documents if slo.kind is Kind.SLO}
+    together: dict[str, frozenset[str]] = {}
+    for counted in map(_list_texts, slos.values()):
+        together |= {text: counted | together.get(text, frozenset()) for text in counted}
+    for monitor in documents:
+        alert = monitor_query(monitor)
+        if isinstance(alert, tree.BurnRate) and (slo := find_referenced(Kind.SLO, alert.slo_id, slos)):
+            window_s = alert.short_window_s
+            queries = _list_texts(slo)
+        elif isinstance(alert, tree.MetricAlert) and alert.window_s:
+            window_s = alert.window_s
+            queries = _list_texts(monitor)
+        else:
+            continue
+        slo_queries = frozenset(other for text in queries for other in together.get(text, ()))
+        yield Wait(monitor, window_s + _read_delay(monitor), queries, slo_queries)
+
+
+def check_ages(transport: Transport, waits: Sequence[Wait], now: int) -> Iterator[Verdict]:
+    """Yield a warning for each query whose newest point is older than a monitor waits.
+
+    Raises:
+        NoAnswerError: there was no answer.
+    """
+    texts = sorted({text for wait in waits for text in wait.queries | wait.slo_queries})
+    results = read_series(transport, (roll_up(text, _STEP_S) for text in texts), now - _DAY_S, now)
+    found: dict[str, Data] = {}
+    for text, result in zip(texts, results, strict=True):
+        if isinstance(result, Failed):
+            yield Verdict("unknown", "delay", f"not all monitors were checked for late data: {result.reason}")
+            break
+        if isinstance(result, Data):
+            found[text] = result
+    late = [(text, wait) for wait in waits for text in find_late(wait, found)]
+    for text, pairs in group_by(late, lambda pair: pair[0]).items():
+        yield _warn(text, found[text].age_s, [wait for _, wait in pairs])
+
+
+def find_late(wait: Wait, found: Mapping[str, Data]) -> Iterator[str]:
+    """Yield the queries whose points are late for a monitor. Those of rare events, such as failures, never are."""
+    times = {text: sorted(found[text].sum_groups()) for text in wait.queries | wait.slo_queries if text in found}
+    most = max(map(len, times.values()), default=0)
+    for text in sorted(wait.queries & times.keys()):
+        seconds = times[text]
+        age_s = found[text].age_s
+        is_rare = len(seconds) < max(_MIN_POINTS, most / 2)
+        was_burst = not wait.slo_queries and age_s > max(seconds[-1] - seconds[0], _MAX_DELAY_S)
+        if not is_rare and not was_burst and age_s > max(wait.seconds, 2 * _find_longest_pause(seconds, age_s)):
+            yield text
+
+
+def _find_longest_pause(seconds: Sequence[int], age_s: int) -> int:
+    """Return the longest recent time without a point, beyond the interval at which the metric is sent."""
+    since = seconds[-1] - _RECENT_AGES * age_s
+    steps = [later - earlier for earlier, later in itertools.pairwise(seconds) if later >= since]
+    return max(steps) - min(steps)
+
+
+def _warn(text: str, age_s: int, waits: Sequence[Wait]) -> Verdict:
+    waited = format_elapsed(min(wait.seconds for wait in waits))
+    message = f"the newest point of {text} is {format_elapsed(age_s)} old, but a monitor only looks back {waited}"
+    minutes = 5 * math.ceil(age_s / 300)
+    if age_s > _MAX_DELAY_S:
+        fix = "check that the metric is still sent"
+    elif any(wait.slo_queries for wait in waits):
+        fix = f"if its points are always late, set `alerting.evaluation_delay: {minutes}m` in the SLO's spec"
+    else:
+        fix = f"if its points are always late, set `options.evaluation_delay` to {minutes * 60}"
+    return Verdict("warning", "delay", message, fix, join_names([wait.monitor.name for wait in waits]))
+
+
+def _read_delay(monitor: Document) -> int:
+    delay = pick(monitor.body, "options", "evaluation_delay")
+    return delay if isinstance(delay, int) else 0  # `check` reports other types
+
+
+def _list_texts(document: Document) -> frozenset[str]:
+    queries = (query for query in list_queries(document) if not isinstance(query, str))
+    return frozenset(canonical(replace(query, by=())) for query in queries)
