@@ -56,10 +56,10 @@ def test_statuses_match_the_counted_events(caller: Caller, capsys: pytest.Captur
     with Proxy(caller.address) as proxy:
         caller.address = proxy.address
         code, data = asked(caller, capsys)
-        assert proxy.log == [("GET", "/api/v1/monitor"), ("GET", "/api/v1/slo/search")]
+        assert proxy.log == [("GET", "/api/v1/monitor"), ("GET", "/api/v1/slo/search"), ("GET", "/api/v1/query")]
         _, burned = asked(caller, capsys, "--history")
         assert proxy.writes == []
-        assert len(proxy.log) == 2 + 4 + 2, "all eight queries are in one request for the month, and one for the hour"
+        assert len(proxy.log) == 3 + 5 + 2, "all eight queries are in one request for the month, and one for the hour"
     assert code == 0
     slos = {slo["key"].rpartition("-")[2]: slo for slo in data["slos"]}
     assert [slo["key"][-1] for slo in data["slos"]] == ["b", "d", "a", "c"]

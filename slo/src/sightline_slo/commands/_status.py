@@ -62,11 +62,11 @@ def read_statuses(
     else:
         from sightline_datadog import settings
         from sightline_datadog.transport import ClientTransport
-        from sightline_slo.status import datadog_history
+        from sightline_slo.status import datadog_ages, datadog_history
 
         target = settings.resolve(os.environ)
         transport = ClientTransport(target)
-        statuses = read_datadog(transport, selection, declared)
+        statuses = datadog_ages.with_ages(read_datadog(transport, selection, declared), transport, now)
         if statuses and (history or burn_rates):
             statuses = datadog_history.with_history(statuses, transport, now, console.redraw, budgets=history)
         source_name = f"{target.host} (this machine)" if target.local else target.host

@@ -30,13 +30,14 @@ from sightline_slo.commands._slo_selection import select
 from sightline_slo.specs.codes import UNKNOWN_VARIABLE
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Iterator, Sequence
 
     from sightline_core.project.choice import Choice
     from sightline_slo.backtest.incidents import Incident
     from sightline_slo.backtest.replay import Replay
     from sightline_slo.backtest.sources import Source
     from sightline_slo.compiler import Compiled
+    from sightline_slo.evaluate.history import History
     from sightline_slo.model import Backend, Slo
 
 
@@ -145,7 +146,6 @@ def _replay_all(
 ) -> list[Replay]:
     """Replay the history of each SLO, and warn about those without one; `missing` is the reason."""
     from sightline_slo.backtest.replay import replay
-    from sightline_slo.backtest.resolution import list_warnings
     from sightline_slo.backtest.sources import BatchSource
 
     replays = []
@@ -154,7 +154,7 @@ def _replay_all(
         source.prepare([slo for slo, _ in selected])
     for slo, backends in selected:
         history = source.history(slo)
-        warnings += list_warnings(slo, history, backends) if history else ()
+        warnings += _list_doubts(slo, history, backends) if history else ()
         for backend in backends:
             if history is None:
                 console.warn(f"no history for {slo.key} ({backend}): {missing}")
@@ -163,6 +163,18 @@ def _replay_all(
     for warning in dict.fromkeys(warnings):
         console.warn(warning)
     return replays
+
+
+def _list_doubts(slo: Slo, history: History, backends: Sequence[Backend]) -> Iterator[str]:
+    """Yield why the result of a replay may be wrong."""
+    from sightline_slo.backtest.gaps import describe_gaps
+    from sightline_slo.backtest.resolution import list_warnings
+
+    yield from list_warnings(slo, history, backends)
+    for gap in describe_gaps(history):
+        yield f"{slo.key}: {gap}; failures in that time are not replayed"
+    if history.total.any() and (history.bad == history.total).all():
+        yield f"{slo.key}: no event is good; check that the good events have data"
 
 
 def _select_if_present(result: Compiled, key: str, backend: str | None) -> list[tuple[Slo, list[Backend]]]:

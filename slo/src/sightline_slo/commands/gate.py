@@ -24,6 +24,7 @@ from sightline_slo.commands._status import read_statuses, source_options
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
+    from sightline_slo.gate.evaluation import Verdict
     from sightline_slo.status.model import SloStatus
 
 
@@ -75,16 +76,9 @@ def command(
     findings += evaluation.find_unused_rules(policy, statuses)
     findings += evaluation.find_unused_exceptions(policy, statuses, today)
     missing = [status for status in statuses if not status.found]
-    if any(verdict.freezes for verdict in verdicts):
-        code, answer = ExitCode.FAILED, "deployments are frozen"
-    elif missing or not statuses:
-        code, answer = (
-            ExitCode.NOTHING,
-            "deployments are frozen, because SLOs are missing" if missing else "no SLO found",
-        )
-    else:
-        code, answer = ExitCode.OK, "deployments are allowed"
+    code, answer = _decide(statuses, verdicts)
     places = sorted({status.place for status in statuses})
+    warnings = _list_warnings(statuses, verdicts)
     if as_json:
         data = {
             "source": source,
@@ -94,17 +88,37 @@ def command(
             "frozen": code != ExitCode.OK,
             "verdicts": [verdict.as_data() for verdict in verdicts],
             "missing": [status.key for status in missing],
+            "warnings": warnings,
         }
         console.out(dumps(envelope(data, findings)), end="")
         return code
     console.findings(findings, sources)
     for verdict in verdicts:
         console.out(visible(verdict.text(with_place=len(places) > 1)))
+    for warning in warnings:
+        console.warn(visible(warning))
     for status in missing:
         console.out(f"missing: {status.key}: {status.note}")
     where = choice.describe() or (f", in {visible(places[0])}" if len(places) == 1 and places[0] else "")
     console.note(f"{answer}: {count_of(len(statuses) - len(missing), 'SLO')} from {source}{where}")
     return code
+
+
+def _decide(statuses: Sequence[SloStatus], verdicts: Sequence[Verdict]) -> tuple[ExitCode, str]:
+    if any(verdict.freezes for verdict in verdicts):
+        return ExitCode.FAILED, "deployments are frozen"
+    if not statuses:
+        return ExitCode.NOTHING, "no SLO found"
+    if not all(status.found for status in statuses):
+        return ExitCode.NOTHING, "deployments are frozen, because SLOs are missing"
+    return ExitCode.OK, "deployments are allowed"
+
+
+def _list_warnings(statuses: Sequence[SloStatus], verdicts: Sequence[Verdict]) -> list[str]:
+    """Return what is missing or old about each SLO, unless a verdict already says that it has no budget."""
+    said = {verdict.status.label for verdict in verdicts if verdict.status.budget_remaining is None}
+    others = [status for status in statuses if status.found and status.label not in said]
+    return [f"{status.label}: {doubt}" for status in others for doubt in status.list_doubts()]
 
 
 def _require_distinct(statuses: Sequence[SloStatus]) -> None:

@@ -1,8 +1,8 @@
 """Show error budgets, burn rates and alerts.
 
 In a project it lists the project's SLOs, of all environments or of --env. SPECS limit it to their SLOs. The source is
-Datadog (DD_SITE or DD_HOST and the keys), the local backend if these are not set, or --prometheus. Exit code 3 if there
-is no SLO.
+Datadog (DD_SITE or DD_HOST and the keys), the local backend if these are not set, or --prometheus. Exit code 2 if the
+source could not compute an SLO, 3 if there is no SLO.
 """
 
 from __future__ import annotations
@@ -70,9 +70,14 @@ def command(
     elif text:
         console.out(text, end="")
     for status in statuses:
-        if status.note and (status.error or not status.found or (with_history and status.burn_rate is None)):
-            console.warn(visible(f"{status.label}: {status.note}"))
+        doubts = status.list_doubts()
+        if not doubts and status.note and with_history and status.burn_rate is None:
+            doubts = [status.note]
+        for doubt in doubts:
+            console.warn(visible(f"{status.label}: {doubt}"))
     console.note(f"{counted(statuses)} ({source}){selection.choice.describe()}")
+    if any(status.error for status in statuses):
+        return ExitCode.ERROR
     return ExitCode.OK if statuses else ExitCode.NOTHING
 
 

@@ -161,6 +161,8 @@ class Rule:
         if self.alerting is None:
             return ""
         names = [alert.name for alert in status.firing if alert.may_be(self.alerting)]
+        if not names and status.error:
+            return f"its alerts may not fire: {status.error}"
         more = f" (and {len(names) - 1} more)" if len(names) > 1 else ""
         return f"triggered alert: {names[0]}{more}" if names else None
 

@@ -5,6 +5,8 @@ from __future__ import annotations
 import itertools
 from typing import TYPE_CHECKING, Any
 
+from sightline_core.errors import SightlineError
+from sightline_core.typed_values import pick
 from sightline_datadog.documents import Kind
 from sightline_datadog.evaluate.metric_slo import TIMEFRAMES
 from sightline_datadog.monitor_roles import ParsedMonitor, Role
@@ -16,7 +18,7 @@ from sightline_slo.status.model import SloStatus, State, TriggeredAlert, find_en
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
-    from sightline_datadog.transport import Transport
+    from sightline_datadog.transport import Answer, Transport
 
 SLO_PAGE_SIZE = 100
 """The maximum number of SLOs in a response of Datadog's search."""
@@ -52,10 +54,19 @@ def _search(transport: Transport, project: str | None) -> Iterator[Mapping[str, 
         query = [("page[size]", str(SLO_PAGE_SIZE)), ("page[number]", str(number))]
         if project:
             query.append(("query", f"sightline_project:{project.lower()}"))
-        page = extract(transport.request("GET", "/api/v1/slo/search", query=query), _parse_search, "search SLOs")
+        answer = transport.request("GET", "/api/v1/slo/search", query=query)
+        page = extract(answer, _parse_search, "search SLOs")
         yield from page
         if len(page) < SLO_PAGE_SIZE:
+            _require_all(answer, number * SLO_PAGE_SIZE + len(page))
             return
+
+
+def _require_all(last_page: Answer, found: int) -> None:
+    total = pick(last_page.body, "meta", "pagination", "total")
+    if isinstance(total, int) and found < total:
+        why = f"the search returned only {found} of {total} SLOs"
+        raise SightlineError("cannot search SLOs", where=last_page.where, why=why, help="try again")
 
 
 def _parse_search(answer: Any) -> list[Mapping[str, Any]]:
@@ -74,6 +85,9 @@ def _make_status(slo: Mapping[str, Any], slo_id: str, triggered: Triggered, proj
         # Good events that are counted later than their total can exceed it.
         overall |= {key: 100.0 for key in ("status", "error_budget_remaining") if (overall.get(key) or 0) > 100}
     note = str(overall.get("error") or "")
+    error = "" if note == NO_EVENTS else note
+    if error:  # figures beside an error are old, or those of a part
+        overall |= {"state": "no_data", "status": None, "error_budget_remaining": None}
     return SloStatus(
         mark.key if mark else str(slo["name"]),
         tag_value(tags, "service"),
@@ -88,7 +102,9 @@ def _make_status(slo: Mapping[str, Any], slo_id: str, triggered: Triggered, proj
         note=note,
         project=mark.project if mark else "",
         env=find_env(tags, str(slo.get("query"))),
-        error="" if note == NO_EVENTS else note,
+        error=error,
+        computed_at=overall.get("indexed_at"),
+        total_query=str(pick(slo, "query", "denominator") or ""),
     )
 
 

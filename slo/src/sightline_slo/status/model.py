@@ -54,6 +54,9 @@ class SloStatus:
         env: the tag or label `env` of what it measures; empty if that is not known.
         found: False if it is declared, but the source does not have it.
         error: why the source could not compute the budget or the burn rate. A lack of events is no error.
+        warnings: why its figures may be out of date.
+        computed_at: the Unix time at which Datadog computed the budget; None if unknown, and in Prometheus.
+        total_query: Datadog's query for all events; empty for an SLO that counts time, and in Prometheus.
     """
 
     key: str
@@ -74,6 +77,9 @@ class SloStatus:
     env: str = ""
     found: bool = True
     error: str = ""
+    warnings: tuple[str, ...] = ()
+    computed_at: int | None = None
+    total_query: str = ""
 
     @property
     def budget(self) -> float:
@@ -103,6 +109,16 @@ class SloStatus:
         if not self.burn_rate or self.burn_rate <= 0 or self.budget_remaining is None or self.budget_remaining <= 0:
             return None
         return self.budget_remaining / 100 * self.period_s / self.burn_rate
+
+    def list_doubts(self) -> list[str]:
+        """Return what its figures lack, and why they may be out of date."""
+        if self.error:
+            return [f"not computed: {self.error}"]
+        if not self.found:
+            return [self.note]
+        if self.budget_remaining is None:
+            return ["no events in its period", *self.warnings]
+        return list(self.warnings)
 
     def as_data(self) -> dict[str, Any]:
         """Return the status for JSON output."""

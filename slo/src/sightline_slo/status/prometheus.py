@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 
@@ -93,7 +93,7 @@ def read(api: PrometheusApi, now: int, *, history: bool) -> dict[str, SloStatus]
     return _with_history(api, statuses, now) if history and statuses else statuses
 
 
-def _make_status(labels: Mapping[str, str], objective: float, series: Iterable[Series], family: _Labels) -> SloStatus:
+def _make_status(labels: Mapping[str, str], objective: float, series: Sequence[Series], family: _Labels) -> SloStatus:
     known = [(own, value) for own, value in series if not math.isnan(value)]
     named = group_by(known, lambda pair: pair[0].get("__name__"))
     left = [value for _, value in named.get(REMAINING, ())]
@@ -103,6 +103,10 @@ def _make_status(labels: Mapping[str, str], objective: float, series: Iterable[S
     burn_rates += [value for _, value in named.get(_MEAN_BURN, ())]
     # An SLO with `by` has one series for each group; the status is that of the worst group.
     worst = min(left, default=None)
+    note = f"status of the worst of {len(left)} groups" if len(left) > 1 else ""
+    error = ""
+    if burn_rates and all(own.get("__name__") != REMAINING for own, _ in series):
+        error = f"it has events, but no series {REMAINING}; check its recording rules"
     return SloStatus(
         labels[family.id],
         labels.get(family.service, ""),
@@ -119,8 +123,10 @@ def _make_status(labels: Mapping[str, str], objective: float, series: Iterable[S
             if family.severity in alert
         ),
         tuple(sorted(f"{key}:{value}" for key, value in labels.items() if key not in family.names())),
-        note=f"status of the worst of {len(left)} groups" if len(left) > 1 else "",
+        note=error or note,
         env=_env(labels),
+        error=error,
+        warnings=("no events in the last hour, so the budget may be out of date",) if left and not burn_rates else (),
     )
 
 

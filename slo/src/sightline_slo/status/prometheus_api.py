@@ -16,6 +16,16 @@ Parsed = TypeVar("Parsed")
 
 TIMEOUT_S = 60
 TOKEN = "SIGHTLINE_PROMETHEUS_TOKEN"  # noqa: S105 - the variable's name
+_ABOUT_THE_QUERY = ("PromQL info", "PromQL warning")
+"""The starts of the warnings of the query engine (`util/annotations`). The others are errors of the storage."""
+
+
+def require_complete(answer: Mapping[str, Any], where: str) -> None:
+    """Raise a `SightlineError` for an answer that lacks the data of a store, which Thanos and remote reads allow."""
+    problems = [text for text in map(str, answer.get("warnings") or ()) if not text.startswith(_ABOUT_THE_QUERY)]
+    if problems:
+        fix = "query again when all of its stores answer"
+        raise SightlineError("Prometheus answered only in part", where=where, why="; ".join(problems), help=fix)
 
 
 class PrometheusApi:
@@ -44,7 +54,7 @@ class PrometheusApi:
         """Return (labels, value) of each series.
 
         Raises:
-            SightlineError: the server refused the query, did not answer, or is not a Prometheus server.
+            SightlineError: the server refused the query, did not answer or only in part, or is not a Prometheus server.
         """
         parameters = {"query": query, "time": str(at)}
         return self._query("query", parameters, lambda series: (series["metric"], float(series["value"][1])))
@@ -71,6 +81,7 @@ class PrometheusApi:
         try:
             answer = response.json()
             if answer["status"] == "success":
+                require_complete(answer, where)
                 return [parse(series) for series in answer["data"]["result"]]
         except (ValueError, KeyError, TypeError, IndexError) as error:
             raise SightlineError(

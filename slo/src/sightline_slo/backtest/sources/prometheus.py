@@ -20,7 +20,7 @@ from sightline_core.lookup_indexes import TermIndex
 from sightline_slo.backtest.resolution import spread_rows
 from sightline_slo.evaluate.history import STEP_S, History, from_rows
 from sightline_slo.model import Backend, Events, Slo
-from sightline_slo.status.prometheus_api import PrometheusApi
+from sightline_slo.status.prometheus_api import PrometheusApi, require_complete
 
 if TYPE_CHECKING:
     from numpy.typing import NDArray
@@ -83,6 +83,7 @@ class QueryRangeFile:
         except (ValueError, KeyError, TypeError) as error:
             why = f"{type(error).__name__}: {error}"
             raise SightlineError("not a response of query_range", where=str(path), why=why) from error
+        require_complete(body, str(path))
 
     def history(self, slo: Slo) -> History | None:
         """Return the history of an SLO; None without a series for `total`."""

@@ -1,0 +1,273 @@
+"""Each verdict from telemetry, against a healthy, an empty, a failed, a partial and a stale source.
+
+The local backend has an environment for each state of the data, and a proxy spoils its answers.
+"""
+
+import json
+import re
+import time
+from types import SimpleNamespace
+from urllib.parse import parse_qs, urlsplit
+
+import pytest
+
+from sightline_core.cli import run
+from sightline_local.store.arrow_batches import SpanColumns
+from tests.local.kit import add_span, running
+from tests.project.files import SLO, write, write_project
+from tests.slo.backend import Proxy, Said
+from tests.support.mock_server import MockServer, json_response
+
+pytestmark = pytest.mark.slow
+HOUR, DAY = 3600, 86400
+AGES = {"healthy": -600, "stale": 3 * HOUR, "late": 12 * 60, "empty": None}
+"""The age of each environment's newest request. Those of `healthy` go on while the tests run."""
+POLICY = "version: sightline/gate-v1\nrules: [{{name: rule, when: {{{}}}}}]\n"
+CONDITIONS = {
+    "budget": "budget_remaining_below: 10",
+    "burn": "burn_rate_above: 6",
+    "page": "alerting: page",
+    "no-data": "no_data: true",
+}
+PROMETHEUS_SLO = """\
+version: sightline/v1
+service: billing
+slos:
+  - name: availability
+    objective: 99.9
+    sli:
+      events:
+        prometheus: {error_query: "sum(rate(bad[{{.window}}]))", total_query: "sum(rate(all[{{.window}}]))"}
+"""
+COMMANDS = {
+    "status": "slo status --env {env}",
+    **{f"gate {name}": f"slo gate --env {{env}} --policy {name}.yaml" for name in CONDITIONS},
+    "report": "slo report --env {env} --month {month}",
+    "backtest": "slo backtest slos --env {env} --history datadog --days 2",
+    "suggest": "slo suggest billing --env {env} --notify @ops",
+    "discover": "init --discover --env {env} --service billing",
+    "doctor": "doctor --env {env}",
+    "investigate": "investigate --env {env} --service billing",
+    "prometheus status": "slo status --prometheus {prometheus}",
+    "prometheus gate": "slo gate --prometheus {prometheus} --policy budget.yaml",
+    "prometheus backtest": "slo backtest prometheus.yaml --history prometheus={prometheus} --days 1",
+}
+
+
+def write_files():
+    write_project(f"slos: slos\nenvironments: {json.dumps({env: {} for env in AGES})}\n")
+    write("slos/billing.yaml", SLO.replace("vars: {env: prod}\n", ""))
+    write("prometheus.yaml", PROMETHEUS_SLO)
+    for name, condition in CONDITIONS.items():
+        write(f"{name}.yaml", POLICY.format(condition))
+
+
+@pytest.fixture(scope="module")
+def backend(tmp_path_factory):
+    """A month of good requests: one in ten minutes, and one in five seconds for the last three hours."""
+    with running(tmp_path_factory.mktemp("sources")) as found, pytest.MonkeyPatch.context() as patch:
+        spans, now = SpanColumns(), int(time.time())
+        for env, age_s in AGES.items():
+            for ago in (*range(0, 3 * HOUR, 5), *range(3 * HOUR, 32 * DAY, 600)) if age_s else ():
+                add_span(spans, trace_lo=0, service="billing", env=env, at=now - age_s - ago)
+        assert found.store.offer_spans(spans)
+        found.store.flush()
+        patch.chdir(tmp_path_factory.mktemp("pushed"))
+        patch.delenv("SIGHTLINE_NO_PROJECT", raising=False)
+        patch.setenv("DD_HOST", found.addresses["api"])
+        write_files()
+        for env in AGES:
+            assert run(["push", "--yes", "--env", env]) == 0
+        patch.undo()
+        yield found
+
+
+def list_statuses(body):
+    return [
+        status for slo in body["data"]["attributes"]["slos"] for status in slo["data"]["attributes"]["overall_status"]
+    ]
+
+
+def fail(path, _query, body):
+    """Everything that Datadog computes fails, with status 200. The search keeps its last figures."""
+    if path == "/api/v1/query":
+        body.update(status="error", error="timed out", series=[])
+    elif path == "/api/v1/slo/search":
+        for status in list_statuses(body):
+            status["error"] = "timed out"
+
+
+def fail_errors(path, query, body):
+    """Only the requests that ask for failures fail."""
+    if ".errors" in query.get("query", ""):
+        fail(path, query, body)
+
+
+def fail_latency(path, query, body):
+    if "count(v" in query.get("query", ""):
+        fail(path, query, body)
+
+
+def lose_total(path, query, body):
+    """The requests appear as failures, and their total is missing."""
+    if path == "/api/v1/query" and ".errors" in query["query"]:
+        for series in body["series"]:
+            series["query_index"] = 1 - series["query_index"]
+
+
+def lose_hours(path, _query, body):
+    """The points of ten hours are missing."""
+    for series in body["series"] if path == "/api/v1/query" else ():
+        series["pointlist"] = [at for at in series["pointlist"] if not 20 < (time.time() - at[0] / 1000) / HOUR < 30]
+
+
+def lose_page(path, _query, body):
+    """The search has more SLOs than it returns."""
+    if path == "/api/v1/slo/search":
+        body["meta"]["pagination"]["total"] += 1
+
+
+def age_index(path, _query, body):
+    """The search has not computed its figures for five hours."""
+    for status in list_statuses(body) if path == "/api/v1/slo/search" else ():
+        status["indexed_at"] -= 5 * HOUR
+
+
+SPOILERS = {
+    "failed": fail,
+    "partial": fail_errors,
+    "partial latency": fail_latency,
+    "partial total": lose_total,
+    "partial hours": lose_hours,
+    "partial page": lose_page,
+    "stale index": age_index,
+}
+"""The sources that are the healthy environment with changed answers. The others are environments."""
+
+
+def spoil(proxy, spoiler):
+    def answer(_number, method, path):
+        if method != "GET":
+            return None
+        status, content = proxy.pass_on(method, path, b"")
+        body, parts = json.loads(content), urlsplit(path)
+        spoiler(parts.path, {key: values[0] for key, values in parse_qs(parts.query).items()}, body)
+        return Said(status, body, {})
+
+    proxy.before = answer
+
+
+def answer_as_prometheus(source, request):
+    if source == "failed":
+        return json_response({"status": "error", "error": "timed out"}, 422)
+    result = []
+    if source != "empty" and request.form["query"].startswith("{__name__"):
+        recorded = {"slo:objective:ratio": 0.999, "slo:time_period:days": 30}
+        if source != "partial rules":
+            recorded["slo:period_error_budget_remaining:ratio"] = 1
+        recorded["slo:sli_error:ratio_rate1h"] = "NaN" if source == "stale" else 0
+        result = [{"metric": {"__name__": name, "slo": "a"}, "value": [0, str(at)]} for name, at in recorded.items()]
+    elif source != "empty" and "rate(all" in request.form["query"]:
+        end = int(request.form["end"]) - (AGES["stale"] if source == "stale" else 0)
+        result = [{"metric": {}, "values": [[at, "1"] for at in range(int(request.form["start"]), end + 1, 60)]}]
+    warning = "a store did not answer" if source == "partial" else "PromQL info: metric might not be a counter"
+    return json_response({"status": "success", "data": {"result": result}, "warnings": [warning]})
+
+
+@pytest.fixture
+def servers(backend, source, monkeypatch):
+    """Return the addresses of a source, and its environment."""
+    with (
+        Proxy(backend.addresses["api"]) as proxy,
+        MockServer(lambda request: answer_as_prometheus(source, request)) as prometheus,
+    ):
+        monkeypatch.setenv("DD_HOST", proxy.address)
+        if source in SPOILERS:
+            spoil(proxy, SPOILERS[source])
+        yield SimpleNamespace(prometheus=prometheus.url, env=source if source in AGES else "healthy")
+
+
+TABLE = [
+    ("status", "healthy", 0, "1 ok"),
+    ("status", "empty", 0, "warning: .* no events in its period"),
+    ("status", "failed", 2, "(?s)not computed: timed out.*1 no data"),
+    ("status", "partial page", 2, "only 1 of 2 SLOs"),
+    ("status", "stale", 0, "warning: .* no events in the last 3 hours"),
+    ("status", "stale index", 0, "warning: .* computed 5 hours ago"),
+    ("gate budget", "healthy", 0, "deployments are allowed"),
+    ("gate budget", "empty", 0, "warning: .* the budget is unknown: no events"),
+    ("gate budget", "failed", 1, "frozen: .* timed out"),
+    ("gate budget", "partial page", 2, "only 1 of 2 SLOs"),
+    ("gate budget", "stale", 0, "warning: .* no events in the last 3 hours"),
+    ("gate budget", "stale index", 0, "warning: .* computed 5 hours ago"),
+    ("gate burn", "healthy", 0, "deployments are allowed"),
+    ("gate burn", "partial", 2, "timed out"),
+    ("gate burn", "partial total", 1, "frozen: .* the total has no data"),
+    ("gate page", "empty", 0, "warning: .* no events in its period"),
+    ("gate page", "failed", 1, "frozen: .* its alerts may not fire: timed out"),
+    ("gate no-data", "empty", 1, "frozen: .* no data"),
+    ("report", "healthy", 0, r"1 met \("),
+    ("report", "empty", 0, "1 no data"),
+    ("report", "failed", 2, "incomplete .* timed out"),
+    ("report", "partial", 2, "incomplete .* timed out"),
+    ("report", "stale", 0, "There is no data for|1 no data"),  # the latter in the first hours of a month
+    ("backtest", "healthy", 0, r"billing-availability \(datadog\) +0 +0"),
+    ("backtest", "empty", 3, "no history"),
+    ("backtest", "failed", 2, "timed out"),
+    ("backtest", "partial", 2, "(?s)errors.*timed out"),
+    ("backtest", "partial hours", 0, "warning: .* no events for 10 hours"),
+    ("backtest", "stale", 0, "warning: .* no events in the last 3 hours"),
+    ("suggest", "healthy", 0, "1 spec from"),
+    ("suggest", "empty", 3, "no requests in env:empty"),
+    ("suggest", "failed", 2, "timed out"),
+    ("suggest", "partial", 2, "timed out; still to do: billing"),
+    ("suggest", "partial latency", 2, "timed out; still to do: billing"),
+    ("suggest", "partial hours", 0, "warning: .* no events for 10 hours"),
+    ("suggest", "stale", 0, "warning: .* no events in the last 3 hours"),
+    ("discover", "empty", 3, "no requests in env:empty"),
+    ("discover", "failed", 2, "timed out"),
+    ("discover", "partial", 2, "timed out; still to do: billing"),
+    ("discover", "stale", 0, "warning: .* no events in the last 3 hours"),
+    ("doctor", "healthy", 0, "0 failed"),
+    ("doctor", "empty", 1, "FAIL data: no data for"),
+    ("doctor", "failed", 1, "FAIL data: .* timed out"),
+    ("doctor", "partial", 1, "FAIL data: .*errors.* timed out"),
+    ("doctor", "stale", 0, "(?s)warn delay: .*hits.* is 3 hours old.*still sent"),
+    ("doctor", "late", 0, r"(?s)warn delay: .*looks back 5 minutes.*page-fast\n.*`alerting.evaluation_delay: \d+m`"),
+    ("investigate", "healthy", 3, "Nothing to explain"),
+    ("investigate", "empty", 2, "unknown environment `empty`"),
+    ("investigate", "failed", 3, "(?s)No answer.*timed out"),
+    ("investigate", "partial", 3, "(?s)No answer.*timed out"),
+    ("investigate", "stale", 3, "(?s)No answer.*none were read"),
+    ("investigate", "late", 0, "telemetry may be interrupted"),
+    ("prometheus status", "healthy", 0, "1 ok"),
+    ("prometheus status", "empty", 3, "no SLOs"),
+    ("prometheus status", "failed", 2, "timed out"),
+    ("prometheus status", "partial", 2, "(?s)only in part.*a store did not answer"),
+    ("prometheus status", "stale", 0, "warning: .* no events in the last hour"),
+    ("prometheus gate", "healthy", 0, "deployments are allowed"),
+    ("prometheus gate", "empty", 3, "no SLO found"),
+    ("prometheus gate", "failed", 2, "timed out"),
+    ("prometheus gate", "partial", 2, "only in part"),
+    ("prometheus gate", "partial rules", 1, "frozen: .* check its recording rules"),
+    ("prometheus gate", "stale", 0, "warning: .* no events in the last hour"),
+    ("prometheus backtest", "healthy", 0, r"\(prometheus\) +0 +0"),
+    ("prometheus backtest", "empty", 3, "no history"),
+    ("prometheus backtest", "failed", 2, "timed out"),
+    ("prometheus backtest", "partial", 2, "only in part"),
+    ("prometheus backtest", "stale", 0, "warning: .* no events in the last 3 hours"),
+]
+
+
+@pytest.mark.parametrize(("command", "source", "code", "said"), TABLE, ids=[f"{row[0]}-{row[1]}" for row in TABLE])
+def test_a_verdict_rests_on_data(cli, servers, monkeypatch, *, command, source, code, said):
+    """The healthy source has no series of failures, which is no reason for a warning."""
+    monkeypatch.delenv("SIGHTLINE_DEBUG")
+    if command != "discover":
+        write_files()
+    if command.startswith("prometheus"):
+        monkeypatch.setenv("SIGHTLINE_NO_PROJECT", "1")
+    month = time.strftime("%Y-%m", time.gmtime(time.time() - HOUR))
+    text = cli(COMMANDS[command].format(month=month, **vars(servers)), code).text
+    assert re.search(said, text), text
+    assert source != "healthy" or "warn" not in text, text
