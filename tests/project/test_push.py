@@ -153,6 +153,20 @@ def test_two_names_that_need_one_metric_both_keep_their_tags(cli, backend):
 
 
 @pytest.mark.slow
+def test_a_reference_to_a_moved_name_suggests_the_new_one_instead_of_a_similar_one(cli):
+    write("slos/billing.yaml", SLO.replace("availability", "uptime"))
+    write("slos/admin.yaml", SLO.replace("availability", "availability2"))
+    write_project()
+    write_monitor()
+    write_board()
+    cli("push")
+    write_monitor(message="@ops /slo?slo_id=${slo:billing-availability}")
+    write_project(PARTS + "moved: [{from: slo.billing-availability, to: slo.billing-uptime}]")
+    for command in ("check", "datadog plan monitors --project billing"):
+        assert "`moved` has renamed it: write `billing-uptime`" in cli(command, 1).text
+
+
+@pytest.mark.slow
 def test_a_monitor_that_datadog_refuses_stops_the_push(cli, backend, monkeypatch):
     write_parts()
     write_project()

@@ -84,9 +84,12 @@ def _parse_policies(body: Any) -> list[TagPolicy]:
 
 
 def _suggest_fix(change: Change, policy: TagPolicy) -> str:
-    fix = f"set `{policy.key}:...` in its `tags`"
-    is_from_spec = any(change.key.startswith(f"{slo}-") for slo in change.monitor.list_values("slo:"))
-    if is_from_spec:
+    slos = [slo for slo in change.monitor.list_values("slo:") if change.key.startswith(f"{slo}-")]
+    if not slos:
+        fix = f"set `{policy.key}:...` in `tags`"
+    elif "service:journeys" in change.monitor.tags:
+        fix = f"keep the journeys' SLOs in a spec of your own, and set `labels: {{{policy.key}: ...}}` there"
+    else:
         fix = f"set `labels: {{{policy.key}: ...}}` in the SLO's spec"
     return f"{fix}; the valid values are {', '.join(policy.values)}" if policy.values else fix
 
