@@ -64,6 +64,39 @@ def test_a_quiet_monitor_that_fired_between_two_polls_fails_the_drill():
     assert watch((10, monitor("Alert"), monitor(triggered=5))).status == "failed"
 
 
+NO_FAULT = Drill("a", quiet=(QUIET,), at_least_s=20)
+
+
+@pytest.mark.parametrize(
+    ("drill", "statuses", "status"),
+    [
+        (DRILL, ["OK", "No Data"], "passed"),
+        (DRILL, ["Unknown", "OK"], "incomplete"),
+        (DRILL, ["OK", None], "incomplete"),
+        (DRILL, ["Unknown", "Alert"], "failed"),
+        (NO_FAULT, ["No Data", "OK"], "passed"),
+        (NO_FAULT, ["OK", "No Data"], "incomplete"),
+        (NO_FAULT, ["Skipped", "Skipped"], "incomplete"),
+    ],
+)
+def test_silence_counts_only_from_monitors_that_were_evaluated(drill, statuses, status):
+    """A fault may take a quiet monitor's data away. Without a fault, some monitor must have data."""
+    result = DrillResult(drill)
+    for after_s, quiet in zip((10, 20), statuses, strict=True):
+        fired = dict.fromkeys(drill.fires, tuple(list_states(monitor("Alert"))))
+        result = result.observe({**fired, QUIET: [*list_states(monitor(quiet))]}, after_s)
+    assert result.status == status
+
+
+@pytest.mark.parametrize(
+    ("parts", "status"), [(["No Data", "No Data"], "No Data"), (["No Data", "OK"], "OK"), (["No Data"], "OK")]
+)
+def test_the_ok_of_a_composite_is_old_if_no_part_has_data(parts, status):
+    bodies = {number: monitor(part, id=number) for number, part in enumerate(parts, 2)}
+    (state,) = list_states(monitor(type="composite", query="2 || 3"), find_part=bodies.get)
+    assert (state.status, state.firing) == (status, False)
+
+
 def test_for_keeps_watching_after_the_alert():
     drill = Drill("a", fires=(FIRES,), quiet=(QUIET,), at_least_s=300)
     result = watch((10, monitor("Alert"), monitor()), drill=drill)

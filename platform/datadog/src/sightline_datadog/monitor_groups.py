@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
+from sightline_datadog.evaluate.composite import list_part_ids
 from sightline_datadog.evaluate.downtimes import list_query_tags, read_mutes
 from sightline_datadog.evaluate.message_handles import handles
 from sightline_datadog.evaluate.monitor_options import notifies_no_data
@@ -13,6 +14,9 @@ from sightline_datadog.evaluate.scopes import matches_scope
 from sightline_datadog.monitors import PAGE_PRIORITY
 from sightline_datadog.names import normalize_tag
 
+UNKNOWN = "Unknown"
+"""The status of a group that could not be evaluated, or whose status the answer lacks."""
+_WITH_DATA = frozenset({"OK", "Warn", "Alert"})
 _PAGERS = frozenset({"pagerduty", "opsgenie", "oncall", "victorops"})
 
 
@@ -35,6 +39,11 @@ class GroupState:
     resolved_at: int = 0
 
     @property
+    def is_blind(self) -> bool:
+        """Whether it is quiet only because it has no data, or was not evaluated."""
+        return not self.firing and self.status not in _WITH_DATA
+
+    @property
     def title(self) -> str:
         """The name of the monitor, with the group of a multi alert."""
         return self.monitor if self.group == "*" else f"{self.monitor} on {self.group}"
@@ -53,8 +62,15 @@ def notifies_pager(monitor: Mapping[str, Any]) -> bool:
     return any(handle.kind in _PAGERS for handle in handles(monitor.get("message") or ""))
 
 
-def list_states(monitor: Mapping[str, Any], group_tags: Sequence[str] = ()) -> Iterator[GroupState]:
-    """Yield the states of the groups that have these tags. No Data is an alert if the monitor notifies of it."""
+def list_states(
+    monitor: Mapping[str, Any],
+    group_tags: Sequence[str] = (),
+    find_part: Callable[[int], Mapping[str, Any] | None] = lambda _id: None,
+) -> Iterator[GroupState]:
+    """Yield the states of the groups that have these tags. No Data is an alert if the monitor notifies of it.
+
+    A composite keeps its last state when its parts have no data. If `find_part` shows that, its OK becomes No Data.
+    """
     options = monitor.get("options") or {}
     no_data_fires = notifies_no_data(options)
     scopes = [downtime.scope for downtime in read_mutes(monitor)]
@@ -65,7 +81,11 @@ def list_states(monitor: Mapping[str, Any], group_tags: Sequence[str] = ()) -> I
     if not groups or monitor.get("type") == "synthetics alert":
         groups = {"*": {"status": monitor.get("overall_state")}}
     for name, group in groups.items():
-        status, tags = group.get("status") or "Unknown", name.split(",")
+        status = group.get("status") or UNKNOWN
+        tags = name.split(",")
+        firing = status == "Alert" or (status == "No Data" and no_data_fires)
+        if status == "OK" and _has_blind_parts(monitor, find_part):
+            status = "No Data"
         if has_tags(tags, group_tags):
             in_downtime = any(matches_scope(scope, frozenset((*tags, *query_tags))) for scope in scopes)
             yield GroupState(
@@ -73,13 +93,21 @@ def list_states(monitor: Mapping[str, Any], group_tags: Sequence[str] = ()) -> I
                 monitor["name"],
                 name,
                 status,
-                firing=status == "Alert" or (status == "No Data" and no_data_fires),
+                firing=firing,
                 fired_at=max(group.get("last_triggered_ts") or 0, (no_data_fires and group.get("last_nodata_ts")) or 0),
                 muted=monitor.get("draft_status") == "draft" or in_downtime,
                 has_recipient=bool(handles(monitor.get("message") or "")),
                 notified_as=tuple(tag for tag in tags if not notify_by or tag.partition(":")[0] in notify_by),
                 resolved_at=group.get("last_resolved_ts") or 0,
             )
+
+
+def _has_blind_parts(monitor: Mapping[str, Any], find_part: Callable[[int], Mapping[str, Any] | None]) -> bool:
+    """Whether it is a composite, and all its parts are known to be blind."""
+    ids = [int(part) for part in list_part_ids(monitor) if part.isdecimal()]
+    return bool(ids) and all(
+        part and all(state.is_blind for state in list_states(part)) for part in map(find_part, ids)
+    )
 
 
 def has_tags(tags: Iterable[str], wanted: Iterable[str]) -> bool:

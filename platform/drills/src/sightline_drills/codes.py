@@ -27,7 +27,8 @@ INCOMPLETE = Code(
     "DRL004",
     "drill was not completed",
     "A monitor was not found or was already alerting, an action failed, or the run was interrupted. "
-    "The drills after it are not run. A drill whose `cause` could not be checked is also incomplete.",
+    "The drills after it are not run. A drill is also incomplete if its `cause` could not be checked, if a monitor "
+    "that had to stay quiet was not evaluated, or if it expects no alert and none of its monitors has data.",
     fix="Remove the cause, and run the drill again.",
 )
 UNPROVEN = Code(

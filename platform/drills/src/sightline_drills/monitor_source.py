@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from sightline_datadog.sync.listing import WITH_STATES, list_monitors
-from sightline_datadog.sync.responses import extract
+from sightline_core.errors import SightlineError
+from sightline_datadog.sync.listing import list_monitors, read_monitor
 from sightline_datadog.transport import ClientTransport
 
 if TYPE_CHECKING:
@@ -39,10 +39,10 @@ class MonitorSource:
     def read(self, monitor_id: int) -> Monitor:
         """Return a monitor with its groups and downtimes."""
         self.interrupt.check()
-        answer = self._transport.request("GET", f"/api/v1/monitor/{monitor_id}", query=WITH_STATES)
-        return extract(
-            answer, lambda body: {**body, "id": body["id"], "name": body["name"]}, f"read monitor {monitor_id}"
-        )
+        monitor = read_monitor(self._transport, monitor_id)
+        if monitor is None:
+            raise SightlineError(f"monitor {monitor_id} was deleted", help="push it, and run the drill again")
+        return monitor
 
     def reset_clock(self) -> None:
         """Count the time from now."""

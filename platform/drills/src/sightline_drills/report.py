@@ -149,10 +149,24 @@ def _list_findings(spec: Spec[DrillFile], result: DrillResult, *, check_recipien
         if alert := result.alerts.get(selector):
             after = describe_duration(alert.after_s, simulated=alert.simulated)
             yield report(codes.UNEXPECTED, f"`{alert.state.title}` fired after {after}")
-        elif result.watched_s and ("OK" not in statuses or statuses & {"Warn", "Unknown"}):
+        elif result.watched_s and statuses != {"OK"}:
             message = f"`{selector}` stayed quiet, but is not OK"
             yield report(codes.UNPROVEN, message, "check that it has data", _describe_states(result, selector))
-    yield from (report(*problem) for problem in _list_page_problems(result))
+    yield from (report(*problem) for problem in (*_list_data_problems(result), *_list_page_problems(result)))
+
+
+def _list_data_problems(result: DrillResult) -> Iterator[tuple[Code, str, str, str]]:
+    """Yield the code, the message, the help and the note of each reason why a silence may mean nothing."""
+    if result.unevaluated:
+        message = "some monitors were not evaluated, so an alert may have been missed"
+        fix = "see in Datadog why their state was Unknown, or leave them out of the drill"
+        yield codes.INCOMPLETE, message, fix, "; ".join(sorted(result.unevaluated)[:MAX_NAMED])
+    elif result.watched_s and result.is_blind:
+        yield codes.INCOMPLETE, "nothing alerted, but no monitor has data", "keep traffic running during the drill", ""
+    blind = [state.title for state in result.states.get(PAGING, ()) if state.is_blind]
+    if blind and result.watched_s and result.drill.max_pages is not None:
+        message = "some paging monitors have no data, so they could not page"
+        yield codes.UNPROVEN, message, "check that they have data", "; ".join(blind[:MAX_NAMED])
 
 
 def _list_page_problems(result: DrillResult) -> Iterator[tuple[Code, str, str, str]]:

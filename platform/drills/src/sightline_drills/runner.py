@@ -100,9 +100,11 @@ class Runner:
             self.source.wait(deadline_s, real=result.awaits_cause)
         return deadline_s is not None
 
-    def _read_states(self, selection: Selection) -> tuple[States, int]:
+    def _read_states(self, drill: Drill, selection: Selection) -> tuple[States, int]:
         """Return the states, and the elapsed seconds before reading those that only count pages."""
         read = cache(self.source.read)
+        # Reading the parts costs requests, and only a drill that expects no alert could pass without any data.
+        find_part = (lambda _id: None) if drill.fires else read
         states: dict[Selector, list[GroupState]] = {}
         after_s = 0
         for selector, monitors in selection.items():
@@ -110,7 +112,7 @@ class Runner:
             for monitor in monitors:
                 # A combined page does not have the groups of its parts.
                 group = () if selector.is_substitute(monitor["id"]) else selector.group
-                states[selector] += list_states(read(monitor["id"]), group)
+                states[selector] += list_states(read(monitor["id"]), group, find_part)
             if selector != PAGING:
                 after_s = int(self.source.elapsed_s())
         return states, after_s
@@ -119,7 +121,7 @@ class Runner:
         self.source.reset_clock()
         announced = ""
         while True:
-            states, _ = self._read_states(selection)
+            states, _ = self._read_states(drill, selection)
             groups = [state for selector, found in states.items() if selector != PAGING for state in found]
             if drill.judges_pages:
                 # A monitor that alerts already could not page again.
@@ -139,7 +141,7 @@ class Runner:
             self.source.wait(timeout_s)
 
     def _poll(self, before: DrillResult, selection: Selection, watch: CauseWatch | None) -> DrillResult:
-        states, after_s = self._read_states(selection)
+        states, after_s = self._read_states(before.drill, selection)
         result = before.observe(states, after_s, simulated=self.source.simulated)
         for page in result.pages[len(before.pages) :]:
             self.note(f"  page after {describe_duration(after_s, simulated=page.simulated)}: {page.state.title}")

@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, Literal
 
+from sightline_datadog.monitor_groups import UNKNOWN
 from sightline_datadog.names import normalize_service
 from sightline_drills.monitors import PAGING
 
@@ -52,6 +53,7 @@ class DrillResult:
         errors: why the drill was not completed.
         pages: each time that a paging monitor began to alert.
         causes: the watcher's messages that opened or changed an incident.
+        unevaluated: the groups that were in the state Unknown at some poll, although their silence is judged.
     """
 
     drill: Drill
@@ -65,6 +67,7 @@ class DrillResult:
     errors: tuple[SightlineError, ...] = ()
     pages: tuple[Alert, ...] = ()
     causes: tuple[NamedCause, ...] = ()
+    unevaluated: frozenset[str] = frozenset()
 
     def observe(self, states: States, after_s: int, *, simulated: bool = False) -> DrillResult:
         """Return the result with newer states."""
@@ -76,8 +79,16 @@ class DrillResult:
                 if selector not in alerts or (self._is_ignored(alerts[selector]) and not state.muted):
                     alerts[selector] = Alert(state, after_s, simulated)
         pages = [Alert(state, after_s, simulated) for state in self._list_new_pages(states.get(PAGING, ()))]
+        judged = [*self.drill.quiet, *([PAGING] if self.drill.max_pages is not None else [])]
+        unknown = {state.title for selector in judged for state in states.get(selector, ()) if state.status == UNKNOWN}
         return replace(
-            self, states=states, alerts=alerts, pages=(*self.pages, *pages), watched_s=after_s, simulated=simulated
+            self,
+            states=states,
+            alerts=alerts,
+            pages=(*self.pages, *pages),
+            watched_s=after_s,
+            simulated=simulated,
+            unevaluated=self.unevaluated | unknown,
         )
 
     def with_error(self, error: SightlineError) -> DrillResult:
@@ -120,6 +131,12 @@ class DrillResult:
         return self.drill.max_pages is not None and len(self.pages) > self.drill.max_pages
 
     @property
+    def is_blind(self) -> bool:
+        """Whether it expects no alert, and no monitor has data in the end. Its silence then proves nothing."""
+        judged = [groups for selector, groups in self.states.items() if selector != PAGING or self.drill.judges_pages]
+        return not self.drill.fires and all(state.is_blind for groups in judged for state in groups)
+
+    @property
     def right_cause(self) -> NamedCause | None:
         """The first message that named the expected cause, in time or not."""
         return next(filter(self.is_right, self.causes), None)
@@ -156,7 +173,9 @@ class DrillResult:
         met = all(map(self.is_met, self.drill.fires))
         if not quiet or not met or self.has_too_many_pages or self.cause_status == "missed":
             return "failed"
-        return "incomplete" if self.cause_status == "unchecked" else "passed"
+        if self.cause_status == "unchecked" or self.unevaluated or self.is_blind:
+            return "incomplete"
+        return "passed"
 
     @property
     def _cause_deadline_s(self) -> int:

@@ -29,6 +29,18 @@ def list_monitors(transport: Transport, query: Query = ()) -> list[dict[str, Any
     return [{**entry, "id": int(entry["id"])} for entry in list_entries(transport, Kind.MONITOR, query)]
 
 
+def read_monitor(transport: Transport, monitor_id: int) -> dict[str, Any] | None:
+    """Return a monitor with its states and downtimes; None if it was deleted.
+
+    Raises:
+        SightlineError: the API refused or did not answer.
+    """
+    answer = transport.request("GET", f"/api/v1/monitor/{monitor_id}", query=WITH_STATES)
+    if answer.status == 404:
+        return None
+    return extract(answer, lambda body: {**body, "id": body["id"], "name": body["name"]}, f"read monitor {monitor_id}")
+
+
 def list_entries(transport: Transport, kind: Kind, query: Query = ()) -> Iterator[dict[str, Any]]:
     """Yield every entry of a kind's list; for gate rules, those of every gate.
 

@@ -6,7 +6,7 @@ import json
 import time
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import ExitStack
-from dataclasses import asdict, dataclass
+from dataclasses import asdict, dataclass, field
 from functools import partial
 from http import HTTPStatus
 from pathlib import Path
@@ -21,10 +21,11 @@ from sightline_core.project.choice import Choice
 from sightline_core.quantities import count_of
 from sightline_core.shutdown import catch_stop
 from sightline_datadog.intake import Answer, SendResult
-from sightline_datadog.monitor_groups import has_tags
+from sightline_datadog.monitor_groups import GroupState, has_tags
 from sightline_datadog.names import normalize_tag, normalize_tag_value
 from sightline_datadog.ownership import tag_value
 from sightline_datadog.sync.responses import RefusedKeysError
+from sightline_investigation.metrics.analysis import abridge
 from sightline_investigation.sources.choice import choose_server
 from sightline_investigation.watch.incidents import describe_error
 from sightline_investigation.watch.messages import format_body
@@ -63,7 +64,9 @@ class Loop:
     clock: Callable[[], float] = time.time
     _stepped_at: float | None = None
     _polled_at: float | None = None
+    _was_answered: bool = False
     _problem: str = ""
+    _blind: set[int] = field(default_factory=set)
 
     def step(self, is_stopped: Callable[[], bool]) -> None:
         """Poll and deliver once. An outage of the API is only a warning.
@@ -76,12 +79,15 @@ class Loop:
         try:
             watched = self.watcher.update(int(now * 1000))
         except SightlineError as error:
-            if isinstance(error, RefusedKeysError) and self._polled_at is None:
+            if isinstance(error, RefusedKeysError) and not self._was_answered:
                 raise
             self._report(f"{describe_error(error)}; trying again every {self.interval_s:g} s")
         else:
-            self._report("" if watched else "no monitor is watched; push the project, or choose monitors with --tag")
-            if watched:
+            self._was_answered |= bool(watched)
+            unmuted = [group for group in watched if not group.muted]
+            self._warn_of_blind(unmuted)
+            self._report(_find_problem(unmuted or watched, self.watcher.monitors.unlisted))
+            if not self._problem:
                 self._polled_at = now
         self.folder.save(STATE, state)
         if SEARCHES in self.folder.unsaved:
@@ -100,10 +106,29 @@ class Loop:
             return HTTPStatus.NOT_FOUND
         return HTTPStatus.OK if is_well else HTTPStatus.SERVICE_UNAVAILABLE
 
+    def _warn_of_blind(self, groups: Sequence[GroupState]) -> None:
+        """Name the monitors that have lost their data since the last poll, in all their groups."""
+        seeing = {group.monitor_id for group in groups if not group.is_blind}
+        blind = {group.monitor_id: group for group in groups if group.monitor_id not in seeing}
+        if new := [f"{group.monitor} ({group.status})" for number, group in blind.items() if number not in self._blind]:
+            self.folder.warn(f"without data, these monitors cannot alert: {abridge(new)}")
+        self._blind = set(blind)
+
     def _report(self, problem: str) -> None:
         if problem and problem != self._problem:
             self.folder.warn(problem)
         self._problem = problem
+
+
+def _find_problem(groups: Sequence[GroupState], unlisted: Mapping[int, str]) -> str:
+    """Return why a quiet poll does not show that all is well; nothing if it does."""
+    if unlisted:
+        return f"Datadog's list of monitors is incomplete: it lacks {abridge(list(unlisted.values()))}"
+    if not groups:
+        return "no monitor is watched; push the project, or choose monitors with --tag"
+    if all(group.is_blind for group in groups):
+        return "no watched monitor has data; check that the telemetry arrives"
+    return ""
 
 
 def watch(

@@ -9,7 +9,7 @@ from typing import Any
 
 from sightline_core.http_client import without_credentials
 from sightline_core.http_client.retry_policy import ONCE
-from sightline_datadog.monitor_groups import is_paging
+from sightline_datadog.monitor_groups import GroupState, is_paging
 from sightline_datadog.transport import ClientTransport
 from sightline_investigation.metrics.analysis import abridge
 from sightline_investigation.sources.choice import choose_server
@@ -32,8 +32,8 @@ class Watcher:
     tracker: Tracker
     note: Callable[[str], None]
 
-    def update(self, now_ms: int) -> int:
-        """Poll once, and leave the messages in the state's outbox. Return the number of groups that are watched.
+    def update(self, now_ms: int) -> list[GroupState]:
+        """Poll once, and leave the messages in the state's outbox. Return the groups that are watched.
 
         Raises:
             SightlineError: the monitors cannot be read; the state is unchanged.
@@ -44,7 +44,7 @@ class Watcher:
         if new:
             self.note(f"waiting for telemetry about {abridge([alert.name for alert in new])}")
         self.tracker.update(groups, new, now_ms)
-        return len(groups)
+        return list(groups.values())
 
     def poll(self, now_ms: int) -> list[Message]:
         """Like `update`, but take the messages from the outbox."""
