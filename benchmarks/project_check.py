@@ -1,10 +1,10 @@
 """How much CPU time `sightline check` takes for many discovered services, beside an earlier commit of Sightline.
 
 The earlier commit writes the specs with the code of `slo suggest`, from a week of each service's own traffic and
-failures. Both versions then check the same files, each with an empty cache, and must pass as many tests. Limit: a
-tenth of the earlier commit's time, which takes several minutes for 300 services.
+failures. Both versions then check the same files, each with an empty cache, and must pass as many tests. Limits: 2.5
+times the time of 23fcf26c, which runs no monitors, and a tenth of that of d3369c5d, which takes several minutes.
 
-    python benchmarks/project_check.py --services 300 --commit d3369c5d
+    python benchmarks/project_check.py --services 300 --commit 23fcf26c
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ import tempfile
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[1]
-MAX_RATIO = 0.1
+MAX_RATIOS = {"23fcf26c": 2.5, "d3369c5d": 0.1}
 PROJECT = "version: sightline/project/v1\nname: shop\nenvironments:\n  prod: {}\nslos: slos\n"
 MAIN = "import sys; from sightline_core.cli import main; sys.exit(main())"
 # A text, because it runs with the earlier commit's modules.
@@ -67,7 +67,7 @@ def run(checkout: Path, project: Path, *arguments: str) -> tuple[float, str]:
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--services", type=int, default=300)
-    parser.add_argument("--commit", default="d3369c5d", help="the earlier commit")
+    parser.add_argument("--commit", default="23fcf26c", choices=MAX_RATIOS, help="the earlier commit")
     chosen = parser.parse_args()
     with tempfile.TemporaryDirectory() as name:
         earlier, project = Path(name, "earlier"), Path(name, "project")
@@ -87,11 +87,12 @@ def main() -> int:
         now_s, report = run(ROOT, project, MAIN, "check", "--json")
         print(f"this checkout: {now_s:.1f} s CPU for {json.loads(report)['data'][0]['counts']}", flush=True)
         before_s, report_before = run(earlier, project, MAIN, "check", "--json")
-    print(f"{chosen.commit}: {before_s:.1f} s CPU\nratio {now_s / before_s:.3f}, limit {MAX_RATIO}")
+    limit = MAX_RATIOS[chosen.commit]
+    print(f"{chosen.commit}: {before_s:.1f} s CPU\nratio {now_s / before_s:.3f}, limit {limit}")
     is_same = json.loads(report)["data"] == json.loads(report_before)["data"]
     if not is_same:
         print(f"the results differ; before:\n{report_before}")
-    return 0 if is_same and now_s <= MAX_RATIO * before_s else 1
+    return 0 if is_same and now_s <= limit * before_s else 1
 
 
 if __name__ == "__main__":

@@ -39,8 +39,11 @@ def test_the_first_dashboard(backend: Backend, tmp_path: Path, monkeypatch: pyte
     Path("boards").mkdir()
     for name, text in re.findall(r"`(boards/\w+\.py)`[^\n]*:\n\n```python\n(.*?)```", PAGE, re.DOTALL):
         Path(name).write_text(text)
+    (project,) = re.findall(r"```yaml\n(.*?)```", PAGE, re.DOTALL)
+    Path("sightline.yaml").write_text(project)
+    monkeypatch.delenv("SIGHTLINE_NO_PROJECT")
     commands = [line.split() for line in re.findall(r"^sightline (.*)", PAGE, re.MULTILINE)]
-    assert [run(command) for command in [*commands, commands[2]]] == [0, 0, 1, 0, 0]
+    assert [run(command) for command in [*commands, commands[1]]] == [0, 1, 0, 0]
     backend.counts(
         "bookings.confirmed", ["env:dev", "traffic:customer"], [(int(time.time()) - ago, 2) for ago in (100, 400, 700)]
     )

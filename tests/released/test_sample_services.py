@@ -1,31 +1,20 @@
 """A team's copy of a release's sample services works on today's libraries."""
 
-import subprocess
 import sys
-import zipfile
 from contextlib import ExitStack, closing
 from functools import partial
-from pathlib import Path
 
 import pytest
 import urllib3
 
 from tests.released.releases import COMMITS
 from tests.support.redis import redis_server
+from tests.support.releases import extract_release
 from tests.support.servers import ports
 from tests.support.servers.process import Server
 
-ROOT = Path(__file__).parents[2]
 SERVICES = ("cart", "catalog", "fulfilment", "orders", "payments", "storefront")
 WITHIN_S = 120
-
-
-def extract_services(commit, folder):
-    if subprocess.run(["git", "cat-file", "-e", commit], cwd=ROOT, check=False).returncode:
-        pytest.skip(f"optional: this checkout lacks the commit {commit}; run `git fetch --unshallow`")
-    subprocess.run(["git", "archive", "-o", folder / "services.zip", f"{commit}:services"], cwd=ROOT, check=True)
-    with zipfile.ZipFile(folder / "services.zip") as archive:
-        archive.extractall(folder)
 
 
 def is_alive(http, url):
@@ -49,7 +38,7 @@ def place_order(http, api):
 @pytest.mark.timeout(300)
 @pytest.mark.parametrize("commit", COMMITS)
 def test_the_services_are_ready_and_ship_an_order(commit, tmp_path):
-    extract_services(commit, tmp_path)
+    extract_release(commit, tmp_path, "services")
     port_of = dict(zip(SERVICES, ports.free(len(SERVICES)), strict=True))
     urls = {name: f"http://127.0.0.1:{port}" for name, port in port_of.items()}
     with redis_server() as (redis_url, _), ExitStack() as stack, urllib3.PoolManager(retries=False, timeout=30) as http:

@@ -2,7 +2,6 @@
 
 import os
 import re
-import shutil
 import subprocess
 import sys
 from pathlib import Path
@@ -11,6 +10,7 @@ import pytest
 
 from sightline_core.loopback import without_vendor_env
 from tests.service.kpi_kit import CARTS, count
+from tests.support.releases import extract_release
 from tests.support.service import wait_for
 
 pytestmark = pytest.mark.slow
@@ -51,13 +51,9 @@ for line in sys.stdin:
 
 @pytest.fixture(scope="module")
 def old_path(tmp_path_factory):
-    if subprocess.run(["git", "cat-file", "-e", RELEASE], cwd=ROOT, check=False).returncode:
-        pytest.skip(f"optional: this clone lacks the commit {RELEASE}: run `git fetch --unshallow`")
     folder = tmp_path_factory.mktemp("release")
-    archive = folder / "source.zip"
     for package in ("core", "telemetry", "service"):
-        subprocess.run(["git", "archive", "-o", archive, f"{RELEASE}:platform/{package}/src"], cwd=ROOT, check=True)
-        shutil.unpack_archive(archive, folder)
+        extract_release(RELEASE, folder, f"platform/{package}/src")
     return str(folder)
 
 

@@ -9,11 +9,12 @@ import pytest
 
 from sightline_core.diagnostic_printer import render
 from sightline_core.errors import SightlineError
-from sightline_slo.compiler import Options, compile_specs
+from sightline_slo.compiler import Compiled, Options, compile_specs
 from sightline_slo.files.specs import read
 from sightline_slo.gate import evaluation, policy
 from sightline_slo.model import Backend
 from sightline_slo.status.model import SloStatus, State
+from sightline_slo.testing.outage import OutageTester
 from tests.support.check_pages import EXAMPLES, assert_finding, examples, good, hold_answer
 
 if TYPE_CHECKING:
@@ -35,7 +36,14 @@ def answered(name: str) -> tuple[Sequence[Diagnostic], str]:
     except SightlineError as error:
         return [error.diagnostic()], error.frame()
     compiled = compile_specs(sources, options(name))
-    return compiled.findings, render(compiled.findings, sources)
+    findings = list_findings(compiled)
+    return findings, render(findings, sources)
+
+
+def list_findings(compiled: Compiled) -> list[Diagnostic]:
+    """Return the findings of the compiler; without any, those of the test of the monitors."""
+    results = () if compiled.findings else map(OutageTester().test, compiled.slos)
+    return [*compiled.findings, *(finding for result in results if result for finding in result.findings)]
 
 
 @pytest.mark.parametrize("name", [*examples("SLO"), *examples("CORE")])
@@ -53,7 +61,7 @@ def test_the_good_example_has_no_findings(name: str) -> None:
     ((language, _, text),) = good(name.partition(".")[0])
     assert language == "yaml"
     compiled = compile_specs({"good.yaml": text}, options(name))
-    assert compiled.findings == ()
+    assert list_findings(compiled) == []
     assert compiled.slos
     # What Prometheus alone measures makes no document of Datadog's.
     assert compiled.documents or all(Backend.DATADOG not in slo.sli for slo in compiled.slos)

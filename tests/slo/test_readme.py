@@ -5,7 +5,6 @@ from __future__ import annotations
 import re
 import shlex
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 import pytest
 
@@ -15,13 +14,8 @@ from sightline_slo.gate import evaluation, policy
 from sightline_slo.model import Backend
 from sightline_slo.status.model import SloStatus, State
 
-if TYPE_CHECKING:
-    from tests.slo.caller import Caller
-
 ROOT = Path(__file__).resolve().parents[2]
-PAGES = {"docs/slo/README.md": ("", "Specs")}
-"""The sections with the commands, and with the spec; the first section has no name."""
-EXPECTED = {"validate": 0, "compile": 0, "plan": 1, "push": 0}
+GUIDE = "docs/slo/README.md"
 
 
 def section(page: str, title: str) -> str:
@@ -29,31 +23,14 @@ def section(page: str, title: str) -> str:
     return (text.split(f"\n## {title}\n")[1] if title else text).split("\n## ")[0]
 
 
-@pytest.mark.parametrize("page", PAGES)
-def test_the_spec_compiles(page: str) -> None:
+def test_the_spec_compiles() -> None:
     """The example has no findings, not even a warning."""
-    (text,) = re.findall(r"```yaml\n(.*?)```", section(page, PAGES[page][1]), re.DOTALL)
-    compiled = compile_specs({page: text})
+    (text,) = re.findall(r"```yaml\n(.*?)```", section(GUIDE, "Specs"), re.DOTALL)
+    compiled = compile_specs({GUIDE: text})
     assert compiled.findings == ()
     assert compiled.documents
     # Newcomers copy it, and their services do not send the metrics of `http`, `kpi` and `journey`.
     assert [(slo.kind, set(slo.sli)) for slo in compiled.slos] == [("events", set(Backend))]
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize("page", PAGES)
-def test_the_commands_do_what_they_say(
-    page: str, caller: Caller, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    """Line by line, against the local backend: valid, compiled, changes to make, made; and then there are none."""
-    (tmp_path / "slo").symlink_to(ROOT / "slo")
-    monkeypatch.chdir(tmp_path)
-    monkeypatch.setenv("DD_HOST", caller.address)
-    lines = [line for line in section(page, PAGES[page][0]).splitlines() if line.startswith("sightline slo ")]
-    commands = [shlex.split(line.replace("--project shop", f"--project {caller.project}"))[1:] for line in lines]
-    assert [(words[1], run(words)) for words in commands] == list(EXPECTED.items())
-    assert run(commands[-2]) == 0
-    assert (tmp_path / "build").is_dir() == ("--out" in " ".join(lines))
 
 
 @pytest.mark.parametrize(

@@ -149,7 +149,9 @@ def _check_datadog_fields(slos: Iterable[Slo]) -> list[Diagnostic]:
 
 def _drop_irrelevant(findings: list[Diagnostic], backends: tuple[Backend, ...]) -> list[Diagnostic]:
     """Drop warnings about Datadog's monitors if none are made, and those that follow from an undefined variable."""
-    irrelevant = {"SLO048", "SLO049", "SLO050"} if backends and Backend.DATADOG not in backends else set()
+    irrelevant = set()
+    if backends and Backend.DATADOG not in backends:
+        irrelevant = {"SLO048", "SLO049", "SLO050", "SLO051"}
     if any(finding.code == "SLO007" for finding in findings):
         irrelevant.add("SLO047")
     return [finding for finding in findings if finding.code not in irrelevant]

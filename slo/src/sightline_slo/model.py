@@ -334,6 +334,7 @@ class Slo:
         skipped_tests: the number of tests that are for other environments.
         combine: whether one Datadog monitor pages for all paging windows.
         impact: what users suffer while the budget burns; empty for a generated sentence.
+        evaluation_delay_s: how long its Datadog monitors wait for late points; None for the default of its metrics.
     """
 
     service: str
@@ -369,6 +370,7 @@ class Slo:
     skipped_tests: int = 0
     combine: bool = False
     impact: str = ""
+    evaluation_delay_s: int | None = None
 
     @property
     def service_tags(self) -> tuple[str, ...]:

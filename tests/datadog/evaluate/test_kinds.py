@@ -404,6 +404,20 @@ def test_a_burn_rate_of_time() -> None:
     assert found.values["short"]["burn_rate"] == pytest.approx(100)
 
 
+@pytest.mark.parametrize(("delay_s", "state"), [(0, OK), (900, ALERT)])
+def test_a_burn_rate_waits_for_late_points(delay_s: int, state: State) -> None:
+    """The newest point is twelve minutes old, so without a delay the short window is empty."""
+    query = {"numerator": "sum:good{*}.as_count()", "denominator": "sum:all{*}.as_count()"}
+    slo = {"type": "metric", "query": query, "thresholds": [{"timeframe": "30d", "target": 99.0}]}
+    late = [column(name, [count] * 60, kind="count", start=NOW - 72 * 60) for name, count in (("good", 5), ("all", 10))]
+    body = {
+        "type": "slo alert",
+        "query": 'burn_rate("s").over("30d").long_window("1h").short_window("5m") > 14.4',
+        "options": {"evaluation_delay": delay_s},
+    }
+    assert evaluate(body, sources(*late, find_slo={"s": slo}.get), NOW).groups[()].state is state
+
+
 def test_a_composite_with_a_least_number_of_events() -> None:
     """A burn rate and a count joined: the page waits for both."""
     found = evaluate(

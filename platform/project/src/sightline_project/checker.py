@@ -28,6 +28,7 @@ from sightline_project.platform_parts import check_platform
 from sightline_slo.evaluate.alert import burn_rate_alerts
 from sightline_slo.model import Slo
 from sightline_slo.testing import boundaries
+from sightline_slo.testing.outage import OutageTester
 from sightline_slo.testing.runner import run
 
 
@@ -41,6 +42,7 @@ def check_project(
     results: list[PartResult] = []
     found_in: dict[Diagnostic, list[str]] = {}
     by_name = {}
+    tester = OutageTester()
     for env in environments:
         where = f" ({env.name})" if env.name else ""
         tell(f"compiling{where}")
@@ -48,7 +50,7 @@ def check_project(
         by_name[env.name] = compiled
         progress = Progress(f"testing SLOs{where}", tell)
         progress.expect(sum(len(part.slos) for part in compiled.parts))
-        tested = [_test_part(part, compiled.findings, env, progress) for part in compiled.parts]
+        tested = [_test_part(part, compiled.findings, env, tester, progress) for part in compiled.parts]
         for finding in {*compiled.findings, *(finding for result in tested for finding in result.findings)}:
             found_in.setdefault(finding, []).append(env.name)
         results += tested
@@ -82,7 +84,7 @@ def check_project(
 
 
 def _test_part(
-    compiled: CompiledPart, shared: Iterable[Diagnostic], env: Environment, progress: Progress
+    compiled: CompiledPart, shared: Iterable[Diagnostic], env: Environment, tester: OutageTester, progress: Progress
 ) -> PartResult:
     """Run the tests of a part; `shared` are the findings of all parts together."""
     part, counts = compiled.part, _count(compiled.documents)
@@ -92,6 +94,8 @@ def _test_part(
     ]
     for slo in compiled.slos:
         findings += _test_slo(slo)
+        if compiled.kinds:  # otherwise its SLOs are for Prometheus
+            findings += _test_outage(slo, tester)
         progress.step()
     if compiled.slos:
         counts |= {"SLO": len(compiled.slos), "test": sum(len(slo.tests) for slo in compiled.slos)}
@@ -110,6 +114,16 @@ def _test_slo(slo: Slo) -> Iterator[Diagnostic]:
         for test in boundaries.boundary_tests(burn_rate_alerts(slo, backend)):
             for problem in boundaries.check(test, backend):
                 yield codes.report(codes.FAILED_TEST, f"{slo.key} ({backend}): {problem}", slo.places.slo)
+
+
+def _test_outage(slo: Slo, tester: OutageTester) -> Iterator[Diagnostic]:
+    result = tester.test(slo)
+    if result is None:
+        return
+    yield from result.findings
+    fix = "this is a bug in Sightline, not in the spec: please report it with the spec"
+    for problem in result.problems:
+        yield codes.report(codes.FAILED_TEST, f"{slo.key} (datadog): {problem}", slo.places.name, fix)
 
 
 def _test_monitors(result: PartResult, variables: Mapping[str, str]) -> PartResult:

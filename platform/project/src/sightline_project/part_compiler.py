@@ -21,6 +21,7 @@ from sightline_core.suggestions import suggestion
 from sightline_datadog import document_files
 from sightline_datadog.checker import check_paths
 from sightline_datadog.documents import Document, Kind
+from sightline_slo.checks.datadog_alerts import check_default_delay
 from sightline_slo.commands._push_steps import KINDS as SLO_KINDS
 from sightline_slo.compiler import Options, compile_specs
 from sightline_slo.files.specs import make_selector
@@ -122,7 +123,11 @@ def _compile_slos(part: Part, spec: SlosSpec, variables: Mapping[str, str], root
     documents, kinds = (result.documents, SLO_KINDS) if spec.backend == "datadog" else ((), ())
     slos = () if result.broken else result.slos
     # `sightline slo validate` also says how each SLO is converted.
-    findings += [finding for finding in result.findings if finding.severity is not Severity.INFO]
+    findings += [
+        finding
+        for finding in result.findings
+        if finding.severity is not Severity.INFO or finding.code == check_default_delay.code
+    ]
     return CompiledPart(part, findings, {**sources, **result.sources}, documents, kinds, slos)
 
 

@@ -7,6 +7,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from sightline_datadog.documents import Document, Kind
+from sightline_datadog.evaluate.monitor_options import longest_window
+from sightline_datadog.query import parse_monitor_query
 from sightline_datadog.sync.metric_tags import new_configuration
 from sightline_slo.backends.datadog.documents import documents
 from sightline_slo.backends.output import Loss, Output, to_json
@@ -30,7 +32,7 @@ def _text(specs: Sequence[Spec]) -> str:
     slos = [slo for spec in specs for slo in spec.slos if Backend.DATADOG in slo.sli]
     resources: dict[str, dict[str, Any]] = {}
     for document in documents(slos):
-        kind, body = _resource(document)
+        kind, body = build_resource(document)
         resources.setdefault(kind, {})[_name(document.key)] = _replace_references(body)
     if not resources:
         return ""
@@ -38,7 +40,8 @@ def _text(specs: Sequence[Spec]) -> str:
     return to_json({"terraform": {"required_providers": provider}, "resource": resources})
 
 
-def _resource(document: Document) -> tuple[str, dict[str, Any]]:
+def build_resource(document: Document) -> tuple[str, dict[str, Any]]:
+    """Return the type and the attributes of a document's resource, which still has references such as `${slo:key}`."""
     body = dict(document.body)
     match document.kind:
         case Kind.METRIC:
@@ -76,13 +79,26 @@ def _metric_query(query: Mapping[str, str]) -> dict[str, str]:
 
 
 def _monitor(body: Mapping[str, Any]) -> dict[str, Any]:
-    options = body["options"]
+    options = _list_api_defaults(body) | body["options"]
     resource = {key: body[key] for key in ("type", "name", "query", "message", "tags", "priority") if key in body}
     resource |= {key: options[key] for key in options if key != "thresholds"}
     if "thresholds" in options:
         resource["monitor_thresholds"] = options["thresholds"]
     # The provider would validate the query with the API, which fails while the SLO does not exist.
     return {**resource, "validate": False}
+
+
+def _list_api_defaults(monitor: Mapping[str, Any]) -> dict[str, Any]:
+    """Return the API's defaults of the options that have others in the provider's `resource_datadog_monitor.go`.
+
+    With the provider's `require_full_window`, a count of errors is not evaluated until they fill most of its window.
+    """
+    defaults: dict[str, Any] = {"require_full_window": False}
+    if monitor["options"].get("notify_no_data"):
+        query, _ = parse_monitor_query(monitor["type"], monitor["query"])
+        if window_s := longest_window(query):
+            defaults["no_data_timeframe"] = 2 * window_s // 60
+    return defaults
 
 
 def _replace_references(value: Any) -> Any:

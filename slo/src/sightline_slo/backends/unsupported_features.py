@@ -44,6 +44,20 @@ NOT_COMBINABLE = Code(
     "option for notifications does not belong to them.",
     fix="Use fewer paging windows, and move texts and options to `monitors.page`; or remove `alerting.combine`.",
 )
+CANNOT_FIRE = Code(
+    "SLO052",
+    "alert that does not fire as it should",
+    "`sightline check` runs the SLO's monitors on healthy traffic and a total outage. Because of the spec's queries or "
+    "options, an alert does not fire in time, or fires without a failure. It is a warning.",
+    fix="Change the queries or options as the help line says.",
+)
+NOT_SIMULATED = Code(
+    "SLO053",
+    "monitors that were not checked",
+    "`sightline check` could not make up an outage for this SLO, so it is unknown whether its monitors fire. The SLO "
+    "measures other monitors, or its queries scale their counts, have an unsupported function, or read many series.",
+    fix="Test its monitors on series of your own with `sightline datadog test`, or with a drill, and suppress this.",
+)
 _NOTIFYING_OPTIONS = ("renotify_", "escalation_message", "notify_no_data", "notification_preset_name", "silenced")
 
 
@@ -113,7 +127,9 @@ def check_output(slos: Sequence[Slo], name: str, *, rewrites: bool) -> Iterator[
 
 
 def possible_codes(slo: Slo) -> set[str]:
-    """Return the codes of the findings that any backend and any output format would give."""
+    """Return the codes of the findings that any backend, any output format or a test of the monitors may give."""
     backends = [backend for backend in Backend if backend in slo.sli]
     codes = {finding.code for finding in check_backends([slo], backends, rewrites=True)}
+    if Backend.DATADOG in slo.sli:
+        codes |= {CANNOT_FIRE, NOT_SIMULATED}
     return codes | {finding.code for name in FORMATS for finding in check_output([slo], name, rewrites=True)}

@@ -8,6 +8,7 @@ from sightline_core.diagnostics import Severity
 from sightline_core.durations import format_duration
 from sightline_core.rules import Finding, rule
 from sightline_slo import model
+from sightline_slo.delays import DEFAULT_DELAY_S, choose_window_delay_s, list_late_metrics
 from sightline_slo.model import Alert, Backend, Slo
 
 _HOUR_S = 3600
@@ -62,6 +63,31 @@ def check_long_window(slo: Slo, _firsts: Mapping[str, Slo]) -> Iterator[Finding]
                 "it documents whole hours only",
                 f"use {hours}h or {hours + 1}h",
             )
+
+
+@rule(
+    "SLO051",
+    "alerts that wait for late metrics",
+    "Datadog polls cloud providers, so their points arrive up to a quarter of an hour late, and a window of five "
+    "minutes would always be empty. The SLO's monitors get an `evaluation_delay` of 15m, and fire that much later.",
+    fix="Set `alerting.evaluation_delay` to confirm the delay, or to choose another. Streamed metrics need less.",
+    severity=Severity.INFO,
+)
+def check_default_delay(slo: Slo, _firsts: Mapping[str, Slo]) -> Iterator[Finding]:
+    """Name the delay that an SLO gets without asking for it."""
+    late = list_late_metrics(slo.sli.get(Backend.DATADOG))
+    if not late or slo.evaluation_delay_s is not None:
+        return
+    delays_s = [choose_window_delay_s(slo, window) for window in slo.alerting_windows]
+    if slo.traffic_alert is not None:
+        delays_s.append(slo.traffic_alert.delay_s)
+    if DEFAULT_DELAY_S in delays_s:
+        delay = format_duration(DEFAULT_DELAY_S)
+        yield Finding(
+            f"the alerts of `{slo.key}` get an evaluation delay of {delay}, because `{late[0]}` arrives late",
+            slo.places.sli or slo.places.name,
+            help=f"to confirm or change it, add `evaluation_delay: {delay}` to `alerting:`; 0m turns it off",
+        )
 
 
 @rule(

@@ -1,7 +1,7 @@
 """Test the alerts of SLOs.
 
-Runs the scenarios under `tests:` in the specs, and boundary tests of each alert window. Exit code 1 if a test fails or
-a mutation score is below --min-score, 3 if the specs have no scenarios.
+Runs the scenarios under `tests:` in the specs, boundary tests of each alert window, and Datadog's monitors in a total
+outage. Exit code 1 if a test fails or a mutation score is below --min-score, 3 if the specs have no scenarios.
 """
 
 from __future__ import annotations
@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING, Any
 import click
 
 from sightline_core.console import Console
+from sightline_core.diagnostics import ordered
 from sightline_core.exit_codes import ExitCode
 from sightline_core.json_output import dumps, envelope
 from sightline_core.progress import Progress, progress_line
@@ -27,12 +28,14 @@ from sightline_slo.commands._options import (
     select_slos,
     specs_options,
 )
+from sightline_slo.model import Backend
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Mapping, Sequence
 
-    from sightline_slo.model import Backend, Slo
+    from sightline_slo.model import Slo
     from sightline_slo.testing.mutation import Score
+    from sightline_slo.testing.outage import OutageResult
     from sightline_slo.testing.runner import ScenarioResult
 
 
@@ -77,20 +80,30 @@ def command(
 
     selected = select_slos(result.slos, key, backend)
     test_results, boundary_tests, scores = _run_tests(selected, console, mutate=mutate)
+    outages = _run_outages(selected)
+    findings = ordered(finding for outage in outages.values() for finding in outage.findings)
     promtool = _run_promtool([slo for slo, _ in selected], export, console) if export or with_promtool else {}
     too_low = [slo_score for slo_score in scores if slo_score.percent < min_score]
     failed = any(test_result.problems for test_result in test_results) or any(map(any, boundary_tests.values()))
-    failed |= bool(too_low) or any(promtool.values())
+    failed |= bool(too_low) or any(promtool.values()) or any(outage.problems for outage in outages.values())
     if as_json:
-        console.out(dumps(envelope(_as_data(test_results, boundary_tests, scores, promtool))), end="")
+        data = _as_data(test_results, boundary_tests, scores, promtool)
+        data["outages"] = [
+            {"key": key, "passed": outage.passed, "problems": list(outage.problems)} for key, outage in outages.items()
+        ]
+        console.out(dumps(envelope(data, findings)), end="")
     else:
+        _print_outages(console, outages)
         _print(console, test_results, boundary_tests, scores)
+        console.findings(findings, result.sources)
         for name, output in promtool.items():
             console.out(f"{'FAIL' if output else 'ok  '} {name}: promtool")
             if output:
                 console.out_lines(output)
     if not as_json or not test_results:
         _summarize(console, test_results, [problems for tests in boundary_tests.values() for problems in tests])
+    if any(outage.problems for outage in outages.values()):
+        console.error("generated monitors do not fire as their spec says, which is a bug in Sightline")
     for slo_score in too_low:
         message = f"mutation score {slo_score.percent:.1f}% is below the minimum of {min_score:g}% (--min-score)"
         console.error(f"{slo_score.slo.key}: {message}")
@@ -132,6 +145,24 @@ def _run_boundary_tests(slo: Slo, backend: Backend) -> list[list[str]]:
     from sightline_slo.testing.boundaries import boundary_tests, check
 
     return [check(test, backend) for test in boundary_tests(burn_rate_alerts(slo, backend))]
+
+
+def _run_outages(selected: Sequence[tuple[Slo, Sequence[Backend]]]) -> dict[str, OutageResult]:
+    """Return the result of each SLO that has monitors in Datadog, by its key."""
+    from sightline_slo.testing.outage import OutageTester
+
+    tester = OutageTester()
+    results = {slo.key: tester.test(slo) for slo, backends in selected if Backend.DATADOG in backends}
+    return {key: result for key, result in results.items() if result is not None}
+
+
+def _print_outages(console: Console, outages: Mapping[str, OutageResult]) -> None:
+    """Print the results that are verdicts; the others are findings."""
+    for key, outage in outages.items():
+        if outage.passed or outage.problems:
+            console.out(f"{'ok  ' if outage.passed else 'FAIL'} {key} (datadog): its monitors in a total outage")
+        for problem in outage.problems:
+            console.out(f"       {problem}")
 
 
 def _run_promtool(slos: Sequence[Slo], export: str | None, console: Console) -> dict[str, str | None]:

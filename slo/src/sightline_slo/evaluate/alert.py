@@ -7,6 +7,7 @@ from typing import Literal
 
 from sightline_datadog.evaluate.monitor import cadence_s
 from sightline_slo.backends.support import datadog_windows
+from sightline_slo.delays import choose_window_delay_s
 from sightline_slo.model import Backend, Severity, Slo, TrafficAlert
 
 Comparator = Literal[">", ">=", "<", "<="]
@@ -28,6 +29,7 @@ class BurnRateAlert:
         min_failures: the alert needs at least this many failed events in the long window.
         comparator: how burn rates are compared with the threshold. Only mutation tests change it.
         join: which windows must exceed the threshold. Only mutation tests change it.
+        delay_s: how long before an evaluation the windows end, so that late points have arrived.
     """
 
     name: str
@@ -40,6 +42,7 @@ class BurnRateAlert:
     min_failures: int = 0
     comparator: Comparator = ">"
     join: Join = "and"
+    delay_s: int = 0
 
     @property
     def ratio(self) -> float:
@@ -68,6 +71,7 @@ def burn_rate_alerts(slo: Slo, backend: Backend) -> tuple[BurnRateAlert, ...]:
             slo.budget,
             slo.guard.min_events or 0,
             slo.guard.min_failures or 0,
+            delay_s=choose_window_delay_s(slo, window) if backend is Backend.DATADOG else 0,
         )
         for window in windows
     )

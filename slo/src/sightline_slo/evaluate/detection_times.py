@@ -3,7 +3,7 @@
 The assumed fault is a step: first nothing fails, then a constant share of all events. With burn rate `f`, error budget
 `B` and error ratio `e`, the alert triggers once the fault covers the share `f x B / e` of the long window, and recovers
 once it covers less than that share of the short window. Scrape and evaluation intervals delay both by up to a minute
-each; this is not included.
+each; this is not included. The time that an alert waits for late points is.
 """
 
 from __future__ import annotations
@@ -30,14 +30,14 @@ def detection_s(alert: BurnRateAlert, error_ratio: float, per_hour: float | None
         return None
     seconds = alert.long_s * alert.ratio / error_ratio
     if per_hour is None:
-        return seconds
+        return alert.delay_s + seconds
     if not per_hour:
         return None
     window_h = alert.long_s / 3600
     if per_hour * window_h < alert.min_events or per_hour * window_h * error_ratio < alert.min_failures:
         return None
     # `min_events` causes no delay: it includes the good events from before the fault.
-    return max(seconds, alert.min_failures / (per_hour * error_ratio) * 3600)
+    return alert.delay_s + max(seconds, alert.min_failures / (per_hour * error_ratio) * 3600)
 
 
 def reset_s(alert: BurnRateAlert, error_ratio: float) -> float | None:
@@ -47,7 +47,7 @@ def reset_s(alert: BurnRateAlert, error_ratio: float) -> float | None:
     """
     if error_ratio <= alert.ratio:
         return None
-    return alert.short_s * (1 - alert.ratio / error_ratio)
+    return alert.delay_s + alert.short_s * (1 - alert.ratio / error_ratio)
 
 
 def first_to_trigger(

@@ -66,6 +66,7 @@ class Engine:
             return fires
         # Without events in the long window the monitor has no data.
         fires = fires & (total > 0) & (total >= alert.min_events) & (bad >= alert.min_failures)
+        fires = _delay(fires, alert.delay_s // self.history.step_s)
         return self._hold(fires, alert.cadence_s) if alert.cadence_s > self.history.step_s else fires
 
     def _silent(self, alert: TrafficAlert) -> Flags:
@@ -154,7 +155,7 @@ class Engine:
 
 
 def _delay(flags: Flags, steps: int) -> Flags:
-    return np.pad(flags, (steps, 0))[: len(flags)]
+    return np.pad(flags, (steps, 0))[: len(flags)] if steps else flags
 
 
 def intervals(fires: Flags) -> list[tuple[int, int]]:

@@ -96,7 +96,11 @@ def describe(alert: BurnRateAlert, slo: Slo) -> str:
         for number, what in ((alert.min_events, "events"), (alert.min_failures, "failures"))
         if number
     ]
-    return f"{text} Requires at least {' and '.join(minimum)} in {long}." if minimum else text
+    if minimum:
+        text += f" Requires at least {' and '.join(minimum)} in {long}."
+    if alert.delay_s:
+        text += f" It is evaluated {abbreviate_elapsed(alert.delay_s)} late."
+    return text
 
 
 def describe_traffic(explanation: Explanation) -> str:

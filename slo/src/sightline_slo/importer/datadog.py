@@ -15,12 +15,14 @@ from sightline_core.plan.diff import ABSENT
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.evaluate.metric_slo import TIMEFRAMES
 from sightline_datadog.importer.omissions import find_omitted
+from sightline_datadog.monitor_roles import ParsedMonitor
 from sightline_datadog.normalise import normalise
 from sightline_datadog.normalise.comparison import compared, diff
 from sightline_datadog.normalise.slo import is_plain
 from sightline_datadog.ownership import marked, without_mark
-from sightline_datadog.query import parse_metric_query, tree
+from sightline_datadog.query import parse_formula, parse_metric_query, tree
 from sightline_datadog.references import resolve
+from sightline_slo.backends.datadog.formulas import find_subtracted
 from sightline_slo.backends.output import plain
 from sightline_slo.checks.labels import RESERVED
 from sightline_slo.importer.datadog_alerts import alerts
@@ -58,8 +60,8 @@ def read(remote: Sequence[RemoteObject], project: str | None, service: str) -> l
         service: the service of SLOs without a tag `service`.
     """
     by_kind = group_by(remote, lambda item: item.kind)
-    queries = {monitor.id: str(monitor.body.get("query") or "") for monitor in by_kind.get(Kind.MONITOR, [])}
-    monitors = TermIndex(by_kind.get(Kind.MONITOR, []), lambda monitor: _list_slos(monitor, queries))
+    bodies = {monitor.id: monitor.body for monitor in by_kind.get(Kind.MONITOR, [])}
+    monitors = TermIndex(by_kind.get(Kind.MONITOR, []), lambda monitor: _list_slos(monitor, bodies))
     corrections = group_by(by_kind.get(Kind.SLO_CORRECTION, []), lambda correction: correction.body.get("slo_id"))
     slos = by_kind.get(Kind.SLO, [])
     if project is not None:
@@ -94,11 +96,9 @@ def _choose_name(slo: RemoteObject, service: str, used_keys: UniqueNames) -> _Sl
     return _SloName(owner, key.removeprefix(f"{owner}-"))
 
 
-def _list_slos(monitor: RemoteObject, queries: Mapping[str, str]) -> Iterator[tuple[str, str]]:
+def _list_slos(monitor: RemoteObject, bodies: Mapping[str, Mapping[str, Any]]) -> Iterator[tuple[str, str]]:
     """Yield what may name a monitor's SLO: IDs in its query or those of its parts, and tags if it was pushed."""
-    parts = re.findall(r"\b\d+\b", queries[monitor.id]) if monitor.body.get("type") == "composite" else []
-    for monitor_id in (monitor.id, *parts):
-        yield from (("id", quoted) for quoted in queries.get(monitor_id, "").split('"')[1:-1])
+    yield from (("id", slo_id) for slo_id in ParsedMonitor(monitor.body).list_slo_ids(bodies.get))
     # The monitors of `guard` and `expect_traffic` count events, so their queries do not have the SLO.
     if monitor.mark is not None:
         yield from (("tag", f"{monitor.mark.project} {tag}") for tag in monitor.body.get("tags") or ())
@@ -229,9 +229,9 @@ def _events(body: Mapping[str, Any]) -> dict[str, str]:
     queries = count["queries"]
     total = formulas.get("total") or f"({formulas.get('good')}) + ({formulas.get('bad')})"
     # Datadog does not support bad and total events, so a push writes good events as `total - bad`.
-    difference = re.fullmatch(rf"{re.escape(total)} - ([A-Za-z_]\w*)", formulas.get("good", ""))
-    if difference:
-        name, part = "error", difference[1]
+    bad = find_subtracted(parse_formula(formulas.get("good", ""))[0], parse_formula(total)[0])
+    if bad is not None:
+        name, part = "error", bad
     elif "good" in formulas:
         name, part = "good", formulas["good"]
     else:

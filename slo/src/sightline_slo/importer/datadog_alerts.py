@@ -9,7 +9,9 @@ from typing import TYPE_CHECKING, Any
 from sightline_core.durations import format_duration, parse_seconds
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.evaluate.message_handles import handles
-from sightline_datadog.monitors import COMBINED_PAGE, RENOTIFY_WHILE_ALERTING, WINDOW_PART
+from sightline_datadog.evaluate.windows import read_delay_s
+from sightline_datadog.monitor_roles import ParsedMonitor, Role
+from sightline_datadog.monitors import COMBINED_PAGE, RENOTIFY_WHILE_ALERTING
 from sightline_datadog.normalise import normalise
 from sightline_datadog.normalise.common import without
 from sightline_datadog.ownership import without_mark
@@ -63,6 +65,7 @@ def alerts(monitors: Sequence[RemoteObject], key: str, period: str, slo: RemoteO
     ids: dict[str, str] = {}
     own: dict[str, dict[str, Any]] = {}
     notes: list[str] = []
+    delay_s = _find_common_delay_s(monitors)
     for monitor in sorted(
         monitors, key=lambda monitor: (monitor.mark.key if monitor.mark else monitor.title, monitor.id)
     ):
@@ -81,7 +84,7 @@ def alerts(monitors: Sequence[RemoteObject], key: str, period: str, slo: RemoteO
             budget = {"used": plain(query.threshold), "severity": severity}
             name = "budget"
         elif isinstance(query, tree.MetricAlert) and monitor_key == f"{key}-traffic":
-            traffic = _expect_traffic(monitor, key, query.window_s, severity)
+            traffic = _expect_traffic(monitor, key, query.window_s, severity, delay_s)
             name = "traffic"
         elif part and part[1] in _COUNTS:
             guard[_COUNTS[part[1]]] = int(monitor.body["options"]["thresholds"]["critical"])
@@ -100,8 +103,10 @@ def alerts(monitors: Sequence[RemoteObject], key: str, period: str, slo: RemoteO
         if monitor.mark is None:
             ids[name] = monitor.id
     alerting = _alerting(notifying, key, slo, {severity for severity, _ in windows}, notes)
-    combine = any(COMBINED_PAGE in monitor.tags for monitor in monitors)
+    combine = any(ParsedMonitor(monitor.body).role is Role.COMBINED_PAGE for monitor in monitors)
     alerting |= non_empty(budget_alert=budget, combine=combine or None, impact=_read_impact(monitors, key))
+    alerting |= non_empty(evaluation_delay=_format_delay(delay_s))
+    own = own if delay_s is None else _remove_window_delays(own)
     fields = non_empty(windows=_without_defaults(list(windows.values()), period), guard=guard, alerting=alerting)
     return Alerts(fields | non_empty(expect_traffic=traffic, monitors=non_empty(**own)), ids, notes)
 
@@ -115,14 +120,39 @@ def _read_impact(monitors: Sequence[RemoteObject], key: str) -> str:
     return ""
 
 
-def _expect_traffic(monitor: RemoteObject, key: str, within_s: int, severity: str) -> dict[str, Any]:
-    delay_s = (monitor.body.get("options") or {}).get("evaluation_delay")
+def _find_common_delay_s(monitors: Sequence[RemoteObject]) -> int | None:
+    """Return the delay that all burn-rate monitors have, if `alerting.evaluation_delay` can say it."""
+    burning = [monitor for monitor in monitors if str(monitor.body.get("query")).startswith("burn_rate(")]
+    delays_s = {(monitor.body.get("options") or {}).get("evaluation_delay") for monitor in burning}
+    delay_s = delays_s.pop() if len(delays_s) == 1 else None
+    return delay_s if isinstance(delay_s, int) and delay_s % 60 == 0 and delay_s <= _DAY_S else None
+
+
+def _remove_window_delays(own: Mapping[str, dict[str, Any]]) -> dict[str, dict[str, Any]]:
+    """Return the entries of `monitors:` without the delay that `alerting:` gives to all but the budget's monitor."""
+    kept = dict(own)
+    for name in own.keys() - {"budget"}:
+        options = without(own[name].get("options", {}), ("evaluation_delay",))
+        kept[name] = without(own[name], ("options",)) | non_empty(options=options)
+    return kept
+
+
+def _format_delay(delay_s: int | None) -> str:
+    if delay_s is None:
+        return ""
+    return format_duration(delay_s) if delay_s else "0m"
+
+
+def _expect_traffic(
+    monitor: RemoteObject, key: str, within_s: int, severity: str, common_delay_s: int | None
+) -> dict[str, Any]:
+    delay_s = read_delay_s(monitor.body.get("options") or {})
     return non_empty(
         within=format_duration(within_s),
         severity=severity,
         name=monitor.title.partition(f": {key} ")[0],
         runbook=_read_annotations(str(monitor.body.get("message") or "")).get("runbook", ""),
-        evaluation_delay=format_duration(delay_s) if delay_s else "",
+        evaluation_delay="" if delay_s == (common_delay_s or 0) else _format_delay(delay_s),
     )
 
 
@@ -137,7 +167,8 @@ def _read_own(monitor: RemoteObject, key: str, severity: str, *, is_part: bool) 
     is_traffic = monitor.mark is not None and monitor.mark.key == f"{key}-traffic"
     # A push keeps mutes, and `expect_traffic` sets the other two.
     options = without(options, ("silenced", *(("require_full_window", "evaluation_delay") if is_traffic else ())))
-    if COMBINED_PAGE in monitor.tags:
+    role = ParsedMonitor(monitor.body).role
+    if role is Role.COMBINED_PAGE:
         options = {"renotify_interval": 0} | options
         options = {
             name: value for name, value in options.items() if (name, value) not in RENOTIFY_WHILE_ALERTING.items()
@@ -150,7 +181,7 @@ def _read_own(monitor: RemoteObject, key: str, severity: str, *, is_part: bool) 
     texts: dict[str, Any] = {}
     if monitor.mark is None or not re.search(rf": {re.escape(key)} (burns its|has used|has no traffic)", monitor.title):
         texts["name"] = monitor.title
-    if WINDOW_PART in monitor.tags:
+    if role is Role.WINDOW:
         return texts | own
     if not _has_generated_message(monitor, key):
         texts["message"] = without_mark(str(monitor.body.get("message") or "")).strip()

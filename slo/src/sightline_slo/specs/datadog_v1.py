@@ -94,4 +94,5 @@ def _slo(spec: ParsedSpec[FileSpec], slo: SloSpec, context: Context) -> Slo:
         budget_alert=read_budget_alert(slo.alerting),
         tests=tests,
         skipped_tests=len(slo.tests) - len(tests),
+        evaluation_delay_s=slo.alerting.evaluation_delay,
     )

@@ -66,7 +66,7 @@ def boundary_tests(alerts: Iterable[BurnRateAlert]) -> Iterator[BoundaryTest]:
 def _threshold_test(alert: BurnRateAlert, error_ratio: float) -> BoundaryTest:
     window, short = alert.long_s // STEP_S, alert.short_s // STEP_S
     quiet, fault = window, window + window // 5
-    total = np.full(quiet + fault + 2 * short + 60, float(PER_MINUTE))
+    total = np.full(quiet + fault + 2 * short + 60 + alert.delay_s // STEP_S, float(PER_MINUTE))
     bad = np.zeros(len(total))
     bad[quiet : quiet + fault] = round(error_ratio * PER_MINUTE)
     # The fault has to begin at the time of an evaluation, because alerts are evaluated at multiples of the cadence.

@@ -1,31 +1,34 @@
-"""Reads the alerts of an SLO back from its Datadog monitors, so that tests run with the thresholds that are pushed."""
+"""Reads the alerts of an SLO back from its Datadog monitors, so that scenarios use what is pushed."""
 
 from __future__ import annotations
 
 from dataclasses import replace
-from typing import TYPE_CHECKING, cast
+from typing import TYPE_CHECKING, Any, cast
 
+from sightline_datadog.evaluate.windows import read_delay_s
 from sightline_datadog.query import parse_monitor_query, tree
 from sightline_slo.backends.datadog.monitors import monitors
 from sightline_slo.evaluate.alert import AnyAlert, BurnRateAlert, Comparator, list_alerts
 from sightline_slo.model import Backend
 
 if TYPE_CHECKING:
+    from collections.abc import Mapping
+
     from sightline_slo.model import Slo
 
 
 def list_pushed_alerts(slo: Slo) -> list[AnyAlert]:
-    """Return the alerts of an SLO, with the comparators and thresholds of its burn-rate monitors."""
+    """Return the alerts of an SLO, with the windows, thresholds and delays of its burn-rate monitors."""
     alerts = list_alerts(slo, Backend.DATADOG)
     if Backend.DATADOG not in slo.sli:
         return list(alerts)
-    texts = [monitor.body["query"] for monitor in monitors(slo) if monitor.body["type"] == "slo alert"]
     # Monitors and alerts are in the same order. Their windows do not identify them: a page and a ticket can share one.
-    queries = (parse_monitor_query("slo alert", text)[0] for text in texts if text.startswith("burn_rate("))
-    return [_follow(alert, next(queries)) if isinstance(alert, BurnRateAlert) else alert for alert in alerts]
+    bodies = (monitor.body for monitor in monitors(slo) if monitor.body["query"].startswith("burn_rate("))
+    return [_follow(alert, next(bodies)) if isinstance(alert, BurnRateAlert) else alert for alert in alerts]
 
 
-def _follow(alert: BurnRateAlert, query: object) -> BurnRateAlert:
+def _follow(alert: BurnRateAlert, monitor: Mapping[str, Any]) -> BurnRateAlert:
+    query, _ = parse_monitor_query("slo alert", monitor["query"])
     if not isinstance(query, tree.BurnRate):
         return alert  # Datadog lacks this window, as for one with seconds, so the monitor is never pushed
     return replace(
@@ -34,4 +37,5 @@ def _follow(alert: BurnRateAlert, query: object) -> BurnRateAlert:
         short_s=query.short_window_s,
         burn_rate=query.threshold,
         comparator=cast("Comparator", query.comparator),
+        delay_s=read_delay_s(monitor["options"]),
     )

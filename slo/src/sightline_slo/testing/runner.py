@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 import numpy as np
 
 from sightline_core.durations import format_duration
-from sightline_slo.evaluate.alert import AnyAlert, burn_rate_alerts, list_alerts
+from sightline_slo.evaluate.alert import AnyAlert, BurnRateAlert, burn_rate_alerts, list_alerts
 from sightline_slo.evaluate.engine import Engine, intervals
 from sightline_slo.evaluate.history import STEP_S, History
 from sightline_slo.model import Backend, Expectation, Severity, Slo, TestCase, TimeRange, TimeSlice
@@ -65,23 +65,37 @@ class ScenarioResult:
 def run(slo: Slo, tests: Sequence[TestCase], backend: Backend) -> list[ScenarioResult]:
     """Run tests on one backend; for Datadog, with the thresholds of the monitors that are pushed."""
     alerts = list_pushed_alerts(slo) if backend is Backend.DATADOG else list_alerts(slo, backend)
+    note = _describe_delay(alerts) if backend is Backend.DATADOG else ""
     results = []
     for test in (test for test in tests if test.on in {None, backend}):
         scenario = build_scenario(slo, test, backend)
         observed = observe(alerts, make_engine(slo, scenario, backend).firing, scenario)
-        results.append(ScenarioResult(slo, test, backend, observed, tuple(problems(test, observed))))
+        found = tuple(problem + note for problem in problems(test, observed))
+        results.append(ScenarioResult(slo, test, backend, observed, found))
     return results
 
 
+def _describe_delay(alerts: Iterable[AnyAlert]) -> str:
+    delay_s = max((alert.delay_s for alert in alerts if isinstance(alert, BurnRateAlert)), default=0)
+    return f"; the monitors wait {format_duration(delay_s)} for late points" if delay_s else ""
+
+
 def build_scenario(slo: Slo, test: TestCase, backend: Backend) -> Scenario:
-    """Return the history of a test, after whole hours of traffic that outlast any window, even in mutation tests."""
-    windows_s = [alert.long_s for alert in burn_rate_alerts(slo, backend)]
+    """Return the history of a test, after whole hours of traffic that outlast any window, even in mutation tests.
+
+    It goes on for as long as all alerts wait for late points, so that they see the test's last minute and nothing more.
+    """
+    alerts = burn_rate_alerts(slo, backend)
+    windows_s = [alert.long_s + alert.delay_s for alert in alerts]
+    delays_s = [alert.delay_s for alert in alerts]
     if slo.traffic_alert is not None:
         windows_s.append(slo.traffic_alert.within_s + slo.traffic_alert.delay_s)
+        delays_s.append(slo.traffic_alert.delay_s if backend is Backend.DATADOG else 0)
     lead = math.ceil(max(windows_s, default=0) * 1.25 / 3600) * 3600 // STEP_S
     bad, total, (began, ended) = events(test.traffic, test.errors)
-    all_events = np.concatenate([lead_traffic(test.traffic, lead), total])
-    history = History(0, np.concatenate([np.zeros(lead), bad]), all_events)
+    unseen = np.zeros(min(delays_s, default=0) // STEP_S)
+    all_events = np.concatenate([lead_traffic(test.traffic, lead), total, unseen])
+    history = History(0, np.concatenate([np.zeros(lead), bad, unseen]), all_events)
     return Scenario(history, lead, lead + began, lead + ended)
 
 

@@ -35,7 +35,8 @@ UNDEFINED = Code(
 FAILED_TEST = Code(
     "PRJ005",
     "test of an SLO failed",
-    "The alerts of an SLO do not fire as a scenario under `tests:`, or a boundary test of their windows, expects.",
+    "The alerts of an SLO do not fire as a scenario under `tests:`, or a boundary test of their windows, expects. "
+    "Or its generated monitors do not fire in a total outage as its spec says.",
     fix="Correct the objective, the alerts or `expect`. `sightline slo explain` shows when each alert fires. A test "
     "that only holds in some environments names them, such as `env: [prod]`.",
 )

@@ -20,6 +20,7 @@ from sightline_datadog.evaluate.replay_series import NotVectorizedError, Reader,
 from sightline_datadog.evaluate.slo_alert import SloWatch
 from sightline_datadog.evaluate.slos import read_slo
 from sightline_datadog.evaluate.thresholds import OPERATORS, RECOVERY, Thresholds, read_thresholds
+from sightline_datadog.evaluate.windows import read_delay_s
 from sightline_datadog.query import tree
 
 if TYPE_CHECKING:
@@ -63,8 +64,7 @@ def _of_metric(watch: MetricWatch, sources: Sources, clock: Moments) -> Iterable
     window = watch.window
     if window.cumulative or window.aggregator == "percentile" or watch.options.get("require_full_window") is True:
         raise NotVectorizedError
-    delay = watch.options.get("evaluation_delay")
-    ends = clock - (int(delay) if isinstance(delay, int | float) else 0)
+    ends = clock - read_delay_s(watch.options)
     interval = default_interval(window.length_s)
     reader = Reader(watch.expression, sources.metrics, window.length_s, ends, interval)
     delay_s = no_data_delay_s(watch.options, 2 * window.length_s)
@@ -113,9 +113,10 @@ def _of_slo(watch: SloWatch, sources: Sources, clock: Moments) -> Iterable[Flags
     part = slo.sli.bad if slo.sli.bad is not None else slo.sli.good
     if part is None:
         raise NotVectorizedError
+    ends = clock - read_delay_s(watch.options)
     for width in widths:
-        totals = _formula_values(slo.sli.total, sources, width, clock)
-        parts = np.nan_to_num(_formula_values(part, sources, width, clock))
+        totals = _formula_values(slo.sli.total, sources, width, ends)
+        parts = np.nan_to_num(_formula_values(part, sources, width, ends))
         bad = parts if slo.sli.bad is not None else np.maximum(totals - parts, 0)
         with np.errstate(divide="ignore", invalid="ignore"):
             ratio = np.where(totals > 0, np.clip(bad / totals, 0, 1), np.nan) / target.budget

@@ -17,6 +17,7 @@ from sightline_datadog.evaluate.metric_slo import TIMEFRAMES, Count, Target, sta
 from sightline_datadog.evaluate.slos import Slo, measure, read_slo
 from sightline_datadog.evaluate.states import Evaluation, State
 from sightline_datadog.evaluate.thresholds import Thresholds, describe_comparator, passes, read_thresholds
+from sightline_datadog.evaluate.windows import read_delay_s
 from sightline_datadog.query import tree
 from sightline_datadog.query.monitor import format_duration
 
@@ -62,10 +63,11 @@ class SloWatch:
         if target is None:
             raise NotEvaluatedError(f"the SLO has no target over {self.query.over}")
         thresholds = read_thresholds(self.query.comparator, self.query.threshold, self.options)
+        end = now - read_delay_s(self.options)
         if isinstance(self.query, tree.BurnRate):
-            burns = burn_rates(slo, target, (self.query.long_window_s, self.query.short_window_s), now, sources)
+            burns = burn_rates(slo, target, (self.query.long_window_s, self.query.short_window_s), end, sources)
             return MonitorResult({(): evaluate_burn_rates(target, burns, thresholds)}, now)
-        (count,) = measure([(slo, (now - TIMEFRAMES[self.query.over], now))], sources, now)
+        (count,) = measure([(slo, (end - TIMEFRAMES[self.query.over], end))], sources, end)
         return MonitorResult({(): _evaluate_budget(target, count, thresholds)}, now)
 
 

@@ -87,10 +87,15 @@ def cumulative_window(aggregator: str, kind: str) -> Window:
             raise NotEvaluatedError(f"unsupported window `current {kind}`")
 
 
+def read_delay_s(options: Mapping[str, Any]) -> int:
+    """Return how many seconds before its evaluation the windows of a monitor end."""
+    delay = options.get("evaluation_delay")
+    return int(delay) if isinstance(delay, int | float) else 0
+
+
 def bounds(window: Window, options: Mapping[str, Any], now: int) -> tuple[int, int]:
     """Return the start (inclusive) and end (exclusive) of the window at `now`, with the evaluation delay."""
-    delay = options.get("evaluation_delay")
-    end = now - (int(delay) if isinstance(delay, int | float) else 0)
+    end = now - read_delay_s(options)
     if not window.cumulative:
         return end - window.length_s, end
     asked = ((options.get("scheduling_options") or {}).get("evaluation_window")) or {}

@@ -42,6 +42,25 @@ _TARGETS = {
     "targetjsonschema": "v1.SyntheticsAssertionJSONSchemaTargetTarget",
     "targetxpath": "v1.SyntheticsAssertionXPathTargetTarget",
 }
+_MONITOR_DEFAULTS = {"require_full_window": True, "no_data_timeframe": 10}
+"""The provider's defaults that differ from the API's. A plan or state has them, a configuration does not."""
+
+
+def read_configuration(resource_type: str, attributes: Mapping[str, Any]) -> dict[str, Any]:
+    """Return the body that the provider sends for a monitor or an SLO in a `.tf.json` file."""
+    defaults = _MONITOR_DEFAULTS if resource_type == "datadog_monitor" else {}
+    given = _as_blocks({**defaults, **attributes})
+    _, body = _monitor(given) if resource_type == "datadog_monitor" else _slo(given)
+    return body
+
+
+def _as_blocks(attributes: Mapping[str, Any]) -> Block:
+    """Return attributes as a state has them, with each nested block in a list."""
+    converted: Block = {}
+    for name, value in attributes.items():
+        inner = blocks([value] if isinstance(value, dict) else value)
+        converted[name] = [_as_blocks(block) for block in inner] or value
+    return converted
 
 
 def read_resources(content: Mapping[str, Any], *, hide: bool) -> list[Resource]:

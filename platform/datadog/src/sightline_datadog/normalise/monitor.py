@@ -24,6 +24,7 @@ OPTION_DEFAULTS: dict[str, Any] = {
     "silenced": {},
     "thresholds": {},  # returned for composites, which have none
     "new_host_delay": 300,
+    "evaluation_delay": 0,
     "notify_no_data": False,
     "notify_audit": False,
     "include_tags": True,

@@ -7,6 +7,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from sightline_datadog.normalise.common import sort_texts, without, without_empty
+from sightline_datadog.query import parse_metric_query, tree
 
 SERVER_FIELDS = (
     "id",
@@ -52,7 +53,8 @@ def reconcile(before: dict[str, Any], after: dict[str, Any]) -> None:
         before.pop("timeframe", None)
         after.pop("timeframe", None)
     if after.get("sli_specification"):
-        if is_plain(before) and _same_query(before.get("query"), after["sli_specification"]):
+        is_same = _same_query(before.get("query"), after["sli_specification"])
+        if is_same and is_plain(before) and not _computes_in_queries(before):
             before["sli_specification"] = after["sli_specification"]
         before.pop("query", None)
         after.pop("query", None)
@@ -68,15 +70,24 @@ def is_plain(slo: Mapping[str, Any]) -> bool:
     return bool(has_groups) and all(query.keys() <= {"data_source", "name", "query"} for query in queries)
 
 
+def _computes_in_queries(slo: Mapping[str, Any]) -> bool:
+    """Whether a named query has arithmetic, which Datadog may not count as it does in a formula."""
+    count = (slo.get("sli_specification") or {}).get("count") or {}
+    expressions = [parse_metric_query(str(query.get("query")))[0] for query in count.get("queries", ())]
+    return any(tree.has_arithmetic(expression) for expression in expressions if expression)
+
+
 def _same_query(query: Any, specification: Any) -> bool:
-    """Whether a query is the one that Datadog derives from a specification; spaces make no difference."""
+    """Whether a query is the one that Datadog derives from a specification, apart from spaces and extra brackets."""
     try:
         derived = derive_query(specification["count"])
-        return {key: "".join(text.split()) for key, text in derived.items()} == {
-            key: "".join(str(query[key]).split()) for key in derived
-        }
+        return all(_read_meaning(text) == _read_meaning(str(query[key])) for key, text in derived.items())
     except (AttributeError, KeyError, TypeError):
         return False
+
+
+def _read_meaning(query: str) -> tree.Expression | str:
+    return parse_metric_query(query)[0] or "".join(query.split())
 
 
 def _specification(value: Mapping[str, Any]) -> dict[str, Any]:

@@ -7,7 +7,7 @@ Comparisons ignore both.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, field, replace
 from typing import Any as Any_
 from typing import Literal
@@ -274,6 +274,27 @@ def queries(expression: Expression) -> tuple[MetricQuery, ...]:
     if isinstance(expression, MetricQuery):
         return (replace(expression, brackets=0) if expression.brackets else expression,)
     return tuple(queries(node)[0] for node in walk(expression) if isinstance(node, MetricQuery))
+
+
+def has_arithmetic(expression: Expression) -> bool:
+    """Whether an expression computes with a query. The sign in `timeshift(query, -3600)` does not count."""
+    return any(isinstance(node, Arithmetic) and queries(node) for node in walk(expression))
+
+
+def map_operands(expression: Expression, convert: Callable[[Expression], Expression]) -> Expression:
+    """Return an expression with each query or name converted, and without brackets that it does not need.
+
+    A function with calls after it, such as `(a + b).rollup(sum)`, is one operand, because a formula cannot have it.
+    """
+    match expression:
+        case Arithmetic(operator=operator, left=left, right=right):
+            return Arithmetic(operator, map_operands(left, convert), map_operands(right, convert))
+        case Function(name=name, arguments=arguments, calls=()):
+            return Function(name, tuple(map_operands(argument, convert) for argument in arguments))
+        case MetricQuery() | Variable() | Function():
+            return convert(replace(expression, brackets=0))
+        case _:
+            return expression
 
 
 def call_arguments(calls: Iterable[Call], name: str) -> list[str]:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any, assert_never
 
@@ -10,8 +10,9 @@ from sightline_core.diagnostics import Span
 from sightline_core.json_output import dumps, envelope
 from sightline_datadog.document_files import file_name, to_json
 from sightline_datadog.documents import Document, Kind
-from sightline_datadog.query import parse_metric_query, tree
+from sightline_datadog.query import canonical, parse_metric_query, tree
 from sightline_datadog.sync.metric_tags import is_trace_metric
+from sightline_slo.backends.datadog.formulas import split_events, split_value
 from sightline_slo.backends.datadog.messages import slo_title, tags
 from sightline_slo.backends.datadog.monitors import monitors
 from sightline_slo.backends.output import Output, plain
@@ -78,29 +79,27 @@ def _threshold(timeframe: Timeframe) -> dict[str, Any]:
 
 
 def _count(sli: Events) -> dict[str, Any]:
-    name, part = ("good", sli.good) if sli.good is not None else ("bad", sli.bad)
-    assert part is not None  # noqa: S101 - every SLI of events has one of the two
+    formulas = split_events(sli)
     return {
-        # Datadog has no formula for bad events.
-        "good_events_formula": {"formula": "good" if name == "good" else "total - bad"},
-        "total_events_formula": {"formula": "total"},
-        "queries": [
-            {"data_source": "metrics", "name": name, "query": part.text.strip()},
-            {"data_source": "metrics", "name": "total", "query": sli.total.text.strip()},
-        ],
+        # Datadog takes no formula for bad events beside that for the total.
+        "good_events_formula": {"formula": canonical(formulas.good)},
+        "total_events_formula": {"formula": canonical(formulas.total)},
+        "queries": _list_named(formulas.queries),
     }
 
 
 def _slice(sli: TimeSlice) -> dict[str, Any]:
+    formula, queries = split_value(sli.query)
     return {
         "comparator": sli.comparator,
         "threshold": plain(sli.threshold),
         "query_interval_seconds": sli.slice_s,
-        "query": {
-            "formulas": [{"formula": "value"}],
-            "queries": [{"data_source": "metrics", "name": "value", "query": sli.query.text.strip()}],
-        },
+        "query": {"formulas": [{"formula": canonical(formula)}], "queries": _list_named(queries)},
     }
+
+
+def _list_named(queries: Mapping[str, str]) -> list[dict[str, str]]:
+    return [{"data_source": "metrics", "name": name, "query": query} for name, query in queries.items()]
 
 
 def _corrections(slo: Slo) -> Iterator[Document]:

@@ -21,6 +21,7 @@ from sightline_datadog.monitors import (
     WINDOW_PART,
     build_monitor,
 )
+from sightline_slo.backends.datadog.formulas import split_events
 from sightline_slo.backends.datadog.messages import (
     budget_message,
     message,
@@ -35,6 +36,7 @@ from sightline_slo.backends.datadog.messages import (
 )
 from sightline_slo.backends.output import number
 from sightline_slo.backends.support import combined_windows, datadog_windows
+from sightline_slo.delays import choose_window_delay_s
 from sightline_slo.model import AlertMonitor, Backend, BudgetAlert, Events, Severity, Slo, TrafficAlert, Window
 from sightline_slo.windows.notation import format_datadog_window
 
@@ -49,16 +51,19 @@ def monitors(slo: Slo) -> Iterator[Document]:
     for window in datadog_windows(slo):
         key, query = window_key(slo, window), _burn_rate(slo, window)
         condition = f"${{monitor:{key}}}"
+        delay = _build_delay(slo, choose_window_delay_s(slo, window))
         if counts := dict(_counts(slo, window)):
             parts = {"burn": query, **counts}
             for part, part_query in parts.items():
                 body = _build_part(slo, window, part, part_query)
+                body["options"] |= delay
                 if part == "burn":
                     body["options"]["thresholds"] |= _find_own(slo, key).thresholds
                 yield Document(Kind.MONITOR, f"{key}-{part}", body, slo.places.slo)
             query = " && ".join(f"${{monitor:{key}-{part}}}" for part in parts)
             condition = f"({query})"  # composite monitors cannot be nested
         body = _build_alert(slo, window.severity, title(slo, window), query, message(slo, window))
+        body["options"] |= delay
         if window in combined:
             conditions.append(condition)
             _silence(slo, window, body)
@@ -73,7 +78,8 @@ def monitors(slo: Slo) -> Iterator[Document]:
     if slo.budget_alert is not None:
         yield _document(slo, budget_key(slo), slo.budget_alert.severity, _budget(slo, slo.budget_alert))
     if slo.traffic_alert is not None and isinstance(sli := slo.sli[Backend.DATADOG], Events):
-        body = _traffic(slo, slo.traffic_alert, sli.total.text.strip())
+        formulas = split_events(sli)
+        body = _traffic(slo, slo.traffic_alert, formulas.inline(formulas.total))
         yield _document(slo, traffic_key(slo), slo.traffic_alert.severity, body)
 
 
@@ -129,8 +135,17 @@ def _apply_own(slo: Slo, own: AlertMonitor, severity: Severity, body: dict[str, 
     elif own.priority is not None:
         body["priority"] = own.priority
     body["options"] |= own.options
+    if body["type"] == "composite":  # it reads no metric; its parts have the delay
+        body["options"].pop("evaluation_delay", None)
     if "thresholds" in body["options"]:  # those of a composite monitor are in its part for the burn rate
         body["options"]["thresholds"] |= own.thresholds
+
+
+def _build_delay(slo: Slo, delay_s: int) -> dict[str, int]:
+    """Return the option for a delay. A zero that the spec sets is sent, or Terraform would keep an earlier delay."""
+    if delay_s or slo.evaluation_delay_s is not None:
+        return {"evaluation_delay": delay_s}
+    return {}
 
 
 def _burn_rate(slo: Slo, window: Window) -> str:
@@ -142,16 +157,15 @@ def _burn_rate(slo: Slo, window: Window) -> str:
 
 def _counts(slo: Slo, window: Window) -> Iterator[tuple[str, str]]:
     sli = slo.sli[Backend.DATADOG]
-    if not isinstance(sli, Events):
+    if not isinstance(sli, Events) or not slo.guard.is_set:
         return
-    total = sli.total.text.strip()
-    bad = sli.bad.text.strip() if sli.bad else f"{total} - {sli.good.text.strip() if sli.good else total}"
-    for name, query, minimum in (
-        ("events", total, slo.guard.min_events),
-        ("failures", bad, slo.guard.min_failures),
+    formulas = split_events(sli)
+    for name, formula, minimum in (
+        ("events", formulas.total, slo.guard.min_events),
+        ("failures", formulas.bad, slo.guard.min_failures),
     ):
         if minimum is not None:
-            yield name, f"sum(last_{format_datadog_window(window.long_s)}):{query} >= {minimum}"
+            yield name, f"sum(last_{format_datadog_window(window.long_s)}):{formulas.inline(formula)} >= {minimum}"
 
 
 def _build_alert(slo: Slo, severity: Severity, name: str, query: str, text: str) -> dict[str, Any]:
@@ -182,6 +196,5 @@ def _traffic(slo: Slo, alert: TrafficAlert, total: str) -> dict[str, Any]:
     # `default` evaluates a missing sum or count as 0: https://docs.datadoghq.com/monitors/guide/on_missing_data/
     # `default_zero()` has no effect on an empty window, and waiting for a full window would skip the evaluation.
     body["options"] |= {"on_missing_data": "default", "require_full_window": False}
-    if alert.delay_s:
-        body["options"]["evaluation_delay"] = alert.delay_s
+    body["options"] |= _build_delay(slo, alert.delay_s)
     return body

@@ -4,12 +4,13 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from sightline_slo.model import Alert, BudgetAlert, Events, Severity, Sli, TrafficAlert, Window
+from sightline_slo.delays import choose_delay_s
+from sightline_slo.model import Alert, Backend, BudgetAlert, Events, Severity, Sli, TrafficAlert, Window
 from sightline_slo.specs import codes
 from sightline_slo.windows import catalogues, window
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
+    from collections.abc import Mapping
 
     from sightline_core.spec import Spec
     from sightline_slo.specs.native.spec import AlertingSpec, SloSpec, Windows, WindowSpec
@@ -37,22 +38,23 @@ def read_budget_alert(part: AlertingSpec) -> BudgetAlert | None:
     return None if own is None or own.disable else BudgetAlert(float(own.used), Severity(own.severity))
 
 
-def read_traffic_alert(spec: Spec[Any], slo: SloSpec, kind: str, slis: Iterable[Sli]) -> TrafficAlert | None:
+def read_traffic_alert(spec: Spec[Any], slo: SloSpec, kind: str, slis: Mapping[Backend, Sli]) -> TrafficAlert | None:
     """Return the alert on missing events; None if there is none, or after an error that was reported."""
     part = slo.expect_traffic
     if part is None or part.disable:
         return None
-    if not all(isinstance(sli, Events) for sli in slis):
+    if not all(isinstance(sli, Events) for sli in slis.values()):
         message = f"`expect_traffic` requires a number of events, which `{kind}` does not have"
         fix = "move it to an SLO with `events`, `apm`, `http`, `kpi` or `journey`"
         spec.report(codes.EITHER_OR, message, spec.key_span(part), help=fix)
         return None
-    delay_s = part.evaluation_delay or 0
-    for field, seconds, max_days in (("within", part.within, 7), ("evaluation_delay", delay_s, 1)):
-        if seconds % 60 or seconds > max_days * 86400:
-            message = f"`{field}` must be whole minutes from 1m to {max_days}d"
-            spec.report(codes.BAD_DURATION, message, spec.span(part, field), help="use a duration such as 15m")
-            return None
+    if part.within % 60 or part.within > 7 * 86400:
+        message = "`within` must be whole minutes from 1m to 7d"
+        spec.report(codes.BAD_DURATION, message, spec.span(part, "within"), help="use a duration such as 15m")
+        return None
+    delay_s = part.evaluation_delay
+    if delay_s is None:
+        delay_s = choose_delay_s(slis.get(Backend.DATADOG), slo.alerting.evaluation_delay)
     severity = Severity(part.severity or ("ticket" if slo.alerting.page_alert.disable else "page"))
     stem = slo.alerting.name or slo.name
     name = part.name or (stem if " " in stem else f"{stem}NoTraffic")

@@ -66,7 +66,7 @@ def _slo(spec: ParsedSpec[FileSpec], slo: SloSpec, context: Context) -> Slo | No
         runbook=slo.runbook or head.runbook or None,
         averaged=slo.budget == "averaged",
         budget_alert=alerting.read_budget_alert(slo.alerting),
-        traffic_alert=alerting.read_traffic_alert(spec, slo, kind, sli.values()),
+        traffic_alert=alerting.read_traffic_alert(spec, slo, kind, sli),
         tests=scenarios,
         datadog_ids={name: str(identity) for name, identity in slo.datadog_ids.items()},
         suppressions=tuple(
@@ -81,6 +81,7 @@ def _slo(spec: ParsedSpec[FileSpec], slo: SloSpec, context: Context) -> Slo | No
         skipped_tests=len(slo.tests) - len(scenarios),
         combine=slo.alerting.combine,
         impact=slo.alerting.impact.strip(),
+        evaluation_delay_s=slo.alerting.evaluation_delay,
     )
 
 

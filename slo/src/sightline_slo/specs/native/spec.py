@@ -7,7 +7,7 @@ from dataclasses import field
 from typing import Annotated, Any, ClassVar, Literal
 
 from sightline_core.durations import SPEC, Form, parse_duration, parse_seconds
-from sightline_core.spec import Codes, Doc, Each, Parsed, Pattern, Range, Scalar, spec_class
+from sightline_core.spec import Codes, Doc, Each, Parsed, ParseError, Pattern, Range, Scalar, spec_class
 from sightline_slo.model import SERIES_HELP
 from sightline_slo.specs import codes
 
@@ -20,6 +20,16 @@ CODES = Codes(
     choice=codes.EITHER_OR,
 )
 _BOUND = Form(("ms", "s", "m"), "[1-9][0-9]{0,5}")
+_DELAY = Form("smhd", "[0-9]{1,6}")
+_MAX_DELAY_S = 86400
+
+
+def _parse_delay(text: str) -> int:
+    seconds = 0 if text == "0" else parse_seconds(text, _DELAY)
+    if seconds is None or seconds % 60 or seconds > _MAX_DELAY_S:
+        raise ParseError("`evaluation_delay` must be whole minutes from 0m to 1d")
+    return seconds
+
 
 Name = Annotated[
     str,
@@ -35,6 +45,7 @@ Duration = Annotated[
     Parsed(lambda text: parse_seconds(text) or 0),
     Pattern(SPEC.pattern, help="use a duration such as 30d, 1h or 5m", code=codes.BAD_DURATION),
 ]
+Delay = Annotated[int, Parsed(_parse_delay, codes.BAD_DURATION, "use a duration such as 15m", scalars=str)]
 Bound = Annotated[
     float,
     Parsed(lambda text: parse_duration(text, _BOUND) or 0.0),
@@ -228,7 +239,7 @@ class ExpectTrafficSpec:
     severity: Annotated[SeverityName | None, Doc("Default: page, or ticket if `page_alert` is disabled.")] = None
     name: Annotated[str, Doc("The alert's name. Default: that of the others; a single word gets NoTraffic.")] = ""
     runbook: Annotated[str | None, Doc("The runbook's address. Default: the SLO's.")] = None
-    evaluation_delay: Annotated[Duration | None, Doc("How late events reach Datadog: 15m for cloud metrics.")] = None
+    evaluation_delay: Annotated[Delay | None, Doc("How long Datadog waits. Default: as in `alerting`.")] = None
     disable: Annotated[bool, Doc("Turns the alert off, usually by a variable.")] = False
 
 
@@ -245,6 +256,9 @@ class AlertingSpec:
     budget_alert: Annotated[BudgetAlertSpec | None, Doc("An alert on the used part of the error budget.")] = None
     combine: Annotated[bool, Doc("Whether one Datadog monitor pages for all paging windows.")] = False
     impact: Annotated[str, Doc("What users suffer: the first line of a page in Datadog.")] = ""
+    evaluation_delay: Annotated[
+        Delay | None, Doc("How long Datadog waits for late points. Default: 15m for cloud metrics, otherwise 0m.")
+    ] = None
 
 
 @spec_class

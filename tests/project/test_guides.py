@@ -1,0 +1,53 @@
+"""The guides to SLOs and monitors begin with the project's commands, which print what the guides show."""
+
+import re
+from pathlib import Path
+
+import pytest
+
+from tests.project.files import write
+
+DOCS = Path(__file__).parents[2] / "docs"
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("api")]
+
+
+def list_blocks(page, language):
+    return re.findall(rf"```{language}\n(.*?)```", (DOCS / page).read_text(encoding="utf-8"), re.DOTALL)
+
+
+def run_block(cli, block, *exit_codes):
+    """Run the commands of a block, and return the lines that they print."""
+    commands = [line.removeprefix("sightline ") for line in block.splitlines()]
+    return read_lines("".join(cli(command, code).text for command, code in zip(commands, exit_codes, strict=True)))
+
+
+def read_lines(text):
+    return set(re.sub(r"\(\d+\)", "(ID)", text).splitlines())
+
+
+def test_the_guide_to_slos(cli):
+    spec, project, *_ = list_blocks("slo/README.md", "yaml")
+    write("slos/payments.yaml", spec)
+    write("sightline.yaml", project)
+    printed = run_block(cli, list_blocks("slo/README.md", "console")[0], 0, 1, 0)
+    _, checked, planned, *_ = list_blocks("slo/README.md", "text")
+    assert printed >= read_lines(checked + planned)
+    cli("plan")
+    cli("slo compile slos --backend prometheus --out build/")
+
+
+def test_the_guide_to_monitors(cli, backend):
+    monitor, project, *_ = list_blocks("datadog/README.md", "yaml")
+    push, plan, adopt, *_ = list_blocks("datadog/README.md", "console")
+    pushed, planned, *_ = list_blocks("datadog/README.md", "text")
+    write("monitors/monitor.queue.yaml", monitor)
+    write("sightline.yaml", project)
+    assert run_block(cli, push, 0, 0) >= read_lines(pushed)
+    write("monitors/monitor.queue.yaml", monitor.replace("100", "200"))
+    assert run_block(cli, plan, 1) >= read_lines(planned)
+
+    body = {"name": "Disk", "type": "query alert", "query": "avg(last_5m):avg:disk{*} > 9", "message": "@ops"}
+    existing = backend.call("POST", "/api/v1/monitor", body)
+    Path("monitors/monitor.queue.yaml").unlink()
+    run_block(cli, adopt, 0, 0)
+    assert "sightline_project:mail" in backend.call("GET", f"/api/v1/monitor/{existing['id']}")["tags"]
