@@ -9,6 +9,8 @@
 #
 # Ports are published on loopback only. The agent protocols have no authentication, so the backend needs an explicit flag
 # to serve them on the containers' private network.
+#
+# A service that is built has no `image`: Compose would first try to pull that name, and run whatever its owner publishes.
 
 x-service: &service
   restart: unless-stopped
@@ -51,7 +53,6 @@ services:
   storefront:
     <<: *service
     build: {<<: *build, args: {SERVICE: storefront, BASE_IMAGE: "${BASE_IMAGE:-python:3.11-slim}", VERSION: "${VERSION:-0.1.0.dev0}"}}
-    image: sightline/storefront
     ports: ["127.0.0.1:${STOREFRONT_PORT:-4300}:4300"]
     environment:
       <<: *environment
@@ -69,7 +70,6 @@ services:
   catalog:
     <<: *service
     build: {<<: *build, args: {SERVICE: catalog, BASE_IMAGE: "${BASE_IMAGE:-python:3.11-slim}", VERSION: "${VERSION:-0.1.0.dev0}"}}
-    image: sightline/catalog
     environment:
       <<: *environment
       SIGHTLINE_PORT: "4301"
@@ -79,7 +79,6 @@ services:
   cart:
     <<: *service
     build: {<<: *build, args: {SERVICE: cart, BASE_IMAGE: "${BASE_IMAGE:-python:3.11-slim}", VERSION: "${VERSION:-0.1.0.dev0}"}}
-    image: sightline/cart
     environment:
       <<: *environment
       SIGHTLINE_PORT: "4302"
@@ -89,7 +88,6 @@ services:
   orders:
     <<: *service
     build: {<<: *build, args: {SERVICE: orders, BASE_IMAGE: "${BASE_IMAGE:-python:3.11-slim}", VERSION: "${VERSION:-0.1.0.dev0}"}}
-    image: sightline/orders
     environment:
       <<: *environment
       SIGHTLINE_PORT: "4303"
@@ -99,7 +97,6 @@ services:
   payments:
     <<: *service
     build: {<<: *build, args: {SERVICE: payments, BASE_IMAGE: "${BASE_IMAGE:-python:3.11-slim}", VERSION: "${VERSION:-0.1.0.dev0}"}}
-    image: sightline/payments
     environment:
       <<: *environment
       SIGHTLINE_PORT: "4304"
@@ -109,7 +106,6 @@ services:
   fulfilment:
     <<: *service
     build: {<<: *build, args: {SERVICE: fulfilment, BASE_IMAGE: "${BASE_IMAGE:-python:3.11-slim}", VERSION: "${VERSION:-0.1.0.dev0}"}}
-    image: sightline/fulfilment
     environment:
       <<: *environment
       SIGHTLINE_PORT: "4305"
@@ -122,16 +118,16 @@ services:
       dockerfile: platform/local/Dockerfile
       network: ${BUILD_NETWORK:-default}
       args: {BASE_IMAGE: "${BASE_IMAGE:-python:3.11-slim}", VERSION: "${VERSION:-0.1.0.dev0}"}
-    image: sightline/backend
     restart: unless-stopped
     mem_limit: 768m
-    command: ["--open-intake", "--api-key", "${SIGHTLINE_API_KEY:-local}", "--tail", "/var/log/sightline/*.log"]
+    command: ["--open-intake", "--tail", "/var/log/sightline/*.log"]
+    environment:
+      SIGHTLINE_API_KEY: ${SIGHTLINE_API_KEY:-local}
     ports: ["127.0.0.1:${CONSOLE_PORT:-4280}:4280"]
     volumes: ["logs:/var/log/sightline", "backend:/data"]
 
   push:
     <<: *tool
-    image: sightline/push
     command: ["sh", "-ec", "sightline slo push /specs --project shop; sightline dashboards push --project shop"]
     # Always to the local backend: no DD_* variable comes from the shell. Keys are sent without TLS only to loopback.
     network_mode: service:backend
@@ -146,7 +142,6 @@ services:
   watcher:
     <<: *tool
     build: {<<: *build, args: {EXTRAS: investigate, BASE_IMAGE: "${BASE_IMAGE:-python:3.11-slim}", VERSION: "${VERSION:-0.1.0.dev0}"}}
-    image: sightline/watcher
     restart: unless-stopped
     command: ["sightline", "investigate", "--watch", "--source", "local", "--state", "/data/watch", "--listen", "127.0.0.1:4291"]
     network_mode: service:backend
@@ -166,7 +161,6 @@ services:
 
   customers:
     <<: *tool
-    image: sightline/customers
     restart: unless-stopped
     command: ["sightline", "load", "run", "--target", "http://storefront:4300", "--rate", "1", "--as", "customer",
               "--ledger", "/dev/null", "--stop-timeout", "5s"]
@@ -182,7 +176,6 @@ services:
       dockerfile: synthetics/Dockerfile
       network: ${BUILD_NETWORK:-default}
       args: {BASE_IMAGE: "${BASE_IMAGE:-python:3.11-slim}", VERSION: "${VERSION:-0.1.0.dev0}"}
-    image: sightline/journeys
     restart: unless-stopped
     mem_limit: 1792m
     stop_grace_period: 60s
@@ -207,7 +200,6 @@ services:
     <<: *tool
     profiles: [kafka]
     build: {<<: *build, args: {EXTRAS: kafka, BASE_IMAGE: "${BASE_IMAGE:-python:3.11-slim}", VERSION: "${VERSION:-0.1.0.dev0}"}}
-    image: sightline/detector
     restart: unless-stopped
     mem_limit: 1g
     stop_grace_period: 60s

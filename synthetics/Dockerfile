@@ -1,4 +1,4 @@
-# The image of `sightline journeys`: docker build -f synthetics/Dockerfile -t sightline/journeys .
+# The image of `sightline journeys`: docker build -f synthetics/Dockerfile -t localhost/sightline-journeys .
 #
 # BASE_IMAGE can be any Debian image with Python 3.11+ and its venv module.
 ARG BASE_IMAGE=python:3.11-slim

@@ -131,3 +131,21 @@ def test_one_command_pushes_the_helper_and_prints_its_line(tmp_path: Path, regis
         listing = archive.extractfile("manifest.json")
         assert listing is not None
         assert manifest["config"]["digest"].removeprefix("sha256:") in json.load(listing)[0]["Config"]
+
+
+def test_compose_pulls_no_image_that_it_can_build() -> None:
+    """Compose asks a registry for a service's `image` before it builds, and we own no namespace there."""
+    services = yaml.safe_load((ROOT / "docker-compose.yml").read_text())["services"]
+    assert [name for name, service in services.items() if {"build", "image"} <= service.keys()] == []
+
+
+def test_no_script_names_an_image_in_the_namespace_sightline_of_docker_hub() -> None:
+    files = [ROOT / "docker-compose.yml", *DOCKERFILES, *filter(Path.is_file, (ROOT / ".make").iterdir())]
+    image = re.compile(r"(?:[ =\"]|:-|docker\.io/)sightline/[a-z]")
+    assert [file.name for file in files if image.search(file.read_text())] == []
+
+
+def test_compose_gives_the_backend_its_key_outside_the_list_of_processes() -> None:
+    backend = yaml.safe_load((ROOT / "docker-compose.yml").read_text())["services"]["backend"]
+    assert "--api-key" not in backend["command"]
+    assert backend["environment"]["SIGHTLINE_API_KEY"] == "${SIGHTLINE_API_KEY:-local}"
