@@ -47,6 +47,22 @@ def test_opening_a_locked_store_names_the_holder(store: Store) -> None:
     assert str(store.directory) in refused.value.where
 
 
+def test_the_lock_file_has_only_the_process_id(store: Store) -> None:
+    """A command line may hold the API key, and the address of a webhook."""
+    assert (store.directory / "lock").read_text() == f"process {os.getpid()}"
+
+
+@pytest.mark.parametrize(
+    ("content", "holder"),
+    [(b"process 71 (sightline local serve --api-key s3cret)", "process 71"), (b"s3cret \xff", "an unknown process")],
+)
+def test_the_command_line_in_an_older_lock_file_is_not_shown(store: Store, content: bytes, holder: str) -> None:
+    (store.directory / "lock").write_bytes(content)
+    with pytest.raises(SightlineError) as refused:
+        Store.open(store.directory)
+    assert refused.value.why == f"locked by {holder}"
+
+
 @pytest.mark.slow
 def test_a_closed_store_can_be_opened_again(tmp_path: Path) -> None:
     """Closing writes what is left and gives the directory back."""

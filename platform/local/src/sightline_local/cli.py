@@ -84,7 +84,10 @@ def main() -> None:
 )
 @click.option("--webhook", default="", metavar="URL", help="Send notifications to this URL by POST.")
 @click.option(
-    "--api-key", default="", envvar="SIGHTLINE_API_KEY", help="API key. Required for a --host other than loopback."
+    "--api-key",
+    default="",
+    envvar="SIGHTLINE_API_KEY",
+    help="API key. Required for a --host other than loopback. Prefer SIGHTLINE_API_KEY, which other users cannot see.",
 )
 @click.option(
     "--open-intake", is_flag=True, help="Also accept traces, OTLP and DogStatsD, which have no key, on --host."

@@ -75,7 +75,7 @@ def check(settings: Settings) -> None:
             "missing API key for a --host other than loopback",
             where=f"--host {settings.host}",
             why="the console and the API would be open to the network",
-            help="set --api-key, or listen on 127.0.0.1",
+            help="set SIGHTLINE_API_KEY or --api-key, or listen on 127.0.0.1",
         )
 
 

@@ -10,7 +10,7 @@ import time
 from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
-from sightline_core.http_client import HttpClient, is_http_url
+from sightline_core.http_client import HttpClient, find_origin, is_http_url
 from sightline_core.http_client.retry_policy import RetryPolicy, no_jitter
 from sightline_local.config.group_states import Event, GroupStates
 
@@ -35,7 +35,7 @@ class Webhook:
 
     def __init__(self, url: str, group_states: GroupStates, *, pause: Callable[[float], None] = time.sleep) -> None:
         if not is_http_url(url):
-            raise ValueError(f"{url} is not an http:// URL")
+            raise ValueError("it is not an http:// URL")
         self._url = url
         self._group_states = group_states
         # Some receivers respond with a redirect to a result page.
@@ -72,6 +72,7 @@ class Webhook:
         return "" if response.ok else f"status {response.status}"
 
     def _record_failure(self, notification: Notification, why: str) -> None:
-        title = f"Webhook failed: {self._url}"
+        # The path of a chat's webhook is its secret.
+        title = f"Webhook failed: {find_origin(self._url)}"
         text = f"{notification.title}: {why}"
         self._group_states.add_event(Event(int(time.time() * 1000), title, text, "webhook", notification.monitor_id))

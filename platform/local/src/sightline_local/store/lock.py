@@ -1,10 +1,10 @@
-"""A lock file for the data directory, which contains the process that holds it."""
+"""A lock file for the data directory, which contains the ID of the process that holds it."""
 
 from __future__ import annotations
 
 import fcntl
 import os
-import sys
+import re
 from pathlib import Path
 
 from sightline_core.errors import SightlineError
@@ -20,12 +20,12 @@ class DirectoryLock:
             SightlineError: another process (or this one) holds it; `why` names the process.
         """
         path = directory / "lock"
-        self._file = path.open("a+", encoding="utf-8")
+        self._file = path.open("a+", encoding="utf-8", errors="replace")
         try:
             fcntl.flock(self._file, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except OSError as error:
             self._file.seek(0)
-            holder = self._file.read().strip() or "unknown"
+            holder = _name_holder(self._file.read())
             self._file.close()
             raise SightlineError(
                 "the data directory is in use",
@@ -34,9 +34,15 @@ class DirectoryLock:
                 help="stop that process, or use another directory with --data",
             ) from error
         self._file.truncate(0)
-        self._file.write(f"process {os.getpid()} ({' '.join(sys.argv)[:200]})")
+        self._file.write(f"process {os.getpid()}")
         self._file.flush()
 
     def release(self) -> None:
         """Release the lock."""
         self._file.close()
+
+
+def _name_holder(content: str) -> str:
+    """Return the process that a lock file names. Earlier releases added its command line, which may hold keys."""
+    match = re.match(r"process [0-9]+", content)
+    return match[0] if match else "an unknown process"
