@@ -88,6 +88,7 @@ def test_plain_locust_has_the_shape_thresholds_and_headers(desk: Desk) -> None:
         from sightline_synthetics.load.plugin import configure, create_key
 
         configure(rate=10, shape="spike", duration="2s", traffic="load", thresholds=["/away: max < 0ms"])
+        configure(allowed_redirects=["/away -> *"])
 
         def leave(user):
             user.client.get("/away", headers={"idempotency-key": create_key()})

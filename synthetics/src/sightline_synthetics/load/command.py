@@ -126,6 +126,13 @@ def load() -> None:
     "--warm-up", type=DurationOption(0), help="Leave this first part of the run out of thresholds and baselines."
 )
 @click.option("--count-setup", is_flag=True, help="Count the requests of on_start and on_stop like those of tasks.")
+@click.option(
+    "--allow-redirect",
+    "allowed_redirects",
+    multiple=True,
+    metavar="RULE",
+    help="A redirect to another page that is meant, such as 'GET /latest -> /posts/*'. Repeatable.",
+)
 @click.option("--abort-on-fail", is_flag=True, help="End the run as soon as a threshold is clearly exceeded.")
 @click.option("--abort-after", type=DurationOption(0), help="Earliest end by --abort-on-fail. Default: 10s.")
 @click.option("--slo", "slos", multiple=True, type=_EXISTING, metavar="SPEC", help="Thresholds from SLOs. Repeatable.")

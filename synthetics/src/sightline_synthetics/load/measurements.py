@@ -31,6 +31,7 @@ class Timings:
     Attributes:
         counts: the number of requests by their time in microseconds.
         slowest_trace: the trace ID of the slowest request; empty if it had none.
+        diverted: the requests that a redirect kept from their page. They have failed, and have no time.
     """
 
     requests: int = 0
@@ -39,6 +40,7 @@ class Timings:
     max_ms: float = 0.0
     slowest_trace: str = ""
     counts: Counter[int] = field(default_factory=Counter)
+    diverted: int = 0
 
     def add(self, ms: float | None, *, failed: bool = False, trace: str = "") -> None:
         """Count a request; `ms` is None if it has no time, which locust allows."""
@@ -61,6 +63,7 @@ class Timings:
         """Count the requests of `other`, too."""
         self.requests += other.requests
         self.failures += other.failures
+        self.diverted += other.diverted
         self.sum_ms += other.sum_ms
         self.counts.update(other.counts)
         if other.max_ms > self.max_ms:
@@ -88,13 +91,14 @@ class Timings:
 
     def pack(self) -> list[Any]:
         """Return the values as lists, for a message."""
-        return [self.requests, self.failures, self.sum_ms, self.max_ms, self.slowest_trace, list(self.counts.items())]
+        counts = list(self.counts.items())
+        return [self.requests, self.failures, self.sum_ms, self.max_ms, self.slowest_trace, counts, self.diverted]
 
     @classmethod
     def unpack(cls, packed: list[Any]) -> Timings:
         """Read what `pack` returned."""
-        requests, failures, sum_ms, max_ms, trace, counts = packed
-        return cls(requests, failures, sum_ms, max_ms, trace, Counter(dict(counts)))
+        requests, failures, sum_ms, max_ms, trace, counts, diverted = packed
+        return cls(requests, failures, sum_ms, max_ms, trace, Counter(dict(counts)), diverted)
 
 
 @dataclass(slots=True)
@@ -174,6 +178,7 @@ class Tally:
         failures: the errors of requests.
         exceptions: the exceptions that tasks raised.
         left_out: the requests of `SETUP` and `WARM_UP`, which are not among `endpoints`.
+        redirects: where the requests of endpoints ended, if that is another page.
     """
 
     named: frozenset[str] = frozenset()
@@ -183,6 +188,7 @@ class Tally:
     failures: Errors = field(default_factory=Errors)
     exceptions: Errors = field(default_factory=Errors)
     left_out: dict[str, Tally] = field(default_factory=dict)
+    redirects: Errors = field(default_factory=Errors)
 
     def add_request(
         self,
@@ -194,6 +200,7 @@ class Tally:
         error: str = "",
         trace: str = "",
         phase: str = "",
+        diverted: bool = False,
     ) -> None:
         """Count a request, which failed if it has an `error`. A time that is negative or not finite is left out.
 
@@ -201,7 +208,9 @@ class Tally:
         """
         ms = float(ms) if ms is not None and math.isfinite(ms) and ms >= 0 else None
         tally = self._find_phase(phase) if phase else self
-        tally.find(_clean(method), _clean(name)).add(ms, failed=bool(error), trace=trace)
+        timings = tally.find(_clean(method), _clean(name))
+        timings.add(ms, failed=bool(error), trace=trace)
+        timings.diverted += diverted
         self.timeline.add(at_s, Interval(0, 1, int(bool(error)), ms or 0.0, ms or 0.0))
         if error:
             self.failures.add(f"{method} {name}", error, trace=trace)
@@ -236,6 +245,7 @@ class Tally:
             "timeline": self.timeline.pack(),
             "failures": self.failures.rank(),
             "exceptions": self.exceptions.rank(),
+            "redirects": self.redirects.rank(),
             "left_out": {phase: tally.pack() for phase, tally in self.left_out.items()},
         }
 
@@ -248,6 +258,8 @@ class Tally:
         for errors, rows in ((self.failures, packed["failures"]), (self.exceptions, packed["exceptions"])):
             for row in rows:
                 errors.add(*row)
+        for row in packed["redirects"]:
+            self.redirects.add(*row)
         for phase, part in packed.get("left_out", {}).items():
             self._find_phase(phase).merge_packed(part)
 

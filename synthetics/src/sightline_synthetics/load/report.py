@@ -10,6 +10,7 @@ from sightline_core.json_output import dumps, envelope
 from sightline_core.outputs import log
 from sightline_core.outputs.tables import format_table
 from sightline_core.quantities import count_of
+from sightline_synthetics.load.redirects import ARROW
 from sightline_synthetics.load.thresholds import RequestsResult, format_ms
 from sightline_telemetry import load_runs
 
@@ -66,6 +67,10 @@ def as_json(run: Run, verdict: Verdict) -> dict[str, Any]:
         ],
         "errors": [
             dict(zip(("endpoint", "error", "count", "trace_id"), row, strict=True)) for row in tally.failures.rank()
+        ],
+        "redirects": [
+            {"endpoint": endpoint, "destination": destination, "count": count}
+            for endpoint, destination, count, _ in tally.redirects.rank()
         ],
         "exceptions": [
             {"place": place, "error": error, "count": count} for place, error, count, _ in tally.exceptions.rank()
@@ -133,6 +138,7 @@ def as_text(run: Run, verdict: Verdict) -> str:
     outcome, settings = verdict.outcome, run.settings
     times = f"p50 {format_ms(outcome.p50_ms)}, p95 {format_ms(outcome.p95_ms)}, p99 {format_ms(outcome.p99_ms)}"
     held = [row for row in list_checks(run, verdict) if row["result"] == "held"]
+    redirects = [f"{count} x {endpoint}{ARROW}{ended}" for endpoint, ended, count, _ in run.tally.redirects.rank()]
     lines = [
         *_tabulate_endpoints(run),
         f"run        {settings.run_id} (in traces: {load_runs.KEY})",
@@ -143,6 +149,7 @@ def as_text(run: Run, verdict: Verdict) -> str:
             f"error      {count} x {endpoint}: {error}" + (f" (trace {trace})" if trace else "")
             for endpoint, error, count, trace in run.tally.failures.rank()[:_SHOWN_ERRORS]
         ),
+        *_label("redirect", redirects),
         *([f"reports    {settings.report}"] if settings.report else []),
         *_label("held", ["{threshold}: {measured} for {endpoint}".format_map(row) for row in held]),
         *_label("note", list(verdict.notes)),

@@ -131,6 +131,7 @@ def _as_html(run: Run, verdict: Verdict, data: dict[str, Any]) -> str:
         _draw_table(
             "Errors", data["errors"], {"endpoint": "Endpoint", "error": "Error", "count": "Count", "trace_id": "Trace"}
         ),
+        _draw_table("Redirects", data["redirects"], {"endpoint": "Endpoint", "destination": "To", "count": "Count"}),
         _draw_table("Exceptions", data["exceptions"], {"place": "Place", "error": "Error", "count": "Count"}),
         _draw_table("Workers", data["workers"], {"name": "Worker", "visits": "Visits", "cpu": "CPUs", "lost": "Lost"}),
         f"<p>The spans of this run have the attribute <code>{load_runs.KEY}</code>: <code>{run_id}</code></p>",

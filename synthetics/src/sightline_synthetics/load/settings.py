@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any
 from sightline_core.durations import Form, parse_duration
 from sightline_core.errors import SightlineError
 from sightline_core.suggestions import suggestion
+from sightline_synthetics.load.redirects import ARROW
 from sightline_synthetics.load.shapes import SHAPES, Shape
 from sightline_synthetics.load.thresholds import Limit, Thresholds, parse_limit
 from sightline_synthetics.load.visits import Mix
@@ -56,6 +57,7 @@ class LoadSettings:
         baseline: the path of a report, than which the run may be worse by the noise and the share `tolerance`.
         warm_up: the seconds at the start whose visits count in no threshold or baseline.
         count_setup: whether the requests of `on_start` and `on_stop` count like those of tasks.
+        allowed_redirects: the redirects that are meant, as `ENDPOINT -> DESTINATION`.
     """
 
     rate: float = 0.0
@@ -88,6 +90,7 @@ class LoadSettings:
     tolerance: float = 0.1
     warm_up: float = 0.0
     count_setup: bool = False
+    allowed_redirects: tuple[str, ...] = ()
 
     @property
     def ledger_path(self) -> Path:
@@ -164,6 +167,8 @@ def _read(name: str, kind: str, text: str) -> Any:
     """Return the value of a setting; the message of a `ValueError` is what would be valid."""
     if name == "slo_vars" and any(line.find("=") < 1 for line in text.splitlines()):
         raise ValueError("NAME=VALUE")
+    if name == "allowed_redirects" and any(ARROW not in line.strip() for line in text.splitlines()):
+        raise ValueError("ENDPOINT -> DESTINATION, such as `GET /latest -> /posts/*`")
     if kind.startswith("tuple"):
         return tuple(line.strip() for line in text.split("\n") if line.strip())
     if kind == "bool":

@@ -201,6 +201,8 @@ def check_limits(limits: Sequence[Limit], tally: Tally) -> list[Check]:
             check, place = limit.apply(endpoint, timings), endpoint or "all requests"
             if check is None:
                 advice = suggestion(endpoint, names, f"the endpoints are: {names.listing or 'none'}")
+                if timings.diverted:
+                    advice = "its requests were redirected"
                 check = Check(limit, endpoint, None, f"{place}: nothing was measured for `{limit.text}`; {advice}")
             checks.append(check)
     return checks

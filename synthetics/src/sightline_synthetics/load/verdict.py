@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING
 from sightline_core.exit_codes import ExitCode
 from sightline_core.quantities import count_of
 from sightline_synthetics.load.measurements import SETUP, WARM_UP
+from sightline_synthetics.load.redirects import ARROW
 from sightline_synthetics.load.slos import Objectives
 from sightline_synthetics.load.thresholds import (
     EACH,
@@ -117,6 +118,7 @@ def evaluate(run: Run) -> Verdict:
     if WARM_UP in tally.left_out and not outcome.requests:
         faults.append("the run ended within its warm-up, so nothing was checked")
     failures += _check_setup(run)
+    failures += _list_unreached(tally)
     if outcome.requests:
         exceeded += [check.reason for check in checks if check.reason]
     elif visits.unfinished:
@@ -187,6 +189,18 @@ def _check_setup(run: Run) -> list[str]:
         return []
     failed = f"{setup.failures} of {count_of(setup.requests, 'request')} of {SETUP} failed"
     return [f"{failed}; all requests together are over --max-fail-ratio"]
+
+
+def _list_unreached(tally: Tally) -> list[str]:
+    """Return the endpoints whose requests were all diverted. One that is rare would stay below --max-fail-ratio."""
+    names = [" ".join(key) for key, timings in tally.endpoints.items() if 0 < timings.diverted == timings.requests]
+    if not names:
+        return []
+    first = min(names)
+    others = f" and {count_of(len(names) - 1, 'other endpoint')}" if names[1:] else ""
+    destination = next((ended for name, ended, *_ in tally.redirects.rank() if name == first), "*")
+    advice = f"check the login, or if that is meant, add --allow-redirect '{first}{ARROW}{destination}'"
+    return [f"never reached {first}{others}: every request was redirected; {advice}"]
 
 
 def _explain_left_out(run: Run) -> list[str]:

@@ -22,6 +22,7 @@ from locust.runners import STATE_RUNNING
 from sightline_synthetics.load.in_locust import REPORT
 from sightline_synthetics.load.measurements import ON_TIME_S, SETUP, WARM_UP, Tally
 from sightline_synthetics.load.pacer import Pacer
+from sightline_synthetics.load.redirects import Redirect, is_allowed
 from sightline_synthetics.load.request_headers import RunHeaders
 from sightline_synthetics.load.settings import LoadSettings
 from sightline_telemetry import traffic_tokens
@@ -137,7 +138,7 @@ class Generator:
         finally:
             user.visit = user.delay_s = None
 
-    def add_request(self, method: str, name: str, ms: float | None, error: str) -> None:
+    def add_request(self, method: str, name: str, ms: float | None, error: str, redirect: Redirect | None) -> None:
         """Count a request of the caller. The first of a visit also gets the time by which the visit was late."""
         user, greenlet = self.user, gevent.getcurrent()
         trace, user.trace = user.trace, ""
@@ -149,11 +150,18 @@ class Generator:
             # What `on_start` has spawned is set-up only until the first task: it may go on to receive messages.
             in_hook |= greenlet in self._runner.user_greenlets and user.due is None
         phase = self._find_phase(user, in_hook=in_hook)
+        diverted = False
+        if redirect:
+            self.tally.redirects.add(f"{method} {name}", redirect.destination)
+            diverted = redirect.diverted and self._must_arrive(method, name, redirect.destination, phase)
+            if diverted:
+                error = error or f"redirected to {redirect.destination}"
+                ms = None  # it is the time of another page
         if user.delay_s is not None and ms is not None and ms >= 0:
             ms, user.delay_s = float(ms) + user.delay_s * 1000, None
             if not phase:
                 self._openings.append((method, name, ms))
-        self.tally.add_request(self.now(), method, name, ms, error=error, trace=trace, phase=phase)
+        self.tally.add_request(self.now(), method, name, ms, error=error, trace=trace, phase=phase, diverted=diverted)
 
     @contextmanager
     def request(self, url: str, headers: MutableMapping[str, str]) -> Iterator[None]:
@@ -190,6 +198,12 @@ class Generator:
             return SETUP
         due = self.now() if user.visit is None or user.due is None else user.due
         return WARM_UP if due < self.settings.warm_up else ""
+
+    def _must_arrive(self, method: str, name: str, destination: str, phase: str) -> bool:
+        """Whether it is a failure that a request was diverted. Logging in often takes such redirects."""
+        if phase == SETUP and self.tally.named.isdisjoint({name, f"{method} {name}"}):
+            return False
+        return not is_allowed(self.settings.allowed_redirects, method, name, destination)
 
     def _count_missed(self) -> None:
         # Left out, the visits that waited longest would improve the percentiles. Their tasks were never chosen, so

@@ -7,10 +7,12 @@ import sys
 from contextlib import nullcontext
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any, NoReturn
+from urllib.parse import urljoin
 
 import gevent  # type: ignore[import-untyped] # ships no types
-from locust import TaskSet, events
+from locust import TaskSet, clients, events
 from locust.clients import HttpSession
+from locust.contrib import fasthttp
 from locust.contrib.fasthttp import LocustUserAgent
 from locust.exception import CatchResponseError
 from locust.runners import MasterRunner, WorkerRunner
@@ -26,6 +28,7 @@ from sightline_synthetics.load.in_locust.shutdown import ProcessState, Shutdown
 from sightline_synthetics.load.launcher import require_traffic_key
 from sightline_synthetics.load.locust_socket import Channel
 from sightline_synthetics.load.pacer import LATE_S
+from sightline_synthetics.load.redirects import Redirect, find_redirect
 from sightline_synthetics.load.report_files import require_folder
 from sightline_synthetics.load.settings import LoadSettings
 from sightline_synthetics.load.slos import Objectives, read_objectives
@@ -43,6 +46,7 @@ _EVENTS = (
 )  # fmt: skip
 _TICK_S = 0.05
 _KEPT_HISTORY = 1000
+_REDIRECT_STATUSES = frozenset({301, 302, 303, 307, 308})
 
 
 class Session(ProcessState):
@@ -73,6 +77,8 @@ class Session(ProcessState):
         # Both are also called for each redirect, which may lead to a third party.
         HttpSession.send = self._wrap_request(HttpSession.send)
         LocustUserAgent._urlopen = self._wrap_request(LocustUserAgent._urlopen)  # noqa: SLF001 - it has no public one
+        for responses in (clients.ResponseContextManager, fasthttp.ResponseContextManager):
+            responses.success = _wrap_success(responses.success)
         for name in _EVENTS:
             getattr(events, name).add_listener(getattr(self, f"_on_{name}"))
         # These listeners run in reverse order, and the verdict must come after those that set an exit code.
@@ -165,11 +171,13 @@ class Session(ProcessState):
             self.controller.admit(client_id)
 
     def _on_request(
-        self, request_type: object, name: object, response_time: float | None, exception: object = None, **_: object
+        self, request_type: object, name: object, response_time: float | None, exception: object = None, **more: Any
     ) -> None:
         if self.generator is not None:
             error = _describe(exception) if exception else ""
-            self.generator.add_request(str(request_type or ""), str(name), response_time, error)
+            method = str(request_type or "")
+            redirect = _read_redirect(method, more.get("url"), more.get("response"))
+            self.generator.add_request(method, str(name), response_time, error, redirect)
 
     def _on_user_error(self, exception: BaseException, tb: TracebackType | None, **_: object) -> None:
         if self.generator is not None:
@@ -230,6 +238,35 @@ class Session(ProcessState):
                 self._shutdown.expect(None)
                 if self.controller is not None:
                     gevent.spawn(runner.stop)
+
+
+def _wrap_success(success: Callable[[Any], None]) -> Callable[[Any], None]:
+    """Mark the responses that a task accepts, since locust's event does not tell them from others."""
+
+    def accept(response: Any) -> None:
+        success(response)
+        response.request_meta["response"].sightline_accepted = True
+
+    return accept
+
+
+def _read_redirect(method: str, url: object, response: Any) -> Redirect | None:
+    """Return where a request of `HttpUser` or `FastHttpUser` ended, if that is another page."""
+    if not url or not isinstance(response, clients.ResponseContextManager | fasthttp.FastResponse):
+        return None
+    # Not `response.url`, which `HttpUser` replaces by the endpoint's name.
+    last_url = str(getattr(response.request, "url", url))
+    location = response.status_code in _REDIRECT_STATUSES and response.headers.get("location")
+    try:
+        if not location:
+            return find_redirect(method, str(url), last_url)
+        redirect = find_redirect(method, str(url), urljoin(last_url, str(location)), followed=False)
+    except ValueError:
+        return Redirect("an invalid address", diverted=True)
+    # Only here has the task seen the redirect. A check for status 200 would also accept a login page.
+    if redirect and getattr(response, "sightline_accepted", False):
+        return replace(redirect, diverted=False)
+    return redirect
 
 
 def _describe(error: object) -> str:
