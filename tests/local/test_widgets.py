@@ -8,6 +8,7 @@ from urllib.parse import urlencode
 
 import pytest
 
+from sightline_dashboards.widgets import value
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_local.api.query_series import SCALAR_GRID, compute_formula
 from sightline_local.web.markdown import render_markdown
@@ -76,8 +77,8 @@ def test_percentiles_cover_the_whole_window(server):
     now = int(time.time())
     server.distribution("latency", [], [(now - 200, [1] * 999), (now - 100, [9])])
     until(lambda: server.ask("/api/v1/query?query=max:latency{*}")["series"])
-    query = {"data_source": "metrics", "query": "p99.9:latency{*}", "aggregator": "percentile"}
-    attributes = {"from": (now - 300) * 1000, "to": now * 1000, "queries": [query]}
+    (request,) = value("Latency", {"slowest": "p99.9:latency{*}"}, "slowest").definition["requests"]
+    attributes = {"from": (now - 300) * 1000, "to": now * 1000, "queries": request["queries"]}
     found = server.ask("/api/v2/query/scalar", {"data": {"type": "scalar_request", "attributes": attributes}})
     assert found["data"]["attributes"]["columns"][0]["values"] == [1]
     body = {"name": "fast", "type": "query alert", "query": "percentile(last_5m):p99.9:latency{*} < 2"}

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
@@ -16,6 +17,7 @@ if TYPE_CHECKING:
 COLUMNS = 12
 """The width of an `ordered` dashboard."""
 _CANONICAL_UNITS = {"%": "percent", "s": "second", "ms": "millisecond", "B": "byte"}
+_PERCENTILE = re.compile(r"p[0-9.]+")
 
 
 @dataclass(frozen=True, slots=True)
@@ -75,8 +77,9 @@ def value(
 ) -> Widget:
     """Return a widget with one number for the selected time range.
 
-    Counts (`.as_count()`, `count:`) are summed over the time range, and other metrics are averaged, unless
-    `aggregator` is given: avg, sum, min, max or last. `unit` is shown after the number.
+    Counts (`.as_count()`, `count:`) are summed over the time range, a query such as `p95:` gives the percentile of
+    the whole range, and other metrics are averaged, unless `aggregator` is given: avg, sum, min, max, last or
+    percentile. `unit` is shown after the number.
     """
     request = {
         "response_format": "scalar",
@@ -140,8 +143,22 @@ def _aggregate(queries: Queries, aggregator: str | None) -> list[dict[str, Any]]
     for query in named:
         if query["data_source"] == "metrics":
             expression, _ = parse_metric_query(query.get("query", ""))
-            query.setdefault("aggregator", aggregator or ("sum" if _is_count(expression) else "avg"))
+            query.setdefault("aggregator", aggregator or _choose_aggregator(expression))
     return named
+
+
+def _choose_aggregator(expression: tree.Expression | None) -> str:
+    if expression is None:
+        return "avg"
+    if _is_percentile(expression):
+        return "percentile"
+    return "sum" if _is_count(expression) else "avg"
+
+
+def _is_percentile(expression: tree.Expression) -> bool:
+    """Whether it reads only percentiles. The average of those of all intervals would hide a short, busy outage."""
+    queries = tree.queries(expression)
+    return bool(queries) and all(_PERCENTILE.fullmatch(query.aggregator) for query in queries)
 
 
 def _is_count(expression: tree.Expression | None) -> bool:
