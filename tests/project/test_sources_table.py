@@ -5,13 +5,17 @@ The local backend has an environment for each state of the data, and a proxy spo
 
 import json
 import re
+import signal
+import sys
 import time
+from functools import partial
 from types import SimpleNamespace
 from urllib.parse import parse_qs, urlsplit
 
 import pytest
 
 from sightline_core.cli import run
+from sightline_investigation.watch.command import Loop
 from sightline_local.store.arrow_batches import SpanColumns
 from tests.local.kit import add_span, running
 from tests.project.files import SLO, write, write_project
@@ -39,6 +43,7 @@ slos:
       events:
         prometheus: {error_query: "sum(rate(bad[{{.window}}]))", total_query: "sum(rate(all[{{.window}}]))"}
 """
+DRILLS = "version: sightline/drills/v1\ndrills: [{name: no-fault, for: 1s, max_pages: 0, quiet: [{name: billing}]}]\n"
 COMMANDS = {
     "status": "slo status --env {env}",
     **{f"gate {name}": f"slo gate --env {{env}} --policy {name}.yaml" for name in CONDITIONS},
@@ -48,6 +53,8 @@ COMMANDS = {
     "discover": "init --discover --env {env} --service billing",
     "doctor": "doctor --env {env}",
     "investigate": "investigate --env {env} --service billing",
+    "drill": "drill run --yes --env {env}",
+    "watch": "investigate --watch --env {env}",
     "prometheus status": "slo status --prometheus {prometheus}",
     "prometheus gate": "slo gate --prometheus {prometheus} --policy budget.yaml",
     "prometheus backtest": "slo backtest prometheus.yaml --history prometheus={prometheus} --days 1",
@@ -57,6 +64,7 @@ COMMANDS = {
 def write_files():
     write_project(f"slos: slos\nenvironments: {json.dumps({env: {} for env in AGES})}\n")
     write("slos/billing.yaml", SLO.replace("vars: {env: prod}\n", ""))
+    write("drills.yaml", DRILLS)
     write("prometheus.yaml", PROMETHEUS_SLO)
     for name, condition in CONDITIONS.items():
         write(f"{name}.yaml", POLICY.format(condition))
@@ -133,7 +141,27 @@ def age_index(path, _query, body):
         status["indexed_at"] -= 5 * HOUR
 
 
+def set_states(fast, others, path, _query, body):
+    """The fast page has one state, and the other monitors have another."""
+    if path.startswith("/api/v1/monitor"):
+        for monitor in body if isinstance(body, list) else [body]:
+            monitor["state"] = {"groups": {"*": {"status": fast if "1h/5m" in monitor["name"] else others}}}
+
+
+def change_list(change, path, query, body):
+    set_states("OK", "OK", path, query, body)
+    if path == "/api/v1/monitor":
+        body[:] = change(body)
+
+
 SPOILERS = {
+    "healthy monitors": partial(set_states, "OK", "OK"),
+    "empty list": partial(change_list, lambda _: []),
+    "failed list": partial(change_list, lambda _: [{"errors": ["timed out"]}]),
+    "partial list": partial(change_list, lambda monitors: [one for one in monitors if "1h/5m" not in one["name"]]),
+    "partial states": partial(set_states, "Unknown", "OK"),
+    "partial data": partial(set_states, "No Data", "OK"),
+    "stale states": partial(set_states, "No Data", "No Data"),
     "failed": fail,
     "partial": fail_errors,
     "partial latency": fail_latency,
@@ -157,6 +185,23 @@ def spoil(proxy, spoiler):
     proxy.before = answer
 
 
+def watch_twice(proxy, monkeypatch):
+    """Let the watcher poll healthy monitors, and ten minutes later the source. It then prints its health, and ends."""
+    step = Loop.step
+    source = proxy.before
+
+    def step_twice(loop, is_stopped):
+        spoil(proxy, SPOILERS["healthy monitors"])
+        step(loop, is_stopped)
+        proxy.before = source
+        loop.clock = lambda: time.time() + 600
+        step(loop, is_stopped)
+        sys.stderr.write(f"health {loop.answer_check('/healthz', '')}")
+        signal.raise_signal(signal.SIGTERM)
+
+    monkeypatch.setattr(Loop, "step", step_twice)
+
+
 def answer_as_prometheus(source, request):
     if source == "failed":
         return json_response({"status": "error", "error": "timed out"}, 422)
@@ -175,7 +220,7 @@ def answer_as_prometheus(source, request):
 
 
 @pytest.fixture
-def servers(backend, source, monkeypatch):
+def servers(backend, command, source, monkeypatch):
     """Return the addresses of a source, and its environment."""
     with (
         Proxy(backend.addresses["api"]) as proxy,
@@ -184,6 +229,8 @@ def servers(backend, source, monkeypatch):
         monkeypatch.setenv("DD_HOST", proxy.address)
         if source in SPOILERS:
             spoil(proxy, SPOILERS[source])
+        if command == "watch":
+            watch_twice(proxy, monkeypatch)
         yield SimpleNamespace(prometheus=prometheus.url, env=source if source in AGES else "healthy")
 
 
@@ -240,6 +287,18 @@ TABLE = [
     ("investigate", "partial", 3, "(?s)No answer.*timed out"),
     ("investigate", "stale", 3, "(?s)No answer.*none were read"),
     ("investigate", "late", 0, "telemetry may be interrupted"),
+    ("drill", "healthy monitors", 0, "1 passed"),
+    ("drill", "empty list", 2, "no monitor matches"),
+    ("drill", "failed list", 2, "cannot list monitors"),
+    ("drill", "partial states", 2, "(?s)not evaluated.*1h/5m"),
+    ("drill", "partial data", 0, "(?s)warning.*paging monitors have no data.*1h/5m"),
+    ("drill", "stale states", 2, "no monitor has data"),
+    ("watch", "healthy monitors", 0, "health 200"),
+    ("watch", "empty list", 0, "warning: .* is incomplete.*\nhealth 503"),
+    ("watch", "failed list", 0, "warning: cannot list monitors.*\nhealth 503"),
+    ("watch", "partial list", 0, "warning: .* is incomplete.*1h/5m.*\nhealth 503"),
+    ("watch", "partial states", 0, "warning: .* cannot alert.*1h/5m.*Unknown.*\nhealth 200"),
+    ("watch", "stale states", 0, "warning: no watched monitor has data.*\nhealth 503"),
     ("prometheus status", "healthy", 0, "1 ok"),
     ("prometheus status", "empty", 3, "no SLOs"),
     ("prometheus status", "failed", 2, "timed out"),
@@ -270,4 +329,4 @@ def test_a_verdict_rests_on_data(cli, servers, monkeypatch, *, command, source, 
     month = time.strftime("%Y-%m", time.gmtime(time.time() - HOUR))
     text = cli(COMMANDS[command].format(month=month, **vars(servers)), code).text
     assert re.search(said, text), text
-    assert source != "healthy" or "warn" not in text, text
+    assert not source.startswith("healthy") or "warn" not in text, text

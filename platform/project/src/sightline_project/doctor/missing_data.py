@@ -16,6 +16,7 @@ from sightline_core.suggestions import did_you_mean, suggestion
 from sightline_datadog.document_fields import monitor_query
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.query import canonical, parse_metric_query, tree
+from sightline_datadog.query.filter_tags import list_selected_tags
 from sightline_datadog.series import Data, Failed, read_batch, split_batches
 from sightline_datadog.sync.responses import extract
 from sightline_project.doctor.verdicts import Verdict
@@ -163,7 +164,7 @@ class DataCheck:
 
 def explain_operation(query: tree.MetricQuery, list_metrics: Callable[[str], Sequence[str]]) -> str:
     """If a trace metric's service has only other operations, name them. `list_metrics` returns those with a tag."""
-    service = next((tag for tag in map(str.lower, list_filter_tags(query.where)) if tag.startswith("service:")), "")
+    service = next((tag for tag in map(str.lower, list_selected_tags(query.where)) if tag.startswith("service:")), "")
     if not service or not query.metric.startswith("trace.") or query.metric in (own := list_metrics(service)):
         return ""
     operations = [name[6:-5] for name in own if name.startswith("trace.") and name.endswith(".hits")]
@@ -173,7 +174,7 @@ def explain_operation(query: tree.MetricQuery, list_metrics: Callable[[str], Seq
 
 def explain_tags(query: tree.MetricQuery, tags: Sequence[str]) -> str:
     """Say why the filter of a query matches no series of its metric, which has these tags."""
-    for tag in map(str.lower, list_filter_tags(query.where)):
+    for tag in map(str.lower, list_selected_tags(query.where)):
         if not any(fnmatchcase(known, tag) for known in tags):
             key = tag.partition(":")[0]
             near = [known for known in tags if known.startswith(f"{key}:")] or tags
@@ -226,18 +227,6 @@ def list_mapping_queries(mapping: Mapping[str, Any]) -> Iterator[tree.MetricQuer
         if isinstance(text, str) and _METRIC_QUERY.search(text):
             expression, _ = parse_metric_query(text)
             yield from map(simplify, tree.queries(expression)) if expression else ["unparsed query"]
-
-
-def list_filter_tags(node: tree.Filter) -> Iterator[str]:
-    """Yield the tags that a filter asks for, without those that it excludes."""
-    match node:
-        case tree.Term(negated=False) if node != _ANY:
-            yield node.text
-        case tree.Membership(negated=False):
-            yield from (f"{node.key}:{value}" for value in node.values)
-        case tree.All() | tree.Any():
-            for part in node.parts:
-                yield from list_filter_tags(part)
 
 
 def simplify(query: tree.MetricQuery) -> tree.MetricQuery:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import math
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass
@@ -12,7 +11,6 @@ from typing import TYPE_CHECKING, Any
 from sightline_compliance.project.model import Project, require
 from sightline_core.errors import SightlineError
 from sightline_core.installation import require_extra
-from sightline_core.typed_values import pick, pick_list
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
@@ -23,7 +21,6 @@ if TYPE_CHECKING:
 
 _FILTER = re.compile(r'(?<=[{,\s"])[\w./][\w./-]*:[\w./:-]+(?=[},\s"])')
 _ALTERNATIVES = re.compile(r"\b(?:OR|NOT)\b", re.IGNORECASE)
-_EXCLUDED_KEY = re.compile(r"(?:(?<![^\s,])-|\bNOT )([\w./-]+):")
 
 
 @dataclass(frozen=True, slots=True)
@@ -38,16 +35,6 @@ class _Recording:
         asked = "?" + "&".join(f"{key}={value}" for key, value in query) if query else ""
         self.project.record(f"{method} {answer.where}{asked}", json.dumps(answer.body, sort_keys=True).encode())
         return answer
-
-
-@dataclass(frozen=True, slots=True)
-class _WithDowntimes:
-    """A transport that asks for the monitors' downtimes. Their own list needs the permission to change them."""
-
-    transport: Transport
-
-    def request(self, method: str, path: str, *, query: Sequence[tuple[str, str]] = (), body: object = None) -> Answer:
-        return self.transport.request(method, path, query=(*query, ("with_downtimes", "true")), body=body)
 
 
 def find_settings(project: Project) -> Datadog:
@@ -85,22 +72,15 @@ def query_metric(project: Project, query: str, seconds: int) -> dict[str, list[f
     Raises:
         SightlineError: The query is refused.
     """
-    from sightline_datadog.sync.responses import extract
+    from sightline_datadog.series import Data, Failed, read_series
 
     end = int(project.now.timestamp())
-    asked = (("query", query), ("from", str(end - seconds)), ("to", str(end)))
-    answer = connect(project).request("GET", "/api/v1/query", query=asked)
-    # Datadog answers some invalid queries with status 200.
-    if isinstance(answer.body, dict) and answer.body.get("status") == "error":
-        raise SightlineError(f"cannot query {query}", where=answer.where, why=str(answer.body.get("error")))
-    return extract(answer, _read_series, f"query {query}")
-
-
-def _read_series(body: Any) -> dict[str, list[float]]:
+    (result,) = read_series(connect(project), [query], end - seconds, end)
+    if isinstance(result, Failed):
+        raise result.as_error(f"query {query}")
     by_scope: dict[str, list[float]] = {}
-    for series in body["series"]:
-        if values := [point[1] for point in series["pointlist"] if point[1] is not None and math.isfinite(point[1])]:
-            by_scope.setdefault(str(series["scope"]), []).extend(values)
+    for line in result.lines if isinstance(result, Data) else ():
+        by_scope.setdefault(line.scope, []).extend(line.points.values())
     return by_scope
 
 
@@ -115,14 +95,14 @@ def _open_transport(project: Project) -> Transport:
 
 
 def _collect_monitors(project: Project) -> list[Mapping[str, Any]]:
-    transport = _WithDowntimes(connect(project))
+    transport = connect(project)
 
-    from sightline_datadog.documents import Kind
-    from sightline_datadog.sync.remote import list_entries
+    from sightline_datadog.sync import listing
 
+    # The list of downtimes needs the permission to change them, so the monitors bring theirs.
     monitors: list[Mapping[str, Any]] = [
         entry
-        for entry in list_entries(transport, Kind.MONITOR)
+        for entry in listing.list_monitors(transport, listing.WITH_DOWNTIMES)
         if entry.get("draft_status") != "draft" and is_in_scope(project, entry.get("tags") or ())
     ]
     if not monitors:
@@ -131,33 +111,16 @@ def _collect_monitors(project: Project) -> list[Mapping[str, Any]]:
     return monitors
 
 
-@dataclass(frozen=True, slots=True)
-class Mute:
-    """An active downtime, or an entry of the option `silenced`."""
-
-    scope: str
-    ends: bool
-
-
-def list_mutes(monitor: Mapping[str, Any]) -> list[Mute]:
-    """Return the mutes of a monitor that was read `with_downtimes`. `silenced` alone shows only downtimes of API v1."""
-    silenced = pick(monitor, "options", "silenced")
-    mutes = [Mute(scope, bool(end)) for scope, end in silenced.items()] if isinstance(silenced, dict) else []
-    return mutes + [
-        Mute(",".join(map(str, pick_list(downtime, "scope"))), bool(pick(downtime, "end")))
-        for downtime in pick_list(monitor, "matching_downtimes")
-    ]
-
-
 def is_muted_indefinitely(monitor: Mapping[str, Any], env: str) -> bool:
     """Whether a scope without an end matches all its alerts in an environment, by the tags of its query."""
-    from sightline_datadog.evaluate.downtimes import covers
+    from sightline_datadog.evaluate.downtimes import list_query_tags, read_mutes
+    from sightline_datadog.evaluate.group_state import FOREVER
+    from sightline_datadog.evaluate.scopes import list_scope_keys, matches_scope
 
     query = str(monitor.get("query"))
-    tags = (f"env:{env.lower()}", *(() if _ALTERNATIVES.search(query) else _FILTER.findall(query)))
-    keys = {tag.partition(":")[0] for tag in tags}
-    # `-host:a` leaves that host's alerts, unless the query has chosen another host.
-    return any(
-        not mute.ends and keys.issuperset(_EXCLUDED_KEY.findall(mute.scope)) and covers(mute.scope, tags)
-        for mute in list_mutes(monitor)
-    )
+    # The filters of checks and searches count too, so that a monitor that may be muted for good does not pass.
+    filtered = () if _ALTERNATIVES.search(query) else _FILTER.findall(query)
+    tags = frozenset((f"env:{env.lower()}", *list_query_tags(monitor), *filtered))
+    known = {tag.partition(":")[0] for tag in tags}
+    scopes = [mute.scope for mute in read_mutes(monitor) if mute.end == FOREVER]
+    return any(matches_scope(scope, tags, list_scope_keys(scope) - known) for scope in scopes)
