@@ -26,18 +26,11 @@ NOT_RECORDED = {
 }
 
 
-def choose_tiers(file):
-    """CI has time for the last two versions of a transcript, and they have the commands of the earlier ones."""
-    tier = TIERS.get(file.stem, pytest.mark.slow)
-    versions = [version for folder in FOLDERS if (version := folder / "outputs" / file.name).exists()]
-    return [tier] if file in versions[-2:] else [tier, pytest.mark.extended]
-
-
 @pytest.mark.timeout(600)
 @pytest.mark.parametrize(
     "file",
     [
-        pytest.param(file, marks=choose_tiers(file), id=f"{file.parents[1].name}-{file.stem}")
+        pytest.param(file, marks=TIERS.get(file.stem, pytest.mark.slow), id=f"{file.parents[1].name}-{file.stem}")
         for file in sorted(HERE.glob("*/outputs/*.txt"))
     ],
 )
