@@ -9,12 +9,12 @@ from typing import TYPE_CHECKING
 
 from sightline_core.diagnostics import Diagnostic, has_errors, ordered
 from sightline_core.yaml_document import Located, load_all
-from sightline_slo import checks
+from sightline_slo import checks, suppressions
 from sightline_slo.backends import support, unsupported_features
 from sightline_slo.files.kubernetes import objects_of
 from sightline_slo.gate import policy
 from sightline_slo.model import Backend, Slo, Spec
-from sightline_slo.specs import Context, suppressions
+from sightline_slo.specs import Context
 from sightline_slo.specs import read as read_spec
 from sightline_slo.windows import default
 

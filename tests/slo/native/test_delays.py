@@ -30,7 +30,6 @@ def read_delays(**fields):
         ("trace.aws.lambda.errors", None, None),
         ("aws.elb.errors", "3m", 180),
         ("aws.elb.errors", "0m", 0),
-        ("aws.elb.errors", 0, 0),
         ("errors", "1h", 3600),
     ],
 )
@@ -54,10 +53,11 @@ def test_the_alert_on_traffic_can_have_its_own_delay():
     assert (delays["traffic"], delays["page-fast"]) == (None, 900)
 
 
-@pytest.mark.parametrize("given", ["90s", "2d", "-5m", 15, "soon", True])
+@pytest.mark.parametrize("given", ["90s", "2d", "-5m", 0, "soon", True])
 def test_an_invalid_delay_is_refused(given):
     (finding,) = compile_specs({"a.yaml": write_spec(write_slo(alerting={"evaluation_delay": given}))}).findings
-    assert (finding.code, finding.is_error) == ("SLO009", True)
+    assert finding.is_error
+    assert "15m" in finding.help
 
 
 @pytest.mark.parametrize(

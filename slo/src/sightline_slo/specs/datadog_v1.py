@@ -13,7 +13,7 @@ from sightline_core.yaml_document import Located, Path
 from sightline_slo.model import Backend, Places, Slo, Spec
 from sightline_slo.specs import Context
 from sightline_slo.specs.common import locate_labels, read_tests
-from sightline_slo.specs.native.alerting import read_alerts, read_budget_alert
+from sightline_slo.specs.native.alerting import read_alerts, read_budget_alert, read_delay
 from sightline_slo.specs.native.sli import read_events
 from sightline_slo.specs.native.spec import CODES, AlertingSpec, CountsSpec, Duration, Name, TestSpec
 from sightline_slo.specs.variables import fill
@@ -94,5 +94,5 @@ def _slo(spec: ParsedSpec[FileSpec], slo: SloSpec, context: Context) -> Slo:
         budget_alert=read_budget_alert(slo.alerting),
         tests=tests,
         skipped_tests=len(slo.tests) - len(tests),
-        evaluation_delay_s=slo.alerting.evaluation_delay,
+        evaluation_delay_s=read_delay(spec, slo.alerting),
     )

@@ -16,6 +16,7 @@ from sightline_datadog.evaluate.cadence import cadence_s
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.importer.terraform import read_configuration
 from sightline_datadog.query import canonical, tree
+from sightline_slo import suppressions
 from sightline_slo.backends import terraform
 from sightline_slo.backends.datadog import documents
 from sightline_slo.backends.datadog.formulas import parse
@@ -26,7 +27,6 @@ from sightline_slo.delays import choose_delay_s, estimate_lateness_s
 from sightline_slo.evaluate.alert import burn_rate_alerts
 from sightline_slo.evaluate.detection_times import detection_s
 from sightline_slo.model import Backend, Events, Slo, TimeSlice
-from sightline_slo.specs import suppressions
 from sightline_slo.testing.outage_run import DueAlert, OutageRun
 from sightline_slo.testing.outage_series import ConstantSliError, Phases, select, solve_events, solve_time_slice
 

@@ -6,6 +6,8 @@ import re
 from dataclasses import dataclass
 from urllib.parse import ParseResult, parse_qsl, unquote, urlparse
 
+from sightline_core.outputs.urls import remove_login
+
 ARROW = " -> "
 _PAGE_METHODS = frozenset({"GET", "HEAD"})
 _LOGIN = re.compile(r"(?<![a-z])(log|sign)[-_]?(in|on)(?![a-z])", re.IGNORECASE)
@@ -43,7 +45,7 @@ def find_redirect(method: str, asked_url: str, last_url: str, *, followed: bool 
         return None
     destination = _ID.sub("[id]", last.path or "/")
     if not _is_same_site(asked, last):
-        destination = last.netloc.rpartition("@")[2] + destination
+        destination = urlparse(remove_login(last_url)).netloc + destination
     is_page = method.upper() in _PAGE_METHODS and not _LOGOUT.search(asked.path)
     return Redirect(destination, diverted=is_page or _asks_for_login(asked, last))
 

@@ -13,7 +13,7 @@ if TYPE_CHECKING:
     from collections.abc import Mapping
 
     from sightline_core.spec import Spec
-    from sightline_slo.specs.native.spec import AlertingSpec, SloSpec, Windows, WindowSpec
+    from sightline_slo.specs.native.spec import AlertingSpec, ExpectTrafficSpec, SloSpec, Windows, WindowSpec
     from sightline_slo.windows import Catalogue
 
 
@@ -38,6 +38,15 @@ def read_budget_alert(part: AlertingSpec) -> BudgetAlert | None:
     return None if own is None or own.disable else BudgetAlert(float(own.used), Severity(own.severity))
 
 
+def read_delay(spec: Spec[Any], part: AlertingSpec | ExpectTrafficSpec) -> int | None:
+    """Return the seconds of `evaluation_delay`, if it is set; report one that Datadog's monitors cannot have."""
+    delay_s = part.evaluation_delay
+    if delay_s and (delay_s % 60 or delay_s > 86400):
+        message = "`evaluation_delay` must be whole minutes from 0m to 1d"
+        spec.report(codes.BAD_DURATION, message, spec.span(part, "evaluation_delay"), help="use a duration such as 15m")
+    return delay_s
+
+
 def read_traffic_alert(spec: Spec[Any], slo: SloSpec, kind: str, slis: Mapping[Backend, Sli]) -> TrafficAlert | None:
     """Return the alert on missing events; None if there is none, or after an error that was reported."""
     part = slo.expect_traffic
@@ -52,7 +61,7 @@ def read_traffic_alert(spec: Spec[Any], slo: SloSpec, kind: str, slis: Mapping[B
         message = "`within` must be whole minutes from 1m to 7d"
         spec.report(codes.BAD_DURATION, message, spec.span(part, "within"), help="use a duration such as 15m")
         return None
-    delay_s = part.evaluation_delay
+    delay_s = read_delay(spec, part)
     if delay_s is None:
         delay_s = choose_delay_s(slis.get(Backend.DATADOG), slo.alerting.evaluation_delay)
     severity = Severity(part.severity or ("ticket" if slo.alerting.page_alert.disable else "page"))

@@ -81,7 +81,7 @@ def _slo(spec: ParsedSpec[FileSpec], slo: SloSpec, context: Context) -> Slo | No
         skipped_tests=len(slo.tests) - len(scenarios),
         combine=slo.alerting.combine,
         impact=slo.alerting.impact.strip(),
-        evaluation_delay_s=slo.alerting.evaluation_delay,
+        evaluation_delay_s=alerting.read_delay(spec, slo.alerting),
     )
 
 

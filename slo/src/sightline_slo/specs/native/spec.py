@@ -7,7 +7,7 @@ from dataclasses import field
 from typing import Annotated, Any, ClassVar, Literal
 
 from sightline_core.durations import SPEC, Form, parse_duration, parse_seconds
-from sightline_core.spec import Codes, Doc, Each, Parsed, ParseError, Pattern, Range, Scalar, spec_class
+from sightline_core.spec import Codes, Doc, Each, Parsed, Pattern, Range, Scalar, spec_class
 from sightline_slo.model import SERIES_HELP
 from sightline_slo.specs import codes
 
@@ -20,16 +20,7 @@ CODES = Codes(
     choice=codes.EITHER_OR,
 )
 _BOUND = Form(("ms", "s", "m"), "[1-9][0-9]{0,5}")
-_DELAY = Form("smhd", "[0-9]{1,6}")
-_MAX_DELAY_S = 86400
-
-
-def _parse_delay(text: str) -> int:
-    seconds = 0 if text == "0" else parse_seconds(text, _DELAY)
-    if seconds is None or seconds % 60 or seconds > _MAX_DELAY_S:
-        raise ParseError("`evaluation_delay` must be whole minutes from 0m to 1d")
-    return seconds
-
+_DELAY = Form(SPEC.units, "[0-9]{1,6}")
 
 Name = Annotated[
     str,
@@ -45,7 +36,11 @@ Duration = Annotated[
     Parsed(lambda text: parse_seconds(text) or 0),
     Pattern(SPEC.pattern, help="use a duration such as 30d, 1h or 5m", code=codes.BAD_DURATION),
 ]
-Delay = Annotated[int, Parsed(_parse_delay, codes.BAD_DURATION, "use a duration such as 15m", scalars=str)]
+Delay = Annotated[
+    int,
+    Parsed(lambda text: parse_seconds(text, _DELAY) or 0),
+    Pattern(_DELAY.pattern, help="use a duration such as 15m, or 0m", code=codes.BAD_DURATION),
+]
 Bound = Annotated[
     float,
     Parsed(lambda text: parse_duration(text, _BOUND) or 0.0),
@@ -257,7 +252,8 @@ class AlertingSpec:
     combine: Annotated[bool, Doc("Whether one Datadog monitor pages for all paging windows.")] = False
     impact: Annotated[str, Doc("What users suffer: the first line of a page in Datadog.")] = ""
     evaluation_delay: Annotated[
-        Delay | None, Doc("How long Datadog waits for late points. Default: 15m for cloud metrics, otherwise 0m.")
+        Delay | None,
+        Doc("How long Datadog waits for late points. Default: 15m for cloud metrics, otherwise 0m."),
     ] = None
 
 
