@@ -58,5 +58,5 @@ def test_a_value_of_query_range_covers_the_step_before_it(tmp_path):
 
 def test_blank_lines_between_incidents_are_skipped(tmp_path):
     """As in histories."""
-    (tmp_path / "i.csv").write_text("start,end\n \t\n1,2\n")
-    assert incidents.read(tmp_path / "i.csv") == [incidents.Incident(1, 2)]
+    (tmp_path / "i.csv").write_text("start,end\n \t\n1767268800,1767268860\n")
+    assert incidents.read(tmp_path / "i.csv") == [incidents.Incident(1767268800, 1767268860)]

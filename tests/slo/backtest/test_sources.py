@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import hashlib
 import json
 import time
 from dataclasses import replace
+from types import SimpleNamespace
 from typing import TYPE_CHECKING, Any
 
 import duckdb
@@ -14,6 +16,7 @@ import pytest
 from sightline_core.errors import SightlineError
 from sightline_datadog.transport import Answer
 from sightline_slo.backtest.csv_reader import parse_number
+from sightline_slo.backtest.incidents import read as read_incidents
 from sightline_slo.backtest.sources import open_source
 from sightline_slo.backtest.sources.datadog import SPAN_S, Datadog
 from sightline_slo.backtest.sources.parquet_file import ParquetFile
@@ -115,7 +118,7 @@ def test_a_file_of_other_slos_knows_nothing_of_this_one(tmp_path: Path) -> None:
         ("x.csv", "time,bad,total\n1.77E+12,1,2\n", "invalid line"),
         ("x.csv", "time,bad,total\n1/2/2026 12:00,1,2\n", "invalid line"),
         ("x.csv", "time,bad,total\n", "is empty"),
-        ("x.csv", "time,bad,total\n60,-1,2\n", "invalid history"),
+        ("x.csv", "time,bad,total\n1767268800,-1,2\n", "invalid history"),
         ("x.json", "{}", "not a response of query_range"),
         ("x.parquet", "PAR?", "cannot read"),
         ("x.txt", "", "unknown type of data source"),
@@ -327,3 +330,43 @@ def test_a_csv_file_is_read_in_batches_through_a_temporary_file(
     (tmp_path / "h.csv").write_text("slo,time,bad,total\n" + "".join(lines))
     made = read(opened(tmp_path / "h.csv"))
     assert (made.start, made.bad.tolist(), made.total.tolist()) == (NOON, [5, 0.1, 1], [70_010, 2**40, 300])
+
+
+@pytest.mark.parametrize("cell", ["46359.04", "46359,04", "46359", "1900-01-01 12:00"])
+def test_a_spreadsheets_day_numbers_are_refused(cell, tmp_path):
+    """As seconds of 1970, all rows would fall into one minute, and no alert would fire."""
+    (tmp_path / "h.csv").write_text(f"time;bad;total\n{cell};1;10\n")
+    (tmp_path / "incidents.csv").write_text(f"start;end\n{cell};{NOON}\n")
+    for name, load in (("h.csv", opened), ("incidents.csv", read_incidents)):
+        with pytest.raises(SightlineError) as caught:
+            load(tmp_path / name)
+        assert caught.value.where.endswith(f"{name}:2")
+        assert f"`{cell}` is before the year 2000: it is probably a spreadsheet's day number" in caught.value.why
+
+
+def test_day_numbers_are_refused_in_parquet_too(tmp_path):
+    with duckdb.connect() as connection:
+        connection.sql("SELECT 46359.04 AS time, 1 AS bad, 10 AS total").write_parquet(str(tmp_path / "h.parquet"))
+    with pytest.raises(SightlineError) as caught:
+        read(opened(tmp_path / "h.parquet"))
+    assert "`46359.04` is before the year 2000" in caught.value.why
+
+
+def test_a_failed_query_is_neither_counted_nor_cached(tmp_path):
+    """Datadog reports it with status 200. Released versions cached it as an empty answer, which is not used."""
+    start = NOON - 400 * 86400
+    scripted = Scripted([])
+    Datadog(scripted, "datadog", start, start + 600).history(slo())
+    for text, begin, end in scripted.spans:
+        name = hashlib.sha256(f"datadog\n{text}\n{begin}\n{end}".encode()).hexdigest()
+        (tmp_path / f"{name[:32]}.json").write_text("[]")
+    failing = SimpleNamespace(request=lambda *_, **__: Answer(200, {"status": "error", "series": []}, {}))
+    with pytest.raises(SightlineError, match="cannot get the history"):
+        Datadog(failing, "datadog", start, start + 600, tmp_path).history(slo())
+    assert read(Datadog(scripted, "datadog", start, start + 600, tmp_path)).bad.sum() == 10
+
+
+def test_a_saved_partial_answer_of_prometheus_is_refused(tmp_path):
+    (tmp_path / "h.json").write_text(json.dumps({"data": {"result": []}, "warnings": ["a store did not answer"]}))
+    with pytest.raises(SightlineError, match="only in part"):
+        opened(tmp_path / "h.json")

@@ -83,15 +83,34 @@ _ROUNDED = re.compile(r"\d([.,]\d{1,5})?[eE]\+?12")
 """Milliseconds as spreadsheets show and save them."""
 _MAX_UNIX_SECONDS = 10_000_000_000
 """The year 2286; larger numbers are milliseconds."""
+_MIN_UNIX_SECONDS = 946_684_800
+"""The start of the year 2000."""
+_DAY_NUMBER = re.compile(r"\d{5},\d+")
+"""A spreadsheet's date with a decimal comma."""
 
 
 def parse_time(text: str) -> float:
     """Parse Unix time, ISO 8601 or `31.01.2026 12:00`; return Unix seconds. Times without a time zone are in UTC.
 
     Raises:
-        ValueError: the text is none of these, or was rounded by a spreadsheet.
+        ValueError: the text is none of these, is before the year 2000, or was rounded by a spreadsheet.
     """
     text = text.strip()
+    second = _parse_any_time(text.replace(",", ".") if _DAY_NUMBER.fullmatch(text) else text)
+    check_year(second, text)
+    return second
+
+
+def check_year(second: float, text: str) -> None:
+    """Raise a `ValueError` for a Unix time before the year 2000, which was written as `text`."""
+    if second < _MIN_UNIX_SECONDS:
+        raise ValueError(
+            f"the time `{text}` is before the year 2000: it is probably a spreadsheet's day number; "
+            "use Unix seconds or 2026-01-31T12:00:00Z"
+        )
+
+
+def _parse_any_time(text: str) -> float:
     if _ROUNDED.fullmatch(text):
         raise ValueError(f"rounded time `{text}`: format the column as a number without decimals, and save it again")
     if _UNIX.fullmatch(text):

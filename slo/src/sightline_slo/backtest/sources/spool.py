@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any
 import numpy as np
 
 from sightline_core.errors import SightlineError
+from sightline_slo.backtest.csv_reader import check_year
 from sightline_slo.backtest.resolution import spread_rows
 from sightline_slo.evaluate.history import History, from_columns
 
@@ -60,7 +61,7 @@ class Spool:
         """Return the history of a key, else that of the empty key; None if neither has rows.
 
         Raises:
-            SightlineError: a count is invalid.
+            SightlineError: a count or a time is invalid.
         """
         chunks = []
         for offset, rows, types in self._chunks.get(key) or self._chunks.get("", []):
@@ -70,6 +71,7 @@ class Spool:
             return None
         seconds, bad, total = (np.concatenate(parts, dtype=np.float64) for parts in zip(*chunks, strict=True))
         try:
+            check_year(seconds.min(), f"{seconds.min():.12g}")
             return spread_rows(from_columns(seconds, bad, total), seconds)
         except ValueError as error:
             raise SightlineError("invalid history", where=f"{self._source}, {key}", why=str(error)) from error
