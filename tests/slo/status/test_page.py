@@ -100,3 +100,9 @@ def test_no_column_is_cut_off(width: int, chromium: Browser, tmp_path: Path) -> 
         assert table.evaluate("element => element.scrollWidth - element.clientWidth") == 0
         label = table.locator("td").last.evaluate("cell => getComputedStyle(cell, '::before').content")
         assert (label == '"alerts"') == (width == 390)
+
+
+def test_the_page_says_that_a_budget_is_old():
+    """A published page is read without the messages of the command."""
+    old = replace(STATUSES[3], warnings=("no events in <3 hours>",))
+    assert "Warning: no events in &lt;3 hours&gt;." in page([old], "local", NOW)

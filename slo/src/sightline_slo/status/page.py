@@ -202,6 +202,7 @@ def _section(status: SloStatus, now: int, anchor: str) -> str:
         f"<p>Triggered alerts:</p><ul>{firing}</ul>" if firing else "",
         burn_down + _history_table(status) if burn_down else "<p>No history.</p>",
         f'<p class="soft">{escape(status.note)}</p>' if status.note else "",
+        *(f"<p>Warning: {escape(warning)}.</p>" for warning in status.warnings),
     ]
     return f"<section>{''.join(parts)}</section>"
 
