@@ -45,6 +45,13 @@ FOUNDATIONS = {
     "a conditional instead of a product": (r"""["'\]] \* (bool\(|any\(|\(not |\(\S+ (==|!=|<|>|in|is) )""", set()),
     "dump_junit": (r'Element\([^)]*"test(suite|case)|</test(suite|case)', {"sightline_core.outputs.junit"}),
     "the GitHub client": (r"application/vnd\.github|X-GitHub-Api-Version", {"sightline_datadog.forge.github"}),
+    "read_series": (
+        r'"/api/v1/query"|"pointlist"',
+        {
+            "sightline_datadog.series",
+            "sightline_local.api.queries",  # serves it
+        },
+    ),
     "run_program": (
         r"subprocess\.(run|call|check_\w+|get\w*output)\b|from subprocess import|os\.(system|popen)\(",
         {
