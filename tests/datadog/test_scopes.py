@@ -27,6 +27,8 @@ SCOPES = {
     "team:(a AND b)": True,
     "team:(a AND c)": False,
     "team:(a b)": True,
+    "team:(a,b)": True,  # `team:(a AND b)`, split into the list of API v1 and joined again
+    "route:GET /a (v2) AND env:prod": True,
     'route:"GET /a (v2)" AND env:prod': True,
     "route:GET /a (v2),env:prod": True,
     "urgent AND env:prod": True,

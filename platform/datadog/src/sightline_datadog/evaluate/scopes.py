@@ -23,6 +23,7 @@ if TYPE_CHECKING:
 
 _QUOTED = r'"[^"]*"|\\.'
 _COMMA = re.compile(rf"({_QUOTED})|,")
+_AND = re.compile(",| AND ")
 _VALUES = re.compile(r"([\w@][\w./-]*):\(([^()]*)\)")
 _VALUE = re.compile(rf"(?!(?:AND|OR)(?!\S))(?<!\S)(?:{_QUOTED}|\S)+")
 _PLAIN_TAG = re.compile(r"\w[\w./-]*:[\w./:-]+")
@@ -48,7 +49,7 @@ def matches_scope(scope: str, tags: frozenset[str], varying: frozenset[str] = fr
     None if that depends on those values, or if the scope cannot be read.
     """
     # A muted group is its own scope, whatever characters its values have.
-    if tags.issuperset(scope.split(",")):
+    if tags.issuperset(_AND.split(scope)):
         return True
     values: dict[str, list[str]] = {}
     for tag in tags:
@@ -75,7 +76,7 @@ def list_scope_tags(scope: str) -> list[str]:
 
 @lru_cache(maxsize=4096)
 def _parse(scope: str) -> tree.Filter | None:
-    text = _COMMA.sub(lambda match: match[1] or " AND ", _VALUES.sub(_repeat_key, scope))
+    text = _VALUES.sub(_repeat_key, _COMMA.sub(lambda match: match[1] or " AND ", scope))
     try:
         where = parse_search(Scanner(text))
         for term in list_terms(where):
