@@ -15,6 +15,7 @@ import pytest
 
 from sightline_core.errors import SightlineError
 from sightline_datadog.transport import Answer
+from sightline_slo.backtest import sources
 from sightline_slo.backtest.csv_reader import parse_number
 from sightline_slo.backtest.incidents import read as read_incidents
 from sightline_slo.backtest.sources import open_source
@@ -370,3 +371,14 @@ def test_a_saved_partial_answer_of_prometheus_is_refused(tmp_path):
     (tmp_path / "h.json").write_text(json.dumps({"data": {"result": []}, "warnings": ["a store did not answer"]}))
     with pytest.raises(SightlineError, match="only in part"):
         opened(tmp_path / "h.json")
+
+
+def test_organisations_of_one_site_do_not_share_a_cache(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("DD_SITE", "datadoghq.eu")
+    monkeypatch.setenv("DD_APP_KEY", "c" * 40)
+    folders = []
+    for key in ("a" * 32, "b" * 32, "a" * 32):
+        monkeypatch.setenv("DD_API_KEY", key)
+        folders.append(sources._datadog(0, 60, local=False).cache)
+        assert key not in str(folders[-1])
+    assert folders[0] == folders[2] != folders[1]
