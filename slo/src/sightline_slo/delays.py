@@ -1,4 +1,4 @@
-"""Metrics that reach Datadog late, and how long the monitors of an SLO wait for them.
+"""How long the monitors of an SLO wait for metrics that reach Datadog late.
 
 Without a delay, the short window of a burn-rate alert on such a metric is always empty, and the alert never fires.
 """
@@ -7,18 +7,11 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from sightline_datadog.late_metrics import RECOMMENDED_DELAY_S, get_lateness_s
 from sightline_slo.model import Backend, Severity
 
 if TYPE_CHECKING:
     from sightline_slo.model import Sli, Slo, Window
-
-LATENESS_S = {"alibabacloud": 8 * 60, "aws": 12 * 60, "azure": 5 * 60, "cloudflare": 15 * 60, "gcp": 8 * 60}
-"""The usual age of the newest point, by the first part of a metric's name. Datadog polls these providers.
-
-https://docs.datadoghq.com/integrations/guide/cloud-metric-delay/
-"""
-DEFAULT_DELAY_S = 15 * 60
-"""What Datadog recommends for them: https://docs.datadoghq.com/monitors/configuration/#evaluation-delay"""
 
 
 def list_late_metrics(sli: Sli | None) -> list[str]:
@@ -30,21 +23,14 @@ def list_late_metrics(sli: Sli | None) -> list[str]:
 
     expressions = [parse_metric_query(query.text)[0] for query in sli.queries]
     metrics = [part.metric for expression in expressions if expression for part in tree.queries(expression)]
-    return [metric for metric in metrics if _get_lateness_s(metric)]
-
-
-def _get_lateness_s(metric: str) -> int:
-    # Datadog's own code in a function or container sends those such as `aws.lambda.enhanced.errors` at once.
-    if ".enhanced." in metric:
-        return 0
-    return LATENESS_S.get(metric.partition(".")[0], 0)
+    return [metric for metric in metrics if get_lateness_s(metric)]
 
 
 def choose_delay_s(sli: Sli | None, given_s: int | None) -> int:
     """Return how long the monitors on the Datadog queries of an SLI wait: as the spec says, or else the default."""
     if given_s is not None:
         return given_s
-    return DEFAULT_DELAY_S if list_late_metrics(sli) else 0
+    return RECOMMENDED_DELAY_S if list_late_metrics(sli) else 0
 
 
 def choose_window_delay_s(slo: Slo, window: Window) -> int:
@@ -63,4 +49,4 @@ def estimate_lateness_s(slo: Slo) -> int:
     """Return how late the points of an SLO arrive. A spec that sets a delay knows better than the table."""
     if slo.evaluation_delay_s is not None:
         return slo.evaluation_delay_s
-    return max(map(_get_lateness_s, list_late_metrics(slo.sli.get(Backend.DATADOG))), default=0)
+    return max(map(get_lateness_s, list_late_metrics(slo.sli.get(Backend.DATADOG))), default=0)

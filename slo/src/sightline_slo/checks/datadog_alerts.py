@@ -7,8 +7,9 @@ from collections.abc import Iterator, Mapping
 from sightline_core.diagnostics import Severity
 from sightline_core.durations import format_duration
 from sightline_core.rules import Finding, rule
+from sightline_datadog.late_metrics import RECOMMENDED_DELAY_S
 from sightline_slo import model
-from sightline_slo.delays import DEFAULT_DELAY_S, choose_window_delay_s, list_late_metrics
+from sightline_slo.delays import choose_window_delay_s, list_late_metrics
 from sightline_slo.model import Alert, Backend, Slo
 
 _HOUR_S = 3600
@@ -81,8 +82,8 @@ def check_default_delay(slo: Slo, _firsts: Mapping[str, Slo]) -> Iterator[Findin
     delays_s = [choose_window_delay_s(slo, window) for window in slo.alerting_windows]
     if slo.traffic_alert is not None:
         delays_s.append(slo.traffic_alert.delay_s)
-    if DEFAULT_DELAY_S in delays_s:
-        delay = format_duration(DEFAULT_DELAY_S)
+    if RECOMMENDED_DELAY_S in delays_s:
+        delay = format_duration(RECOMMENDED_DELAY_S)
         yield Finding(
             f"the alerts of `{slo.key}` get an evaluation delay of {delay}, because `{late[0]}` arrives late",
             slo.places.sli or slo.places.name,

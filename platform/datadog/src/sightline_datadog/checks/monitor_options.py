@@ -13,6 +13,8 @@ from sightline_datadog.checks import RuleProblem
 from sightline_datadog.checks.slos import METRIC_MONITORS
 from sightline_datadog.document_fields import DocumentIndex, groups, monitor_query, options
 from sightline_datadog.documents import Document, Kind
+from sightline_datadog.late_metrics import RECOMMENDED_DELAY_S, get_lateness_s
+from sightline_datadog.query import tree
 
 _ON_MISSING_DATA = ("options", "on_missing_data")
 _RETENTION = Form("mhd", "[0-9]{1,9}")
@@ -99,6 +101,26 @@ def check_group_delays(document: Document, _among: DocumentIndex) -> Iterator[Ru
         message = "`new_group_delay` requires groups, but the query has no `by`"
         answer = "The new_group_delay option can only be used for multi-alert monitors"
         yield RuleProblem(message, "group the query, or remove this field", path, answer=answer)
+
+
+@rule(
+    "DDC048",
+    "window that ends before its points arrive",
+    "Datadog polls cloud providers, so their points arrive minutes late. This monitor's window is not longer than "
+    "that and has no `evaluation_delay`, so it is usually empty, and the monitor does not fire.",
+    fix="Set `options.evaluation_delay` to 900, or to less if the metric is streamed.",
+    severity=Severity.WARNING,
+)
+def check_late_metrics(document: Document, _among: DocumentIndex) -> Iterator[RuleProblem]:
+    """Check metric alerts without a delay. Whoever sets one, even to 0, has thought about it."""
+    query = monitor_query(document)
+    if not isinstance(query, tree.MetricAlert) or options(document).get("evaluation_delay") is not None:
+        return
+    metric = max((part.metric for part in tree.queries(query.expression)), key=get_lateness_s, default="")
+    lateness_s = get_lateness_s(metric)
+    if 0 < query.window_s <= lateness_s:
+        message = f"`{metric}` arrives about {lateness_s // 60} minutes late, so the window is usually empty"
+        yield RuleProblem(message, f"set `options.evaluation_delay` to {RECOMMENDED_DELAY_S}", ("query",))
 
 
 _RENOTIFY_FIELDS = ("renotify_statuses", "escalation_message")

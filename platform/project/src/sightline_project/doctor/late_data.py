@@ -10,9 +10,9 @@ from typing import TYPE_CHECKING
 from sightline_core.lookup_indexes import group_by
 from sightline_core.outputs.times import format_elapsed
 from sightline_core.quantities import join_names
-from sightline_core.typed_values import pick
-from sightline_datadog.document_fields import find_referenced, monitor_query
+from sightline_datadog.document_fields import find_referenced, monitor_query, options
 from sightline_datadog.documents import Document, Kind
+from sightline_datadog.evaluate.windows import read_delay_s
 from sightline_datadog.query import canonical, tree
 from sightline_datadog.series import Data, Failed, read_series, roll_up
 from sightline_project.doctor.missing_data import list_queries
@@ -60,7 +60,7 @@ def list_waits(documents: Sequence[Document]) -> Iterator[Wait]:
         else:
             continue
         slo_queries = frozenset(other for text in queries for other in together.get(text, ()))
-        yield Wait(monitor, window_s + _read_delay(monitor), queries, slo_queries)
+        yield Wait(monitor, window_s + read_delay_s(options(monitor)), queries, slo_queries)
 
 
 def check_ages(transport: Transport, waits: Sequence[Wait], now: int) -> Iterator[Verdict]:
@@ -114,11 +114,6 @@ def _warn(text: str, age_s: int, waits: Sequence[Wait]) -> Verdict:
     else:
         fix = f"if its points are always late, set `options.evaluation_delay` to {minutes * 60}"
     return Verdict("warning", "delay", message, fix, join_names([wait.monitor.name for wait in waits]))
-
-
-def _read_delay(monitor: Document) -> int:
-    delay = pick(monitor.body, "options", "evaluation_delay")
-    return delay if isinstance(delay, int) else 0  # `check` reports other types
 
 
 def _list_texts(document: Document) -> frozenset[str]:
