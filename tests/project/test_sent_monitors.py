@@ -13,6 +13,7 @@ from tests.support.releases import extract_release
 
 GUARD = {"min_events": 20, "min_failures": 5}
 AWS = {"bad": "aws.elb.errors", "total": "aws.elb.requests"}
+OWN_DELAY = {"page-medium": {"options": {"evaluation_delay": 900}}}
 MAIN = "import sys; from sightline_core.cli import main; sys.exit(main())"
 
 
@@ -58,6 +59,7 @@ def test_an_import_of_arithmetic_and_delays_plans_no_change(cli):
         write_slo(name="difference", good="hits - a - b", **more),
         write_slo(name="late", **AWS, **more, alerting={"combine": True}),
         write_slo(name="streamed", **AWS, **more, alerting={"evaluation_delay": "0m"}),
+        write_slo(name="mixed", **AWS, alerting={"evaluation_delay": "0m"}, monitors=OWN_DELAY),
         write_slo(name="own", guard=GUARD, monitors={"page-fast": {"options": {"evaluation_delay": 90}}}),
     )
     cli("push --yes")

@@ -11,7 +11,11 @@ from sightline_datadog.late_metrics import RECOMMENDED_DELAY_S, get_lateness_s
 from sightline_slo.model import Backend, Severity
 
 if TYPE_CHECKING:
-    from sightline_slo.model import Sli, Slo, Window
+    from collections.abc import Mapping
+
+    from sightline_slo.model import AlertMonitor, Sli, Slo, Window
+
+MAX_DELAY_S = 86400
 
 
 def list_late_metrics(sli: Sli | None) -> list[str]:
@@ -39,10 +43,15 @@ def choose_window_delay_s(slo: Slo, window: Window) -> int:
     if window.severity is Severity.PAGE:
         names.append("page")
     for name in names:
-        own_s = slo.monitors[name].options.get("evaluation_delay") if name in slo.monitors else None
-        if isinstance(own_s, int | float):
-            return int(own_s)
+        if (own_s := find_own_delay_s(slo.monitors, name)) is not None:
+            return own_s
     return choose_delay_s(slo.sli.get(Backend.DATADOG), slo.evaluation_delay_s)
+
+
+def find_own_delay_s(monitors: Mapping[str, AlertMonitor], name: str) -> int | None:
+    """Return the delay among the options that `monitors:` gives one monitor; None without a valid one."""
+    delay_s = monitors[name].options.get("evaluation_delay") if name in monitors else None
+    return delay_s if isinstance(delay_s, int) and 0 <= delay_s <= MAX_DELAY_S else None
 
 
 def estimate_lateness_s(slo: Slo) -> int:

@@ -20,7 +20,7 @@ from sightline_local.api.monitor_search import match_monitors, split_query
 from sightline_slo.backends.datadog.gates import GateOptions, gates, inline_gates
 from sightline_slo.compiler import Options, compile_specs
 from sightline_slo.model import Backend, Severity
-from sightline_slo.status.datadog import _read_triggered
+from sightline_slo.status.datadog import _group_alerts
 from sightline_synthetics.alerting.compiler import compile_alerts
 from sightline_synthetics.alerting.policy import Policy
 from sightline_synthetics.check_model import Catalog, Check
@@ -158,8 +158,8 @@ def test_status_lists_the_same_alerts_also_if_the_page_outlasts_the_data(guard, 
             | {"id": int(ids[Kind.MONITOR, key]), "overall_state": states[key]}
             for key, body in bodies.items()
         ]
-        answer = SimpleNamespace(ok=True, status=200, body=listed)
-        return _read_triggered(SimpleNamespace(request=lambda *_, **__: answer)).get("abc", ())
+        alerts = _group_alerts({str(body["id"]): body for body in listed})["abc"]
+        return [alert for alert in alerts if alert.state == "Alert"]
 
     assert read(spec(guard)) == read(spec(guard, combine=False))
     assert len(read(spec(guard))) == count
@@ -172,8 +172,7 @@ def test_status_lists_the_same_alerts_of_a_journey_with_combine_as():
             {**marked(document, "p", ""), "id": number, "overall_state": "Alert"}
             for number, document in enumerate(documents, 1)
         ]
-        answer = SimpleNamespace(ok=True, status=200, body=listed)
-        return _read_triggered(SimpleNamespace(request=lambda *_, **__: answer))["p", "journeys-a"]
+        return _group_alerts({str(body["id"]): body for body in listed})["p", "journeys-a"]
 
     policy = Policy(env="prod", notify=("@pager",), objective=None)
     assert read(replace(policy, combine_as="site")) == read(policy)

@@ -21,6 +21,7 @@ from tests.slo.testing.sent import compile_slo, expand, read_monitors, write_slo
         ({"good": "hits - errors"}, "total - bad", "total", "errors"),
         ({"good": "hits - (a + b)"}, "total - (bad1 + bad2)", "total", "a + b"),
         ({"good": "hits - a - b"}, "total - good1 - good2", "total", "hits - (hits - a - b)"),
+        ({"good": "hits - 1"}, "total - 1", "total", "hits - (hits - 1)"),
         ({"good": "a + b"}, "good1 + good2", "total", "hits - (a + b)"),
         ({"bad": "a + b"}, "total - (bad1 + bad2)", "total", "a + b"),
         ({"bad": "((a) + (b))"}, "total - (bad1 + bad2)", "total", "a + b"),

@@ -53,6 +53,22 @@ LOCATIONS = {
         ("GET", "/", "https://ada:secret@sso.test/", Redirect("sso.test/", diverted=True)),
         ("GET", "/", f"{SITE}:81/", Redirect("desk.test:81/", diverted=True)),
         ("GET", "/index.php?page=queue", f"{SITE}/index.php?page=login", Redirect("/index.php", diverted=True)),
+        ("GET", "/index.php", f"{SITE}/index.php?page=login", Redirect("/index.php", diverted=True)),
+        ("GET", "/index.php?page=queue", f"{SITE}/index.php", Redirect("/index.php", diverted=True)),
+        ("GET", "/help?utm_source=mail", f"{SITE}/help", None),
+        ("GET", "/", f"{SITE}/en/", Redirect("/en/", diverted=False)),
+        ("GET", "/help", f"{SITE}/pt-BR/help", Redirect("/pt-BR/help", diverted=False)),
+        ("GET", "/help", f"{SITE}/en/", Redirect("/en/", diverted=True)),
+        ("GET", "/", f"{SITE}/index.html", Redirect("/index.html", diverted=False)),
+        ("GET", "/", f"{SITE}/maintenance", Redirect("/maintenance", diverted=True)),
+        ("GET", "/tickets/7", f"{SITE}/tickets/7/no-ink", Redirect("/tickets/[id]/no-ink", diverted=False)),
+        ("GET", "/admin/", f"{SITE}/admin/login/", Redirect("/admin/login/", diverted=True)),
+        ("POST", "/posts", f"{SITE}/posts/how-to-sign-in", Redirect("/posts/how-to-sign-in", diverted=False)),
+        ("POST", "/sessions/1/items", f"{SITE}/login", Redirect("/login", diverted=True)),
+        ("POST", "/registry/push", f"{SITE}/wp-login.php", Redirect("/wp-login.php", diverted=True)),
+        ("POST", "/tickets", f"{SITE}/oauth2/authorize?client_id=1", Redirect("/oauth2/authorize", diverted=True)),
+        ("POST", "/tickets", f"{SITE}/session/new", Redirect("/session/new", diverted=True)),
+        ("DELETE", "/session", f"{SITE}/session/new", Redirect("/session/new", diverted=False)),
         ("GET", "/logout", f"{SITE}/login", Redirect("/login", diverted=False)),
         ("POST", "/tickets", f"{SITE}/tickets/71", Redirect("/tickets/[id]", diverted=False)),
         ("POST", "/posts", f"{SITE}/blog-index", Redirect("/blog-index", diverted=False)),
@@ -66,8 +82,9 @@ def test_where_a_request_ended(method, asked, last, expected):
     assert find_redirect(method, SITE + asked, last) == expected
 
 
-def test_a_redirect_that_is_not_followed_reaches_no_page():
-    assert find_redirect("GET", f"{SITE}/help", f"{SITE}/help/", followed=False) == Redirect("/help/", diverted=True)
+@pytest.mark.parametrize(("location", "diverted"), [("/tickets", False), ("/login", True)])
+def test_a_redirect_that_is_not_followed_fails_only_if_it_points_to_a_login(location, diverted):
+    assert find_redirect("GET", f"{SITE}/t", SITE + location, followed=False) == Redirect(location, diverted)
 
 
 @pytest.mark.parametrize(

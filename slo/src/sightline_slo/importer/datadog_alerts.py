@@ -20,6 +20,7 @@ from sightline_datadog.schema.findings import validate_document
 from sightline_slo.backends.datadog.messages import UNKNOWN_IMPACT
 from sightline_slo.backends.datadog.monitors import PRIORITY
 from sightline_slo.backends.output import plain
+from sightline_slo.delays import MAX_DELAY_S
 from sightline_slo.importer.spec_writer import non_empty, slug
 from sightline_slo.model import Severity
 from sightline_slo.windows import default
@@ -106,7 +107,7 @@ def alerts(monitors: Sequence[RemoteObject], key: str, period: str, slo: RemoteO
     combine = any(ParsedMonitor(monitor.body).role is Role.COMBINED_PAGE for monitor in monitors)
     alerting |= non_empty(budget_alert=budget, combine=combine or None, impact=_read_impact(monitors, key))
     alerting |= non_empty(evaluation_delay=_format_delay(delay_s))
-    own = own if delay_s is None else _remove_window_delays(own)
+    own = own if delay_s is None else _remove_window_delays(own, delay_s)
     fields = non_empty(windows=_without_defaults(list(windows.values()), period), guard=guard, alerting=alerting)
     return Alerts(fields | non_empty(expect_traffic=traffic, monitors=non_empty(**own)), ids, notes)
 
@@ -121,19 +122,22 @@ def _read_impact(monitors: Sequence[RemoteObject], key: str) -> str:
 
 
 def _find_common_delay_s(monitors: Sequence[RemoteObject]) -> int | None:
-    """Return the delay that all burn-rate monitors have, if `alerting.evaluation_delay` can say it."""
+    """Return the shortest delay if all burn-rate monitors have one, and `alerting.evaluation_delay` can say it."""
     burning = [monitor for monitor in monitors if str(monitor.body.get("query")).startswith("burn_rate(")]
-    delays_s = {(monitor.body.get("options") or {}).get("evaluation_delay") for monitor in burning}
-    delay_s = delays_s.pop() if len(delays_s) == 1 else None
-    return delay_s if isinstance(delay_s, int) and delay_s % 60 == 0 and delay_s <= _DAY_S else None
+    all_options = [monitor.body.get("options") or {} for monitor in burning]
+    if not all_options or any(options.get("evaluation_delay") is None for options in all_options):
+        return None
+    delay_s = min(map(read_delay_s, all_options))
+    return delay_s if delay_s % 60 == 0 and delay_s <= MAX_DELAY_S else None
 
 
-def _remove_window_delays(own: Mapping[str, dict[str, Any]]) -> dict[str, dict[str, Any]]:
+def _remove_window_delays(own: Mapping[str, dict[str, Any]], delay_s: int) -> dict[str, dict[str, Any]]:
     """Return the entries of `monitors:` without the delay that `alerting:` gives to all but the budget's monitor."""
     kept = dict(own)
     for name in own.keys() - {"budget"}:
-        options = without(own[name].get("options", {}), ("evaluation_delay",))
-        kept[name] = without(own[name], ("options",)) | non_empty(options=options)
+        options = own[name].get("options", {})
+        if options.get("evaluation_delay") == delay_s:
+            kept[name] = without(own[name], ("options",)) | non_empty(options=without(options, ("evaluation_delay",)))
     return kept
 
 

@@ -28,7 +28,7 @@ from sightline_slo.evaluate.alert import burn_rate_alerts
 from sightline_slo.evaluate.detection_times import detection_s
 from sightline_slo.model import Backend, Events, Slo, TimeSlice
 from sightline_slo.testing.outage_run import DueAlert, OutageRun
-from sightline_slo.testing.outage_series import ConstantSliError, Phases, select, solve_events, solve_time_slice
+from sightline_slo.testing.outage_series import BlindSliError, Phases, select, solve_events, solve_time_slice
 
 if TYPE_CHECKING:
     from collections.abc import Hashable, Iterator, Sequence
@@ -65,8 +65,8 @@ class OutageTester:
         try:
             problems = self._run(slo)
             fix = self._find_fix(slo) if problems else ""
-        except ConstantSliError as error:
-            return _warn(slo, [f"by its queries, {error}"], "count a part of the total's events")
+        except BlindSliError as error:
+            return _warn(slo, [f"by its queries, {error}"], error.fix)
         except NotEvaluatedError as error:
             message = f"the monitors of `{slo.key}` were not checked: {error}"
             fix = "test them with `sightline datadog test` or a drill, and add this code to `suppress:`"

@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, cast
 from sightline_datadog.evaluate.aggregation import rollup_of
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.evaluate.formula import compute_on_sums
+from sightline_datadog.evaluate.pointwise_formulas import rollup_s
 from sightline_datadog.evaluate.source import Series
 from sightline_datadog.evaluate.thresholds import passes
 from sightline_datadog.query import tree
@@ -55,8 +56,12 @@ class Phases:
     is_count: bool = True
 
 
-class ConstantSliError(Exception):
-    """The queries give the same error ratio whatever happens. The message says which."""
+class BlindSliError(Exception):
+    """The queries cannot tell an outage from health. The message says why, and `fix` what to change."""
+
+    def __init__(self, message: str, fix: str = "count a part of the total's events") -> None:
+        super().__init__(message)
+        self.fix = fix
 
 
 def select(query: tree.MetricQuery) -> Selection:
@@ -74,7 +79,7 @@ def solve_events(sli: Events, per_minute: int) -> Phases:
     Each series that can have points in a phase has some, so that no term of a sum or a difference goes untested.
 
     Raises:
-        ConstantSliError: no event can fail, or none can succeed.
+        BlindSliError: no event can fail, or none can succeed.
         NotEvaluatedError: there are too many series, or the queries do more than add and subtract them.
     """
     counted, total = map(parse, sli.queries)
@@ -88,9 +93,9 @@ def solve_events(sli: Events, per_minute: int) -> Phases:
     ]
     ratios = [_compute(ratio, selections, values) or 0.0 for values in candidates]
     if ratios and max(ratios) <= 0:
-        raise ConstantSliError("no event can count as failed")
+        raise BlindSliError("no event can count as failed")
     if ratios and min(ratios) >= 1:
-        raise ConstantSliError("every event counts as failed")
+        raise BlindSliError("every event counts as failed")
     phases = []
     for wanted in (0, 1):
         values = _add(values for values, found in zip(candidates, ratios, strict=True) if found == wanted)
@@ -108,9 +113,13 @@ def solve_time_slice(sli: TimeSlice) -> Phases:
     """Return series with which every slice is good at first, and then every slice is bad.
 
     Raises:
+        BlindSliError: a rollup leaves slices without a point.
         NotEvaluatedError: there are too many series, a function is not supported, or no such values were found.
     """
     expression = parse(sli.query)
+    if any(rollup_s(query) > sli.slice_s for query in tree.queries(expression)):
+        message = "a rollup leaves slices without a point, which count as good"
+        raise BlindSliError(message, f"use a rollup of at most {sli.slice_s} seconds, or none")
     selections = _list_selections(expression)
     beyond = math.copysign(2 * abs(sli.threshold) + 2, sli.threshold)
     by_result: dict[bool, Mapping[Selection, float]] = {}

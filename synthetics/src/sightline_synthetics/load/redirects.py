@@ -10,9 +10,16 @@ from sightline_core.outputs.urls import remove_login
 
 ARROW = " -> "
 _PAGE_METHODS = frozenset({"GET", "HEAD"})
-_LOGIN = re.compile(r"(?<![a-z])(log|sign)[-_]?(in|on)(?![a-z])", re.IGNORECASE)
+# A whole segment of a path, such as `sign_in` or `wp-login.php`, or where OAuth and Rails ask for a login.
+_LOGIN = re.compile(
+    r"(^|/)(([a-z]+[-_])?(log|sign)[-_]?(in|on)([-_.][a-z]+)?|sso|authorize|sessions?/new)(/|$)|/openid-connect/auth$",
+    re.IGNORECASE,
+)
 _LOGOUT = re.compile(r"(?<![a-z])(log|sign)[-_]?(out|off)(?![a-z])", re.IGNORECASE)
-_ACCOUNT_FORM = re.compile(r"sign[-_]?up|regist|password|session", re.IGNORECASE)
+_ACCOUNT_FORM = re.compile(r"/(sign[-_]?up|register|registrations?)(?![a-z])|password|/sessions?/?$", re.IGNORECASE)
+_LANGUAGE = re.compile(r"^/[a-z]{2}([-_][A-Za-z]{2,4})?(?=/|$)")
+_INDEX = re.compile(r"/index\.[a-z]+$")
+_TRACKING = re.compile(r"utm_\w+|gclid|fbclid")
 _ID = re.compile(r"(?<=/)([0-9]+|[0-9a-f-]{16,})(?=/|$)")
 
 
@@ -41,13 +48,15 @@ def find_redirect(method: str, asked_url: str, last_url: str, *, followed: bool 
         return None
     asked = urlparse(asked_url)
     last = urlparse(last_url)
-    if followed and _is_same_page(asked, last):
+    asks_for_login = _asks_for_login(asked, last)
+    if followed and not asks_for_login and _is_same_page(asked, last):
         return None
     destination = _ID.sub("[id]", last.path or "/")
     if not _is_same_site(asked, last):
         destination = urlparse(remove_login(last_url)).netloc + destination
-    is_page = method.upper() in _PAGE_METHODS and not _LOGOUT.search(asked.path)
-    return Redirect(destination, diverted=is_page or _asks_for_login(asked, last))
+    # A task that does not follow a redirect measures that redirect.
+    wants_page = followed and method.upper() in _PAGE_METHODS and not _LOGOUT.search(asked.path)
+    return Redirect(destination, diverted=asks_for_login or (wants_page and not _is_fuller_address(asked, last)))
 
 
 def is_allowed(rules: tuple[str, ...], method: str, name: str, destination: str) -> bool:
@@ -65,20 +74,40 @@ def _is_same_site(asked: ParseResult, last: ParseResult) -> bool:
 
 
 def _is_same_page(asked: ParseResult, last: ParseResult) -> bool:
-    # Some sites choose the page by a parameter, as in `index.php?page=login`.
-    keeps_query = set(parse_qsl(asked.query)) <= set(parse_qsl(last.query))
-    return _is_same_site(asked, last) and _normalise(asked.path) == _normalise(last.path) and keeps_query
+    return _is_same_site(asked, last) and _normalise(asked.path) == _normalise(last.path) and _keeps_query(asked, last)
+
+
+def _is_fuller_address(asked: ParseResult, last: ParseResult) -> bool:
+    """Whether the site has added a language, `index.html` or a title, as in `/item/1/blue-shoe`."""
+    path = _normalise(asked.path)
+    fuller = _normalise(_INDEX.sub("", last.path))
+    # Every page is below the root, so only a longer path can be extended.
+    is_extended = bool(path) and fuller.startswith(f"{path}/")
+    is_same = path in {fuller, _LANGUAGE.sub("", fuller)}
+    return _is_same_site(asked, last) and _keeps_query(asked, last) and (is_same or is_extended)
+
+
+def _keeps_query(asked: ParseResult, last: ParseResult) -> bool:
+    """Some sites choose the page by a parameter, as in `index.php?page=queue`."""
+    needed = {(name, value) for name, value in parse_qsl(asked.query) if not _TRACKING.fullmatch(name)}
+    return needed <= set(parse_qsl(last.query))
+
+
+def _is_login(url: ParseResult) -> bool:
+    """Whether its path names a login, or a parameter does, as in `index.php?page=login`."""
+    words = [value for _, value in parse_qsl(url.query) if "/" not in value]
+    return any(_LOGIN.search(text) for text in (url.path, *words))
 
 
 def _asks_for_login(asked: ParseResult, last: ParseResult) -> bool:
-    """Whether an action was refused for lack of a session. Forms about the account lead to the login when they work."""
-    if _LOGIN.search(asked.path) or _LOGOUT.search(asked.path):
+    """Whether a request was refused for lack of a session. Forms about the account lead to the login when they work."""
+    if _is_login(asked) or _LOGOUT.search(asked.path):
         return False
     # Many frameworks say where to go after the login, as in `?next=/admin/pages`.
     return_paths = {_normalise(urlparse(value).path) for _, value in parse_qsl(last.query) if "/" in value}
-    if _normalise(asked.path) in return_paths:
+    if _normalise(asked.path) in return_paths - {_normalise(last.path)}:
         return True
-    return bool(_LOGIN.search(last.path)) and not _ACCOUNT_FORM.search(asked.path)
+    return _is_login(last) and not _ACCOUNT_FORM.search(asked.path)
 
 
 def _normalise(path: str) -> str:

@@ -107,9 +107,8 @@ def check_group_delays(document: Document, _among: DocumentIndex) -> Iterator[Ru
     "DDC048",
     "window that ends before its points arrive",
     "Datadog polls cloud providers, so their points arrive minutes late. This monitor's window is not longer than "
-    "that and has no `evaluation_delay`, so it is usually empty, and the monitor does not fire.",
+    "that and has no `evaluation_delay`, so it is usually empty, and the monitor does not fire. It is a warning.",
     fix="Set `options.evaluation_delay` to 900, or to less if the metric is streamed.",
-    severity=Severity.WARNING,
 )
 def check_late_metrics(document: Document, _among: DocumentIndex) -> Iterator[RuleProblem]:
     """Check metric alerts without a delay. Whoever sets one, even to 0, has thought about it."""
@@ -120,7 +119,8 @@ def check_late_metrics(document: Document, _among: DocumentIndex) -> Iterator[Ru
     lateness_s = get_lateness_s(metric)
     if 0 < query.window_s <= lateness_s:
         message = f"`{metric}` arrives about {lateness_s // 60} minutes late, so the window is usually empty"
-        yield RuleProblem(message, f"set `options.evaluation_delay` to {RECOMMENDED_DELAY_S}", ("query",))
+        fix = f"set `options.evaluation_delay` to {RECOMMENDED_DELAY_S}"
+        yield RuleProblem(message, fix, ("query",), severity=Severity.WARNING)
 
 
 _RENOTIFY_FIELDS = ("renotify_statuses", "escalation_message")

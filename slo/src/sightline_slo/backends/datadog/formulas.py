@@ -71,10 +71,12 @@ def _choose_counted(sli: Events) -> tuple[str, str]:
 
 
 def find_subtracted(good: tree.Expression | None, total: tree.Expression | None) -> str | None:
-    """Return the text of `x` if the good events are `total - x`; otherwise None."""
-    if isinstance(good, tree.Arithmetic) and good.operator == "-" and good.left == total:
-        return canonical(tree.map_operands(good.right, lambda operand: operand))
-    return None
+    """Return the text of `x` if the good events are `total - x`, and `x` is no constant; otherwise None."""
+    if not isinstance(good, tree.Arithmetic) or good.operator != "-" or good.left != total:
+        return None
+    if not any(isinstance(node, tree.MetricQuery | tree.Variable) for node in tree.walk(good.right)):
+        return None
+    return canonical(tree.map_operands(good.right, lambda operand: operand))
 
 
 def _name_queries(text: str, role: str, queries: dict[str, str]) -> tree.Expression:

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from sightline_slo.delays import choose_delay_s
-from sightline_slo.model import Alert, Backend, BudgetAlert, Events, Severity, Sli, TrafficAlert, Window
+from sightline_slo.delays import MAX_DELAY_S, choose_delay_s, find_own_delay_s
+from sightline_slo.model import Alert, AlertMonitor, Backend, BudgetAlert, Events, Severity, Sli, TrafficAlert, Window
 from sightline_slo.specs import codes
 from sightline_slo.windows import catalogues, window
 
@@ -41,13 +41,15 @@ def read_budget_alert(part: AlertingSpec) -> BudgetAlert | None:
 def read_delay(spec: Spec[Any], part: AlertingSpec | ExpectTrafficSpec) -> int | None:
     """Return the seconds of `evaluation_delay`, if it is set; report one that Datadog's monitors cannot have."""
     delay_s = part.evaluation_delay
-    if delay_s and (delay_s % 60 or delay_s > 86400):
+    if delay_s and (delay_s % 60 or delay_s > MAX_DELAY_S):
         message = "`evaluation_delay` must be whole minutes from 0m to 1d"
         spec.report(codes.BAD_DURATION, message, spec.span(part, "evaluation_delay"), help="use a duration such as 15m")
     return delay_s
 
 
-def read_traffic_alert(spec: Spec[Any], slo: SloSpec, kind: str, slis: Mapping[Backend, Sli]) -> TrafficAlert | None:
+def read_traffic_alert(
+    spec: Spec[Any], slo: SloSpec, kind: str, slis: Mapping[Backend, Sli], monitors: Mapping[str, AlertMonitor]
+) -> TrafficAlert | None:
     """Return the alert on missing events; None if there is none, or after an error that was reported."""
     part = slo.expect_traffic
     if part is None or part.disable:
@@ -62,7 +64,9 @@ def read_traffic_alert(spec: Spec[Any], slo: SloSpec, kind: str, slis: Mapping[B
         spec.report(codes.BAD_DURATION, message, spec.span(part, "within"), help="use a duration such as 15m")
         return None
     delay_s = read_delay(spec, part)
-    if delay_s is None:
+    if (own_s := find_own_delay_s(monitors, "traffic")) is not None:
+        delay_s = own_s
+    elif delay_s is None:
         delay_s = choose_delay_s(slis.get(Backend.DATADOG), slo.alerting.evaluation_delay)
     severity = Severity(part.severity or ("ticket" if slo.alerting.page_alert.disable else "page"))
     stem = slo.alerting.name or slo.name

@@ -45,6 +45,7 @@ def _slo(spec: ParsedSpec[FileSpec], slo: SloSpec, context: Context) -> Slo | No
     places = _places(spec, slo, kind)
     windows = alerting.choose_windows(slo.windows or head.windows, context.catalogue, period_s)
     _check_ids(spec, slo, windows)
+    monitors = datadog_fields.read_monitors(spec, slo)
     return Slo(
         service=head.service,
         name=slo.name,
@@ -66,7 +67,7 @@ def _slo(spec: ParsedSpec[FileSpec], slo: SloSpec, context: Context) -> Slo | No
         runbook=slo.runbook or head.runbook or None,
         averaged=slo.budget == "averaged",
         budget_alert=alerting.read_budget_alert(slo.alerting),
-        traffic_alert=alerting.read_traffic_alert(spec, slo, kind, sli),
+        traffic_alert=alerting.read_traffic_alert(spec, slo, kind, sli, monitors),
         tests=scenarios,
         datadog_ids={name: str(identity) for name, identity in slo.datadog_ids.items()},
         suppressions=tuple(
@@ -76,7 +77,7 @@ def _slo(spec: ParsedSpec[FileSpec], slo: SloSpec, context: Context) -> Slo | No
         title=slo.title,
         warning=slo.warning,
         timeframes=datadog_fields.read_timeframes(spec, slo, period_s),
-        monitors=datadog_fields.read_monitors(spec, slo),
+        monitors=monitors,
         tagged_services=datadog_fields.name_service(head, slo),
         skipped_tests=len(slo.tests) - len(scenarios),
         combine=slo.alerting.combine,
