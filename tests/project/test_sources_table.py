@@ -43,10 +43,24 @@ slos:
       events:
         prometheus: {error_query: "sum(rate(bad[{{.window}}]))", total_query: "sum(rate(all[{{.window}}]))"}
 """
+SLICES_SLO = """\
+version: sightline/v1
+service: queue
+slos:
+  - name: fast
+    objective: 99.9
+    sli: {time_slice: {datadog: "p95:trace.flask.request{env:${env},service:billing}", comparator: "<", threshold: 9}}
+    alerting: {page_alert: {disable: true}, ticket_alert: {disable: true}}
+"""
+"""It is pushed under a project name of its own for each environment, so that the other commands do not see it."""
+SLICES = "slices.yaml --var env={env} --project slices-{env}"
 DRILLS = "version: sightline/drills/v1\ndrills: [{name: no-fault, for: 1s, max_pages: 0, quiet: [{name: billing}]}]\n"
 COMMANDS = {
     "status": "slo status --env {env}",
     **{f"gate {name}": f"slo gate --env {{env}} --policy {name}.yaml" for name in CONDITIONS},
+    "slices status": f"slo status {SLICES} --history",
+    **{f"slices gate {name}": f"slo gate {SLICES} --policy {name}.yaml" for name in CONDITIONS},
+    "slices backtest": "slo backtest slices.yaml --var env={env} --history datadog --days 1",
     "report": "slo report --env {env} --month {month}",
     "backtest": "slo backtest slos --env {env} --history datadog --days 2",
     "suggest": "slo suggest billing --env {env} --notify @ops",
@@ -64,6 +78,7 @@ COMMANDS = {
 def write_files():
     write_project(f"slos: slos\nenvironments: {json.dumps({env: {} for env in AGES})}\n")
     write("slos/billing.yaml", SLO.replace("vars: {env: prod}\n", ""))
+    write("slices.yaml", SLICES_SLO)
     write("drills.yaml", DRILLS)
     write("prometheus.yaml", PROMETHEUS_SLO)
     for name, condition in CONDITIONS.items():
@@ -86,6 +101,9 @@ def backend(tmp_path_factory):
         write_files()
         for env in AGES:
             assert run(["push", "--yes", "--env", env]) == 0
+        patch.setenv("SIGHTLINE_NO_PROJECT", "1")
+        for env in AGES:
+            assert run(["slo", "push", *SLICES.format(env=env).split(), "--yes"]) == 0
         patch.undo()
         yield found
 
@@ -103,6 +121,11 @@ def fail(path, _query, body):
     elif path == "/api/v1/slo/search":
         for status in list_statuses(body):
             status["error"] = "timed out"
+
+
+def fail_queries(path, query, body):
+    if path == "/api/v1/query":
+        fail(path, query, body)
 
 
 def fail_errors(path, query, body):
@@ -145,7 +168,8 @@ def set_states(fast, others, path, _query, body):
     """The fast page has one state, and the other monitors have another."""
     if path.startswith("/api/v1/monitor"):
         for monitor in body if isinstance(body, list) else [body]:
-            monitor["state"] = {"groups": {"*": {"status": fast if "1h/5m" in monitor["name"] else others}}}
+            monitor["overall_state"] = fast if "1h/5m" in monitor["name"] else others
+            monitor["state"] = {"groups": {"*": {"status": monitor["overall_state"]}}}
 
 
 def change_list(change, path, query, body):
@@ -163,6 +187,7 @@ SPOILERS = {
     "partial data": partial(set_states, "No Data", "OK"),
     "stale states": partial(set_states, "No Data", "No Data"),
     "failed": fail,
+    "failed queries": fail_queries,
     "partial": fail_errors,
     "partial latency": fail_latency,
     "partial total": lose_total,
@@ -236,13 +261,14 @@ def servers(backend, command, source, monkeypatch):
 
 TABLE = [
     ("status", "healthy", 0, "1 ok"),
-    ("status", "empty", 0, "warning: .* no events in its period"),
+    ("status", "empty", 0, "warning: .* the total has no data in its period"),
+    ("status", "partial states", 0, "warning: .* not evaluated .*1h/5m"),
     ("status", "failed", 2, "(?s)not computed: timed out.*1 no data"),
     ("status", "partial page", 2, "only 1 of 2 SLOs"),
     ("status", "stale", 0, "warning: .* no events in the last 3 hours"),
     ("status", "stale index", 0, "warning: .* computed 5 hours ago"),
     ("gate budget", "healthy", 0, "deployments are allowed"),
-    ("gate budget", "empty", 0, "warning: .* the budget is unknown: no events"),
+    ("gate budget", "empty", 0, "warning: .* the budget is unknown: the total has no data"),
     ("gate budget", "failed", 1, "frozen: .* timed out"),
     ("gate budget", "partial page", 2, "only 1 of 2 SLOs"),
     ("gate budget", "stale", 0, "warning: .* no events in the last 3 hours"),
@@ -250,9 +276,21 @@ TABLE = [
     ("gate burn", "healthy", 0, "deployments are allowed"),
     ("gate burn", "partial", 2, "timed out"),
     ("gate burn", "partial total", 1, "frozen: .* the total has no data"),
-    ("gate page", "empty", 0, "warning: .* no events in its period"),
+    ("gate page", "healthy monitors", 0, "deployments are allowed"),
+    ("gate page", "empty", 0, "warning: .* the total has no data in its period"),
+    ("gate page", "empty list", 0, "warning: rule `rule` cannot apply to billing-availability"),
+    ("gate page", "partial states", 1, "frozen: .* not evaluated .*1h/5m"),
+    ("gate page", "stale states", 0, "deployments are allowed"),
     ("gate page", "failed", 1, "frozen: .* its alerts may not fire: timed out"),
     ("gate no-data", "empty", 1, "frozen: .* no data"),
+    ("slices status", "healthy", 0, "1 ok"),
+    ("slices status", "empty", 0, r"(?s)30d +- +- +- .*no data in its period.*1 no data"),
+    ("slices status", "stale", 0, "warning: .* no data in the last 3 hours"),
+    ("slices gate budget", "empty", 0, "warning: .* the budget is unknown: no data"),
+    ("slices gate budget", "failed queries", 0, "warning: .* age of its data is unknown.*timed out"),
+    ("slices gate no-data", "empty", 1, "frozen: .* no data"),
+    ("slices gate no-data", "stale", 0, "warning: .* no data in the last 3 hours"),
+    ("slices backtest", "stale", 3, "no history .* not supported"),
     ("report", "healthy", 0, r"1 met \("),
     ("report", "empty", 0, "1 no data"),
     ("report", "failed", 2, "incomplete .* timed out"),
@@ -324,7 +362,7 @@ def test_a_verdict_rests_on_data(cli, servers, monkeypatch, *, command, source, 
     monkeypatch.delenv("SIGHTLINE_DEBUG")
     if command != "discover":
         write_files()
-    if command.startswith("prometheus"):
+    if command.startswith(("prometheus", "slices")):
         monkeypatch.setenv("SIGHTLINE_NO_PROJECT", "1")
     month = time.strftime("%Y-%m", time.gmtime(time.time() - HOUR))
     text = cli(COMMANDS[command].format(month=month, **vars(servers)), code).text

@@ -12,7 +12,7 @@ import pytest
 from sightline_core.cli import run
 from sightline_slo.compiler import compile_specs
 from sightline_slo.gate import evaluation, policy
-from sightline_slo.status.model import SloStatus, State, TriggeredAlert, state_of
+from sightline_slo.status.model import Alert, SloStatus, State, state_of
 from tests.slo.status.history import named
 
 if TYPE_CHECKING:
@@ -41,7 +41,7 @@ exceptions:
 
 
 def status(key: str, left: float | None = 50.0, *, pace: float | None = None, fires: str = "") -> SloStatus:
-    firing = (TriggeredAlert("burns", fires),) if fires else ()
+    firing = (Alert("burns", fires),) if fires else ()
     tags = ("team:checkout",)
     return SloStatus(key, "pay", key, 86400, 99.0, state_of(left), None, left, pace, firing, tags)
 
@@ -64,9 +64,7 @@ def test_each_condition_freezes_what_it_says_and_no_more() -> None:
         status("pay-a", fires="ticket", pace=9.0),
     ):
         assert verdicts(POLICY, quiet) == []
-    other = SloStatus(
-        "pay-a", "pay", "a", 1, 99.0, State.OK, 1.0, 50.0, 9.0, (TriggeredAlert("x", "page"),), ("team:web",)
-    )
+    other = SloStatus("pay-a", "pay", "a", 1, 99.0, State.OK, 1.0, 50.0, 9.0, (Alert("x", "page"),), ("team:web",))
     assert verdicts(POLICY, other) == []
 
 
@@ -184,3 +182,28 @@ def test_rounding_does_not_breach_a_budget() -> None:
         State.BREACHED,
         State.NO_DATA,
     ]
+
+
+@pytest.mark.parametrize(
+    ("when", "alerts", "words", "warns"),
+    [
+        ("alerting: page", {"page": "Unknown", "ticket": "OK"}, ["frozen"], False),
+        ("alerting: page", {"page": "OK", "ticket": "Unknown"}, [], False),
+        ("alerting: any", {"page": "OK", "ticket": "Unknown"}, ["frozen"], False),
+        ("alerting: page, burn_rate_above: 6", {"page": "Unknown"}, ["frozen"], False),
+        ("alerting: page, budget_remaining_below: 10", {"page": "Unknown"}, [], False),
+        ("burn_rate_above: 6", {"page": "Unknown"}, ["warning"], False),
+        ("alerting: page", {"page": "No Data"}, [], False),
+        ("alerting: page", {"page": ""}, [], False),
+        ("alerting: page", {"ticket": "OK"}, [], True),
+        ("alerting: any", {}, [], True),
+        ("alerting: page", None, [], False),
+    ],
+)
+def test_a_rule_on_alerts_needs_evaluated_monitors(when, alerts, words, warns):
+    """New monitors have no data or no state, and pass. Prometheus does not list the alerts that are quiet."""
+    made, _ = policy.read(f"version: sightline/gate-v1\nrules: [{{name: a, when: {{{when}}}}}]", "p.yaml")
+    listed = None if alerts is None else tuple(Alert("burns", *alert) for alert in alerts.items())
+    statuses = [replace(status("pay-a"), alerts=listed)]
+    assert [verdict.word for verdict in evaluation.evaluate_policy(made, statuses, TODAY)] == words
+    assert len(list(evaluation.describe_missing_alerts(made, statuses))) == warns

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from sightline_slo.status.model import SloStatus, State, TriggeredAlert
+from sightline_slo.status.model import Alert, SloStatus, State
 from sightline_slo.status.page import chart, page
 from tests.support.golden import hold
 
@@ -22,7 +22,7 @@ MEAN = '<script>alert(1)</script>"&'
 STATUSES = [
     SloStatus(
         "pay-spent", "pay", "Pay: spent", 30 * DAY, 99.5, State.BREACHED, 97.0, -500.0, 6.0,
-        (TriggeredAlert("Burns", "page"),), ("team:checkout",),
+        (Alert("Burns", "page"),), ("team:checkout",),
         tuple((NOW - hour * 3600, 100 - (720 - hour) / 1.2) for hour in range(719, 0, -1)),
     ),
     SloStatus(MEAN, MEAN, MEAN, 7 * DAY, 99.0, State.NO_DATA, tags=(f"a:{MEAN}",), note=MEAN),
@@ -91,7 +91,7 @@ def test_the_page_is_accessible(scheme: str, width: int, chromium: Browser, tmp_
 @pytest.mark.parametrize("width", [390, 1030, 1280])
 def test_no_column_is_cut_off(width: int, chromium: Browser, tmp_path: Path) -> None:
     """Long names wrap, and on a phone each value has its label."""
-    firing = (TriggeredAlert("Fast", "page"), TriggeredAlert("Slow", "ticket"))
+    firing = (Alert("Fast", "page"), Alert("Slow", "ticket"))
     long = replace(STATUSES[0], key="warehouse-parcels-leave-within-one-working-day", firing=firing)
     with chromium.new_page(viewport={"width": width, "height": 1100}) as view:
         view.set_content(page([long, *STATUSES[2:]], "here", NOW))

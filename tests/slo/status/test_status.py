@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 
 from sightline_core.cli import run
-from sightline_slo.status.model import SloStatus, State, TriggeredAlert
+from sightline_slo.status.model import Alert, SloStatus, State
 from sightline_slo.status.table import counted
 from tests.slo.backend import Backend, Proxy
 from tests.slo.status.history import month, named
@@ -137,5 +137,5 @@ def test_no_slos_and_an_unreachable_server(caller: Caller, tmp_path: Path) -> No
 
 
 def test_the_summary_tells_of_an_alert_that_uses_no_budget():
-    dead = SloStatus("a", "a", "a", 86400, 99, State.OK, firing=(TriggeredAlert("NoTraffic", "page"),))
+    dead = SloStatus("a", "a", "a", 86400, 99, State.OK, firing=(Alert("NoTraffic", "page"),))
     assert counted([dead, SloStatus("b", "b", "b", 86400, 99, State.OK)]) == "2 ok, of which 1 alerting"

@@ -6,6 +6,7 @@ Reports pages, tickets, detection and reset times, used budget, precision and re
 from __future__ import annotations
 
 import time
+from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -27,10 +28,11 @@ from sightline_slo.commands._options import (
     specs_options,
 )
 from sightline_slo.commands._slo_selection import select
+from sightline_slo.model import Backend, Events, Slo
 from sightline_slo.specs.codes import UNKNOWN_VARIABLE
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
+    from collections.abc import Callable, Iterator, Sequence
 
     from sightline_core.project.choice import Choice
     from sightline_slo.backtest.incidents import Incident
@@ -38,7 +40,6 @@ if TYPE_CHECKING:
     from sightline_slo.backtest.sources import Source
     from sightline_slo.compiler import Compiled
     from sightline_slo.evaluate.history import History
-    from sightline_slo.model import Backend, Slo
 
 
 @click.command("backtest", help=__doc__)
@@ -93,7 +94,7 @@ def command(
     # A URL is left out, because it may contain a password.
     name = "prometheus" if "://" in history else history
     period = f"{format_time(start)} to {format_time(end)}"
-    missing = f"{name} has no data from {period}"
+    missing = partial(_explain_missing, name, period)
     replays = _replay_all(select_slos(result.slos, key, backend), source, known_incidents, console, missing)
     changes = None
     if against is not None:
@@ -142,9 +143,9 @@ def _replay_all(
     source: Source,
     incidents: Sequence[Incident] | None,
     console: Console,
-    missing: str,
+    missing: Callable[[Slo], str],
 ) -> list[Replay]:
-    """Replay the history of each SLO, and warn about those without one; `missing` is the reason."""
+    """Replay the history of each SLO, and warn about those without one; `missing` gives the reason."""
     from sightline_slo.backtest.replay import replay
     from sightline_slo.backtest.sources import BatchSource
 
@@ -157,12 +158,22 @@ def _replay_all(
         warnings += _list_doubts(slo, history, backends) if history else ()
         for backend in backends:
             if history is None:
-                console.warn(f"no history for {slo.key} ({backend}): {missing}")
+                console.warn(f"no history for {slo.key} ({backend}): {missing(slo)}")
             else:
                 replays.append(replay(slo, history, backend, incidents))
     for warning in dict.fromkeys(warnings):
         console.warn(warning)
     return replays
+
+
+def _explain_missing(source: str, period: str, slo: Slo) -> str:
+    """Return why the source with this name has no history of an SLO."""
+    backend = {"datadog": Backend.DATADOG, "local": Backend.DATADOG, "prometheus": Backend.PROMETHEUS}.get(source)
+    if backend is None:
+        return f"{source} has no data from {period}"
+    if isinstance(slo.sli.get(backend), Events):
+        return f"{source} has no data from {period} for its total"
+    return f"it is not supported, because only SLOs that count events in {backend} are replayed from {source}"
 
 
 def _list_doubts(slo: Slo, history: History, backends: Sequence[Backend]) -> Iterator[str]:

@@ -78,7 +78,7 @@ def command(
     missing = [status for status in statuses if not status.found]
     code, answer = _decide(statuses, verdicts)
     places = sorted({status.place for status in statuses})
-    warnings = _list_warnings(statuses, verdicts)
+    warnings = [*_list_warnings(statuses, verdicts), *evaluation.describe_missing_alerts(policy, statuses)]
     if as_json:
         data = {
             "source": source,

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Any
 from sightline_core.diagnostics import Diagnostic, Span
 from sightline_core.lookup_indexes import TermIndex
 from sightline_core.project.moves import Move
+from sightline_core.quantities import join_names
 from sightline_core.suggestions import KnownNames, suggestion
 from sightline_datadog.documents import Kind
 from sightline_datadog.sync.moves import follow_key, follow_service
@@ -41,9 +42,13 @@ class Verdict:
 
     @property
     def freezes(self) -> bool:
-        """Whether it freezes deployments. An unknown value does, unless the SLO is merely idle: no error, no page."""
+        """Whether it freezes deployments. An unknown value does, unless the SLO is merely idle: no error, no page.
+
+        Alerts that the rule asks about and that are not evaluated count as an error.
+        """
         status = self.status
-        idle = not status.error and not any(alert.may_be("page") for alert in status.firing)
+        failed = status.error or (self.rule.alerting and status.describe_unevaluated(self.rule.alerting))
+        idle = not failed and not any(alert.may_be("page") for alert in status.firing)
         return self.rule.action == FREEZE and self.exemption is None and not (idle and self.rule.lacks_value(status))
 
     @property
@@ -156,6 +161,18 @@ def find_unused_rules(policy: Policy, statuses: Sequence[SloStatus]) -> list[Dia
         for rule in policy.rules
         if statuses and not any(index.select(rule.match))
     ]
+
+
+def describe_missing_alerts(policy: Policy, statuses: Sequence[SloStatus]) -> Iterator[str]:
+    """Yield a warning for each rule on `alerting` that selects SLOs without a monitor of its severity."""
+    index = _StatusIndex([status for status in statuses if status.alerts is not None])
+    for rule in policy.rules:
+        if severity := rule.alerting:
+            selected = index.select(rule.match)
+            bare = [slo.label for slo in selected if not any(alert.may_be(severity) for alert in slo.alerts or ())]
+            if bare:
+                why = f"Datadog lists no monitor for `alerting: {severity}`"
+                yield f"rule `{rule.name}` cannot apply to {join_names(bare)}: {why}"
 
 
 class _StatusIndex:

@@ -146,7 +146,7 @@ class Rule:
         if limit is None:
             return ""
         if left is None:
-            return f"the budget is unknown: {status.error or 'no events'}"
+            return f"the budget is unknown: {status.error or status.lack}"
         return f"{left:.1f}% of the budget is left, below {limit:g}%" if left < limit else None
 
     def _judge_burn_rate(self, status: SloStatus) -> str | None:
@@ -163,8 +163,10 @@ class Rule:
         names = [alert.name for alert in status.firing if alert.may_be(self.alerting)]
         if not names and status.error:
             return f"its alerts may not fire: {status.error}"
+        if not names:
+            return status.describe_unevaluated(self.alerting) or None
         more = f" (and {len(names) - 1} more)" if len(names) > 1 else ""
-        return f"triggered alert: {names[0]}{more}" if names else None
+        return f"triggered alert: {names[0]}{more}"
 
 
 @dataclass(frozen=True, slots=True)

@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import itertools
+from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.errors import SightlineError
+from sightline_core.quantities import join_names
 from sightline_core.typed_values import pick
 from sightline_datadog.documents import Kind
 from sightline_datadog.evaluate.metric_slo import TIMEFRAMES
@@ -13,7 +15,7 @@ from sightline_datadog.monitor_roles import ParsedMonitor, Role
 from sightline_datadog.ownership import identify
 from sightline_datadog.sync.listing import list_monitors
 from sightline_datadog.sync.responses import extract
-from sightline_slo.status.model import SloStatus, State, TriggeredAlert, find_env, tag_value
+from sightline_slo.status.model import Alert, SloStatus, State, find_env, tag_value
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
@@ -25,7 +27,7 @@ SLO_PAGE_SIZE = 100
 STATES = {"ok": State.OK, "warning": State.WARNING, "breached": State.BREACHED, "no_data": State.NO_DATA}
 NO_EVENTS = "The denominator is zero valued"
 """The error by which Datadog says that an SLO had no events."""
-Triggered = dict[str | tuple[str, str], tuple[TriggeredAlert, ...]]
+Alerts = dict[str | tuple[str, str], tuple[Alert, ...]]
 """Alerts by the ID of their SLO, or by its project and key: the query of a monitor on traffic names no SLO."""
 
 
@@ -40,12 +42,13 @@ def read(transport: Transport, project: str | None = None, *others: str) -> dict
     Raises:
         SightlineError: the API refused or did not answer.
     """
-    firing = _read_triggered(transport)
+    monitors = {str(body["id"]): body for body in list_monitors(transport)}
+    alerts = _group_alerts(monitors)
     return {
-        str(slo["id"]): status
+        str(slo["id"]): _add_warnings(status, slo["attributes"], monitors)
         for owner in (project, *others)
         for slo in _search(transport, owner)
-        if (status := _make_status(slo["attributes"], str(slo["id"]), firing, owner))
+        if (status := _make_status(slo["attributes"], str(slo["id"]), alerts, owner))
     }
 
 
@@ -73,15 +76,16 @@ def _parse_search(answer: Any) -> list[Mapping[str, Any]]:
     return [slo["data"] for slo in answer["data"]["attributes"]["slos"]]
 
 
-def _make_status(slo: Mapping[str, Any], slo_id: str, triggered: Triggered, project: str | None) -> SloStatus | None:
+def _make_status(slo: Mapping[str, Any], slo_id: str, by_slo: Alerts, project: str | None) -> SloStatus | None:
     tags = tuple(str(tag) for tag in slo.get("all_tags") or ())
     mark = identify(Kind.SLO, {"description": slo.get("description"), "tags": tags}, project or "")
     # The search also finds other texts that contain the project's name.
     if project and (mark is None or mark.project != project):
         return None
-    overall, firing = dict(_primary(slo)), triggered.get(slo_id, ())
+    overall = dict(_primary(slo))
+    alerts = by_slo.get(slo_id, ())
     if mark is not None:
-        firing += triggered.get((mark.project.lower(), mark.key.lower()), ())
+        alerts += by_slo.get((mark.project.lower(), mark.key.lower()), ())
         # Good events that are counted later than their total can exceed it.
         overall |= {key: 100.0 for key in ("status", "error_budget_remaining") if (overall.get(key) or 0) > 100}
     note = str(overall.get("error") or "")
@@ -97,7 +101,7 @@ def _make_status(slo: Mapping[str, Any], slo_id: str, triggered: Triggered, proj
         STATES.get(str(overall.get("state")), State.NO_DATA),
         overall.get("status"),
         overall.get("error_budget_remaining"),
-        firing=firing,
+        firing=tuple(alert for alert in alerts if alert.state == "Alert"),
         tags=tags,
         note=note,
         project=mark.project if mark else "",
@@ -105,7 +109,19 @@ def _make_status(slo: Mapping[str, Any], slo_id: str, triggered: Triggered, proj
         error=error,
         computed_at=overall.get("indexed_at"),
         total_query=str(pick(slo, "query", "denominator") or ""),
+        kind=str(slo.get("slo_type") or ""),
+        alerts=alerts,
     )
+
+
+def _add_warnings(status: SloStatus, slo: Mapping[str, Any], monitors: Mapping[str, Any]) -> SloStatus:
+    """Return the status with warnings of its unevaluated alerts, and of the blind monitors that its SLI is made of."""
+    parts = [monitors[part] for part in map(str, slo.get("monitor_ids") or ()) if part in monitors]
+    blind = [part["name"] for part in parts if part.get("overall_state") in {"No Data", "Unknown"}]
+    warnings = [status.describe_unevaluated("any")]
+    if blind:
+        warnings.append(f"it measures monitors that have no data or are not evaluated: {join_names(blind)}")
+    return replace(status, warnings=tuple(filter(None, warnings)))
 
 
 def _primary(slo: Mapping[str, Any]) -> Mapping[str, Any]:
@@ -117,20 +133,20 @@ def _primary(slo: Mapping[str, Any]) -> Mapping[str, Any]:
     return min(with_state, key=lambda entry: TIMEFRAMES[entry["timeframe"]], default={})
 
 
-def _read_triggered(transport: Transport) -> Triggered:
-    """Return the triggered alerts; of a guarded alert only the whole, not its parts.
+def _group_alerts(bodies: Mapping[str, Any]) -> Alerts:
+    """Return the alerts among monitors, which are given by ID; of a guarded alert only the whole, not its parts.
 
     Of a combined page these are its windows, because the page keeps its last state when they have no data.
     """
-    bodies = {str(body["id"]): body for body in list_monitors(transport)}
-    triggered: Triggered = {}
+    alerts: Alerts = {}
     for monitor in map(ParsedMonitor, bodies.values()):
-        if monitor.body.get("overall_state") != "Alert" or monitor.role in {Role.GUARD, Role.COMBINED_PAGE}:
+        if monitor.role in {Role.GUARD, Role.COMBINED_PAGE}:
             continue
-        alert = TriggeredAlert(str(monitor.body["name"]), tag_value(monitor.tags, "severity") or "page")
+        state = monitor.body.get("overall_state") or ""
+        alert = Alert(str(monitor.body["name"]), tag_value(monitor.tags, "severity") or "page", state)
         slos: list[str | tuple[str, str]] = [*monitor.list_slo_ids(bodies.get)]
         if not slos and (implied := monitor.implied_slo):
             slos.append((implied.project.lower(), implied.key.lower()))
         for slo in slos:
-            triggered[slo] = (*triggered.get(slo, ()), alert)
-    return triggered
+            alerts[slo] = (*alerts.get(slo, ()), alert)
+    return alerts

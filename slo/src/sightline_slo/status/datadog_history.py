@@ -94,9 +94,14 @@ def with_history(
         body = {**bodies.get(slo_id, {}), "id": slo_id}
         shared = [other for other in corrections.get("", ()) if matches_slo(other.get("slo_query") or "", body)]
         burning = _add_burn_rate(status, body, [*corrections.get(slo_id, ()), *shared], reader)
-        result[slo_id] = _add_history(burning, body, reader) if budgets else burning
+        result[slo_id] = _add_history(burning, body, reader) if budgets and not _lacks_slices(status) else burning
     progress("")
     return result
+
+
+def _lacks_slices(status: SloStatus) -> bool:
+    """Whether it is a time-slice SLO without data, for which `/history` reports full uptime."""
+    return status.kind == "time_slice" and status.budget_remaining is None
 
 
 def _add_burn_rate(
@@ -106,7 +111,7 @@ def _add_burn_rate(
         ratio = _read_error_ratio(body, corrections, reader)
     except (NotEvaluatedError, _NoTotalError) as error:
         return replace(status, note=status.note or f"no burn rate: {error}", error=status.error or str(error))
-    if ratio is None or not status.budget:
+    if ratio is None or not status.budget or (not ratio and _lacks_slices(status)):
         return replace(status, note=status.note or "no burn rate: no events in the last hour")
     return replace(status, burn_rate=ratio / status.budget)
 

@@ -7,6 +7,8 @@ from dataclasses import asdict, dataclass
 from enum import StrEnum
 from typing import Any
 
+from sightline_core.quantities import join_names
+
 _ENV_FILTER = re.compile(r"""[{,(]\s*env(?::|=")([\w./-]+)["\s]*[,})]""")
 
 
@@ -20,11 +22,12 @@ class State(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class TriggeredAlert:
-    """An alert that is triggered at the moment."""
+class Alert:
+    """An alert of an SLO. `state` is that of its monitor in Datadog, and empty if it has none yet."""
 
     name: str
     severity: str
+    state: str = "Alert"
 
     def may_be(self, severity: str) -> bool:
         """Whether it may be a `page`, a `ticket` or `any`; a team's own severity, such as `critical`, may be each."""
@@ -54,9 +57,11 @@ class SloStatus:
         env: the tag or label `env` of what it measures; empty if that is not known.
         found: False if it is declared, but the source does not have it.
         error: why the source could not compute the budget or the burn rate. A lack of events is no error.
-        warnings: why its figures may be out of date.
+        warnings: why its figures may be out of date or incomplete.
         computed_at: the Unix time at which Datadog computed the budget; None if unknown, and in Prometheus.
         total_query: Datadog's query for all events; empty for an SLO that counts time, and in Prometheus.
+        kind: Datadog's type of the SLO: `metric`, `time_slice` or `monitor`; empty in Prometheus.
+        alerts: all its alerts; None in Prometheus, where only the triggered ones are read.
     """
 
     key: str
@@ -68,7 +73,7 @@ class SloStatus:
     sli: float | None = None
     budget_remaining: float | None = None
     burn_rate: float | None = None
-    firing: tuple[TriggeredAlert, ...] = ()
+    firing: tuple[Alert, ...] = ()
     tags: tuple[str, ...] = ()
     history: tuple[tuple[int, float], ...] = ()
     note: str = ""
@@ -80,6 +85,8 @@ class SloStatus:
     warnings: tuple[str, ...] = ()
     computed_at: int | None = None
     total_query: str = ""
+    kind: str = ""
+    alerts: tuple[Alert, ...] | None = None
 
     @property
     def budget(self) -> float:
@@ -110,6 +117,18 @@ class SloStatus:
             return None
         return self.budget_remaining / 100 * self.period_s / self.burn_rate
 
+    @property
+    def lack(self) -> str:
+        """Why it has no budget, if that is no error."""
+        if self.total_query:  # failures may have been counted all the same
+            return "the total has no data"
+        return "no data" if self.kind else "no events"
+
+    def describe_unevaluated(self, severity: str) -> str:
+        """Return a phrase about its alerts of a severity that the source could not evaluate; empty if there is none."""
+        names = [alert.name for alert in self.alerts or () if alert.state == "Unknown" and alert.may_be(severity)]
+        return f"alerts are not evaluated (Unknown): {join_names(names, 1)}" if names else ""
+
     def list_doubts(self) -> list[str]:
         """Return what its figures lack, and why they may be out of date."""
         if self.error:
@@ -117,7 +136,7 @@ class SloStatus:
         if not self.found:
             return [self.note]
         if self.budget_remaining is None:
-            return ["no events in its period", *self.warnings]
+            return [f"{self.lack} in its period", *self.warnings]
         return list(self.warnings)
 
     def as_data(self) -> dict[str, Any]:

@@ -8,7 +8,7 @@ from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 
 from sightline_core.lookup_indexes import group_by
-from sightline_slo.status.model import SloStatus, TriggeredAlert, state_of
+from sightline_slo.status.model import Alert, SloStatus, state_of
 
 if TYPE_CHECKING:
     from sightline_slo.status.prometheus_api import PrometheusApi
@@ -118,7 +118,7 @@ def _make_status(labels: Mapping[str, str], objective: float, series: Sequence[S
         None if worst is None else worst * 100,
         max(burn_rates, default=None),
         tuple(
-            TriggeredAlert(alert.get("alertname", ""), alert[family.severity])
+            Alert(alert.get("alertname", ""), alert[family.severity])
             for alert, _ in named.get("ALERTS", ())
             if family.severity in alert
         ),

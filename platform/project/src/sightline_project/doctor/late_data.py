@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import itertools
 import math
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
@@ -14,6 +13,7 @@ from sightline_datadog.document_fields import find_referenced, monitor_query, op
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.evaluate.windows import read_delay_s
 from sightline_datadog.query import canonical, tree
+from sightline_datadog.rhythm import is_overdue
 from sightline_datadog.series import Data, Failed, read_series, roll_up
 from sightline_project.doctor.missing_data import list_queries
 from sightline_project.doctor.verdicts import Verdict
@@ -26,9 +26,6 @@ if TYPE_CHECKING:
 _DAY_S = 86400
 _STEP_S = 60
 """A day of such steps is within Datadog's limit of 1,500 points."""
-_MIN_POINTS = 3  # fewer show no rhythm
-_RECENT_AGES = 10
-"""Pauses count for this multiple of the age, so that last night's do not hide a delay of minutes."""
 _MAX_DELAY_S = 3600
 """Datadog refuses points that are older, so a metric of this age has stopped."""
 
@@ -90,17 +87,9 @@ def find_late(wait: Wait, found: Mapping[str, Data]) -> Iterator[str]:
     for text in sorted(wait.queries & times.keys()):
         seconds = times[text]
         age_s = found[text].age_s
-        is_rare = len(seconds) < max(_MIN_POINTS, most / 2)
         was_burst = not wait.slo_queries and age_s > max(seconds[-1] - seconds[0], _MAX_DELAY_S)
-        if not is_rare and not was_burst and age_s > max(wait.seconds, 2 * _find_longest_pause(seconds, age_s)):
+        if not was_burst and age_s > wait.seconds and is_overdue(seconds, age_s, most):
             yield text
-
-
-def _find_longest_pause(seconds: Sequence[int], age_s: int) -> int:
-    """Return the longest recent time without a point, beyond the interval at which the metric is sent."""
-    since = seconds[-1] - _RECENT_AGES * age_s
-    steps = [later - earlier for earlier, later in itertools.pairwise(seconds) if later >= since]
-    return max(steps) - min(steps)
 
 
 def _warn(text: str, age_s: int, waits: Sequence[Wait]) -> Verdict:
