@@ -95,6 +95,8 @@ class Organisation:
     def _do(self, method: str, path: str, query: dict[str, str], body: Any) -> Answer:
         if path.endswith(CAN_DELETE):
             return Answer(409 if self.blocked else 200, {"data": {"ok": []}, "errors": self.blocked or None}, {})
+        if path == "/api/v2/monitor/policy":
+            return Answer(200, {"data": []}, {})
         kind, rest, parent = _route(path)
         endpoint, those = ENDPOINTS[kind], self.objects[kind]
         if endpoint.bulk_delete and rest == ["delete"]:

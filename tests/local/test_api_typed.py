@@ -52,6 +52,10 @@ def test_keys_are_validated(vendor: Client) -> None:
     assert str(vendor("v2", "validate_api_key").status) == "ok"
 
 
+def test_there_are_no_tag_policies(vendor: Client) -> None:
+    assert vendor("v2", "list_monitor_config_policies").data == []
+
+
 def test_monitors_are_validated_and_searched_by_group(backend: Running, vendor: Client) -> None:
     number = backend.api("POST", "/api/v1/monitor", examples.monitor(name="Grouped by nobody"))["id"]
     vendor("v1", "validate_existing_monitor", examples.monitor(), monitor_id=number)

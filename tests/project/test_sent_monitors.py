@@ -22,6 +22,7 @@ def write_slos(*slos):
     write("slos/pay.yaml", write_spec(*slos))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("command", "passed"), [("check", 0), ("slo test slos", 3)])
 @pytest.mark.parametrize("fault", [join_guards_as_text, leave_defaults_to_the_provider])
 def test_a_fault_of_the_compiler_fails_an_slo_without_tests(cli, monkeypatch, fault, command, passed):
