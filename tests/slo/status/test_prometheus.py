@@ -76,7 +76,7 @@ def test_a_real_prometheus_is_read(family: str, tmp_path: Path, capsys: pytest.C
     assert slo["budget_remaining"] == pytest.approx(-20)
     assert slo["sli"] == pytest.approx(99.88)
     assert slo["burn_rate"] == pytest.approx(2)
-    assert slo["firing"] == [{"name": "Burns", "severity": "page"}]
+    assert slo["firing"] == [{"name": "Burns", "severity": "page", "state": "Alert"}]
     assert slo["history"]
     assert slo["note"] == "status of the worst of 2 groups"
 
