@@ -12,7 +12,7 @@ from sightline_datadog.documents import Kind
 from sightline_datadog.evaluate.composite import list_part_ids
 from sightline_datadog.monitors import COMBINED_PAGE, GUARD_PARTS, SITE_PART, WINDOW_PART
 from sightline_datadog.ownership import Mark, identify
-from sightline_datadog.query import parse_monitor_query, tree
+from sightline_datadog.query.monitor import find_slo_id
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
@@ -83,10 +83,7 @@ class ParsedMonitor:
     @property
     def slo_id(self) -> str | None:
         """The ID of the SLO in its own query; None unless it is an SLO alert."""
-        if self.body.get("type") != "slo alert":
-            return None
-        query, _ = parse_monitor_query("slo alert", str(self.body.get("query")))
-        return query.slo_id if isinstance(query, tree.BurnRate | tree.ErrorBudget) else None
+        return find_slo_id(str(self.body.get("type")), str(self.body.get("query")))
 
     @property
     def implied_slo(self) -> Mark | None:

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_core.durations import format_duration
 from sightline_datadog.documents import Kind
-from sightline_datadog.evaluate.cadence import evaluation_times
+from sightline_datadog.evaluate.cadence import MAX_CADENCE_S, evaluation_times
 from sightline_datadog.evaluate.composite import list_part_ids
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.evaluate.interface import Sources
@@ -32,7 +32,6 @@ if TYPE_CHECKING:
     States = dict[str, Mapping[Group, GroupState]]
 
 TOLERANCE_S = 60
-_LONGEST_CADENCE_S = 1800
 _HEALTHY_S = (-86400, 0)
 """When healthy traffic is evaluated: twice, so that no group is new when the outage begins."""
 
@@ -131,7 +130,7 @@ class OutageRun:
 
 def _find_last_evaluation(monitor: Mapping[str, Any], moment: int) -> int | None:
     """Return when a monitor was last evaluated; None if its own schedule leaves out the last half hour."""
-    return max(evaluation_times(monitor, moment - _LONGEST_CADENCE_S, moment + 1), default=None)
+    return max(evaluation_times(monitor, moment - MAX_CADENCE_S, moment + 1), default=None)
 
 
 def _format_minutes(seconds: int) -> str:

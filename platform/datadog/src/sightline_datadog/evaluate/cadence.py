@@ -19,13 +19,14 @@ from sightline_datadog.evaluate.windows import read_window
 from sightline_datadog.query import alert_nodes, read_monitor_query, tree
 
 MINUTE_S = 60
+MAX_CADENCE_S = 1800
 
 
 def cadence_s(window_s: int) -> int:
     """Return the evaluation interval for a window, in seconds: 1, 10 or 30 minutes."""
     if window_s < 24 * 3600:
         return MINUTE_S
-    return 600 if window_s < 48 * 3600 else 1800
+    return 600 if window_s < 48 * 3600 else MAX_CADENCE_S
 
 
 def cadence_of(body: Mapping[str, Any]) -> int:

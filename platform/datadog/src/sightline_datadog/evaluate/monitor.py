@@ -18,7 +18,8 @@ from sightline_datadog.evaluate.service_check import CheckWatch
 from sightline_datadog.evaluate.slo_alert import SloWatch
 from sightline_datadog.evaluate.source import MetricSource
 from sightline_datadog.evaluate.states import Evaluation, State
-from sightline_datadog.query import alert_nodes, parse_monitor_query, read_monitor_query, tree
+from sightline_datadog.query import alert_nodes, read_monitor_query, tree
+from sightline_datadog.query.monitor import find_slo_id
 
 __all__ = ["Monitor", "cadence_s", "evaluate", "evaluate_monitor", "prepare", "slo_id_of"]
 
@@ -129,5 +130,4 @@ def _keep_worst_group(result: MonitorResult) -> MonitorResult:
 
 def slo_id_of(body: Mapping[str, Any]) -> str | None:
     """Return the ID of the SLO of an SLO alert, or None."""
-    query, _ = parse_monitor_query(str(body.get("type")), str(body.get("query", "")))
-    return query.slo_id if isinstance(query, tree.BurnRate | tree.ErrorBudget) else None
+    return find_slo_id(str(body.get("type")), str(body.get("query", "")))

@@ -96,6 +96,14 @@ def _parse(monitor_type: str, scanner: Scanner) -> alert_nodes.AnyMonitorQuery:
             return alert_nodes.Verbatim(scanner.text.strip(), (0, len(scanner.text)))
 
 
+def find_slo_id(monitor_type: str, text: str) -> str | None:
+    """Return the ID of the SLO in a monitor's query; None unless it is a valid SLO alert."""
+    if monitor_type != "slo alert":
+        return None
+    query, _ = parse_monitor_query(monitor_type, text)
+    return query.slo_id if isinstance(query, tree.BurnRate | tree.ErrorBudget) else None
+
+
 def guessed_type(text: str) -> str | None:
     """Guess the monitor type from a query; None if it is not a monitor query."""
     return next((kind for pattern, kind in _GUESSES if pattern.match(text)), None)
