@@ -19,7 +19,8 @@ if TYPE_CHECKING:
     from playwright.sync_api import Browser
 
 
-MAX_WORLD_AGE_S = 300
+# About 300 s after its last span, the analysis finds that the shop is silent. A test must end well before that.
+MAX_WORLD_AGE_S = 150
 
 
 @pytest.fixture(scope="session")
@@ -36,9 +37,9 @@ def _worlds(tmp_path_factory):
         yield worlds
 
 
-@pytest.fixture(scope="module")
+@pytest.fixture
 def world(_worlds) -> World:
-    """Files share it while it is recent. In a long run, its traces and logs would leave the pages' time range."""
+    """Tests share it while it is recent, so none can rely on what another one has sent."""
     return next(_worlds)
 
 
