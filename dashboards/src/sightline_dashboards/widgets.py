@@ -161,7 +161,7 @@ def _is_percentile(expression: tree.Expression) -> bool:
     return bool(queries) and all(_PERCENTILE.fullmatch(query.aggregator) for query in queries)
 
 
-def _is_count(expression: tree.Expression | None) -> bool:
+def _is_count(expression: tree.Expression) -> bool:
     """Whether the points add up over time. `sum:` does not tell: it adds series, also those of a gauge."""
     match expression:
         case tree.MetricQuery():
