@@ -145,7 +145,7 @@ def test_both_clients_on_two_processes_report_where_their_requests_ended(desk):
         "Slow/tickets: nothing was measured for `Slow/tickets: p95 <= 60s`; its requests were redirected",
         (
             "never reached GET Fast/queue and 7 other endpoints: every request was redirected; check the login, "
-            "or if that is meant, add --allow-redirect 'GET Fast/queue -> /login'"
+            "or if that is expected, add --allow-redirect 'GET Fast/queue -> /login'"
         ),
     ]
     assert "<td>POST Slow/comments</td><td>/tickets/[id]</td>" in (desk.folder / "out/report.html").read_text()

@@ -54,7 +54,7 @@ CANNOT_FIRE = Code(
 NOT_SIMULATED = Code(
     "SLO053",
     "monitors that were not checked",
-    "`sightline check` could not make up an outage for this SLO, so it is unknown whether its monitors fire. The SLO "
+    "`sightline check` could not simulate an outage for this SLO, so it is unknown whether its monitors fire. The SLO "
     "measures other monitors, or its queries scale their counts, have an unsupported function, or read many series.",
     fix="Test its monitors on series of your own with `sightline datadog test`, or with a drill, and suppress this.",
 )

@@ -131,7 +131,7 @@ def load() -> None:
     "allowed_redirects",
     multiple=True,
     metavar="RULE",
-    help="A redirect to another page that is meant, such as 'GET /latest -> /posts/*'. Repeatable.",
+    help="Allow an expected redirect, such as 'GET /latest -> /posts/*'. Repeatable.",
 )
 @click.option("--abort-on-fail", is_flag=True, help="End the run as soon as a threshold is clearly exceeded.")
 @click.option("--abort-after", type=DurationOption(0), help="Earliest end by --abort-on-fail. Default: 10s.")

@@ -57,7 +57,7 @@ class LoadSettings:
         baseline: the path of a report, than which the run may be worse by the noise and the share `tolerance`.
         warm_up: the seconds at the start whose visits count in no threshold or baseline.
         count_setup: whether the requests of `on_start` and `on_stop` count like those of tasks.
-        allowed_redirects: the redirects that are meant, as `ENDPOINT -> DESTINATION`.
+        allowed_redirects: the expected redirects, as `ENDPOINT -> DESTINATION`.
     """
 
     rate: float = 0.0

@@ -199,7 +199,7 @@ def _list_unreached(tally: Tally) -> list[str]:
     first = min(names)
     others = f" and {count_of(len(names) - 1, 'other endpoint')}" if names[1:] else ""
     destination = next((ended for name, ended, *_ in tally.redirects.rank() if name == first), "*")
-    advice = f"check the login, or if that is meant, add --allow-redirect '{first}{ARROW}{destination}'"
+    advice = f"check the login, or if that is expected, add --allow-redirect '{first}{ARROW}{destination}'"
     return [f"never reached {first}{others}: every request was redirected; {advice}"]
 
 
