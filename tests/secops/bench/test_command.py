@@ -51,6 +51,24 @@ def test_all_detectors(tmp_path):
     assert all(row["quality"].keys() == {"given", "corrected"} for row in data["rows"])
 
 
+@pytest.mark.slow
+@pytest.mark.parametrize(("former", "name"), [("unseen", "development-2"), ("held-out", "development-3")])
+def test_a_former_name_of_a_set_writes_the_same_attacks(tmp_path, former, name):
+    """The help has only today's name."""
+    for each in (former, name):
+        run("generate", tmp_path / each, "--events", 20_000, "--episodes", each)
+    assert (tmp_path / former / "truth.json").read_text() == (tmp_path / name / "truth.json").read_text()
+    usage = run("generate", "--help")
+    assert (name in usage, former in usage) == (True, False)
+
+
+@pytest.mark.slow
+def test_the_json_repeats_a_former_name_of_a_set():
+    """Scripts that read it find the name that they gave."""
+    output = run("company", "--events", 20_000, "--seeds", 1, "--scenario", "normal", "--episodes", "unseen", "--json")
+    assert json.loads(output)["data"]["episodes"] == "unseen"
+
+
 def test_nothing_is_overwritten(tmp_path):
     """`generate` refuses a folder with files."""
     (tmp_path / "truth.json").write_text("mine")

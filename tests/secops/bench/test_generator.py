@@ -34,7 +34,11 @@ def split(run, events):
     scope="module",
     params=[
         ("development", 7),
-        *(pytest.param((name, seed), marks=pytest.mark.slow) for name in ("held-out", "reserve") for seed in (7, 8)),
+        *(
+            pytest.param((name, seed), marks=pytest.mark.slow)
+            for name in ("development-3", "reserve")
+            for seed in (7, 8)
+        ),
     ],
     ids=str,
 )
@@ -115,7 +119,7 @@ def test_options():
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("episodes", "count"), [("unseen", 16), ("held-out", 20), ("reserve", 20)])
+@pytest.mark.parametrize(("episodes", "count"), [("development-2", 16), ("development-3", 20), ("reserve", 20)])
 def test_kinds(episodes, count):
     """Two seeds play all kinds of a set."""
     kinds = {episode.kind for seed in (0, 1) for episode in generate(seed, events=SMALL, episodes=episodes).episodes}
@@ -144,7 +148,14 @@ def test_own_parameters_reach_the_record():
 @pytest.mark.extended
 @pytest.mark.parametrize(
     ("episodes", "seed"),
-    [("development", 7), ("unseen", 7), ("held-out", 7), ("held-out", 14), ("reserve", 7), ("reserve", 14)],
+    [
+        ("development", 7),
+        ("development-2", 7),
+        ("development-3", 7),
+        ("development-3", 14),
+        ("reserve", 7),
+        ("reserve", 14),
+    ],
 )
 def test_no_field_gives_attacks_away(episodes, seed):
     """Attacks have the actors, agents and most of the actions of harmless work, and people rest at weekends."""

@@ -39,7 +39,7 @@ if TYPE_CHECKING:
 
     from sightline_secops.model.events import Event, Source
 
-Episodes = Literal["development", "unseen", "held-out", "reserve", "none"]
+Episodes = Literal["development", "development-2", "development-3", "reserve", "none"]
 EPISODES_PER_RUN = 10
 MIN_DAYS = 5
 POISONING = "slow-poisoning"

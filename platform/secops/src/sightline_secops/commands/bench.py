@@ -24,6 +24,14 @@ if TYPE_CHECKING:
 
 _SCENARIOS = ("normal", "threefold", "changes")
 _DETECTORS = {"both": Settings(), "knowledge": Settings(learning=False), "learned": Settings(knowledge=False)}
+_FORMER_EPISODES: dict[str, Episodes] = {"unseen": "development-2", "held-out": "development-3"}
+
+
+class _EpisodesChoice(click.Choice[str]):
+    def convert(self, value: Any, param: click.Parameter | None, ctx: click.Context | None) -> str:
+        """Also accept a former name, and keep it, because the JSON repeats it."""
+        return str(value) if value in _FORMER_EPISODES else super().convert(value, param, ctx)
+
 
 _folder_argument = click.argument("folder", type=click.Path(exists=True, file_okay=False, path_type=Path))
 _events_option = click.option(
@@ -35,7 +43,7 @@ _events_option = click.option(
 )
 _episodes_option = click.option(
     "--episodes",
-    type=click.Choice(["development", "unseen", "held-out", "reserve", "none"]),
+    type=_EpisodesChoice(["development", "development-2", "development-3", "reserve", "none"]),
     default="development",
     show_default=True,
     help="The attacks. `reserve` is held out: tune nothing on it. The other sets served to develop the detector.",
@@ -108,7 +116,7 @@ def try_company(
     console, settings = Console.detect(), replace(_DETECTORS[only or "both"], budget=budget)
     trials: dict[Scenario, list[Any]] = {scenario: [] for scenario in scenarios}
     jobs = [
-        TrialJob(scenario, first_seed + number, events, episodes, settings)
+        TrialJob(scenario, first_seed + number, events, _FORMER_EPISODES.get(episodes, episodes), settings)
         for scenario in trials
         for number in range(seeds)
     ]
@@ -168,7 +176,7 @@ def write_logs(folder: Path, *, seed: int, episodes: Episodes, events: int, as_j
     from sightline_secops.bench.generator import generate, write_run
     from sightline_secops.bench.ground_truth import LOGS, TRUTH
 
-    run = generate(seed, events=events, episodes=episodes)
+    run = generate(seed, events=events, episodes=_FORMER_EPISODES.get(episodes, episodes))
     count, logs, truth = write_run(run, folder), folder / LOGS, folder / TRUTH
     data = {"events": count, "episodes": len(run.episodes), "logs": str(logs), "truth": str(truth)}
     text = (

@@ -24,8 +24,8 @@ def _mix(aws: Sequence[Script], services: Sequence[Script]) -> tuple[Script, ...
 
 ATTACK_SETS: Mapping[str, tuple[Script, ...]] = {
     "development": basic.SCRIPTS,
-    "unseen": additional.SCRIPTS,
-    "held-out": _mix(mitre_aws.SCRIPTS, mitre_services.SCRIPTS),
+    "development-2": additional.SCRIPTS,
+    "development-3": _mix(mitre_aws.SCRIPTS, mitre_services.SCRIPTS),
     "reserve": _mix(reserve_aws.SCRIPTS, reserve_services.SCRIPTS),
     "none": (),
 }

@@ -1,4 +1,4 @@
-"""The attacks of the set `unseen`."""
+"""The attacks of the set `development-2`."""
 
 from __future__ import annotations
 

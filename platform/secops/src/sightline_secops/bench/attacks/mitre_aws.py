@@ -1,4 +1,4 @@
-"""The set `held-out`: attacks in AWS. Comments name their techniques in MITRE ATT&CK."""
+"""The set `development-3`: attacks in AWS. Comments name their techniques in MITRE ATT&CK."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The set `held-out`: attacks on Kubernetes, Vault and customers. Comments name their techniques in MITRE ATT&CK."""
+"""The set `development-3`: attacks on Kubernetes, Vault and customers. Comments name their MITRE ATT&CK techniques."""
 
 from __future__ import annotations
 
