@@ -29,8 +29,8 @@ demo: install browser ## run the shop, break it, and show the alert and its caus
 test: install ## the quick tests of every area (ARGS=tests/slo)
 	@$(CLEAN) $(if $(ARGS),$(QUICK) $(PARALLEL) $(ARGS),.make/test $(QUICK))
 
-test-all: install browser ## all tests, with real servers: hours (AREA=vault runs one area)
-	@$(CLEAN) .make/test-all $(AREA)
+test-all: install browser ## all tests, with real servers: hours (AREA=vault runs one area; RESUME=1 goes on)
+	@$(CLEAN) .make/test-all $(if $(RESUME),--resume) $(AREA)
 
 pytest: install browser # one step of .ci/run or test-all; pytest exits with 5 if no test has the MARKERS
 	@$(BROWSER) $(if $(OFFLINE),.make/offline) $(CLEAN) $(PY) -m pytest -m "$(MARKERS)" -q -rsfE --durations=10 $(ARGS) \

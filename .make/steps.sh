@@ -1,4 +1,4 @@
-# Sourced by .ci/run and .make/test-all: runs steps, and ends with the totals of their tests and one verdict.
+# Sourced by .ci/run: runs steps, and ends with the durations by file, the totals of their tests and one verdict.
 SIGHTLINE_TEST_RESULTS=$(mktemp -d)
 export SIGHTLINE_TEST_RESULTS
 failed_steps=
@@ -28,13 +28,19 @@ wait_for_step() {
 
 stop_if_failed() { [ -z "$failed_steps" ] || exit 1; }
 
+# The time of each test of the last run stays in the cache, which outlives the checkout.
+keep_results() {
+    local kept=${XDG_CACHE_HOME:-$HOME/.cache}/sightline/ci-results
+    { mkdir -p "${kept%/*}" && rm -rf "$kept" && mv "$SIGHTLINE_TEST_RESULTS" "$kept"; } || rm -rf "$SIGHTLINE_TEST_RESULTS"
+}
+
 finish() {
     local code=$?
     [ -z "${background_pid:-}" ] || kill "$background_pid" 2>/dev/null || true
     [ -z "$failed_steps" ] || code=1
-    printf '\n::: totals (`make test-all` runs the deselected tests)\n'
-    .venv/bin/python -m tests.support.totals "$SIGHTLINE_TEST_RESULTS" || code=1
-    rm -rf "$SIGHTLINE_TEST_RESULTS"
+    printf '\n::: durations and totals (`make test-all` runs the deselected tests)\n'
+    .venv/bin/python -m tests.support.totals "$SIGHTLINE_TEST_RESULTS" --by-file || code=1
+    keep_results
     if [ "$code" -eq 0 ]; then
         echo "::: passed after ${SECONDS}s"
     else

@@ -34,9 +34,9 @@ if TYPE_CHECKING:
 pytest.register_assert_rewrite("tests.support.demo")
 pytest_plugins = [
     "tests.support.fixtures",
+    "tests.support.results",
     "tests.support.servers.fixtures",
     "tests.support.tiers",
-    "tests.support.totals",
 ]
 VENDOR_PREFIXES = ("DD_", "DATADOG_", "OTEL_")
 
