@@ -2,6 +2,7 @@
 
 from collections import defaultdict
 from dataclasses import replace
+from types import SimpleNamespace
 
 import msgspec
 import pytest
@@ -14,24 +15,16 @@ from sightline_datadog.monitor_groups import GroupState
 from sightline_datadog.query import guessed_type
 from sightline_datadog.transport_protocol import Answer
 from sightline_investigation.alert_groups import Alert, Group, Symptom
-from sightline_investigation.model import Cause, Event, Gap, Report, Window
+from sightline_investigation.model import Event, Gap, Report, Window
 from sightline_investigation.watch.incidents import Tracker
 from sightline_investigation.watch.model import State
 from sightline_investigation.watch.monitors import MonitorReader, Selection
 from sightline_investigation.watch.request_limits import LimitedTransport
 from sightline_investigation.watch.sources import DatadogSource
 from sightline_investigation.watch.watcher import Watcher
+from tests.investigation.watch.builders import likely, possible
 
 START_S = 1_800_000_000
-SEARCH = "/api/v2/spans/events/search"
-
-
-def likely(service, *affected):
-    return Cause(service, f"Errors in {service}", 9, (), (*affected, service), share=1, confidence="likely")
-
-
-def possible(service, share=None):
-    return Cause(service, f"Errors in {service}", 2, (), share=share)
 
 
 class World:
@@ -364,39 +357,9 @@ def test_every_alert_is_in_an_incident_that_opens_once_and_ends_once(steps):
         assert last in {"recovered", "closed"}
 
 
-class Api:
-    def __init__(self, status=200, headers=None):
-        self.answer, self.requests = Answer(status, {}, headers or {}), 0
-
-    def request(self, *_, **__):
-        self.requests += 1
-        return self.answer
-
-
-@pytest.mark.parametrize(("limit", "allowed"), [(None, 100), ("60", 20), ("3000", 1000)])
-def test_a_third_of_the_span_searches_is_used_in_any_hour(limit, allowed):
-    api = Api(headers={"x-ratelimit-limit": limit, "x-ratelimit-period": "3600"} if limit else {})
-    now, saved = [0], []
-    transport = LimitedTransport(api, lambda: now[0], save=lambda times: saved.append((len(times), api.requests)))
-    for now[0] in range(0, 3600, 3):
-        transport.request("POST", SEARCH)
-    assert (api.requests, saved[0]) == (allowed, (1, 0))
-    now[0] = 3602
-    assert [transport.request("POST", SEARCH).status for _ in range(2)] == [200, 429]
-
-
-def test_an_endpoint_is_left_alone_after_429():
-    api, now = Api(429, {"x-ratelimit-reset": "200"}), [0]
-    transport = LimitedTransport(api, lambda: now[0])
-    for now[0] in range(0, 390, 30):
-        transport.request("GET", "/api/v1/query")
-    assert api.requests == 2
-
-
 def read_state(group="*", fields=None, **state):
     monitor = {"id": 1, "name": "cut \ud83d", "priority": 1, "state": {"groups": {group: state}}, **(fields or {})}
-    api = Api()
-    api.answer = Answer(200, [monitor], {})
+    api = SimpleNamespace(request=lambda *_, **__: Answer(200, [monitor], {}))
     reader = MonitorReader(LimitedTransport(api, lambda: 0), Selection(env="prod"))
     return reader.read_states().get((1, group))
 

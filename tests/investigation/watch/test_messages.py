@@ -1,0 +1,142 @@
+"""What the watcher's messages say."""
+
+from dataclasses import replace
+
+from sightline_investigation.model import Change, Event, ExampleSpan, Gap, Impact, Requests, Symptom, Window
+from sightline_investigation.watch.messages import describe_end, describe_incident, format_body, join_body
+from sightline_investigation.watch.model import GONE, Link
+from tests.investigation.tables import table
+from tests.investigation.watch.builders import alert, at, incident, likely, message, possible, report
+
+BANK = likely("bank")
+WEB, ENDED = alert("web"), alert("web", ended=-60)
+LOGS = (Change("mail", "logs", "more lines", 1, 2, "per_second", 1),)
+
+
+def announce(found, *alerts, **fields):
+    return describe_incident(incident(found, *alerts or [WEB], **{"messages": 0} | fields), at(0), "monitors/1")
+
+
+def end(*alerts, found=BANK, firing=(), related=(), **fields):
+    return describe_end(incident(found, *alerts, **fields), at(0), "monitors/1", firing, related)
+
+
+@table(
+    "found, fields, heading",
+    {
+        "likely": (BANK, {}, "abc-1 opened Likely cause: Errors in bank (prod, incident abc)"),
+        "possible": (possible("bank"), {"env": ""}, "abc-1 opened Possible cause: Errors in bank (incident abc)"),
+        "none": (None, {}, "abc-1 opened No cause found for web, disk (prod, incident abc)"),
+        "later": (
+            BANK, {"messages": 1},
+            "abc-2 changed The cause has changed. Likely cause: Errors in bank (prod, incident abc)"
+        ),
+    },
+)  # fmt: skip
+def test_the_title_names_the_cause_or_else_the_services(found, fields, heading):
+    sent = announce(found, WEB, alert("slow", service="web"), alert("disk", service=""), **fields)
+    assert f"{sent.id} {sent.kind} {sent.title}" == heading
+
+
+@table(
+    "cause, fields, label, line",
+    {
+        "symptom": (
+            None, {"symptoms": (Symptom("errors", "errors of web", 0, 0.5, "ratio"),)},
+            "Symptom", "errors of web: 0 % → 50 %, 100 % unexplained",
+        ),
+        "impact": (None, {"impact": (Impact("a", None, Requests(10, 5, 2, None)),)}, "Impact", "a: failed 50 %, 2/s"),
+        "action": (replace(BANK, action="Roll back."), {}, "Action", "Roll back."),
+        "affected": (BANK, {"affected": ("cart", "web")}, "Affected", "cart, web"),
+        "nobody is affected": (BANK, {}, "Affected", None),
+        "other changes without a cause": (None, {"other_changes": LOGS}, "Other change", "mail: more lines"),
+        "but not beside one": (BANK, {"other_changes": LOGS}, "Other change", None),
+        "compared with a baseline": (
+            None, {"baseline": Window(at(-3600), at(-600))},
+            "Compared", "2027-01-15 07:50:00 to 07:55:00 UTC, baseline 07:00:00 to 07:50:00",
+        ),
+        "compared without one": (
+            None, {"impact": (Impact("web", None, Requests(0, 0, 0, None)),)},
+            "Compared", "2027-01-15 07:50:00 to 07:55:00 UTC, no baseline",
+        ),
+        "nothing was compared": (None, {}, "Compared", None),
+        "nothing is missing": (None, {}, "Missing", None),
+        "eight gaps": (None, {"missing": (Gap("a", "b"),) * 8}, "Missing", "; ".join(["a: b"] * 8)),
+        "nine gaps": (BANK, {"missing": (Gap("a", "b"),) * 9}, "Missing", "a: b; " * 8 + "and 1 more"),
+    },
+)  # fmt: skip
+def test_the_lines_of_a_first_message(cause, fields, label, line):
+    text = announce(replace(report(*filter(None, [cause])), **fields)).text
+    assert dict(row.split(": ", 1) for row in text.splitlines()).get(label) == line
+
+
+def test_links_are_apart_from_the_text_and_empty_ones_are_left_out():
+    cause = replace(BANK, link="to/cause", trace=ExampleSpan("f00d", "1", "bank", "GET /", 0, 1, link="to/trace"))
+    sent = announce(report(cause, link="to/report"))
+    assert [(link.label, link.link) for link in sent.links] == [
+        ("Example trace", "to/trace"), ("Cause", "to/cause"), ("Details", "to/report"), ("Monitor", "monitors/1")
+    ]  # fmt: skip
+    assert ("Trace: f00d" in sent.text, "to/" in sent.text) == (True, False)
+    assert announce(BANK).links == end(ENDED).links == (Link("Monitor", "monitors/1"),)
+
+
+@table("count, more", {"eight": (8, []), "ten": (10, ["More alerts: 2, with the monitor IDs 7"])})
+def test_the_first_eight_alerts_are_named_and_the_last_message_lists_them_only_if_there_are_more(count, more):
+    alerts = [alert(f"s{number}", number - 60, ended=0, monitor=7) for number in reversed(range(count))]
+    lines = [f"Alert: s{number}, since 07:59:0{number} UTC" for number in range(8)] + more
+    assert announce(None, *alerts).text.splitlines() == lines
+    assert end(*alerts).text.partition("\nTimeline")[0].splitlines()[1:] == (lines if more else [])
+
+
+@table(
+    "last, fields, doubt",
+    {
+        "all are OK": (ENDED, {}, None),
+        "a warning": (alert("web", ended=-60, status="Warn"), {}, "web is Warn"),
+        "deleted": (alert("web", ended=-60, status=GONE), {}, "web is no longer listed"),
+        "on again": (ENDED, {"firing": {ENDED.key}}, "web is alerting again"),
+        "the cause goes on": (ENDED, {"related": [alert("cart").alert]}, "cart is still alerting with the same cause"),
+    },
+)
+def test_a_recovery_is_only_reported_without_a_doubt(last, fields, doubt):
+    sent = end(alert("web", -900, ended=-800, status="No Data"), last, **fields)
+    kind, second = ("closed", f"A recovery is not confirmed: {doubt}.") if doubt else ("recovered", "Timeline (UTC):")
+    assert (sent.kind, sent.text.splitlines()[1]) == (kind, second)
+    assert sent.title == f"{kind.capitalize()}: Errors in bank (prod, incident abc)"
+
+
+def test_the_last_message_has_the_whole_duration_and_each_event_once_in_order():
+    events = [Event(at(-100), "deployment", "Rollback")] * 2
+    sent = end(alert("cart", -300, ended=-240, status=GONE), ENDED, found=None, timeline=events)
+    assert sent.title.startswith("Closed: cart, web (")
+    assert sent.text.splitlines()[0] == "The alerts lasted for 9 minutes."
+    assert sent.text.splitlines()[3:] == [
+        "07:50:00 Alert: web", "07:55:00 Alert: cart", "07:56:00 No longer listed: cart", "07:58:20 Rollback",
+        "07:59:00 OK: web",
+    ]  # fmt: skip
+
+
+@table("count, middle", {"30 events": (30, []), "33 events": (33, ["… 3 more, which the JSON has"])})
+def test_a_long_timeline_keeps_both_ends(count, middle):
+    sent = end(ENDED, timeline=[Event(at(number - 500), "deployment", "Release") for number in range(count - 2)])
+    lines = sent.text.splitlines()[2:]
+    assert (lines[0], lines[15:-15], lines[-1]) == ("07:50:00 Alert: web", middle, "07:59:00 OK: web")
+    assert len(sent.timeline) == count
+
+
+@table(
+    "links, limit, body",
+    {
+        "no limit": (["abc"], None, "0123456789012345\nabc"),
+        "it just fits": (["abc"], 20, "0123456789012345\nabc"),
+        "the text is cut first": (["abc"], 19, "01234567890123…\nabc"),
+        "links get half of the room": (["abcd", "ef"], 18, "012345678…\nabcd\nef"),
+        "and no more": (["abcd", "efg", "h"], 18, "0123456789…\nabcd\nh"),
+    },
+)
+def test_a_body_is_cut_to_its_limit(links, limit, body):
+    assert join_body("0123456789012345", links, limit) == body
+
+
+def test_only_the_text_is_escaped():
+    assert format_body(message(links=(Link("Monitor", "to/it"),)), str.upper) == "TEXT\nMonitor: to/it"
