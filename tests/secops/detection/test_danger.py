@@ -132,7 +132,7 @@ def test_a_refused_command_explains_nothing():
 @pytest.mark.slow
 @pytest.mark.parametrize(("name", "misuses", "chores"), [("development", 6, 2), ("after_freeze", 9, 3)])
 def test_real_chores_and_misuse(capsys, name, misuses, chores):
-    """On the sets that served development, the figures of docs/secops/bench.md are a floor."""
+    """On the sets that served development, the figures of docs/development/secops.md are a floor."""
     result = secops(capsys, "bench", "logs", SETS / name, "--json")[1]
     assert result["total"]["found"] >= misuses
     assert sum(result["trials"][0]["chores"].values()) <= chores
