@@ -18,8 +18,7 @@ them.
 - A checked control is also **automated** if its checks test what it mainly asks, so that they can prove it. For the
   other checked controls, the checks show [only a part](proof.md#controls-that-checks-cover-only-in-part).
 
-`tests/compliance/assessment/test_violations.py` confirms both numbers on an invented company, by breaking each check
-in turn.
+Both numbers are [confirmed on an invented company](../development/compliance.md#the-numbers-of-controls).
 """
 _CHECKS = """\
 ## Checks

@@ -10,14 +10,16 @@ from sightline_compliance.project_loader import load_configuration
 from sightline_signing.key_files import generate
 from tests.support.check_pages import EXAMPLES, assert_finding, examples, good
 
-GUIDE = (Path(__file__).parents[3] / "docs/compliance/README.md").read_text(encoding="utf-8")
+PAGES = Path(__file__).parents[3] / "docs/compliance"
+GUIDE = (PAGES / "README.md").read_text(encoding="utf-8")
+PLUG_INS = (PAGES / "plug-ins.md").read_text(encoding="utf-8")
 
 
 @pytest.fixture
 def load(small):
     generate(small.root / "compliance.key")
     (small.root / "policy.md").write_text("The policy.")
-    (small.root / "on_call.py").write_text(re.search(r"(?s)```python\n(.*?)```", GUIDE)[1])
+    (small.root / "on_call.py").write_text(re.search(r"(?s)```python\n(.*?)```", PLUG_INS)[1])
 
     def load(name, text):
         Path(name).write_text(text)
