@@ -37,8 +37,9 @@ VALIDATING_WEBHOOKS = WEBHOOKS.replace("mutating", "validating")
 
 
 def read_command(verb):
-    """Return the arguments of the page's command `kubectl VERB`."""
-    page = (CHECKOUT / "docs/signing/admission.md").read_text().replace("\\\n", "")
+    """Return the arguments of the guides' command `kubectl VERB`."""
+    guides = (CHECKOUT / "docs/signing" / name for name in ("enforce.md", "upgrade-kyverno.md"))
+    page = "".join(guide.read_text() for guide in guides).replace("\\\n", "")
     return shlex.split(next(line for line in page.splitlines() if line.strip().startswith(f"kubectl {verb}")))[1:]
 
 

@@ -118,7 +118,7 @@ def test_the_repository_is_put_in_lower_case_and_the_tag_is_not(tmp_path, given,
 def test_the_guide_s_workflow_for_a_key_signs_an_index(user, registry, architectures, platform, described):
     """It has an SBOM of each platform, or of the named one."""
     require("syft")
-    page = (CHECKOUT / "docs/signing/README.md").read_text()
+    page = (CHECKOUT / "docs/signing/key.md").read_text()
     *_, policy, workflow = (dedent(block) for block in re.findall(r"(?s)```yaml\n(.*?) *```", page))
     step = yaml.safe_load(workflow)["jobs"]["image"]["steps"][-1]
     folder = f"action-{len(architectures)}-{len(described)}"
