@@ -1,4 +1,4 @@
-"""The specs in docs/vault/README.md have no finding, and the reference has every field."""
+"""The specs in the guides of docs/vault have no finding, and the reference has every field."""
 
 from __future__ import annotations
 
@@ -15,7 +15,8 @@ from sightline_vault.model.releases import SUPPORTED_VAULT
 from tests.support import fast_yaml as yaml
 from tests.vault.chart.clusters import ROOT
 
-BLOCKS = re.findall(r"```yaml\n(.*?)```", (ROOT / "docs/vault/README.md").read_text(), re.DOTALL)
+GUIDES = "".join((ROOT / "docs/vault" / name).read_text() for name in ("README.md", "clients.md", "other-clusters.md"))
+BLOCKS = re.findall(r"```yaml\n(.*?)```", GUIDES, re.DOTALL)
 
 
 @pytest.mark.parametrize("addition", ["{}", *BLOCKS[1:]], ids=["alone", "with clients", "with another cluster"])
