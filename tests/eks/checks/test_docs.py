@@ -1,4 +1,4 @@
-"""docs/eks/checks.md lists the accepted findings, and counts the tested changes."""
+"""docs/eks/checks.md lists the accepted findings, and docs/development/eks.md counts the tested changes."""
 
 import re
 from pathlib import Path
@@ -7,7 +7,8 @@ from sightline_eks.checks.tools.checkov import ACCEPTED, REPLACED
 from tests.eks.checks.mutations import CHANGES
 from tests.support.golden import hold
 
-PAGE = Path(__file__).resolve().parents[3] / "docs/eks/checks.md"
+DOCS = Path(__file__).resolve().parents[3] / "docs"
+PAGE, METHOD = DOCS / "eks/checks.md", DOCS / "development/eks.md"
 
 
 def test_the_page_is_current():
@@ -19,5 +20,8 @@ def test_the_page_is_current():
     rows = "\n".join([*accepted, ""])
     text, count = re.subn(r"(?m)(^\| check \|.*\n\|-.*\n)(\|.*\n)*", lambda match: match[1] + rows, PAGE.read_text())
     assert count == 1
+    hold(PAGE, text)
     dangerous = [change for change in CHANGES if change.code not in {"EKS203", "EKS209"}]
-    hold(PAGE, re.sub(r"\d+ dangerous changes", f"{len(dangerous)} dangerous changes", text))
+    text, count = re.subn(r"\d+ dangerous changes", f"{len(dangerous)} dangerous changes", METHOD.read_text())
+    assert count == 1
+    hold(METHOD, text)
