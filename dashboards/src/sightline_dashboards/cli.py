@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Any
 
 import click
 
+from sightline_core.command_files import AreaCommands
 from sightline_core.console import Console
 from sightline_core.diagnostics import Diagnostic, has_errors
 from sightline_core.exit_codes import ExitCode
@@ -25,9 +26,9 @@ if TYPE_CHECKING:
     from sightline_datadog.push_request import PushRequest
 
 
-@click.group(context_settings={"help_option_names": ["-h", "--help"]})
+@click.group(cls=AreaCommands, twins=("plan", "push"))
 def main() -> None:
-    """Compile, plan and push dashboards."""
+    """List and compile dashboards."""
 
 
 _DIRECTORY = click.option(

@@ -7,9 +7,15 @@ import click
 from sightline_core.command_files import FileCommands
 
 
-@click.group(cls=FileCommands, package="sightline_slo.commands", aliases={"check": "validate"}, unlisted=("generate",))
+@click.group(
+    cls=FileCommands,
+    package="sightline_slo.commands",
+    aliases={"check": "validate"},
+    unlisted=("generate",),
+    twins=("plan", "push", "drift"),
+)
 def main() -> None:
-    """Compile, test, plan and push SLOs.
+    """Compile and test SLOs, and show their status.
 
     SPECS are files, directories (.yaml and .yml files), or - for standard input.
     """

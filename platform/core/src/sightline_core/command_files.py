@@ -13,13 +13,35 @@ from typing import Any
 
 import click
 
+from sightline_core.commands import write_sections
 from sightline_core.suggestions import did_you_mean
 
 _KEYWORDS = {"importing": "import"}
 """The modules of commands whose names are keywords of Python."""
+_TWINS_TITLE = "For this area alone; in a project, use `sightline plan`, `push` and `drift`"
 
 
-class FileCommands(click.Group):
+class AreaCommands(click.Group):
+    """A group whose help ends with its `twins`: the commands whose job the project's `plan`, `push` or `drift` does."""
+
+    def __init__(self, *, twins: tuple[str, ...] = (), **options: Any) -> None:
+        super().__init__(context_settings={"help_option_names": ["-h", "--help"]}, **options)
+        self.twins = twins
+
+    def read_summaries(self) -> dict[str, str]:
+        """Return the first line of the help of each listed command."""
+        return {name: (command.help or "").partition("\n")[0] for name, command in self.commands.items()}
+
+    def format_commands(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
+        """Write the list of commands with their help."""
+        del ctx
+        rows = self.read_summaries()
+        width = max(map(len, rows), default=0)
+        twins = [(name, rows.pop(name)) for name in self.twins]
+        write_sections(formatter, {"Commands": sorted(rows.items()), _TWINS_TITLE: twins}, width)
+
+
+class FileCommands(AreaCommands):
     """A group, declared by `@click.group(cls=FileCommands, package=…)`.
 
     Args:
@@ -31,7 +53,7 @@ class FileCommands(click.Group):
     def __init__(
         self, *, package: str, aliases: dict[str, str] | None = None, unlisted: tuple[str, ...] = (), **options: Any
     ) -> None:
-        super().__init__(context_settings={"help_option_names": ["-h", "--help"]}, **options)
+        super().__init__(**options)
         self.package, self.aliases, self.unlisted = package, aliases or {}, unlisted
 
     def list_commands(self, ctx: click.Context) -> list[str]:
@@ -59,13 +81,10 @@ class FileCommands(click.Group):
             ctx.fail(f"No such command {args[0]!r}. Did you mean {near!r}?")
         return super().resolve_command(ctx, args)
 
-    def format_commands(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
-        """Write the list of commands with their help."""
-        del ctx
+    def read_summaries(self) -> dict[str, str]:
+        """Return the first line of the help of each listed command, without importing it."""
         rows = {name: _read_help(file) for name, file in self.files().items() if name not in self.unlisted}
-        rows |= {alias: f"Same as `{name}`." for alias, name in self.aliases.items()}
-        with formatter.section("Commands"):
-            formatter.write_dl(sorted(rows.items()))
+        return rows | {alias: f"Same as `{name}`." for alias, name in self.aliases.items()}
 
     def files(self) -> dict[str, Path]:
         """Return the files by command name."""

@@ -33,15 +33,17 @@ class Command(NamedTuple):
 COMMANDS = {
     "check": Command("sightline_project.commands.check:command", "Validate and test the whole project, offline."),
     "compliance": Command("sightline_compliance.cli:main", "Assess controls by signed evidence.", "compliance"),
-    "dashboards": Command("sightline_dashboards.cli:main", "Compile, plan and push dashboards."),
-    "datadog": Command("sightline_datadog.cli:main", "Manage Datadog objects as files: check, plan, apply, import."),
+    "dashboards": Command("sightline_dashboards.cli:main", "List and compile dashboards."),
+    "datadog": Command("sightline_datadog.cli:main", "Check, test and import Datadog objects as files."),
     "demo": Command("sightline_demo.cli:main", "Run the shop, break it, and show the alert and the recovery.", "demo"),
-    "doctor": Command("sightline_project.commands.doctor:command", "Check keys, permissions, programs and data."),
+    "doctor": Command("sightline_project.commands.doctor:command", "Check that a page would reach somebody."),
     "drift": Command("sightline_project.commands.push:drift", "Show changes made in Datadog, outside of the project."),
     "drill": Command("sightline_drills.cli:main", "Start faults, and check that the right monitors alert in time."),
     "eks": Command("sightline_eks.cli:main", "Render, check and bootstrap EKS clusters.", "eks"),
     "init": Command("sightline_project.commands.init:command", "Start a project: SLOs, a dashboard and a workflow."),
-    "investigate": Command("sightline_investigation.cli:main", "Find the cause of an alert.", "investigate"),
+    "investigate": Command(
+        "sightline_investigation.cli:main", "Find an alert's cause; --watch sends it to your chat.", "investigate"
+    ),
     "journeys": Command(
         "sightline_synthetics.cli:journeys", "Run and schedule browser journeys and probes.", "browser"
     ),
@@ -56,7 +58,7 @@ COMMANDS = {
     "secops": Command("sightline_secops.cli:main", "Find attacks in audit logs.", "secops"),
     "sign": Command("sightline_signing.cli:sign", "Sign images and files, and attach attestations.", "signing"),
     "signing": Command("sightline_signing.cli:signing", "Create, check and render a signing policy.", "signing"),
-    "slo": Command("sightline_slo.cli:main", "Compile, test, plan and push SLOs."),
+    "slo": Command("sightline_slo.cli:main", "Compile and test SLOs, and show their status."),
     "slsa": Command("sightline_signing.cli:slsa", "Write provenance, and find the SLSA level.", "signing"),
     "vault": Command("sightline_vault.cli:main", "Deploy, configure, back up and restore a Vault cluster.", "vault"),
     "verify": Command("sightline_signing.cli:verify", "Verify images, files and releases against a policy.", "signing"),
@@ -117,8 +119,12 @@ class LazyGroup(click.Group):
         others = {name: f"from {point.dist.name}" if point.dist else "" for name, point in self.find().items()}
         sections = {title: [(name, COMMANDS[name].help) for name in names] for title, names in SECTIONS.items()}
         sections["Plugins"] = sorted(row for row in others.items() if row[0] not in COMMANDS)
-        width = max(map(len, COMMANDS))
-        for title, rows in sections.items():
-            if rows:
-                with formatter.section(title):
-                    formatter.write_dl([(name.ljust(width), text) for name, text in rows])
+        write_sections(formatter, sections, max(map(len, COMMANDS)))
+
+
+def write_sections(formatter: click.HelpFormatter, sections: dict[str, list[tuple[str, str]]], width: int) -> None:
+    """Write the names and summaries of commands under their titles; `width` is that of the column of names."""
+    for title, rows in sections.items():
+        if rows:
+            with formatter.section(title):
+                formatter.write_dl([(name.ljust(width), text) for name, text in rows])

@@ -7,9 +7,9 @@ import click
 from sightline_core.command_files import FileCommands
 
 
-@click.group(cls=FileCommands, package="sightline_datadog.commands")
+@click.group(cls=FileCommands, package="sightline_datadog.commands", twins=("plan", "push", "apply", "drift"))
 def main() -> None:
-    """Manage Datadog objects as files: check, plan, apply, import.
+    """Check, test and import Datadog objects as files.
 
     PATHS are files called <kind>.<key>.json, or directories of them.
     """

@@ -1,4 +1,4 @@
-"""Apply a saved plan.
+"""Apply a plan that was saved, also by `sightline plan --out`.
 
 Exit code 1 if the plan is stale, was edited, or is for another target. To complete an interrupted run, run it again.
 """
