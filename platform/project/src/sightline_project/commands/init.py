@@ -10,6 +10,7 @@ import os
 import re
 import sys
 import time
+from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path
 from typing import Any
@@ -92,18 +93,20 @@ def command(name: str | None, *, discover: bool, as_json: bool, **answers: Any) 
     routing = Routing(answers["notify"], answers["notify_pages"], answers["notify_tickets"], answers["combine"])
     services = [replace(service, spec=route_alerts(service.spec, routing, environments)) for service in services]
     files: dict[Path, str] = {}
+    caveats = list(_explain_routing(routing, environments))
     if services:
-        _explain_routing(routing, environments, console)
         if project is None:
             is_named = len(services) == 1 and (discover or answers["service"])
             project = start_project(name or (services[0].name if is_named else name_project()), environments)
             files = dict([(project.file, project.text), build_workflow(project)])
-            console.note("before you commit the workflow, set the keys and the address that its comments name")
-            for existing in filter(os.path.isdir, ("slos", "monitors", "dashboards", "journeys")):
-                console.note(f"{existing}/ is not checked or pushed until you name it in {project.file}")
+            caveats.append("before you commit the workflow, set the keys and the address that its comments name")
+            existing = filter(os.path.isdir, ("slos", "monitors", "dashboards", "journeys"))
+            caveats += [f"{path}/ is not checked or pushed until you name it in {project.file}" for path in existing]
         files |= list_service_files(project, services)
     _write(files, console, as_json=as_json)
     if services:
+        for caveat in caveats:
+            console.note(caveat)
         console.note("next: `sightline check`, then `sightline doctor` to see that the queries have data")
     return code
 
@@ -116,16 +119,16 @@ def _ask(answers: dict[str, Any], folder: str) -> None:
             answers["notify_tickets"] = click.prompt("For tickets, notify instead", default="", err=True).split()
 
 
-def _explain_routing(routing: Routing, environments: list[str], console: Console) -> None:
+def _explain_routing(routing: Routing, environments: list[str]) -> Iterator[str]:
     if not routing.handles:
         return
     if quiet := sorted(set(environments) - set(list_paging(environments))):
-        console.note(f"the alerts of {', '.join(quiet)} notify nobody; `env_vars` in the specs has the handles")
+        yield f"the alerts of {', '.join(quiet)} notify nobody; `env_vars` in the specs has the handles"
     for kind, handles in (("pages", routing.pages), ("tickets", routing.tickets)):
         if not (handles or routing.notify):
-            console.note(f"{kind} notify nobody, because there is no --notify or --notify-{kind}")
+            yield f"{kind} notify nobody, because there is no --notify or --notify-{kind}"
     if routing.notify and not (routing.pages or routing.tickets):
-        console.note("tickets notify the same handles as pages; `ticket_alert.notify` in the specs separates them")
+        yield "tickets notify the same handles as pages; `ticket_alert.notify` in the specs separates them"
 
 
 def _load_existing() -> Project | None:
