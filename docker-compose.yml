@@ -44,7 +44,7 @@ x-build: &build
   network: ${BUILD_NETWORK:-default}
 
 x-tool: &tool
-  build: {<<: *build, args: {EXTRAS: datadog load, BASE_IMAGE: "${BASE_IMAGE:-python:3.11-slim}", VERSION: "${VERSION:-0.1.0.dev0}"}}
+  build: {<<: *build, args: {EXTRAS: datadog load, BASE_IMAGE: "${BASE_IMAGE:-python:3.11-slim}", VERSION: "${VERSION:-}"}}
   working_dir: /data
   mem_limit: 384m
   healthcheck: {disable: true}
@@ -52,7 +52,7 @@ x-tool: &tool
 services:
   storefront:
     <<: *service
-    build: {<<: *build, args: {SERVICE: storefront, BASE_IMAGE: "${BASE_IMAGE:-python:3.11-slim}", VERSION: "${VERSION:-0.1.0.dev0}"}}
+    build: {<<: *build, args: {SERVICE: storefront, BASE_IMAGE: "${BASE_IMAGE:-python:3.11-slim}", VERSION: "${VERSION:-}"}}
     ports: ["127.0.0.1:${STOREFRONT_PORT:-4300}:4300"]
     environment:
       <<: *environment
@@ -69,7 +69,7 @@ services:
 
   catalog:
     <<: *service
-    build: {<<: *build, args: {SERVICE: catalog, BASE_IMAGE: "${BASE_IMAGE:-python:3.11-slim}", VERSION: "${VERSION:-0.1.0.dev0}"}}
+    build: {<<: *build, args: {SERVICE: catalog, BASE_IMAGE: "${BASE_IMAGE:-python:3.11-slim}", VERSION: "${VERSION:-}"}}
     environment:
       <<: *environment
       SIGHTLINE_PORT: "4301"
@@ -78,7 +78,7 @@ services:
 
   cart:
     <<: *service
-    build: {<<: *build, args: {SERVICE: cart, BASE_IMAGE: "${BASE_IMAGE:-python:3.11-slim}", VERSION: "${VERSION:-0.1.0.dev0}"}}
+    build: {<<: *build, args: {SERVICE: cart, BASE_IMAGE: "${BASE_IMAGE:-python:3.11-slim}", VERSION: "${VERSION:-}"}}
     environment:
       <<: *environment
       SIGHTLINE_PORT: "4302"
@@ -87,7 +87,7 @@ services:
 
   orders:
     <<: *service
-    build: {<<: *build, args: {SERVICE: orders, BASE_IMAGE: "${BASE_IMAGE:-python:3.11-slim}", VERSION: "${VERSION:-0.1.0.dev0}"}}
+    build: {<<: *build, args: {SERVICE: orders, BASE_IMAGE: "${BASE_IMAGE:-python:3.11-slim}", VERSION: "${VERSION:-}"}}
     environment:
       <<: *environment
       SIGHTLINE_PORT: "4303"
@@ -96,7 +96,7 @@ services:
 
   payments:
     <<: *service
-    build: {<<: *build, args: {SERVICE: payments, BASE_IMAGE: "${BASE_IMAGE:-python:3.11-slim}", VERSION: "${VERSION:-0.1.0.dev0}"}}
+    build: {<<: *build, args: {SERVICE: payments, BASE_IMAGE: "${BASE_IMAGE:-python:3.11-slim}", VERSION: "${VERSION:-}"}}
     environment:
       <<: *environment
       SIGHTLINE_PORT: "4304"
@@ -105,7 +105,7 @@ services:
 
   fulfilment:
     <<: *service
-    build: {<<: *build, args: {SERVICE: fulfilment, BASE_IMAGE: "${BASE_IMAGE:-python:3.11-slim}", VERSION: "${VERSION:-0.1.0.dev0}"}}
+    build: {<<: *build, args: {SERVICE: fulfilment, BASE_IMAGE: "${BASE_IMAGE:-python:3.11-slim}", VERSION: "${VERSION:-}"}}
     environment:
       <<: *environment
       SIGHTLINE_PORT: "4305"
@@ -117,7 +117,7 @@ services:
       context: .
       dockerfile: platform/local/Dockerfile
       network: ${BUILD_NETWORK:-default}
-      args: {BASE_IMAGE: "${BASE_IMAGE:-python:3.11-slim}", VERSION: "${VERSION:-0.1.0.dev0}"}
+      args: {BASE_IMAGE: "${BASE_IMAGE:-python:3.11-slim}", VERSION: "${VERSION:-}"}
     restart: unless-stopped
     mem_limit: 768m
     command: ["--open-intake", "--tail", "/var/log/sightline/*.log"]
@@ -141,7 +141,7 @@ services:
 
   watcher:
     <<: *tool
-    build: {<<: *build, args: {EXTRAS: investigate, BASE_IMAGE: "${BASE_IMAGE:-python:3.11-slim}", VERSION: "${VERSION:-0.1.0.dev0}"}}
+    build: {<<: *build, args: {EXTRAS: investigate, BASE_IMAGE: "${BASE_IMAGE:-python:3.11-slim}", VERSION: "${VERSION:-}"}}
     restart: unless-stopped
     command: ["sightline", "investigate", "--watch", "--source", "local", "--state", "/data/watch", "--listen", "127.0.0.1:4291"]
     network_mode: service:backend
@@ -175,7 +175,7 @@ services:
       context: .
       dockerfile: synthetics/Dockerfile
       network: ${BUILD_NETWORK:-default}
-      args: {BASE_IMAGE: "${BASE_IMAGE:-python:3.11-slim}", VERSION: "${VERSION:-0.1.0.dev0}"}
+      args: {BASE_IMAGE: "${BASE_IMAGE:-python:3.11-slim}", VERSION: "${VERSION:-}"}
     restart: unless-stopped
     mem_limit: 1792m
     stop_grace_period: 60s
@@ -199,7 +199,7 @@ services:
   detector:
     <<: *tool
     profiles: [kafka]
-    build: {<<: *build, args: {EXTRAS: kafka, BASE_IMAGE: "${BASE_IMAGE:-python:3.11-slim}", VERSION: "${VERSION:-0.1.0.dev0}"}}
+    build: {<<: *build, args: {EXTRAS: kafka, BASE_IMAGE: "${BASE_IMAGE:-python:3.11-slim}", VERSION: "${VERSION:-}"}}
     restart: unless-stopped
     mem_limit: 1g
     stop_grace_period: 60s

@@ -23,8 +23,8 @@ COPY platform /build/platform
 COPY services /build/services
 COPY slo /build/slo
 COPY synthetics /build/synthetics
-# The build context has no `.git`, from which the version is read otherwise.
-ARG VERSION=0.1.0.dev0
+# The build context has no `.git`. Without this argument, the version is the fallback in pyproject.toml.
+ARG VERSION
 RUN if [ -f ca/ca-bundle.crt ]; then export SSL_CERT_FILE=/build/ca/ca-bundle.crt; fi \
     && SETUPTOOLS_SCM_PRETEND_VERSION=${VERSION} tools/bin/uv pip install --quiet --python /opt/venv/bin/python --no-deps \
          --build-constraints requirements.lock .

@@ -19,7 +19,7 @@ COPY platform /build/platform
 COPY services /build/services
 COPY slo /build/slo
 COPY synthetics /build/synthetics
-ARG VERSION=0.1.0.dev0
+ARG VERSION
 RUN if [ -f ca/ca-bundle.crt ]; then export SSL_CERT_FILE=/build/ca/ca-bundle.crt; fi \
     && SETUPTOOLS_SCM_PRETEND_VERSION=${VERSION} tools/bin/uv pip install --quiet --python /opt/venv/bin/python --no-deps \
          --build-constraints requirements.lock .

@@ -27,8 +27,8 @@ COPY platform /build/platform
 COPY services /build/services
 COPY slo /build/slo
 COPY synthetics /build/synthetics
-# The build context has no `.git`, from which the version is read otherwise.
-ARG VERSION=0.1.0.dev0
+# The build context has no `.git`. Without this argument, the version is the fallback in pyproject.toml.
+ARG VERSION
 RUN if [ -f ca/ca-bundle.crt ]; then export SSL_CERT_FILE=/build/ca/ca-bundle.crt; fi \
     && SETUPTOOLS_SCM_PRETEND_VERSION=${VERSION} tools/bin/uv pip install --quiet --python /opt/venv/bin/python \
          --no-deps --build-constraints requirements.lock . \
@@ -46,7 +46,7 @@ ENV PATH=/opt/venv/bin:$PATH \
 USER 65532:65532
 # Fails the build if the detector needs a package that is not installed.
 RUN python3 -c 'import sightline_secops.events.inputs.s3, sightline_secops.runtime.delivery, sightline_secops.runtime.pipeline'
-ARG VERSION=0.1.0.dev0
+ARG VERSION
 LABEL org.opencontainers.image.title="Sightline detector" \
       org.opencontainers.image.description="Finds incidents in the audit logs of AWS, Kubernetes and Vault" \
       org.opencontainers.image.licenses="Apache-2.0" \

@@ -27,8 +27,8 @@ COPY platform /build/platform
 COPY services /build/services
 COPY slo /build/slo
 COPY synthetics /build/synthetics
-# The build context has no `.git`, from which the version is read otherwise.
-ARG VERSION=0.1.0.dev0
+# The build context has no `.git`. Without this argument, the version is the fallback in pyproject.toml.
+ARG VERSION
 RUN if [ -f ca/ca-bundle.crt ]; then export SSL_CERT_FILE=/build/ca/ca-bundle.crt; fi \
     && SETUPTOOLS_SCM_PRETEND_VERSION=${VERSION} tools/bin/uv pip install --quiet --python /opt/venv/bin/python \
          --no-deps --build-constraints requirements.lock . \
@@ -51,7 +51,7 @@ ENV PATH=/opt/venv/bin:$PATH \
 USER 100:1000
 # Fails the build if a command needs a package that is not installed.
 RUN python3 -c 'import pkgutil, sightline_vault as v; [__import__(m.name) for m in pkgutil.walk_packages(v.__path__, "sightline_vault.")]'
-ARG VERSION=0.1.0.dev0
+ARG VERSION
 LABEL org.opencontainers.image.title="Sightline Vault helper" \
       org.opencontainers.image.description="Sidecars and jobs of a Vault cluster: certificate reload, audit logs, KMS check, snapshots" \
       org.opencontainers.image.licenses="Apache-2.0" \
