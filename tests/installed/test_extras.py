@@ -16,6 +16,7 @@ import pytest
 
 from sightline_core.installation import EXTRAS
 from sightline_core.shop_files import shop_path
+from tests.installed.versions import check_version
 from tests.support.paths import SIGHTLINE
 from tests.testing.billing_project import copy_billing
 
@@ -97,6 +98,12 @@ def test_a_command_works_or_names_its_extra(extra: str, arguments: tuple[str, ..
     assert ("needs the extra" in done.stderr) == (extra not in INSTALLED), done.stderr
     assert done.returncode == (code if extra in INSTALLED else 2), done.stderr
     assert extra in INSTALLED or f"sightline-toolkit[{extra}]" in done.stderr
+
+
+@pytest.mark.skipif(EXTRA != "base", reason="optional: only for the base installation")
+def test_the_wheel_has_the_version_of_its_commit(tmp_path):
+    """A wheel that is built in a checkout says which commit it came from."""
+    check_version(sightline("--version", cwd=tmp_path).stdout, Path(__file__).parents[2])
 
 
 @pytest.mark.skipif(EXTRA != "base", reason="optional: only for the base installation")

@@ -14,6 +14,8 @@ from pathlib import Path
 import pytest
 import yaml
 
+from tests.installed.versions import check_version
+
 ROOT = Path(__file__).resolve().parents[2]
 ADDRESS = "https://git.example.com/sightline"
 SPEC = (ROOT / "slo/specs/shop/payments.yaml").read_text()
@@ -66,6 +68,7 @@ def test_the_readme_shows_what_its_commands_print(machine, tmp_path):
     (install,) = re.findall(r"^python3 -m venv .*$", readme, re.MULTILINE)
     done = machine.run(f"cd {machine.clone}; {install} --no-compile")  # most modules are never imported
     assert done.returncode == 0, done.stderr
+    check_version(machine.run(f"{install.split(' && ')[1]}; sightline --version").stdout, machine.clone)
     (machine.folder / "payments.yaml").unlink()
     shown = re.findall(r"^\$ (.*)\n((?:[^$`].*\n)*)", readme, re.MULTILINE)
     assert [line.split()[1] for line, _ in shown] == ["init", "check", "plan"]
@@ -92,6 +95,7 @@ def test_a_command_of_the_manual_installs_what_compiles(command: str, machine: M
     if not command.startswith("uvx"):
         done = machine.run("sightline --version; sightline slo test payments.yaml; sightline slo compile payments.yaml")
         assert done.returncode == 0, done.stderr
+        check_version(done.stdout.splitlines()[0], machine.clone)
     assert '"kind": "slo"' in done.stdout
 
 
