@@ -22,7 +22,7 @@ from tests.datadog.refusals import (
     synthetic,
 )
 
-PAGE = Path(__file__).parents[2] / "docs/datadog/check.md"
+PAGE = Path(__file__).parents[2] / "docs/datadog/refusals.md"
 
 
 def found(*documents):

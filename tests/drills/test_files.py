@@ -113,7 +113,7 @@ def test_the_shop_has_the_monitors_of_its_drills_a_runbook_for_each_and_a_measur
     file = read_drills(SHOP_DRILLS.read_text(), "shop")[0].value
     for drill in file.drills:
         assert select_monitors(drill, monitors, file.monitor_tags)
-        assert f"| `{drill.name}` |" in (ROOT / "docs/incidents/drills.md").read_text()
+        assert f"| `{drill.name}` |" in (ROOT / "docs/development/incidents.md").read_text().split("\n## Drills\n")[1]
 
 
 def test_a_project_never_defaults_to_the_shop(cli, monkeypatch):

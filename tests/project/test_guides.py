@@ -37,17 +37,27 @@ def test_the_guide_to_slos(cli):
 
 
 def test_the_guide_to_monitors(cli, backend):
-    monitor, project, *_ = list_blocks("datadog/README.md", "yaml")
+    monitor, project, test = list_blocks("datadog/README.md", "yaml")
     push, plan, adopt, *_ = list_blocks("datadog/README.md", "console")
-    pushed, planned, *_ = list_blocks("datadog/README.md", "text")
+    pushed, planned, tested = list_blocks("datadog/README.md", "text")
     write("monitors/monitor.queue.yaml", monitor)
     write("sightline.yaml", project)
     assert run_block(cli, push, 0, 0) >= read_lines(pushed)
     write("monitors/monitor.queue.yaml", monitor.replace("100", "200"))
     assert run_block(cli, plan, 1) >= read_lines(planned)
+    write("monitors/queue.test.yaml", test)
+    assert tested in cli("check").text
+    Path("monitors/queue.test.yaml").unlink()
 
     body = {"name": "Disk", "type": "query alert", "query": "avg(last_5m):avg:disk{*} > 9", "message": "@ops"}
     existing = backend.call("POST", "/api/v1/monitor", body)
     Path("monitors/monitor.queue.yaml").unlink()
     run_block(cli, adopt, 0, 0)
     assert "sightline_project:mail" in backend.call("GET", f"/api/v1/monitor/{existing['id']}")["tags"]
+
+
+def test_the_guide_to_checks(cli):
+    write("sightline.yaml", list_blocks("datadog/README.md", "yaml")[1])
+    write("monitors/monitor.queue.json", list_blocks("datadog/check.md", "json")[0])
+    printed = run_block(cli, list_blocks("datadog/check.md", "console")[0], 1)
+    assert printed >= read_lines(list_blocks("datadog/check.md", "text")[0])

@@ -36,16 +36,18 @@ def test_the_spec_compiles() -> None:
 @pytest.mark.parametrize(
     ("page", "title"),
     [
-        ("README", "In CI"),
-        ("README", "Import"),
-        ("status", "Status"),
-        ("status", "Deploy freezes"),
-        ("status", "Reference"),
+        ("start/ci", "Comments on pull requests"),
+        ("start/area-commands", ""),
+        ("slo/import", "Take over SLOs from Datadog"),
+        ("slo/import", "From Pyrra"),
+        ("slo/status", "Status"),
+        ("slo/status", "Deploy freezes"),
+        ("slo/status-reference", "Datadog's deployment gates"),
     ],
 )
 def test_each_command_of_a_section_takes_its_options(page: str, title: str, capsys: pytest.CaptureFixture[str]) -> None:
     """What is shown is what the help of that command lists."""
-    lines = [line for line in section(f"docs/slo/{page}.md", title).splitlines() if line.startswith("sightline slo ")]
+    lines = [line for line in section(f"docs/{page}.md", title).splitlines() if line.startswith("sightline slo ")]
     assert lines
     for line in lines:
         words = shlex.split(line.partition(">")[0])[1:]

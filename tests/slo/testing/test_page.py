@@ -1,4 +1,4 @@
-"""What the compiler's page says of explain, test and backtest works as it is printed."""
+"""What docs/slo/testing.md says of explain, test and backtest works as it is printed."""
 
 from __future__ import annotations
 
@@ -19,8 +19,7 @@ ROOT = Path(__file__).resolve().parents[3]
 
 @pytest.fixture
 def section() -> str:
-    text = (ROOT / "docs/slo/README.md").read_text(encoding="utf-8")
-    return text.split("\n## Test the alerts\n")[1].split("\n## ")[0]
+    return (ROOT / "docs/slo/testing.md").read_text(encoding="utf-8")
 
 
 def test_the_commands_succeed(
