@@ -85,7 +85,7 @@ def test_all_pass_and_at_least_nine_steps_in_ten_compile(report: Any) -> None:
     assert {test["status"] for test in report["tests"]} == {"live"}
     journeys = [test for test in report["tests"] if test["type"] == "browser"]
     assert tuple(test["name"] for test in journeys) == ALL
-    # The figures of docs/synthetics/datadog.md.
+    # The figures of docs/development/synthetics.md.
     steps = Counter(step["fidelity"] for test in journeys for step in test["steps"])
     assert steps == {"exact": 15, "approximated": 7}
 

@@ -137,7 +137,7 @@ def test_nothing_is_doubled_and_nothing_lost_that_the_intake_would_take(
     assert told | named(Kind.EVENT, State.EXPIRED) | named(Kind.EVENT, State.UNCONFIRMED) == changes
     assert named(Kind.EVENT, State.EXPIRED) <= find_unreachable(results, weather, 18 * HOUR, 2 * STEP_S)
     missing = [each for each in results if each.run_id in named(Kind.DURATION, State.UNCONFIRMED)]
-    print(  # noqa: T201 - the figures of docs/synthetics/alerts.md, with -s
+    print(  # noqa: T201 - the figures of docs/development/synthetics.md, with -s
         f"\n{len(results)} runs, {weather.kills} kills, {weather.lost} lost responses;",
         {f"{state} {kind}": number for state in KEPT for kind in Kind if (number := len(named(kind, state)))},
         f"{sum(not durations[each.duration_ms / 1000] for each in missing)} unconfirmed durations missing,",
