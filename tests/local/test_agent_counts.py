@@ -1,6 +1,6 @@
 """What we export, and the backend's account of it, against the answers of the Datadog Agent's own translator.
 
-docs/telemetry/accuracy.md says how to record `agent_translator/answers.json` again.
+docs/development/telemetry.md says how to record `agent_translator/answers.json` again.
 """
 
 import base64

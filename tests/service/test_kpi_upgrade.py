@@ -103,9 +103,10 @@ def test_upgrade_kill_and_rollback(postgres_team, old_path, local_backend, mode)
     tell("commit_40()", old)
     expect(241)
 
-    # With only an old relay left, the guide's statement hands over what new writers have recorded.
+    # With only an old relay left, the manual's statement hands over what new writers have recorded.
     tell("commit_40()", old, new)
-    [statement] = re.findall(r"```sql\nBEGIN;(.*?)COMMIT;", (ROOT / "docs/telemetry/kpis.md").read_text(), re.DOTALL)
+    page = (ROOT / "docs/telemetry/kpi-reference.md").read_text()
+    [statement] = re.findall(r"```sql\nBEGIN;(.*?)COMMIT;", page, re.DOTALL)
     team.sql(statement)
     expect(321)
 

@@ -54,12 +54,13 @@ def test_the_guide_works(tmp_path: Path, local_backend: LocalBackend) -> None:
 
 @pytest.mark.slow
 def test_the_slo_and_the_dashboard_have_data(tmp_path: Path, local_backend: LocalBackend) -> None:
-    """After the guide's commands, the SLO counts the requests, and the dashboard shows that SLO and the KPI."""
+    """After the guide's push, the SLO counts the requests, and the dashboard shows that SLO and the KPI."""
     write_examples(PAGE, tmp_path)
     environ = make_environment(local_backend)
     run_script(BOOK, tmp_path, environ)
-    for command in re.findall(r"^sightline ((?:slo|dashboards) .*)$", PAGE, re.MULTILINE):
-        subprocess.run([SIGHTLINE, *command.split()], cwd=tmp_path, env=environ, check=True)
+    [(command, shown)] = re.findall(r"^\$ sightline (.*?)\n(.*?)```", PAGE, re.DOTALL | re.MULTILINE)
+    printed = subprocess.check_output([SIGHTLINE, *command.split()], cwd=tmp_path, env=environ, text=True)
+    assert set(shown.splitlines()) - set(printed.splitlines()) == {"…"}
     [slo] = local_backend.get("/api/v1/slo")["data"]
     wait_for(lambda: local_backend.sum_points(slo["query"]["denominator"]) == 4)
     [board] = local_backend.get("/api/v1/dashboard")["dashboards"]
