@@ -1,0 +1,77 @@
+"""Which checks `doctor` runs, after what the earlier ones have found."""
+
+import pytest
+
+from sightline_project.doctor.runner import examine
+from tests.datadog.sync.builders import Api, table
+from tests.project.doctor.builders import NOW, QUERY
+from tests.project.files import SLO, write, write_monitor, write_project
+
+pytestmark = pytest.mark.usefixtures("cli")
+STATUS = "GET /api/local/v1/status"
+
+
+@pytest.fixture
+def stub(monkeypatch):
+    keys = {"GET /api/v1/validate": {"valid": True}, "GET /api/v2/validate_keys": {"status": "ok"}}
+    api = Api(keys | {QUERY: {"series": []}, "GET /api/v1/monitor": []})
+    monkeypatch.setattr("sightline_datadog.transport.ClientTransport", lambda *_, **__: api)
+    monkeypatch.setenv("DD_HOST", "http://127.0.0.1:1")
+    return api
+
+
+def run():
+    return list(examine(None, (NOW - 3600, NOW), lambda _text: None))
+
+
+@table(
+    ("answers", "verdicts"),
+    {
+        "an organisation": (
+            {},
+            "ok site, ok keys, ok permission, unknown permission, failed data, warning page, unknown handle",
+        ),
+        "the local backend has no roles": (
+            {STATUS: 200},
+            "ok site, ok keys, ok permission, failed data, warning page, unknown handle",
+        ),
+        "refused keys end it": ({"GET /api/v1/validate": 403}, "ok site, failed keys, unknown data"),
+        "so does another server": ({"GET /api/v1/validate": 404}, "failed site, unknown data"),
+    },
+)
+def test_the_order_of_checks(stub, answers, verdicts):
+    write_project("monitors: monitors")
+    write_monitor()
+    stub.answers |= answers
+    assert [f"{verdict.state} {verdict.subject}" for verdict in run()] == [
+        "ok project",
+        "ok extra",
+        *verdicts.split(", "),
+    ]
+
+
+def test_a_file_with_an_error_is_not_checked(stub):
+    write_project("monitors: monitors")
+    write_monitor()
+    write_monitor("broken", "avg:broken{*}", priority=9)
+    verdicts = run()
+    assert (verdicts[0].state, verdicts[0].subject) == ("failed", "project")
+    assert [verdict.where for verdict in verdicts if verdict.subject == "page"] == ["billing/queue"]
+    assert "queue.depth" in str(stub.queries)
+    assert "broken" not in str(stub.queries)
+
+
+@pytest.mark.usefixtures("stub")
+def test_without_a_project_no_page_is_checked():
+    verdicts = run()
+    assert (verdicts[0].state, verdicts[0].help) == ("unknown", "run `sightline init`")
+    assert "page" not in [verdict.subject for verdict in verdicts]
+
+
+def test_an_slo_is_checked_for_a_forgotten_handle_late_data_and_outgoing_calls(stub):
+    write_project("slos: slos")
+    write("slos/billing.yaml", SLO.replace('    alerting: {notify: ["@ops"]}\n', ""))
+    stub.answers["GET /api/v2/monitor/notification_rule"] = {"data": []}
+    assert any("a page without a handle" in verdict.message for verdict in run())
+    assert ".rollup(sum, 60)" in str(stub.queries)
+    assert "by {span.kind}" in str(stub.queries)
