@@ -275,9 +275,27 @@ def test_the_environment_of_an_incident(env, expected):
     assert Poll([], [alert("web", env=env)], web=BANK).messages[0].env == expected
 
 
-def test_a_monitor_without_a_service_says_why_nothing_was_compared():
-    (sent,) = Poll([], [alert("disk", **DISK)]).messages
-    assert sent.text.endswith("Missing: requests: none were compared, because the monitor is not about a service")
+@table(
+    "unread, reason",
+    {
+        "no service": ("", "the monitor is not about a service"),
+        "an unread SLO": ("busy", "what the monitor is about could not be read: busy"),
+    },
+)
+def test_a_message_says_why_nothing_was_compared(unread, reason):
+    (sent,) = Poll([], [alert("disk", tracked=WAITED, unread=unread, **DISK)]).messages
+    assert sent.text.endswith(f"Missing: requests: none were compared, because {reason}")
+
+
+@table("first, expected", {"its first check": (None, 0), "a later one": (at(-60), -60)})
+def test_the_patience_begins_with_the_first_check(first, expected):
+    (waiting,) = Poll([], [alert("web", tracked={"first_checked_at": first})]).state.pending
+    assert (waiting.first_checked_at, waiting.checked_at) == (at(expected), at(0))
+
+
+def test_an_incident_keeps_200_events():
+    events = tuple(Event(number, "deployment", "Release") for number in range(201))
+    assert Poll([], [alert("web")], web=report(BANK, timeline=events)).state.incidents[0].timeline == list(events[:200])
 
 
 def test_an_incident_keeps_the_completed_best_cause_without_charts_and_each_event_once():

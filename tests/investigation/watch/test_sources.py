@@ -28,7 +28,9 @@ DATADOG, LOCAL = (90, 30, 90), (3, 15, 60)
     {
         "a site": (KEYS | {"DD_SITE": "datadoghq.eu"}, None, DATADOG, "https://app.datadoghq.eu/monitors/7"),
         "a proxy": (HOST | {"DD_SITE": "datadoghq.eu"}, None, DATADOG, "https://app.datadoghq.eu/monitors/7"),
-        "its older name": (HOST | {"DATADOG_SITE": "datadoghq.eu"}, None, DATADOG, "https://app.datadoghq.eu/monitors/7"),
+        "its older name": (
+            HOST | {"DATADOG_SITE": "datadoghq.eu"}, None, DATADOG, "https://app.datadoghq.eu/monitors/7"
+        ),
         "no site": (HOST, "datadog", DATADOG, ""),
         "the local backend": (HOST, "local", LOCAL, "http://127.0.0.1:9/#/monitors/7"),
     },
@@ -51,6 +53,10 @@ def test_a_watcher_has_its_selection_and_goes_on_with_its_state(options, selecti
     state = State(polled_at=1)
     watcher = connect(HOST, state=state, **options)
     assert (watcher.monitors.selection, watcher.tracker.state is state) == (selection, True)
+
+
+def test_without_a_state_it_begins_with_an_empty_one():
+    assert connect(HOST).tracker.state == State()
 
 
 def test_without_an_answer_only_the_analysis_fails():

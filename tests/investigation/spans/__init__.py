@@ -1,0 +1,1 @@
+"""Tables for the rules of the analysis of spans, without a database."""

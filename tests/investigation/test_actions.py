@@ -1,0 +1,37 @@
+"""What to look at or undo first."""
+
+from sightline_investigation.actions import add_action
+from sightline_investigation.model import Cause, Change, TagValue
+from tests.investigation.tables import table
+
+
+def tagged(*keys, service="x"):
+    return {"tags": tuple(TagValue(key, "7", 1, 0, service) for key in keys)}
+
+
+@table(
+    "signals, fields, start",
+    {
+        "a new client": (["no_answer"], {"kind": "database", "client": "jobs"}, "Look at what jobs runs on x"),
+        "a silent database": (["no_answer"], {"kind": "database"}, "Check whether x is up, and accepts"),
+        "a slow one": (["latency", "no_answer"], {"kind": "database"}, "Check the locks"),
+        "a silent provider": (["no_answer"], {"kind": "external"}, "Check the status of x"),
+        "a node": (["errors"], {"kind": "node"}, "Drain the node x."),
+        "perhaps a node": (
+            ["errors"], {"kind": "node", "confidence": "possible"}, "If the evidence convinces you, drain"
+        ),
+        "perhaps a zone": (
+            ["errors"], {"kind": "zone", "confidence": "possible"}, "If the evidence convinces you, move"
+        ),
+        "looking does no harm": (["cpu"], {"confidence": "possible"}, "Check what uses the CPU of x"),
+        "a version before a pod": (["errors"], tagged("k8s.pod.name", "version"), "Roll back version 7 of x."),
+        "the version of another service": (["errors"], tagged("version", service="web"), "Look at the requests"),
+        "a host before a release": (["errors", "version"], tagged("host", service=""), "Take 7 out of service"),
+        "a release before another tag": (["errors", "version"], tagged("hosting"), "Check the latest release of x"),
+        "another tag": (["errors"], tagged("resource_name", "plan"), "Look at the requests of x with plan=7."),
+        "nothing else": (["errors"], tagged("resource_name"), "Read the example trace"),
+    },
+)  # fmt: skip
+def test_the_action_follows_from_the_kind_the_tags_and_the_changes(signals, fields, start):
+    changes = tuple(Change("x", signal, signal, 0, 1, "ratio", 5) for signal in signals)
+    assert add_action(Cause("x", "Title", 5, changes, **{"confidence": "likely"} | fields)).action.startswith(start)
