@@ -1,10 +1,10 @@
-"""How much CPU time `sightline check` takes for many discovered services, beside an earlier commit of Sightline.
+"""How much CPU time `sightline check` takes for many discovered services, beside an earlier release of Sightline.
 
-The earlier commit writes the specs with the code of `slo suggest`, from a week of each service's own traffic and
+The earlier release writes the specs with the code of `slo suggest`, from a week of each service's own traffic and
 failures. Both versions then check the same files, each with an empty cache, and must pass as many tests. Limits: 2.5
-times the time of 23fcf26c, which runs no monitors, and a tenth of that of d3369c5d, which takes several minutes.
+times the time of 0.4.0, which runs no monitors, and a tenth of that of 0.3.0, which takes several minutes.
 
-    python benchmarks/project_check.py --services 300 --commit 23fcf26c
+    python benchmarks/project_check.py --services 300 --release 0.4.0
 """
 
 from __future__ import annotations
@@ -18,10 +18,11 @@ import tempfile
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[1]
-MAX_RATIOS = {"23fcf26c": 2.5, "d3369c5d": 0.1}
+COMMITS = {"0.4.0": "23fcf26c", "0.3.0": "d3369c5d"}
+MAX_RATIOS = {"0.4.0": 2.5, "0.3.0": 0.1}
 PROJECT = "version: sightline/project/v1\nname: shop\nenvironments:\n  prod: {}\nslos: slos\n"
 MAIN = "import sys; from sightline_core.cli import main; sys.exit(main())"
-# A text, because it runs with the earlier commit's modules.
+# A text, because it runs with the earlier release's modules.
 WRITER = """
 import sys
 from pathlib import Path
@@ -67,13 +68,13 @@ def run(checkout: Path, project: Path, *arguments: str) -> tuple[float, str]:
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--services", type=int, default=300)
-    parser.add_argument("--commit", default="23fcf26c", choices=MAX_RATIOS, help="the earlier commit")
+    parser.add_argument("--release", default="0.4.0", choices=MAX_RATIOS, help="the earlier release")
     chosen = parser.parse_args()
     with tempfile.TemporaryDirectory() as name:
         earlier, project = Path(name, "earlier"), Path(name, "project")
         earlier.mkdir()
         (project / "slos").mkdir(parents=True)
-        archive = subprocess.run(["git", "archive", chosen.commit], cwd=ROOT, capture_output=True, check=True)
+        archive = subprocess.run(["git", "archive", COMMITS[chosen.release]], cwd=ROOT, capture_output=True, check=True)
         subprocess.run(["tar", "-x"], cwd=earlier, input=archive.stdout, check=True)
         # Python compiles the modules first, which is no cost of `check`.
         (project / "sightline.yaml").write_text(PROJECT)
@@ -87,8 +88,8 @@ def main() -> int:
         now_s, report = run(ROOT, project, MAIN, "check", "--json")
         print(f"this checkout: {now_s:.1f} s CPU for {json.loads(report)['data'][0]['counts']}", flush=True)
         before_s, report_before = run(earlier, project, MAIN, "check", "--json")
-    limit = MAX_RATIOS[chosen.commit]
-    print(f"{chosen.commit}: {before_s:.1f} s CPU\nratio {now_s / before_s:.3f}, limit {limit}")
+    limit = MAX_RATIOS[chosen.release]
+    print(f"{chosen.release}: {before_s:.1f} s CPU\nratio {now_s / before_s:.3f}, limit {limit}")
     is_same = json.loads(report)["data"] == json.loads(report_before)["data"]
     if not is_same:
         print(f"the results differ; before:\n{report_before}")
