@@ -159,6 +159,12 @@ def test_tags_are_listed_for_at_least_four_hours():
             board("avg:a{$env,service:b} by {host,$tag}", "avg:a{$env}"),
             ["avg:a{service:b} by {host}", "avg:a{*}"],
         ),
+        "a variable joined by AND": (board("avg:a{$env AND a:1 AND b:2}"), ["avg:a{a:1 AND b:2}"]),
+        "only variables": (
+            board("avg:a{$env AND $host}", "avg:a{a:1 AND ($env AND $host)}"),
+            ["avg:a{*}", "avg:a{a:1}"],
+        ),
+        "a variable as an alternative": (board("avg:a{a:1 AND (b:2 OR $host)}"), ["avg:a{a:1}"]),
     },
 )
 def test_the_queries_of_a_document(document, queries):

@@ -231,6 +231,11 @@ def list_mapping_queries(mapping: Mapping[str, Any]) -> Iterator[tree.MetricQuer
 
 def simplify(query: tree.MetricQuery) -> tree.MetricQuery:
     """Drop the functions, which may fill gaps, and the template variables, which a viewer chooses."""
-    parts = tuple(part for part in query.where.parts if "$" not in repr(part))
-    where = replace(query.where, parts=parts or (_ANY,), words=query.where.words[: max(len(parts) - 1, 0)])
+    where = _drop_variables(query.where) or tree.All((_ANY,))
     return tree.MetricQuery(query.aggregator, query.metric, where, tuple(tag for tag in query.by if "$" not in tag))
+
+
+def _drop_variables(where: tree.All) -> tree.All | None:
+    inner = (_drop_variables(part) if isinstance(part, tree.All) else part for part in where.parts)
+    parts = tuple(part for part in inner if part and "$" not in repr(part))
+    return replace(where, parts=parts, words=where.words[: len(parts) - 1]) if parts else None
