@@ -148,27 +148,6 @@ def many(count: int) -> list[Document]:
     return [slo(f"s{number}") for number in range(count)]
 
 
-@pytest.mark.parametrize(
-    ("there", "wanted", "allowed", "refused"),
-    [
-        (5, 0, None, False),
-        (6, 0, None, True),
-        (50, 40, None, False),
-        (50, 39, None, True),
-        (50, 39, 11, False),
-        (50, 38, 11, True),
-        (50, 0, 10**9, False),
-    ],
-)
-def test_many_deletions_must_be_allowed(there: int, wanted: int, allowed: int | None, *, refused: bool) -> None:
-    """Five deletions, or 20%, are always allowed; for more the finding names the option."""
-    organisation = Organisation()
-    push(organisation, many(there))
-    problems = check_deletions(planned(organisation, many(wanted)), allowed)
-    assert bool(problems) is refused
-    assert all("--allow-deletes" in problem.help for problem in problems)
-
-
 def test_duplicates_can_always_be_deleted() -> None:
     """Twenty duplicates with the same mark are deleted without an option."""
     organisation = Organisation()

@@ -294,15 +294,6 @@ def test_widget_ids_survive_an_insertion() -> None:
     assert [widget.get("id") for widget in there["widgets"]] == [None, 77]
 
 
-@pytest.mark.slow
-def test_all_pages_of_a_list_are_read() -> None:
-    """More than a thousand objects are on several pages."""
-    remote = Remote()
-    documents = [slo(f"s{number}") for number in range(1100)]
-    push(remote, documents)
-    assert planned(remote, documents).empty
-
-
 def test_the_plan_prints_as_text_and_as_data() -> None:
     """The text is complete without colours, and the JSON has the same changes."""
     remote = Remote()

@@ -73,6 +73,7 @@ def serve(answers=None):
         "use cannot be asked for": ([GONE], {CAN_DELETE: 403}, [""], [CAN_DELETE, DELETE]),
         "a restricted object": ([EDIT], {UPDATE: 403}, [f"status 403: no: {RESTRICTED}"], [UPDATE]),
         "one kind is forbidden": ([NEW, EDIT], {CREATE: 403}, [f"status 403: no: {RESTRICTED}", ""], [CREATE, UPDATE]),
+        "a new metric": ([change("create metric m", None, {})], {}, [""], [f"POST {METRIC}"]),
         "a metric exists": ([change("create metric m", None, {})], {f"POST {METRIC}": 409}, [""], [f"POST {METRIC}"]),
         "a refused metric": (
             [change("create metric m", None, {})],

@@ -36,6 +36,7 @@ SLO_MONITORS = {
     "fast": WINDOW,
     "burn": ["slo:pay", "part:burn", "severity:page"],
     "ticket-burn": ["slo:pay", "part:burn", "severity:ticket"],
+    "older-window": [*WINDOW, "severity:page"],
     "traffic": ["slo:pay", "severity:page"],
     "other": ["slo:pay-api", "part:window"],
 }
@@ -64,7 +65,7 @@ def name_parts(made, objects):
 def test_the_parts_of_each_page():
     made, objects = keep(SLO_MONITORS | SITE_MONITORS)
     assert name_parts(made, [*objects, remote("monitor theirs", "9", project="other", tags=WINDOW)]) == {
-        "page": ["fast", "burn"],
+        "page": ["fast", "burn", "older-window"],
         "outage": ["cart", "login"],
         "only-cart": ["cart"],
     }
@@ -89,7 +90,11 @@ MISSES_SLO = ["warning DDP014: downtime 9 mutes only parts of monitor page, whic
         "a guard by its tag": (SLO_MONITORS, {"monitor_tags": ["part:burn"]}, MISSES_SLO),
         "page and parts": (SLO_MONITORS, {"monitor_tags": ["slo:pay"]}, []),
         "tickets": (SLO_MONITORS, {"monitor_tags": ["severity:ticket"]}, []),
-        "a window has no severity": (SLO_MONITORS, {"monitor_tags": ["part:window", "severity:page"]}, []),
+        "a window has no severity": (
+            {"page": PAGE, "fast": WINDOW},
+            {"monitor_tags": ["part:window", "severity:page"]},
+            [],
+        ),
         "a site": (SITE_MONITORS, {"monitor_tags": ["site:web"]}, []),
         "a team": (
             SITE_MONITORS,

@@ -34,6 +34,7 @@ A, B = alert("a"), alert("b")
 RENAMED = replace(A, key="b")
 LOGS = {"type": "log alert", "query": 'logs("*").index("*").rollup("count").last("5m") > 1'}
 QUIET = declared("downtime a", scope="*", message="quiet", monitor_identifier={"monitor_tags": ["*"]})
+CORRECTION = declared("slo_correction a", slo_id="s", category="Other", start=1, duration=60)
 REPLACED = "after its replacement exists"
 DUPLICATE = "duplicate of another managed object"
 
@@ -120,6 +121,24 @@ DUPLICATE = "duplicate of another managed object"
             [replace(pushed(A), mark=Mark("shop", *B.address), former=Mark("shop", *A.address)), pushed(B, "2")],
             {"update monitor b 1": "was a", "delete monitor b 2": DUPLICATE},
         ),
+        "a field that Datadog cannot remove": (
+            [CORRECTION],
+            [pushed(CORRECTION, rrule="FREQ=DAILY")],
+            {
+                "create slo_correction a": "replaces 1, because Datadog cannot change it this way",
+                "delete slo_correction a 1": REPLACED,
+            },
+        ),
+        "an older name of the type": ([A], [pushed(A, type="metric alert")], {"keep monitor a 1": ""}),
+        "a stranger with the message of a downtime": ([QUIET], [by_hand(QUIET)], {"create downtime a": ""}),
+        "a moved clone": (
+            [B],
+            [
+                replace(original, mark=Mark("shop", *B.address), former=original.mark)
+                for original in (pushed(A), pushed(A, "2", name="mine"))
+            ],
+            {"update monitor b 1": "was a", "unmanaged monitor b 2": COPY},
+        ),
         "a metric with percentiles": ([metric()], [], {"create metric http.duration": "all tags stay queryable"}),
         "a metric that needs nothing": ([declared("metric m", metric_type="gauge")], [], {"keep metric m": ""}),
     },
@@ -146,6 +165,24 @@ def test_a_reference_to_an_undeclared_object_holds_while_that_stays(options, cha
 
 def test_a_reference_to_a_moved_key_names_the_new_one():
     assert_findings(planned([monitor(), slo("bills")], [], moves=moved("slo pay bills")).problems, ["bills"])
+
+
+def test_a_reference_to_nothing_is_an_error_also_for_a_kind_that_is_not_managed():
+    assert planned([monitor()], [], kinds=[Kind.MONITOR]).blocked
+
+
+def test_the_users_of_a_replaced_object_are_updated():
+    objects = [pushed(slo(), "s", type="monitor"), pushed(monitor(), ids={(Kind.SLO, "pay"): "s"})]
+    assert describe(planned([slo(), monitor()], objects)) == [
+        "create slo pay",
+        "update monitor pay-fast 1",
+        "delete slo pay s",
+    ]
+
+
+def test_a_metric_is_compared_with_its_configuration():
+    denying = remote("metric", "http.duration", **metric("env").body, exclude_tags_mode=True)
+    assert_findings(planned([metric("env")], [denying]).problems, ["warning DDP006"])
 
 
 def test_clones_of_other_kinds_are_not_listed():

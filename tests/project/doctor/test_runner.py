@@ -50,6 +50,14 @@ def test_the_order_of_checks(stub, answers, verdicts):
     ]
 
 
+@pytest.mark.parametrize(("status", "words"), [(404, "not found in Datadog"), (200, "the local backend has no")])
+def test_handles_are_only_looked_up_in_an_organisation(stub, status, words):
+    write_project("monitors: monitors")
+    write_monitor(message="@pagerduty-billing")
+    stub.answers[STATUS] = status
+    assert words in run()[-1].message
+
+
 def test_a_file_with_an_error_is_not_checked(stub):
     write_project("monitors: monitors")
     write_monitor()
