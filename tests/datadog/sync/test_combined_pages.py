@@ -24,6 +24,7 @@ NO_PAGE = ["error DDP013: the windows of `slo:pay` would notify nobody"]
         "a duplicate is deleted": ([OLD_PAGE, OLD_WINDOW, remote("monitor page", "3", tags=PAGE)], [DELETE_PAGE], []),
         "an SLO has the page's ID": ([OLD_PAGE, OLD_WINDOW], [change("delete slo x", "1"), SILENCE], []),
         "not this plan's doing": ([OLD_WINDOW], [change("create monitor x", None, {})], []),
+        "no longer a page": ([OLD_PAGE], [SILENCE, change("update monitor page", "1", {})], NO_PAGE),
         "other monitors": ([remote("monitor x", "3")], [change("create monitor y", None, {})], []),
     },
 )

@@ -52,7 +52,7 @@ DELETE = change("delete slo a", "1")
     {
         "none is declared": ([DELETE, change("update slo c", "3")], ["slo c", "monitor b"], [], True),
         "one is declared": ([DELETE], ["slo b"], [], False),
-        "one is renamed": ([DELETE, change("update slo c", "2")], ["slo c"], [], False),
+        "one is renamed": ([DELETE, change("update slo c", "2"), change("update slo d", "4")], ["slo c"], [], False),
         "listed under removed": ([DELETE], [], ["slo 1"], False),
         "only ours are deleted": ([change("delete slo c", "3")], [], [], False),
     },

@@ -19,6 +19,7 @@ from tests.datadog.sync.builders import address, assert_findings, declared, move
         "an object": ("monitor a", [], ["monitor a b"], "b"),
         "not a longer key": ("monitor a-b", [], ["monitor a b"], ""),
         "not another kind": ("dashboard a", [], ["monitor a b"], ""),
+        "not by the start of another kind": ("dashboard a-b", [], ["monitor a b"], ""),
         "not by a project": ("monitor a", [], ["project a b"], ""),
         "an SLO": ("slo pay", [], ["slo pay bill"], "bill"),
         "not a longer SLO": ("slo pay-api", [], ["slo pay bill"], ""),

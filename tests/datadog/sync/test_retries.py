@@ -31,6 +31,7 @@ def attempt(work):
         "created": ([MADE], [], ("7", "")),
         "refused": ([400], [OURS], ("", "no")),
         "made despite an error": ([500], [*OTHERS, OURS], ("5", "")),
+        "made despite a proxy's error": ([520], [OURS], ("5", "")),
         "made despite a time-out": ([408], [OURS], ("5", "")),
         "made without an answer": ([LOST], [OURS], ("5", "")),
         "made at the fourth attempt": ([502, LOST, 503, MADE], OTHERS, ("7", "")),

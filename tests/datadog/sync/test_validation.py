@@ -42,6 +42,7 @@ def edit_slo(*paths):
         "of an SLO with new texts": ([edit_slo("name", "description", "tags"), USER], [NEW], []),
         "of a new metric configuration": ([change("create metric http.time"), PERCENTILE], [], WAITS),
         "of another metric": ([change("create metric http"), change("create metric time"), PERCENTILE], [NEW], []),
+        "an SLO of the same key": ([change("create slo http.time"), PERCENTILE], [NEW], []),
         "of an unchanged metric": ([change("keep metric http.time"), PERCENTILE], [NEW], []),
     },
 )

@@ -9,6 +9,7 @@ from tests.project.doctor.builders import assert_verdicts, entries
 USERS = [
     {"email": "ann@example.com", "status": "Active"},
     {"email": "joann@example.com", "status": "Disabled"},
+    {"email": "email-ops@example.com", "status": "Active"},
     {"email": "Bob@example.com", "status": "Pending"},
 ]
 TEAMS = {
@@ -62,6 +63,7 @@ HANDLES = {
     "@oncall-payments": "ok",
     "@oncall-asleep": "warning: nobody of this team is on call",
     "@ann@example.com": "ok",
+    "@email-ops@example.com": "ok",
     "@Ann@example.com": "ok",
     "@joann@example.com": "failed",
     "@bob@example.com": "failed: invited users",

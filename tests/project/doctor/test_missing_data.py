@@ -12,6 +12,7 @@ SERIES = [
     ("trace.flask.request.hits", {*BILLING, "resource_name:get_/bills"}),
     ("trace.flask.request.hits", {*BILLING, "resource_name:post_/refunds"}),
     ("trace.flask.request.duration", BILLING),
+    ("trace.rpc.hits", {"env:prod", "service:rpc", "resource_name:list"}),
     ("cache.hits", BILLING),
     ("http.server.requests", BILLING),
     ("http.server.requests", {"service:java", "outcome:server_error"}),
@@ -64,6 +65,7 @@ def check(*documents, answers=None, period_s=3600):
         "a misspelt key": ("avg:queue.depth{servce:billing}", "failed: did you mean `service:billing`"),
         "a misspelt group": ("avg:queue.depth{*} by {env,servce}", "failed: no tag `servce`; did you mean `service`"),
         "a near route": ("sum:trace.flask.request.hits{resource_name:get_/bill}", "failed: That may be another route"),
+        "the only route": ("sum:trace.rpc.hits{resource_name:lst}", "failed: `resource_name:list`?; dashboard"),
         "a far route": ("sum:trace.flask.request.hits{resource_name:x}", "failed: post_/refunds; dashboard"),
         "a near service": ("sum:http.server.requests{service:biling}", "failed: `service:billing`?; dashboard"),
         "another operation": (
