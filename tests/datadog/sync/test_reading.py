@@ -55,6 +55,21 @@ def test_of_further_kinds_only_the_lists_are_read_and_may_fail():
         read_remote(api, [declared("monitor a", query="${slo:a}")], [], others=[Kind.SLO])
 
 
+def test_a_monitor_is_complete_in_its_list_and_only_declared_metrics_are_read():
+    api = Api({"GET /api/v1/monitor": [{"id": 1, "name": "a"}]})
+    documents = [declared("monitor a", name="a"), declared("metric m")]
+    assert [found.id for found in read_remote(api, documents, [Kind.MONITOR])] == ["1"]
+    assert api.log == ["GET /api/v1/monitor", "GET /api/v2/metrics/m/tags"]
+
+
+def test_a_dashboard_that_is_no_longer_listed_leaves_the_cache():
+    cache = Cache(None, lambda: NOW)
+    cache.put(Kind.DASHBOARD, "gone", 1, {})
+    assert cache.get(Kind.DASHBOARD, "gone", 1) == {}
+    read_remote(boards(), [], [Kind.DASHBOARD], cache=cache)
+    assert cache.get(Kind.DASHBOARD, "gone", 1) is None
+
+
 def test_gates_come_with_their_rules_and_ended_downtimes_are_left_out():
     downtimes = [
         {"id": status, "attributes": {"status": status}} for status in ("active", "scheduled", "ended", "canceled")
