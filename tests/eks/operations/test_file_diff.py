@@ -1,9 +1,13 @@
 """Rendered files are compared by Kubernetes object."""
 
+import json
+
 import pytest
 
 from sightline_core.errors import SightlineError
-from sightline_eks.operations.changes.file_diff import compare_files
+from sightline_eks.model.argocd import RECREATED
+from sightline_eks.operations.changes.file_diff import compare_environments, compare_files
+from tests.eks.fleets import environment
 
 FOLDER = "prod/kubernetes/shop"
 CART = "kind: Deployment\nmetadata: {name: cart, namespace: shop}\nspec: {replicas: 2, selector: {app: cart}}\n"
@@ -26,6 +30,77 @@ def test_an_immutable_field_is_a_replacement(old, new, action):
     """The API server refuses another selector."""
     ((found, name, _, _),) = compare({"manifests/a.yaml": CART}, {"manifests/a.yaml": CART.replace(old, new)})
     assert (found, name) == (action, "Deployment shop/cart in shop")
+
+
+FIXED = {
+    "Deployment": "spec.selector",
+    "DaemonSet": "spec.selector",
+    "StatefulSet": "spec.selector spec.serviceName spec.volumeClaimTemplates spec.podManagementPolicy",
+    "Job": "spec.selector spec.template",
+    "Service": "spec.clusterIP spec.loadBalancerClass",
+    "PersistentVolumeClaim": "spec.storageClassName spec.accessModes",
+    "RoleBinding": "roleRef",
+    "ClusterRoleBinding": "roleRef",
+    "StorageClass": "provisioner parameters reclaimPolicy volumeBindingMode",
+    "PriorityClass": "value preemptionPolicy",
+    "IngressClass": "spec.controller",
+}
+
+
+def change_field(kind, path, annotations=None):
+    """Return the change of an object whose field gets another value, or which is removed if there is no path."""
+
+    def write(value):
+        for key in reversed((path or "data").split(".")):
+            value = {key: value}
+        return {"a.yaml": json.dumps({"kind": kind, "metadata": {"name": "a", "annotations": annotations}, **value})}
+
+    (change,) = compare_files(write("old"), write("new") if path else {}).pending
+    return change.action, change.fails, change.stateful
+
+
+@pytest.mark.parametrize("kind", FIXED)
+def test_a_sync_fails_at_a_field_that_kubernetes_cannot_change(kind):
+    for path in FIXED[kind].split():
+        assert change_field(kind, path) == ("replace", True, kind == "PersistentVolumeClaim"), path
+    assert change_field(kind, "spec.other") == ("update", False, False)
+
+
+def test_a_job_that_argo_cd_creates_again_may_change():
+    assert change_field("Job", "spec.template", RECREATED | {"a": "b"}) == ("replace", False, False)
+    assert change_field("Job", "spec.template", dict.fromkeys(RECREATED, "other")) == ("replace", True, False)
+
+
+@pytest.mark.parametrize(
+    "kind", ["Namespace", "PersistentVolumeClaim", "PersistentVolume", "CustomResourceDefinition", "Secret"]
+)
+def test_which_removed_objects_take_data_with_them(kind):
+    assert change_field(kind, None) == ("delete", False, kind != "Secret")
+
+
+def test_only_stacks_are_compared_by_resource():
+    """A replica's stack may have the same logical IDs. A chart's templates are text."""
+    stack = json.dumps({"Resources": {"Key": {"Type": "AWS::KMS::Key"}, "Broken": {}}})
+    files = dict.fromkeys(["prod/aws/template.json", "prod/aws/replica.json", "prod/aws/a.txt", "prod/b.json"], stack)
+    keys = [change.key for change in compare_files({}, files | {"prod/templates/c.yaml": CART}).pending]
+    assert keys == ["Key in prod/aws/replica.json", "Key", "prod/aws/a.txt", "prod/b.json", "prod/templates/c.yaml"]
+
+
+def test_two_environments_differ_only_in_what_need_not_differ():
+    def render(env, selector):
+        spec = env.spec
+        own = [env.prefix, spec.account, *spec.zones, spec.network.cidr, *env.addresses.nodes, f"{env.name.title()}Key"]
+        cart = CART.replace("app: cart", f"app: {selector}") + f"own: {' '.join(map(str, own))}"
+        return {
+            f"{env.name}/environment.json": json.dumps({"accounts": [selector]}),
+            f"{env.name}/kubernetes/a.yaml": cart,
+        }
+
+    first, second = environment("nonprod"), environment("prod")
+    files = {"nonprod": render(first, "production"), "prod": render(second, "nonproduction")}
+    (change,) = compare_environments(first, second, files).pending
+    assert (change.action, change.reason) == ("update", "")
+    assert list(map(str, change.fields)) == ['spec.selector.app: "production" → "nonproduction"']
 
 
 def test_values_are_compared_by_field_and_texts_by_line():

@@ -61,7 +61,7 @@ def test_an_update_may_roll_back(plan):
     assert "--disable-rollback" not in deploy
 
 
-@pytest.mark.slow
+@pytest.mark.usefixtures("few_schemas")
 def test_another_network_is_not_deployable(plan):
     """A cluster cannot move to another VPC."""
     old, new = ({"Vpc": {"Type": "AWS::EC2::VPC", "Properties": {"CidrBlock": f"10.{n}.0.0/16"}}} for n in (2, 3))

@@ -32,6 +32,7 @@ def check(before, after):
         ("1.36", "1.35", "error: 1.36 to 1.35 is a downgrade while SystemNodeGroup has 1.36"),
         ("1.36 1.35", "1.35", "warning: 1.36 to 1.35 is a downgrade, which EKS accepts only within 7 days"),
         ("1.36", "1.36 1.35", "warning: EKS may refuse to downgrade `system`"),
+        ("1.35 1.34", "1.35 1.36", "warning: EKS may refuse to upgrade `system`"),
         ("", "1.36 1.35", "warning: EKS may refuse to create `system`"),
         ("1.36 1.35", "1.36 1.35 replaced", "warning: EKS may refuse to create `system`"),
     ],
