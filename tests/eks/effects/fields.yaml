@@ -1,6 +1,7 @@
 # Each field of the specs, with a new value and the gravest effect of that change: [FLEET, VALUE, EFFECT].
 # `specs.py` has the fleets. A field in a list is changed in its first entry. A fourth column has further
 # fields that must change with it. `none` means that nothing that is deployed changes.
+# Rows with three columns, one fleet and one mild effect are changed together, which shows that none has a graver one.
 # All fleets but `hub` have their hub elsewhere, so a change of an AppProject needs an order: its owner applies it.
 name: [existing, staging, refused]
 account: [new, "777788889999", refused, {access.key_administrators: ["arn:aws:iam::777788889999:role/deploy"], access.grants.role: "arn:aws:iam::777788889999:role/admin"}]
@@ -29,10 +30,10 @@ network.subnets.public.zone: [existing, eu-central-1c, none, {network.subnets.lo
 network.subnets.public.cidr: [existing, 10.20.200.0/24, in place]
 network.subnets.load_balancers.id: [existing, subnet-0000000f, restarts pods]
 network.subnets.load_balancers.zone: [existing, eu-central-1c, none, {network.subnets.public.zone: eu-central-1c, network.subnets.nodes.zone: eu-central-1c}]
-network.subnets.load_balancers.cidr: [existing, 10.20.200.0/24, in place]
-network.subnets.control_plane.id: [existing, subnet-0000000f, in place]
+network.subnets.load_balancers.cidr: [existing, 10.20.201.0/24, in place]
+network.subnets.control_plane.id: [existing, subnet-0000000e, in place]
 network.subnets.control_plane.zone: [existing, eu-central-1c, refused, {network.subnets.control_plane.id: subnet-0000000f}]
-network.subnets.control_plane.cidr: [existing, 10.20.200.0/24, in place]
+network.subnets.control_plane.cidr: [existing, 10.20.202.0/24, in place]
 network.secondary_cidrs: [existing, [100.64.0.0/16], in place]
 network.endpoint_networks: [existing, [10.20.128.0/24], in place]
 network.resolvers: [existing, [10.20.0.53/32], in place]
@@ -56,7 +57,7 @@ karpenter.ami: [existing, al2023@v20260724, replaces nodes]
 
 access.grants.persona: [existing, viewer, in place]
 access.grants.role: [existing, "arn:aws:iam::444455556666:role/other", in place]
-access.grants.namespaces: [existing, [billing], in place]
+access.grants.namespaces: [existing, [billing], in place, {}]
 access.key_administrators: [existing, ["arn:aws:iam::444455556666:role/other"], refused]
 access.permissions_boundary: [existing, "arn:aws:iam::444455556666:policy/boundary", in place]
 access.personas.why: [existing, Reads more., none]
@@ -128,7 +129,7 @@ applications.path: [existing, apps/invoices, restarts pods]
 applications.vault: [existing, true, needs an order]
 applications.host: [existing, invoices.acme.com, none]  # Its Ingress names the host and the certificate.
 applications.public: [existing, true, in place]
-applications.allow_from: [existing, [10.20.0.0/24], in place]
+applications.allow_from: [existing, [10.20.0.0/24], in place, {}]
 applications.certificate: [existing, "arn:aws:acm:eu-central-1:444455556666:certificate/00000000-0000-0000-0000-00000000000b", none]
 applications.port: [existing, 8081, in place]
 applications.kinds: [existing, [keda.sh/ScaledObject], needs an order]

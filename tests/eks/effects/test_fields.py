@@ -1,4 +1,7 @@
-"""Each field of the specs is changed once, and its effect is compared with `fields.yaml`."""
+"""Each field of the specs is changed once, and its effect is compared with `fields.yaml`.
+
+A rendering takes long, so the fields of a fleet that have the same mild effect are changed together.
+"""
 
 from functools import cache
 from pathlib import Path
@@ -12,6 +15,18 @@ from tests.eks.effects.specs import FLEETS, change, compare, render
 from tests.support import fast_yaml as yaml
 
 TABLE = yaml.safe_load(Path(__file__).with_name("fields.yaml").read_text())
+MILD = {"none", "in place", "restarts pods", "needs an order"}
+REACHED = {
+    "existing: restarts pods": ("restarts the pods of aws-efs-csi-driver", "restarts pods of datadog", "may restart"),
+    "existing: needs an order": (
+        *("EKS may refuse to downgrade", "get an IAM role", "the pinned revision may still need", "promotes from"),
+        *("removes the component keda", "adds a webhook on port 7443", "owner of Argo CD", "owner of Vault"),
+        *("is to read clusters/rendered", "to reach vault at", "to reach argocd-agent at", "other paths of Vault"),
+    ),
+    "shop: in place": ("resources of the stack", "changes image-policies, shop", "changes monitors or SLOs"),
+    "hub: needs an order": ("Vault's servers keep their old settings", "changes Vault's configuration"),
+}
+"""The rules that the real files must reach where fields are changed together."""
 
 
 def list_fields(schema, path=()):
@@ -34,12 +49,25 @@ def render_before(tmp_path_factory):
     return cache(lambda name: render(tmp_path_factory.mktemp(name), FLEETS[name])[1])
 
 
+def group_fields():
+    """Return the fleet, the changes and the gravest effect of each rendering."""
+    groups = {}
+    for field, (name, value, effect, *others) in TABLE.items():
+        label = f"{name}: {effect}" if effect in MILD and not others else field
+        groups.setdefault(label, (name, {}, effect))[1].update({field: value}, **(others[0] if others else {}))
+    return groups
+
+
+GROUPS = group_fields()
+
+
 @pytest.mark.slow
-@pytest.mark.parametrize("field", TABLE)
-def test_the_effect_of_a_field(field, render_before, tmp_path):
-    name, value, expected, *others = TABLE[field]
-    files = change(FLEETS[name], {field: value, **(others[0] if others else {})})
-    assert files != FLEETS[name]
-    effects = compare(tmp_path, render_before(name), files)
-    assert (effects[0].impact if effects else "none") == expected, [effect.text for effect in effects]
+@pytest.mark.parametrize("label", GROUPS)
+def test_the_effect_of_fields(label, render_before, tmp_path):
+    name, changes, expected = GROUPS[label]
+    assert all(change(FLEETS[name], {field: value}) != FLEETS[name] for field, value in changes.items())
+    effects = compare(tmp_path, render_before(name), change(FLEETS[name], changes))
+    texts = [effect.text for effect in effects]
+    assert (effects[0].impact if effects else "none") == expected, texts
+    assert [part for part in REACHED.get(label, ()) if part not in "\n".join(texts)] == [], texts
     assert all(effect.source for effect in effects)

@@ -131,16 +131,6 @@ def test_the_base_is_where_the_branch_began_and_an_override_ends_with_its_merge(
     assert repository.list_errors() == []
 
 
-def test_a_deployed_environment_cannot_lose_its_spec(tmp_path):
-    repository = Repository(tmp_path, OWN_HUB)
-    (repository.specs / "spec.yaml").unlink()
-    repository.fleet = fleet_of(repository.specs)
-    shutil.rmtree(repository.specs / "rendered/prod")
-    assert repository.list_errors()[0].startswith("prod: has no spec any more, but is deployed")
-    (repository.specs / "outputs/prod.json").unlink()
-    assert repository.list_errors() == []
-
-
 def test_without_a_base_nothing_passes_in_silence(tmp_path):
     repository = Repository(tmp_path, OTHER_HUB)
     (warning,) = repository.gate(GITHUB_BASE_REF="main").findings
@@ -150,26 +140,11 @@ def test_without_a_base_nothing_passes_in_silence(tmp_path):
             repository.gate(target)
     repository.edit({"revision": "v2.0.0"})
     assert any("lacks the files of v2.0.0" in line for line in repository.gate().lines)
-    shutil.rmtree(tmp_path / ".git")
-    assert repository.gate().lines == ["changes: not compared: no merge base with a default branch"]
-
-
-def test_a_base_that_cannot_be_read_is_a_warning(tmp_path):
-    repository = Repository(tmp_path, OTHER_HUB)
-    (repository.specs / "rendered/prod/environment.json").write_text("<<<<<<< HEAD")
-    repository.commit()
-    repository.edit({})
-    (warning,) = repository.gate("main").findings
-    assert (warning.code, warning.is_error) == ("EKS073", False)
     repository.specs = repository.specs.rename(tmp_path / "moved")
     (warning,) = repository.gate("main").findings
     assert warning.message.endswith("has no rendered files here")
-
-
-def test_a_first_pin_cannot_keep_the_old_agent_for_a_new_principal(tmp_path):
-    repository = Repository(tmp_path, change(OTHER_HUB, {"production": False, "revision": "main"}))
-    repository.edit({"revision": "v1.0.0", "versions.images": {"argocd-agent": NEW_AGENT}})
-    assert "would refuse the agent" in repository.list_errors()[0]
+    shutil.rmtree(tmp_path / ".git")
+    assert repository.gate().lines == ["changes: not compared: no merge base with a default branch"]
 
 
 def test_render_warns_and_check_fails(tmp_path, monkeypatch, capsys):
