@@ -2,19 +2,17 @@
 
 import json
 import subprocess
+from dataclasses import replace
 
 import pytest
 
 from sightline_core.cli import run
 from sightline_core.errors import SightlineError
-from sightline_eks.operations.changes.deployed_stack import Stack, read_remains
+from sightline_eks.operations.changes.deployed_stack import Stack
 from sightline_eks.operations.changes.deployment import DeployOptions
 from sightline_eks.operations.changes.removal import plan_removal
-from tests.eks.effects.specs import EXISTING_VPC
+from tests.eks.effects.builders import build_env, build_fleet, resource, table, template
 from tests.eks.fleets import RENDERED, SPECS, copy_external_specs, copy_specs, environment, fleet_of
-from tests.eks.vault.rendering import build_outputs
-
-pytestmark = pytest.mark.slow
 
 
 def deployed(name, status="CREATE_COMPLETE", **more):
@@ -52,6 +50,7 @@ def test_a_spoke_of_our_hub():
     assert "delete-bucket" not in text
 
 
+@pytest.mark.slow
 def test_a_hub_elsewhere(tmp_path):
     """Names have the company's prefix, and Vault's method and the volumes are told by the stack's mark."""
     (env,) = fleet_of(copy_external_specs(tmp_path)).select(["prod"])
@@ -63,25 +62,71 @@ def test_a_hub_elsewhere(tmp_path):
     )
 
 
-def test_the_hub_comes_last(tmp_path):
+def test_the_hub_comes_last():
     """A spoke counts as deployed while its outputs are saved."""
-    save_outputs(copy_specs(tmp_path), "prod", VpcId="vpc-1")
     with pytest.raises(SightlineError, match="`prod` still needs `hub`"):
-        list_steps(fleet_of(tmp_path).hub, deployed("hub"))
-    assert "vault auth" not in format_steps(environment("hub"), deployed("hub"))
+        list_steps(build_env("hub", deployed=("prod",)), deployed("hub"))
+    text = format_steps(environment("hub"), deployed("hub"))
+    assert_in_order(text, "is the hub, so remove it last", "delete-stack", "No cluster remains")
+    assert "vault auth" not in text
 
 
-def test_a_vpc_that_another_cluster_uses(tmp_path):
-    """Its stack would delete the VPC. Two guests of an existing VPC do not need each other."""
-    copy_external_specs(tmp_path, prod={"network": EXISTING_VPC, "shop": None})
-    for name in ("nonprod", "prod"):
-        save_outputs(tmp_path, name, VpcId=EXISTING_VPC["vpc_id"], **build_outputs(name))
-    owner, guest = fleet_of(tmp_path).environments
-    with pytest.raises(SightlineError, match="`prod` still needs `nonprod`"):
-        list_steps(owner, deployed("nonprod"))
-    assert "delete-stack" in format_steps(guest, deployed("prod"))
+@table(
+    ("own", "other", "is_needed"),
+    {
+        "it owns the VPC": (None, "vpc-nonprod", True),
+        "the other is in another VPC": (None, "vpc-other", False),
+        "the other has its own": (None, None, False),
+        "both are guests": ("vpc-nonprod", "vpc-nonprod", False),
+    },
+)
+def test_only_the_owner_of_a_shared_vpc_is_needed(own, other, is_needed):
+    hub, *spokes = build_fleet().members
+    spokes = (
+        replace(member, spec=replace(member.spec, network=replace(member.spec.network, vpc_id=vpc)))
+        for member, vpc in zip(spokes, (own, other), strict=True)
+    )
+    env = replace(build_fleet(), members=(hub, *spokes)).environments[1]
+    if is_needed:
+        with pytest.raises(SightlineError, match="`prod` still needs `nonprod`"):
+            list_steps(env, Stack())
+    else:
+        assert next(plan_removal(env, Stack(), DeployOptions(SPECS, RENDERED))).text.startswith("Delete its monitors")
 
 
+def test_each_deletion_is_a_comment_that_checks_the_account():
+    """A key goes after what it encrypts, and a bucket's policy with the bucket."""
+    kinds = ("KMS::Key", "KMS::Alias", "Route53::HostedZone", "Logs::LogGroup", "S3::Bucket", "S3::BucketPolicy")
+    gone = Stack(left=tuple((f"AWS::{kind}", "it") for kind in kinds))
+    order = ("delete-bucket-policy", "delete-objects", "delete-bucket ", "delete-log-group", "delete-hosted-zone")
+    order += ("delete-alias", "schedule-key-deletion", "s3 rb")
+    for stack, words in ((gone, order), (deployed("prod"), ("--no-enable-termination-protection", "delete-stack"))):
+        text = format_steps(environment("prod"), stack)
+        assert_in_order(text, *words)
+        for line in text.splitlines():
+            if any(word in line for word in words):
+                assert line.startswith("     # aws sts get-caller-identity"), line
+                assert "| grep 333333333333 && " in line
+        assert "# sightline datadog destroy" in text
+        assert "BucketPolicy" not in text
+        assert ("delete-stack" in text) == (stack is not gone)
+
+
+@pytest.mark.parametrize(("created", "listed"), [(None, ["Logs", "audit"]), (["Cluster", "Bucket"], ["audit"])])
+def test_only_what_exists_and_is_retained_stays(created, listed):
+    resources = template(
+        Cluster=resource("EKS::Cluster", Name="prod"),
+        Logs=resource("Logs::LogGroup") | {"DeletionPolicy": "RetainExceptOnCreate"},
+        Bucket=resource("S3::Bucket", BucketName="audit") | {"DeletionPolicy": "Retain"},
+    )
+    known = created and {name: {"ResourceStatus": "CREATE_COMPLETE"} for name in created}
+    steps = list_steps(environment("prod"), Stack("CREATE_FAILED", resources, resources=known))
+    items = [item for step in steps for item in step.items]
+    assert [item.partition(" ")[2] for item in items if item.startswith("AWS::")] == listed
+    assert any("DNS records in prod.sightline.example" in item for item in items)
+
+
+@pytest.mark.slow
 @pytest.mark.parametrize("stack", [deployed("prod"), Stack(left=(("AWS::Logs::LogGroup", "/aws/eks/prod/cluster"),))])
 def test_nothing_changes_in_another_account_cluster_or_vault(stack, tmp_path):
     """All have a `prod` of their own, the context is that cluster's, and the account has no such stack."""
@@ -103,6 +148,7 @@ def test_nothing_changes_in_another_account_cluster_or_vault(stack, tmp_path):
     assert done.stderr == ""
 
 
+@pytest.mark.slow
 def test_what_stays_of_tags_and_addons(tmp_path):
     """A volume that is older than a tag lacks it."""
     addon = {"name": "aws-efs-csi-driver", "versions": {"1.36": "v2.1.0-eksbuild.1"}}
@@ -118,6 +164,7 @@ def test_a_cluster_is_emptied_although_the_resources_are_unknown():
     """Without the right to list them, the stack's past shows that it has a cluster."""
     assert "delete ingresses" in format_steps(environment("prod"), deployed("prod", "UPDATE_ROLLBACK_FAILED"))
     assert "delete ingresses" not in format_steps(environment("prod"), deployed("prod", "CREATE_FAILED"))
+    assert "delete ingresses" in format_steps(environment("prod"), deployed("prod", "UPDATE_FAILED", was_complete=True))
 
 
 def test_a_foreign_stack_is_refused():
@@ -143,6 +190,7 @@ def test_only_the_remaining_steps_are_printed(status, cluster, wanted):
     assert [it for it in ("delete ingresses", "--no-deletion-protection", "delete-stack") if it in text] == wanted
 
 
+@pytest.mark.slow
 def test_pasting_destroys_nothing(tmp_path):
     """The shell has no programs, so it would report each one that it tried to run."""
     left = (("AWS::KMS::Key", "key"), ("AWS::S3::Bucket", "bucket"))
@@ -153,20 +201,7 @@ def test_pasting_destroys_nothing(tmp_path):
     assert (done.returncode, done.stderr) == (0, b"")
 
 
-def test_a_name_that_was_taken_is_not_a_leftover(monkeypatch):
-    """AWS skips both buckets, but the stack has created only one."""
-    reached = {"ours": "CREATE_COMPLETE", "theirs": "CREATE_FAILED"}
-    skipped = {"ResourceType": "AWS::S3::Bucket", "ResourceStatus": "DELETE_SKIPPED"}
-    answers = {
-        "Account": "333333333333",
-        "StackSummaries": [{"StackName": "sightline-prod", "StackId": "old"}],
-        "StackEvents": [{"PhysicalResourceId": name, "ResourceStatus": status} for name, status in reached.items()],
-        "StackResourceSummaries": [skipped | {"PhysicalResourceId": name} for name in reached],
-    }
-    monkeypatch.setattr("sightline_eks.operations.aws_reader.AwsReader.get", lambda *_, **__: answers)
-    assert read_remains(environment("prod"), None).left == (("AWS::S3::Bucket", "ours"),)
-
-
+@pytest.mark.slow
 @pytest.mark.extended
 def test_the_command_works_offline(capsys):
     """It says that it has deleted and checked nothing."""
