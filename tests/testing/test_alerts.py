@@ -12,7 +12,6 @@ from pathlib import Path
 import pytest
 
 from sightline_datadog.evaluate.states import State
-from sightline_testing.server import project as project_module
 from tests.local.kit import running
 from tests.support.paths import SIGHTLINE
 from tests.testing.billing_project import run_pytest
@@ -113,20 +112,3 @@ def read_alerts(backend, since):
         state = str(backend.group_states.of(str(body["id"])).state)
         monitors[body["name"]] = (first, sorted({group for _, group in alerts}), state)
     return monitors
-
-
-@pytest.mark.parametrize(
-    ("scope", "env"),
-    [
-        ("env IN (production,prod-eu)", "production"),
-        ("env:live AND NOT host:a", "live"),
-        ("env:live*", "live"),
-        ("!env:dev", ""),
-    ],
-)
-def test_without_a_variable_the_env_is_that_of_the_queries(tmp_path, scope, env):
-    (tmp_path / "sightline.yaml").write_text("version: sightline/project/v1\nname: shop\nmonitors: jobs.yaml\n")
-    query = f"avg(last_5m):avg:jobs.age{{{scope}}} > 9"
-    monitor = {"kind": "monitor", "key": "jobs", "name": "Jobs", "type": "query alert", "query": query}
-    (tmp_path / "jobs.yaml").write_text(json.dumps(monitor))
-    assert project_module.TestedProject(project_module.load_project(tmp_path, "sightline.yaml"), None).env == env

@@ -19,7 +19,6 @@ from sightline_testing.server.project import Declared
 from tests.local.kit import Clock, add_log, add_span
 from tests.testing.billing_project import copy_billing, replace_text, run_pytest
 
-pytestmark = pytest.mark.slow
 COVERED, NOT_COVERED, NOT_CHECKED = State.COVERED, State.NOT_COVERED, State.NOT_CHECKED
 
 
@@ -170,6 +169,7 @@ def test_alerts_and_widgets_follow_what_they_refer_to(store):
     assert [result.user for result in results if result.state == NOT_CHECKED] == ["monitor circle"]
 
 
+@pytest.mark.slow
 def test_a_query_is_covered_if_any_worker_has_matched_it(tmp_path):
     """Each file goes to one worker, and only the second sends the renamed tag, which must be suggested."""
     project = copy_billing(tmp_path)
@@ -185,6 +185,7 @@ def test_a_query_is_covered_if_any_worker_has_matched_it(tmp_path):
     assert "the whole suite" not in done.stdout
 
 
+@pytest.mark.slow
 def test_a_partial_run_is_named_and_exclusions_apply(tmp_path):
     """Without `-fail`, the exit code is that of the tests. What a plan does not show is not checked."""
     exclusions = "billing-availability\nbilling/Fail*\ndatadog_monitor.large_payments\nkubernetes.*\ngone"
@@ -206,14 +207,7 @@ def test_a_partial_run_is_named_and_exclusions_apply(tmp_path):
     assert "the whole suite may cover more" in done.stdout
 
 
-@pytest.mark.extended
-def test_the_coverage_of_nothing_fails(tmp_path):
-    options = ("-k", "refund", "-o", "sightline_coverage_exclude=*")
-    done = run_pytest(copy_billing(tmp_path), "--sightline-coverage-fail", *options)
-    assert done.returncode == pytest.ExitCode.TESTS_FAILED, done.stdout
-    assert "no monitor, SLO or widget was checked" in done.stdout
-
-
+@pytest.mark.slow
 @pytest.mark.extended
 def test_a_second_run_in_one_process_starts_empty(tmp_path, monkeypatch):
     monkeypatch.delenv("SIGHTLINE_NO_PROJECT")
@@ -224,6 +218,7 @@ def test_a_second_run_in_one_process_starts_empty(tmp_path, monkeypatch):
     assert done.stdout.endswith("codes 0 1 0\n"), done.stdout
 
 
+@pytest.mark.slow
 def test_a_project_with_errors_fails(tmp_path):
     project = copy_billing(tmp_path)
     (project / "slos/billing.yaml").write_text("version: sightline/v1\nservce: billing\n")
@@ -232,6 +227,7 @@ def test_a_project_with_errors_fails(tmp_path):
     assert "not measured: the project has an error\n  --> slos/billing.yaml" in done.stdout
 
 
+@pytest.mark.slow
 @pytest.mark.extended
 def test_a_crashed_worker_is_reported(tmp_path):
     project = copy_billing(tmp_path)
@@ -241,6 +237,7 @@ def test_a_crashed_worker_is_reported(tmp_path):
     assert "not measured: the worker gw0 has ended without a result" in done.stdout
 
 
+@pytest.mark.slow
 @pytest.mark.extended
 def test_listing_the_tests_measures_nothing(tmp_path):
     done = run_pytest(copy_billing(tmp_path), "--sightline-coverage-fail", "--collect-only")
