@@ -109,6 +109,12 @@ def test_an_exception_lets_pass_to_the_end_of_its_day() -> None:
     assert misspelt.help == "did you mean `pay-spend`?"
 
 
+def test_an_exception_that_names_a_rule_frees_only_from_that():
+    burning = status("pay-spent", -5.0, fires="page", pace=9.0)
+    assert verdicts(POLICY, burning)[1] == "frozen pay-spent fire"
+    assert verdicts(POLICY.replace("    rule: no budget, no deploys\n", ""), burning)[1] == "excepted pay-spent fire"
+
+
 @pytest.mark.parametrize(
     ("old", "new", "code", "place"),
     [
