@@ -1,6 +1,7 @@
 """What is read of a deployed stack: why it failed, what exists, and what deleted stacks have left."""
 
 import pytest
+from botocore import exceptions
 
 from sightline_core.errors import SightlineError
 from sightline_eks.operations.aws_reader import AwsError, AwsReader
@@ -147,6 +148,14 @@ def test_a_stack_without_resources_has_no_template(status, template, answers):
     assert read(answers, status).template == template
 
 
+def test_the_resources_of_an_unfinished_stack_are_read(answers):
+    answers["list_stack_resources"] = {
+        "StackResourceSummaries": [{"LogicalResourceId": "A", "ResourceStatus": "UPDATE_FAILED"}]
+    }
+    assert list(read(answers, "UPDATE_FAILED").resources) == ["A"]
+    assert read(answers, "UPDATE_COMPLETE").resources is None
+
+
 def test_which_resources_exist():
     reached = [
         "CREATE_IN_PROGRESS",
@@ -189,3 +198,23 @@ def test_what_a_deleted_stack_has_left(deleted, reached, ended, is_left, answers
     stack = read_remains(environment("prod"), None)
     assert stack.left == (("AWS::S3::Bucket", "logs"),) * is_left
     assert any("over 90 days ago" in text for text in stack.unread) == (deleted != NAME)
+
+
+@pytest.mark.parametrize(
+    ("cause", "message", "fix"),
+    [
+        (exceptions.NoCredentialsError(), "no AWS credentials", "use --profile"),
+        (exceptions.ProfileNotFound(profile="x"), "unknown AWS profile", "list-profiles"),
+        (exceptions.EndpointConnectionError(endpoint_url="x"), "cannot reach AWS", "check the network"),
+        (exceptions.ClientError({"Error": {"Code": "AccessDenied"}}, "GetTemplate"), "cannot read", "allow cloudform"),
+        (exceptions.ClientError({"Error": {"Code": "ExpiredToken"}}, "GetTemplate"), "cannot read", "aws sso login"),
+    ],
+)
+def test_a_failed_request_says_what_to_do(cause, message, fix, monkeypatch):
+    def fail(*_):
+        raise AwsError("cannot ask AWS") from cause
+
+    monkeypatch.setattr(AwsReader, "get", fail)
+    with pytest.raises(SightlineError, match=message) as raised:
+        read_stack(environment("prod"), None)
+    assert fix in raised.value.help

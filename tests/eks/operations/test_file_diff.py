@@ -7,6 +7,7 @@ import pytest
 from sightline_core.errors import SightlineError
 from sightline_eks.model.argocd import RECREATED
 from sightline_eks.operations.changes.file_diff import compare_environments, compare_files
+from sightline_eks.render.digests import add_digests
 from tests.eks.fleets import environment
 
 FOLDER = "prod/kubernetes/shop"
@@ -117,3 +118,16 @@ def test_files_that_were_broken_by_hand():
     assert [each[0] for each in found] == ["create", "delete"]
     with pytest.raises(SightlineError, match="invalid rendered file"):
         compare_files({"prod/aws/template.json": "{"}, {"prod/aws/template.json": "{}"})
+
+
+@pytest.mark.parametrize("rest", ["kind: Kustomization", "metadata: {name: a}", f"{CART}---\na: 1", "- a"])
+def test_a_file_with_anything_but_objects_is_compared_whole(rest):
+    assert compare({}, {"a.yaml": rest}) == [("create", f"file {FOLDER}/a.yaml", False)]
+
+
+def test_a_digest_does_not_repeat_a_change():
+    summary = {"prod/environment.json": '{\n  "name": "prod"\n}\n'}
+    before, after = (add_digests(summary | {"prod/a.sh": text}, "prod/environment.json") for text in ("a", "a\nb"))
+    assert [(change.key, *map(str, change.fields)) for change in compare_files(before, after).changes] == [
+        ("prod/a.sh", 'line 2: + "b"')
+    ]

@@ -86,6 +86,13 @@ NO_REPLACEMENT = "Replacement type updates not supported on stack with disable-r
         "failed, and unprotected": (failed(protected=None), UPDATED, "render deploy-keeping protect save", False),
         "failed, and a replacement": (failed(was_complete=True), REPLACED, "rollback-stack wait plan", False),
         "failed, and a refused change": (failed(was_complete=True), REFUSED, "rollback-stack wait plan", False),
+        "failed, and its resources are not known": (
+            stack("UPDATE_FAILED", was_complete=True),
+            SAME,
+            "retry wait save",
+            False,
+        ),
+        "complete, after a failed clean-up": (stack(was_complete=True), REPLACED, "render deploy save", False),
         "never complete, and a replacement": (failed(), REPLACED, "removal", False),
         "AWS has refused the replacement": (failed(reason=NO_REPLACEMENT), SAME, "removal", False),
         "which is taken back": (failed(reason=NO_REPLACEMENT), REPLACED, "render deploy-keeping save", False),
@@ -176,6 +183,7 @@ SSM = SAME | {"Parameters": {"Ami": {"Type": "AWS::SSM::Parameter::Value<String>
             lambda: replace(build_env("prod"), outputs={NAME_SERVERS: "ns"}),
             ["First delegate prod.sightline.example to ns"],
         ),
+        "a hub before its spokes": (stack(), SAME, lambda: build_env("hub", deployed=()), ["Unknown: "]),
         "a value from SSM": (
             stack(parameters=READY),
             SSM,
@@ -194,3 +202,11 @@ def test_the_notes(deployed, wanted, env, starts):
     notes = plan(deployed, wanted, env()).notes
     assert len(notes) == len(starts), notes
     assert all(map(str.startswith, notes, starts)), notes
+
+
+def test_a_deployment_names_the_required_parameters_and_the_users_tags():
+    env = build_env("prod")
+    env = replace(env, spec=replace(env.spec, tags={"cost centre": "a=b"}))
+    wanted = SAME | {"Parameters": {"Size": {"Type": "String"}, "Optional": {"Type": "String", "Default": ""}}}
+    deploy = plan(stack(), wanted, env).commands[1]
+    assert deploy.endswith(f"--parameter-overrides Size=UNKNOWN {HUB_VPC}=vpc-hub --tags 'cost centre=a=b'")

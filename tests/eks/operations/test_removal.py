@@ -46,6 +46,8 @@ def test_a_spoke_of_our_hub():
         *("sightline-prod-velero-333333333333, whose objects", "vault auth disable kubernetes/prod"),
         *("does not exist'", "outputs/prod.json", "prod.yaml", "delete --ignore-not-found appprojects", "--env hub"),
     )
+    assert "Name=tag:env,Values=prod" in text
+    assert "tag:team" not in text
     assert "nonprod" not in text
     assert "delete-bucket" not in text
 
@@ -109,6 +111,7 @@ def test_each_deletion_is_a_comment_that_checks_the_account():
                 assert "| grep 333333333333 && " in line
         assert "# sightline datadog destroy" in text
         assert "BucketPolicy" not in text
+        assert text.count("schedule-key-deletion") == (stack is gone)
         assert ("delete-stack" in text) == (stack is not gone)
 
 

@@ -2,7 +2,6 @@
 
 import json
 import shutil
-from dataclasses import replace
 from pathlib import Path
 
 import botocore.session
@@ -149,15 +148,6 @@ def test_a_refused_replacement_can_be_taken_back(aws):
     deploy(aws, disable_rollback=True, first="replaced")
     assert plan(first="replaced").commands == ("sightline eks removal specs --env prod",)
     assert any("--disable-rollback" in command for command in plan().commands)
-
-
-def test_the_stack_gets_the_users_tags(aws):
-    """A value may have spaces."""
-    env = environment("prod")
-    env = replace(env, spec=replace(env.spec, tags={"cost centre": "a=b"}))
-    commands = plan_deployment(env, json.dumps(make_template()), read_stack(env, None), OPTIONS).commands
-    assert aws.status == ""
-    assert any(command.endswith("--tags 'cost centre=a=b'") for command in commands)
 
 
 def fail_creation(aws):

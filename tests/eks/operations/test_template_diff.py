@@ -153,6 +153,7 @@ RETAINED = "the old resource is retained, outside of the stack"
 def test_the_action_and_its_reason(before, after, action, reason):
     (change,) = (change for change in compare_templates(before, after) if change.key == "It")
     assert (change.action, change.reason, change.fails) == (action, reason, "will fail" in reason)
+    assert not change.stateful
 
 
 @pytest.mark.usefixtures("few_schemas")

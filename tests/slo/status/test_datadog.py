@@ -6,6 +6,7 @@ from types import SimpleNamespace
 import pytest
 
 from sightline_core.errors import SightlineError
+from sightline_datadog.monitors import COMBINED_PAGE, GUARD_PARTS, WINDOW_PART
 from sightline_datadog.transport_protocol import Answer
 from sightline_slo.status import datadog
 from sightline_slo.status.datadog_history import with_history
@@ -96,6 +97,29 @@ def test_an_slo_has_the_monitors_that_name_it():
     assert status.warnings == ("alerts are not evaluated (Unknown): Unknown",)
 
 
+@pytest.mark.parametrize(
+    ("key", "tags", "slo", "counts"),
+    [
+        ("pay-up-fast", [WINDOW_PART], "0", True),
+        ("pay-up-page", [COMBINED_PAGE], "0", False),
+        ("pay-up-guard", [min(GUARD_PARTS)], "0", False),
+        ("pay-up-traffic", [], None, True),
+        ("pay-upload-traffic", [], None, False),
+        ("pay-up-other", [], None, False),
+    ],
+)
+def test_which_generated_monitors_are_its_alerts(key, tags, slo, counts):
+    monitor = {
+        "id": 1,
+        "name": key,
+        "overall_state": "Alert",
+        "tags": [*tags, "sightline_project:shop", f"sightline_key:{key}"],
+    }
+    if slo:
+        monitor |= {"type": "slo alert", "query": f'error_budget("{slo}").over("30d") > 75'}
+    assert [alert.name for alert in search([owned()], [monitor])[0].firing] == [key] * counts
+
+
 STATUS = SloStatus("a", "", "", 2 * HOUR, 90.0, State.OK, 99, 50)
 METRIC = {"type": "metric", "query": {"numerator": "sum:good{*}.as_count()", "denominator": "sum:all{*}.as_count()"}}
 
@@ -152,7 +176,17 @@ RATES = {
     "slices": ({"body": SLICES, "history": {"sli_value": 70}}, 3, ""),
     "an SLI above 100": ({"body": SLICES, "history": {"sli_value": 101}}, 0, ""),
     "slices without data": ({"body": SLICES, "status": EMPTY, "history": {"sli_value": 100}}, None, ""),
-    "which are down": ({"body": SLICES, "status": EMPTY, "history": {"sli_value": 70}}, 3, ""),
+    "slices that are all up": (
+        {"body": SLICES, "status": replace(STATUS, kind="time_slice"), "history": {"sli_value": 100}},
+        0,
+        "",
+    ),
+    "events without a budget yet": (
+        {"counts": {"good": {30: 9}, "all": {30: 9}}, "status": replace(EMPTY, kind="metric")},
+        0,
+        "",
+    ),
+    "such slices that are down": ({"body": SLICES, "status": EMPTY, "history": {"sli_value": 70}}, 3, ""),
     "an error of the answer": ({"body": SLICES, "errors": ["timed out"]}, None, "timed out"),
     "of the SLI": ({"body": SLICES, "history": {"sli_value": 70, "errors": [{"error_message": "bad"}]}}, None, "bad"),
     "no events are none": ({"body": SLICES, "errors": ["The denominator is zero valued"]}, None, ""),
