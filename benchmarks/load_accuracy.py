@@ -1,6 +1,6 @@
 """Whether `sightline load run` measures a server with known pauses correctly, and `--baseline` finds a slower one.
 
-Usage: load_accuracy.py [pauses] [baseline]. The method is in docs/synthetics/load-reference.md. Both take 12 minutes.
+Usage: load_accuracy.py [pauses] [baseline]. The method is in docs/development/synthetics.md. Both take 12 minutes.
 """
 
 from __future__ import annotations

@@ -145,7 +145,7 @@ class LoadSettings:
         kinds = {item.name: str(item.type) for item in fields(self)}
         if name not in kinds:
             raise SightlineError(
-                "unknown setting", where=where, help=suggestion(name, kinds, "see docs/synthetics/load-tests.md")
+                "unknown setting", where=where, help=suggestion(name, kinds, "see docs/synthetics/load-reference.md")
             )
         text = _write(value)
         try:

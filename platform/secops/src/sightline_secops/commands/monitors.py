@@ -1,6 +1,6 @@
 """Write the Datadog monitors for a detector.
 
-They alert on what `watch --datadog` sends. Create them with `sightline datadog plan FOLDER` and `apply`.
+They alert on what `watch --datadog` sends. Name the folder under `monitors` in sightline.yaml, and push.
 """
 
 from __future__ import annotations
