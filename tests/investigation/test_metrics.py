@@ -41,7 +41,6 @@ def ask_about_parts(*parts):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("start", [None, ONSET * STEP])
 @pytest.mark.parametrize(
     ("faults", "asked", "expected"),
     [
@@ -69,8 +68,8 @@ def ask_about_parts(*parts):
         pytest.param({name: {"rate": 0} for name in HEALTHY}, "api", "web traffic", id="dead edge"),
     ],
 )  # fmt: skip
-def test_only_the_cause_is_named(faults, asked, expected, start):
-    report = analyse(build(faults), Question((asked,), start=start))
+def test_only_the_cause_is_named(faults, asked, expected):
+    report = analyse(build(faults), Question((asked,)))
     assert [f"{cause.service} {cause.changes[0].signal}" for cause in report.causes] == [expected]
     assert report.window.start == ONSET * STEP
     json.dumps(asdict(report), allow_nan=False)
@@ -81,27 +80,12 @@ def test_noise_is_no_change():
     assert {analyse(build({}, seed=seed), Question()).verdict for seed in range(10)} == {"unchanged"}
 
 
-def test_retries_do_not_make_a_busy_callee_look_dead():
-    failing = {"rate": 3, "errors": 0.8}
-    series = [make("api", 100, 60, **failing), make("api client", 600, 5, rate=1.3, errors=0.3)]
-    series += [make("cart", 500, 5, rate=0.8), make("bank", 100, 20, rate=0)]
-    metrics = Metrics(0, STEP, SIZE, tuple(series), frozenset({("api", "cart"), ("api", "bank")}))
-    assert analyse(metrics, Question(("api",), start=ONSET * STEP)).causes[0].service == "bank"
-
-
 def test_an_alert_on_a_silent_service_is_not_explained_by_the_slow_minutes_before():
     metrics = build(SLOW_BANK, during=slice(ONSET, ONSET + 12))
     for series in metrics.series:
         series.hits[ONSET + 14 :] = series.errors[ONSET + 14 :] = series.time_ms[ONSET + 14 :] = 0
     report = analyse(metrics, Question(("api",), events=(Event((ONSET + 18) * STEP, "alert", "no traffic"),)))
     assert (report.causes[0].service, report.onset) == ("web", (ONSET + 14) * STEP)
-
-
-def test_a_stopped_consumer_is_named_although_it_serves_a_few_requests():
-    metrics = build({"mailer consumer": {"rate": 0}})
-    metrics = replace(metrics, series=(*metrics.series, make("mailer", 0.05, 5)))
-    (cause,) = analyse(metrics, Question(("mailer",), start=ONSET * STEP)).causes
-    assert (cause.service, cause.changes[0].signal) == ("mailer", "no_answer")
 
 
 def test_an_incident_that_has_ended_is_found_by_its_alert():
@@ -133,24 +117,6 @@ def test_cpu_usage_is_compared():
     gauge = GaugeSeries("bank", "pod", "kubernetes.cpu.usage.total", np.where(np.arange(SIZE) < ONSET, 1e8, 2e9))
     report = analyse(replace(build({}), gauges=(gauge,)), Question(start=ONSET * STEP))
     assert [cause.title for cause in report.causes] == ["High CPU usage in bank"]
-
-
-@pytest.mark.parametrize(
-    ("series", "start", "reason"),
-    [
-        (make("other", 100, 10), None, "too few requests"),
-        (make("web", 0, 10), None, "too few requests"),
-        (make("web", 100, np.nan), None, "no durations"),
-        (make("web", 100, 10, errors=1, during=slice(None)), None, "already fail"),
-        (make("web", 100, 10), 3 * STEP, "too short"),
-        (make("web", 100, 10), STEP, "too few complete intervals"),
-        (make("web", 100, 10), SIZE * STEP, "too few complete intervals"),
-    ],
-)
-def test_what_cannot_be_compared_is_unknown(series, start, reason):
-    report = analyse(Metrics(0, STEP, SIZE, (series,)), Question(("web",), start=start))
-    assert report.verdict == "unknown"
-    assert reason in report.missing[0].reason
 
 
 def test_status_4xx_is_a_change_though_it_is_no_error():
@@ -233,12 +199,6 @@ def test_a_time_out_is_followed_to_the_third_party_that_takes_the_time():
     assert report.affected == ("api", "bank", "web")
 
 
-def test_refusals_of_a_callee_explain_its_callers_failures():
-    refused = make("api", 1e-9, 5, rate=6e10, key="http.status_code", value="401")
-    (cause,) = ask_web({"web": {"errors": 0.2}}, call("web", "api.shop.svc", 100, 62, errors=0.6), refused).causes
-    assert (cause.service, cause.changes[0].text) == ("api", "requests with status 4xx")
-
-
 def test_a_slow_database_is_named_with_its_statement_and_new_client():
     """Most of the time goes into waiting for a connection."""
     (cause,) = ask_web(
@@ -254,49 +214,6 @@ def test_a_slow_database_is_named_with_its_statement_and_new_client():
         "update_accounts",
         "blog",
     )
-
-
-@pytest.mark.parametrize("failing", [0, 0.3])
-@pytest.mark.parametrize(("cache_errors", "expected"), [((), "api"), ((0,), "cache1"), ((1,), "cache1")])
-def test_a_database_suffers_from_multiplied_calls(cache_errors, expected, failing):
-    report = ask_web(
-        {"web": {"ms": 200, "errors": failing / 3}, "api": {"ms": 600, "errors": failing}},
-        call("api", DATABASE, 10, 20, rate=10, ms=580, errors=failing),
-        *(call("api", Peer("cache1", "cache"), 100, 1, errors=errors) for errors in cache_errors),
-    )
-    assert [cause.service for cause in report.causes] == [expected]
-
-
-def test_refusals_of_a_new_version_are_that_versions():
-    refused = make("api", 1e-9, 5, rate=6e10, key="http.status_code", value="404")
-    versions = (
-        make("web", 300, 200, rate=0, key="version", value="1"),
-        make("web", 1e-9, 200, rate=3e11, key="version", value="2"),
-    )
-    calls = call("web", "api.shop.svc", 100, 62, errors=0.6)
-    (cause,) = ask_web({"web": {"errors": 0.2}}, calls, refused, *versions).causes
-    assert (cause.service, cause.confidence) == ("web", "possible")
-
-
-@pytest.mark.parametrize(("rate", "confidence"), [(1, "likely"), (4, "possible")])
-def test_a_service_that_slows_under_a_surge_is_only_a_possible_cause(rate, confidence):
-    (cause,) = ask_web({"web": {"ms": 300, "rate": rate}, "search": {"ms": 900, "rate": rate}}).causes
-    assert (cause.service, cause.confidence) == ("search", confidence)
-
-
-@pytest.mark.parametrize("key", ["host", "version"])
-def test_calls_that_fail_from_one_host_or_version_are_the_callers(key):
-    parts = split_by(key, "api client", 100, 22, errors=1)
-    failing = call("api", "bank", 100, 22, errors=0.33)
-    report = ask_web({"web": {"errors": 0.11}, "api": {"errors": 0.33}, "bank": {"rate": 0.67}}, failing, *parts)
-    assert [cause.service for cause in report.causes] == ["api"]
-
-
-@pytest.mark.parametrize(("key", "kind"), [("host", "node"), ("zone", "zone")])
-def test_a_place_where_several_services_are_slow_is_one_cause(key, kind):
-    parts = [*split_by(key, "api", 100, 60, ms=1500), *split_by(key, "search", 100, 400, ms=1500)]
-    (cause,) = ask_web({"web": {"ms": 333}, "api": {"ms": 500}, "search": {"ms": 500}}, *parts).causes
-    assert (cause.service, cause.kind) == (f"{key}2", kind)
 
 
 def test_an_alert_on_a_route_is_not_answered_with_another_routes_failures():
@@ -324,29 +241,3 @@ def test_calls_that_a_host_no_longer_gets_are_the_hosts():
     calls = [call("web", name, 100, 60, errors=0.33) for name in ("api", "search")]
     hosts = [*split_by("host", "api", 100, 60, rate=0), *split_by("host", "search", 100, 400, rate=0)]
     assert [(cause.service, cause.kind) for cause in ask_web(faults, *calls, *hosts).causes] == [("host2", "node")]
-
-
-@pytest.mark.parametrize(("status", "expected"), [("404", "api"), ("503", PROVIDER.name)])
-def test_a_release_comes_before_its_dependency_unless_that_admits_trouble(status, expected):
-    (cause,) = ask_web(
-        {"web": {"errors": 0.17}, "api": {"errors": 0.5}},
-        make("api", 100, 60, rate=0, key="version", value="1"),
-        make("api", 1e-9, 60, rate=1e11, errors=0.5, key="version", value="2"),
-        call("api", PROVIDER, 100, 30, errors=0.5),
-        call("api", PROVIDER, 1e-9, 30, rate=5e10, errors=1, key="http.status_code", value=status),
-    ).causes
-    assert (cause.service, cause.confidence) == (expected, "possible")
-
-
-def test_a_new_entry_that_fails_is_not_called_unchanged():
-    new = make("web-2", 100, 20, errors=1)
-    active = np.arange(SIZE) >= ONSET
-    new = replace(new, hits=new.hits * active, errors=new.errors * active, time_ms=new.time_ms * active)
-    report = analyse(Metrics(0, STEP, SIZE, (make("web", 300, 20), new)), Question(start=ONSET * STEP))
-    assert (report.verdict, "web-2" in report.missing[0].reason) == ("unknown", True)
-
-
-def test_a_callee_that_failed_long_before_the_symptom_is_no_likely_cause():
-    series = make("web", 300, 200, errors=0.2), make("ads", 300, 20, errors=0.3, during=slice(60, None))
-    metrics = Metrics(0, STEP, SIZE, series, frozenset({("web", "ads")}))
-    assert analyse(metrics, Question(("web",), start=ONSET * STEP)).causes[0].confidence == "possible"

@@ -370,11 +370,6 @@ def test_a_callee_that_fails_fast_is_not_its_callers_impatience(failure):
     assert cause.service == "api.example"
 
 
-def test_a_caller_that_gives_up_is_not_said_to_be_unreachable():
-    (cause,) = investigate(*CASES["a shorter time-out"][:2]).causes
-    assert (cause.changes[0].signal, "reached" in cause.action) == ("errors", False)
-
-
 def test_failures_that_the_baseline_has_too_are_not_called_unchanged():
     report = investigate(web(**FAILED), web(**FAILED))
     assert (report.verdict, report.missing[0].signal) == ("unknown", "baseline")

@@ -1,5 +1,7 @@
 """The window, the verdict and the gaps of a report, on series without noise."""
 
+from dataclasses import replace
+
 from sightline_investigation.metrics.analysis import abridge, add_events, analyse
 from sightline_investigation.metrics.series import GaugeSeries
 from sightline_investigation.model import Event, Question
@@ -9,12 +11,20 @@ from tests.investigation.tables import table
 WEB, FAILS, SLOW, STOPS = serves("web"), {"failing": 20}, {"ms": (20, 220)}, {"hits": (100, 0)}
 
 
-def alert(interval=19):
-    return {"events": (Event(interval * STEP, "alert", "Alert"),)}
+START = 1000  # intervals, so that no time is taken for a position in a series
+
+
+def alert(*intervals, kind="alert"):
+    return {"events": tuple(Event((START + interval) * STEP, kind, "Alert") for interval in intervals or [19])}
+
+
+def locate(window):
+    return window.start / STEP - START, window.end / STEP - START
 
 
 def ask(items, *, services=("web",), start=10, **question):
-    return analyse(system(*items), Question(services, start=start and round(start * STEP), **question))
+    question = Question(services, start=start and round((START + start) * STEP), **question)
+    return analyse(replace(system(*items), start=START * STEP), question)
 
 
 def name_causes(report):
@@ -35,6 +45,11 @@ def name_causes(report):
         ),
         "the caller of a silent service": (
             [serves("web", **STOPS), "edge>web", serves("edge", **FAILS), calls("edge")], {}, "edge?", ("web",)
+        ),
+        "not the caller of one with its usual traffic": ([WEB, "edge>web", serves("edge", **FAILS)], {}, "", ()),
+        "nor that of a consumer to which it still sends": (
+            [serves("web", role="consumer", **STOPS), "edge>web",
+             serves("edge", **FAILS), serves("edge", role="producer")], {}, "web?", ()
         ),
         "a fifth more time under an alert on it": ([serves("web", ms=(100, 120))], {"symptom": "latency"}, "web", ()),
         "a little less": ([serves("web", ms=(100, 119))], {"symptom": "latency"}, "", ()),
@@ -71,6 +86,8 @@ ALL = {"services": ()}
         "half of a rise": ([serves("web", ms=(100, 125))], {}, "unknown", "a rise in web is too small"),
         "less than half": ([serves("web", ms=(100, 124))], {}, "unchanged", ""),
         "most requests are lost": ([serves("web", hits=(100, 20))], {}, "unknown", "web has lost most"),
+        "half of a rise in the busiest entry": ([serves("web", ms=(100, 125))], ALL, "unknown", "a rise in web"),
+        "a cause leaves no doubt": ([serves("web", **FAILS)], {}, "cause", ""),
         "no series": ([], {}, "unknown", "none were read"),
         "an unknown service": (
             [serves("blog")], {}, "unknown", "too few requests in the window or the baseline of web"
@@ -116,8 +133,36 @@ def steady(size):
 )
 def test_the_baseline_of_a_given_start(size, start, baseline):
     report = ask([steady(size)], start=start)
-    assert (report.baseline.start / STEP, report.baseline.end / STEP) == baseline
-    assert (report.window.start, report.window.end, report.onset) == (round(start) * STEP, size * STEP, None)
+    assert locate(report.baseline) == baseline
+    assert (locate(report.window), report.onset) == ((round(start), size), None)
+
+
+@table(
+    "size, question, start",
+    {
+        "the last 15 minutes": (100, {}, 70),
+        "at most half of the data": (40, {}, 20),
+        "from 15 minutes before the first alert": (100, alert(90, 95), 60),
+        "a deployment does not move it": (100, alert(90, kind="deployment"), 70),
+    },
+)
+def test_the_window_if_nothing_has_changed(size, question, start):
+    assert locate(ask([steady(size)], start=None, **question).window) == (start, size)
+
+
+@table("start, window", {"that in question": (5, (5, 20)), "else 15 minutes": (None, (-10, 20))})
+def test_the_window_without_series(start, window):
+    assert locate(ask([], start=start).window) == window
+
+
+@table("ms, causes", {"a quarter more than enough": (163, "web"), "less": (162, "")})
+def test_a_window_that_was_searched_for_needs_a_larger_rise(ms, causes):
+    assert name_causes(ask([serves("web", ms=(100, ms))], start=None)) == causes
+
+
+def test_a_cause_has_its_path_and_a_limited_score():
+    (cause,) = ask([serves("web", **FAILS), calls("web", "db", **FAILS)]).causes
+    assert (cause.path, cause.changes[0].score) == (("web", "db"), 10)
 
 
 def course(service, text):
@@ -134,6 +179,16 @@ def course(service, text):
         "one that has ended": ({"web": "...ff.."}, {}, "web", (15, 25)),
         "the measure of the alert": ({"web": "...ffs"}, {"symptom": "latency"}, "web", (25, 30)),
         "an old alert": ({"web": "..ff........ss"}, alert(15), "web", (10, 20)),
+        "a larger rise after the alert": ({"web": "...s..ff"}, alert(19), "web", (15, 20)),
+        "an alert from before the data": ({"web": "....ff"}, alert(-50), "web", (20, 30)),
+        "a silence after the alert": ({"web": "...s..  "}, alert(19), "web", (15, 20)),
+        "a service in question has no series": (
+            {"web": "....ff"},
+            alert(29) | {"services": ("x", "web")},
+            "web",
+            (20, 30),
+        ),
+        "a surge after a smaller one has ended": ({"web": "..44....444"}, alert(54), "web?", (40, 55)),
         "silence under an alert": ({"web": "...s  "}, alert(29), "web?", (20, 30)),
         "a callee that the entry does not show": ({"web": "......", "bank": "....ff"}, {}, "bank?", (20, 30)),
         "only traffic has changed": ({"web": "....44"}, alert(29), "web?", (20, 30)),
@@ -141,7 +196,7 @@ def course(service, text):
 )
 def test_without_a_start_the_window_begins_at_the_onset(courses, question, causes, window):
     report = ask([*(course(*pair) for pair in courses.items()), "web>bank"], start=None, **question)
-    assert (name_causes(report), report.window.start / STEP, report.window.end / STEP) == (causes, *window)
+    assert (name_causes(report), locate(report.window)) == (causes, window)
     assert report.onset == report.window.start
     assert Event(report.onset, "onset", "The change began", causes.rstrip("?")) in report.timeline
 

@@ -135,6 +135,13 @@ def test_a_database_gets_its_statement_and_its_new_client(items, expected):
     assert (cause.charts[0].title, cause.charts[0].values[-1]) == ("Mean latency of calls from web: db", 60)
 
 
+def test_a_failing_database_gets_the_statement_that_fails():
+    statements = statement("slow", ms=(1, 900)), statement("failing", failing=50)
+    tool = divider(serves("web", failing=25), calls("web", "db", failing=25), *statements)
+    parts = tool.divide("web", "errors")
+    assert complete_cause(tool, Cause("db", "Title", 5, (parts[0].change,)), parts).statement == "failing"
+
+
 def change(signal):
     return Change("web", signal, "text", 0, 1, "ratio", 5)
 

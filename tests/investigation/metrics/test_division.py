@@ -54,6 +54,10 @@ MIXED = [
         "a call that always fails often": (
             FAILS, [*bank(**FAILS), calls("web", "db", failing=(30, 50))], "bank errors 98%, db errors 2%"
         ),
+        "one that fails as often as its caller did": (
+            {"failing": (10, 30)}, [*bank(failing=(10, 20)), calls("web", "db", failing=10)],
+            "bank errors 48%, db errors 52%",
+        ),
         "a rise by chance is nobody's": (SLOW, bank(ms=(1000, 1050)), "web latency 75%"),
         "unless it is half of the excess": (
             {"ms": (20, 120)}, [UNMEASURED, serves("bank", ms=(1000, 1050))], "bank latency 50%, web latency 50%"
@@ -118,7 +122,7 @@ def query(**levels):
         "a longer queue": ({"ms": (20, 2230)}, [query(**SLOW)], "db latency 9%, web latency 91%"),
         "three times as slow": (STUCK, [query(ms=(100, 300))], "db latency 20%, db latency? 80%"),
         "less slow": (STUCK, [query(ms=(100, 299))], "db latency 20%, web latency 80%"),
-        "too few calls to tell": (STUCK, [query(hits=0.6, ms=(20_000, 60_000))], "db latency 24%, web latency 76%"),
+        "too few calls to tell": (STUCK, [query(hits=0.6, ms=(20_000, 61_000))], "db latency 25%, web latency 75%"),
         "the call that holds most": (
             STUCK, [*bank(**SLOW), query(ms=(20, 320))], "bank latency 20%, db latency 30%, db latency? 50%"
         ),
@@ -174,6 +178,9 @@ def confined(key, bad=100, good=0, callee="bank"):
         "fewer": (SLOW, [query(**SLOW), *flood(hits=(5, 39))], "db latency"),
         "only doubled": (SLOW, [query(**SLOW), *flood(hits=(200, 400))], "db latency"),
         "only retries": (SLOW, [query(**SLOW), *flood(failing=90)], "db latency"),
+        "of a client that does not measure them": (
+            SLOW, [*bank(**SLOW), "jobs>bank", serves("jobs", hits=(100, 10))], "bank latency"
+        ),
         "of another callee": (SLOW, [query(**SLOW), *flood("cache")], "db latency"),
         "a new client of a database": (SLOW, [query(**SLOW), *flood(hits=(0, 100), ms=900)], "db latency"),
         "a new client of a service": (
@@ -230,6 +237,7 @@ HALF = {"failing": 50}
             FAILS | {"hits": (100, 400)}, [*dead("ads", (500, 250)), *dead()], "bank no_answer?"
         ),
         "calls to anybody fail": (HALF, [calls("web", failing=25)], "web errors?"),
+        "calls with an address are not among them": (HALF, [query(failing=25)], "db errors 50%, web errors 50%"),
         "twice the traffic": (SLOW | {"hits": (100, 200)}, [], "web latency?"),
         "less traffic": (SLOW | {"hits": (100, 199)}, [], "web latency"),
         "twice the traffic by chance": (SLOW | {"hits": (0.5, 1)}, [], "web latency"),

@@ -33,6 +33,7 @@ NAN = float("nan")
         "a short baseline proves little": ("errors", {"hits": (0.5, MANY), "failing": 71.55}, 1, 1),
         "a shorter one nothing": ("errors", {"hits": (0.4, 100), "failing": 100}, 1, 0),
         "errors that vary": ("errors", {"hits": MANY, "failing": [9, 11] * 5 + [12] * 10}, 0.1, 0.5),
+        "no baseline": ("errors", {"hits": (0, 100), "failing": 50}, 1, 0),
         "no requests": ("errors", {"hits": (100, 0)}, 1, 0),
     },
 )
@@ -63,9 +64,9 @@ def test_a_steady_climb_is_no_noise(points, is_noise):
     assert (compare(series, "latency", Split(slice(0, points), slice(15, 20))).noise > 1) is is_noise
 
 
-@table("after, credibility", {"a fall": (0, 0), "one deviation": (11, 0), "two": (12, 0), "four": (14, 0.75)})
+@table("after, credibility", {"a fall": (0, 0), "one deviation": (12, 0), "two": (14, 0), "four": (18, 0.75)})
 def test_a_rise_is_credible_beyond_two_deviations(after, credibility):
-    assert Shift(before=10, after=after, noise=1).credibility == credibility
+    assert Shift(before=10, after=after, noise=2).credibility == credibility
 
 
 @table(
@@ -77,6 +78,7 @@ def test_a_rise_is_credible_beyond_two_deviations(after, credibility):
         "four deviations": ((1.6, 0), 1, 1, -16),
         "a baseline that varies": ([90, 110] * 5 + [200] * 10, 1, 0.63, 1000),
         "a dip is not the usual level": ([20] * 4 + [100] * 16, 1, 0, 0),
+        "new ones": ((0, 100), 1, 6.29, 1000),
         "none at all": (0, 1, 0, 0),
         "nothing to count by": (100, (1, 0), 0, 0),
     },
@@ -115,6 +117,7 @@ BAD = {"failing": 30}
         "within them": ("errors", hosts(a={"failing": 46}, b={"failing": 54}), 1, ("", 0)),
         "enough for one of two tests": ("errors", hosts(a={"failing": 46}, b={"failing": 54}), 2, ("b", 0.08)),
         "one is slow": ("latency", hosts(a={}, b={"ms": (20, 30)}), 1, ("b", 1)),
+        "rare errors vary by their root": ("errors", hosts(a={"failing": 1}, b={"failing": 3}), 1, ("", 0)),
         "hardly slower": ("latency", hosts(a={}, b={"ms": (20, 23)}), 1, ("", 0)),
         "one slow interval": ("latency", hosts(a={}, b={"ms": [20] * 19 + [9000]}), 1, ("", 0)),
     },

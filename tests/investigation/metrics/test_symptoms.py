@@ -14,7 +14,7 @@ from sightline_investigation.metrics.symptoms import (
     list_watched,
 )
 from sightline_investigation.model import Question
-from tests.investigation.metrics.builders import calls, divider, serves, summarize, system
+from tests.investigation.metrics.builders import calls, divider, release, serves, summarize, system
 from tests.investigation.tables import table
 
 
@@ -111,11 +111,15 @@ RARE = [serves("web", failing=0.1), calls("web", "db", hits=(1e4, 1e4), failing=
         "a visible one that a clear change explains": (
             "latency", [slower("web", 25), query(25)], {}, MEAN + "db latency"
         ),
+        "a visible one that its own calls explain": (
+            "latency", [slower("web", 25), query(25), release("web")], {}, None
+        ),
         "a smaller one": ("latency", [slower("web", 24), query(24)], {}, None),
         "a clear change explains half": ("latency", [slower("web", 40), query(20)], {}, MEAN + "db latency 50%"),
         "it explains less": ("latency", [slower("web", 40), query(19)], {}, None),
         "the change is not clear": ("latency", [slower("web", 40), query(40, 100)], {}, None),
         "few failures under an alert on them": ("errors", RARE, {"symptom": "errors"}, "error rate of web: db errors"),
+        "no more failures under it": ("errors", [serves("web")], {"symptom": "errors"}, None),
         "without that alert": ("errors", RARE, {"symptom": "latency"}, None),
         "an alert does not vouch for latency": (
             "latency", [slower("web", 24), query(24)], {"symptom": "latency"}, None
@@ -178,6 +182,13 @@ BOTH = [*placed("bank", "host", "zone"), *placed("cart", "host", "zone")]
 )  # fmt: skip
 def test_a_place_gets_what_is_worse_there_in_several_services(items, changed, expected):
     assert gather(items, **changed) == expected
+
+
+def test_failures_are_located_by_failures_and_a_guess_stays_one():
+    hosts = [serves(name, hits=50, failing=share, host=host) for name in "xy" for host, share in (("a", 0), ("b", 40))]
+    tool = divider(serves("x", failing=20), serves("y", failing=20), *hosts)
+    parts = tool.blame("x", "errors"), replace(tool.blame("y", "errors"), certain=False)
+    assert summarize(gather_in_place(tool, list(parts))) == "b errors, b errors?"
 
 
 @table("kept, expected", {"a tenth less": (8900, ["node b?"] * 2), "hardly less": (9100, APART)})

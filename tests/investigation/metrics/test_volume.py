@@ -52,6 +52,7 @@ SILENT = serves("bank", **STOPS)
         "only the caller is in question": ([*WEB, SILENT], {"asked": ["web"]}, "(bank traffic from web), (web calls)"),
         "its caller fails": ([*WEB, SILENT], {"degraded": ["web"]}, "bank traffic from web, (web calls)"),
         "its caller is silent too": (["web>bank", serves("web", hits=(100, 1)), SILENT], {}, "bank traffic from web"),
+        "and it has lost more": (["web>bank", serves("web", hits=(100, 20)), SILENT], {}, "bank traffic from web"),
         "only its telemetry is missing": ([*WEB, SILENT, calls("web", "bank")], {}, "(bank traffic from web)"),
         "even with more calls": ([*WEB, SILENT, calls("web", "bank", **SURGES)], {}, "(bank traffic from web)"),
         "the calls fail": ([*WEB, SILENT, calls("web", "bank", failing=100)], {}, "bank traffic from web, web calls"),
@@ -92,6 +93,11 @@ def sends(**levels):
 )  # fmt: skip
 def test_a_consumer_that_stops(items, options, expected):
     assert explain(items, **options) == expected
+
+
+def test_a_consumer_that_goes_on_has_not_stopped():
+    volumes = Volumes(system(*WEB, serves("bank", role="consumer")), SPLIT, (), is_alerting=False)
+    assert not volumes.is_stopped_consumer("bank", ())
 
 
 BUSY = serves("bank", **SURGES)

@@ -28,14 +28,18 @@ class Spans:
 
 @pytest.fixture
 def attribute(monkeypatch):
-    def run(items, *, waited=(), held=(), named="", shared=None, unreached=None, more=(), **fields):
+    def run(items, *, waited=(), held=(), named="", shared=None, weak_too=False, unreached=None, more=(), **fields):
         """`named` is the address in the errors, and `shared` and `unreached` are what is found about places."""
         facts = gather(*items, *HEALTHY, **fields)
         monkeypatch.setattr(attribution, "read_facts", lambda *_: facts)
         monkeypatch.setattr(attribution, "mentions_address", lambda _sample, _part, address: address == named)
-        monkeypatch.setattr(attribution, "find_shared_place", lambda _sample, _all, clear: shared and (shared, clear))
+        monkeypatch.setattr(
+            attribution,
+            "find_shared_place",
+            lambda _sample, parts, clear: shared and (shared, parts if weak_too else clear),
+        )
         monkeypatch.setattr(attribution, "find_unreached_place", lambda _sample, lost: unreached and (unreached, lost))
-        calls = {("web", "bank"), ("bank", "ledger")}
+        calls = {("web", "bank"), ("bank", "ledger"), ("db", "ledger")}
         return attribution.attribute(Spans(dict(waited), dict(held)), [*facts.parts.values(), *more], calls, WINDOW_S)
 
     return run
@@ -126,12 +130,12 @@ POOL, WORKERS = "time web>db", "time web>bank"
         "the waiting itself is longer": (["time web", POOL], {"held": {"time web": 900_000, POOL: 50_000}}, "db"),
         "the service lacks CPU": (["time web", POOL], holds(POOL) | {"starved": ["web"]}, "web"),
         "the pool of another service": (["time web", "time bank>db"], holds("time bank>db"), "web"),
-        "more calls hold no pool": (["time web", "repeats web>db"], holds("repeats web>db"), "web"),
+        "more calls hold no pool": (["time web", "repeats web>db", uses("web>cache")], holds("repeats web>db"), "web"),
         "the workers of a callee": ([WORKERS, grew("time ledger", 100, 110)], holds("time ledger"), "ledger"),
         "and on to their pool": (
             [WORKERS, "time bank", "time bank>db"], {"held": {"time bank": 9e5, "time bank>db": 5e4}}, "db"
         ),
-        "nothing is known about a database's workers": ([POOL, "time db>ledger"], holds("time db>ledger"), "db"),
+        "nothing is known about a database's workers": ([POOL, "time ledger"], holds("time ledger"), "db"),
         "two that wait for each other": (
             [WORKERS, "time bank>web"], {"held": {WORKERS: 5e4, "time bank>web": 9e4}}, "web?"
         ),
@@ -153,6 +157,7 @@ OWN = "failure web"
         "but not without failures": (["time web", FAILS, uses("web>bank", 0)], {}, "web"),
         "nor those of other calls": (["failure web>mail", OWN, FAILS, uses("web>bank", 0)], {}, "mail"),
         "the callee's change is not clear": ([OWN, grew(FAILS, score=0.9), uses("web>bank", 0)], {}, "web"),
+        "calls that are repeated": ([OWN, "repeats web>db", uses("web>db", 0), uses("web>cache")], {}, "web"),
         "the breaker of another service": ([OWN, "failure jobs>bank", uses("jobs>bank", 0)], {}, "web"),
         "its errors name a store": ([OWN, uses("web>db")], {"named": "db"}, "db"),
         "after a release": ([OWN, uses("web>db")], {"named": "db", "released": ["web"]}, "web"),
@@ -236,6 +241,7 @@ def test_more_calls_go_to_the_cache_or_callee_that_they_make_up_for(find_owner, 
 @table("before, after, rates", {"rare calls": (0.125, 0.5, (0.875, 0.5)), "several for each": (1, 4, (0.75, 0))})
 def test_the_misses_of_a_cache_are_shown_as_its_hit_rate(attribute, before, after, rates):
     found = attribute([grew("repeats web>db", before, after), CACHE]).findings[0]
+    assert found.change.text.startswith("hit rate of web")
     assert (found.title, found.change.before, found.change.after) == ("web misses its cache cache", *rates)
 
 
@@ -247,6 +253,12 @@ def test_a_place_gets_its_clear_parts_and_their_services_suffer_from_it(attribut
         ("b", f"Slow requests {word} the {key} b"), ("b", f"Errors {word} the {key} b"),
         ("web", "", "b"), ("bank", "", "b"), ("mail", ""),
     }  # fmt: skip
+
+
+def test_a_weak_part_is_listed_for_its_service_and_not_for_its_place(attribute):
+    weak = [grew("time web>db", score=0.9), uses("web>db")]
+    assert attribute(weak, shared=Place("node", "b"), weak_too=True).findings == []
+    assert [row.change.service for row in attribute(weak, proven=["version 2"]).findings] == ["web"]
 
 
 @table(

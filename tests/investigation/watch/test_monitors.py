@@ -4,6 +4,8 @@ import pytest
 
 from sightline_datadog.sync.responses import RefusedKeysError
 from sightline_datadog.transport_protocol import Answer
+from sightline_investigation.sources.datadog.alerts import read_symptoms
+from sightline_investigation.sources.datadog.api import Api
 from sightline_investigation.watch.incidents import Tracker
 from sightline_investigation.watch.model import State
 from sightline_investigation.watch.monitors import MonitorReader, Selection
@@ -143,3 +145,18 @@ def test_refused_keys_name_the_scope_and_leave_the_state_alone():
     with pytest.raises(RefusedKeysError) as raised:
         Watcher(datadog, datadog.reader, Tracker(state, None, pytest.fail), pytest.fail).update(at(0))
     assert ("monitors_read" in raised.value.help, state) == (True, State())
+
+
+def test_a_failing_journey_is_about_all_requests_and_a_blind_one_about_none():
+    def read(*tags):
+        body = {"id": 1, "type": "query alert", "query": "max(last_2m):sum:sightline.journey.failing{env:qa} >= 1"}
+        (symptom,) = read_symptoms(Api(None), [], [({**body, "tags": ["service:journeys", *tags]}, "*")])
+        return symptom.env, symptom.service, symptom.has_requests
+
+    assert (read("alert:failing"), read("alert:blind")) == (("qa", "", True), ("qa", "", False))
+
+
+def test_of_several_services_in_a_query_the_tagged_one_counts():
+    query = "sum(last_5m):sum:sent{service:orders}.as_count() - sum:shipped{service:worker}.as_count() > 9"
+    groups = [({"type": "query alert", "query": query, "tags": tags}, "*") for tags in (["service:worker"], [])]
+    assert [symptom.service for symptom in read_symptoms(Api(None), [], groups)] == ["worker", ""]

@@ -14,8 +14,6 @@ from sightline_core.project.choice import Choice
 from sightline_datadog.evaluate.message_handles import handles
 from sightline_datadog.intake import SendResult
 from sightline_datadog.settings import resolve
-from sightline_investigation.sources.datadog.alerts import read_symptoms
-from sightline_investigation.sources.datadog.api import Api
 from sightline_investigation.watch.command import Loop, select_monitors
 from sightline_investigation.watch.model import QueuedMessage
 from sightline_investigation.watch.outbox import MAX_MESSAGES, Sender
@@ -81,21 +79,6 @@ def test_two_faults_have_two_messages_without_tickets_parts_and_muted_monitors(b
 )
 def test_tags_and_the_environment_choose_monitors(backend, tags, env, expected):
     assert summarise(poll(backend, "local", select=select_monitors(tags, Choice(), env))) == expected
-
-
-def test_a_failing_journey_is_about_all_requests_and_a_blind_one_about_none():
-    def read(*tags):
-        body = {"id": 1, "type": "query alert", "query": "max(last_2m):sum:sightline.journey.failing{env:qa} >= 1"}
-        (symptom,) = read_symptoms(Api(None), [], [({**body, "tags": ["service:journeys", *tags]}, "*")])
-        return symptom.env, symptom.service, symptom.has_requests
-
-    assert (read("alert:failing"), read("alert:blind")) == (("qa", "", True), ("qa", "", False))
-
-
-def test_of_several_services_in_a_query_the_tagged_one_counts():
-    query = "sum(last_5m):sum:sent{service:orders}.as_count() - sum:shipped{service:worker}.as_count() > 9"
-    groups = [({"type": "query alert", "query": query, "tags": tags}, "*") for tags in (["service:worker"], [])]
-    assert [symptom.service for symptom in read_symptoms(Api(None), [], groups)] == ["worker", ""]
 
 
 def test_a_message_says_what_a_rate_limit_has_hidden(backend):
@@ -185,13 +168,12 @@ def test_a_failing_receiver_gets_every_message_later_and_holds_up_no_other(messa
     assert "secret" not in str(warnings)
 
 
-@pytest.mark.parametrize(("refused", "arrived"), [("first", ["second", "third"]), ("", ["first", "second", "third"])])
-def test_a_message_that_a_chat_keeps_refusing_is_given_up_but_none_in_an_outage(message, monkeypatch, refused, arrived):
+def test_a_message_that_a_chat_keeps_refusing_is_given_up_but_none_in_an_outage(message, monkeypatch):
     taken, warnings, now = [], [], [0]
 
     def answer(request):
         title = request.json["attachments"][0]["title"]
-        if title == refused or now[0] < 3600:
+        if title == "first" or now[0] < 3600:
             return Response("", 400)
         taken.append(title)
         return Response("ok")
@@ -203,8 +185,8 @@ def test_a_message_that_a_chat_keeps_refusing_is_given_up_but_none_in_an_outage(
         sender = Sender([open_url(SLACK, "it")], lambda: None, warnings.append)
         for now[0] in range(0, 3900, 300):
             sender.deliver(outbox, now[0], lambda: False)
-    assert (taken, outbox, sender.failing) == (arrived, [], set())
-    assert ("message first is not sent there again" in warnings[-1]) is bool(refused)
+    assert (taken, outbox, sender.failing) == (["second", "third"], [], set())
+    assert "message first is not sent there again" in warnings[-1]
 
 
 def test_the_health_check_passes_again_when_the_disk_has_room(backend, tmp_path):
