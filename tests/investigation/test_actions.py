@@ -2,7 +2,7 @@
 
 from sightline_investigation.actions import add_action
 from sightline_investigation.model import Cause, Change, TagValue
-from tests.investigation.tables import table
+from tests.support.tables import table
 
 
 def tagged(*keys, service="x"):

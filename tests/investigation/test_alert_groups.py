@@ -3,8 +3,8 @@
 from types import SimpleNamespace
 
 from sightline_investigation.alert_groups import ask_about, explain_alerts
-from tests.investigation.tables import table
 from tests.investigation.watch.builders import alert, at, likely, report
+from tests.support.tables import table
 
 
 @table(

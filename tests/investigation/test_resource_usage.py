@@ -3,7 +3,7 @@
 import pytest
 
 from sightline_investigation.resource_usage import Usage, compare_usage
-from tests.investigation.tables import table
+from tests.support.tables import table
 
 LIMIT, CORES, BYTES = "k8s.pod.cpu_limit_utilization", "k8s.pod.cpu.usage", "k8s.pod.memory.usage"
 

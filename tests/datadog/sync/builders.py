@@ -2,8 +2,6 @@
 
 from dataclasses import replace
 
-import pytest
-
 from sightline_core.plan.changes import Action
 from sightline_core.project.moves import Move
 from sightline_datadog.documents import Document, Kind
@@ -16,11 +14,6 @@ from sightline_datadog.transport_protocol import Answer
 
 PAGE = ["slo:pay", "severity:page", "alerting.combine:true"]
 WINDOW = ["slo:pay", "part:window"]
-
-
-def table(names, rows):
-    """Parametrize a test with named rows."""
-    return pytest.mark.parametrize(names, list(rows.values()), ids=list(rows))
 
 
 def address(name):

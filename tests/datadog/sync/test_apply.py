@@ -9,7 +9,8 @@ from sightline_datadog.sync.apply import apply, apply_parts
 from sightline_datadog.sync.plan import combine
 from sightline_datadog.sync.responses import CHECK_KEYS, RESTRICTED
 from sightline_datadog.sync.stale_plans import STALE
-from tests.datadog.sync.builders import PAGE, Api, alert, change, plan_of, planned, pushed, table
+from tests.datadog.sync.builders import PAGE, Api, alert, change, plan_of, planned, pushed
+from tests.support.tables import table
 
 CREATE, UPDATE, DELETE = "POST /api/v1/monitor", "PUT /api/v1/monitor/1", "DELETE /api/v1/monitor/2"
 CAN_DELETE, METRIC = "GET /api/v1/monitor/can_delete", "/api/v2/metrics/m/tags"

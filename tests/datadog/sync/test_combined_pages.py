@@ -2,7 +2,8 @@
 
 from sightline_datadog.documents import Kind
 from sightline_datadog.sync.combined_pages import check_pages_remain, check_routing, list_pages
-from tests.datadog.sync.builders import PAGE, WINDOW, assert_findings, change, plan_of, remote, table
+from tests.datadog.sync.builders import PAGE, WINDOW, assert_findings, change, plan_of, remote
+from tests.support.tables import table
 
 OLD_PAGE, OLD_WINDOW = remote("monitor page", "1", tags=PAGE), remote("monitor fast", "2", tags=WINDOW)
 SILENCE = change("update monitor fast", "2", {"tags": WINDOW})

@@ -8,7 +8,8 @@ from sightline_datadog.sync.deletion_guard import (
     find_left,
     is_unused_guard,
 )
-from tests.datadog.sync.builders import PAGE, WINDOW, address, assert_findings, change, declared, plan_of, remote, table
+from tests.datadog.sync.builders import PAGE, WINDOW, address, assert_findings, change, declared, plan_of, remote
+from tests.support.tables import table
 
 
 def many(action, count, *, exist=True):

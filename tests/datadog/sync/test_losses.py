@@ -3,7 +3,8 @@
 from sightline_core.plan.diff import FieldChange
 from sightline_datadog.sync.losses import find_losses, keep_gates_armed, may_lose
 from sightline_datadog.sync.plan import COPY
-from tests.datadog.sync.builders import WINDOW, assert_findings, change, describe, plan_of, remote, table
+from tests.datadog.sync.builders import WINDOW, assert_findings, change, describe, plan_of, remote
+from tests.support.tables import table
 
 BURN_RATE = 'burn_rate("s").over("30d").long_window("1h").short_window("5m") > 14'
 

@@ -19,9 +19,9 @@ from tests.datadog.sync.builders import (
     planned,
     pushed,
     remote,
-    table,
 )
 from tests.datadog.test_sync import monitor, slo
+from tests.support.tables import table
 
 A, B = alert("a"), alert("b")
 OTHER_QUERY = B.body["query"]

@@ -10,7 +10,8 @@ from sightline_datadog.sync.moves import (
     follow_service,
     is_removed,
 )
-from tests.datadog.sync.builders import address, assert_findings, declared, moved, remote, table
+from tests.datadog.sync.builders import address, assert_findings, declared, moved, remote
+from tests.support.tables import table
 
 
 @table(

@@ -26,9 +26,9 @@ from tests.datadog.sync.builders import (
     planned,
     pushed,
     remote,
-    table,
 )
 from tests.datadog.test_sync import metric, monitor, slo
+from tests.support.tables import table
 
 A, B = alert("a"), alert("b")
 RENAMED = replace(A, key="b")

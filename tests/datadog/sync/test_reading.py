@@ -11,7 +11,8 @@ from sightline_datadog.sync.cache import Cache
 from sightline_datadog.sync.listing import list_entries
 from sightline_datadog.sync.remote import read_remote
 from sightline_datadog.sync.snapshot import Snapshot, drop_unrelated, take
-from tests.datadog.sync.builders import Api, declared, remote, table
+from tests.datadog.sync.builders import Api, declared, remote
+from tests.support.tables import table
 
 BOARDS, GATES = "GET /api/v1/dashboard", "GET /api/v2/deployment_gates"
 BOARD = declared("dashboard a", title="Ours")

@@ -3,7 +3,8 @@
 from sightline_datadog.documents import Kind
 from sightline_datadog.ownership import Mark
 from sightline_datadog.sync.repositories import claim, find_foreign, report_foreign
-from tests.datadog.sync.builders import assert_findings, declared, remote, table
+from tests.datadog.sync.builders import assert_findings, declared, remote
+from tests.support.tables import table
 
 
 def marks(keys, repository):

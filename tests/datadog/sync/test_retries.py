@@ -10,7 +10,8 @@ from sightline_datadog.sync.creation import Writer
 from sightline_datadog.sync.endpoints import Call
 from sightline_datadog.sync.responses import RefusedKeysError, extract, require_available
 from sightline_datadog.transport_protocol import Answer
-from tests.datadog.sync.builders import Api, alert, pushed, table
+from tests.datadog.sync.builders import Api, alert, pushed
+from tests.support.tables import table
 
 LOST, UNSENT = NoAnswerError("lost", maybe_done=True), NoAnswerError("unsent", maybe_done=False)
 MADE, DUPLICATE = {"id": 7}, (400, {"errors": ["Duplicate of an existing monitor"]})

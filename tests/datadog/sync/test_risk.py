@@ -3,7 +3,8 @@
 from sightline_core.plan.diff import FieldChange
 from sightline_datadog.sync.printer import as_data
 from sightline_datadog.sync.risk import Risk, risk
-from tests.datadog.sync.builders import change, plan_of, table
+from tests.datadog.sync.builders import change, plan_of
+from tests.support.tables import table
 
 HANDLE, QUERY = {"message": "Down. @ops"}, FieldChange("query", "a", "b")
 

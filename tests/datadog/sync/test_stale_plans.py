@@ -14,9 +14,9 @@ from tests.datadog.sync.builders import (
     planned,
     pushed,
     remote,
-    table,
 )
 from tests.datadog.test_sync import metric, monitor, slo
+from tests.support.tables import table
 
 A = alert("a")
 DONE, OLD, EDITED = pushed(A), pushed(A, name="old"), pushed(A, name="edited")

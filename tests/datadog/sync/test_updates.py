@@ -4,7 +4,8 @@ from sightline_datadog.documents import Kind
 from sightline_datadog.sync.comparison import LOST, list_effects, merge
 from sightline_datadog.sync.metric_tags import UNUSED_TAG, find_unapplied, new_configuration
 from sightline_datadog.sync.updates import complete
-from tests.datadog.sync.builders import assert_findings, declared, table
+from tests.datadog.sync.builders import assert_findings, declared
+from tests.support.tables import table
 
 ROLES = {"restricted_roles": ["admins"]}
 WEEK, MONTH = {"timeframe": "7d", "target": 99}, {"timeframe": "30d", "target": 99.5, "warning": 99.9}

@@ -7,7 +7,8 @@ from sightline_core.plan.diff import FieldChange
 from sightline_datadog.documents import Kind
 from sightline_datadog.sync.tag_policies import check_tag_policies
 from sightline_datadog.sync.validation import validate_monitors
-from tests.datadog.sync.builders import Api, assert_findings, change, declared, plan_of, table
+from tests.datadog.sync.builders import Api, assert_findings, change, declared, plan_of
+from tests.support.tables import table
 
 NEW, OLD = "POST /api/v1/monitor/validate", "POST /api/v1/monitor/1/validate"
 WAITS = ["info DDP011: Datadog cannot validate 1 monitor before their dependencies are pushed"]

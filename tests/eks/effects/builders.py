@@ -5,17 +5,10 @@ from dataclasses import replace
 from functools import cache
 from types import SimpleNamespace
 
-import pytest
-
 from sightline_eks.operations.changes.effects.comparison import Comparison
 from tests.eks.fleets import ENVIRONMENTS, sample
 
 NODES = "kubernetes/karpenter/manifests/nodes.yaml"
-
-
-def table(names, rows):
-    """Parametrize a test with rows by their names."""
-    return pytest.mark.parametrize(names, rows.values(), ids=list(rows))
 
 
 @cache

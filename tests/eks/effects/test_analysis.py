@@ -21,10 +21,10 @@ from tests.eks.effects.builders import (
     compare,
     manifest,
     resource,
-    table,
     template,
     workload,
 )
+from tests.support.tables import table
 
 pytestmark = pytest.mark.usefixtures("few_schemas")
 

@@ -3,7 +3,8 @@
 from sightline_eks.operations.changes.effects.components import list_component_effects
 from sightline_eks.operations.changes.effects.vault import list_vault_effects
 from sightline_eks.operations.rendered_files import Rendering
-from tests.eks.effects.builders import NODES, assert_effects, build_files, manifest, table, workload
+from tests.eks.effects.builders import NODES, assert_effects, build_files, manifest, workload
+from tests.support.tables import table
 
 UPDATED = "in place: changes shop"
 RESTARTED = "restarts pods: restarts pods of shop"

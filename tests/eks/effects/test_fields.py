@@ -71,3 +71,11 @@ def test_the_effect_of_fields(label, render_before, tmp_path):
     assert (effects[0].impact if effects else "none") == expected, texts
     assert [part for part in REACHED.get(label, ()) if part not in "\n".join(texts)] == [], texts
     assert all(effect.source for effect in effects)
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("field", [field for field in TABLE if field not in GROUPS])
+def test_the_effect_of_a_mild_field_alone(field, render_before, tmp_path):
+    name, value, expected = TABLE[field]
+    effects = compare(tmp_path, render_before(name), change(FLEETS[name], {field: value}))
+    assert (effects[0].impact if effects else "none") == expected, [effect.text for effect in effects]

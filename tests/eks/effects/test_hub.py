@@ -1,7 +1,8 @@
 """What a change does to the link between a cluster and its hub. A principal accepts only agents of its version."""
 
 from sightline_eks.operations.changes.effects.hub import list_hub_effects
-from tests.eks.effects.builders import assert_effects, build_env, build_files, compare, table, workload
+from tests.eks.effects.builders import assert_effects, build_env, build_files, compare, workload
+from tests.support.tables import table
 
 MANIFESTS = "kubernetes/argocd-agent/manifests"
 

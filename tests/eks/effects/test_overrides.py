@@ -8,7 +8,8 @@ import pytest
 
 from sightline_core.errors import SightlineError
 from sightline_eks.operations.changes.effects import gate, history
-from tests.eks.effects.builders import build_files, build_fleet, resource, table, template
+from tests.eks.effects.builders import build_files, build_fleet, resource, template
+from tests.support.tables import table
 
 pytestmark = pytest.mark.usefixtures("few_schemas")
 

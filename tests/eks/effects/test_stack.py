@@ -4,7 +4,8 @@ import pytest
 
 from sightline_eks.model.component import SYSTEM_NODES
 from sightline_eks.operations.changes.effects.stack import list_stack_effects
-from tests.eks.effects.builders import assert_effects, build_env, resource, table, template
+from tests.eks.effects.builders import assert_effects, build_env, resource, template
+from tests.support.tables import table
 
 pytestmark = pytest.mark.usefixtures("few_schemas")
 

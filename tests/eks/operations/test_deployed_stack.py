@@ -6,8 +6,8 @@ from botocore import exceptions
 from sightline_core.errors import SightlineError
 from sightline_eks.operations.aws_reader import AwsError, AwsReader
 from sightline_eks.operations.changes.deployed_stack import Stack, read_remains, read_stack
-from tests.eks.effects.builders import table
 from tests.eks.fleets import environment
+from tests.support.tables import table
 
 NAME, TEMPLATE = "sightline-prod", {"Resources": {}}
 

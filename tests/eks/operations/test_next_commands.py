@@ -13,7 +13,8 @@ from sightline_eks.operations.changes import deployment
 from sightline_eks.operations.changes.deployed_stack import Failure, Stack
 from sightline_eks.operations.changes.deployment import DeployOptions, plan_deployment
 from sightline_eks.render.files import MANIFEST
-from tests.eks.effects.builders import build_env, resource, table, template
+from tests.eks.effects.builders import build_env, resource, template
+from tests.support.tables import table
 
 pytestmark = pytest.mark.usefixtures("few_schemas")
 

@@ -11,8 +11,9 @@ from sightline_core.errors import SightlineError
 from sightline_eks.operations.changes.deployed_stack import Stack
 from sightline_eks.operations.changes.deployment import DeployOptions
 from sightline_eks.operations.changes.removal import plan_removal
-from tests.eks.effects.builders import build_env, build_fleet, resource, table, template
+from tests.eks.effects.builders import build_env, build_fleet, resource, template
 from tests.eks.fleets import RENDERED, SPECS, copy_external_specs, copy_specs, environment, fleet_of
+from tests.support.tables import table
 
 
 def deployed(name, status="CREATE_COMPLETE", **more):

@@ -7,8 +7,9 @@ import pytest
 from sightline_eks.operations.changes import template_diff
 from sightline_eks.operations.changes.deployment import resolve
 from sightline_eks.operations.changes.template_diff import compare_templates
-from tests.eks.effects.builders import resource, table, template
+from tests.eks.effects.builders import resource, template
 from tests.eks.operations import schemas
+from tests.support.tables import table
 
 RESOURCES = {
     "Vpc": {"Type": "AWS::EC2::VPC", "Properties": {"CidrBlock": "10.0.0.0/16"}},

@@ -6,7 +6,7 @@ from sightline_investigation.metrics.analysis import abridge, add_events, analys
 from sightline_investigation.metrics.series import GaugeSeries
 from sightline_investigation.model import Event, Question
 from tests.investigation.metrics.builders import STEP, calls, release, serves, spread, system
-from tests.investigation.tables import table
+from tests.support.tables import table
 
 WEB, FAILS, SLOW, STOPS = serves("web"), {"failing": 20}, {"ms": (20, 220)}, {"hits": (100, 0)}
 

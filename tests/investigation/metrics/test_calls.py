@@ -5,7 +5,7 @@ import pytest
 from sightline_investigation.metrics.calls import count_refusals, list_calls
 from sightline_investigation.metrics.series import Peer
 from tests.investigation.metrics.builders import STEP, calls, serves, system
-from tests.investigation.tables import table
+from tests.support.tables import table
 
 BANK = serves("bank")
 

@@ -16,7 +16,7 @@ from sightline_investigation.metrics.service_details import find_tags, find_vers
 from sightline_investigation.metrics.volume import Volumes
 from sightline_investigation.model import Cause, Change, Requests
 from tests.investigation.metrics.builders import SPLIT, STEP, calls, divider, serves, spread, system
-from tests.investigation.tables import table
+from tests.support.tables import table
 
 WEB = serves("web")
 

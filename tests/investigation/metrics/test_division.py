@@ -4,7 +4,7 @@ import pytest
 
 from sightline_investigation.metrics.division import measure_rise
 from tests.investigation.metrics.builders import SPLIT, calls, divider, release, serves, summarize
-from tests.investigation.tables import table
+from tests.support.tables import table
 
 FAILS, SLOW, STUCK = {"failing": 20}, {"ms": (20, 220)}, {"ms": (20, 1020)}
 BANK, JOBS = serves("bank"), serves("jobs")

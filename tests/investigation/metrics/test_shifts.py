@@ -5,7 +5,7 @@ import pytest
 from sightline_investigation.metrics.series import Split
 from sightline_investigation.metrics.shifts import Shift, compare, compare_counts, find_missing, find_worst
 from tests.investigation.metrics.builders import SPLIT, serves, spread
-from tests.investigation.tables import table
+from tests.support.tables import table
 
 MANY = 1e6
 NAN = float("nan")

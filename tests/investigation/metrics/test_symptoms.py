@@ -15,7 +15,7 @@ from sightline_investigation.metrics.symptoms import (
 )
 from sightline_investigation.model import Question
 from tests.investigation.metrics.builders import calls, divider, release, serves, summarize, system
-from tests.investigation.tables import table
+from tests.support.tables import table
 
 
 @pytest.mark.parametrize(

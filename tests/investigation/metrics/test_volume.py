@@ -2,7 +2,7 @@
 
 from sightline_investigation.metrics.volume import Volumes
 from tests.investigation.metrics.builders import SPLIT, calls, serves, system
-from tests.investigation.tables import table
+from tests.support.tables import table
 
 STOPS, SURGES = {"hits": (100, 0)}, {"hits": (100, 900)}
 WEB = "web>bank", serves("web")

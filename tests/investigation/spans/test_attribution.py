@@ -8,7 +8,7 @@ from sightline_investigation.spans.findings import Finding
 from sightline_investigation.spans.load import Load
 from sightline_investigation.spans.places import Place
 from tests.investigation.spans.builders import gather, grew, name_owner, part, uses
-from tests.investigation.tables import table
+from tests.support.tables import table
 
 WINDOW_S = 100
 HEALTHY = [uses(f"edge{number}>{service}", 0) for number in range(4) for service in ("web", "bank")]

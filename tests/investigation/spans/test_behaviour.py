@@ -5,7 +5,7 @@ from types import SimpleNamespace
 from sightline_investigation.spans.behaviour_changes import compare_steps
 from sightline_investigation.spans.services import compare_traffic
 from tests.investigation.spans.builders import Sample
-from tests.investigation.tables import table
+from tests.support.tables import table
 
 
 def step(kind, before, after, *, familiar=False, operation="GET /", total=1000):

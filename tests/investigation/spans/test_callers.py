@@ -2,7 +2,7 @@
 
 from sightline_investigation.spans.callers import blame_caller
 from tests.investigation.spans.builders import gather, grew, name_owner, uses
-from tests.investigation.tables import table
+from tests.support.tables import table
 
 FAILS, SLOW = "failure web>bank", "time web>bank"
 RELEASED = {"released": ["web"]}

@@ -5,7 +5,7 @@ from types import SimpleNamespace
 from sightline_investigation.spans.load import Load, find_loads
 from sightline_investigation.spans.places import Confinement, Place, confine, find_shared_place, find_unreached_place
 from tests.investigation.spans.builders import Sample, grew, part, places
-from tests.investigation.tables import table
+from tests.support.tables import table
 
 
 @table(

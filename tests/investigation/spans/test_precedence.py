@@ -7,7 +7,7 @@ import pytest
 from sightline_investigation.model import Change
 from sightline_investigation.spans.findings import Finding
 from sightline_investigation.spans.precedence import normalize_route, read_evidence, weigh
-from tests.investigation.tables import table
+from tests.support.tables import table
 
 CALLS = {("web", "bank"), ("bank", "ledger")}
 

@@ -6,7 +6,7 @@ from sightline_investigation.spans.durations import compare_durations
 from sightline_investigation.spans.errors import compare_errors
 from sightline_investigation.spans.findings import Part, score_evidence, score_rates, score_shares
 from tests.investigation.spans.builders import Sample
-from tests.investigation.tables import table
+from tests.support.tables import table
 
 
 @table("evidence, score", {"half": (4, 0.5), "enough": (8, 1), "e times that": (21.746, 3), "the most": (1e9, 10)})

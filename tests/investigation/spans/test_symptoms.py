@@ -5,7 +5,7 @@ import pytest
 from sightline_investigation.model import Question
 from sightline_investigation.spans import symptoms
 from tests.investigation.spans.builders import part
-from tests.investigation.tables import table
+from tests.support.tables import table
 
 
 class Spans:

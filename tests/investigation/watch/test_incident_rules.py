@@ -11,8 +11,8 @@ from sightline_investigation.alert_groups import Group
 from sightline_investigation.model import Cause, Chart, Event, Impact, Requests, Window
 from sightline_investigation.watch.incidents import Tracker, describe_error
 from sightline_investigation.watch.model import GONE, State
-from tests.investigation.tables import table
 from tests.investigation.watch.builders import alert, at, incident, likely, possible, report
+from tests.support.tables import table
 
 BANK = likely("bank", "web")
 WAITED = {"first_checked_at": at(-90)}

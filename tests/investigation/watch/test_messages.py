@@ -5,8 +5,8 @@ from dataclasses import replace
 from sightline_investigation.model import Change, Event, ExampleSpan, Gap, Impact, Requests, Symptom, Window
 from sightline_investigation.watch.messages import describe_end, describe_incident, format_body, join_body
 from sightline_investigation.watch.model import GONE, Link
-from tests.investigation.tables import table
 from tests.investigation.watch.builders import alert, at, incident, likely, message, possible, report
+from tests.support.tables import table
 
 BANK = likely("bank")
 WEB, ENDED = alert("web"), alert("web", ended=-60)

@@ -11,8 +11,8 @@ from sightline_investigation.watch.model import State
 from sightline_investigation.watch.monitors import MonitorReader, Selection
 from sightline_investigation.watch.sources import LocalSource
 from sightline_investigation.watch.watcher import Watcher
-from tests.investigation.tables import table
 from tests.investigation.watch.builders import at
+from tests.support.tables import table
 
 FIRED = at(-10) // 1000
 

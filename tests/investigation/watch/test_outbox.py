@@ -8,8 +8,8 @@ from sightline_datadog.intake import Answer, SendResult
 from sightline_investigation.watch.model import QueuedMessage
 from sightline_investigation.watch.outbox import Sender
 from sightline_investigation.watch.receivers import Receiver
-from tests.investigation.tables import table
 from tests.investigation.watch.builders import message
+from tests.support.tables import table
 
 TAKEN, REFUSED, AWAY, UNKNOWN = (Answer(outcome, "no luck") for outcome in SendResult)
 LONGEST_PAUSE_AT = 315  # after pauses of 5, 10, 20, 40, 80 and 160 seconds

@@ -12,8 +12,8 @@ from sightline_datadog.intake import Answer, SendResult
 from sightline_investigation.watch import receivers
 from sightline_investigation.watch.model import Link
 from sightline_investigation.watch.receivers import open_events, open_url
-from tests.investigation.tables import table
 from tests.investigation.watch.builders import likely, message
+from tests.support.tables import table
 
 pytestmark = pytest.mark.filterwarnings("ignore:'imghdr' is deprecated")
 SLACK = "https://hooks.slack.com/services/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"

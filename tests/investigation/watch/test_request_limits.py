@@ -2,7 +2,7 @@
 
 from sightline_datadog.transport_protocol import Answer
 from sightline_investigation.watch.request_limits import LimitedTransport
-from tests.investigation.tables import table
+from tests.support.tables import table
 
 SEARCH, QUERY = "/api/v2/spans/events/search", "/api/v1/query"
 

@@ -15,8 +15,8 @@ from sightline_investigation.watch.model import State
 from sightline_investigation.watch.monitors import Selection
 from sightline_investigation.watch.sources import DatadogSource, LocalSource
 from sightline_investigation.watch.watcher import connect
-from tests.investigation.tables import table
 from tests.investigation.watch.builders import alert, at, likely, report
+from tests.support.tables import table
 
 KEYS = {"DD_API_KEY": "key", "DD_APP_KEY": "key"}
 HOST = {"DD_HOST": "http://127.0.0.1:9", **KEYS}

@@ -5,8 +5,9 @@ import pytest
 from sightline_datadog.documents import Kind
 from sightline_project.doctor import installation
 from sightline_project.doctor.access import check_keys, check_reading, check_writing
-from tests.datadog.sync.builders import Api, table
+from tests.datadog.sync.builders import Api
 from tests.project.doctor.builders import assert_verdicts
+from tests.support.tables import table
 
 READ, WRITE = "monitors_read", "monitors_write"
 

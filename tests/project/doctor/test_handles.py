@@ -3,8 +3,9 @@
 import pytest
 
 from sightline_project.doctor.handles import Directory, list_handles
-from tests.datadog.sync.builders import Api, table
+from tests.datadog.sync.builders import Api
 from tests.project.doctor.builders import assert_verdicts, entries
+from tests.support.tables import table
 
 USERS = [
     {"email": "ann@example.com", "status": "Active"},

@@ -5,8 +5,9 @@ import pytest
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.series import Data, Line
 from sightline_project.doctor.late_data import Wait, check_ages, find_late, list_waits
-from tests.datadog.sync.builders import Api, alert, table
+from tests.datadog.sync.builders import Api, alert
 from tests.project.doctor.builders import NOW, QUERY, answer_queries, assert_verdicts
+from tests.support.tables import table
 
 HITS, ERRORS = "sum:hits{*}", "sum:errors{*}"
 

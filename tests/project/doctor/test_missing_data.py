@@ -2,8 +2,9 @@
 
 from sightline_datadog.query import canonical
 from sightline_project.doctor.missing_data import DataCheck, list_queries
-from tests.datadog.sync.builders import Api, alert, declared, table
+from tests.datadog.sync.builders import Api, alert, declared
 from tests.project.doctor.builders import NOW, QUERY, answer_queries, assert_verdicts
+from tests.support.tables import table
 
 BILLING = {"env:prod", "service:billing", "outcome:good"}
 SERIES = [

@@ -1,8 +1,9 @@
 """SLOs that count the calls of a service together with the requests that it serves."""
 
 from sightline_project.doctor.mixed_kinds import check_span_kinds
-from tests.datadog.sync.builders import Api, declared, table
+from tests.datadog.sync.builders import Api, declared
 from tests.project.doctor.builders import NOW, QUERY, answer_queries, assert_verdicts
+from tests.support.tables import table
 
 HITS = "sum:trace.web.hits{service:a}"
 

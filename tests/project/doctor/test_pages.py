@@ -9,8 +9,9 @@ from sightline_datadog.external_documents import ExternalDocument
 from sightline_project.doctor.handles import Directory
 from sightline_project.doctor.mutes import Groups
 from sightline_project.doctor.pages import PageCheck, list_alerts
-from tests.datadog.sync.builders import WINDOW, Api, alert, by_hand, declared, moved, pushed, table
+from tests.datadog.sync.builders import WINDOW, Api, alert, by_hand, declared, moved, pushed
 from tests.project.doctor.builders import NOW, assert_verdicts, entries
+from tests.support.tables import table
 
 MONITORS, DOWNTIMES, RULES = "GET /api/v1/monitor", "GET /api/v2/downtime", "GET /api/v2/monitor/notification_rule"
 BY_HOST = "avg(last_5m):avg:depth{env:prod} by {host} > 1"

@@ -3,9 +3,10 @@
 import pytest
 
 from sightline_project.doctor.runner import examine
-from tests.datadog.sync.builders import Api, table
+from tests.datadog.sync.builders import Api
 from tests.project.doctor.builders import NOW, QUERY
 from tests.project.files import SLO, write, write_monitor, write_project
+from tests.support.tables import table
 
 pytestmark = pytest.mark.usefixtures("cli")
 STATUS = "GET /api/local/v1/status"
