@@ -198,7 +198,7 @@ def writes(call: ast.Call) -> bool:
 def test_only_one_module_writes_what_a_user_names() -> None:
     """Other modules write only their own files directly, because a user's path may be a device or a link."""
     found = set()
-    for file in sorted(ROOT.glob("**/src/sightline_*/**/*.py")):
+    for file in sorted([*ROOT.glob("*/src/sightline_*/**/*.py"), *ROOT.glob("*/*/src/sightline_*/**/*.py")]):
         name = file.as_posix().rpartition("/src/")[2]
         if any(isinstance(each, ast.Call) and writes(each) for each in ast.walk(ast.parse(file.read_text()))):
             found.add(next((own for own in OWN_FILES if name.startswith(own)), name))

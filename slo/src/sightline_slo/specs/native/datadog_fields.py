@@ -67,20 +67,25 @@ def _parse_filled(spec: Spec[Any], value: Any, path: Path) -> Any:
     return parse_value(value) if path in spec.document.filled else value
 
 
-def name_service(head: FileSpec, slo: SloSpec) -> tuple[str, ...]:
+def find_apm_name(head: FileSpec) -> str:
+    """Return the file's `service` as its SLOs spell it in APM, or else as it is."""
+    names = (normalize_service(slo.sli.apm.service or head.service) for slo in head.slos if slo.sli.apm)
+    return next((name for name in names if _is_spelling(name, head.service)), head.service)
+
+
+def name_service(head: FileSpec, slo: SloSpec, apm_name: str) -> tuple[str, ...]:
     """Return the names of an SLO's service in Datadog, first that in APM; empty if it is just the file's.
 
-    A file's `service` can only spell `billing_api` as `billing-api`, so the name in APM replaces it, also in the file's
+    A file's `service` can only spell `billing_api` as `billing-api`, so `apm_name` replaces it, also in the file's
     other SLOs. If it is another name altogether, it stays as the second: notifications may be routed by it.
     """
     if given := slo.service_tag or head.service_tag:
         return (normalize_service(given),)
-    traced = {
-        other.name: normalize_service(other.sli.apm.service or head.service) for other in head.slos if other.sli.apm
-    }
-    spellings = [name for name in traced.values() if re.sub("[^a-z0-9]+", "-", name).strip("-") == head.service]
-    of_file = spellings[0] if spellings else head.service
-    own = traced.get(slo.name, of_file)
+    own = normalize_service(slo.sli.apm.service or head.service) if slo.sli.apm else apm_name
     if own == head.service:
         return ()
-    return (own,) if own in {of_file, *spellings} else (own, of_file)
+    return (own,) if _is_spelling(own, head.service) else (own, apm_name)
+
+
+def _is_spelling(name: str, service: str) -> bool:
+    return re.sub("[^a-z0-9]+", "-", name).strip("-") == service

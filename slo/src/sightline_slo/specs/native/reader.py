@@ -29,11 +29,12 @@ def read(document: Located, context: Context, findings: list[Diagnostic]) -> Spe
     spec = read_spec(FileSpec, filled, findings, CODES, version=VERSION)
     if spec is None:
         return None
-    slos = [_slo(spec, slo, context) for slo in spec.value.slos]
+    apm_name = datadog_fields.find_apm_name(spec.value)
+    slos = [_slo(spec, slo, context, apm_name) for slo in spec.value.slos]
     return Spec(VERSION, tuple(slo for slo in slos if slo is not None), spec.value.labels, document.span.file)
 
 
-def _slo(spec: ParsedSpec[FileSpec], slo: SloSpec, context: Context) -> Slo | None:
+def _slo(spec: ParsedSpec[FileSpec], slo: SloSpec, context: Context, apm_name: str) -> Slo | None:
     head = spec.value
     period_s = slo.period or head.period or context.default_period_s
     labels = {**head.labels, **slo.labels}
@@ -78,7 +79,7 @@ def _slo(spec: ParsedSpec[FileSpec], slo: SloSpec, context: Context) -> Slo | No
         warning=slo.warning,
         timeframes=datadog_fields.read_timeframes(spec, slo, period_s),
         monitors=monitors,
-        tagged_services=datadog_fields.name_service(head, slo),
+        tagged_services=datadog_fields.name_service(head, slo, apm_name),
         skipped_tests=len(slo.tests) - len(scenarios),
         combine=slo.alerting.combine,
         impact=slo.alerting.impact.strip(),
