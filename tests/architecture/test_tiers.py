@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from tests.support.results import Result
+from tests.support.results import Result, read_results
 from tests.support.totals import list_areas, list_durations, summarize
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -52,6 +52,9 @@ def test_a_strict_run_accepts_only_optional_skips(tmp_path, workers):
     assert run_pytest(tmp_path, "-m", "not slow", workers, strict="1") == 1
     assert summarize(tmp_path) == [
         "1 skipped: optional: no recordings",
+        "failed: test_package.py",
+        "failed: test_suite.py::test_tool",
+        "failed: test_suite.py::test_marked",
         "2 deselected",
         "1 passed, 3 failed, 1 skipped",
     ]
@@ -86,7 +89,8 @@ def test_a_failed_or_interrupted_step_fails_the_run(tmp_path, steps, code, verdi
 @pytest.mark.parametrize("workers", ["-n0", "-n1"])
 def test_a_killed_run_goes_on_with_the_tests_that_have_not_passed(tmp_path, workers):
     assert run_pytest(tmp_path, "test_suite.py", suite=INTERRUPTED_SUITE) == -9
-    assert summarize(tmp_path) == ["2 not run", "1 passed, 1 failed, 0 skipped"]
+    assert summarize(tmp_path) == ["failed: test_suite.py::test_fails", "2 not run", "1 passed, 1 failed, 0 skipped"]
+    assert any("assert False" in result.reason for result in read_results(tmp_path))
     (tmp_path / "mended").touch()
     (tmp_path / "started").unlink()
 

@@ -171,6 +171,7 @@ class Year(RuleBasedStateMachine):
     @initialize()
     def start(self):
         delete_objects(self.backend)
+        self.api.log.clear()  # the proxy reads it for each request
         by_hand = {"name": "By hand", "type": "query alert", "query": "avg(last_5m):avg:a{*} > 1", "message": "@a"}
         self.backend.call("POST", "/api/v1/monitor", by_hand)
         self.repositories = {name: Repository(self.root / name) for name in ("team-a", "team-b")}

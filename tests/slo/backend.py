@@ -90,6 +90,7 @@ class Proxy:
         self._server.__exit__(*error)
 
     def _respond(self, request):
+        self._server.clear_log()  # it would keep every request with its response
         self.log.append((request.method, raw_path(request).partition("?")[0]))
         number = sum(method in WRITES for method, _ in self.log)
         said = self.before(number, request.method, raw_path(request))

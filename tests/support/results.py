@@ -27,7 +27,7 @@ class Result:
     cpu_seconds: float = 0
     """Of pytest, and of the processes that ended during the test."""
     reason: str = ""
-    """Why it was skipped."""
+    """Why it was skipped, or the report of its failure, which pytest itself prints only at the end."""
     failed_before: bool = False
 
 
@@ -152,8 +152,10 @@ def add_report(result, report):
     seconds = result.seconds + getattr(report, "duration", 0)
     cpu_seconds = result.cpu_seconds + getattr(report, "cpu_seconds", 0)
     result = replace(result, seconds=seconds, cpu_seconds=cpu_seconds)
-    if report.failed or result.outcome == "failed":
-        return replace(result, outcome="failed")
+    if result.outcome == "failed":
+        return result
+    if report.failed:
+        return replace(result, outcome="failed", reason=report.longreprtext)
     if hasattr(report, "wasxfail"):
         return replace(result, outcome="skipped", reason=f"expected to fail: {report.wasxfail}")
     if report.skipped:

@@ -18,13 +18,14 @@ def merge(results):
 
 
 def summarize(folder):
-    """Return the skips by reason, and the numbers of tests."""
+    """Return the skips by reason, the failed tests, and the numbers of tests."""
     results = merge(read_results(folder))
     counts = Counter(result.outcome for result in results)
     reasons = Counter(result.reason for result in results if result.outcome == "skipped")
     repeated = [result.test for result in results if result.outcome == "passed" and result.failed_before]
     return [
         *(f"{count} skipped: {reason}" for reason, count in reasons.most_common()),
+        *(f"failed: {result.test}" for result in results if result.outcome == "failed"),
         *(f"passed only when it was run again: {test}" for test in repeated),
         *(f"{counts[outcome]} {outcome}" for outcome in ("not run", "deselected") if counts[outcome]),
         f"{counts['passed']} passed, {counts['failed']} failed, {counts['skipped']} skipped",
