@@ -51,6 +51,8 @@ def delete_objects(backend):
         for found in backend.call("GET", f"/api/{kind}")["data"]:
             if found["attributes"].get("status") != "canceled":
                 backend.call("DELETE", f"/api/{kind}/{found['id']}")
+    if tests := backend.call("GET", "/api/v1/synthetics/tests")["tests"]:
+        backend.call("POST", "/api/v1/synthetics/tests/delete", {"public_ids": [test["public_id"] for test in tests]})
     boards = backend.call("GET", "/api/v1/dashboard")["dashboards"]
     for kind, objects in (("dashboard", boards), ("monitor", backend.monitors()), ("slo", backend.slos())):
         for found in objects:
