@@ -390,6 +390,7 @@ def test_a_cause_is_named_once(cause, since, said, shared):
         "it stays away": ([alert("a", ended=-0.001, status=GONE)], ["closed bank"]),
         "in Warn for less than 30 minutes": ([alert("a", -2000, ended=-1799, status="Warn")], []),
         "in Warn for 30 minutes": ([alert("a", -2000, ended=-1800, status="Warn")], ["closed bank"]),
+        "without data for less than 30 minutes": ([alert("a", -2000, ended=-1799, status="No Data")], []),
         "OK after a warning": ([alert("a", ended=-99, status="Warn"), alert("a", -60, ended=-9)], ["recovered bank"]),
     },
 )
