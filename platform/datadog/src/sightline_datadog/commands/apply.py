@@ -1,4 +1,4 @@
-"""Apply a plan that was saved, also by `sightline plan --out`.
+"""Apply a saved plan, such as that of `sightline plan --out`.
 
 Exit code 1 if the plan is stale, was edited, or is for another target. To complete an interrupted run, run it again.
 """
