@@ -29,13 +29,13 @@ pytestmark = [pytest.mark.slow, pytest.mark.timeout(300)]
 class Machine:
     """An empty home, a virtual environment that pip made, and a folder with one spec; the repository is a clone."""
 
-    def __init__(self, folder: Path) -> None:
+    def __init__(self, folder: Path, *venv_options: str) -> None:
         self.folder = folder / "work"
         self.folder.mkdir()
         (self.folder / "payments.yaml").write_text(SPEC)
         self.clone = folder / "sightline"
         subprocess.run(["git", "clone", "--quiet", str(ROOT), str(self.clone)], check=True)
-        subprocess.run([sys.executable, "-m", "venv", str(folder / "venv")], check=True)
+        subprocess.run([sys.executable, "-m", "venv", *venv_options, str(folder / "venv")], check=True)
         (folder / "venv/bin/uv").symlink_to(Path(sys.executable).parent / "uv")
         (folder / "venv/bin/uvx").symlink_to(Path(sys.executable).parent / "uvx")
         path = f"{folder}/home/.local/bin:{folder}/venv/bin:/usr/bin:/bin"
@@ -62,8 +62,9 @@ def machine(tmp_path: Path) -> Machine:
     return Machine(tmp_path)
 
 
-def test_the_readme_shows_what_its_commands_print(machine, tmp_path):
+def test_the_readme_shows_what_its_commands_print(tmp_path):
     """The install line in a clone; then, in an empty folder, from `init` to an empty plan."""
+    machine = Machine(tmp_path, "--without-pip")  # the line makes its own environment
     readme = (ROOT / "README.md").read_text()
     (install,) = re.findall(r"^python3 -m venv .*$", readme, re.MULTILINE)
     done = machine.run(f"cd {machine.clone}; {install} --no-compile")  # most modules are never imported

@@ -2,12 +2,13 @@
 
 import json
 import random
+from unittest import mock
 
 import duckdb
 
 from sightline_investigation.model import Question
+from sightline_investigation.spans import duckdb_tables
 from sightline_investigation.spans.analysis import investigate
-from sightline_investigation.spans.duckdb_tables import TABLES
 
 ONSET = 1_800_000_000
 END = ONSET + 120
@@ -62,8 +63,9 @@ class Telemetry:
         return self
 
     def ask(self, *services, **question):
-        with duckdb.connect() as connection:
-            connection.execute(TABLES)
+        # On tables this small, a second thread only spins.
+        with duckdb.connect(config={"threads": 1}) as connection, mock.patch.object(duckdb_tables, "_MAX_THREADS", 1):
+            connection.execute(duckdb_tables.TABLES)
             for table, rows in self.tables.items():
                 types = json.dumps([dict(row[:2] for row in connection.execute(f"DESCRIBE {table}").fetchall())])
                 sql = f"INSERT INTO {table} SELECT unnest(from_json(?, '{types}'), recursive := true)"

@@ -4,6 +4,7 @@ A transcript has `$ COMMAND`, and below it `PLACE: FACT ...`: the exit code, the
 and the keys of each JSON object with their types. In a command, `$last_id` is the last value of a key `id`.
 """
 
+import gc
 import io
 import json
 import os
@@ -27,13 +28,15 @@ _TABLES = (".controls", ".checks", ".outcomes", ".protocols", ".escalations", "[
 """The keys of these objects are data, and are recorded as `*`."""
 _NOT_OURS = {"body"}
 """Below these are the keys of a vendor's objects."""
+_JSII_CACHE = {"JSII_RUNTIME_PACKAGE_CACHE_ROOT": str(Path.home() / ".cache/aws/jsii/package-cache")}
+"""Shared with other tests. In a transcript's own HOME, jsii would unpack the CDK again, and still be indexing it at the end."""
 
 
 def replay(file):
     """Return the transcript as it is now. It runs in a new process, without the user's variables."""
     programs = {name: os.environ[name] for name in servers.PROGRAM_VARIABLES if name in os.environ}
     command = [sys.executable, *["-B"] * sys.dont_write_bytecode, "-m", "tests.released.record_outputs", str(file)]
-    return subprocess.check_output(command, cwd=Path(__file__).parents[2], env=programs, text=True)
+    return subprocess.check_output(command, cwd=Path(__file__).parents[2], env=programs | _JSII_CACHE, text=True)
 
 
 def _list_keys(value, place="json"):
@@ -78,11 +81,12 @@ def _describe(command, returned):
 def _main(file):
     import tests.conftest  # noqa: F401 - it refuses connections to other machines
 
+    # As in `tests/conftest.py`: the collector would scan all modules again and again.
+    gc.freeze()
+    gc.set_threshold(20_000)
     with ExitStack() as stack:
         folder = stack.enter_context(unpacked(file.parents[1]))
         os.environ.update(HOME=str(folder), PATH=str(folder / "bin"), AWS_EC2_METADATA_DISABLED="true")
-        # jsii would still be indexing its cache in HOME when this folder is removed.
-        os.environ.update(JSII_RUNTIME_PACKAGE_CACHE="disabled")
         os.environ.update(servers.start(file.stem, folder, stack))
         returned = {}
         for command, _ in parse(file.read_text()):

@@ -53,7 +53,13 @@ def play_controllers(server):
     stop = threading.Event()
 
     def play():
+        seen = None
         while not stop.wait(0.5):
+            # The version of a list is that of the whole cluster, so one request shows that there is nothing to do.
+            version = server.ask("GET", "/api/v1/namespaces?limit=1").expect()["metadata"]["resourceVersion"]
+            if version == seen:
+                continue
+            seen = version
             _issue(server)
             _start(server)
             # No pod would answer the webhooks of the real chart.

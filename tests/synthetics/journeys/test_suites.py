@@ -259,34 +259,34 @@ def connect(url):
     socket.create_connection((address.host, address.port)).close()
 
 """
+VISITS = {
+    'page.goto("{other}")': Cause.SCRIPT_ERROR,
+    'page.goto("{other}"); assert False': Cause.SCRIPT_ERROR,
+    """page.goto("{other}"); page.set_content('<img src="{target}/search">')""": Cause.SCRIPT_ERROR,
+    """page.goto("{other}"); page.set_content('<iframe src="{target}/down"></iframe>')""": Cause.SCRIPT_ERROR,
+    'page.route("**/*", lambda route: route.fulfill(body="mock")); page.goto("/")': Cause.SCRIPT_ERROR,
+    'page.goto("{other}/to-target")': Cause.PASSED,
+    'page.goto("/to-other")': Cause.PASSED,
+    'page.goto("{other}"); page.request.get("/search")': Cause.PASSED,
+    'call("{target}/down"); page.goto("{other}")': Cause.SCRIPT_ERROR,
+    'call("{target}/down"); call("{other}")': Cause.SCRIPT_ERROR,
+    'connect("{target}"); page.goto("{other}")': Cause.SCRIPT_ERROR,
+    'call("{target}/search"); page.goto("{other}")': Cause.PASSED,
+    'assert call("{target}/down").status == 503': Cause.PASSED,
+    'call("{other}"); connect("{target}")': Cause.PASSED,
+}
 
 
-@pytest.mark.parametrize(
-    ("code", "cause"),
-    [
-        ('page.goto("{other}")', Cause.SCRIPT_ERROR),
-        ('page.goto("{other}"); assert False', Cause.SCRIPT_ERROR),
-        ("""page.goto("{other}"); page.set_content('<img src="{target}/search">')""", Cause.SCRIPT_ERROR),
-        ("""page.goto("{other}"); page.set_content('<iframe src="{target}/down"></iframe>')""", Cause.SCRIPT_ERROR),
-        ('page.route("**/*", lambda route: route.fulfill(body="mock")); page.goto("/")', Cause.SCRIPT_ERROR),
-        ('page.goto("{other}/to-target")', Cause.PASSED),
-        ('page.goto("/to-other")', Cause.PASSED),
-        ('page.goto("{other}"); page.request.get("/search")', Cause.PASSED),
-        ('call("{target}/down"); page.goto("{other}")', Cause.SCRIPT_ERROR),
-        ('call("{target}/down"); call("{other}")', Cause.SCRIPT_ERROR),
-        ('connect("{target}"); page.goto("{other}")', Cause.SCRIPT_ERROR),
-        ('call("{target}/search"); page.goto("{other}")', Cause.PASSED),
-        ('assert call("{target}/down").status == 503', Cause.PASSED),
-        ('call("{other}"); connect("{target}")', Cause.PASSED),
-    ],
-)
-def test_a_run_that_never_visited_the_target_has_no_answer(load, runner, site, code, cause):
-    """`connect` stands for a client whose answers the worker does not see, such as httpx."""
-    site.faults["/down"] = answering(503)
+def test_a_run_that_never_visited_the_target_has_no_answer(load, runner, site):
+    """`connect` stands for a client whose answers the worker does not see, such as httpx. All share one worker."""
     site.faults["/to-target"] = answering(302, Location=site.url)
     site.faults["/to-other"] = answering(302, Location=site.other)
-    result = runner.run(load(CLIENTS + "def test_it(page): " + code.format(other=site.other, target=site.url))["it"])
-    assert (result.cause, "never visited the target" in str(result.error)) == (cause, cause is Cause.SCRIPT_ERROR)
+    tests = "".join(f"def test_case{number}(page): {code}\n" for number, code in enumerate(VISITS))
+    checks = load(CLIENTS + tests.format(other=site.other, target=site.url))
+    results = {code: runner.run(checks[f"case{number}"]) for number, code in enumerate(VISITS)}
+    assert {code: result.cause for code, result in results.items()} == VISITS
+    for result in results.values():
+        assert ("never visited the target" in str(result.error)) == (result.cause is Cause.SCRIPT_ERROR)
 
 
 TYPING = """
