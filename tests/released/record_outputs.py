@@ -29,7 +29,7 @@ _TABLES = (".controls", ".checks", ".outcomes", ".protocols", ".escalations", "[
 _NOT_OURS = {"body"}
 """Below these are the keys of a vendor's objects."""
 _JSII_CACHE = {"JSII_RUNTIME_PACKAGE_CACHE_ROOT": str(Path.home() / ".cache/aws/jsii/package-cache")}
-"""Shared with other tests. In a transcript's own HOME, jsii would unpack the CDK again, and still be indexing it at the end."""
+"""Shared with other tests. In a transcript's own HOME, jsii would unpack the CDK again."""
 
 
 def replay(file):
