@@ -35,7 +35,7 @@ def test_scenarios():
         if (cells := line.split("|"))[1:]
     }
     assert rows[""] == ["threefold", "changes"]
-    assert rows["most on one day"] == ["2 of 2", "2 of 2"]
+    assert rows["most on one day"] == ["3 of 2", "2 of 2"]  # grave actions notify beyond the budget
     assert [" of 1" in cell for cell in rows["slow poisoning found"]] == [False, True]
 
 

@@ -93,9 +93,10 @@ def test_many_kills_change_nothing(capsys, tmp_path):
 @pytest.mark.long
 @pytest.mark.parametrize("statements", [20, 35, 50])
 def test_a_killed_watch_catches_up(capsys, tmp_path, statements):
-    """It ends with the incidents of a replay."""
+    """It ends with the incidents of a replay, but also raises the grave one of the shadow period."""
     log, folder = write_attacks(tmp_path, 12_000), tmp_path / "state"
-    expected = secops(capsys, "replay", log, "--shadow=1d", "--json")[1]["incidents"]
+    replayed = secops(capsys, "replay", log, "--shadow=1d", "--json")[1]["incidents"]
+    expected = [incident | {"status": "raised"} if incident["grave"] else incident for incident in replayed]
     words = [str(log), "--shadow=1d", f"--state={folder}"]
     doomed = [sys.executable, "-c", DOOMED, str(statements), "secops", "watch", *words]
     assert subprocess.run(doomed, capture_output=True, check=False).returncode == -signal.SIGKILL

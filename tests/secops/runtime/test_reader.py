@@ -143,9 +143,9 @@ def test_a_checkpoint_between_batches_that_were_read_ahead_is_exact(tmp_path, mo
                         assert next(steps) == saves
         return running.counts.events
 
-    assert run("whole") == 12_032
+    assert run("whole") == 12_020
     run("parts", interrupted=True)
-    assert run("parts") == 6032
+    assert run("parts") == 6020
     assert read_snapshots(tmp_path / "parts") == read_snapshots(tmp_path / "whole")
 
 
