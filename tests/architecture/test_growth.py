@@ -52,7 +52,7 @@ def count_lines(command: str) -> Counter[tuple[str, int]]:
     return counts
 
 
-@pytest.mark.extended
+@pytest.mark.long
 @pytest.mark.parametrize(
     "package", ["datadog", "kube", *(pytest.param(name, marks=pytest.mark.long) for name in ("slo", "vault"))]
 )

@@ -105,7 +105,7 @@ def registry(tmp_path: Path) -> Iterator[str]:
 
 
 @pytest.mark.slow
-@pytest.mark.long
+@pytest.mark.docker
 @pytest.mark.timeout(900)
 def test_one_command_pushes_the_helper_and_prints_its_line(tmp_path: Path, registry: str) -> None:
     """The printed digest is the registry's, of the image that was saved, and the spec accepts the line."""

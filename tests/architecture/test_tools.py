@@ -90,7 +90,6 @@ def test_every_module_is_pinned(module: Path) -> None:
     assert not re.search(r"=> [./]", text)
 
 
-@pytest.mark.extended
 def test_builds_each_program_once(checkout: Checkout, go: str) -> None:
     """Two programs of one module come by name, by module or all; what is built is not built again."""
     assert checkout.run("first", go=go).stderr.count("building") == 1
@@ -130,7 +129,6 @@ def test_an_older_go_is_only_a_warning(checkout: Checkout) -> None:
     assert not list(checkout.bin.iterdir())
 
 
-@pytest.mark.extended
 def test_a_failed_build_does_not_stop_the_others(checkout: Checkout, go: str) -> None:
     """The compiler's output is shown, no partial file is kept, and the next program is still built."""
     (checkout.module / "cmd/first/main.go").write_text("package main\n\nfunc main() { nonsense() }\n")

@@ -43,7 +43,6 @@ def check_page(page, name, width):
     assert _grave(Axe().run(page).response) == []
 
 
-@pytest.mark.extended
 @pytest.mark.parametrize("name", PAGES)
 def test_a_page_fits_and_is_accessible_at_each_width_in_both_themes(desk, shop, name):
     place, text = PAGES[name]

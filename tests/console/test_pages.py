@@ -81,7 +81,7 @@ def test_a_page_renders_and_fits(desk, name):
     _open(desk, name, DESKTOP, "light")
 
 
-@pytest.mark.extended
+@pytest.mark.long
 @pytest.mark.parametrize("name", PAGES)
 def test_a_page_is_accessible_at_each_width_in_both_themes(desk, name):
     """Also writes screenshots of the whole page to `.run/screenshots`."""
@@ -206,7 +206,6 @@ def _lengthen(value, key=""):
     return LONG_WORD if isinstance(value, str) and key in WRITTEN else value
 
 
-@pytest.mark.extended
 @pytest.mark.parametrize("size", [DESKTOP, PHONE], ids=["desk", "phone"])
 @pytest.mark.parametrize(
     "name", ["overview", "metrics", "SLO", "monitor", "events", "SLOs", "monitors", "dashboards", "dashboard", "logs"]

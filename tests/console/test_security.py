@@ -46,7 +46,6 @@ def desk(chromium, backend):
     assert made.trouble == []
 
 
-@pytest.mark.extended
 @pytest.mark.parametrize("place", ["", "security", "security/a1", "security/hostile"])
 def test_a_page_fits_is_accessible_and_shows_markup_as_text(desk, place):
     for size, theme in VIEWS:

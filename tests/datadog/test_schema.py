@@ -35,7 +35,7 @@ SPECIFICATION: dict[str, Any] = {
 }
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_the_compiled_specifications_are_up_to_date() -> None:
     """`vendor.json` is exactly what the builder writes for the release that it names."""
     folder = conformance("datadog", "openapi")

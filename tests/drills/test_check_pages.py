@@ -9,7 +9,7 @@ import pytest
 
 from tests.support.check_pages import EXAMPLES, examples, good, hold_answer
 
-pytestmark = pytest.mark.extended
+pytestmark = pytest.mark.slow
 
 
 @pytest.fixture(autouse=True)

@@ -28,7 +28,7 @@ def run(folder, *arguments):
     return json.loads(done.stdout)["data"]["drills"][0]
 
 
-@pytest.mark.extended
+@pytest.mark.long
 def test_a_dead_storefront_and_stopped_shipping_page(tmp_path):
     with ThreadPoolExecutor() as pool:
         first = pool.submit(run, tmp_path, "dead-storefront")
@@ -52,7 +52,7 @@ def test_every_drill_passes(tmp_path, name):
     assert run(tmp_path, name, "--telemetry", "mixed")["status"] == "passed"
 
 
-@pytest.mark.extended
+@pytest.mark.long
 @pytest.mark.parametrize("moment", ["seeding", "watching"])
 def test_ctrl_c_leaves_no_process(tmp_path, moment):
     with subprocess.Popen(command(tmp_path, "hanging-cart"), stderr=subprocess.PIPE, text=True) as process:

@@ -75,7 +75,7 @@ def serve(folder: Path, workers: int, port: int, environ: dict[str, str]) -> sub
         return subprocess.Popen([*command, "shop:app"], cwd=folder, env=clean | environ, stdout=out, stderr=out)
 
 
-@pytest.mark.extended
+@pytest.mark.long
 @pytest.mark.parametrize("workers", [1, 2, 4])
 @pytest.mark.parametrize(("mode", "preference"), [("otel", "cumulative"), ("otel", "delta"), ("ddtrace", "delta")])
 def test_the_backend_counts_what_the_database_holds(mode: Mode, preference: str, workers: int, tmp_path: Path) -> None:

@@ -78,7 +78,6 @@ def runner(backend: Backend, github: GitHubServer, tmp_path: Path) -> Runner:
     return Runner(folder, ci | {"SIGHTLINE_NO_PROJECT": ""})
 
 
-@pytest.mark.extended
 def test_apply_keep_plan_comment(runner: Runner, github: GitHubServer) -> None:
     """Main applies and keeps a snapshot on a branch of its own; a pull request gets one plan against it."""
     runner.documents(spec("ci"))
@@ -104,7 +103,6 @@ def test_apply_keep_plan_comment(runner: Runner, github: GitHubServer) -> None:
     assert "fix them to get the plan" in runner.read("plan.md")
 
 
-@pytest.mark.extended
 def test_drift_fails_and_has_one_issue(runner: Runner, github: GitHubServer) -> None:
     """The job ends with the command's exit code and hands it on; an error is not posted."""
     runner.documents(spec("ci-drift"))

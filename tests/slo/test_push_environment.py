@@ -29,7 +29,7 @@ def answering(at: str, said: Said) -> Callable[[int, str, str], Said | None]:
 REFUSED: dict[str, Any] = {"errors": ["Forbidden"]}
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("said", "words"),
     [

@@ -7,6 +7,7 @@ import json
 import os
 import subprocess
 import time
+from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
@@ -52,20 +53,28 @@ def narrated(folder: Path) -> str:
     return (folder.parent / "narration").read_text()
 
 
+def list_connections(pids):
+    """Yield each connection of these processes, with the ID of its process."""
+    if psutil.LINUX:
+        # Asking a process reads the whole machine's table, so it is read once. Other systems let only root do that.
+        yield from ((found.pid, found) for found in psutil.net_connections("inet") if found.pid in pids)
+        return
+    for pid in pids:
+        with suppress(psutil.Error):
+            yield from ((pid, found) for found in psutil.Process(pid).net_connections("inet"))
+
+
 def foreign(root: int) -> set[str]:
     """Return the addresses beyond this machine that the process or one of its descendants talks to now."""
-    found = set()
+    names = {}
     for process in [psutil.Process(root), *psutil.Process(root).children(recursive=True)]:
-        try:
-            connections = process.net_connections("inet")
-        except psutil.Error:
-            continue
-        found |= {
-            f"{process.name()} -> {connection.raddr.ip}"
-            for connection in connections
-            if connection.raddr and not ipaddress.ip_address(connection.raddr.ip.removeprefix("::ffff:")).is_loopback
-        }
-    return found
+        with suppress(psutil.Error):
+            names[process.pid] = process.name()
+    return {
+        f"{names[pid]} -> {connection.raddr.ip}"
+        for pid, connection in list_connections(names)
+        if connection.raddr and not ipaddress.ip_address(connection.raddr.ip.removeprefix("::ffff:")).is_loopback
+    }
 
 
 def check_demo(tmp_path, length, *arguments):

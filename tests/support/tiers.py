@@ -7,7 +7,9 @@ import pytest
 STRICT = bool(os.environ.get("SIGHTLINE_TEST_STRICT"))
 OPTIONAL = "optional: "
 """Starts the reason of a skip that a strict run accepts: the test needs something that CI cannot install."""
-FIXTURE_MARKERS = {"chromium": "browser", "sigstore": "extended", "_all_tools": "extended"}
+FIXTURE_MARKERS = {"chromium": "browser", "sigstore": "built_server", "_all_tools": "built_server"}
+REASONS = {"built_server", "docker", "long", "outside_data"}
+"""Why a test is outside CI. `extended` selects the tests that have one of them."""
 SLOW_MARKERS = {"browser", "e2e", "extended", "isolated", "real_servers"}
 EXTENDED_TIMEOUT_S = 600
 """A timeout only ends a test that hangs. On a busy machine, these tests need more than the default."""
@@ -19,7 +21,7 @@ def pytest_collection_modifyitems(items):
     for item in items:
         declared = {marker.name for marker in item.iter_markers()}
         names = declared | {marker for fixture, marker in FIXTURE_MARKERS.items() if fixture in item.fixturenames}
-        if "long" in names:
+        if names & REASONS:
             names.add("extended")
         if names & SLOW_MARKERS:
             names.add("slow")

@@ -140,7 +140,7 @@ def test_one_of_two_tools_is_enough_if_the_other_is_switched_off(tmp_path):
         assert run_all(tmp_path).verdicts["samm:V-ST-1-A"].status == status
 
 
-@pytest.mark.extended
+@pytest.mark.long
 @pytest.mark.parametrize(
     "name", [pytest.param(name, marks=() if name in SAMPLE else pytest.mark.long) for name in find_checks()]
 )

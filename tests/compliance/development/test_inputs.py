@@ -78,7 +78,7 @@ def list_places(value):
         yield from list_places(value[key])
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 @pytest.mark.parametrize("name", [reader for reader in READERS if reader.endswith((".json", ".sarif"))])
 def test_a_value_of_another_type_crashes_no_check(name, shop):
     """Any part of a document is replaced."""

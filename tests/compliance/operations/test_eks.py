@@ -21,7 +21,6 @@ def root(tmp_path):
     return write_section(tmp_path, build(tmp_path, NOW))
 
 
-@pytest.mark.long
 def test_a_folder_of_specs_is_compared_with_what_it_rendered(tmp_path):
     """The sample has no digests, and says so; a change of a spec that was not rendered is found."""
     shutil.copytree(SPECS, tmp_path / "operations", ignore=shutil.ignore_patterns("src"))
@@ -32,7 +31,6 @@ def test_a_folder_of_specs_is_compared_with_what_it_rendered(tmp_path):
     assert {(each.startswith("operations/rendered/prod/"), each[-8:]) for each in stale} == {(True, "(EKS202)")}
 
 
-@pytest.mark.extended
 def test_an_edit_by_hand_fails_the_check_of_gitops(root):
     """The evidence names the environments that have no digests."""
     files = {path: text for path, text in render_fleet().items() if not path.startswith("hub/")}

@@ -22,7 +22,7 @@ from tests.vault.one_node import model_for, one_node, root_client
 from tests.vault.snapshots.estates import estate
 from tests.vault.snapshots.test_real_snapshots import program
 
-pytestmark = [pytest.mark.real_servers, pytest.mark.long, pytest.mark.timeout(240)]
+pytestmark = [pytest.mark.real_servers, pytest.mark.timeout(240)]
 
 LIVE = (
     "monitors-deployed", "monitors-notify", "monitor-runbooks", "alerts-resolved", "slos-met", "deployment-gates",

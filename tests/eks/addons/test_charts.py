@@ -20,7 +20,7 @@ from tests.support import fast_yaml as yaml
 from tests.support.servers.fixtures import require
 from tests.support.servers.kube_apiserver import kube_apiserver
 
-pytestmark = [pytest.mark.extended, pytest.mark.real_servers]
+pytestmark = [pytest.mark.outside_data, pytest.mark.real_servers]
 CALLERS = ("MutatingWebhookConfiguration", "ValidatingWebhookConfiguration", "APIService")
 WITHOUT_NETWORK = {"datadog-csi-driver-node-server"}
 WITHOUT_RESOURCES = {"csi-node-driver-registrar"}  # Its chart has no value for them.

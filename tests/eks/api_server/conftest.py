@@ -17,7 +17,7 @@ from tests.support.servers.kube_apiserver import kube_apiserver
 
 CLUSTERS = [
     *((THREE_CLUSTERS, name) for name in ENVIRONMENTS),
-    *(pytest.param((TWO_CLUSTERS, name), marks=pytest.mark.extended) for name in ("nonprod", "prod")),
+    *(pytest.param((TWO_CLUSTERS, name), marks=pytest.mark.long) for name in ("nonprod", "prod")),
 ]
 
 

@@ -15,7 +15,7 @@ def list_pods(cluster):
     return [pod for each, namespace in cluster.objects if (pod := make_pod(each, namespace))]
 
 
-@pytest.mark.extended
+@pytest.mark.long
 def test_the_server_has_the_deployed_minor(cluster):
     """Another one would prove less."""
     version = cluster.client.send("GET", "/version").body

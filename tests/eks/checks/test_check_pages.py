@@ -12,7 +12,7 @@ CODES = [name[:6] for name in examples("EKS") if "EKS100" <= name < "EKS250" and
 """test_tools.py checks the pages of the programs."""
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 @pytest.mark.parametrize("code", CODES)
 @pytest.mark.usefixtures("no_tools")
 def test_the_change_gives_the_answer_of_the_page(code):

@@ -110,7 +110,7 @@ def scramble(value, junk, depth):
     return {key: each if key in kept else scramble(each, junk, depth - 1) for key, each in value.items()}
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("junk", "depth"), [(None, 2), ([[]], 3), ("x", 4), ({"a": None}, 5), (7, 6), ([{}], 99)], ids=str
 )

@@ -74,7 +74,7 @@ def test_a_diff_leaves_the_digests_out():
     assert [change.key for change in compare_files(before, after).changes] == ["prod/x.md"]
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 @pytest.mark.parametrize("name", BREAKING_CHANGES)
 def test_a_change_that_no_rule_covers_is_found(check, rendered, name):
     change = Change(BREAKING_CHANGES[name])
@@ -111,7 +111,7 @@ def test_removed_and_added_replica_templates_are_found(check, rendered):
     ]
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "edit",
     [

@@ -57,7 +57,7 @@ def test_the_programs_catch_their_changes():
             hold_page(change, new)
 
 
-@pytest.mark.long
+@pytest.mark.built_server
 def test_all_stock_tools_miss_the_example_of_each_own_rule():
     """These are cfn-lint, checkov, kubeconform, `sightline kube` and `sightline vault lint`."""
     changes = [change for change in EXAMPLE_CHANGES if change.code in RULES]

@@ -105,7 +105,6 @@ def test_only_bootstrap_needs_the_ca(prod, folder):
     assert "the principal's CA is missing" in [error.message for error in find_obstacles(prod, folder, folder)]
 
 
-@pytest.mark.extended
 def test_an_option_of_the_other_kind_of_hub_is_refused(folder):
     for specs, option in ((folder, "--hub-context"), (SPECS, "--certificates")):
         code, _, err = run("bootstrap", specs, "--env=prod", "--dry-run", option, "theirs")

@@ -129,7 +129,7 @@ def spoke_run(adoption):
     return text
 
 
-@pytest.mark.extended
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("options", "message"),
     [
@@ -244,7 +244,7 @@ def test_a_spoke_gets_its_own_certificate_and_the_credentials_for_git(world, spo
     )
 
 
-@pytest.mark.extended
+@pytest.mark.long
 @pytest.mark.usefixtures("spoke_run")
 def test_a_later_run_only_renews_the_certificates(world, bootstrap):
     """Passwords and what Argo CD manages stay as they are."""
@@ -277,7 +277,7 @@ def test_argo_cd_cannot_delete_data(world):
     assert world.prod.ask("DELETE", f"{REPO_SERVER}?dryRun=All", token=token).ok
 
 
-@pytest.mark.extended
+@pytest.mark.long
 @pytest.mark.usefixtures("spoke_run")
 def test_the_context_of_connect_reaches_the_cluster(world, bootstrap):
     """The server's own port stands for the tunnel, and a script for `aws`. A foreign context is kept."""

@@ -169,7 +169,6 @@ def test_check_accepts_only_the_declared_network(specs, capsys, monkeypatch):
         file.write_text(text)
 
 
-@pytest.mark.extended
 def test_cfn_lint_finds_nothing(specs):
     from cfnlint.api import ManualArgs, lint
 
@@ -178,7 +177,6 @@ def test_cfn_lint_finds_nothing(specs):
         assert lint(json.dumps(template), config=ManualArgs(regions=[region])) == [], name
 
 
-@pytest.mark.extended
 def test_a_stack_is_created_with_the_rules(tmp_path):
     """In the stand-in for AWS, which refuses a property that its API does not have."""
     with open_account() as company:

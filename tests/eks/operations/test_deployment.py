@@ -19,7 +19,7 @@ from tests.eks.operations.deployed_resources import READERS, Resource, list_diff
 from tests.support.paths import SIGHTLINE
 from tests.support.servers.cloudformation import Account, in_process
 
-pytestmark = [pytest.mark.extended, pytest.mark.slow, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.long, pytest.mark.timeout(600)]
 
 ORDER = ("hub", "nonprod", "prod", "hub", "nonprod", "prod")
 """The hub again for the peerings, and the others again for the certificates of their zones."""
@@ -102,7 +102,6 @@ def history(specs):
         yield [deploy(specs, name) for name in ORDER]
 
 
-@pytest.mark.extended
 @pytest.mark.parametrize("name", ENVIRONMENTS)
 def test_each_resource_is_created_and_read_back(specs, history, name):
     """The stack has all resources of the template, and boto3 returns each property but the listed ones."""
@@ -175,7 +174,6 @@ def test_what_would_be_skipped_fails(resource, message):
         Account(None).deploy(json.dumps({"Resources": {"It": resource}}), f"s{len(message)}", "eu-central-1")
 
 
-@pytest.mark.extended
 def test_a_second_synthesis_is_byte_identical(specs, tmp_path):
     """Another process, with another order of sets and another folder, writes the same files."""
     command = [SIGHTLINE, "eks", "render", copy_specs(tmp_path)]

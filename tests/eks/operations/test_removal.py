@@ -206,7 +206,6 @@ def test_pasting_destroys_nothing(tmp_path):
 
 
 @pytest.mark.slow
-@pytest.mark.extended
 def test_the_command_works_offline(capsys):
     """It says that it has deleted and checked nothing."""
     assert run(["eks", "removal", str(SPECS), "--env", "nonprod", "--offline"]) == 0

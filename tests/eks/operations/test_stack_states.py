@@ -190,7 +190,7 @@ def fail_deletion(aws):
     aws.delete()
 
 
-@pytest.mark.extended
+@pytest.mark.long
 @pytest.mark.timeout(600)
 @pytest.mark.skipif(not shutil.which("aws"), reason="optional: the aws CLI is not installed")
 @pytest.mark.parametrize(
@@ -231,7 +231,6 @@ def test_the_printed_commands_lead_to_a_healthy_stack(aws, fail, status, fields)
     assert "OutputKey" in Path("specs/outputs/prod.json").read_text()
 
 
-@pytest.mark.extended
 @pytest.mark.skipif(not shutil.which("aws"), reason="optional: the aws CLI is not installed")
 def test_a_failed_creation_saves_no_outputs(aws):
     """A pasted block goes on after the deployment has failed, and a file with `null` would stop every command."""

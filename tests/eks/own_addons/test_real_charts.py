@@ -20,7 +20,7 @@ from tests.eks.own_addons.examples import APPLICATIONS, CHARTS, GUIDE, check_sou
 from tests.support.servers.fixtures import require
 from tests.support.servers.kube_apiserver import kube_apiserver
 
-pytestmark = [pytest.mark.real_servers, pytest.mark.extended, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.real_servers, pytest.mark.outside_data, pytest.mark.timeout(600)]
 
 NAMES = [addon["name"] for addon in CHARTS["own"]]
 DEPLOYMENT, _ = load(WORKLOAD)

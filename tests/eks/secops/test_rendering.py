@@ -88,7 +88,7 @@ def test_another_trail_cannot_write():
     assert not is_allowed(TRAIL, "Put", "AWSLogs/111111111111/log", OWN_TRAIL.replace("1111", "2222"))
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_without_the_key_nothing_is_rendered_and_with_it_no_resource_changes(tmp_path):
     for env in fleet_of(copy_specs(tmp_path, **{name: {"secops": None} for name in ENVIRONMENTS})).environments:
         files = render_environment(env)
@@ -99,7 +99,7 @@ def test_without_the_key_nothing_is_rendered_and_with_it_no_resource_changes(tmp
         assert [change.key for change in changes if change.action not in {Action.KEEP, Action.CREATE}] == ["settings"]
 
 
-@pytest.mark.extended
+@pytest.mark.long
 @pytest.mark.timeout(600)
 @pytest.mark.parametrize("copy", [copy_specs, copy_external_specs])
 def test_an_existing_trail_is_only_read(tmp_path, copy):
@@ -122,7 +122,7 @@ def test_an_existing_trail_is_only_read(tmp_path, copy):
     assert run(["eks", "check", str(specs), "--env", "prod"]) == 0
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("settings", "advice"),
     [
@@ -142,7 +142,7 @@ def test_a_mistake_is_reported_at_its_place(tmp_path, settings, advice):
     assert [finding.span.file for finding in result.findings if advice in finding.help] == [str(tmp_path / "prod.yaml")]
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_rendering_does_not_need_the_extra_secops():
     script = "import sys, sightline_eks.loader as loader, pathlib; loader.load(pathlib.Path(sys.argv[1]))"
     script += "; assert not {'msgspec', 'orjson'} & sys.modules.keys()"

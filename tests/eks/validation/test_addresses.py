@@ -68,7 +68,6 @@ def test_invalid_ports_and_ranges_in_the_table_of_versions(tmp_path):
     ]
 
 
-@pytest.mark.extended
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("field", "value", "text"),

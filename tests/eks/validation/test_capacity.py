@@ -90,7 +90,6 @@ def test_another_node_group_may_hold_the_pods():
     assert describe(check_cpu_limit(env)).startswith("warning")
 
 
-@pytest.mark.extended
 @pytest.mark.slow
 def test_the_sizes_are_those_that_ec2_describes():
     """Moto has a copy of `describe-instance-types`. No node gets less room here than it has."""

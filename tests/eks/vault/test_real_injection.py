@@ -11,7 +11,7 @@ from tests.eks.fleets import environment
 from tests.eks.vault import injector
 from tests.support.servers.fixtures import require
 
-pytestmark = [pytest.mark.extended, pytest.mark.real_servers, pytest.mark.timeout(300)]
+pytestmark = [pytest.mark.long, pytest.mark.real_servers, pytest.mark.timeout(300)]
 ENV, OTHER, SAMPLE = "nonprod", "prod", "secret-sample"
 
 

@@ -14,7 +14,7 @@ def run(*words):
     return CliRunner().invoke(command, list(map(str, words)), catch_exceptions=False).stdout
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_generated_logs_are_scored(tmp_path):
     """`logs` reads what `generate` writes, and finds what `company` finds with the same seed."""
     written = json.loads(run("generate", tmp_path, "--events", 20_000, "--json"))["data"]
@@ -24,7 +24,7 @@ def test_generated_logs_are_scored(tmp_path):
     assert read["total"]["found"] == direct["scenarios"]["normal"]["total"]["found"] > 0
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_scenarios():
     """Several runs, in processes of their own, give a column for each scenario."""
     scenarios = ("--scenario", "threefold", "--scenario", "changes")
@@ -40,7 +40,6 @@ def test_scenarios():
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_all_detectors(tmp_path):
     """The table has seven detectors with both labels, and by default judges the first half."""
     for module in ("pyod", "river", "sklearn"):

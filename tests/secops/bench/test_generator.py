@@ -68,7 +68,7 @@ def test_attacks_change_nothing_else(small, chosen):
     assert list_events(generate(chosen[1], events=SMALL, episodes="none")) == split(*small)[0]
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_console_sessions_change_nothing_else():
     """They are people's reads, and the other events are those of a run without them."""
     events = list_events(generate(7, events=SMALL))
@@ -85,7 +85,7 @@ def test_truth(small):
     assert attacks[0].time > events[0].time + Settings().shadow_s
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_files_give_the_same_events(small, tmp_path):
     """The raw files are read back as the same events. Only a harmless sign-in gets its ID from the reader."""
     run, events = small
@@ -145,7 +145,7 @@ def test_own_parameters_reach_the_record():
     assert (in_cluster["level"], in_cluster["requestObject"]) == ("Request", {"spec": {"priority": 1}})
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("episodes", "seed"),
     [

@@ -32,7 +32,7 @@ def test_ties_at_the_edge():
     assert measure_values([9] + [5] * 5 + [0] * 54, ["c", *tie] + [""] * 54)[3] == pytest.approx(1 + expected)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(3))
 def test_agrees_with_scikit_learn(seed):
     """ROC and PR are scikit-learn's, also with many ties."""

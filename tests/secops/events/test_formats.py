@@ -191,7 +191,7 @@ def test_a_record_of_10_mb_is_an_event(tmp_path):
     assert "values" in run.rejected[0].reason
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 @pytest.mark.parametrize("start", [b'{"a":"', b"x", b'{"Records":[{"eventVersion":"'])
 def test_an_endless_line_is_never_in_memory(tmp_path, start):
     """Of 64 MB, at most the limit of a record is held."""

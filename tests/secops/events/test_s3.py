@@ -97,7 +97,6 @@ def test_since_lists_no_earlier_day(trail, listings):
     assert trail.read("/" + delivery(0).rpartition("/")[0]).ids == trail.read("/" + delivery(0)).ids == [0]
 
 
-@pytest.mark.extended
 def test_a_stream_is_listed_from_where_it_was_left(trail, listings, monkeypatch):
     monkeypatch.setattr(cloudtrail_deliveries, "_PER_LANE", (2, 2))
     keys = [f"eks/sightline-stream/2026/03/01/00/eks-1-2026-03-01-00-0{minute}-00-a" for minute in range(6)]

@@ -17,7 +17,7 @@ from tests.support.servers.kafka import PASSWORD, USER, run_broker
 
 pytestmark = [
     pytest.mark.real_servers,
-    pytest.mark.extended,
+    pytest.mark.long,
     pytest.mark.timeout(900),
     pytest.mark.skipif(bool(program.missing("kafka")), reason=program.missing("kafka")),
 ]

@@ -50,7 +50,6 @@ COMMANDS = {
 }
 
 
-@pytest.mark.extended
 def test_commands_have_their_marks(tmp_path):
     """Patches of each kind, and the defaults that clients and the server fill in, are understood."""
     log, policy = tmp_path / "audit.log", tmp_path / "policy.json"

@@ -77,7 +77,6 @@ def check_kills(capsys, folder, seeds, count, more=()):
         assert json.loads(printed)["data"] | {"counts": expected["counts"]} == expected
 
 
-@pytest.mark.extended
 def test_kills_change_nothing(capsys, tmp_path):
     """Killed at seeded points, also within checkpoints, a replay gives the same incidents and totals."""
     check_kills(capsys, tmp_path, [0], 4500)
@@ -109,7 +108,6 @@ def test_a_killed_watch_catches_up(capsys, tmp_path, statements):
         within(60, lambda: list_incidents() == expected, list_incidents)
 
 
-@pytest.mark.extended
 def test_watch_continues_a_replay_and_pages_once(capsys, tmp_path):
     """The backend takes the monitors and alerts; a kill repeats nothing; feedback comes back; SIGTERM ends it."""
     now, folder = int(time.time()), tmp_path / "state"
@@ -150,7 +148,6 @@ def test_watch_continues_a_replay_and_pages_once(capsys, tmp_path):
     assert any(f"secops explain --state secops-state {found['id']}" in event["text"] for event in events)
 
 
-@pytest.mark.extended
 def test_watch_reports_every_grave_action_in_the_shadow_although_the_logs_end(tmp_path):
     """Each is a raw record of its source. No budget could hold them."""
     records, expected = list_grave_records(int(time.time()) - 3600)

@@ -120,7 +120,6 @@ def test_batches_that_are_read_far_ahead_have_their_own_counts(tmp_path):
         assert (remote.snapshot(), remote.counts.events) == (local.snapshot(), 9000)
 
 
-@pytest.mark.extended
 @pytest.mark.parametrize("ends_by", ["crash", "stop"])
 def test_a_checkpoint_between_batches_that_were_read_ahead_is_exact(tmp_path, monkeypatch, ends_by):
     """The run that continues it ends with the state of an uninterrupted one."""
@@ -230,7 +229,6 @@ def test_the_second_process_never_holds_the_lock(tmp_path):
         assert RemoteStream(process, OpenRequest([], follow=False, since=None, saved=None), print).counts.read == 0
 
 
-@pytest.mark.extended
 @pytest.mark.parametrize("number", [signal.SIGINT, signal.SIGTERM])
 def test_watch_saves_and_ends_when_both_processes_get_a_signal(capsys, tmp_path, number):
     """So do a terminal and systemd."""

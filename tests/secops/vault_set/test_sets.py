@@ -47,7 +47,7 @@ def check_set(folder, module):
         assert marks >= set(scenario.marks), scenario.name
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 @pytest.mark.parametrize("module", list_modules())
 def test_published_set(module):
     """Each module's set is published, is small, and agrees with its scenarios."""
@@ -55,7 +55,7 @@ def test_published_set(module):
     check_set(PUBLISHED / module, module)
 
 
-@pytest.mark.extended
+@pytest.mark.long
 @pytest.mark.real_servers
 @pytest.mark.timeout(300)
 @pytest.mark.skipif(bool(program.missing("vault")), reason=program.missing("vault"))

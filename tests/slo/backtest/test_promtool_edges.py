@@ -46,7 +46,7 @@ def whole(made: Slo, name: str, fires: NDArray[np.bool_]) -> list[dict[str, Any]
     return found
 
 
-@pytest.mark.extended
+@pytest.mark.long
 @pytest.mark.timeout(600)
 @pytest.mark.parametrize("kind", KINDS)
 def test_every_minute_of_24_varied_series_is_as_promtool_has_it(kind: str, tmp_path: Path) -> None:

@@ -44,7 +44,7 @@ def counted(start: int, counts: dict[str, NDArray[np.int64]]) -> str:
     return "\n".join([*lines, "# EOF", ""])
 
 
-@pytest.mark.extended
+@pytest.mark.built_server
 def test_its_counters_are_the_events_of_each_minute(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     """Over a restart, too; the page of a backtest stands where the outage was."""
     clock = np.arange(MINUTES)

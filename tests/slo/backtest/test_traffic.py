@@ -101,7 +101,7 @@ def test_an_event_weighted_budget_is_within_a_thousandth_of_the_truth_and_a_mean
     assert averaged / truth > 2, "a mean of ratios would be as good on this load"
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 @pytest.mark.timeout(300)
 def test_promtool_has_the_event_weighted_budget_within_a_thousandth_of_the_truth(tmp_path: Path) -> None:
     """The recorded period error of two days of ten to one, and the averaged one beside it, twice too high."""

@@ -51,7 +51,7 @@ def visible(out: Path) -> dict[str, bytes]:
     return {name: each for name, each in contents(out).items() if not name.startswith(".")}
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 @pytest.mark.parametrize("backend", list(FORMATS))
 def test_killed_at_any_point_the_outputs_are_whole_and_the_next_run_recovers(backend: str, tmp_path: Path) -> None:
     """Every file is the old one or the new one, none is lost before its time, and a run completes it."""

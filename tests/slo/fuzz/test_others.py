@@ -43,7 +43,7 @@ def openslo(choices: random.Random) -> str:
     return "---\n".join(written(value) for value in values)
 
 
-@pytest.mark.extended
+@pytest.mark.long
 @pytest.mark.parametrize("number", SIZES)
 def test_openslo(number: int) -> None:
     """Objects that are wrong, of the wrong kind, or named by nobody."""

@@ -105,7 +105,7 @@ def test_the_schema_is_valid() -> None:
     "number",
     [
         FEW,
-        pytest.param(10 * FEW, marks=pytest.mark.extended),
+        pytest.param(10 * FEW, marks=pytest.mark.long),
         pytest.param(MANY, marks=[pytest.mark.long, pytest.mark.timeout(1200)]),
     ],
 )

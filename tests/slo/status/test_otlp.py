@@ -10,7 +10,7 @@ import pytest
 
 from tests.slo.status.prometheus import serving
 
-pytestmark = pytest.mark.extended
+pytestmark = pytest.mark.built_server
 
 
 def test_each_series_starts_with_a_zero(tmp_path):

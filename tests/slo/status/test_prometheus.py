@@ -64,7 +64,7 @@ def text(family: str) -> str:
     return "\n".join([*lines, "# EOF", ""])
 
 
-@pytest.mark.extended
+@pytest.mark.built_server
 @pytest.mark.parametrize("family", sorted(FAMILIES))
 def test_a_real_prometheus_is_read(family: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     """The worst group counts, a pending alert does not, and the history is the recorded one."""
@@ -140,7 +140,7 @@ def recorded_hour(envs):
     return "\n".join([*lines, "# EOF", ""])
 
 
-@pytest.mark.extended
+@pytest.mark.built_server
 def test_the_gate_tells_environments_apart_and_reads_the_hour(tmp_path, monkeypatch, capsys):
     """The last five minutes are calm in prod, and bad in staging. Custom windows give the mean of the hour."""
     monkeypatch.chdir(tmp_path)

@@ -67,7 +67,6 @@ def test_kubectl_sees_what_was_made(kube_apiserver: KubeApiServer, tmp_path: Pat
     assert told["serverVersion"]["gitVersion"] == told["clientVersion"]["gitVersion"]
 
 
-@pytest.mark.extended
 @pytest.mark.timeout(180)
 def test_controllers_give_a_namespace_its_account(tmp_path: Path) -> None:
     """With the controller manager the aggregated role `view` has rules, too."""

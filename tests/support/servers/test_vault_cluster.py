@@ -25,7 +25,7 @@ if TYPE_CHECKING:
     from tests.support.servers.moto import Moto
     from tests.support.servers.vault_cluster import VaultCluster
 
-pytestmark = [pytest.mark.extended, pytest.mark.real_servers, pytest.mark.timeout(300)]
+pytestmark = [pytest.mark.long, pytest.mark.real_servers, pytest.mark.timeout(300)]
 
 
 @pytest.fixture

@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from tests.support.servers.moto import Moto
     from tests.support.servers.vault_cluster import VaultCluster
 
-pytestmark = [pytest.mark.extended, pytest.mark.real_servers, pytest.mark.timeout(300)]
+pytestmark = [pytest.mark.real_servers, pytest.mark.timeout(300)]
 OUT_OF_USE = (Fault.DISABLED, Fault.PENDING_DELETION)
 """What KMS says of the key itself. The others concern the call: Vault takes its seal for misconfigured, and ends."""
 

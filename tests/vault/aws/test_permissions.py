@@ -115,7 +115,6 @@ def _read(account: Account, region: str, bucket: str, copier: str) -> Region:
     return Region(region, account, resources, principals)
 
 
-@pytest.mark.extended
 @pytest.mark.parametrize("key", ["seal", "retired"])
 def test_only_the_pods_use_the_seal(region: Region, key: str) -> None:
     """The old key of a migration works as before, because the running pods still encrypt with it."""

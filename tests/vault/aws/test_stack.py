@@ -44,7 +44,6 @@ def key_of(account: Account, alias: str, region: str = FIRST) -> Any:
     return account.client("kms", region).describe_key(KeyId=f"alias/{alias}")["KeyMetadata"]
 
 
-@pytest.mark.extended
 @pytest.mark.parametrize("spec", [hub(), unusual()], ids=["hub", "unusual"])
 def test_all_resources_are_read_back(account: Account, spec: VaultClusterSpec) -> None:
     """Keys, both buckets with all their settings, the replication, and a role for each service account."""
@@ -151,7 +150,6 @@ def test_the_adapter_skips_nothing(account: Account, resource: dict[str, Any], m
         account.deploy(json.dumps({"Resources": {"One": resource}}), "one", FIRST)
 
 
-@pytest.mark.extended
 def test_the_adapter_is_also_a_server(tmp_path: Path) -> None:
     """As the aws CLI and pods need it."""
     pytest.importorskip("moto", reason=NO_MOTO)

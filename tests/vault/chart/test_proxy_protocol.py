@@ -43,7 +43,7 @@ def test_only_a_load_balancer_can_be_trusted(balancer, message):
     assert [problem.path for problem in found if message in problem.message] == [("proxy_protocol",)]
 
 
-@pytest.mark.extended
+@pytest.mark.long
 @pytest.mark.parametrize(("steps", "warns"), [(["send"], False), (["", "accept", "send"], False), (["", "send"], True)])
 def test_render_warns_of_a_skipped_step(tmp_path, capsys, steps, warns):
     for step in steps:
@@ -66,7 +66,7 @@ def read_logged_address(cluster, node, log, source, header=b""):
     return json.loads(line)["request"]["remote_address"]
 
 
-@pytest.mark.extended
+@pytest.mark.long
 @pytest.mark.real_servers
 @pytest.mark.timeout(600)
 @pytest.mark.parametrize("is_upgrade", [False, True])

@@ -25,7 +25,7 @@ if TYPE_CHECKING:
     from tests.support.servers.vault_cluster import VaultCluster
     from tests.vault.chart.conftest import Rendered
 
-pytestmark = [pytest.mark.extended, pytest.mark.real_servers]
+pytestmark = pytest.mark.real_servers
 
 
 @dataclass

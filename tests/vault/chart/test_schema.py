@@ -77,7 +77,6 @@ REFUSED = {
 }
 
 
-@pytest.mark.extended
 @pytest.mark.real_servers
 @pytest.mark.parametrize("case", REFUSED)
 def test_values_outside_of_the_schema_are_refused(case: str, helm: Command, tmp_path: Path) -> None:

@@ -41,7 +41,6 @@ def spec_of(people: list[Person], path: Path, listener: str) -> Path:
     return path
 
 
-@pytest.mark.extended
 def test_it_is_initialised_once_and_configured_and_its_shares_make_a_new_root_token(tmp_path: Path, moto: Moto) -> None:
     """Two of three operators act together; the accessor of the first root token leads nowhere."""
     require("vault")

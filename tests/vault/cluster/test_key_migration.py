@@ -26,7 +26,7 @@ if TYPE_CHECKING:
 
     from tests.support.servers.moto import Moto
 
-pytestmark = [pytest.mark.extended, pytest.mark.real_servers, pytest.mark.timeout(120)]
+pytestmark = [pytest.mark.real_servers, pytest.mark.timeout(120)]
 
 
 class Gone:

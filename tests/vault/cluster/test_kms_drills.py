@@ -38,7 +38,7 @@ if TYPE_CHECKING:
     from tests.support.servers.moto import Moto
     from tests.support.servers.vault_cluster import VaultCluster
 
-pytestmark = [pytest.mark.extended, pytest.mark.real_servers, pytest.mark.timeout(300)]
+pytestmark = [pytest.mark.long, pytest.mark.real_servers, pytest.mark.timeout(300)]
 FAULTS = [each for each in Fault if each is not Fault.NONE]
 OUT_OF_USE = (Fault.DISABLED, Fault.PENDING_DELETION)
 RESTARTS = "kubernetes.containers.restarts"

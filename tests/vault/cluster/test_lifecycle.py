@@ -33,7 +33,7 @@ if TYPE_CHECKING:
     from tests.support.servers.vault import VaultNode
     from tests.support.servers.vault_cluster import VaultCluster
 
-pytestmark = [pytest.mark.extended, pytest.mark.real_servers, pytest.mark.timeout(300)]
+pytestmark = [pytest.mark.long, pytest.mark.real_servers, pytest.mark.timeout(300)]
 
 
 def mounted(site: Site) -> Site:

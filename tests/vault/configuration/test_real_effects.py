@@ -220,7 +220,6 @@ def kube(tmp_path_factory):
         yield made
 
 
-@pytest.mark.extended
 @pytest.mark.parametrize(
     ("section", "fields", "effects"),
     [
@@ -266,7 +265,6 @@ def test_a_login(team, kube, section, fields, effects):
     team.change(edited(spec, section, **fields), effects, reads_twice)
 
 
-@pytest.mark.extended
 def test_lost_access_is_found_exactly_if_vault_takes_some_away(server):
     """Vault itself says what 60 random pairs of policies allow."""
     root, chance = server[1], random.Random(1)

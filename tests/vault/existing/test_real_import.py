@@ -187,7 +187,6 @@ def test_each_changed_line_of_a_long_policy_is_shown():
     assert "team50" not in str(field)
 
 
-@pytest.mark.long
 def test_drift_sees_indirect_changes_and_fails_where_it_cannot_read(owner):
     snapshot = owner.take()
     member = owner.ask("POST", "identity/entity", {})["data"]
@@ -215,7 +214,6 @@ def test_drift_sees_indirect_changes_and_fails_where_it_cannot_read(owner):
     owner.restore(snapshot)
 
 
-@pytest.mark.long
 def test_drift_ignores_use_and_sees_changes_with_its_own_rights(owner):
     token = owner.token_file(owner.succeed("drift", owner.spec, "--rights")["paths"])
     owner.spec.write_text(owner.succeed("import")["text"])

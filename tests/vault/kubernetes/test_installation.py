@@ -73,6 +73,7 @@ def describe_spec(version: str, vault: str, helper: str) -> dict[str, Any]:
     }
 
 
+@pytest.mark.docker
 @pytest.mark.timeout(1800)
 def test_installation(user: User) -> None:
     """Each step works with the results of those before it, and no container is restarted on the way."""

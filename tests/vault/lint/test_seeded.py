@@ -101,7 +101,6 @@ def test_the_rendered_pods_have_the_declared_flows(rendered: str) -> None:
     assert len(found.flows) == 37
 
 
-@pytest.mark.extended
 @pytest.mark.parametrize("seed", SEEDS, ids=[each[0] for each in SEEDS])
 def test_a_misconfiguration_is_found_by_its_check(seed: tuple[str, str, object], world: World) -> None:
     """Each of them, in a cluster that is right but for this."""

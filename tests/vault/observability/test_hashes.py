@@ -101,7 +101,7 @@ def test_a_busy_log_is_sent_once_a_period_and_waits_for_its_key(tmp_path):
     assert (progress, sum(sent), len(warnings)) == ([0, 1, 2], 3, 1)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_servers_share_the_key_in_the_bucket_and_lose_nothing_before_it_exists(tmp_path, monkeypatch, capsys):
     import boto3
     from moto import mock_aws

@@ -35,7 +35,7 @@ if TYPE_CHECKING:
     from tests.support.servers.moto import Moto
     from tests.support.servers.vault import VaultNode
 
-pytestmark = [pytest.mark.extended, pytest.mark.real_servers, pytest.mark.timeout(300)]
+pytestmark = [pytest.mark.long, pytest.mark.real_servers, pytest.mark.timeout(300)]
 
 RUNBOOKS = HUB.parents[3] / "docs" / "runbooks" / "vault"
 WITH_DATA = (

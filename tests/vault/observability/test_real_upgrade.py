@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from tests.support.servers.moto import Moto
     from tests.support.servers.vault_cluster import VaultCluster
 
-pytestmark = [pytest.mark.extended, pytest.mark.real_servers]
+pytestmark = [pytest.mark.built_server, pytest.mark.real_servers]
 
 
 class Writer:

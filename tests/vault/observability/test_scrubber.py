@@ -29,21 +29,20 @@ EVENT: dict[str, Any] = {
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("count", "least"), [(400, 40), pytest.param(10_000, 1000, marks=pytest.mark.extended)])
-def test_events_of_every_kind_let_no_secret_out_and_each_denial_is_counted(count: int, least: int) -> None:
+def test_events_of_every_kind_let_no_secret_out_and_each_denial_is_counted() -> None:
     """A canary stands in every text and key, in thirteen disguises, hashed and raw; none is in what comes out."""
     scrub, looked_for, denied = scrubber(), secrets(), 0
     records = []
-    for event in events(count, seed=9):
+    for event in events(10_000, seed=9):
         record = scrub.line(event.line)
         said = json.dumps(record)
         assert not [each for each in looked_for if each in said], (event.line, said)
         denied += event.denied
         records.append(record)
     counts = count_events(records)
-    assert denied > least
+    assert denied > 1000
     assert sum(value for (name, _), value in counts.items() if name == DENIED) == denied
-    assert counts[RAW, ()] > least
+    assert counts[RAW, ()] > 1000
 
 
 def test_names_from_the_spec_and_generated_values_are_kept() -> None:

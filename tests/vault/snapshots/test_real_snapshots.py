@@ -132,7 +132,7 @@ def entry(made: Estate) -> Any:
     return found
 
 
-@pytest.mark.extended
+@pytest.mark.long
 @pytest.mark.timeout(300)
 def test_a_thousand_corruptions_of_a_real_snapshot_are_detected(made: Estate) -> None:
     """By the manifest all of them; without it, all but flips in what no sum of gzip's covers."""
@@ -161,7 +161,7 @@ def drill_of(
     return answer(capsys, "drill", made.model, *made.signing, *made.trusting, program(), f"--snapshot={key}", *more)
 
 
-@pytest.mark.extended
+@pytest.mark.long
 def test_a_poisoned_snapshot_fails_the_drill(made: Estate, capsys: pytest.CaptureFixture[str]) -> None:
     """Whole in every byte and rightly signed, it lacks the canary that its manifest promises: exit 1, named, and told.
 
@@ -184,7 +184,7 @@ def test_a_poisoned_snapshot_fails_the_drill(made: Estate, capsys: pytest.Captur
     assert "|t:error|" in heard[3]
 
 
-@pytest.mark.extended
+@pytest.mark.long
 def test_an_old_snapshot_of_another_cluster_fails_the_drill(made: Estate, capsys: pytest.CaptureFixture[str]) -> None:
     """Another cluster comes out of it than its manifest says, and of a year ago, however well it restores."""
     content, manifest = taken(made)
@@ -193,7 +193,7 @@ def test_an_old_snapshot_of_another_cluster_fails_the_drill(made: Estate, capsys
     assert (code, [diagnostic["code"] for diagnostic in output["diagnostics"]]) == (1, ["VLT304", "VLT306"])
 
 
-@pytest.mark.extended
+@pytest.mark.long
 def test_a_snapshot_that_was_chosen_for_its_age_pages_nobody(made: Estate, capsys: pytest.CaptureFixture[str]) -> None:
     """The drill reports the age, but sends neither a failure nor a success."""
     content, manifest = taken(made)
@@ -236,7 +236,7 @@ def within(seconds: float, check: Callable[[], object]) -> bool:
     return False
 
 
-@pytest.mark.extended
+@pytest.mark.long
 def test_a_kill_at_any_point_of_taking_leaves_nothing_half_written(made: Estate) -> None:
     """Killed here and there, what is listed is whole or unfinished, no file is left, and the next run is whole."""
     chance = random.Random(5)
@@ -254,7 +254,7 @@ def test_a_kill_at_any_point_of_taking_leaves_nothing_half_written(made: Estate)
     assert entry(made).whole
 
 
-@pytest.mark.extended
+@pytest.mark.long
 def test_a_restore_that_is_cut_off_anywhere_changes_nothing_or_all(made: Estate) -> None:
     """Half of a file is refused by the server; a command that is killed is done again, and then it is all there."""
     content, manifest = taken(made)
@@ -285,7 +285,7 @@ def test_a_restore_that_is_cut_off_anywhere_changes_nothing_or_all(made: Estate)
     assert made.cluster.ask("GET", made.spec.snapshots.canary).ok
 
 
-@pytest.mark.extended
+@pytest.mark.long
 @pytest.mark.timeout(300)
 def test_a_cluster_that_was_lost_comes_back_on_new_servers(
     made: Estate, tmp_path: Path, capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
@@ -371,7 +371,7 @@ def test_a_file_of_several_parts_is_written_once_and_locked(made: Estate) -> Non
     assert [each.key for each in bucket.list("raft/l")] == [key]
 
 
-@pytest.mark.extended
+@pytest.mark.long
 @pytest.mark.timeout(240)
 def test_snapshots_stay_whole_while_the_leader_changes(vault_cluster: VaultCluster, tmp_path: Path) -> None:
     """The leader steps down in the midst of the stream, three times: what is taken is whole and of one that led on."""

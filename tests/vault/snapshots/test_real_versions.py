@@ -26,7 +26,7 @@ if TYPE_CHECKING:
 
     from tests.support.servers.moto import Moto
 
-pytestmark = [pytest.mark.extended, pytest.mark.real_servers, pytest.mark.timeout(240)]
+pytestmark = [pytest.mark.real_servers, pytest.mark.timeout(240)]
 
 
 @pytest.fixture(scope="module")
@@ -116,6 +116,7 @@ def test_vault_2_is_saved_drilled_and_restored(
     assert newer.cluster.ask("GET", "secret/data/after").status == 404
 
 
+@pytest.mark.built_server
 def test_a_snapshot_of_the_older_version_is_drilled_by_the_newer(
     tmp_path: Path, moto: Moto, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
