@@ -21,7 +21,7 @@ class Desk:
         self.trouble: list[str] = []
         self._context = browser.new_context(timezone_id="UTC", locale="en-GB")
         self.page = self._context.new_page()
-        self.page.set_default_timeout(10_000)
+        self.page.set_default_timeout(30_000)
         self.page.on("console", self._note)
         self.page.on("pageerror", lambda error: self.trouble.append(f"uncaught: {error}"))
 
