@@ -38,14 +38,14 @@ def eventually(condition: Callable[[], bool], timeout: float) -> bool:
 
 @pytest.mark.timeout(2700)
 @pytest.mark.browser
-@pytest.mark.extended
+@pytest.mark.long
 @pytest.mark.parametrize(("length", "telemetry"), [("--quick", "otel"), ("--no-quick", "ddtrace")])
 def test_all_steps_pass_and_nothing_leaves_the_machine(length, telemetry, tmp_path):
     """CI checks the quick demo with ddtrace, from a wheel: tests/installed/test_demo.py."""
     check_demo(tmp_path, length, f"--telemetry={telemetry}")
 
 
-@pytest.mark.extended
+@pytest.mark.long
 @pytest.mark.timeout(300)
 @pytest.mark.browser
 def test_without_a_fault_under_opentelemetry(tmp_path: Path) -> None:
@@ -60,7 +60,7 @@ def test_without_a_fault_under_opentelemetry(tmp_path: Path) -> None:
     assert left(folder) == []
 
 
-@pytest.mark.extended
+@pytest.mark.long
 @pytest.mark.timeout(240)
 def test_a_failed_step_is_named_and_fails_the_run(tmp_path: Path) -> None:
     """With a missing browser the journey fails: exit code 1, the step is named, no process is left."""
@@ -97,7 +97,7 @@ def read_until(terminal: int, text: str) -> str:
     return click.unstyle(shown.decode())
 
 
-@pytest.mark.extended
+@pytest.mark.long
 @pytest.mark.timeout(300)
 @pytest.mark.browser
 def test_at_a_terminal_it_stays_up_until_ctrl_c(tmp_path: Path) -> None:

@@ -39,7 +39,7 @@ UNSENT_S = 6.0
 @pytest.mark.e2e
 @pytest.mark.timeout(1800)
 @pytest.mark.parametrize(
-    "telemetry", [*(pytest.param(mode, marks=pytest.mark.extended) for mode in ("otel", "ddtrace")), "mixed"]
+    "telemetry", [*(pytest.param(mode, marks=pytest.mark.long) for mode in ("otel", "ddtrace")), "mixed"]
 )
 def test_lines_join_traces_and_numbers_are_true(
     telemetry: Mode, tmp_path: Path, capsys: pytest.CaptureFixture[str]

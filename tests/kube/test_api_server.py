@@ -53,6 +53,7 @@ def server(kube_apiserver: KubeApiServer) -> KubeApiServer:
     return kube_apiserver
 
 
+@pytest.mark.built_server  # the one of conda-forge is older than the standards that are checked
 def test_the_api_server_gives_pods_the_same_verdict(server: KubeApiServer) -> None:
     """Every case by control: the same verdict, and in a refusal every control that is broken here is named."""
     differing = []

@@ -26,7 +26,7 @@ from tests.eks.access.specs import DEBUGGER, WAIVER, grant, read_nonprod, render
 from tests.eks.api_server.client import Client, wait_until
 from tests.eks.api_server.objects import read_definitions
 
-pytestmark = [pytest.mark.extended, pytest.mark.real_servers, pytest.mark.timeout(300)]
+pytestmark = [pytest.mark.long, pytest.mark.real_servers, pytest.mark.timeout(300)]
 
 FOR_EVERYONE = {(name, "create") for name in KNOWN if name.startswith("selfsubject")}
 """Kubernetes lets everyone ask who they are and what they may do. The matrix leaves that out."""
@@ -63,7 +63,6 @@ def test_the_matrix_has_no_differences(cluster, record_property):
     assert list_differences(cluster.client, matrix, requests) == []
 
 
-@pytest.mark.long
 @pytest.mark.timeout(1800)
 def test_the_matrix_has_no_differences_in_any_namespace(cluster, record_property):
     """Every group, verb and resource, also in the namespaces without a binding."""

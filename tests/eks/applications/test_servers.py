@@ -15,7 +15,7 @@ from tests.support.servers.cloudformation import Account, in_process
 from tests.support.servers.fixtures import require
 from tests.support.servers.kube_apiserver import kube_apiserver
 
-pytestmark = [pytest.mark.slow, pytest.mark.long, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.slow, pytest.mark.timeout(900)]
 
 CHANGES = [
     ("", "", False),

@@ -26,7 +26,7 @@ sys.stdout.write(render_template(fleet.select(["prod"])[0]))
 """
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_another_process_without_node_gives_the_same_bytes(tmp_path):
     """Validation does not start the CDK. That needs no PATH, prints nothing, and leaves nothing behind."""
     variables = {"PATH": "", "HOME": str(Path.home()), "TMPDIR": str(tmp_path), "AWS_EC2_METADATA_DISABLED": "true"}
@@ -42,7 +42,7 @@ def test_another_process_without_node_gives_the_same_bytes(tmp_path):
     assert list(tmp_path.iterdir()) == []
 
 
-@pytest.mark.extended
+@pytest.mark.long
 @pytest.mark.parametrize("name", ["hub", "prod", "edge-2"])
 def test_cfn_lint_finds_nothing(name):
     """No template has a suppression. Each is checked for its own region."""

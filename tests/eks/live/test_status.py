@@ -140,7 +140,6 @@ def test_each_fault_is_named(cluster):
     assert report.exit_code == 1
 
 
-@pytest.mark.long
 def test_what_a_role_may_not_read_is_not_checked(cluster, capsys):
     assert run(["eks", "status", str(cluster.specs), "--env", "nonprod", "--context", "ci", "--json"]) == 3
     data = json.loads(capsys.readouterr().out)["data"]
@@ -157,7 +156,6 @@ def test_another_cluster_is_not_read(cluster, tmp_path, capsys):
     assert {request["auditID"] for request in read_requests(cluster)} == before
 
 
-@pytest.mark.long
 def test_a_closed_tunnel_and_a_missing_stack_are_not_checked(cluster, tmp_path, capsys, monkeypatch):
     outputs, closed = cluster.env.outputs, f"https://127.0.0.1:{ports.free(1)[0]}"
     save_outputs(copy_specs(tmp_path), "nonprod", closed, outputs["CertificateAuthorityData"])

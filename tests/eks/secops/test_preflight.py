@@ -9,7 +9,7 @@ from sightline_eks.operations.preflight.audit_logs import check_subscription, ch
 from tests.eks.fleets import RENDERED, environment
 from tests.eks.live.company import ACCOUNT, REGION, ROLE, open_account
 
-pytestmark = [pytest.mark.extended, pytest.mark.slow]
+pytestmark = pytest.mark.slow
 
 KEY, GROUP = f"arn:aws:kms:{REGION}:{ACCOUNT}:key/1234", "/aws/eks/prod/cluster"
 
