@@ -315,6 +315,7 @@ def test_a_month_of_changes(cli, api, backend, tmp_path):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 @pytest.mark.timeout(5400)
 def test_a_year_of_changes(cli, api, backend, tmp_path):
     done = run_year(cli, api, backend, tmp_path, examples=50, steps=50)
