@@ -10,7 +10,7 @@ from tests.support.redis import redis_server
 from tests.support.service import TOKEN, wait_for
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 @pytest.mark.parametrize("mode", ["otel", "ddtrace"])
 def test_a_dropped_message_fails_its_span_and_a_waiting_one_has_an_age(tmp_path, local_backend, mode):
     with redis_server() as (url, client):

@@ -28,7 +28,6 @@ def test_a_service_needs_no_database(tmp_path: Path, file: str) -> None:
     assert not list(tmp_path.glob("*.db"))
 
 
-@pytest.mark.extended
 @pytest.mark.parametrize("mode", ["none", "otel", "ddtrace"])
 def test_the_master_holds_no_flask_and_shares_its_objects(tmp_path: Path, mode: str) -> None:
     """What the worker finds before it imports the app is what it has inherited."""
@@ -42,7 +41,6 @@ def test_the_master_holds_no_flask_and_shares_its_objects(tmp_path: Path, mode: 
     assert "flask: False frozen: True" in done.stdout
 
 
-@pytest.mark.extended
 @pytest.mark.parametrize(
     ("file", "code", "message"),
     [

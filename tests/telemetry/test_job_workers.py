@@ -20,7 +20,7 @@ WORKERS = {
 ACTIONS = ["work", "fail", "work", "work", "hold"]
 IN_CI = {("celery", "otel", "")}
 CASES = [
-    pytest.param(worker, *setup, marks=pytest.mark.slow if (worker, *setup) in IN_CI else pytest.mark.extended)
+    pytest.param(worker, *setup, marks=pytest.mark.slow if (worker, *setup) in IN_CI else pytest.mark.long)
     for worker in WORKERS
     for setup in [("none", ""), ("otel", ""), ("ddtrace", ""), *LAUNCHERS.items()]
 ]
@@ -61,7 +61,7 @@ def test_jobs_continue_their_traces_and_lose_nothing(worker, mode, launcher, tmp
         assert b"ann@" not in state.every_byte()
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 @pytest.mark.parametrize("mode", ["otel", "ddtrace"])
 def test_rq_loses_nothing_if_only_the_job_configures(mode, tmp_path):
     state = run_jobs(["rq worker"], mode, "", tmp_path)

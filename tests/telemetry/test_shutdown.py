@@ -148,7 +148,7 @@ def test_children_of_pools_lose_and_repeat_nothing(tmp_path: Path, mode: str) ->
     assert len((tmp_path / "log.jsonl").read_text().splitlines()) == 9
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 @pytest.mark.parametrize("mode", MODES)
 def test_a_child_that_waits_for_a_lock_ends(tmp_path, mode):
     """Else `Pool.terminate` would wait for ever."""

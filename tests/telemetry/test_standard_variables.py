@@ -49,7 +49,7 @@ OTEL = {
 }
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 @pytest.mark.parametrize("variables", [DATADOG, OTEL], ids=["dd", "otel"])
 @pytest.mark.parametrize("mode", ["ddtrace", "otel"])
 def test_all_signals_have_one_identity(tmp_path: Path, mode: str, variables: dict[str, str]) -> None:

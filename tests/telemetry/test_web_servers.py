@@ -31,7 +31,7 @@ REQUESTS = [
 IN_CI = {("fastapi-single", "otel", "")}
 SETUPS = [("none", ""), ("otel", ""), ("ddtrace", ""), *LAUNCHERS.items()]
 CASES = [
-    pytest.param(server, *setup, marks=pytest.mark.slow if (server, *setup) in IN_CI else pytest.mark.extended)
+    pytest.param(server, *setup, marks=pytest.mark.slow if (server, *setup) in IN_CI else pytest.mark.long)
     for server in SERVERS
     for setup in SETUPS
 ]
@@ -86,7 +86,7 @@ def test_each_request_is_counted_traced_and_logged_once(server, mode, launcher, 
     assert b"ann@" not in state.every_byte()
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 @pytest.mark.parametrize("app", ["django_app:asgi", "fastapi_app:app"])
 def test_an_aborted_upload_is_no_server_error(app, tmp_path):
     with serving(f"{UVICORN} {app}", tmp_path, "otel") as (state, process, port):
@@ -97,7 +97,7 @@ def test_an_aborted_upload_is_no_server_error(app, tmp_path):
     assert count(state, "http.server.requests", "http.route", "status_class") == {("/upload", "4xx"): 1}
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 @pytest.mark.parametrize("mode", ["otel", "ddtrace"])
 @pytest.mark.parametrize("command", [f"{GUNICORN} plain_app:wrap_wsgi()", f"{UVICORN} --factory plain_app:wrap_asgi"])
 def test_a_plain_app_that_is_wrapped_twice_counts_once(command, mode, tmp_path):
@@ -110,7 +110,7 @@ def test_a_plain_app_that_is_wrapped_twice_counts_once(command, mode, tmp_path):
     assert [line.get("trace_id") for line in read_log(tmp_path, message="note")] == [None, *traces]
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 @pytest.mark.parametrize(("server", "protocol"), [(GUNICORN, "wsgi"), (UVICORN, "asgi")])
 def test_an_app_that_is_not_wrapped_gets_one_warning(server, protocol, tmp_path):
     with serving(f"{server} plain_app:{protocol}", tmp_path, "otel") as (_, process, port):
@@ -120,7 +120,7 @@ def test_an_app_that_is_not_wrapped_gets_one_warning(server, protocol, tmp_path)
     assert f"`app = telemetry.instrument_{protocol}(app)`" in warning["help"]
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_fastapi_s_own_telemetry_is_kept_and_its_histogram_is_named(tmp_path):
     """It has the name of ours, so the tag `traffic` must tell them apart."""
     command = f"{UVICORN} fastapi_app:app"
@@ -133,7 +133,7 @@ def test_fastapi_s_own_telemetry_is_kept_and_its_histogram_is_named(tmp_path):
     assert len(read_log(tmp_path, message="OpenTelemetry records http.server.request.duration, too")) == 1
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 @pytest.mark.parametrize("mode", LAUNCHERS)
 @pytest.mark.parametrize("mounted", [False, True])
 def test_flask_counts_once_under_a_launcher_or_in_another_app(mode, mounted, tmp_path):

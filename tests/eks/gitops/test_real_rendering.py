@@ -92,6 +92,7 @@ def test_the_projects_permit_each_object_of_the_sources(helm, tmp_path, form, na
     assert not refused, refused
 
 
+@pytest.mark.outside_data
 @pytest.mark.parametrize(("name", "part"), [("hub", "argocd"), ("prod", "argocd"), ("hub", "cert-manager")])
 def test_each_pod_of_our_charts_is_declared(helm, kube_apiserver, tmp_path, name, part):
     """It has a listed image, a flow, the system nodes and a limit, and passes the restricted standard."""
