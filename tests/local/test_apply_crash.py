@@ -122,7 +122,7 @@ def test_all_objects_are_created_and_the_next_plan_is_empty(backend: Running) ->
     holds_each_once(backend)
 
 
-@pytest.mark.extended
+@pytest.mark.long
 def test_a_process_that_dies_at_any_request_is_completed_by_the_next(backend: Running) -> None:
     """After each request's commit and before its answer: which is also before the next one is sent."""
     empty(backend)
@@ -139,7 +139,7 @@ def test_a_process_that_dies_at_any_request_is_completed_by_the_next(backend: Ru
         holds_each_once(backend)
 
 
-@pytest.mark.extended
+@pytest.mark.long
 @pytest.mark.parametrize(("kind", "step"), [("cut", 1), ("cut-after", 1), ("502-after", 4), ("512", 4)])
 def test_a_server_failure_at_any_request_is_retried(backend: Running, kind: str, step: int) -> None:
     """Connections are cut before or after each request is processed; some requests also get 502 or 512."""
@@ -175,7 +175,7 @@ def test_a_502_after_a_create_causes_no_duplicate(backend: Running) -> None:
         holds_each_once(backend)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_repeatedly_killed_apply_completes(tmp_path: Path) -> None:
     """SIGKILL after ever more requests, which the server counts; the last run completes it, nothing twice.
 

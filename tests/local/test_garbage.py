@@ -90,7 +90,7 @@ def test_garbage_bodies_are_rejected_with_a_reason(world: World, name: str) -> N
     "step",
     [
         67,
-        pytest.param(7, marks=pytest.mark.extended),
+        pytest.param(7, marks=pytest.mark.long),
         pytest.param(1, marks=[pytest.mark.long, pytest.mark.timeout(900)]),
     ],
 )
@@ -108,7 +108,7 @@ def test_bodies_with_one_thing_broken_never_break_the_backend(world: World, step
         is_whole(world.backend)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 @pytest.mark.parametrize("number", ["1" + "0" * 400, "-1e999", "1e308", "123456789012345678901234567890"])
 def test_numbers_beyond_every_type_are_refused_or_kept(world: World, number: str) -> None:
     """Raw JSON numbers in the place of every value of every JSON body."""
@@ -143,7 +143,7 @@ def tidy(world: World, path: str, answer: urllib3.BaseHTTPResponse) -> None:
     assert world.backend.send("api", "DELETE", f"{path}/{identity}").status == 200
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_truncated_and_flipped_bodies_never_break_the_backend(world: World) -> None:
     """Every intake's good body cut at many places, and with single bytes changed."""
     for app, method, path, place, body in world.good():
@@ -169,7 +169,7 @@ def test_absurd_ids_are_refused_or_answered(world: World, identity: str) -> None
             assert answer.status < 400 or has_reason(answer), (path, identity, answer.data)
 
 
-@pytest.mark.extended
+@pytest.mark.long
 def test_absurd_query_strings_are_refused_or_answered(world: World) -> None:
     """Every GET route with every known parameter at once, each of them absurd, and so short that the line is read."""
     for app, place in world.asked():
@@ -183,7 +183,7 @@ def test_absurd_query_strings_are_refused_or_answered(world: World) -> None:
     is_whole(world.backend)
 
 
-@pytest.mark.extended
+@pytest.mark.long
 def test_an_absurd_value_alone_is_refused_or_answered(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
     """Every GET route with each parameter that it was seen to read, alone and absurd, until it reads no other one."""
     read = _names_read(monkeypatch)

@@ -77,7 +77,7 @@ REQUESTS = [
 ]
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 @pytest.mark.parametrize(("route", "limit", "build"), REQUESTS, ids=range(len(REQUESTS)))
 def test_each_intake_names_the_limit(backend, route, limit, build):
     (app, path), body = route.split(), build()

@@ -68,7 +68,7 @@ def process(data: Path, **options: Any) -> Iterator[Process]:
         made.ended()
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_kill_loses_nothing_that_was_flushed_and_reopening_is_quick(tmp_path: Path) -> None:
     """Killed with signal 9 while two senders fill it: every trace that could be read before is there after."""
     body = {number: examples.v04(*(examples.v04_span(trace_id=number, span_id=each) for each in range(1, 201)))
@@ -103,7 +103,7 @@ def test_a_kill_loses_nothing_that_was_flushed_and_reopening_is_quick(tmp_path: 
         assert second.send("agent", "PUT", "/v0.4/traces", examples.v04()).status == 200
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_second_process_names_the_lock_holder(tmp_path: Path) -> None:
     """It exits with 2, and the first keeps running."""
     with process(tmp_path) as first:
@@ -126,7 +126,7 @@ def test_a_corrupt_file_fails_the_start_with_advice(tmp_path: Path, name: str) -
     assert "Traceback" not in done.stderr
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 @pytest.mark.skipif(not hasattr(resource, "prlimit"), reason="only Linux can change the limits of another process")
 def test_a_full_disk_is_reported_and_loses_nothing(tmp_path: Path) -> None:
     """Health turns red, the queue fills and refuses; with room again all that was acknowledged is stored."""
@@ -160,7 +160,7 @@ def test_a_full_disk_is_reported_and_loses_nothing(tmp_path: Path) -> None:
         until(lambda: stored() == acknowledged * 5000)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_sigterm_writes_what_is_left_and_ends_with_success(tmp_path: Path) -> None:
     """What was acknowledged a moment ago is there after a clean restart."""
     with process(tmp_path) as first:

@@ -153,7 +153,7 @@ def make_search(rng: random.Random, depth: int) -> str:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", [0, *(pytest.param(seed, marks=pytest.mark.extended) for seed in range(1, 6))])
+@pytest.mark.parametrize("seed", range(6))
 def test_sql_finds_what_monitors_match(store: Store, seed: int) -> None:
     rng, rows = random.Random(seed), []
     for second in range(150):

@@ -107,7 +107,7 @@ children.start(["sh", "-c", "trap '' TERM; exec 3>pipe; sleep 100 &"], listens=F
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("workers", ["0", pytest.param("2", marks=pytest.mark.extended)])
+@pytest.mark.parametrize("workers", ["0", "2"])
 def test_a_child_serves_several_tests(tmp_path, workers):
     run = run_plain(tmp_path, *PLUGIN, "-pno:ddtrace", "-n", workers, "test_shared_child.py")
     assert "4 passed" in run.output, run.output

@@ -208,7 +208,6 @@ def test_a_partial_run_is_named_and_exclusions_apply(tmp_path):
 
 
 @pytest.mark.slow
-@pytest.mark.extended
 def test_a_second_run_in_one_process_starts_empty(tmp_path, monkeypatch):
     monkeypatch.delenv("SIGHTLINE_NO_PROJECT")
     options = ["--disable-plugin-autoload", "--sightline-coverage-fail"]
@@ -228,7 +227,6 @@ def test_a_project_with_errors_fails(tmp_path):
 
 
 @pytest.mark.slow
-@pytest.mark.extended
 def test_a_crashed_worker_is_reported(tmp_path):
     project = copy_billing(tmp_path)
     (project / "tests/test_crash.py").write_text("import os\ndef test_crash():\n    os._exit(1)\n")
@@ -238,7 +236,6 @@ def test_a_crashed_worker_is_reported(tmp_path):
 
 
 @pytest.mark.slow
-@pytest.mark.extended
 def test_listing_the_tests_measures_nothing(tmp_path):
     done = run_pytest(copy_billing(tmp_path), "--sightline-coverage-fail", "--collect-only")
     assert (done.returncode, "sightline coverage" in done.stdout) == (pytest.ExitCode.OK, False), done.stdout

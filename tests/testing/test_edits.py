@@ -40,8 +40,7 @@ IN_CI = {"metric", "error answered with 200", "further tag"}
 
 def list_cases(edits):
     return [
-        pytest.param(*edit, id=name, marks=() if name in IN_CI else pytest.mark.extended)
-        for name, edit in edits.items()
+        pytest.param(*edit, id=name, marks=() if name in IN_CI else pytest.mark.long) for name, edit in edits.items()
     ]
 
 

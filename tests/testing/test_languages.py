@@ -119,7 +119,7 @@ def read_failures(report):
 
 def list_clients():
     for client in services.CLIENTS:
-        tier = pytest.mark.slow if client == services.NODE else pytest.mark.extended
+        tier = pytest.mark.slow if client == services.NODE else pytest.mark.built_server
         yield pytest.param(client, id=client.name, marks=tier)
 
 

@@ -40,14 +40,12 @@ def list_application_data(run):
     return [path for path in run.leaked if path not in {"/info", "/v0.7/config"} and not path.startswith("/telemetry/")]
 
 
-@pytest.mark.extended
 def test_ddtrace_run_is_redirected(tmp_path):
     run = run_plain(tmp_path, *PLUGIN, "test_started_earlier.py", launcher="ddtrace-run")
     assert (run.code, list_application_data(run)) == (0, []), run.output
     assert "failed to send" not in run.errors
 
 
-@pytest.mark.extended
 def test_opentelemetry_instrument_is_redirected(tmp_path):
     run = run_plain(tmp_path, *PLUGIN, "-pno:ddtrace", "test_started_earlier.py", launcher="opentelemetry-instrument")
     assert (run.code, run.leaked) == (0, []), run.output
@@ -60,7 +58,6 @@ def test_a_plugin_that_is_loaded_after_the_tracer_redirects_it(tmp_path):
     assert (run.code, list_application_data(run)) == (0, []), run.output
 
 
-@pytest.mark.extended
 def test_what_cannot_be_redirected_stops_the_run(tmp_path):
     (tmp_path / "conftest.py").write_text(LOAD_LATE)
     run = run_plain(tmp_path, "--ddtrace", "test_started_earlier.py")

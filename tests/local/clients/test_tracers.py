@@ -88,7 +88,8 @@ def record(client, command, folder):
 
 def list_runs():
     for client in CLIENTS:
-        yield pytest.param((client, True), id=f"{client.name}-live", marks=pytest.mark.extended)
+        tier = pytest.mark.slow if client == services.NODE else pytest.mark.built_server
+        yield pytest.param((client, True), id=f"{client.name}-live", marks=tier)
         yield pytest.param((client, False), id=f"{client.name}-replayed", marks=pytest.mark.slow)
 
 
