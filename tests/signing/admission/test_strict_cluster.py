@@ -22,9 +22,11 @@ from tests.support.servers.kube_apiserver import kube_apiserver
 from tests.support.servers.program import need
 from tests.support.servers.tuf_mirror import tuf_mirror
 
-pytestmark = [pytest.mark.real_servers, pytest.mark.long, pytest.mark.timeout(1500)]
+pytestmark = [pytest.mark.real_servers, pytest.mark.built_server, pytest.mark.long, pytest.mark.timeout(1500)]
 
 PROGRAM = "kyverno-next"
+CACHE_SIZE = "--imageVerifyCacheMaxSize=100000"
+"""As the manual advises. The default cache is full after 17 results, and then turns new ones away."""
 KINDS = (IMAGE_POLICY, CLUSTER_POLICY)
 SHOP, OTHER = "https://github.com/acme/shop", "https://github.com/acme/other"
 MAIN, SIDE = "refs/heads/main", "refs/heads/side"
@@ -133,7 +135,7 @@ def servers(tmp_path_factory):
     with ExitStack() as stack:
         cluster = stack.enter_context(kube_apiserver(folder / "cluster"))
         tuf = stack.enter_context(tuf_mirror(folder / "tuf", {"trusted_root.json": b"{}"}))
-        running = stack.enter_context(kyverno.kyverno(cluster, folder / "kyverno", tuf, program=PROGRAM))
+        running = stack.enter_context(kyverno.kyverno(cluster, folder / "kyverno", tuf, CACHE_SIZE, program=PROGRAM))
         images = stack.enter_context(registry.registry(folder / "registry"))
         (folder / "signing").mkdir()
         made = Stage(folder, kyverno.read_version(PROGRAM), running, None, images, tuf)

@@ -95,7 +95,9 @@ def find_source(program: str = "kyverno") -> Path | None:
 
 
 @contextmanager
-def kyverno(cluster: KubeApiServer, folder: Path, tuf: TufMirror, *, program: str = "kyverno") -> Iterator[Kyverno]:
+def kyverno(
+    cluster: KubeApiServer, folder: Path, tuf: TufMirror, *options: str, program: str = "kyverno"
+) -> Iterator[Kyverno]:
     """Install Kyverno's definitions in a cluster of the test's own, and run it with the Sigstore of `tuf`."""
     folder.mkdir(parents=True, exist_ok=True)
     config = cluster.kubeconfig(folder / "kubeconfig")
@@ -110,7 +112,7 @@ def kyverno(cluster: KubeApiServer, folder: Path, tuf: TufMirror, *, program: st
     command += ["--webhookServerHost=127.0.0.1", f"--webhookServerPort={webhooks}", "--tlsKeyAlgorithm=ECDSA"]
     command += ["--metricsHost=127.0.0.1", f"--metricsPort={metrics}", "--controllerRuntimeMetricsAddress=0"]
     command += ["--caSecretName=ca", "--tlsSecretName=tls", "--enableTuf", f"--tufMirror={tuf.url}"]
-    command += [f"--tufRoot={tuf.root}"]
+    command += [f"--tufRoot={tuf.root}", *options]
     names = ("NAMESPACE", "SERVICEACCOUNT_NAME", "DEPLOYMENT", "POD_NAME")
     environment = {f"KYVERNO_{name}": "kyverno" for name in names}
     environment |= {"INIT_CONFIG": "kyverno", "METRICS_CONFIG": "kyverno-metrics", "AWS_EC2_METADATA_DISABLED": "true"}
