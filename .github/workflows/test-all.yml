@@ -45,7 +45,7 @@ jobs:
       - uses: ./.github/actions/tools
         with:
           cache: all
-      - run: sudo apt-get update && sudo apt-get install --yes debootstrap debian-archive-keyring docker-registry skopeo
+      - run: sudo apt-get update && sudo apt-get install --yes debootstrap debian-archive-keyring docker-registry
       # The tests of images start an engine of their own, which needs root.
       - run: sudo --preserve-env env "PATH=$PATH" make test-all "AREA=$AREA" SIGHTLINE_TEST_STRICT=1
         env:

@@ -61,6 +61,13 @@ def test_a_strict_run_accepts_only_optional_skips(tmp_path, workers):
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize(("marker", "code"), [("extended", 4), ("long", 5), ("slow", 0)])
+def test_a_test_leaves_ci_only_with_a_reason(tmp_path, marker, code):
+    suite = f"import pytest\n@pytest.mark.{marker}\ndef test_it(): pass"
+    assert run_pytest(tmp_path, "test_suite.py", "-m", "not extended", suite=suite) == code
+
+
+@pytest.mark.slow
 def test_a_test_is_deselected_only_if_no_step_ran_it(tmp_path):
     assert run_pytest(tmp_path, "-m", "not slow") == 0
     assert run_pytest(tmp_path, "-m", "not extended") == 0

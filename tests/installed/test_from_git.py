@@ -86,7 +86,7 @@ def test_the_readme_shows_what_its_commands_print(tmp_path):
         backend.stop()
 
 
-@pytest.mark.extended
+@pytest.mark.long
 @pytest.mark.parametrize("command", COMMANDS, ids=lambda line: " ".join(shlex.split(line)[:2]))
 def test_a_command_of_the_manual_installs_what_compiles(command: str, machine: Machine) -> None:
     """Outside the checkout, with pip and with uv; a spec is then compiled and tested."""
@@ -109,7 +109,7 @@ def test_the_pip_of_this_python_resolves_the_large_extras(extra: str, machine: M
     assert done.returncode == 0, done.stderr
 
 
-@pytest.mark.extended
+@pytest.mark.long
 def test_the_action_installs_what_its_workflow_calls(machine: Machine) -> None:
     """`.github/actions/setup` in a repository that holds only specs."""
     action = yaml.safe_load((ROOT / ".github/actions/setup/action.yml").read_text())
@@ -122,7 +122,7 @@ def test_the_action_installs_what_its_workflow_calls(machine: Machine) -> None:
     assert machine.run(f"{added}/sightline slo validate payments.yaml").returncode == 0
 
 
-@pytest.mark.extended
+@pytest.mark.long
 def test_the_same_commit_makes_the_same_wheel(machine: Machine, tmp_path: Path) -> None:
     """Whoever rebuilds a release can compare its hash: neither folder nor umask nor time is in it."""
     sums = set()

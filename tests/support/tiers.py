@@ -20,6 +20,8 @@ def pytest_collection_modifyitems(items):
     """Add the markers that follow from a test's fixtures and other markers, before `-m` selects."""
     for item in items:
         declared = {marker.name for marker in item.iter_markers()}
+        if "extended" in declared:
+            raise pytest.UsageError(f"{item.nodeid}: replace `extended` by its reason: {', '.join(sorted(REASONS))}")
         names = declared | {marker for fixture, marker in FIXTURE_MARKERS.items() if fixture in item.fixturenames}
         if names & REASONS:
             names.add("extended")

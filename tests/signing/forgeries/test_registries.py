@@ -114,7 +114,7 @@ def test_a_lie_is_refused_and_its_control_is_not(forgery, scene):
     forgery.check(scene)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 @pytest.mark.skipif(sys.platform != "linux", reason="peak memory is read from /proc")
 @pytest.mark.parametrize("forgery", FLOODS, ids=str)
 def test_a_flood_is_refused_in_bounded_memory(forgery, scene, record_property):

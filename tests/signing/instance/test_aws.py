@@ -24,7 +24,6 @@ def account(template):
         yield made
 
 
-@pytest.mark.extended
 def test_cfn_lint_has_no_finding(template):
     """And two generations need no bucket for the template."""
     from cfnlint import api

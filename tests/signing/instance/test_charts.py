@@ -13,7 +13,7 @@ from tests.support import fast_yaml as yaml
 from tests.support.servers import program
 
 pytestmark = [
-    pytest.mark.extended,
+    pytest.mark.outside_data,
     pytest.mark.real_servers,
     pytest.mark.skipif(bool(program.missing("helm")), reason=program.missing("helm")),
 ]

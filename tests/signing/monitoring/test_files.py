@@ -39,7 +39,7 @@ def run(command, *arguments):
     return done.output
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("namespaces", "on_failure", "version"),
     [(BOTH, "deny", "1.18.2"), ({"shop": "enforce"}, "allow", "1.18.2"), (BOTH, "deny", "1.20.0")],

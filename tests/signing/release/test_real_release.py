@@ -57,7 +57,7 @@ def explain_no_images():
 @pytest.mark.slow
 @pytest.mark.long
 @pytest.mark.timeout(2400)
-@pytest.mark.parametrize("image", ["none", "vault-helper"])
+@pytest.mark.parametrize("image", ["none", pytest.param("vault-helper", marks=pytest.mark.docker)])
 def test_the_commit_is_built_twice_signed_verified_and_installed(tmp_path, image):
     """The checkouts differ in path, umask and uncommitted changes. Each piece of evidence is needed."""
     why = missing(*PROGRAMS, "crane", "helm") or ("" if (ROOT / ".git").exists() else "needs a checkout of git")

@@ -102,7 +102,6 @@ def test_bad_input_is_refused_before_the_build(tmp_path, arguments, message):
 
 
 @pytest.mark.real_servers
-@pytest.mark.extended
 @pytest.mark.skipif(not (ROOT / ".git").exists(), reason="needs a checkout of git")
 def test_each_platform_gets_an_sbom_that_is_attested(tmp_path, monkeypatch):
     """The SBOMs are real. Of the step `sign`, only the commands are looked at: test_real_release.py runs them."""

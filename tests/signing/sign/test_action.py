@@ -105,7 +105,7 @@ def test_the_repository_is_put_in_lower_case_and_the_tag_is_not(tmp_path, given,
 
 
 @pytest.mark.real_servers
-@pytest.mark.extended
+@pytest.mark.long
 @pytest.mark.usefixtures("cosign")
 @pytest.mark.parametrize(
     ("architectures", "platform", "described"),
@@ -169,7 +169,6 @@ def test_actionlint_accepts_a_workflow_that_uses_it(user):
 
 
 @pytest.mark.real_servers
-@pytest.mark.long
 @pytest.mark.usefixtures("cosign")
 def test_a_job_signs_an_image_and_a_wheel_with_provenance_and_sbom(user, sigstore, trust, registry):
     """The policy then accepts both; a job on another branch fails before it has stored anything."""

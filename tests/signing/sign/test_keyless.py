@@ -152,7 +152,6 @@ def test_a_bundle_that_does_not_verify_is_not_stored(user, sigstore, registry):
     assert (fetch(image).bundles, Path("a.txt.sigstore.json").read_text()) == ((), "older")
 
 
-@pytest.mark.long
 def test_the_first_entry_of_a_log_is_signed_again(user, sigstore, person, tmp_path):
     """The stored bundle has its index, so that sigstore-python reads it."""
     from sigstore.models import Bundle
@@ -186,7 +185,6 @@ def test_what_cosign_3_signs_verifies_here(user, sigstore, registry, person):
     user.run("verify", "blob", "a.txt")
 
 
-@pytest.mark.long
 def test_a_file_that_cosign_2_6_signs_verifies_here(user, sigstore, registry, person):
     """It signs no image here: it logs envelopes in a form that this Rekor no longer takes."""
     del person
@@ -196,7 +194,6 @@ def test_a_file_that_cosign_2_6_signs_verifies_here(user, sigstore, registry, pe
     assert "must be hashedrekord" in call("cosign-2.6", "sign", *options, registry.push("sign/by-2"), succeeds=False)
 
 
-@pytest.mark.long
 def test_what_sigstore_python_signs_verifies_here(user, sigstore, registry, person):
     """A file by its command, and the statement of an image by its library."""
     from sigstore import dsse

@@ -5,7 +5,6 @@ from __future__ import annotations
 import json
 import os
 import select
-import shutil
 import socket
 import subprocess
 import time
@@ -17,7 +16,9 @@ import pytest
 from tests.signing.sign.conftest import PASSWORD, SBOM
 from tests.signing.sign.peers import call, name_key
 from tests.support.paths import SIGHTLINE
+from tests.support.servers.fixtures import require
 from tests.support.servers.kms_faults import Fault
+from tests.support.servers.program import need
 
 pytestmark = [pytest.mark.real_servers, pytest.mark.usefixtures("cosign")]
 
@@ -62,11 +63,10 @@ def test_a_key_without_a_log_asks_nobody(user, registry):
     )
 
 
-@pytest.mark.long
 def test_skopeo_accepts_the_legacy_signature(user, registry):
     """By its default for `signedIdentity`: the signed tag and the digest pass, and another tag does not."""
-    if not (skopeo := shutil.which(os.environ.get("SIGHTLINE_SKOPEO", "skopeo"))):
-        pytest.skip("no skopeo")
+    require("skopeo")
+    skopeo = need("skopeo")
     user.write_policy({"release": user.create_key("release")})
     repository, content = f"{registry.host}/sign/skopeo", {"a": b"a"}
     image = registry.push("sign/skopeo", "1.0", content)
@@ -80,13 +80,11 @@ def test_skopeo_accepts_the_legacy_signature(user, registry):
         command = [skopeo, "--policy=trust.json", "--registries.d=registries.d", "copy", "--src-tls-verify=false"]
         return subprocess.run([*command, f"docker://{name}", "dir:copy"], capture_output=True, text=True, check=False)
 
-    if "sigstore disabled" in (first := copy(f"{repository}:1.0")).stderr:
-        pytest.skip("optional: this skopeo is built without Sigstore, as in Debian 12: set SIGHTLINE_SKOPEO to another")
+    first = copy(f"{repository}:1.0")
     assert (first.returncode, copy(image).returncode) == (0, 0), first.stderr
     assert "is not accepted" in copy(f"{repository}:other").stderr
 
 
-@pytest.mark.long
 def test_a_key_with_a_log_gets_an_entry_and_a_timestamp(user, sigstore, trust, registry):
     """The key comes from a variable, as in CI, and cosign verifies the log's proof."""
     user.create_key("release")
@@ -107,7 +105,6 @@ def test_a_key_with_a_log_gets_an_entry_and_a_timestamp(user, sigstore, trust, r
     )
 
 
-@pytest.mark.long
 def test_no_bundle_of_another_signer_is_replaced(user):
     """A signer replaces its own and a stale one; that of a colleague or a stranger stays."""
     signers = {name: user.create_key(name) for name in ("one", "two")}
@@ -127,7 +124,6 @@ def test_no_bundle_of_another_signer_is_replaced(user):
     user.run("verify", "blob", "a.txt")
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("program", ["cosign-2.5", "cosign-2.6"])
 def test_what_cosign_2_signs_by_a_key_verifies_here(user, registry, program):
     """The `.sig` of an image, and the bundle of a file."""
@@ -171,7 +167,6 @@ def test_a_key_in_vault_signs_before_and_after_its_rotation(user, registry, vaul
     call("cosign", "verify", *name_key("v1.pub"), new, succeeds=False)
 
 
-@pytest.mark.long
 def test_each_line_of_the_vault_policy_is_needed(user, vault, transit_key):
     """Without either, Vault refuses, and the error names both."""
     user.run("signing", "key", transit_key, "-o", "v1.pub")
@@ -184,7 +179,6 @@ def test_each_line_of_the_vault_policy_is_needed(user, vault, transit_key):
         assert "transit/sign/NAME/sha2-256" in user.run("sign", "blob", user.write("a.txt"), code=2).err
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("kind", ["ecdsa-p384", "rsa-3072", "ed25519"])
 def test_other_kinds_of_transit_keys_sign_or_get_a_next_step(user, registry, vault, kind):
     """RSA works. cosign cannot sign with P-384 or Ed25519 in Vault."""
@@ -199,7 +193,6 @@ def test_other_kinds_of_transit_keys_sign_or_get_a_next_step(user, registry, vau
         assert "use ECDSA P-256" in user.run("sign", "image", registry.push("sign/kinds"), code=2).err
 
 
-@pytest.mark.long
 def test_a_terminal_is_asked_for_the_password_once(user):
     """It is not echoed, and serves for all files."""
     user.write_policy({"release": user.create_key("release")})

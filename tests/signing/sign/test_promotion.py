@@ -25,7 +25,6 @@ from tests.support.servers.registry import Registry, registry
 
 pytestmark = [
     pytest.mark.real_servers,
-    pytest.mark.long,
     pytest.mark.timeout(300),
     pytest.mark.skipif(not shutil.which("jq"), reason="no jq on the PATH"),
 ]

@@ -53,7 +53,6 @@ def test_a_cosign_that_repeats_its_secrets_is_scrubbed(user):
 
 
 @pytest.mark.real_servers
-@pytest.mark.long
 def test_planted_secrets_are_found_nowhere(
     *, user, cosign, sigstore, trust, registry, kms_key, faulty_kms, transit_key, tmp_path, monkeypatch
 ):

@@ -18,7 +18,7 @@ from sightline_signing.verification.images import verify_evidence
 from tests.signing.policies import make_policy
 from tests.signing.verification.world import list_errors
 
-pytestmark = [pytest.mark.extended, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.outside_data, pytest.mark.timeout(900)]
 
 CHECKOUTS = os.environ.get("SIGHTLINE_SIGSTORE_DATA")
 OPTIONS = {"now": datetime.now(UTC), "offline": True}

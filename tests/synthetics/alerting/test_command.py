@@ -164,7 +164,7 @@ def test_the_texts_of_a_check_stay_text(every_s: int, combine_as: str) -> None:
         assert message.count("{{#is_alert}}") == message.count("{{/is_alert}}")
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_the_local_backend_pages_and_recovers(
     folder: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:

@@ -153,7 +153,7 @@ def outage(start: float, end: float = float("inf"), fault: tuple[Cause, float] =
     return site
 
 
-@pytest.mark.extended
+@pytest.mark.long
 def test_100_journeys_on_a_hanging_site_page_once_within_four_minutes(simulate) -> None:
     ((minute, monitor),) = simulate(100, outage(5), 13)
     assert (monitor, 5 < minute <= 9) == ("site.rooms.failing", True)
@@ -163,11 +163,8 @@ def test_100_journeys_on_a_hanging_site_page_once_within_four_minutes(simulate) 
     ("runners", "fault"),
     [
         (("eu",), HANGS),
-        *(pytest.param(runners, HANGS, marks=pytest.mark.extended) for runners in (("eu", "eu"), ("eu", "us"))),
-        *(
-            pytest.param(runners, REFUSED, marks=pytest.mark.extended)
-            for runners in (("eu",), ("eu", "eu"), ("eu", "us"))
-        ),
+        *(pytest.param(runners, HANGS, marks=pytest.mark.long) for runners in (("eu", "eu"), ("eu", "us"))),
+        *(pytest.param(runners, REFUSED, marks=pytest.mark.long) for runners in (("eu",), ("eu", "eu"), ("eu", "us"))),
     ],
 )
 def test_an_outage_and_its_end_page_once(simulate, runners: tuple[str, ...], fault: tuple[Cause, float]) -> None:
@@ -176,14 +173,14 @@ def test_an_outage_and_its_end_page_once(simulate, runners: tuple[str, ...], fau
     assert (monitor, minute <= 7) == ("site.rooms.failing", True)
 
 
-@pytest.mark.parametrize("kind", ["journey", pytest.param("http", marks=pytest.mark.extended)])
+@pytest.mark.parametrize("kind", ["journey", pytest.param("http", marks=pytest.mark.long)])
 def test_without_the_option_a_hanging_site_is_failing_and_never_blind(simulate, kind: str) -> None:
     pages = simulate(24, outage(3), 12, ALONE, kind=kind)
     assert pages[0][0] <= 6
     assert {monitor.rpartition(".")[2] for _, monitor in pages} == {"failing"}
 
 
-@pytest.mark.extended
+@pytest.mark.long
 def test_two_locations_confirm_the_same_journeys(simulate) -> None:
     """Each gets through only a few of them, and a journey's monitor needs both."""
     pages = simulate(24, outage(3), 11, replace(ALONE, locations=("eu", "us")), runners=("eu", "us"))
@@ -206,7 +203,7 @@ def on_and_off(runs: str) -> Site:
         ("FP", 60),
         ("FF" + "P" * 99, 20),
         *(
-            pytest.param(runs, every_s, marks=pytest.mark.extended)
+            pytest.param(runs, every_s, marks=pytest.mark.long)
             for runs, every_s in (("FP", 20), ("FP", 300), ("FFP", 60), ("FFPPP", 30), ("FPFPPPPP", 60), ("FFPP", 120))
         ),
     ],
@@ -226,13 +223,13 @@ def test_a_journey_that_always_fails_pages_and_hides_no_outage(simulate) -> None
     assert [page[1] for page in simulate(6, outage(8, broken=1), 13)] == ["journey.page-0.alone", "site.rooms.failing"]
 
 
-@pytest.mark.extended
+@pytest.mark.long
 def test_nor_do_two_that_keep_the_page_for_the_site_alerting(simulate) -> None:
     pages = simulate(4, outage(34, broken=2), 41)
     assert pages == [(pytest.approx(2, abs=1), "site.rooms.failing"), (pytest.approx(38, abs=2), "site.rooms.worse")]
 
 
-@pytest.mark.extended
+@pytest.mark.long
 def test_an_outage_that_takes_long_to_reach_all_journeys_is_one_outage(simulate) -> None:
     assert [page[1] for page in simulate(30, outage(3), 38)] == ["site.rooms.failing"]
 
@@ -247,7 +244,7 @@ def test_a_location_without_a_runner_pages(simulate) -> None:
 
 
 @pytest.mark.parametrize("fault", [(Cause.PASSED, float("inf")), (Cause.RUNNER_FAULT, 75.0)])
-@pytest.mark.parametrize("policy", [pytest.param(ALONE, marks=pytest.mark.extended), COMBINED])
+@pytest.mark.parametrize("policy", [pytest.param(ALONE, marks=pytest.mark.long), COMBINED])
 def test_a_runner_that_is_stuck_or_gets_no_answers_is_blind(simulate, policy: Policy, fault) -> None:
     """Although its slots keep waiting for a browser."""
     pages = simulate(10, outage(3, fault=fault), 13, policy)

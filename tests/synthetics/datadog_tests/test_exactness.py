@@ -85,7 +85,7 @@ def move(status: int, location: str = "/next") -> Any:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("count", [200, pytest.param(3000, marks=pytest.mark.extended)])
+@pytest.mark.parametrize("count", [200, pytest.param(3000, marks=pytest.mark.long)])
 def test_an_exact_test_sends_and_decides_the_same(runner: Runner, count: int) -> None:
     chance, verdicts = random.Random(count), Counter[bool]()
     for _ in range(count):

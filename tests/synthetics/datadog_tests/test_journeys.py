@@ -301,7 +301,6 @@ def test_a_journey_that_fails_or_would_check_nothing_is_not_written(compiled: Co
     assert "none of its checks" in compiled.reports["unchecked"]["error"]
 
 
-@pytest.mark.extended
 def test_compiling_again_gives_the_same(compiled: Compilation) -> None:
     """The site has made new IDs, a new ticket and a new cart."""
     done = run_compile(compiled.folder, compiled.site, "form", "python", "api", "--out", "again")

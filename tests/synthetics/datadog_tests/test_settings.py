@@ -146,7 +146,6 @@ def test_a_multistep_test_sends_what_playwright_sent(compiled: Any) -> None:
     assert not passes(compiled.tests["requests"], **SECRETS)
 
 
-@pytest.mark.extended
 def test_what_only_pytest_does_is_never_exact(tmp_path: Any) -> None:
     (tmp_path / "conftest.py").write_text(CONFTEST)
     (tmp_path / "test_orders.py").write_text(SUITE)

@@ -96,7 +96,7 @@ def test_each_test_is_a_journey_or_is_named_with_the_reason(tmp_path, monkeypatc
     assert [watcher.has_changed() for _ in range(3)] == [False, True, False]
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "text", "message"),
     [

@@ -107,7 +107,6 @@ def test_a_secret_on_the_page_is_covered_in_the_screenshot(run, site):
 
 
 @pytest.mark.browser
-@pytest.mark.extended
 def test_playwrights_viewer_opens_the_redacted_trace(run, site, chromium, tmp_path):
     site.faults["/search"] = answering(500, PAGES["/search"].replace("Results", "Sorry"))
     result = run(FAILING)

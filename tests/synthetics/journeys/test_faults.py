@@ -18,7 +18,7 @@ BY_NAME = {fault.name: fault for fault in FAULTS}
 OF_THE_RUNNER = ("runner starved", "browser frozen or killed")
 
 
-@pytest.mark.extended
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("name", "cause", "reason"),
     [

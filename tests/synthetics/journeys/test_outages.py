@@ -8,7 +8,6 @@ from sightline_synthetics.results import Cause
 from tests.synthetics.journeys.faulty_site import answering, delayed, once
 
 pytestmark = pytest.mark.browser
-extended = pytest.mark.extended
 ONCE = "retry=False"
 
 
@@ -18,7 +17,7 @@ def test_a_journey_can_do_without_its_second_try(run, site):
     assert (result.cause, result.tries) == (Cause.FAILED, 1)
 
 
-@extended
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("script", "timeout_s"),
     [("for (;;);", 3), ("location.reload()", 3), ("for (const a = []; ; ) a.push(new Array(1e7).fill(1.5))", 60)],
@@ -63,7 +62,7 @@ OF_THE_SCRIPT = [
 @pytest.mark.parametrize(
     ("code", "cause"),
     [
-        pytest.param(code, cause, marks=[extended] if index > 1 else [])
+        pytest.param(code, cause, marks=[pytest.mark.long] if index > 1 else [])
         for codes, cause in ((OF_THE_SITE, Cause.FAILED), (OF_THE_SCRIPT, Cause.SCRIPT_ERROR))
         for index, code in enumerate(codes)
     ],

@@ -61,7 +61,7 @@ def test_a_run_that_passes_in_a_fresh_browser_is_flaky(run, site):
     assert {name.partition("/")[0] for name in result.evidence} == {"try-1"}
 
 
-@pytest.mark.extended
+@pytest.mark.long
 @slow
 def test_a_slow_site_uses_up_the_budget(run, site):
     """Many slow answers within one step are the site's fault, not a frozen browser."""
@@ -72,7 +72,7 @@ def test_a_slow_site_uses_up_the_budget(run, site):
     assert result.url == f"{site.url}/search"
 
 
-@pytest.mark.extended
+@pytest.mark.long
 @slow
 def test_expect_waits_for_longer_than_its_own_default(run, site):
     site.faults["/"] = answering(200, "<p></p><script>setTimeout(() => document.body.append('done'), 5600)</script>")
@@ -80,7 +80,7 @@ def test_expect_waits_for_longer_than_its_own_default(run, site):
     assert result.cause is Cause.PASSED
 
 
-@pytest.mark.extended
+@pytest.mark.long
 @slow
 def test_a_step_has_a_budget_of_its_own(run):
     result = run("""
@@ -92,14 +92,14 @@ def test_a_step_has_a_budget_of_its_own(run):
     assert result.error.endswith("the step `look` took longer than its budget of 0.7 s")
 
 
-@pytest.mark.extended
+@pytest.mark.long
 @slow
 def test_polling_for_content_that_never_comes_is_the_sites_fault(run):
     result = run('page.goto("/")\nwhile not page.is_visible("#never"):\n    time.sleep(0.1)', "budget_s=2")
     assert result.cause is Cause.FAILED, result.error
 
 
-@pytest.mark.extended
+@pytest.mark.long
 @slow
 def test_code_that_swallows_every_interruption_is_killed(run):
     code = 'page.goto("/")\nwhile True:\n    try:\n        time.sleep(60)\n    except BaseException:\n        pass'
@@ -127,7 +127,7 @@ def test_a_mistake_of_the_journey_is_not_blamed_on_the_site(run, code, options, 
     assert error in result.error
 
 
-@pytest.mark.extended
+@pytest.mark.long
 @slow
 def test_a_page_that_crashes_in_a_working_browser_has_failed(run):
     assert run('page.goto("/")\npage.goto("chrome://crash")').verdict is Verdict.FAILED
@@ -158,7 +158,7 @@ def test_a_device_and_options_of_the_context(run, site):
     assert headers["accept-language"].startswith("de-CH")
 
 
-@pytest.mark.extended
+@pytest.mark.long
 @slow
 def test_a_login_is_kept_until_it_expires(run, runner, site):
     code = 'page.goto("/home")\nassert page.inner_text("h1") == "Home"'
@@ -176,7 +176,7 @@ def test_a_login_is_kept_until_it_expires(run, runner, site):
     assert run(code, "login=log_in").cause is Cause.FAILED
 
 
-@pytest.mark.extended
+@pytest.mark.long
 @slow
 def test_a_private_ca_is_trusted_but_not_a_wrong_certificate(run, tmp_path):
     authority = Authority(tmp_path)
@@ -190,7 +190,7 @@ def test_a_private_ca_is_trusted_but_not_a_wrong_certificate(run, tmp_path):
     assert "mismatch" in result.error
 
 
-@pytest.mark.extended
+@pytest.mark.long
 @slow
 def test_a_client_certificate_is_presented(run, tmp_path):
     authority = Authority(tmp_path)

@@ -161,7 +161,7 @@ def test_a_session_fixture_is_made_again_before_a_retry(load, runner, site):
     assert [path for path, _ in site.seen if path.startswith("/log")] == ["/login", "/logout", "/login"]
 
 
-@pytest.mark.extended
+@pytest.mark.long
 def test_a_worker_is_replaced_at_its_maximum_age_and_after_an_edit(load, runner, site):
     home, logins = load(MEMBER)["home"], []
     for now in (0, MAX_AGE_S - 1, MAX_AGE_S):
@@ -172,7 +172,7 @@ def test_a_worker_is_replaced_at_its_maximum_age_and_after_an_edit(load, runner,
     assert runner.run(load(MEMBER.replace("/home", "/down"))["home"]).status == 503
 
 
-@pytest.mark.extended
+@pytest.mark.long
 @pytest.mark.usefixtures("runner")
 def test_each_test_has_the_outcome_that_it_has_with_pytest(load, site):
     load(PASSING + FAILING)
@@ -190,7 +190,7 @@ def test_each_test_has_the_outcome_that_it_has_with_pytest(load, site):
     assert read("ours.xml") == read("plain.xml") == "....FFs..F"
 
 
-@pytest.mark.extended
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("text", "down"),
     [
@@ -209,7 +209,7 @@ def test_an_outage_is_seen_where_a_suite_would_hide_it(load, runner, site, text,
     assert runner.run(load(text)["it"]).cause is Cause.FAILED
 
 
-@pytest.mark.extended
+@pytest.mark.long
 @pytest.mark.parametrize(
     "text",
     [
@@ -231,7 +231,7 @@ def test_what_a_test_opens_itself_is_traced_and_does_not_pile_up(load, runner, t
     assert [(result.error, result.requests > 0) for result in results] == [(None, True)] * 4
 
 
-@pytest.mark.extended
+@pytest.mark.long
 def test_a_test_that_cannot_be_interrupted_is_killed(load, runner):
     checks = load("""
         import contextlib, pytest, time
@@ -306,10 +306,10 @@ def test_it(page):
     ("lasting", "idle_s", "retry", "tracing", "traces"),
     [
         (False, 60, True, "off", []),
-        pytest.param(True, 60, True, "off", ["try-2/trace.zip"], marks=pytest.mark.extended),
-        pytest.param(True, 0, True, "off", ["try-1/trace.zip"], marks=pytest.mark.extended),
-        pytest.param(True, 60, False, "off", ["try-1/trace.zip"], marks=pytest.mark.extended),
-        pytest.param(True, 60, True, "retain-on-failure", ["try-1/trace.zip"], marks=pytest.mark.extended),
+        pytest.param(True, 60, True, "off", ["try-2/trace.zip"], marks=pytest.mark.long),
+        pytest.param(True, 0, True, "off", ["try-1/trace.zip"], marks=pytest.mark.long),
+        pytest.param(True, 60, False, "off", ["try-1/trace.zip"], marks=pytest.mark.long),
+        pytest.param(True, 60, True, "retain-on-failure", ["try-1/trace.zip"], marks=pytest.mark.long),
     ],
 )
 def test_a_busy_worker_records_only_the_second_try_and_an_error_answer_still_fails(
@@ -327,7 +327,7 @@ def test_a_busy_worker_records_only_the_second_try_and_an_error_answer_still_fai
     assert "planted" not in result.error
 
 
-@pytest.mark.extended
+@pytest.mark.long
 @pytest.mark.parametrize("wait", ['member.click("#never")', "while True: pass"])
 def test_a_runner_that_stops_lets_a_running_test_tear_its_fixtures_down(load, runner, site, wait):
     check = load(f'def test_it(visit, member):\n    with visit.step("start"): ...\n    {wait}')["it"]

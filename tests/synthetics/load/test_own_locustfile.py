@@ -80,7 +80,6 @@ def test_a_scenario_on_two_processes_is_evaluated_by_exact_times(desk: Desk) -> 
     run.wait_until_gone()
 
 
-@pytest.mark.extended
 def test_plain_locust_has_the_shape_thresholds_and_headers(desk: Desk) -> None:
     """With both clients. A redirect takes no header to a third party, and no listener can pass a failed run."""
     file = desk.write("""
@@ -124,7 +123,6 @@ def test_plain_locust_has_the_shape_thresholds_and_headers(desk: Desk) -> None:
     ]
 
 
-@pytest.mark.extended
 @pytest.mark.parametrize(
     ("text", "option", "message"),
     [

@@ -28,7 +28,6 @@ def test_ctrl_c_ends_an_endless_run_with_a_complete_ledger(desk: Desk) -> None:
     run.wait_until_gone()
 
 
-@pytest.mark.extended
 def test_sigterm_ends_workers_that_hang_and_swallow_exceptions(desk: Desk) -> None:
     """Also a program that the locustfile started. A run that is cut short is not a pass."""
     file = desk.write("""
@@ -66,7 +65,6 @@ def test_sigterm_ends_workers_that_hang_and_swallow_exceptions(desk: Desk) -> No
     run.wait_until_gone()
 
 
-@pytest.mark.extended
 def test_ctrl_c_ends_plain_locust_whose_task_never_yields(desk: Desk) -> None:
     """No greenlet runs any more, and the task swallows KeyboardInterrupt."""
     file = desk.write("""

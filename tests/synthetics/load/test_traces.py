@@ -24,9 +24,9 @@ READER = """
 """
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 @pytest.mark.timeout(300)
-@pytest.mark.parametrize("mode", ["otel", pytest.param("ddtrace", marks=pytest.mark.long)])
+@pytest.mark.parametrize("mode", ["otel", "ddtrace"])
 def test_a_search_for_the_run_finds_each_of_its_requests(
     mode: Mode, desk: Desk, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -39,7 +39,7 @@ def start_run(directory: Path, fields: str, target: str, **environ: str) -> subp
     return subprocess.Popen(command, env=env, cwd=directory, stdout=subprocess.PIPE, text=True)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("fields", "start", "reason", "tries"),
     [
@@ -92,7 +92,7 @@ def test_a_slow_try_is_repeated(run: Run, limit: str, second: int, cause: Cause,
     assert result.error
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("limit", "status", "cause"), [("budget", 200, "runner_fault"), ("max_latency", 503, "failed")]
 )
@@ -113,7 +113,7 @@ def test_a_paused_runner_blames_itself_but_not_for_an_answer(
     assert f'"cause": "{cause}"' in json.dumps(json.loads(output))
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_only_the_probed_origin_gets_the_trace_and_the_token(tmp_path: Path) -> None:
     with (
         serve_http({"/v1/traces": (200, {}, b""), "/v1/metrics": (200, {}, b"")}) as intake,

@@ -46,7 +46,6 @@ def test_a_probe_finds_the_text(run: Run) -> None:
 
 
 @pytest.mark.browser
-@pytest.mark.extended
 def test_chromium_shows_the_same_text(chromium: Any) -> None:
     with serve_http(ROUTES) as site, chromium.new_page() as page:
         for path, (_, _, text, _) in zip(ROUTES, PAGES, strict=True):

@@ -244,7 +244,7 @@ def test_where_a_probe_is_stricter_than_curl(case: Case, server: Server, run: Ru
     assert len(server.list_requests()) == 1
 
 
-@pytest.mark.parametrize("count", [100, pytest.param(5000, marks=pytest.mark.extended)])
+@pytest.mark.parametrize("count", [100, pytest.param(5000, marks=pytest.mark.slow)])
 def test_a_damaged_reply_gets_a_verdict(count: int, server: Server, run: Run) -> None:
     chance = random.Random(count)
     replies = [case.replies[0] for case in CASES.values() if case.replies and 0 < len(case.replies[0]) < 999]

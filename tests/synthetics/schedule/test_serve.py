@@ -122,7 +122,7 @@ def ask(method: str, url: str, **options: Any) -> int:
         return http.request(method, url, **options).status
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_kill_and_restart_double_nothing(
     stage: Stage, local_backend: LocalBackend, capsys: pytest.CaptureFixture[str]
 ) -> None:
@@ -151,7 +151,7 @@ def test_kill_and_restart_double_nothing(
     assert re.fullmatch(r"SLOT .*\n\S+Z +held +local +interrupted .* its runner was killed\n", capsys.readouterr().out)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_two_runners_share_slots_and_beats(stage: Stage, postgres_url: str) -> None:
     """When one is killed, the other goes on; a beat that one has received counts for both."""
     stage.write_probes(
@@ -182,7 +182,7 @@ def test_two_runners_share_slots_and_beats(stage: Stage, postgres_url: str) -> N
     assert "planted" not in one.err.read_text()
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("grace", "then", "code", "state"),
     [("100s", "answer", 0, "ran"), ("0.1s", "wait", 0, "interrupted"), ("100s", "signal", 130, "running")],
@@ -201,7 +201,7 @@ def test_a_stop_waits_for_runs_within_limits(stage: Stage, grace: str, then: str
     assert [slot.state for slot in stage.slots("held")] == [state]
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_metrics_by_telemetry_are_counted_once(stage: Stage, local_backend: LocalBackend) -> None:
     stage.write_probes(*(f"{{name: {name}, every: 1d, http: {{url: /}}}}" for name in ("quick", "paused")))
     window = "{name: always, at: 00:00, duration: 2d, journeys: [paused]}"
@@ -219,7 +219,6 @@ def test_metrics_by_telemetry_are_counted_once(stage: Stage, local_backend: Loca
     assert [local_backend.sum_points(query) for query in queries] == [1, 1]
 
 
-@pytest.mark.extended
 @pytest.mark.browser
 def test_a_journey_runs_after_its_window_is_removed(stage: Stage) -> None:
     """The files are links that are swapped, as in a ConfigMap; the journey is renamed, so that it is due at once."""
