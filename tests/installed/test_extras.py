@@ -28,12 +28,14 @@ BRINGS = {
     "demo": {"", *EXTRAS}
     - {"baselines", "compliance", "eks", "kafka", "postgres", "sbom", "sigma", "signing", "vault"},
     "eks": {"", "eks", "vault"},
-    "kafka": {"", "secops", "kafka"},
+    # Quix Streams brings cryptography, which is all that `secops` lacks to verify a snapshot.
+    "kafka": {"", "secops", "kafka", "vault"},
     "sigma": {"", "secops", "sigma"},
     "investigate": {"", "datadog", "investigate"},
     # Its tests bring the vendor's client; `secops` works on files.
     "local": {"", "local", "datadog", "investigate", "secops"},
-    "testing": {"", "testing", "local", "secops"},
+    # `investigate` works on files without that client.
+    "testing": {"", "testing", "local", "investigate", "secops"},
     "all": {"", *EXTRAS},
 }
 """The extras that come with one, where there are others."""
@@ -45,7 +47,7 @@ SIGNING = str(Path(__file__).parents[2] / "platform/signing/signing.yaml")
 SECOPS = Path(__file__).parents[2] / "platform/secops"
 AUDIT_LOG = str(Path(__file__).parents[1] / "secops/datasets/vault/development/logs")
 NOBODY = "http://127.0.0.1:1"
-KEY = ("--public-key", HUB) if EXTRA in {"kafka", "secops", "sigma"} else ()
+KEY = ("--public-key", HUB) if EXTRA in {"secops", "sigma"} else ()
 """`secops` has boto3, too, so there the command must get as far as reading a key."""
 JOBS = [
     ("", ("slo", "validate", SPECS), 0),

@@ -6,6 +6,10 @@ import socket
 
 import psycopg
 import pytest
+
+pytest.importorskip("datadog", reason="the extra `ddtrace` is not in this environment")
+pytest.importorskip("opentelemetry.proto", reason="the extra `otel` is not in this environment")
+
 from opentelemetry.proto.collector.metrics.v1.metrics_service_pb2 import ExportMetricsServiceRequest
 from sqlalchemy import event, make_url
 from sqlalchemy.exc import DBAPIError

@@ -10,6 +10,9 @@ from dataclasses import dataclass
 import pytest
 
 from sightline_local.store.retention import DAY_S, Retention
+
+pytest.importorskip("flask", reason="the extra `service` is not in this environment")
+
 from tests.local.clients import recordings, services
 from tests.local.clients.services import CLIENTS, OTEL_JAVA, Client
 from tests.local.kit import Running, running, total

@@ -16,14 +16,10 @@ from sightline_datadog.ownership import marked
 from sightline_datadog.references import references, resolve
 from sightline_datadog.testing.model import Case, MetricSeries
 from sightline_datadog.testing.simulation import run_cases
-from sightline_local.api.monitor_search import match_monitors, split_query
 from sightline_slo.backends.datadog.gates import GateOptions, gates, inline_gates
 from sightline_slo.compiler import Options, compile_specs
 from sightline_slo.model import Backend, Severity
 from sightline_slo.status.datadog import _group_alerts
-from sightline_synthetics.alerting.compiler import compile_alerts
-from sightline_synthetics.alerting.policy import Policy
-from sightline_synthetics.check_model import Catalog, Check
 from tests.slo.native.texts import compiled, slo
 
 EVENTS = "events: {datadog: {error_query: 'sum:bad{*}.as_count()', total_query: 'sum:all{*}.as_count()'}}"
@@ -134,6 +130,8 @@ def test_gates_are_the_same(guard):
 @pytest.mark.parametrize("severity", list(Severity))
 def test_an_inline_gate_selects_the_same_monitors(severity):
     """The combined page has the tags of its windows, but keeps its alert when they have no data."""
+    pytest.importorskip("starlette", reason="the extra `local` is not in this environment")
+    from sightline_local.api.monitor_search import match_monitors, split_query
 
     def select(text):
         configurations, _ = inline_gates(compiled(text).slos, GateOptions("prod", frozenset({severity})))
@@ -166,6 +164,11 @@ def test_status_lists_the_same_alerts_also_if_the_page_outlasts_the_data(guard, 
 
 
 def test_status_lists_the_same_alerts_of_a_journey_with_combine_as():
+    pytest.importorskip("structlog", reason="the extra `browser` is not in this environment")
+    from sightline_synthetics.alerting.compiler import compile_alerts
+    from sightline_synthetics.alerting.policy import Policy
+    from sightline_synthetics.check_model import Catalog, Check
+
     def read(policy):
         documents = compile_alerts(Catalog({name: Check(name=name) for name in "ab"}), policy).documents
         listed = [

@@ -10,7 +10,6 @@ import pytest
 
 from sightline_core.cli import run
 from sightline_core.errors import SightlineError
-from sightline_secops.events.sources.vault import parse
 from sightline_vault.model.validation import problems
 from sightline_vault.observability.audit import shipper
 from sightline_vault.observability.audit.follower import Follower
@@ -33,8 +32,15 @@ def make_event(user="alice", path="secret/data/payroll", method="userpass", **da
     return {"time": "2026-11-25T09:53:22Z", "type": "response", "auth": auth, "request": request}
 
 
+def parse(event):
+    pytest.importorskip("msgspec", reason="the extra `secops` is not in this environment")
+    from sightline_secops.events.sources import vault
+
+    return vault.parse(event, "log").event
+
+
 def detect(event):
-    return parse(make_scrubber().event(event), "log").event
+    return parse(make_scrubber().event(event))
 
 
 def test_no_secret_leaves():
@@ -66,7 +72,7 @@ def test_a_token_that_is_named_after_a_person_is_not_that_person():
 )
 def test_the_marks_are_those_of_the_raw_log(event):
     event["request"]["mount_type"] = "userpass"
-    assert detect(event).marks == parse(event, "log").event.marks != ()
+    assert detect(event).marks == parse(event).marks != ()
 
 
 def test_a_short_key_is_refused_before_anything_is_shipped(tmp_path, capsys):
