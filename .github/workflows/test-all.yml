@@ -29,11 +29,13 @@ jobs:
       fail-fast: false
       matrix:
         area:
-          - architecture aws console core dashboards datadog kube local project released slo support
+          - architecture aws console core dashboards datadog kube local released support
           - cart catalog fulfilment orders payments service storefront telemetry containers
           - compliance investigation secops
-          - demo drills e2e installed
+          - demo drills
+          - e2e installed
           - eks
+          - project slo
           - signing
           - synthetics testing
           - vault
