@@ -21,7 +21,7 @@ BINARY = os.environ.get("SIGHTLINE_SLOTH", "")
 SEEDS = 200
 
 
-@pytest.mark.slow
+@pytest.mark.outside_data
 @pytest.mark.skipif(not BINARY, reason="optional: SIGHTLINE_SLOTH names no binary of Sloth to compare with")
 @pytest.mark.parametrize("wild", [1, 8])
 def test_random_specs_have_the_same_result_as_in_sloth(wild: int, tmp_path: Path) -> None:
