@@ -11,6 +11,8 @@ from urllib.parse import urlsplit
 
 import pytest
 
+pytest.importorskip("trustme", reason="trustme comes with the development dependencies")
+
 from sightline_core.cli import run
 from sightline_core.errors import SightlineError
 from sightline_core.http_client import NoAnswerError

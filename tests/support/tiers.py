@@ -21,7 +21,8 @@ def pytest_collection_modifyitems(items):
     for item in items:
         declared = {marker.name for marker in item.iter_markers()}
         if "extended" in declared:
-            raise pytest.UsageError(f"{item.nodeid}: replace `extended` by its reason: {', '.join(sorted(REASONS))}")
+            choices = ", ".join(sorted(REASONS))
+            raise pytest.UsageError(f"{item.nodeid}: the marker `extended` cannot be set; use one of {choices}")
         names = declared | {marker for fixture, marker in FIXTURE_MARKERS.items() if fixture in item.fixturenames}
         if names & REASONS:
             names.add("extended")
