@@ -15,6 +15,7 @@ Unit = Literal["ratio", "ms", "per_second", "per_request", "cores", "bytes"]
 Measure = Literal["errors", "latency"]
 Kind = Literal["service", "database", "cache", "queue", "external", "node", "zone", "tenant"]
 Verdict = Literal["cause", "unchanged", "unknown"]
+ChangeKind = Literal["release", "flag", "configuration", "kubernetes", "traffic"]
 
 MAX_TIME_MS = 2**32 * 1000
 """The latest time that a question may name, in 2106."""
@@ -45,6 +46,32 @@ class Event:
 
 
 @dataclass(frozen=True, slots=True)
+class ChangeEvent:
+    """Something that was done to the system. A `Change`, in contrast, is a measurement.
+
+    Attributes:
+        at: when it began to take effect.
+        service: the one that it was done to; empty if that is not known. A change of several is listed for each.
+        name: of the flag, the setting or the Kubernetes object; empty for a release and for traffic.
+        value: the new version, variant or rate, if it is known. `previous` is the one before.
+        link: to its commit, pipeline or page. It is an HTTP URL from outside, or empty.
+        finished_at: when a rollout ended.
+    """
+
+    kind: ChangeKind
+    at: int
+    service: str
+    name: str = ""
+    value: str = ""
+    previous: str = ""
+    author: str = ""
+    commit: str = ""
+    link: str = ""
+    env: str = ""
+    finished_at: int | None = None
+
+
+@dataclass(frozen=True, slots=True)
 class Question:
     """What to explain.
 
@@ -54,10 +81,11 @@ class Question:
         start: None lets the analysis find the onset.
         end: None is now, or the end of the data in files.
         symptom: what the alerts measure, if it is known.
-        events: the alerts, and the deployments that the source knows of.
+        events: the alerts.
         route: the alerts' route, as metrics are tagged with it: `/orders/:id`.
         percentile: the percentile of latency that the alerts measure, such as 0.99.
         slow_ms: the duration from which the alerts count a request as slow.
+        reported_changes: what pipelines and other systems have reported to the source; None if it has no such reports.
     """
 
     services: tuple[str, ...] = ()
@@ -69,6 +97,7 @@ class Question:
     route: str = ""
     percentile: float | None = None
     slow_ms: float | None = None
+    reported_changes: tuple[ChangeEvent, ...] | None = None
 
     @property
     def is_alerting(self) -> bool:
@@ -162,6 +191,7 @@ class Cause:
         action: what to look at or undo first.
         statement: of a database or cache, the one that fails or waits most.
         client: of a database or cache, the heaviest client that is new or has multiplied its calls.
+        trigger: the change that set it off.
     """
 
     service: str
@@ -181,6 +211,7 @@ class Cause:
     action: str = ""
     statement: str = ""
     client: str = ""
+    trigger: ChangeEvent | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -224,6 +255,19 @@ class Impact:
 
 
 @dataclass(frozen=True, slots=True)
+class Loss:
+    """A business KPI of an SLO in question. `before` and `after` are its rates a minute, in baseline and window.
+
+    `shortfall` is how much less the window has than the baseline's rate would have given; negative if it has more.
+    """
+
+    kpi: str
+    before: float
+    after: float
+    shortfall: float
+
+
+@dataclass(frozen=True, slots=True)
 class Gap:
     """Something that was not compared, or only in part, and why: "logs", "none in the baseline"."""
 
@@ -243,6 +287,8 @@ class Report:
         affected: the services that only suffer from a cause.
         symptoms: what rose, the most important first.
         other_changes: those that explain no symptom, such as a release that only logs more.
+        nearby_changes: what was done shortly before or in the window, and is no cause's trigger.
+        searched: where triggers were looked for, such as "deployments".
     """
 
     verdict: Verdict
@@ -258,3 +304,20 @@ class Report:
     link: str = ""
     symptoms: tuple[Symptom, ...] = ()
     other_changes: tuple[Change, ...] = ()
+    nearby_changes: tuple[ChangeEvent, ...] = ()
+    searched: tuple[str, ...] = ()
+    losses: tuple[Loss, ...] = ()
+
+
+@dataclass(frozen=True, slots=True)
+class Summary:
+    """What every output begins with: what users suffer, the cause with its trigger, and what to do."""
+
+    impact: str
+    cause: str
+    action: str
+
+    @property
+    def parts(self) -> tuple[tuple[str, str], ...]:
+        """The three texts, each after its label."""
+        return ("Impact", self.impact), ("Cause", self.cause), ("Action", self.action)

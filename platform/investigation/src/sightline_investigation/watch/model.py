@@ -6,7 +6,7 @@ from dataclasses import dataclass, field
 from typing import Literal
 
 from sightline_investigation.alert_groups import Alert
-from sightline_investigation.model import Cause, Event, Report
+from sightline_investigation.model import Cause, Event, Report, Summary
 
 Key = tuple[int, str]
 """The ID of a monitor, and the name of one of its groups."""
@@ -32,7 +32,9 @@ class Message:
         id: the same if a message is sent again.
         kind: `closed` ends an incident whose alerts have stopped, but are not all known to be OK, or whose cause
             still makes another alert fire.
+        text: has a line for each part of the summary, and then the evidence.
         timeline: only in the last message.
+        summary: in all but the last message.
     """
 
     id: str
@@ -46,6 +48,15 @@ class Message:
     cause: Cause | None
     alerts: tuple[Alert, ...]
     timeline: tuple[Event, ...] = ()
+    summary: Summary | None = None
+
+    @property
+    def evidence(self) -> list[str]:
+        """The lines of `text` that are not in the summary."""
+        lines = self.text.splitlines()
+        if self.summary is None:
+            return lines
+        return lines[len(self.summary.parts) :]
 
 
 @dataclass(slots=True)
