@@ -342,6 +342,7 @@ class Slo:
         owns_unlabelled: whether the series without an environment are its own history, because there is no other one.
         otel: the series that an `otel` SLI counts.
         metricsql: whether its queries for Prometheus are VictoriaMetrics' MetricsQL, which is passed on unchecked.
+        kpis: the business KPIs that suffer when it burns, as values of the tag `sightline_kpi`.
     """
 
     service: str
@@ -382,6 +383,7 @@ class Slo:
     owns_unlabelled: bool = False
     otel: OtelRequests | None = field(default=None, compare=False)
     metricsql: bool = False
+    kpis: tuple[str, ...] = ()
 
     @property
     def promql_sli(self) -> Sli | None:
@@ -396,7 +398,7 @@ class Slo:
     @property
     def datadog_fields(self) -> list[str]:
         """The fields of the spec that are set, and that only shape the objects in Datadog."""
-        return [name for name in ("title", "warning", "timeframes", "monitors") if getattr(self, name)]
+        return [name for name in ("title", "warning", "timeframes", "monitors", "kpis") if getattr(self, name)]
 
     @property
     def places(self) -> Places:

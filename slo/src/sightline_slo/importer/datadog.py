@@ -28,6 +28,7 @@ from sightline_slo.checks.labels import RESERVED
 from sightline_slo.importer.datadog_alerts import alerts
 from sightline_slo.importer.datadog_corrections import maintenance
 from sightline_slo.importer.spec_writer import Imported, non_empty, slug
+from sightline_slo.kpi_tags import KPI_TAG, find_kpis, is_kept, parse_kpi
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
@@ -133,6 +134,7 @@ def _convert(
         timeframes=[_timeframe(other) for other in further if other["timeframe"] in TIMEFRAMES],
         service_tag="" if service == named.service else service,
         labels=labels,
+        kpis=[non_empty(metric=metric, where=where) for metric, where in filter(None, map(parse_kpi, _list_kpis(slo)))],
         by=_groups(sli),
         sli=sli,
         **alerting.fields,
@@ -151,6 +153,11 @@ def _timeframe(threshold: Mapping[str, Any]) -> dict[str, Any]:
     )
 
 
+def _list_kpis(slo: RemoteObject) -> list[str]:
+    """Return the KPIs that a spec can name. Any other such tag stays a label."""
+    return list(filter(is_kept, find_kpis(map(str, slo.body.get("tags") or ()))))
+
+
 def _labels(slo: RemoteObject) -> tuple[dict[str, str], list[str]]:
     """Return the tags as labels, and notes on the tags that a push of the spec would remove."""
     notes = []
@@ -159,7 +166,7 @@ def _labels(slo: RemoteObject) -> tuple[dict[str, str], list[str]]:
         key, colon, value = tag.partition(":")
         if key == "service" and value != _find_service(slo):
             notes.append(f"tag `{tag}` not imported: the service is `{_find_service(slo)}`")
-        elif tag.startswith(_GENERATED_TAGS):
+        elif tag.startswith(_GENERATED_TAGS) or (tag.startswith(KPI_TAG) and value in _list_kpis(slo)):
             continue
         elif not colon:
             notes.append(f"tag `{tag}` without a value not imported")

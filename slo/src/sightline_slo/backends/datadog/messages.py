@@ -12,6 +12,7 @@ from sightline_datadog.names import normalize_tag
 from sightline_slo.backends.impact import describe_impact, find_own_impact
 from sightline_slo.backends.output import describe_silence, number
 from sightline_slo.backends.support import combined_windows
+from sightline_slo.kpi_tags import KPI_TAG
 from sightline_slo.model import BudgetAlert, Severity, Slo, TrafficAlert, Window
 from sightline_slo.windows.notation import format_datadog_window
 
@@ -142,4 +143,5 @@ def tags(slo: Slo, *more: str) -> list[str]:
     labels = {f"{key}:{value}" for key, value in slo.labels.items()}
     owner = {normalize_tag(f"owner:{slo.owner}")} if slo.owner else set()
     services = {f"service:{name}" for name in slo.service_tags}
-    return sorted({*labels, *owner, *services, f"slo:{slo.key}", *more})
+    kpis = {KPI_TAG + kpi for kpi in slo.kpis}
+    return sorted({*labels, *owner, *services, *kpis, f"slo:{slo.key}", *more})

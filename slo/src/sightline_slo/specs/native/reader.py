@@ -18,7 +18,7 @@ from sightline_slo.specs.common import locate_labels, read_tests
 from sightline_slo.specs.native import alerting, datadog_fields
 from sightline_slo.specs.native.sli import read_requests, read_sli
 from sightline_slo.specs.native.spec import CODES, VERSION, FileSpec, MaintenanceSpec, SloSpec
-from sightline_slo.specs.native.telemetry import select_otel
+from sightline_slo.specs.native.telemetry import read_kpis, select_otel
 from sightline_slo.specs.variables import fill
 
 _CHECKED_S = 366 * 86_400
@@ -88,6 +88,7 @@ def _slo(spec: ParsedSpec[FileSpec], slo: SloSpec, context: Context, apm_name: s
         evaluation_delay_s=alerting.read_delay(spec, slo.alerting),
         otel=None if slo.sli.otel is None else select_otel(slo.sli.otel, head.service, slo.by),
         metricsql=has_own_queries and (slo.dialect or head.dialect) == "metricsql",
+        kpis=read_kpis(spec, slo.kpis),
     )
 
 

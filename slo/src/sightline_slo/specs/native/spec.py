@@ -429,6 +429,7 @@ class SloSpec:
     ] = field(default_factory=dict)
     service_tag: Annotated[TraceName | None, Doc("The name in Datadog's tags and gates. Default: as in APM.")] = None
     dialect: Annotated[Dialect | None, Doc("The language of the queries for Prometheus. Default: the file's.")] = None
+    kpis: Annotated[tuple[MetricSpec, ...], Doc("Business counts whose loss `sightline investigate` reports.")] = ()
 
 
 @spec_class

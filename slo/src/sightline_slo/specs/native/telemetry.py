@@ -6,6 +6,7 @@ import re
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.suggestions import suggestion
+from sightline_slo.kpi_tags import format_kpi, is_kept
 from sightline_slo.model import Backend, Events, Query, Sli
 from sightline_slo.specs import codes
 from sightline_slo.telemetry.metrics import METRICS, PROCESS_TAGS, Metric
@@ -15,7 +16,7 @@ from sightline_slo.telemetry.spellings import SPELLINGS
 from sightline_slo.telemetry.traces import Spans, build_resource_tag
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
+    from collections.abc import Iterable, Mapping
 
     from sightline_core.spec import Spec
     from sightline_slo.specs.native.spec import ApmSpec, HttpSpec, JourneySpec, KpiSpec, MetricSpec, OtelSpec
@@ -86,6 +87,26 @@ def read_kpi(spec: Spec[Any], part: KpiSpec, service: str, by: tuple[str, ...]) 
     ):
         return None
     return events(span, total, bad=bad, good=good, within=within)
+
+
+def read_kpis(spec: Spec[Any], parts: Iterable[MetricSpec]) -> tuple[str, ...]:
+    """Return the tag values of `kpis:`, and report errors. Services declare KPIs in code, so unknown names pass."""
+    kpis = []
+    for part in parts:
+        kpi = format_kpi(part.metric, part.where)
+        known = METRICS.get(part.metric)
+        span = spec.span(part, "metric")
+        if not is_kept(kpi) or kpi.count("/") != len(part.where):
+            fix = (
+                "use a metric's name in lower case, attributes with a value and without `/`, and 186 characters in all"
+            )
+            spec.report(codes.BAD_FORM, f"a tag in Datadog cannot hold the KPI `{kpi}`", span, help=fix)
+        elif known and known.kind != "counter":
+            fix = "name a count of events, such as shop.orders.fulfilled"
+            spec.report(codes.NOT_SENT, f"`{known.name}` is a {known.kind}, not a count", span, help=fix)
+        elif not known or _has_attributes(spec, part, Selection(known, part.where)):
+            kpis.append(kpi)
+    return tuple(kpis)
 
 
 def read_journey(spec: Spec[Any], part: JourneySpec, by: tuple[str, ...]) -> Mapping[Backend, Sli] | None:
