@@ -43,6 +43,7 @@ def bodies(body: Callable[..., Any], attributes: Callable[..., Any]) -> dict[tup
     window = {"from": "2023-11-14T00:00:00Z", "to": "2023-11-15T00:00:00Z", "limit": 10}
     limited = {"formula": "a / b", "limit": {"count": 10, "order": "asc"}}
     both = (logs("a", "service"), slo("b", "0123456789abcdef0123456789abcdef", "slo_status"))
+    change = {"changed_resource": {"name": "f", "type": "feature_flag"}, "new_value": {"enabled": True}}
     run = {"check": "app.ok", "host_name": "h", "status": 0, "message": "m", "tags": ["env:demo"]}
     return {
         ("api", "/api/v2/query/timeseries"): [
@@ -54,6 +55,7 @@ def bodies(body: Callable[..., Any], attributes: Callable[..., Any]) -> dict[tup
             body(question("scalar", *both, formulas=[limited])),
         ],
         ("api", "/api/v1/events"): [body({"title": "t", "text": "x", "tags": ["env:demo"], "alert_type": "error"})],
+        ("api", "/api/v2/events"): [body(attributes("event", category="change", title="t", attributes=change))],
         ("api", "/api/v1/check_run"): [body([run])],
         ("api", "/api/v2/dora/deployment"): [body(attributes("dora_deployment", service="shop", env="demo", **times))],
         ("api", "/api/v2/dora/deployments/{id}"): [body(attributes("dora_deployment_patch_request", **judged))],

@@ -13,6 +13,7 @@ from starlette.routing import Route
 
 from sightline_local.access_control import AccessControl, AccessRules
 from sightline_local.api import (
+    change_events,
     corrections,
     dashboards,
     dora,
@@ -73,6 +74,7 @@ def create_api_app(backend: Backend, rules: AccessRules) -> ASGIApp:
             *gates_evaluation.routes(backend),
             *dora.routes(backend),
             *events.routes(backend),
+            *change_events.routes(backend),
             *searches.routes(backend),
             *slo_status.routes(backend),
             *queries.routes(backend),

@@ -14,6 +14,7 @@ from starlette.responses import Response
 from starlette.routing import Route
 
 from sightline_core.outputs.times import format_timestamp
+from sightline_datadog.deployments import MAX_TAGS
 from sightline_local.api import fields
 from sightline_local.api.json_api import build_error
 from sightline_local.api.responses import Handlers, read_json, respond
@@ -78,11 +79,11 @@ class Dora(Handlers):
         records = await run_in_threadpool(self._objects.all, kind)
         matches = [record for record in records if start <= record["attributes"]["started_at"] < end]
         matches.sort(key=lambda record: record["attributes"]["started_at"], reverse=True)
-        return respond({"data": [_format(record) for record in matches[: min(limit, _MAX_RESULTS)]]})
+        return respond({"data": [format_record(record) for record in matches[: min(limit, _MAX_RESULTS)]]})
 
     async def get(self, kind: str, request: Request) -> Response:
         """Return a deployment or failure."""
-        return respond({"data": _format(await self._load(request, kind))})
+        return respond({"data": format_record(await self._load(request, kind))})
 
     async def delete(self, kind: str, request: Request) -> Response:
         """Delete a deployment or failure."""
@@ -119,7 +120,17 @@ def _validate(given: Mapping[str, Any], kind: str) -> dict[str, Any]:
         raise build_error(400, 'attribute "service" is required')
     services = {"services": fields.items(given, "services", str)} if given.get("services") else {}
     git = {"git": fields.mapping(given, "git")} if given.get("git") else {}
-    return {**texts, **services, **git, **{key: value for key, value in times.items() if value is not None}}
+    known = {key: value for key, value in times.items() if value is not None}
+    return {**texts, **services, **git, **_read_custom_tags(given), **known}
+
+
+def _read_custom_tags(given: Mapping[str, Any]) -> dict[str, list[str]]:
+    if not given.get("custom_tags"):
+        return {}
+    tags = fields.items(given, "custom_tags", str)
+    if len(tags) > MAX_TAGS or not all(":" in tag for tag in tags):
+        raise build_error(400, f'attribute "custom_tags" must have at most {MAX_TAGS} tags of the form key:value')
+    return {"custom_tags": tags}
 
 
 def _read_verdict(body: Mapping[str, Any]) -> dict[str, Any]:
@@ -144,7 +155,10 @@ def _read_nanoseconds(given: Mapping[str, Any], key: str) -> int | None:
         return None
     if isinstance(value, bool) or not isinstance(value, int) or not 0 < value < fields.MAX_EPOCH * _NS:
         raise build_error(400, f'attribute "{key}" must be a time in nanoseconds')
-    return value
+    # Datadog also takes seconds and milliseconds.
+    if value < fields.MAX_EPOCH:
+        return value * _NS
+    return value * _MS if value < fields.MAX_EPOCH * 1000 else value
 
 
 def _read_bound(given: Mapping[str, Any], key: str) -> int:
@@ -157,7 +171,8 @@ def _read_bound(given: Mapping[str, Any], key: str) -> int:
         raise build_error(400, f'attribute "{key}" must be a date and time') from None
 
 
-def _format(record: Mapping[str, Any]) -> dict[str, Any]:
+def format_record(record: Mapping[str, Any]) -> dict[str, Any]:
+    """Return a stored deployment or failure as Datadog answers it."""
     times = {
         key: format_timestamp(record["attributes"][key] // _NS)
         for key in ("started_at", "finished_at")

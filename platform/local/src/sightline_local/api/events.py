@@ -40,7 +40,7 @@ def routes(backend: Backend) -> list[Route]:
         tags, sources = read_list(request, "tags"), read_list(request, "sources")
         priority = request.query_params.get("priority")
         kept = [
-            event
+            _without_details(event)
             for event in events
             if set(tags) <= set(event["tags"])
             and (not sources or event.get("source_type_name", "") in sources)
@@ -56,9 +56,14 @@ def routes(backend: Backend) -> list[Route]:
         events = await run_in_threadpool(_find_event, backend, text)
         if events is None:
             raise ApiError(404, f"No event matches that event_id: {text}")
-        return respond({"event": events, "status": "ok"})
+        return respond({"event": _without_details(events), "status": "ok"})
 
     return [Route("/api/v1/events", find, methods=["GET"]), Route("/api/v1/events/{id}", get, methods=["GET"])]
+
+
+def _without_details(event: Mapping[str, Any]) -> dict[str, Any]:
+    """Leave out the attributes of a change event, which only the API v2 has."""
+    return {key: value for key, value in event.items() if key != "details"}
 
 
 def _read_second(request: Request, name: str) -> int:
@@ -72,18 +77,20 @@ def list_events(backend: Backend, window: tuple[int, int]) -> list[dict[str, Any
     sql = f"{_RECORDS} AND at_ns >= ? AND at_ns < ? ORDER BY at_ns DESC, rowid DESC LIMIT ?"
     rows = backend.store.rows(sql, (window[0] * 10**9, window[1] * 10**9, MAX_EVENTS))
     posted = [_read_posted(at_ns, orjson.loads(attributes)) for at_ns, attributes in rows]
-    generated = [_as_v1(event) for event in backend.group_states.events(_MAX_GENERATED_EVENTS)]
     events = [event for event in posted if event is not None]
-    events += [event for event in generated if window[0] <= event["date_happened"] < window[1]]
+    events += [event for event in _list_generated(backend) if window[0] <= event["date_happened"] < window[1]]
     return sorted(events, key=lambda event: event["date_happened"], reverse=True)
 
 
+def _list_generated(backend: Backend) -> list[dict[str, Any]]:
+    """Return the console's events, except its copies of posted changes."""
+    return [_as_v1(event) for event in backend.group_states.events(_MAX_GENERATED_EVENTS) if event["kind"] != "change"]
+
+
 def _find_event(backend: Backend, number: str) -> dict[str, Any] | None:
-    generated = next(
-        (event for event in backend.group_states.events(_MAX_GENERATED_EVENTS) if str(event["id"]) == number), None
-    )
+    generated = next((event for event in _list_generated(backend) if event["id_str"] == number), None)
     if generated is not None:
-        return _as_v1(generated)
+        return generated
     rows = backend.store.rows(f"{_RECORDS} AND attributes LIKE ?", (f'%"id":"{number}"%',))
     events = [_read_posted(at_ns, orjson.loads(attributes)) for at_ns, attributes in rows]
     return next((event for event in events if event is not None and event["id_str"] == number), None)

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import json
+from collections.abc import Iterator
 from datetime import UTC, datetime
 from typing import Any
 
@@ -54,6 +56,8 @@ def read_event(event: Record) -> Record:
     values: Record = {}
     for key, _, value in (tag.partition(":") for tag in tags):
         values.setdefault(key, []).append(value)
+    for path, value in _flatten(_read_details(event), ""):
+        values.setdefault(f"@{path}", []).append(value)
     values |= {key: event[key] for key in ("title", "priority", "host") if key in event}
     return values | {"tags": tags, "message": event["text"], "status": event["alert_type"], "evt.id": event["id_str"]}
 
@@ -61,11 +65,27 @@ def read_event(event: Record) -> Record:
 def format_event(event: Record) -> Record:
     """Return the attributes of an event of the API v1."""
     values, at_s = read_event(event), event["date_happened"]
-    inner = {key: values[key] for key in ("title", "priority", "status", "evt.id")}
+    inner = _read_details(event) | {key: values[key] for key in ("title", "priority", "status", "evt.id")}
     inner |= {"service": values.get("service", ["undefined"])[0], "timestamp": at_s * 1000}
     inner |= {"hostname": event["host"]} if "host" in event else {}
     time = format_time(at_s * 10**9)
     return {"attributes": _nest(inner), "message": event["text"], "tags": values["tags"], "timestamp": time}
+
+
+def _read_details(event: Record) -> Record:
+    """Return the attributes of a change event; other events have none."""
+    return dict(json.loads(event.get("details", "{}")))
+
+
+def _flatten(value: Any, path: str) -> Iterator[tuple[str, Any]]:
+    if isinstance(value, dict):
+        for key, item in value.items():
+            yield from _flatten(item, f"{path}.{key}" if path else key)
+    elif isinstance(value, list):
+        for item in value:
+            yield from _flatten(item, path)
+    else:
+        yield path, value
 
 
 def _list_tags(values: Record) -> list[str]:

@@ -78,7 +78,7 @@ class EventIntake:
         text, tags = str(body.get("text") or ""), _tags(body)
         level = _LEVELS.get(str(body.get("alert_type")), "info")
         record = build_event(body["title"], text, level, tags, body)
-        await self._save([(record, tags, at)])
+        await self.save([(record, tags, at)])
         number = int(record["event"]["id"])
         event = {
             "id": number,
@@ -101,10 +101,11 @@ class EventIntake:
         if not runs or len(runs) > MAX_CHECKS or not all(_is_run(run) for run in runs):
             raise IntakeError(400, f"invalid body: expected 1 to {MAX_CHECKS} service checks")
         now = self._clock()
-        await self._save([(_record(run), _tags(run), _moment(run.get("timestamp"), now)) for run in runs])
+        await self.save([(_record(run), _tags(run), _moment(run.get("timestamp"), now)) for run in runs])
         return {"status": "ok"}
 
-    async def _save(self, records: Sequence[tuple[dict[str, Any], Sequence[str], float]]) -> None:
+    async def save(self, records: Sequence[tuple[dict[str, Any], Sequence[str], float]]) -> None:
+        """Store records, each with its tags and its Unix second, or raise `FullError`."""
         columns = LogColumns()
         for record, tags, at in records:
             log_records.append(columns, {**record, "timestamp": at}, service="unknown", now_ns=int(at * 1e9), tags=tags)

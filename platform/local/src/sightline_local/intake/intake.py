@@ -36,7 +36,7 @@ class Intake:
         self._otlp = Otlp(store, self._counters)
         self.agent_counts = self._otlp.agent_counts
         self._datadog = DatadogIntake(store, self._counters)
-        self._events = EventIntake(store, self._counters["datadog.logs"], clock)
+        self.events = EventIntake(store, self._counters["datadog.logs"], clock)
         self._udp: DatagramReader | None = None
         self._uds: DatagramReader | None = None
         self._socket_path: Path | None = None
@@ -52,7 +52,7 @@ class Intake:
 
     def datadog_routes(self) -> list[Route]:
         """Return the routes of the API port that receive telemetry."""
-        return [*self._datadog.routes(), *self._events.routes()]
+        return [*self._datadog.routes(), *self.events.routes()]
 
     def start_otlp_grpc(self, host: str, port: int) -> OtlpGrpc:
         """Receive OTLP over gRPC until the returned server is stopped, in the current event loop.

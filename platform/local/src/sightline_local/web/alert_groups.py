@@ -18,6 +18,8 @@ from sightline_investigation.spans.analysis import find_first_cause, write_repor
 from sightline_local.api.dora import DEPLOYMENT
 from sightline_local.api.responses import ApiError
 from sightline_local.reads.investigation import add_links, compare_stored, describe_cause
+from sightline_local.web.reported_changes import find_reported_changes
+from sightline_slo.kpi_tags import find_kpis
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Sequence
@@ -109,7 +111,8 @@ def list_alerts(groups: Iterable[Explanation], now: int) -> list[Alert]:
 
 def read_symptom(group: Explanation, now: int) -> Symptom:
     """Return what a group of a monitor is about, whether or not it fires."""
-    return build_symptom(group.find_trace_filter(now), group.list_queries())
+    kpis = find_kpis([*group.body["tags"], *(group.slo["tags"] if group.slo else ())])
+    return replace(build_symptom(group.find_trace_filter(now), group.list_queries()), kpis=kpis)
 
 
 @dataclass(frozen=True, slots=True)
@@ -181,7 +184,7 @@ class Investigator:
             return self._answers[key][1]
 
     def _complete(self, question: Question) -> Question:
-        """Return the question with its end and the deployments."""
+        """Return the question with its end, the deployments and the reported changes."""
         now = self._backend.now_s() * 1000 + 1000
         events = [
             Event(
@@ -193,7 +196,9 @@ class Investigator:
             )
             for fields in (deployment["attributes"] for deployment in self._backend.objects.all(DEPLOYMENT))
         ]
-        return replace(question, end=min(question.end or now, now), events=(*question.events, *events))
+        end = min(question.end or now, now)
+        changes = find_reported_changes(self._backend, question.start or end, end)
+        return replace(question, end=end, events=(*question.events, *events), reported_changes=changes)
 
     def _group(self, alerts: Sequence[Alert], max_environments: int = MAX_ENVIRONMENTS) -> list[Incident]:
         envs = {alert.symptom.env for alert in alerts} - {""}

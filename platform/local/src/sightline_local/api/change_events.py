@@ -1,0 +1,157 @@
+"""`POST /api/v2/events`: changes of flags and configurations, validated as Datadog's `EventCreateRequestPayload`."""
+
+from __future__ import annotations
+
+import json
+import re
+import secrets
+from datetime import UTC, datetime
+from typing import TYPE_CHECKING, Annotated, Any, Literal
+
+import msgspec
+from msgspec import UNSET, Meta, UnsetType
+from starlette.concurrency import run_in_threadpool
+from starlette.routing import Route
+
+from sightline_core.typed_values import pick
+from sightline_datadog.names import normalize_tag
+from sightline_local.api.json_api import build_error
+from sightline_local.api.responses import ApiError, read_json, respond
+from sightline_local.config.group_states import Event
+from sightline_local.intake.bodies import FullError
+from sightline_local.intake.events import MAX_AGE_S, build_event
+from sightline_local.intake.ids import MAX_TIME_NS
+
+if TYPE_CHECKING:
+    from starlette.requests import Request
+    from starlette.responses import Response
+
+    from sightline_local.backend import Backend
+
+_MAX_PROPERTIES = 100
+_MAX_DEPTH = 10
+_Name = Annotated[str, Meta(min_length=1, max_length=128)]
+_Tag = Annotated[str, Meta(min_length=1, max_length=200)]
+
+
+class _Strict(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    pass
+
+
+class _Author(_Strict, frozen=True):
+    name: _Name
+    type: Literal["user", "system", "api", "automation"]
+
+
+class _Resource(_Strict, frozen=True):
+    name: Annotated[str, Meta(max_length=128, pattern=r"\S")]
+    type: Literal["feature_flag", "configuration"]
+
+
+class _Service(_Strict, frozen=True):
+    name: _Name
+    type: Literal["service"]
+
+
+class _Details(_Strict, frozen=True):
+    changed_resource: _Resource
+    author: _Author | UnsetType = UNSET
+    impacted_resources: Annotated[list[_Service], Meta(max_length=100)] | UnsetType = UNSET
+    change_metadata: dict[str, Any] | UnsetType = UNSET
+    new_value: dict[str, Any] | UnsetType = UNSET
+    prev_value: dict[str, Any] | UnsetType = UNSET
+
+
+class _Change(_Strict, frozen=True):
+    category: Literal["change"]
+    title: Annotated[str, Meta(min_length=1, max_length=500)]
+    attributes: _Details
+    message: Annotated[str, Meta(min_length=1, max_length=4000)] = ""
+    aggregation_key: Annotated[str, Meta(min_length=1, max_length=100)] = ""
+    host: Annotated[str, Meta(min_length=1, max_length=255)] = ""
+    integration_id: Literal["custom-events"] = "custom-events"
+    tags: Annotated[tuple[_Tag, ...], Meta(min_length=1, max_length=100)] = ()
+    timestamp: str | UnsetType = UNSET
+
+    def read_time(self, now: float) -> float:
+        """Return when it happened, in Unix seconds, or raise `ApiError`."""
+        if self.timestamp is UNSET:
+            return now
+        try:
+            moment = datetime.fromisoformat(self.timestamp)
+        except ValueError:
+            raise _invalid("$.data.attributes.timestamp", "expected a time in ISO 8601") from None
+        at = moment.replace(tzinfo=moment.tzinfo or UTC).timestamp()
+        if not now - MAX_AGE_S <= at < MAX_TIME_NS / 10**9:
+            raise _invalid("$.data.attributes.timestamp", "older than 18 hours, or too far in the future")
+        return at
+
+    def describe(self, uid: str) -> dict[str, Any]:
+        """Return the attributes that a search shows besides those of every event."""
+        details: dict[str, Any] = msgspec.to_builtins(self.attributes)
+        if self.aggregation_key:
+            details["aggregation_key"] = self.aggregation_key
+        return details | {"evt.category": self.category, "evt.integration_id": self.integration_id, "evt.uid": uid}
+
+
+class _Data(msgspec.Struct, frozen=True):
+    type: Literal["event"]
+    attributes: _Change
+
+
+class _Body(msgspec.Struct, frozen=True):
+    data: _Data
+
+
+def routes(backend: Backend) -> list[Route]:
+    """Return the route. At Datadog, it is on the host `event-management-intake`."""
+
+    async def create(request: Request) -> Response:
+        """Store a change with the events of the API v1, and list it in the console."""
+        change = _read_change(await read_json(request))
+        at = change.read_time(backend.clock())
+        tags = [stored for tag in change.tags if (stored := normalize_tag(tag))]
+        uid = secrets.token_urlsafe(18)
+        record = build_event(change.title, change.message, "info", tags, {"host": change.host})
+        # As text, because the store drops attributes that are nested deeply.
+        record["event"]["details"] = json.dumps(change.describe(uid))
+        try:
+            await backend.intake.events.save([(record, tags, at)])
+        except FullError as error:
+            raise build_error(error.status, error.reason) from None
+        listed = Event(int(at * 1000), change.title, change.message, "change", tags=tuple(tags))
+        await run_in_threadpool(backend.group_states.add_event, listed)
+        attributes = {"attributes": {"evt": {"id": record["event"]["id"], "uid": uid}}}
+        links = {"self": f"{request.base_url}#/events"}
+        return respond({"data": {"attributes": attributes, "id": "_", "type": "event"}, "links": links}, 202)
+
+    return [Route("/api/v2/events", create, methods=["POST"])]
+
+
+def _read_change(body: Any) -> _Change:
+    category = pick(body, "data", "attributes", "category")
+    if category == "alert":
+        raise build_error(400, "The local backend takes only change events here; post others to /api/v1/events.")
+    if category not in (None, "change"):
+        raise _invalid("$.data.attributes.category", 'value must be one of: ["alert", "change"]')
+    try:
+        change = msgspec.convert(body, _Body).data.attributes
+    except msgspec.ValidationError as error:
+        place = re.fullmatch(r"(.*) - at `(\$.*)`", str(error), re.DOTALL)
+        raise (_invalid(place[2], place[1]) if place else _invalid("$", str(error))) from None
+    if not _fits(change.attributes.change_metadata, _MAX_DEPTH):
+        reason = f"more than {_MAX_PROPERTIES} properties in an object, or more than {_MAX_DEPTH} levels"
+        raise _invalid("$.data.attributes.attributes.change_metadata", reason)
+    return change
+
+
+def _fits(value: Any, levels: int) -> bool:
+    if isinstance(value, dict):
+        return len(value) <= _MAX_PROPERTIES and _fits(list(value.values()), levels)
+    if isinstance(value, list):
+        return levels > 0 and all(_fits(item, levels - 1) for item in value)
+    return True
+
+
+def _invalid(place: str, reason: str) -> ApiError:
+    return build_error(400, f"JSON validation failed at {place}: {reason[:300]}.")
