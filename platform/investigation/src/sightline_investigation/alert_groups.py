@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Callable, Iterator, Sequence
-from dataclasses import dataclass, replace
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from dataclasses import dataclass, field, replace
 from typing import Literal, Protocol, TypeVar
 
 from sightline_investigation.model import Event, Question, Report
@@ -18,6 +18,7 @@ class Symptom:
     """The requests that an alert is about. Journeys fail in whichever service they use, so they have no service.
 
     `unread` says why the monitor's SLO or parts could not be read. The other fields may then be incomplete.
+    `kpis` are the values of their tag `sightline_kpi`. They do not make two symptoms differ.
     """
 
     env: str
@@ -28,6 +29,7 @@ class Symptom:
     percentile: float | None = None
     slow_ms: float | None = None
     unread: str = ""
+    kpis: tuple[str, ...] = field(default=(), compare=False)
 
 
 @dataclass(frozen=True, slots=True)
@@ -86,6 +88,11 @@ def ask_about(alerts: Sequence[Alert], env: str) -> Question:
         percentile=max((symptom.percentile for symptom in symptoms if symptom.percentile), default=None),
         slow_ms=min((symptom.slow_ms for symptom in symptoms if symptom.slow_ms), default=None),
     )
+
+
+def list_kpis(symptoms: Iterable[Symptom]) -> tuple[str, ...]:
+    """Return the KPIs of all symptoms, each once."""
+    return tuple(dict.fromkeys(kpi for symptom in symptoms for kpi in symptom.kpis))
 
 
 def group_by_cause(

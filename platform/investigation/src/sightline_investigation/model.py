@@ -85,6 +85,7 @@ class Question:
         route: the alerts' route, as metrics are tagged with it: `/orders/:id`.
         percentile: the percentile of latency that the alerts measure, such as 0.99.
         slow_ms: the duration from which the alerts count a request as slow.
+        kpis: the business KPIs that the alerts name, as values of the tag `sightline_kpi`.
         reported_changes: what pipelines and other systems have reported to the source; None if it has no such reports.
     """
 
@@ -97,6 +98,7 @@ class Question:
     route: str = ""
     percentile: float | None = None
     slow_ms: float | None = None
+    kpis: tuple[str, ...] = ()
     reported_changes: tuple[ChangeEvent, ...] | None = None
 
     @property

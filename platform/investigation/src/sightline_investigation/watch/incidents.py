@@ -10,7 +10,7 @@ from dataclasses import dataclass, replace
 from sightline_core.errors import SightlineError
 from sightline_core.lookup_indexes import group_by
 from sightline_datadog.monitor_groups import GroupState
-from sightline_investigation.alert_groups import Alert, Group, Symptom
+from sightline_investigation.alert_groups import Alert, Group, Symptom, list_kpis
 from sightline_investigation.model import Cause, Event, Gap, Report, Window
 from sightline_investigation.output.phrases import HEADLINES
 from sightline_investigation.sources.datadog.trace_metrics import MAX_LISTED
@@ -215,6 +215,8 @@ class Tracker:
         causes = tuple(replace(cause, charts=()) for cause in report.causes[:1])
         impact = tuple(replace(row, charts=()) for row in report.impact)
         report = self.source.complete(replace(report, causes=causes, impact=impact))
+        if kpis := list_kpis(tracked.alert.symptom for tracked in incident.alerts):
+            report = self.source.add_losses(report, kpis)
         incident.report = replace(report, timeline=())
         incident.suspect = ""
         incident.shared_cause = ""

@@ -17,6 +17,7 @@ from sightline_investigation.model import Event, Report, Window
 from sightline_investigation.sources.datadog.api import Api
 from sightline_investigation.sources.datadog.deployments import read_deployments
 from sightline_investigation.sources.datadog.investigation import add_context, explain
+from sightline_investigation.sources.datadog.kpis import read_losses
 from sightline_investigation.sources.local import resolve_links
 
 
@@ -32,6 +33,8 @@ class DatadogSource:
     """Until there is another point to compare."""
     patience_ms: ClassVar[int] = 90_000
     """How long a doubtful answer may delay the first message."""
+    incomplete_ms: ClassVar[int] = 0
+    """The end of a report's window in which points of KPIs may still be on their way."""
 
     def explain(self, alerts: Sequence[Alert], env: str, now: int) -> list[Group]:
         """Group alerts by their cause.
@@ -46,6 +49,10 @@ class DatadogSource:
         with suppress(SightlineError):
             return add_context(Api(self.transport), self.app, report)
         return report
+
+    def add_losses(self, report: Report, kpis: Sequence[str]) -> Report:
+        """Return a report with a loss or a gap for each KPI."""
+        return read_losses(self.transport, report, kpis, report.window.end - self.incomplete_ms)
 
     def list_deployments(self, env: str, services: Sequence[str], window: Window) -> list[Event]:
         """Return the deployments and changes of services; none if the API does not answer."""
@@ -65,6 +72,7 @@ class LocalSource(DatadogSource):
     delay_ms: ClassVar[int] = 3000
     retry_ms: ClassVar[int] = 15_000
     patience_ms: ClassVar[int] = 60_000
+    incomplete_ms: ClassVar[int] = 10_000
 
     def explain(self, alerts: Sequence[Alert], env: str, now: int) -> list[Group]:  # noqa: ARG002 - it has its own clock
         """Group alerts by their cause, with the code of the console."""

@@ -13,13 +13,15 @@ from sightline_core.errors import SightlineError
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.evaluate.slos import read_slo
 from sightline_datadog.evaluate.tag_filters import by_key
-from sightline_investigation.alert_groups import AlertList, Symptom, ask_about
+from sightline_investigation.alert_groups import AlertList, Symptom, ask_about, list_kpis
 from sightline_investigation.model import MAX_TIME_MS, Gap, Report
 from sightline_investigation.slo_lookup import find_slo
 from sightline_local.api.responses import ApiError, invalid_parameter, read_shape, respond
 from sightline_local.web import slo_figures
 from sightline_local.web.alert_groups import Alert, Investigator, build_symptom
+from sightline_local.web.kpis import add_stored_losses
 from sightline_local.web.parameters import read_ms
+from sightline_slo.kpi_tags import find_kpis
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -65,10 +67,12 @@ def answer_request(
             ]:
                 gaps.append(Gap("other incidents", ", ".join(others[:5])))
             if chosen and chosen.report:
-                return replace(chosen.report, missing=(*chosen.report.missing, *gaps))
+                report = replace(chosen.report, missing=(*chosen.report.missing, *gaps))
+                return add_stored_losses(backend, report, list_kpis(alert.symptom for alert in chosen.alerts))
             alerts = list(chosen.alerts) if chosen else []
         env = env or next(filter(None, (alert.symptom.env for alert in alerts)), subject.env if subject else "")
-        question = ask_about([alert for alert in alerts if alert.symptom.env in {env, ""}], env)
+        alerts = [alert for alert in alerts if alert.symptom.env in {env, ""}]
+        question = ask_about(alerts, env)
         if subject and subject.service and not question.events:
             question = replace(question, services=(subject.service,), route=subject.route)
             question = replace(question, percentile=subject.percentile, slow_ms=subject.slow_ms)
@@ -77,7 +81,8 @@ def answer_request(
         report = investigator.investigate(replace(question, start=start, end=end))
     except SightlineError as error:
         raise ApiError(404, f"{error.message}; {error.help}") from error
-    return replace(report, missing=(*report.missing, *gaps))
+    kpis = list_kpis(filter(None, (subject, *(alert.symptom for alert in alerts))))
+    return add_stored_losses(backend, replace(report, missing=(*report.missing, *gaps)), kpis)
 
 
 async def group_alerts(investigator: Investigator, request: Request) -> Response:
@@ -109,7 +114,8 @@ def _read_subject(
         with suppress(NotEvaluatedError):
             queries = slo_figures.list_queries(slo)
             evidence |= slo_figures.find_trace_filter(read_slo(slo), 0, 0)
-        return build_symptom(evidence, queries), [alert for alert in firing if alert.row["slo_id"] == slo["id"]]
+        symptom = replace(build_symptom(evidence, queries), kpis=find_kpis(slo["tags"]))
+        return symptom, [alert for alert in firing if alert.row["slo_id"] == slo["id"]]
     named = re.fullmatch(r"service:([^@]+)(?:@(.*))?", query.get("incident", ""))
     if named and (query.get("from") or query.get("to")):
         return build_symptom({"service": named[1], "env": named[2] or ""}), []

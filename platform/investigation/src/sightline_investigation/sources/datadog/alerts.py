@@ -26,6 +26,7 @@ from sightline_investigation.metrics.analysis import abridge
 from sightline_investigation.model import Event, Question
 from sightline_investigation.slo_lookup import find_slo
 from sightline_investigation.sources.datadog.api import Api, Endpoint
+from sightline_slo.kpi_tags import find_kpis
 from sightline_slo.suggestions.discovery import is_production
 
 Body = dict[str, Any]
@@ -55,6 +56,7 @@ class _Subject:
     percentile: float | None
     slow_ms: float | None
     alert: Event | None = None
+    kpis: tuple[str, ...] = ()
 
 
 def resolve_alerts(api: Api, question: Question, monitor: int | None, slo: str | None) -> Question:
@@ -81,7 +83,9 @@ def resolve_alerts(api: Api, question: Question, monitor: int | None, slo: str |
         firing = (subject for body in objects.list_firing() for subject in objects.describe_monitor(body))
         subjects = [subject for subject in firing if _concerns(subject, question)]
         if not question.services and (question.start or question.end):
-            subjects = [_Subject((), subject.envs, "", "", None, None, subject.alert) for subject in subjects]
+            subjects = [
+                _Subject((), subject.envs, "", "", None, None, subject.alert, subject.kpis) for subject in subjects
+            ]
     envs = sorted({env for subject in subjects for env in subject.envs})
     latest = {env: _time(subject) for subject in sorted(subjects, key=_time) for env in subject.envs}
     env = question.env or max(envs, key=lambda name: (is_production(name), latest[name]), default="")
@@ -90,6 +94,7 @@ def resolve_alerts(api: Api, question: Question, monitor: int | None, slo: str |
         raise SightlineError(f"the alert is not about `{env}`", where="--env", help=f"use {abridge(envs)}")
     if not question.env and len(envs) > 1:
         api.report("alerts", f"those of {abridge([name for name in envs if name != env])} were left out; use --env")
+    quiet = [subject for subject in kept if not subject.alert]  # such as the SLO, whose tags its monitors may lack
     kept = sorted([subject for subject in kept if subject.alert] or kept, key=_time, reverse=True)
     recent = [subject for subject in kept if _time(subject) >= _time(kept[0]) - _SAME_INCIDENT_MS]
     if older := [subject.alert.text for subject in kept[len(recent) :] if subject.alert]:
@@ -105,6 +110,7 @@ def resolve_alerts(api: Api, question: Question, monitor: int | None, slo: str |
         route=question.route or (routes.pop() if len(routes) == 1 else ""),
         percentile=question.percentile or next(filter(None, (subject.percentile for subject in recent)), None),
         slow_ms=question.slow_ms or next(filter(None, (subject.slow_ms for subject in recent)), None),
+        kpis=tuple(dict.fromkeys(kpi for subject in (*quiet, *recent) for kpi in subject.kpis)),
     )
 
 
@@ -131,6 +137,7 @@ def read_symptoms(
             percentile=subject.percentile,
             slow_ms=subject.slow_ms,
             unread=api.gaps[-1].reason if is_incomplete else "",
+            kpis=subject.kpis,
         )
 
 
@@ -249,9 +256,8 @@ def _describe(parts: Sequence[Body], group: Sequence[str] = ()) -> _Subject:
     percentile = max((float(found) / 100 for found in _PERCENTILE.findall(text)), default=None)
     slow_ms = max((float(found) * 1000 for found, _ in _THRESHOLD.findall(text)), default=None)
     route = routes[0] if len(routes) == 1 else ""
-    return _Subject(
-        services, envs, "" if slow == failing else "latency" if slow else "errors", route, percentile, slow_ms
-    )
+    symptom: Literal["errors", "latency", ""] = "" if slow == failing else "latency" if slow else "errors"
+    return _Subject(services, envs, symptom, route, percentile, slow_ms, kpis=find_kpis(tags))
 
 
 def _list_queries(body: object, key: str = "") -> Iterator[str]:

@@ -19,6 +19,7 @@ from sightline_investigation.sources.datadog import examples
 from sightline_investigation.sources.datadog.alerts import resolve_alerts
 from sightline_investigation.sources.datadog.api import RETRY, TIMEOUT_S, Api, Endpoint
 from sightline_investigation.sources.datadog.deployments import read_deployments
+from sightline_investigation.sources.datadog.kpis import read_losses
 from sightline_investigation.sources.datadog.trace_metrics import (
     MAX_LISTED,
     Reader,
@@ -73,7 +74,7 @@ def investigate(
         report = add_context(api, app, analyse(metrics, question), metrics)
     else:
         report = analyse(grid, question)
-    return _add_gaps(api, report)
+    return read_losses(api.transport, _add_gaps(api, report), question.kpis, now_ms - _DELAY_MS)
 
 
 def explain(api: Api, alerts: Sequence[Alert], env: str, now_ms: int) -> list[Group]:
