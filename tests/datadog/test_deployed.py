@@ -42,6 +42,8 @@ def intake(monkeypatch: pytest.MonkeyPatch) -> Intake:
     monkeypatch.setattr(session, "ClientTransport", lambda *_, **__: made)
     for name in ("GITHUB_SERVER_URL", "GITHUB_REPOSITORY", "GITHUB_SHA", "DD_APP_KEY"):
         monkeypatch.delenv(name, raising=False)
+    for name in ("GITHUB_ACTOR", "GITHUB_TRIGGERING_ACTOR", "GITHUB_RUN_ID"):
+        monkeypatch.delenv(name, raising=False)
     monkeypatch.setenv("DD_SITE", "datadoghq.eu")
     monkeypatch.setenv("DD_API_KEY", "a")
     return made
@@ -71,6 +73,16 @@ def test_a_deployment_in_github_actions(
         "custom_tags": ["team:checkout"],
     }
     assert json.loads(capsys.readouterr().out)["data"]["deployment"]["id"] == "4f5e"
+
+
+@pytest.mark.parametrize(
+    ("words", "author"), [([], "ann"), (["--author", "Bo Li"], "Bo Li"), (["--tag", "author:cy"], "cy")]
+)
+def test_the_author_is_a_tag(intake: Intake, monkeypatch: pytest.MonkeyPatch, words: list[str], author: str) -> None:
+    """Datadog's list of deployments has no author, but it has their tags."""
+    monkeypatch.setenv("GITHUB_ACTOR", "ann")
+    assert deployed("--service", "orders", *words) == 0
+    assert intake.taken[0][2]["data"]["attributes"]["custom_tags"] == [f"author:{author}"]
 
 
 def test_default_times(intake: Intake) -> None:

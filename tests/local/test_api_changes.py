@@ -6,6 +6,7 @@ from datetime import UTC, datetime
 
 import pytest
 
+from sightline_core.cli import run
 from sightline_datadog.settings import Target
 from sightline_datadog.transport import ClientTransport
 from sightline_investigation.model import ChangeEvent, Question, Window
@@ -159,6 +160,22 @@ def test_what_the_specification_forbids_is_refused(backend, body, detail):
     (error,) = answer.json()["errors"]
     assert (answer.status, error["status"], error["title"]) == (400, "400", "Bad Request")
     assert detail in error["detail"]
+
+
+def test_what_the_commands_report_comes_back(backend, monkeypatch):
+    monkeypatch.setenv("DD_HOST", backend.addresses["api"])
+    shared = ["--service", "till", "--env", "test", "--author", "Ann Lee"]
+    at = AT + 200
+    flag = ["--flag", "fast", "--value", "on", "--previous", "off", "--link", "https://example.com/a", "--at", str(at)]
+    assert run(["datadog", "changed", *shared, *flag]) == 0
+    assert run(["datadog", "deployed", *shared, "--version", "2", "--finished-at", str(at + 1)]) == 0
+    assert run(["datadog", "changed", "--configuration", "limits.yaml", "--at", str(at + 2)]) == 0
+    backend.store.flush()
+    api = Api(ClientTransport(Target(backend.addresses["api"], "a", "b")))
+    first, second, third = read_changes(api, "test", Window(at * 1000, (at + 9) * 1000))
+    assert first == ChangeEvent("flag", at * 1000, "till", "fast", "on", "off", "Ann Lee", "", flag[7], "test")
+    assert (second.kind, second.value, second.author) == ("release", "2", "Ann Lee")
+    assert (third.kind, third.name, third.service, third.env) == ("configuration", "limits.yaml", "", "")
 
 
 def test_metadata_may_have_ten_levels(backend):

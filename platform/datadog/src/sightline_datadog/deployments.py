@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Any
 from sightline_datadog.sync.responses import extract, require_available
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
+    from collections.abc import Mapping, Sequence
 
     from sightline_datadog.transport_protocol import Transport
 
@@ -50,10 +50,7 @@ class Deployment:
             problems.append(f"`{self.commit}` is not a full commit SHA")
         if self.id and not ID.fullmatch(self.id):
             problems.append(f"invalid ID `{self.id}`: use 16 to 128 letters, digits and - _ . :")
-        problems += [f"invalid tag `{tag}`: use KEY:VALUE" for tag in self.tags if not re.match(r"[^:]+:.", tag)]
-        if len(self.tags) > MAX_TAGS:
-            problems.append(f"{len(self.tags)} tags, but Datadog supports {MAX_TAGS}")
-        return problems
+        return problems + find_tag_problems(self.tags)
 
     def body(self) -> dict[str, Any]:
         """Return the request's body."""
@@ -73,6 +70,14 @@ class Deployment:
             **{key: value for key, value in optional.items() if value},
         }
         return {"data": {"attributes": attributes}}
+
+
+def find_tag_problems(tags: Sequence[str]) -> list[str]:
+    """Return what is invalid in the tags of a deployment or a change."""
+    problems = [f"invalid tag `{tag}`: use KEY:VALUE" for tag in tags if not re.match(r"[^:]+:.", tag)]
+    if len(tags) > MAX_TAGS:
+        problems.append(f"{len(tags)} tags, but Datadog supports {MAX_TAGS}")
+    return problems
 
 
 def report_deployment(transport: Transport, deployment: Deployment) -> tuple[str, str]:
@@ -106,6 +111,18 @@ def detect_source(environ: Mapping[str, str]) -> tuple[str, str]:
     """Return the commit and the URL of the repository in GitHub Actions; elsewhere two empty strings."""
     server, name, commit = (environ.get(f"GITHUB_{suffix}", "") for suffix in ("SERVER_URL", "REPOSITORY", "SHA"))
     return (commit, f"{server}/{name}") if server and name and commit else ("", "")
+
+
+def detect_author(environ: Mapping[str, str]) -> str:
+    """Return who started the run of GitHub Actions, or started it again; empty elsewhere."""
+    return environ.get("GITHUB_TRIGGERING_ACTOR") or environ.get("GITHUB_ACTOR", "")
+
+
+def detect_run(environ: Mapping[str, str]) -> str:
+    """Return the URL of the run of GitHub Actions; empty elsewhere."""
+    _, repository = detect_source(environ)
+    run = environ.get("GITHUB_RUN_ID")
+    return f"{repository}/actions/runs/{run}" if repository and run else ""
 
 
 def _nanoseconds(moment: dt.datetime) -> int:

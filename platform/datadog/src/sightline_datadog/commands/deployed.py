@@ -1,7 +1,7 @@
 """Report a finished deployment to Datadog, for DORA metrics.
 
-In GitHub Actions the commit and the repository are detected. Only DD_API_KEY is required. Exit code 1 if Datadog
-refuses it, 2 if the options are invalid or Datadog does not answer.
+In GitHub Actions the commit, the repository and the author are detected. Only DD_API_KEY is required. Exit code 1
+if Datadog refuses it, 2 if the options are invalid or Datadog does not answer.
 """
 
 from __future__ import annotations
@@ -45,6 +45,7 @@ class Time(click.ParamType[dt.datetime]):
 @click.option("--finished-at", "finished", type=Time(), help="End. Default: now.")
 @click.option("--commit", default="", metavar="SHA", help="Full SHA of the commit.")
 @click.option("--repository-url", "repository", default="", metavar="URL", help="URL of the repository.")
+@click.option("--author", default="", help="Who deployed it. It is sent as the tag `author`.")
 @click.option("--id", "identity", default="", help="Your own ID, 16 to 128 characters.")
 @click.option("--tag", "tags", multiple=True, metavar="KEY:VALUE", help="Tag. Repeatable.")
 @json_option
@@ -54,6 +55,7 @@ def command(
     finished: dt.datetime | None,
     commit: str,
     repository: str,
+    author: str,
     identity: str,
     tags: tuple[str, ...],
     as_json: bool,
@@ -67,6 +69,8 @@ def command(
     console = Console.detect()
     if not commit and not repository:
         commit, repository = deployments.detect_source(os.environ)
+    if not author and not any(tag.startswith("author:") for tag in tags):
+        author = deployments.detect_author(os.environ)
     end = finished or utc_now()
     deployment = deployments.Deployment(
         started=started or end,
@@ -74,7 +78,7 @@ def command(
         commit=commit,
         repository=remove_login(repository),
         id=identity,
-        tags=tags,
+        tags=(*tags, f"author:{author}") if author else tags,
         **names,
     )
     if problems := deployment.find_problems():
