@@ -10,6 +10,7 @@ slos:
     description: Customers' requests for products that were answered.
     objective: 99.5
     runbook: ${runbooks}/errors.md
+    kpis: [{metric: shop.orders.placed, where: {outcome: accepted}}]
     sli:
       http: {}
     suppress: [{code: SLO048, reason: nobody is on call for the sample shop}]
@@ -61,6 +62,7 @@ slos:
     description: Customers' requests for products that were answered within 300 ms.
     objective: 95
     runbook: ${runbooks}/slow.md
+    kpis: [{metric: shop.orders.placed, where: {outcome: accepted}}]
     sli:
       http: {measure: latency, within: 300ms}
     suppress: [{code: SLO048, reason: nobody is on call for the sample shop}]

@@ -10,6 +10,7 @@ slos:
     description: Customers' orders that were shipped within a minute of their acceptance.
     objective: 99
     runbook: ${runbooks}/shipping.md
+    kpis: [{metric: shop.orders.fulfilled}]
     sli:
       kpi:
         good: {metric: shop.orders.fulfilment.duration, within: 1m}

@@ -10,6 +10,7 @@ slos:
     description: Customers' checkouts that were answered; a declined card is an answer.
     objective: 99.5
     runbook: ${runbooks}/checkout.md
+    kpis: [{metric: shop.orders.placed, where: {outcome: accepted}}]
     sli:
       http: {method: POST}
     suppress: [{code: SLO048, reason: nobody is on call for the sample shop}]
@@ -61,6 +62,7 @@ slos:
     description: Customers' checkouts that were answered within 300 ms.
     objective: 95
     runbook: ${runbooks}/slow.md
+    kpis: [{metric: shop.orders.placed, where: {outcome: accepted}}]
     sli:
       http: {measure: latency, within: 300ms, method: POST}
     suppress: [{code: SLO048, reason: nobody is on call for the sample shop}]

@@ -11,6 +11,7 @@ slos:
     description: Customers' payments that the system did not fail.
     objective: 99.5
     runbook: ${runbooks}/payments.md
+    kpis: [{metric: shop.orders.placed, where: {outcome: accepted}}]
     sli:
       kpi:
         bad: {metric: shop.payments.failed, where: {failure_class: system}}
@@ -57,6 +58,7 @@ slos:
     description: Customers' payments that were answered.
     objective: 99.5
     runbook: ${runbooks}/errors.md
+    kpis: [{metric: shop.orders.placed, where: {outcome: accepted}}]
     sli:
       http: {}
     suppress: [{code: SLO048, reason: nobody is on call for the sample shop}]
@@ -91,6 +93,7 @@ slos:
     description: Customers' payments that were answered within 300 ms.
     objective: 95
     runbook: ${runbooks}/slow.md
+    kpis: [{metric: shop.orders.placed, where: {outcome: accepted}}]
     sli:
       http: {measure: latency, within: 300ms}
     suppress: [{code: SLO048, reason: nobody is on call for the sample shop}]

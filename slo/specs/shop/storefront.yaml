@@ -10,6 +10,7 @@ slos:
     description: Customers' requests that the storefront answered.
     objective: 99.5
     runbook: ${runbooks}/errors.md
+    kpis: [{metric: shop.orders.placed, where: {outcome: accepted}}]
     sli:
       http: {}
     suppress: [{code: SLO048, reason: nobody is on call for the sample shop}]
@@ -61,6 +62,7 @@ slos:
     description: Customers' pages that were there within half a second.
     objective: 95
     runbook: ${runbooks}/slow.md
+    kpis: [{metric: shop.orders.placed, where: {outcome: accepted}}]
     sli:
       http: {measure: latency, within: 500ms}
     suppress: [{code: SLO048, reason: nobody is on call for the sample shop}]

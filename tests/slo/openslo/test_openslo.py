@@ -147,7 +147,7 @@ def plain(slo: Slo) -> Slo:
     quiet = {each: replace(alert, annotations={}, labels={}, notify=()) for each, alert in slo.alerts.items()}
     # The export has the burn rate alone; the share of the budget that follows from it has one rounding more.
     windows = tuple(replace(window, budget_percent=round(window.budget_percent, 6)) for window in slo.alerting_windows)
-    slo = replace(slo, combine=False, impact="")
+    slo = replace(slo, combine=False, impact="", kpis=())
     return replace(
         slo, alerts=quiet, windows=windows, owner=None, guard=type(slo.guard)(), tests=(), traffic_alert=None
     )
