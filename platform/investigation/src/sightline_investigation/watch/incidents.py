@@ -16,6 +16,7 @@ from sightline_investigation.output.phrases import HEADLINES
 from sightline_investigation.sources.datadog.trace_metrics import MAX_LISTED
 from sightline_investigation.watch.messages import describe_end, describe_incident
 from sightline_investigation.watch.model import GONE, OK, Incident, Key, Message, QueuedMessage, State, TrackedAlert
+from sightline_investigation.watch.seen_alerts import is_unseen, list_seen
 from sightline_investigation.watch.sources import DatadogSource
 
 _MINUTE = 60_000
@@ -50,11 +51,9 @@ class Tracker:
             is_back = tracked.status == GONE and listed is not None and listed.fired_at == tracked.fired_at
             if (tracked.ended_at is None or is_back) and not _has_resolved(tracked, listed):
                 known.add(tracked.key)
-        last_poll = self.state.polled_at
         new = []
         for key, group in groups.items():
-            missed = last_poll is not None and group.fired_at * 1000 > last_poll
-            if (group.firing or missed) and not group.muted and key not in known:
+            if (group.firing or is_unseen(self.state, group)) and not group.muted and key not in known:
                 new.append(group)
         return new
 
@@ -72,11 +71,12 @@ class Tracker:
         """Take the states of a poll, with the alerts of `find_new`. A failing source only leaves causes unknown."""
         state = self.state
         state.polled_at = now
+        state.seen = list_seen(state, groups.values(), now)
         state.pending += [TrackedAlert(alert, "Alert", groups[alert.monitor, alert.group].fired_at) for alert in new]
         state.pending = [row for row in state.pending if row.key not in groups or not groups[row.key].muted]
         alerts = [*self._list_tracked(), *state.pending]
         # An alert that fires again is tracked anew, since it may have another cause now.
-        latest = {tracked.key: tracked for tracked in sorted(alerts, key=lambda tracked: tracked.alert.since)}
+        latest = {tracked.key: tracked for tracked in sorted(alerts, key=_find_start)}
         for tracked in alerts:
             group = groups.get(tracked.key)
             if latest[tracked.key] is tracked:
@@ -284,6 +284,11 @@ def describe_error(error: Exception) -> str:
     if isinstance(error, SightlineError):
         return ": ".join(filter(None, (error.message, error.why)))
     return f"{type(error).__name__}: {error}"
+
+
+def _find_start(tracked: TrackedAlert) -> float:
+    """Return Unix seconds, if possible by the server's clock, since the watcher's may change with a restart."""
+    return tracked.fired_at or tracked.alert.since / 1000
 
 
 def _is_firing(group: GroupState | None) -> bool:

@@ -10,7 +10,7 @@ from sightline_investigation.model import Cause, Event, Report, Summary
 
 Key = tuple[int, str]
 """The ID of a monitor, and the name of one of its groups."""
-MessageKind = Literal["opened", "changed", "recovered", "closed"]
+MessageKind = Literal["opened", "changed", "recovered", "closed", "test"]
 OK = "OK"
 GONE = "no longer listed"
 """The status of a group that Datadog has dropped, or whose monitor is deleted or not watched any more."""
@@ -18,7 +18,7 @@ GONE = "no longer listed"
 
 @dataclass(frozen=True, slots=True)
 class Link:
-    """An address that Sightline has built. Its parts from telemetry are quoted, so it is sent as it is."""
+    """An HTTP address. That of a trigger comes from outside, and may have any characters."""
 
     label: str
     link: str
@@ -114,15 +114,28 @@ class Incident:
 
 @dataclass(slots=True)
 class QueuedMessage:
-    """A message that some receiver still lacks. `delivered` has the IDs of the others."""
+    """A message that some receiver still lacks.
+
+    Attributes:
+        delivered: the IDs of the other receivers.
+        unanswered: the IDs of the receivers that were sent it, and did not answer.
+    """
 
     message: Message
     delivered: set[str] = field(default_factory=set)
+    unanswered: set[str] = field(default_factory=set)
 
 
 @dataclass(slots=True)
 class State:
-    """All that a restart needs. `pending` are the alerts without an incident, and `host` is the API that has them."""
+    """All that a restart needs.
+
+    Attributes:
+        host: the API that has the alerts.
+        pending: the alerts without an incident.
+        seen: when the recent alerts began, in Unix seconds by the server's clock, by monitor and group. It is None
+            before the first poll, and in the state of version 0.4.0.
+    """
 
     version: Literal[1] = 1
     host: str = ""
@@ -130,3 +143,4 @@ class State:
     pending: list[TrackedAlert] = field(default_factory=list)
     incidents: list[Incident] = field(default_factory=list)
     outbox: list[QueuedMessage] = field(default_factory=list)
+    seen: dict[int, dict[str, int]] | None = None
