@@ -75,6 +75,7 @@ def watch(host: str, folder: Path) -> None:
     for day in range(1, 8):
         while clock.now < START + day * DAY_S:
             loop.step(lambda: False)
+            loop.sender.finish(state.outbox, clock.now, lambda: False)
             clock.now += POLL_S
         sizes = psutil.Process().memory_info().rss / 2**20, (folder / STATE).stat().st_size / 1024
         print(

@@ -77,6 +77,8 @@ def test_it_prints_the_incidents_of_its_project_once(backend, tmp_path, monkeypa
     ("arguments", "error"),
     [
         ("--event", "need --watch"),
+        ("--test-message", "there is no receiver"),
+        ("--test-message --service web", "investigates nothing"),
         ("--watch --service web", "explains whatever fires"),
         ("--watch --interval 0s", "shorter than 1 s"),
         ("--watch --listen 4290", "invalid address"),

@@ -1,7 +1,9 @@
 """Which receiver gets which message when, and what a crash would repeat."""
 
+import threading
 from functools import partial
 
+import msgspec
 import pytest
 
 from sightline_datadog.intake import Answer, SendResult
@@ -22,11 +24,11 @@ def busy(wait_s):
 class Post:
     """Messages and receivers are letters. A receiver gives the listed answers to a message, and repeats the last."""
 
-    def __init__(self, messages, receivers="X", **answers):
+    def __init__(self, messages, receivers="X", gap_s=0, **answers):
         self.outbox = [QueuedMessage(message(name)) for name in messages]
-        self.answers, self.log, self.warnings = answers, [], []
-        places = [Receiver(name, f"URL {name}", partial(self.send, name)) for name in receivers]
-        self.sender = Sender(places, lambda: self.log.append(self.list_waiting()), self.warnings.append)
+        self.answers, self.log, self.saved, self.warnings = answers, [], [], []
+        places = [Receiver(name, f"URL {name}", partial(self.send, name), gap_s) for name in receivers]
+        self.sender = Sender(places, lambda: self.saved.append(self.list_waiting()), self.warnings.append)
 
     def send(self, receiver, sent):
         self.log.append(receiver + sent.id)
@@ -38,28 +40,35 @@ class Post:
         return {queued.message.id: "".join(sorted(queued.delivered)) for queued in self.outbox}
 
     def deliver(self, now_s=0, is_stopped=lambda: False):
-        """Return the sendings, and between them each outbox that was saved."""
+        """Return the sendings, by receiver."""
         self.log = []
-        self.sender.deliver(self.outbox, now_s, is_stopped)
-        return self.log
+        self.sender.finish(self.outbox, now_s, is_stopped)
+        return sorted(self.log, key=lambda sent: sent[0])
 
 
 @table(
-    "messages, receivers, answers, log",
+    "messages, receivers, answers, log, waiting",
     {
-        "one receiver": ("ab", "X", {}, ["Xa", {"b": ""}, "Xb", {}]),
-        "kept until all have it": ("a", "XY", {}, ["Xa", {"a": "X"}, "Ya", {}]),
-        "a failure holds up later messages": ("ab", "X", {"Xa": [AWAY]}, ["Xa"]),
-        "so does a lost answer": ("ab", "X", {"Xa": [UNKNOWN]}, ["Xa"]),
-        "but no other receiver": ("a", "XY", {"Xa": [AWAY]}, ["Xa", "Ya", {"a": "Y"}]),
-        "a refused message is given up": ("ab", "X", {"Xa": [REFUSED]}, ["Xa", {"b": ""}, "Xb", {}]),
+        "one receiver": ("ab", "X", {}, ["Xa", "Xb"], {}),
+        "two receivers": ("ab", "XY", {}, ["Xa", "Xb", "Ya", "Yb"], {}),
+        "a failure holds up later messages": ("ab", "X", {"Xa": [AWAY]}, ["Xa"], {"a": "", "b": ""}),
+        "so does a lost answer": ("ab", "X", {"Xa": [UNKNOWN]}, ["Xa"], {"a": "", "b": ""}),
+        "but no other receiver": ("a", "XY", {"Xa": [AWAY]}, ["Xa", "Ya"], {"a": "Y"}),
+        "a refused message is given up": ("ab", "X", {"Xa": [REFUSED]}, ["Xa", "Xb"], {}),
     },
 )
-def test_messages_go_out_in_order_and_the_state_is_saved_after_each_delivery(messages, receivers, answers, log):
-    assert Post(messages, receivers, **answers).deliver() == log
+def test_messages_go_out_in_order_until_all_have_them(messages, receivers, answers, log, waiting):
+    post = Post(messages, receivers, **answers)
+    assert (post.deliver(), post.saved[-1]) == (log, waiting)
 
 
-@table("has_it, log", {"one of them": ("X", ["Ya", {}]), "a replaced one": ("Z", ["Xa", {"a": "XZ"}, "Ya", {}])})
+def test_the_state_is_saved_after_each_delivery():
+    post = Post("abc")
+    post.deliver()
+    assert post.saved == [{"b": "", "c": ""}, {"c": ""}, {}]
+
+
+@table("has_it, log", {"one of them": ("X", ["Ya"]), "a replaced one": ("Z", ["Xa", "Ya"])})
 def test_after_a_restart_only_the_receivers_that_lack_a_message_get_it(has_it, log):
     post = Post("a", "XY")
     post.outbox[0].delivered.add(has_it)
@@ -73,21 +82,64 @@ def test_without_receivers_nothing_waits():
 
 def test_a_stop_ends_the_round_after_the_current_message():
     post = Post("ab")
-    assert post.deliver(is_stopped=lambda: bool(post.log)) == ["Xa", {"b": ""}]
+    assert (post.deliver(is_stopped=lambda: bool(post.log)), post.saved) == (["Xa"], [{"b": ""}])
+
+
+def test_an_error_of_a_receiver_reaches_the_caller():
+    """The watcher ends if nothing reads its output, and it has no other receiver."""
+
+    def send(_message):
+        raise BrokenPipeError
+
+    with pytest.raises(BrokenPipeError):
+        Sender([Receiver("X", "X", send)], list, pytest.fail).finish([QueuedMessage(message())], 0, bool)
+
+
+def test_an_answer_that_never_ends_counts_as_a_time_out():
+    ended, warnings, outbox = threading.Event(), [], [QueuedMessage(message())]
+    sender = Sender([Receiver("X", "X", lambda _: ended.wait(30))], list, warnings.append)
+    for now, failing in ((0, set()), (299, set()), (300, {"X"})):
+        sender.deliver(outbox, now, bool)
+        assert sender.failing == failing
+    ended.set()
+    assert warnings == [
+        "X: no response: timeout after 300 s; the message may have arrived, and is sent once more in 60 s"
+    ]
+
+
+def test_a_restart_does_not_add_to_the_repeats_after_a_time_out():
+    first, second = Post("a", Xa=[UNKNOWN]), Post("", Xa=[UNKNOWN])
+    first.deliver()
+    second.outbox = msgspec.json.decode(msgspec.json.encode(first.outbox), type=list[QueuedMessage])
+    assert (second.deliver(), second.outbox, second.sender.failing) == (["Xa"], [], {"URL X"})
+
+
+def test_a_chat_gets_one_message_a_second():
+    post = Post("abc", gap_s=1)
+    assert [post.deliver(now) for now in (0, 0.9, 1, 2)] == [["Xa"], [], ["Xb"], ["Xc"]]
+
+
+def test_a_clock_that_is_set_back_does_not_prolong_a_pause():
+    post = Post("a", Xa=[AWAY, TAKEN])
+    assert [post.deliver(now) for now in (5000, 1000)] == [["Xa"], ["Xa"]]
 
 
 @table(
     "answers, times",
     {
-        "from 5 seconds to 5 minutes": ([AWAY], [0, 5, 15, 35, 75, 155, 315, 615, 915]),
+        "from 5 seconds to 5 minutes": ([AWAY], [0, 5, 15, 35, 75, 155, 315, 615, 915, 3599]),
         "as long as it asks for": ([busy(40), AWAY, TAKEN], [0, 40, 120]),
         "but at least 5 seconds": ([busy(1), TAKEN], [0, 5]),
-        "and at most 5 minutes": ([busy(9000), TAKEN], [0, 300]),
+        "also beyond 5 minutes": ([busy(600), AWAY, TAKEN], [0, 600, 900]),
+        "and at most an hour": ([busy(9000), TAKEN], [0, 3600]),
+        "one repeat after a time-out": ([UNKNOWN], [0, 60]),
+        "also with an outage between": ([UNKNOWN, AWAY, UNKNOWN], [0, 60, 180]),
+        "a server's error is no time-out": ([Answer(SendResult.UNKNOWN, "", 502)] * 3 + [TAKEN], [0, 5, 15, 35]),
     },
 )
 def test_the_pause_between_tries_doubles(answers, times):
     post = Post("a", Xa=answers)
-    assert [now for now in range(1000) if post.deliver(now)] == times
+    assert [now for now in (*range(1000), 3599, 3600) if post.deliver(now)] == times
 
 
 def test_a_delivery_resets_the_pause():
@@ -111,7 +163,7 @@ def test_a_receiver_counts_as_failing_until_it_takes_a_message(answer, warning):
     assert (post.sender.failing, post.warnings, post.outbox) == (set(), [warning], [])
 
 
-SKIPPED = ["Xa", "Xb", {"a": "", "b": "X"}, "Xa", {}]
+SKIPPED = ["Xa", "Xb", "Xa"]
 
 
 @table(
@@ -119,6 +171,7 @@ SKIPPED = ["Xa", "Xb", {"a": "", "b": "X"}, "Xa", {}]
     {
         "it takes only the next one": ([AWAY], TAKEN, SKIPPED, True),
         "it has just come back": ([AWAY, TAKEN], TAKEN, SKIPPED, False),
+        "it has come back with a limit": ([AWAY, busy(60)], TAKEN, SKIPPED, False),
         "it is still down": ([AWAY], AWAY, ["Xa", "Xb"], False),
         "it asks for a pause": ([busy(60)], TAKEN, ["Xa"], False),
         "it may have taken the message": ([UNKNOWN], TAKEN, ["Xa"], False),

@@ -1,14 +1,14 @@
-"""What each kind of receiver is sent, and what its answer means. The clients are stubs, so nothing is sent."""
+"""Which URL gets what, and how. The clients are stubs, so nothing is sent; `test_delivery.py` has real servers."""
 
 import json
 from base64 import b64encode
-from types import SimpleNamespace
 
 import pytest
-from apprise.plugins.workflows import NotifyWorkflows
 
 from sightline_core.errors import SightlineError
-from sightline_datadog.intake import Answer, SendResult
+from sightline_core.http_client import HttpClient, Response
+from sightline_datadog.intake import SendResult
+from sightline_investigation.model import Summary
 from sightline_investigation.watch import receivers
 from sightline_investigation.watch.model import Link
 from sightline_investigation.watch.receivers import open_events, open_url
@@ -16,64 +16,93 @@ from tests.investigation.watch.builders import likely, message
 from tests.support.tables import table
 
 pytestmark = pytest.mark.filterwarnings("ignore:'imghdr' is deprecated")
-SLACK = "https://hooks.slack.com/services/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"
-TEAMS = "https://prod-1.westeurope.logic.azure.com:443/workflows/abc123/triggers/manual/paths/invoke?sig=secret"
-LINK = "http://console/?a=1&b=@2"
-MENTIONS = message(title="@title", text="@all *a*\n<b>", links=(Link("Monitor", LINK),), cause=likely("@bank"))
-
-
-def respond(status, **headers):
-    return SimpleNamespace(ok=status < 300, status=status, headers=headers)
+SLACK = "https://hooks.slack.com/services/T0/B0/secret"
+INVOKE = "workflows/abc123/triggers/manual/paths/invoke?api-version={}&sp=%2Ftriggers%2Fmanual%2Frun&sv=1.0&sig=secret"
+TEAMS = "https://prod-1.westeurope.logic.azure.com:443/" + INVOKE.format("2016-06-01")
+PLATFORM = "https://a1.b2.environment.api.powerplatform.com:443/powerautomate/automations/direct/"
+CHAT = "mmosts://chat/secret"
+LINK = "http://console/?a=1&b=%402"
+MENTIONS = message(
+    title="@title", text="@all *a*\n<b>", links=(Link("Monitor", "http://console/?a=1&b=@2"),), cause=likely("@bank")
+)
 
 
 class Client:
-    """Stands for the HTTP client, the connection to Datadog, and Apprise with its one `service`."""
+    """Stands for the HTTP client, the connection to Datadog, and Apprise's sending."""
 
     host = "http://datadog"
-
-    def __init__(self):
-        self.answer, self.service = respond(200), SimpleNamespace(notify_format="text", body_maxlen=100)
-
-    def add(self, urls):
-        return "://" in urls[0]
-
-    def __getitem__(self, _position):
-        return self.service
+    answer = Response(200, {}, b"ok")
 
     def request(self, *arguments, **options):
         self.sent = *arguments, *options.values()
-        if isinstance(self.answer, Exception):
-            raise self.answer
         return self.answer
-
-    notify = request
 
 
 @pytest.fixture
 def client(monkeypatch):
     stub = Client()
-    monkeypatch.setattr("apprise.Apprise", lambda: stub)
-    monkeypatch.setattr(receivers, "HttpClient", lambda **_: stub)
+
+    def notify(chat, *arguments, **options):
+        stub.service = chat[0]
+        return stub.request(*arguments, **options)
+
+    monkeypatch.setattr("apprise.Apprise.notify", notify)
+    monkeypatch.setattr(HttpClient, "request", stub.request)
     monkeypatch.setattr(receivers, "Connection", lambda *_: stub)
     return stub
 
 
+@pytest.mark.slow
 @table(
-    "url, is_plain",
+    "url, address, key",
     {
-        "Slack": (SLACK, False),
-        "Teams": (TEAMS, False),
-        "one of Apprise": ("mmosts://chat/secret", False),
-        "any other": ("https://hook/secret", True),
-        "in capitals": ("HTTP://hook/secret", True),
+        "Slack": (SLACK, SLACK, "blocks"),
+        "Slack without TLS": (SLACK.replace("https", "http"), SLACK, "blocks"),
+        "GovSlack": (SLACK.replace("slack", "slack-gov"), SLACK.replace("slack", "slack-gov"), "blocks"),
+        "Apprise's Slack": ("slack://T0/B0/secret", SLACK, "blocks"),
+        "with options of its layout": (f"{SLACK}?blocks=yes&footer=no&image=no", SLACK, "blocks"),
+        "Teams": (TEAMS, TEAMS, "attachments"),
+        "Power Platform": (PLATFORM + INVOKE.format(1), PLATFORM + INVOKE.format(1), "attachments"),
+        "with a route": (f"{PLATFORM}cu/07/{INVOKE.format(1)}", f"{PLATFORM}cu/07/{INVOKE.format(1)}", "attachments"),
+        "with a parameter of Microsoft's": (f"{TEAMS}&tenantId=1", TEAMS, "attachments"),
+        "Apprise's Teams": ("workflows://prod-1.westeurope.logic.azure.com:443/abc123/secret", TEAMS, "attachments"),
+        "with options of its address": (
+            "workflow://a1.b2.environment.api.powerplatform.com:443/abc123/secret?pa=yes&route=07&ver=1",
+            f"{PLATFORM}cu/07/{INVOKE.format(1)}",
+            "attachments",
+        ),
+        "any other": ("https://hook/secret", "https://hook/secret", "incident"),
+        "in capitals": ("HTTP://hook/secret", "http://hook/secret", "incident"),
     },
 )
-def test_which_url_gets_json(client, url, is_plain):
+def test_which_url_is_posted_to_directly(client, url, address, key):
     receiver = open_url(url, "it")
     receiver.send(message())
-    assert client.sent[0] == ("POST" if is_plain else "Text")
-    assert receiver.id == open_url(url, "renamed").id != open_url(f"{url}2", "it").id
-    assert "secret" not in receiver.id
+    assert client.sent[:2] == ("POST", address)
+    assert key in json.loads(client.sent[2])
+    assert receiver.id == open_url(url, "renamed").id != open_url(url.replace("secret", "other"), "it").id
+    assert "secret" not in repr(receiver.id) + repr(receiver.send)
+
+
+@pytest.mark.slow
+@table(
+    "url, timeout_s",
+    {
+        "another service": (CHAT, 30),
+        "with its own time-out": (f"{CHAT}?rto=2", 2),
+        "a channel": ("slack://T0/B0/secret/#alerts", 30),
+        "a channel as an option": (f"{SLACK}?to=alerts", 30),
+        "a name": ("slack://sightline@T0/B0/secret", 30),
+        "a bot": ("slack://xoxb-1/#alerts", 30),
+        "a workflow of Slack": ("https://hooks.slack.com/triggers/T0/1/secret", 30),
+        "a format": (f"{SLACK}?format=text", 30),
+        "no check of the certificate": (f"{TEAMS}&Verify=no", 30),
+        "a template": (f"workflows://host/abc123/secret?template={__file__}", 30),
+    },
+)
+def test_which_url_stays_with_apprise(client, url, timeout_s):
+    open_url(url, "it").send(message())
+    assert (client.sent[1], client.service.socket_read_timeout) == ("Title", timeout_s)
 
 
 @pytest.mark.usefixtures("client")
@@ -84,21 +113,6 @@ def test_an_invalid_url_is_refused_by_its_name(url):
     with pytest.raises(SightlineError) as raised:
         open_url(url, "URL 1")
     assert (raised.value.where, "xyzzy" in str(vars(raised.value))) == ("URL 1", False)
-
-
-@table(
-    "response, answer",
-    {
-        "taken": (respond(204), Answer(SendResult.TAKEN)),
-        **{f"rejected with {n}": (respond(n), Answer(SendResult.REFUSED, f"status {n}", n)) for n in (400, 413, 422)},
-        **{f"kept after {n}": (respond(n), Answer(SendResult.AWAY, f"status {n}", n)) for n in (302, 401, 404, 503)},
-        "asked to wait": (respond(429, **{"retry-after": "40"}), Answer(SendResult.AWAY, "status 429", 429, 40)),
-        "silent": (SightlineError("silent", why="reset", where="secret"), Answer(SendResult.AWAY, "silent: reset")),
-    },
-)  # fmt: skip
-def test_what_the_answer_of_a_plain_url_means(client, response, answer):
-    client.answer = response
-    assert open_url("http://hook/secret", "it").send(message()) == answer
 
 
 @table("login, expected", {"no login": ("", None), "a login": ("me:p%E2%82%ACss@", "me:p€ss")})
@@ -119,18 +133,30 @@ def test_a_plain_url_gets_json_without_mentions_and_its_login_as_a_header(client
         "markdown": ("markdown", f"- \uff20all \\*a\\*\n- \uff1cb\uff1e\n- [Monitor]({LINK})"),
     },
 )
-def test_a_chat_gets_no_mentions_and_no_markup_within_its_limit(client, form, body):
-    client.service.notify_format = form
-    assert open_url(SLACK, "it").send(MENTIONS).outcome is SendResult.TAKEN
+@pytest.mark.slow
+def test_a_chat_gets_no_mentions_and_no_markup_within_its_limit(client, monkeypatch, form, body):
+    url = "json://chat/secret"
+    monkeypatch.setattr("apprise.plugins.custom_json.NotifyJSON.notify_format", form)
+    assert open_url(url, "it").send(MENTIONS).outcome is SendResult.TAKEN
     assert client.sent == (body, "\uff20title", "failure", form)
-    client.answer, client.service.body_maxlen = False, 9
-    assert (open_url(SLACK, "it").send(MENTIONS).outcome, client.sent[0]) == (SendResult.AWAY, f"{body[:8]}…")
+    client.answer = False
+    monkeypatch.setattr(type(client.service), "body_maxlen", 9)
+    assert (open_url(url, "it").send(MENTIONS).outcome, client.sent[0]) == (SendResult.AWAY, f"{body[:8]}…")
 
 
-def test_a_card_in_teams_has_8000_characters(client):
-    client.service = NotifyWorkflows(**NotifyWorkflows.parse_native_url(TEAMS))
-    open_url(TEAMS, "it").send(message(text="x" * 9000))
-    assert len(client.sent[0]) == 8000
+@pytest.mark.slow
+@pytest.mark.parametrize("cause", ["b", "b" * 9000], ids=["long evidence", "long summary"])
+def test_markdown_has_whole_links_before_the_evidence_and_8000_characters_in_teams(client, cause):
+    text = f"Impact: a\nCause: {cause}\nAction: c\n" + "x" * 9000
+    sent = message(text=text, summary=Summary("a", cause, "c"), links=(Link("Commit", "http://git/a)b"),))
+    open_url(f"{TEAMS}&wrap=no", "it").send(sent)
+    start, _, end = client.sent[0].partition("\n- [Commit](http://git/a%29b)\n")
+    assert (len(client.sent[0]), "x" in start, end[-1]) == (8000, False, "…")
+
+
+def test_a_link_in_an_event_mentions_nobody(client):
+    open_events(None).send(MENTIONS)
+    assert "@" not in json.loads(client.sent[2])["text"]
 
 
 @pytest.mark.parametrize(

@@ -26,7 +26,7 @@ from tests.support.mock_server import MockServer
 
 pytestmark = [pytest.mark.slow, pytest.mark.filterwarnings("ignore:'imghdr' is deprecated")]
 SLACK = "https://hooks.slack.com/services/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"
-TEAMS = "https://prod-1.westeurope.logic.azure.com:443/workflows/abc123/triggers/manual/paths/invoke?sig=secret"
+TEAMS = "https://prod-1.westeurope.logic.azure.com:443/workflows/abc123/triggers/manual/paths/invoke?sig=secret&rto=9"
 
 
 def poll(backend, source, host=None, **options):
@@ -90,8 +90,10 @@ def test_a_message_says_what_a_rate_limit_has_hidden(backend):
     assert proxy.log.count(("GET", "/api/v1/query")) == 1
 
 
-@pytest.mark.parametrize("url", [SLACK, SLACK + "?format=markdown", SLACK + "?blocks=yes", TEAMS, "{}/hook?key=secret"])
-def test_telemetry_stays_text_in_the_bytes_that_are_sent(message, url, monkeypatch):
+@pytest.mark.parametrize(
+    "url", [f"{SLACK}?to=a", f"{SLACK}?format=markdown", f"{SLACK}?blocks=yes&to=a", TEAMS, "{}/hook?key=secret"]
+)
+def test_telemetry_stays_text_in_the_bytes_for_apprise_and_plain_urls(message, url, monkeypatch):
     with MockServer(lambda _: Response("ok")) as server:
         monkeypatch.setattr(NotifySlack, "webhook_url", server.url)
         monkeypatch.setattr("requests.post", partial(redirect, server.url))
@@ -120,7 +122,7 @@ def redirect(server, url, **options):
 def test_a_long_message_is_cut_to_the_limit_of_its_service_and_keeps_its_links(message, monkeypatch):
     with MockServer(lambda _: Response("ok")) as server:
         monkeypatch.setattr(NotifySlack, "webhook_url", server.url)
-        open_url(SLACK, "it").send(replace(message, text="word " * 9000))
+        open_url(f"{SLACK}?to=a", "it").send(replace(message, text="word " * 9000, summary=None))
     text = server.requests[0].json["attachments"][0]["text"].replace("&amp;", "&")
     assert (len(text), text.endswith(message.links[-1].link)) == (35_000, True)
 
@@ -156,14 +158,14 @@ def test_a_failing_receiver_gets_every_message_later_and_holds_up_no_other(messa
         receivers = [open_url(f"{failing.url}/secret", "first"), open_url(login, "second")]
         sender = Sender(receivers, lambda: None, warnings.append)
         for now, tries, waiting in ((0, 1, 2), (39, 1, 2), (40, 2, 2), (120, 4, 0)):
-            sender.deliver(outbox, now, lambda: False)
+            sender.finish(outbox, now, lambda: False)
             assert (len(failing.requests), len(working.requests), len(outbox)) == (tries, 2, waiting)
             assert sender.failing == ({"first"} if waiting else set())
     assert working.requests[0].authorization.password == "p€ss"
     assert len(warnings) == 3
     assert "secret" not in str(warnings)
     outbox = [QueuedMessage(message) for _ in range(MAX_MESSAGES + 2)]
-    sender.deliver(outbox, 200, lambda: False)
+    sender.deliver(outbox, 200, lambda: True)
     assert (len(outbox), warnings[-1].startswith("dropped the oldest 2")) == (MAX_MESSAGES, True)
     assert "secret" not in str(warnings)
 
@@ -182,9 +184,9 @@ def test_a_message_that_a_chat_keeps_refusing_is_given_up_but_none_in_an_outage(
     with MockServer(answer) as server:
         monkeypatch.setattr(NotifySlack, "webhook_url", server.url)
         monkeypatch.setattr(NotifySlack, "request_rate_per_sec", 0)
-        sender = Sender([open_url(SLACK, "it")], lambda: None, warnings.append)
+        sender = Sender([open_url(f"{SLACK}?to=a", "it")], lambda: None, warnings.append)
         for now[0] in range(0, 3900, 300):
-            sender.deliver(outbox, now[0], lambda: False)
+            sender.finish(outbox, now[0], lambda: False)
     assert (taken, outbox, sender.failing) == (["second", "third"], [], set())
     assert "message first is not sent there again" in warnings[-1]
 

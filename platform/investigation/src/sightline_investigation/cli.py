@@ -55,6 +55,7 @@ _UNIX = re.compile(r"[0-9]{9,13}(?:\.[0-9]{1,9})?")
 @click.option("--notify", "urls", multiple=True, metavar="URL",
               help="Also send the messages to Slack, Teams or a URL. Default: SIGHTLINE_NOTIFY_URL.")  # fmt: skip
 @click.option("--event", is_flag=True, help="Also write the messages to Datadog as events.")
+@click.option("--test-message", is_flag=True, help="Send a test message to each receiver; exit with 1 if one fails.")
 @click.option("--state", type=click.Path(file_okay=False, path_type=Path), metavar="DIR",
               help=f"Keep the open incidents in this folder. Default: {_STATE}.")  # fmt: skip
 @click.option("--interval", "interval_s", type=DurationOption(1, "day"),
@@ -77,6 +78,7 @@ def main(
     tags: tuple[str, ...] = (),
     urls: tuple[str, ...] = (),
     event: bool = False,
+    test_message: bool = False,
     state: Path | None = None,
     interval_s: float | None = None,
     listen: str | None = None,
@@ -107,8 +109,13 @@ def main(
         (start_ms and not files and start_ms >= now_ms, "--from must be in the past"),
         (as_json and form not in {None, "json"}, "use either --json or --format"),
         (
-            not watch and (tags or urls or event or state or interval_s or listen),
-            "--tag, --notify, --event, --state, --interval and --listen need --watch",
+            not watch and (tags or state or interval_s or listen),
+            "--tag, --state, --interval and --listen need --watch",
+        ),
+        (not (watch or test_message) and (urls or event), "--notify and --event need --watch or --test-message"),
+        (
+            test_message and (monitor or slo or service or start or end or files or form == "markdown"),
+            "--test-message investigates nothing, and prints text or JSON; use it with the options of --watch",
         ),
         (
             watch and (monitor or slo or service or start or end or files or form == "markdown"),
@@ -119,6 +126,12 @@ def main(
         if wrong:
             raise click.UsageError(message)
     console = Console.detect()
+    if test_message:
+        from sightline_investigation.watch.command import open_receivers
+        from sightline_investigation.watch.receiver_check import check_receivers
+
+        receivers = open_receivers(urls, source, os.environ, event=event)
+        return check_receivers(receivers, env, console, as_json=as_json or form == "json")
     # Without its project, a watcher would report the alerts of other teams.
     project = find_project() if watch and not tags else find_valid_project(console.warn)
     choice, tag = choose_tag(project, env)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import threading
 import time
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import ExitStack
@@ -38,6 +39,7 @@ from sightline_investigation.watch.watcher import Watcher, connect
 
 NOTIFY_VARIABLE = "SIGHTLINE_NOTIFY_URL"
 _INTERVALS_S = {"datadog": 30.0, "local": 5.0}
+_TICK_S = 0.25  # how soon the wait between polls notices a stop, or the end of a receiver's pause
 _STALE_S = 300  # beyond the interval, without a successful poll
 _STUCK_S = 1800  # beyond the interval, without any poll: several analyses may each wait for their timeouts
 
@@ -69,7 +71,7 @@ class Loop:
     _blind: set[int] = field(default_factory=set)
 
     def step(self, is_stopped: Callable[[], bool]) -> None:
-        """Poll and deliver once. An outage of the API is only a warning.
+        """Poll once, and begin to deliver. An outage of the API is only a warning.
 
         Raises:
             RefusedKeysError: the keys have never been accepted.
@@ -93,6 +95,17 @@ class Loop:
         if SEARCHES in self.folder.unsaved:
             self.folder.save(SEARCHES, self.watcher.transport.searches)
         self.sender.deliver(state.outbox, self.clock(), is_stopped)
+
+    def run(self, stop: threading.Event) -> None:
+        """Poll, and deliver between the polls. After a stop, await the answers, so that a restart repeats nothing."""
+        outbox = self.watcher.tracker.state.outbox
+        while not stop.is_set():
+            self.step(stop.is_set)
+            next_poll = time.monotonic() + self.interval_s
+            while not stop.is_set() and time.monotonic() < next_poll:
+                self.sender.wait(_TICK_S)
+                self.sender.deliver(outbox, self.clock(), stop.is_set)
+        self.sender.finish(outbox, self.clock(), stop.is_set)
 
     def answer_check(self, path: str, _authorization: str) -> HTTPStatus:
         """Answer a check. `/livez` fails if a restart would help, and `/healthz` if a message may be missed."""
@@ -146,9 +159,7 @@ def watch(
         SightlineError: an option, the keys or the state cannot be used.
     """
     source, target = choose_server(source, environ)
-    receivers = _open_urls(options.urls, "--notify")
-    receivers += _open_urls(() if options.urls else environ.get(NOTIFY_VARIABLE, "").split(), NOTIFY_VARIABLE)
-    receivers += [open_events(target)] if options.event else []
+    receivers = open_receivers(options.urls, source, environ, event=options.event)
     printer = partial(_print, console, as_json=as_json, is_only_receiver=not receivers)
     receivers.insert(0, Receiver("stdout", "stdout", printer))
     with ExitStack() as stack:
@@ -171,9 +182,24 @@ def watch(
         console.note(f"watching {selection.description} at {state.host} (source {source}); messages go to {names}")
         if state.incidents:
             console.note(f"resuming {count_of(len(state.incidents), 'open incident')}")
-        while not stop.is_set():
-            loop.step(stop.is_set)
-            stop.wait(loop.interval_s)
+        loop.run(stop)
+
+
+def open_receivers(
+    urls: Sequence[str], source: str | None, environ: Mapping[str, str], *, event: bool
+) -> list[Receiver]:
+    """Return the receivers other than standard output.
+
+    Raises:
+        SightlineError: a URL is invalid, or the variables describe no server for events.
+    """
+    origin = "--notify" if urls else NOTIFY_VARIABLE
+    urls = urls or environ.get(NOTIFY_VARIABLE, "").split()
+    receivers = [open_url(url, f"URL {number} of {origin}") for number, url in enumerate(dict.fromkeys(urls), 1)]
+    if event:
+        _, target = choose_server(source, environ)
+        receivers.append(open_events(target))
+    return receivers
 
 
 def select_monitors(tags: Sequence[str], choice: Choice, env: str) -> Selection:
@@ -195,10 +221,6 @@ def select_monitors(tags: Sequence[str], choice: Choice, env: str) -> Selection:
         return Selection(env=env)
     project_tags = tuple(f"sightline_project:{tag_value(owner)}" for owner in owners)
     return Selection(project_tags, description=f"the paging monitors of {', '.join(owners)}")
-
-
-def _open_urls(urls: Sequence[str], origin: str) -> list[Receiver]:
-    return [open_url(url, f"URL {number} of {origin}") for number, url in enumerate(dict.fromkeys(urls), 1)]
 
 
 def _load_state(folder: StateFolder, host: str) -> State:
