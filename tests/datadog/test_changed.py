@@ -57,7 +57,7 @@ def test_a_flag_in_github_actions(remote, monkeypatch, capsys):
     assert body["data"]["attributes"] == {
         "category": "change",
         "title": "Feature flag fast was changed",
-        "timestamp": time.strftime("%Y-%m-%dT%H:%M:%S.000000Z", time.gmtime(at)),
+        "timestamp": time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(at)),
         "tags": ["env:prod", "service:cart"],
         "attributes": {
             "changed_resource": {"name": "fast", "type": "feature_flag"},

@@ -20,7 +20,7 @@ def stamp(seconds):
 
 
 def deployment(**fields):
-    return {"service": "Web", "started_at": stamp(60), **fields}
+    return {"service": " Web", "started_at": stamp(60), **fields}
 
 
 def change(kind="feature_flag", tags=(), **details):
@@ -34,7 +34,7 @@ def scaling(seconds, message, tags=KUBERNETES):
 
 def test_a_deployment_is_a_release():
     tags = ["team:a", "author:Ann Lee"]
-    fields = deployment(env="Prod", version="1.1", finished_at=stamp(90), custom_tags=tags, git={"commit_sha": COMMIT})
+    fields = deployment(env=" Prod", version="1.1", finished_at=stamp(90), custom_tags=tags, git={"commit_sha": COMMIT})
     assert list_changes([fields], []) == [
         ChangeEvent("release", 60_000, "web", "", "1.1", "", "Ann Lee", COMMIT, "", "prod", 90_000)
     ]
@@ -75,7 +75,7 @@ def test_the_link_to_a_commit(git, page):
         "only what differs": ({"on": True, "share": "50%"}, {"on": True, "share": "10%"}, ("share: 50%", "share: 10%")),
         "no previous state": ({"on": False, "rule": {"a": 1}}, None, ('on: false, rule: {"a": 1}', "")),
         "the same state": ({"on": True}, {"on": True}, ("on: true", "on: true")),
-        "lines": ({"value": "a\r\n b"}, {}, ("a b", "")),
+        "control characters": ({"value": "a\r\n\x1b b\0"}, {}, ("a b", "")),
         "long": ({"value": "a" * 500}, {}, ("a" * 127 + "…", "")),
     },
 )
@@ -93,7 +93,7 @@ def test_the_values_of_a_configuration_are_never_read(tags, kind):
 @table(
     ("impacted", "tags", "places"),
     {
-        "impacted services first": (["Cart", "web"], ["service:ci"], [("cart", ""), ("web", "")]),
+        "impacted services first": (["Cart", " web"], ["service:ci"], [("cart", ""), ("web", "")]),
         "the tag": ([], ["service:cart", "env:prod"], [("cart", "prod")]),
         "two environments": ([], ["env:prod", "env:qa", "env:qa"], [("", "prod"), ("", "qa")]),
     },

@@ -11,6 +11,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Literal
 from urllib.parse import urlsplit
 
+from sightline_core.outputs.times import format_timestamp
 from sightline_datadog.deployments import find_tag_problems
 from sightline_datadog.sites import SITES
 from sightline_datadog.sync.responses import extract, require_available
@@ -67,7 +68,7 @@ class Change:
         attributes = {
             "category": "change",
             "title": f"{self.kind.replace('_', ' ').capitalize()} {self.name} was changed",
-            "timestamp": self.at.astimezone(dt.UTC).strftime("%Y-%m-%dT%H:%M:%S.%fZ"),
+            "timestamp": format_timestamp(int(self.at.timestamp())),
             "tags": self._list_tags(),
             "attributes": {key: value for key, value in details.items() if value},
         }

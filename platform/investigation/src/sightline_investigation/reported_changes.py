@@ -48,12 +48,12 @@ def _parse_deployment(fields: Fields) -> ChangeEvent:
     return ChangeEvent(
         "release",
         _parse_time(pick_text(fields, "started_at")),
-        normalize_service(pick_text(fields, "service")),
+        normalize_service(pick_text(fields, "service").strip()),
         value=_shorten(pick_text(fields, "version")),
         author=_shorten(", ".join(authors)),
         commit=commit if _COMMIT.fullmatch(commit) else "",
         link=_link_commit(mapping(fields.get("git")), commit),
-        env=normalize_tag_value(pick_text(fields, "env")),
+        env=normalize_tag_value(pick_text(fields, "env").strip()),
         finished_at=_parse_time(finished) if finished else None,
     )
 
@@ -142,7 +142,7 @@ def _list_impacted(fields: Fields) -> list[str]:
 def _place(changes: Iterable[ChangeEvent], services: list[str], envs: list[str]) -> list[ChangeEvent]:
     """Return each change once for each service and environment."""
     return [
-        replace(change, service=service and normalize_service(service), env=normalize_tag_value(env))
+        replace(change, service=service and normalize_service(service.strip()), env=normalize_tag_value(env))
         for change in changes
         for service in services or [""]
         for env in envs or [""]
@@ -165,7 +165,7 @@ def _read_link(text: str) -> str:
 
 
 def _shorten(text: str) -> str:
-    line = " ".join(text.split())
+    line = re.sub(r"[\s\x00-\x1f\x7f-\x9f]+", " ", text).strip()
     return line if len(line) <= _MAX_TEXT else f"{line[: _MAX_TEXT - 1]}…"
 
 
