@@ -6,11 +6,15 @@ import re
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
+from sightline_investigation.output.changes import name_subject
+
 if TYPE_CHECKING:
-    from sightline_investigation.model import Cause, Kind, Signal
+    from collections.abc import Collection
+
+    from sightline_investigation.model import Cause, ChangeEvent, Kind, Signal
 
 _INSTANCE = re.compile(r"(k8s\.)?pod([._]name)?|host(\.name)?|service\.instance\.id")
-_DISRUPTIVE = ("Roll back", "Drain", "Move", "Take")
+_DISRUPTIVE = ("Roll back", "Drain", "Move", "Take", "Set", "Undo")
 """These do harm if the cause is wrong."""
 _BY_KIND: dict[Kind, str] = {
     "zone": "Move traffic out of the zone {}.",
@@ -30,9 +34,20 @@ _BY_SIGNAL: dict[Signal, str] = {
 }
 
 
-def add_action(cause: Cause) -> Cause:
-    """Return a cause with its `action`, which follows from its kind, client, changes and tags."""
-    if cause.client:
+def add_action(cause: Cause, changes: Collection[ChangeEvent] = ()) -> Cause:
+    """Return a cause with its `action`: to undo its trigger, else what follows from its kind, client and tags.
+
+    A version whose release is among the other `changes` was found not to be the trigger, so its tag is dropped.
+    """
+    cleared = {("version", change.value, change.service) for change in changes if change != cause.trigger}
+    cause = replace(cause, tags=tuple(tag for tag in cause.tags if (tag.key, tag.value, tag.service) not in cleared))
+    if cause.trigger and cause.trigger.kind == "traffic":
+        entry = cause.trigger.service
+        cause = replace(cause, title=f"More traffic at {entry} overloads {_name_bottleneck(cause, entry)}")
+        action = f"Add capacity to {cause.service}, or limit the traffic of {entry}."
+    elif cause.trigger:
+        action = _undo(cause.trigger)
+    elif cause.client:
         action = f"Look at what {cause.client} runs on {cause.service}, and stop it if it can wait."
     elif cause.kind == "database" and cause.changes[0].signal == "no_answer":
         action = f"Check whether {cause.service} is up, and accepts the connections of its clients."
@@ -45,6 +60,21 @@ def add_action(cause: Cause) -> Cause:
     return replace(cause, action=action)
 
 
+def _name_bottleneck(cause: Cause, entry: str) -> str:
+    return "it" if cause.service == entry else cause.service
+
+
+def _undo(trigger: ChangeEvent) -> str:
+    subject = name_subject(trigger)
+    if trigger.kind == "release" and not trigger.value:
+        return f"Roll back the latest release of {trigger.service}."
+    if trigger.kind == "release":
+        return f"Roll back {subject}."
+    if trigger.kind == "flag" and trigger.previous:
+        return f"Set {subject} back to {trigger.previous}."
+    return f"Undo the change of {subject}."
+
+
 def _choose_for_service(cause: Cause) -> str:
     name = cause.service
     tags = [tag for tag in cause.tags if tag.service in {name, ""}]
@@ -52,9 +82,7 @@ def _choose_for_service(cause: Cause) -> str:
         return f"Roll back version {version} of {name}."
     if instance := next((tag.value for tag in tags if _INSTANCE.fullmatch(tag.key)), None):
         return f"Take {instance} out of service; the other instances of {name} are less affected."
-    if any(change.signal == "version" for change in cause.changes):
-        return f"Check the latest release of {name}, and roll it back if it fits the onset."
     if tag := next((tag for tag in cause.tags if tag.key != "resource_name"), None):
         return f"Look at the requests of {name} with {tag.key}={tag.value}."
-    default = "Read the example trace, and check what was changed in {} at the onset."
+    default = "Read the example trace and the logs of {}."
     return _BY_SIGNAL.get(cause.changes[0].signal, default).format(name)

@@ -56,6 +56,7 @@ class ChangeEvent:
         value: the new version, variant or rate, if it is known. `previous` is the one before.
         link: to its commit, pipeline or page. It is an HTTP URL from outside, or empty.
         finished_at: when a rollout ended.
+        seen: telemetry shows it, so its time is exact.
     """
 
     kind: ChangeKind
@@ -69,6 +70,12 @@ class ChangeEvent:
     link: str = ""
     env: str = ""
     finished_at: int | None = None
+    seen: bool = False
+
+    @property
+    def ended_at(self) -> int:
+        """When it had taken full effect."""
+        return max(self.at, self.finished_at or 0)
 
 
 @dataclass(frozen=True, slots=True)

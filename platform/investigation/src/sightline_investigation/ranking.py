@@ -6,7 +6,7 @@ from collections import defaultdict, deque
 from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass, replace
 
-from sightline_investigation.model import Cause, Change, Gap, Measure, Question, Signal, Symptom, Verdict
+from sightline_investigation.model import Cause, Change, ChangeEvent, Gap, Measure, Question, Signal, Symptom, Verdict
 
 MAX_CAUSES = 3
 MAX_CHANGES = 4
@@ -49,12 +49,14 @@ class Share:
     Attributes:
         fraction: of the additional failures or time.
         certain: the change is clear, and the data leaves no doubt about whose it is.
+        trigger: what was done to the system when this part began to grow.
     """
 
     change: Change
     measure: Measure
     fraction: float
     certain: bool = True
+    trigger: ChangeEvent | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -76,15 +78,20 @@ class Ranking:
 
 
 def rank(
-    changes: Iterable[Change], calls: Collection[tuple[str, str]], question: Question, division: Division
+    changes: Iterable[Change],
+    calls: Collection[tuple[str, str]],
+    question: Question,
+    division: Division,
+    released: Collection[str] = (),
 ) -> Ranking:
     """Return the causes, best first, and what only suffers from them or explains nothing.
 
     Args:
-        changes: in any order. One with the signal `version` marks a release.
+        changes: the measurements, in any order.
         calls: caller and callee, of baseline and window.
         question: its services and alerts are used.
         division: shares that add up to more than a whole symptom are scaled down.
+        released: the services with a new version, flag or setting, which is meant to change what they do.
     """
     ordered = sorted(changes, key=lambda change: (-change.score, change.service, change.text))
     changed = {change.service for change in ordered if change.score >= MIN_SCORE}
@@ -98,8 +105,8 @@ def rank(
     if not causes or not _is_mostly_explained(division.symptoms, shares):
         # A release is suspect only if something is wrong, and nothing else accounts for it.
         is_suspect = not causes and (division.symptoms or question.is_alerting)
-        released = {change.service for change in ordered if change.signal == "version" and not is_suspect}
-        strongest = _rank_by_strength(c for c in own if c.service not in released or c.signal in _FAILURES)
+        excused = () if is_suspect else released
+        strongest = _rank_by_strength(c for c in own if c.service not in excused or c.signal in _FAILURES)
         causes = _merge(strongest, causes)
     named = {cause.service for cause in causes}
     paths = find_paths(calls, list_roots(calls))
@@ -138,6 +145,11 @@ def decide(causes: Collection[Cause], doubts: Collection[Gap]) -> Verdict:
     if causes:
         return "cause"
     return "unknown" if doubts else "unchanged"
+
+
+def name_effect(effect: Change, trigger: ChangeEvent) -> str:
+    """Return the title of a fault that shows in one service, and began with a change of another."""
+    return f"{_TITLES[effect.signal].format(effect.service)} since a change of {trigger.service}"
 
 
 def list_roots(calls: Collection[tuple[str, str]]) -> list[str]:
@@ -190,6 +202,7 @@ def _rank_by_share(changes: Sequence[Change], symptoms: Sequence[Symptom], share
                 share=round(totals[measure], 3),
                 measure=measure,
                 confidence="likely" if likely else "possible",
+                trigger=main[0].trigger,
             )
         )
     return sorted(causes, key=lambda cause: (-cause.score, cause.service))[:MAX_CAUSES]

@@ -9,16 +9,18 @@ from dataclasses import replace
 import numpy as np
 
 from sightline_core.quantities import join_names
+from sightline_investigation.change_events import list_changed, list_events, list_nearby, list_searched, merge_changes
 from sightline_investigation.metrics import changes as found
 from sightline_investigation.metrics import service_details
 from sightline_investigation.metrics.calls import count_refusals
-from sightline_investigation.metrics.causes import complete_cause
+from sightline_investigation.metrics.causes import add_trigger, complete_cause
 from sightline_investigation.metrics.division import MEASURES, Divider, Part
+from sightline_investigation.metrics.seen_changes import SEARCHED, find_releases, find_surges, measure_release
 from sightline_investigation.metrics.series import ENTRIES, RESOURCE, Metrics, Split, divide
 from sightline_investigation.metrics.shifts import MIN_REQUESTS
 from sightline_investigation.metrics.symptoms import Watched, divide_symptom, find_window, gather_in_place, list_watched
 from sightline_investigation.metrics.volume import Volumes
-from sightline_investigation.model import Change, Event, Gap, Question, Report, Window
+from sightline_investigation.model import Change, ChangeEvent, Event, Gap, Question, Report, Window
 from sightline_investigation.onset import find_onset
 from sightline_investigation.ranking import (
     HIGH_ERROR_RATIO,
@@ -205,12 +207,13 @@ def _list_entries(metrics: Metrics, question: Question) -> list[str]:
     if question.services:
         return [service for service in question.services if service in metrics.requests]
     called = {callee for caller, callee in metrics.calls if caller in metrics.requests}
-    roots = metrics.requests.keys() - called or metrics.requests
+    roots = metrics.requests.keys() - called - metrics.libraries or metrics.requests
     return sorted(roots, key=lambda name: (-metrics.requests[name].hits.sum(), name))
 
 
-def _build_divider(metrics: Metrics, question: Question, split: Split) -> Divider:
-    return Divider(metrics, split, {name: _ALERT_TOLERANCE if name == question.symptom else 1 for name in MEASURES})
+def _build_divider(metrics: Metrics, question: Question, split: Split, changes: Sequence[ChangeEvent] = ()) -> Divider:
+    tolerances = {name: _ALERT_TOLERANCE if name == question.symptom else 1 for name in MEASURES}
+    return Divider(metrics, split, tolerances, changes)
 
 
 def _divide(
@@ -228,16 +231,20 @@ def _divide(
     shares, parts = [], []
     # A place may show in one service's failures and in another's time.
     for measure, part in zip(measures, gather_in_place(divider, divided_parts), strict=True):
-        change = replace(part.change, score=min(part.change.score, MAX_SCORE))
-        shares.append(Share(change, measure, part.fraction, part.certain and change.score >= min_strength))
-        parts.append(replace(part, change=change))
+        joined = add_trigger(divider, part, measure, entries[0])
+        change = replace(joined.change, score=min(part.change.score, MAX_SCORE))
+        is_certain = joined.certain and change.score >= min_strength
+        shares.append(Share(change, measure, part.fraction, is_certain, joined.trigger))
+        parts.append(replace(joined, change=change))
     return Division(tuple(symptoms), tuple(shares)), parts
 
 
 def _compare(metrics: Metrics, question: Question, split: Split, end: int) -> Report:
     entries = _list_entries(metrics, question)
     asked = entries if question.services else []
-    divider = _build_divider(metrics, question, split)
+    window = Window(metrics.time_at(split.after.start), min(metrics.time_at(split.after.stop), end))
+    done = merge_changes(question, [*find_releases(metrics, split), *find_surges(metrics, split)], question.env, window)
+    divider = _build_divider(metrics, question, split, done)
     min_strength = _SEARCHED_STRENGTH if question.start is None else 1
     division, parts = _divide(divider, question, entries, min_strength)
     volumes = Volumes(metrics, split, asked, question.is_alerting)
@@ -250,13 +257,14 @@ def _compare(metrics: Metrics, question: Question, split: Split, end: int) -> Re
     changes += found.find_usage_changes(metrics, split, scope)
     places = {(part.series.service, part.change.service) for part in parts if part.kind in {"node", "zone"}}
     changes = [_add_places(change, places) for change in changes]
-    versions = [version for service in scope for version in service_details.find_versions(metrics, split, service)]
-    listed = [*changes, *(change for change, _ in versions)]
+    releases = [row for row in done if row.kind == "release" and row.seen and row.service in scope]
+    listed = [*changes, *(measure_release(metrics, split, release) for release in releases)]
     for service in dict.fromkeys(change.service for change in [*changes, *(part.change for part in parts)]):
         listed += found.find_inner_changes(divider, service)
     parts += degradations
     calls = metrics.calls | {(part.series.service, part.change.service) for part in parts if part.kind != "service"}
-    ranking = rank(listed, calls, question, division)
+    ranking = rank(listed, calls, question, division, list_changed(done))
+    causes = tuple(complete_cause(divider, cause, parts) for cause in ranking.causes)
     harmed = {*ranking.affected, *(cause.service for cause in ranking.causes)}
     weak = [change for change in changes if change.service not in harmed and not change.suffers_from]
     shown = asked[:_MAX_NAMED] or sorted(entries, key=lambda name: name not in harmed)[:1]
@@ -273,16 +281,18 @@ def _compare(metrics: Metrics, question: Question, split: Split, end: int) -> Re
     report = Report(
         decide(ranking.causes, [*doubts, *_find_gaps(metrics, split, question.services or shown)]),
         question.env,
-        Window(metrics.time_at(split.after.start), min(metrics.time_at(split.after.stop), end)),
+        window,
         Window(metrics.time_at(split.before.start), metrics.time_at(split.before.stop)),
         impact=tuple(service_details.measure_impact(metrics, split, name) for name in shown),
-        causes=tuple(complete_cause(divider, cause, parts) for cause in ranking.causes),
+        causes=causes,
         affected=ranking.affected,
         missing=(*doubts, *_find_gaps(metrics, split, list(dict.fromkeys([*question.services, *scope])))),
         symptoms=ranking.symptoms,
         other_changes=tuple(dict.fromkeys([*ranking.other_changes, *weak]))[:MAX_OTHER_CHANGES],
+        nearby_changes=list_nearby(done, causes, window.start),
+        searched=list_searched(question, SEARCHED),
     )
-    return add_events(report, [*question.events, *(event for _, event in versions)])
+    return add_events(report, [*question.events, *list_events(done)])
 
 
 def _add_places(change: Change, places: Iterable[tuple[str, str]]) -> Change:

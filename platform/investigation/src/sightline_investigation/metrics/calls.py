@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections import defaultdict
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
@@ -58,10 +59,20 @@ def _keep_refusals(whole: Series, statuses: Iterable[Series]) -> Series:
 
 
 def _identify(metrics: Metrics, peer: Peer, callees: list[str]) -> Peer:
-    """Return the service behind a name such as `cart.shop.svc`. `api.example.com` is `api` only if that is called."""
+    """Return the service behind a name such as `cart.shop.svc`, or gRPC's `shop.v1.cartservice`.
+
+    `api.example.com` is `api` only if that is called.
+    """
     label = peer.name.partition(".")[0]
     if peer.kind == "external" and peer.name in metrics.requests:
         return Peer(peer.name, "service")
     if peer.kind == "external" and label in metrics.requests and (label in callees or ".svc" in peer.name):
         return Peer(label, "service")
+    for callee in callees if peer.kind == "external" else ():
+        if _simplify(callee) == _simplify(peer.name.rpartition(".")[2]) and callee in metrics.requests:
+            return Peer(callee, "service")
     return peer
+
+
+def _simplify(name: str) -> str:
+    return re.sub(r"[_-]|service$", "", name)

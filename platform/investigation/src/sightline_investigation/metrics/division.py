@@ -6,33 +6,30 @@ passes it on, and the rest stays with the caller, unless the caller evidently wa
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass, replace
 from functools import cache
 
 import numpy as np
 
 from sightline_investigation.metrics.calls import Call, count_refusals, list_calls
+from sightline_investigation.metrics.seen_changes import locate_shift
 from sightline_investigation.metrics.series import RESOURCE, STATUS, Metrics, Peer, Series, Split, add_series
-from sightline_investigation.metrics.service_details import find_versions
 from sightline_investigation.metrics.shifts import MIN_REQUESTS, Shift, compare, compare_counts, find_worst
-from sightline_investigation.model import Change, Kind, Measure, Signal, Unit
+from sightline_investigation.metrics.silence import MIN_TIMEOUT_MS, list_silent
+from sightline_investigation.model import Change, ChangeEvent, Kind, Measure, Signal, Unit
+from sightline_investigation.triggers import MIN_SURGE, choose_trigger, coincides
 
 MEASURES: tuple[Measure, ...] = ("errors", "latency")
 MIN_EXPLAINED = 0.5
 """What accounts for this part of an excess explains it: the remainder is within the error of the estimate."""
 _NEARLY_ALL = 0.8  # leaves room for the noise of the other requests
-_MIN_TIMEOUT_MS = 100  # hardly a client gives up sooner
-_MAX_TIMEOUT_MS = 60_000  # or waits longer
-_FAILURES_PER_CALL = (0.1, 2)  # a caller handles some failed calls, and skips some after the first
 _MIN_CREDIBILITY = 0.1  # so that a call with a visible rise comes first
 _MIN_BUSY = 0.5  # of the time of one connection or worker: with less, nothing queues for them
-_MAX_PROVEN = 0.1  # of the baseline's requests: a version that served more has shown that it works
 _STALLED = 3  # a call that takes this many times as long fills pools and workers that were sized for its usual time
 _MIN_HELD = 0.1  # a queue for a pool or workers is rarely more than ten times the time for which they are held
 _MIN_FAILING = 0.25  # of a call: from here on, its retries and fallbacks shape the caller's time
 _EARLIER_POINTS = 5  # of the baseline: a cause comes an interval or two before its effect, but not more
-_MIN_SURGE = 2  # times the usual requests: servers are sized for less
 _MIN_LOAD = 0.25  # of a callee's calls: fewer additional ones do not overload it
 
 
@@ -43,6 +40,7 @@ class Part:
     Attributes:
         series: the spans that show it: requests, or calls as their caller measures them.
         certain: no step on the way to it was a guess.
+        title: says more than the title of the signal.
     """
 
     change: Change
@@ -50,6 +48,8 @@ class Part:
     fraction: float = 1
     certain: bool = True
     kind: Kind = "service"
+    trigger: ChangeEvent | None = None
+    title: str = ""
 
 
 @dataclass(frozen=True, slots=True)
@@ -89,10 +89,20 @@ def scale(parts: Iterable[Part], factor: float = 1, *, certain: bool = True) -> 
     return [replace(part, fraction=part.fraction * factor, certain=part.certain and certain) for part in parts]
 
 
-class Divider:
-    """Divides within one baseline and window. `tolerances` scale the smallest rises that matter."""
+def _has_stopped(change: Change) -> bool:
+    return change.after <= (1 - _NEARLY_ALL) * (change.before or 0)
 
-    def __init__(self, metrics: Metrics, split: Split, tolerances: dict[Measure, float]) -> None:
+
+class Divider:
+    """Divides within one baseline and window. `tolerances` scale the smallest rises that matter.
+
+    `changes` are what was done to the system in the window or shortly before it.
+    """
+
+    def __init__(
+        self, metrics: Metrics, split: Split, tolerances: dict[Measure, float], changes: Sequence[ChangeEvent] = ()
+    ) -> None:
+        self.changes = changes
         self.metrics = metrics
         self.split = split
         self.tolerances = tolerances
@@ -155,6 +165,28 @@ class Divider:
     def compare(self, series: Series, measure: Measure) -> Shift:
         """Return the rise of a series."""
         return compare(series, measure, self.split, self.tolerances[measure])
+
+    def find_trigger(
+        self, series: Series, measure: Measure, *direct: str, around: Collection[str] = ()
+    ) -> ChangeEvent | None:
+        """Return the change with which a series began to rise: see `triggers.choose_trigger`."""
+        if not self.changes:
+            return None
+        onset = locate_shift(self.metrics, self.split, series, measure)
+        suspects = [change for change in self.changes if not self._is_cleared(change, measure, onset.end)]
+        return choose_trigger(suspects, onset, direct, around)
+
+    def _is_cleared(self, change: ChangeEvent, measure: Measure, began_at: int) -> bool:
+        """Whether an earlier version ran beside a release, and got worse too."""
+        earlier = self.metrics.group(change.service, "version").get(change.previous)
+        if change.kind != "release" or earlier is None or change.ended_at <= began_at + self.metrics.step:
+            return False
+        return self.compare(earlier, measure).strength >= 1
+
+    def _is_callers_change(self, call: Call, measure: Measure) -> bool:
+        """Whether a call got worse with a change of its caller, and with none of its callee."""
+        trigger = self.find_trigger(call.series, measure, call.peer.name, call.caller)
+        return trigger is not None and trigger.service == call.caller
 
     def _find_rise(self, service: str, measure: Measure) -> Rise:
         resources = self.metrics.group(service, RESOURCE).values()
@@ -227,7 +259,7 @@ class Divider:
         if measure == "errors":
             if self.compare(count_refusals(self.metrics, callee), "errors").excess >= MIN_EXPLAINED * gap:
                 # A callee that refuses a new version more often has a reason than a fault.
-                if self._is_released(call.caller) and not self._is_released(callee):
+                if self._is_callers_change(call, measure):
                     return [replace(self._blame_call(call, measure, call.caller), certain=False)]
                 return [self.blame_refusals(callee)]
             if self._times_out(callee, gap):
@@ -236,27 +268,52 @@ class Divider:
 
     def _explain_rest(self, service: str, measure: Measure, rest: float) -> list[Part]:
         """Return the parts of an excess that no call of a service has."""
-        own = self.blame(service, measure)
         # These may go to any callee or dependency.
         unnamed = [series for series in self.metrics.select(service, ["client"]) if not series.peer]
-        unnamed_excess = sum(max(self.compare(series, measure).excess, 0) for series in unnamed)
-        if dead := self._find_dead(service, measure, rest):
-            if unnamed_excess >= MIN_EXPLAINED * rest:
-                return [dead]
-            if not self.metrics.select(service, ["client"]) and dead.change.after <= (1 - _NEARLY_ALL) * (
-                dead.change.before or 0
-            ):
-                return scale([dead], certain=False)
-        if measure == "latency":
-            found = self._follow_failures(service) or self._explain_wait(service, rest)
+        is_in_calls = sum(max(self.compare(series, measure).excess, 0) for series in unnamed) >= MIN_EXPLAINED * rest
+        if measure == "errors":
+            found = self._follow_timeouts(service, rest) or self._blame_silence(
+                service, measure, rest, is_in_calls=is_in_calls
+            )
         else:
-            found = self.divide(service, "latency") if self._times_out(service, rest) else []
-            found = [replace(own, fraction=p.fraction) if p.change.service == service else p for p in found]
-        # Metrics do not show who sends more requests, which may be the true cause.
+            found = self._blame_silence(service, measure, rest, is_in_calls=is_in_calls) or self._blame_library(
+                service, rest
+            )
+            found = found or self._follow_failures(service) or self._explain_wait(service, rest)
+        return found or scale([self.blame(service, measure)], certain=not is_in_calls and not self._is_flooded(service))
+
+    def _follow_timeouts(self, service: str, failures: float) -> list[Part]:
+        """Return where the time went, if a service gives up on slow callees: `orders` fails as `cart` takes 10 s."""
+        parts = self.divide(service, "latency") if self._times_out(service, failures) else []
+        own = self.blame(service, "errors")
+        if sum(part.fraction for part in parts if part.change.service != service) < MIN_EXPLAINED:
+            return []
+        return [replace(own, fraction=part.fraction) if part.change.service == service else part for part in parts]
+
+    def _blame_silence(self, service: str, measure: Measure, rest: float, *, is_in_calls: bool) -> list[Part]:
+        """Return the callee that gets no more requests, while the calls of a service fail or wait."""
+        silent = list_silent(self.metrics, self.split, self.list_calls(service), measure, rest)
+        if silent and is_in_calls:
+            return [self._choose_silent(service, measure, silent)]
+        if silent and not self.metrics.select(service, ["client"]) and _has_stopped(silent[0]):
+            return scale([self._choose_silent(service, measure, silent)], certain=False)
+        return []
+
+    def _blame_library(self, service: str, rest: float) -> list[Part]:
+        """Return the library without a known user that has about this much more time, such as a `mysql`."""
+        own = self.metrics.requests[service]
+        for name in sorted(self.metrics.libraries & self.metrics.requests.keys() - {service}):
+            rise = self.find_rise(name, "latency")
+            fits = rise.shift.strength >= 1 and MIN_EXPLAINED * rest <= rise.excess <= rest / MIN_EXPLAINED
+            if fits and not self.metrics.list_callers(name) and not self.find_trigger(own, "latency", service):
+                return [Part(describe(name, "latency", f"calls from {service}", rise.shift), own, kind="external")]
+        return []
+
+    def _is_flooded(self, service: str) -> bool:
+        """Metrics do not show who sends more requests, which may be the true cause."""
         hits = self.metrics.requests[service].hits
         traffic = compare_counts(hits, np.ones_like(hits), self.split)
-        is_flooded = traffic.credibility and traffic.after >= _MIN_SURGE * traffic.before
-        return found or scale([own], certain=unnamed_excess < MIN_EXPLAINED * rest and not is_flooded)
+        return bool(traffic.credibility) and traffic.after >= MIN_SURGE * traffic.before
 
     def _explain_wait(self, service: str, rest: float) -> list[Part]:
         """Return the parts of time that goes into more calls, or into waiting for what stalled calls hold."""
@@ -291,7 +348,7 @@ class Divider:
 
     def _times_out(self, service: str, failures: float) -> bool:
         rise = self.find_rise(service, "latency")
-        return rise.shift.strength >= 1 and rise.excess >= failures * _MIN_TIMEOUT_MS
+        return rise.shift.strength >= 1 and rise.excess >= failures * MIN_TIMEOUT_MS
 
     def _find_flood(self, peer: Peer) -> Call | None:
         """Return the calls that a client has multiplied or begun, if they are a good part of a callee's load.
@@ -311,51 +368,43 @@ class Divider:
                 return call
         return None
 
-    def _find_dead(self, service: str, measure: Measure, rest: float) -> Part | None:
-        """Return the callee without a known address that misses the most requests, if they fit an excess."""
-        # A missed request is one failure, or the time until the caller gives up.
-        least, most = _FAILURES_PER_CALL if measure == "errors" else (_MIN_TIMEOUT_MS, _MAX_TIMEOUT_MS)
-        calls = (call for call in self.list_calls(service) if not call.measured)
-        shifts = [(self._count_calls(call), call) for call in calls]
-        # The later steps of a request have fewer calls, and stop with the first. Retries of the caller also lower the
-        # calls for each of its requests, but a callee that still has most of its own requests is not the dead one.
-        for shift, call in sorted(shifts, key=lambda pair: (self._keeps_requests(pair[1]), pair[0].excess)):
-            if shift.strength >= 1 and -shift.excess * least <= rest <= -shift.excess * most:
-                text = f"requests answered for each of {service}, whose calls fail or wait"
-                change = Change(
-                    call.peer.name, "no_answer", text, shift.before, shift.after, "per_request", shift.strength
-                )
-                return Part(change, call.series)
-        return None
+    def _choose_silent(self, service: str, measure: Measure, silent: Sequence[Change]) -> Part:
+        """Return the one that was changed, of a service and its silent callees; else the callee that fits best.
 
-    def _keeps_requests(self, call: Call) -> bool:
-        rate = compare_counts(call.series.hits, np.ones(self.metrics.size), self.split)
-        return rate.after >= MIN_EXPLAINED * rate.before
+        The later steps of a request stop with the first, so silence alone proves nothing if several are silent.
+        """
+        names = [change.service for change in silent]
+        trigger = self.find_trigger(self.metrics.requests[service], measure, *names, service)
+        if trigger and trigger.service == service:
+            onset = locate_shift(self.metrics, self.split, self.metrics.requests[service], measure)
+            return replace(self.blame(service, measure), certain=coincides(trigger, onset), trigger=trigger)
+        if trigger and trigger.service in names:
+            dead = silent[names.index(trigger.service)]
+            return Part(dead, self.metrics.requests[dead.service], trigger=trigger)
+        counts = (self._count_calls(call) for call in self.list_calls(service) if call.peer.kind == "service")
+        is_alone = sum(shift.strength >= 1 and shift.excess < 0 for shift in counts) == 1
+        return Part(silent[0], self.metrics.requests[names[0]], certain=is_alone)
 
     def _blame_link(self, call: Call, measure: Measure) -> Part:
         """Return an excess that only the caller measures: as the caller's if others are well, else as the peer's."""
         name = call.peer.name
         if self._is_confined(call, measure, "host"):
             return self._blame_call(call, measure, call.caller)
-        released = self._is_released(call.caller)
+        released = self._is_callers_change(call, measure)
         if call.peer.kind == "service":
-            # A callee that still gets the calls, and answers as before, has not changed.
             shift = self.compare(call.series, "errors")
             missed = -compare_counts(self.metrics.requests[name].hits, call.series.hits, self.split).excess
             unanswered = shift.strength >= 1 and missed >= MIN_EXPLAINED * shift.excess
-            if released and not unanswered:
+            if released:
                 return replace(self._blame_call(call, measure, call.caller), certain=False)
             signal: Signal = "no_answer" if shift.strength >= 1 else "network"
             part = self._blame_call(call, measure, name)
-            return replace(part, change=replace(part.change, signal=signal), certain=unanswered and not released)
+            return replace(part, change=replace(part.change, signal=signal), certain=unanswered)
         others = [other.series for other in self.list_clients(name) if other.caller != call.caller]
         shared = bool(others) and self.compare(add_series(others), measure).strength >= 1
         if released and not shared and not self._clears_release(call, measure):
             return replace(self._blame_call(call, measure, call.caller), certain=False)
         return replace(self._blame_call(call, measure, name), kind=call.peer.kind, certain=shared or not released)
-
-    def _is_released(self, service: str) -> bool:
-        return any((change.before or 0) < _MAX_PROVEN for change, _ in find_versions(self.metrics, self.split, service))
 
     def _clears_release(self, call: Call, measure: Measure) -> bool:
         """Whether the calls of the earlier version got worse too, or the peer itself says that it is in trouble."""
@@ -392,7 +441,7 @@ class Divider:
         change = Change(call.caller, "calls", text, shift.before, shift.after, unit, shift.strength)
         caches = [other.peer for other in self.list_calls(call.caller) if other.peer.kind == "cache"]
         was_spared = unit == "per_request" and shift.before <= MIN_EXPLAINED and call.peer not in caches
-        if caches and was_spared and not self._is_released(call.caller):
+        if caches and was_spared and not self.find_trigger(self.metrics.requests[call.caller], "latency", call.caller):
             change = replace(
                 change, service=caches[0].name, text=f"cache misses of {call.caller}, judged by its {text}"
             )

@@ -69,7 +69,10 @@ class Split(NamedTuple):
 
 @dataclass(frozen=True)
 class Metrics:
-    """Series of one environment, with `size` complete intervals of `step` milliseconds from `start` on."""
+    """Series of one environment, with `size` complete intervals of `step` milliseconds from `start` on.
+
+    `libraries` are the services that only have the spans of calls, such as a database's client with a name of its own.
+    """
 
     start: int
     step: int
@@ -77,6 +80,7 @@ class Metrics:
     series: tuple[Series, ...] = ()
     calls: frozenset[tuple[str, str]] = frozenset()
     gauges: tuple[GaugeSeries, ...] = ()
+    libraries: frozenset[str] = frozenset()
 
     @cached_property
     def requests(self) -> dict[str, Series]:
@@ -129,6 +133,7 @@ class Metrics:
             tuple(replace(s, hits=s.hits[kept], errors=s.errors[kept], time_ms=s.time_ms[kept]) for s in self.series),
             self.calls,
             tuple(gauge._replace(values=gauge.values[kept]) for gauge in self.gauges),
+            self.libraries,
         )
 
 

@@ -1,4 +1,4 @@
-"""Describes a service: its requests, charts, new versions, and the tag values of its bad requests."""
+"""Describes a service: its requests, charts, and the tag values of its bad requests."""
 
 from __future__ import annotations
 
@@ -8,14 +8,12 @@ from dataclasses import replace
 import numpy as np
 
 from sightline_investigation.metrics.series import RESOURCE, Metrics, Series, Split, Values, divide
-from sightline_investigation.metrics.shifts import SUPPORTING_SCORE, compare
-from sightline_investigation.model import Change, Chart, Event, Impact, Requests, TagValue, Unit
+from sightline_investigation.metrics.shifts import compare
+from sightline_investigation.model import Change, Chart, Impact, Requests, TagValue, Unit
 
 _MIN_DIFFERENCE = 0.3
 """Between a tag value's shares of bad and other requests: with less, it would mislead more than help."""
 _SLOW_FACTOR = 2  # of the usual duration, for a tag value without a baseline
-_ROLLOUT_MS = 900_000
-"""A version counts as new if it appeared at most this long before the window."""
 
 
 def measure_impact(metrics: Metrics, split: Split, service: str) -> Impact:
@@ -38,28 +36,6 @@ def draw_change(metrics: Metrics, split: Split, change: Change, series: Series |
         title = change.text[0].upper() + change.text[1:]
         return replace(charts["errors" if change.unit == "ratio" else "latency"], title=f"{title}: {change.service}")
     return charts.get(change.signal, charts["latency" if change.signal in {"cpu", "memory"} else "traffic"])
-
-
-def find_versions(metrics: Metrics, split: Split, service: str) -> Iterator[tuple[Change, Event]]:
-    """Yield each version that began to serve requests around the window."""
-    total = metrics.requests[service].hits
-    for version, series in metrics.group(service, "version").items():
-        first = int((series.hits > 0).argmax())
-        recent = (split.after.start - first) * metrics.step <= _ROLLOUT_MS
-        if recent and total[:first].any() and series.hits[split.after].any():
-            before, after = (min(float(series.hits[part].sum() / max(total[part].sum(), 1)), 1) for part in split)
-            yield (
-                Change(
-                    service,
-                    "version",
-                    f"requests served by version {version}",
-                    before,
-                    after,
-                    "ratio",
-                    SUPPORTING_SCORE,
-                ),
-                Event(metrics.time_at(first), "deployment", f"First request of {service} {version}", service),
-            )
 
 
 def find_tags(metrics: Metrics, split: Split, change: Change) -> Iterator[TagValue]:

@@ -7,12 +7,15 @@ from urllib.parse import quote
 
 from sightline_core.http_client import is_http_url
 from sightline_core.outputs.markdown import code
+from sightline_investigation.losses import describe_loss
 from sightline_investigation.output import phrases
+from sightline_investigation.output.changes import describe_change_event, name_link
+from sightline_investigation.output.summary import summarize
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_investigation.model import Cause, Change, Event, Report
+    from sightline_investigation.model import Cause, Change, ChangeEvent, Event, Report
 
 _MAX_LENGTH = 500
 
@@ -28,17 +31,22 @@ def format_markdown(report: Report, source: str) -> str:
     sections = {
         "Timeline (UTC)": [_describe_event(event, report.window.start) for event in events],
         "Symptoms": [f"{code(row.text, _MAX_LENGTH)}: {phrases.describe_symptom(row)}" for row in report.symptoms],
+        "KPIs": [code(describe_loss(loss), _MAX_LENGTH) for loss in report.losses],
         "Impact": [f"{code(impact.service)}: {phrases.describe_impact(impact)}" for impact in report.impact],
         **{
             f"{rank}. {code(cause.title, _MAX_LENGTH)}": list(_describe_cause(cause, report))
             for rank, cause in enumerate(report.causes, 1)
         },
         "Also affected": [code(service) for service in report.affected],
-        "Other changes": [f"{code(change.service)}: {_describe_change(change)}" for change in report.other_changes],
+        "Nearby changes": [_describe_change_event(change, report) for change in report.nearby_changes],
+        "Other measures": [f"{code(change.service)}: {_describe_change(change)}" for change in report.other_changes],
         "Missing": [code(f"{gap.signal}: {gap.reason}", _MAX_LENGTH) for gap in report.missing],
     }
-    summary = f"{phrases.describe_times(report)}. Source: {code(source)}{env}{_link('details', report.link)}."
-    lines = [f"## {verdict}", "", summary]
+    scope = f"{phrases.describe_times(report)}. Source: {code(source)}{env}{_link('details', report.link)}."
+    lines = [f"## {verdict}", ""]
+    if summary := summarize(report):
+        lines += [*(f"- **{label}:** {code(text, len(text))}" for label, text in summary.parts), ""]
+    lines.append(scope)
     for title, items in sections.items():
         if items:
             lines += ["", f"### {title}", "", *(f"- {item}" for item in items)]
@@ -59,8 +67,15 @@ def _describe_change(change: Change) -> str:
     return f"{code(change.text, _MAX_LENGTH)}: {phrases.format_change(change.before, change.after, change.unit)}"
 
 
+def _describe_change_event(change: ChangeEvent, report: Report) -> str:
+    text = describe_change_event(change, beside=report.window.end)
+    return code(text, _MAX_LENGTH) + _link(name_link(change).lower(), change.link)
+
+
 def _describe_cause(cause: Cause, report: Report) -> Iterator[str]:
     yield phrases.describe_confidence(cause, report).capitalize()
+    if cause.trigger:
+        yield f"Trigger: {_describe_change_event(cause.trigger, report)}"
     for label, text in (("Action", cause.action), ("Statement", cause.statement), ("Client", cause.client)):
         if text:
             yield f"{label}: {code(text, _MAX_LENGTH)}"

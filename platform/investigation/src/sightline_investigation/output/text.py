@@ -7,7 +7,10 @@ from typing import TYPE_CHECKING
 
 from sightline_core.outputs.log import visible
 from sightline_core.outputs.markdown import flat
+from sightline_investigation.losses import describe_loss
 from sightline_investigation.output import phrases
+from sightline_investigation.output.changes import describe_change_event, name_link
+from sightline_investigation.output.summary import MAX_LOSSES, summarize, write_headline
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
@@ -25,14 +28,16 @@ _MAX_TITLE_LENGTH = 300
 def format_text(report: Report, source: str, console: Console) -> str:
     """Return the lines, in the console's width and colours."""
     room = console.width - _LABEL_WIDTH
-    best = next(iter(report.causes), None)
-    verdict = f"{phrases.HEADLINES[best.confidence]}: {best.title}" if best else phrases.VERDICTS[report.verdict]
-    lines = [console.paint(flat(verdict, _MAX_TITLE_LENGTH), "bold", product=True)]
+    lines = [console.paint(write_headline(report), "bold", product=True)]
+    if summary := summarize(report):
+        for label, part in summary.parts:
+            lines += [name.ljust(_LABEL_WIDTH) + text for name, text in _wrap(label, part, room)]
+        lines.append("")
     lines += [label.ljust(_LABEL_WIDTH) + text for label, text in _describe_question(report, source, room)]
     for number, cause in enumerate(report.causes, 1):
         lines += ["", console.paint(flat(f"{number}. {cause.title}", _MAX_TITLE_LENGTH), "bold", product=True)]
         rows = describe_cause(cause, report, room, best=number == 1)
-        lines += [f"   {label}".ljust(_LABEL_WIDTH) + text for label, text in rows]
+        lines += [f"  {label}".ljust(_LABEL_WIDTH) + text for label, text in rows]
     lines += ["", *(label.ljust(_LABEL_WIDTH) + text for label, text in _describe_rest(report, room))]
     return "\n".join(lines).rstrip()
 
@@ -72,17 +77,21 @@ def _describe_question(report: Report, source: str, room: int) -> Iterator[tuple
     symptoms = [_fit(symptom.text, _join(phrases.describe_symptom(symptom)), 2 * room) for symptom in report.symptoms]
     yield from _list("Symptom", symptoms, room)
     yield from _list(
-        "Impact", [_fit(row.service, _join(phrases.describe_impact(row)), room) for row in report.impact], room
+        "Requests", [_fit(row.service, _join(phrases.describe_impact(row)), room) for row in report.impact], room
     )
+    yield from _list("KPI", [flat(describe_loss(loss), 2 * room) for loss in report.losses[MAX_LOSSES:]], room)
 
 
 def describe_cause(cause: Cause, report: Report, room: int, *, best: bool) -> Iterator[tuple[str, str]]:
-    """Yield the evidence as labels and lines of about `room` characters. The `best` cause gets more of it."""
+    """Yield the evidence as labels and lines of about `room` characters. The `best` cause gets more of it.
+
+    Its trigger and action are left out, because the summary has them.
+    """
     yield "share", phrases.describe_confidence(cause, report)
-    if best:
-        yield from _wrap("action", cause.action, room)
+    if cause.trigger and not best:
+        yield from _wrap("trigger", describe_change_event(cause.trigger, beside=report.window.end), room)
     for change in cause.changes[: 3 if best else 1]:
-        yield from _wrap("change", _describe_change(change, room), room)
+        yield from _wrap("measure", _describe_change(change, room), room)
     yield from _wrap("query", flat(cause.statement, 3 * room if best else room), room)
     yield from _wrap("client", cause.client, room)
     for tag in cause.tags[: 2 if best else 1]:
@@ -99,6 +108,8 @@ def describe_cause(cause: Cause, report: Report, room: int, *, best: bool) -> It
     if log := cause.log:
         line = f"{log.service}: {log.level} {log.message}"
         yield from _wrap("log", flat(line, 3 * room - 20 if best else room), room)
+    if cause.trigger and cause.trigger.link:
+        yield name_link(cause.trigger).lower(), visible(cause.trigger.link)
     if cause.link:
         yield "link", visible(cause.link)
 
@@ -106,6 +117,8 @@ def describe_cause(cause: Cause, report: Report, room: int, *, best: bool) -> It
 def _describe_rest(report: Report, room: int) -> Iterator[tuple[str, str]]:
     if report.affected:
         yield "Affected", flat(", ".join(report.affected), room)
+    nearby = [describe_change_event(change, beside=report.window.end) for change in report.nearby_changes]
+    yield from _list("Nearby", nearby, room)
     others = [f"{flat(change.service)}: {_describe_change(change, room)}" for change in report.other_changes]
     yield from _list("Other", others, room)
     yield from _wrap("Missing", "; ".join(f"{gap.signal}: {gap.reason}" for gap in report.missing), room)

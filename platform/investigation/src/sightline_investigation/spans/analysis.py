@@ -8,7 +8,8 @@ from dataclasses import replace
 from typing import Any
 
 from sightline_investigation.actions import add_action
-from sightline_investigation.model import Cause, Event, ExampleSpan, Gap, Impact, Question, Report, Window
+from sightline_investigation.change_events import list_events, list_nearby, list_searched
+from sightline_investigation.model import Cause, ChangeEvent, Event, ExampleSpan, Gap, Impact, Question, Report, Window
 from sightline_investigation.onset import find_split
 from sightline_investigation.ranking import (
     HIGH_ERROR_RATIO,
@@ -25,9 +26,12 @@ from sightline_investigation.spans.duckdb_tables import MS, Database, open_scrat
 from sightline_investigation.spans.durations import NOISE_MS
 from sightline_investigation.spans.examples import find_log, find_request, find_span, find_statement, find_tags
 from sightline_investigation.spans.explanation import explain
+from sightline_investigation.spans.facts import locate_finding
 from sightline_investigation.spans.findings import Finding, score_shares
 from sightline_investigation.spans.periods import Periods, choose_env, propose_periods
 from sightline_investigation.spans.precedence import Evidence, read_evidence
+from sightline_investigation.spans.seen_changes import SEARCHED
+from sightline_investigation.triggers import choose_surge, choose_trigger
 
 MIN_REQUESTS = 10
 """With fewer in the window or the baseline, "nothing changed" would be a guess."""
@@ -113,8 +117,9 @@ def write_report(comparison: Comparison, question: Question) -> Report:
     missing = [*doubts, *comparison.missing]
     if explanation.elsewhere:
         missing.append(Gap("other services", f"{', '.join(explanation.elsewhere)} changed, outside of these requests"))
+    changes = comparison.attribution.facts.changes
     onset = periods.onset if causes or doubts else None
-    events = [*(event for event in question.events if event.kind == "alert"), *comparison.deployments]
+    events = [*(event for event in question.events if event.kind == "alert"), *list_events(changes)]
     if onset is not None:
         events.append(Event(onset, "onset", "The change begins"))
     events += [
@@ -136,6 +141,8 @@ def write_report(comparison: Comparison, question: Question) -> Report:
         timeline=tuple(sorted(events, key=lambda event: event.at)),
         symptoms=ranking.symptoms,
         other_changes=ranking.other_changes,
+        nearby_changes=list_nearby(changes, causes, periods.window.start),
+        searched=list_searched(question, SEARCHED),
     )
 
 
@@ -165,6 +172,8 @@ def _illustrate(comparison: Comparison, cause: Cause, findings: Iterable[Finding
     kind = comparison.attribution.kinds.get(name, "service")
     load = comparison.attribution.facts.loads.get(name)
     is_store = kind in {"database", "cache"}
+    trigger = cause.trigger if cause.share else _find_trigger(comparison, listed[0].finding)
+    released = [trigger.service] if trigger and trigger.kind == "release" else []
     return add_action(
         replace(
             cause,
@@ -173,14 +182,27 @@ def _illustrate(comparison: Comparison, cause: Cause, findings: Iterable[Finding
             title=_choose_title(cause, own.values()),
             trace=span or _find_effect(comparison, name) or find_request(sample, name),
             log=find_log(sample, name, list(own.values()), span),
-            tags=find_tags(comparison.source, sample, alike, comparison.attribution.facts.released)
+            tags=find_tags(comparison.source, sample, alike, released)
             if kind not in {"node", "zone", "tenant"}
             else (),
             charts=tuple(chart for item in listed[:_MAX_CHARTS] for chart in chart_finding(comparison, item.finding)),
             statement=find_statement(sample, name, alike) if is_store else "",
             client=load.client if load and is_store else "",
-        )
+            trigger=trigger,
+        ),
+        comparison.attribution.facts.changes,
     )
+
+
+def _find_trigger(comparison: Comparison, finding: Finding) -> ChangeEvent | None:
+    """Return the trigger of a cause that has no share, and so no failing path but its own service."""
+    changes = comparison.attribution.facts.changes
+    if not changes:
+        return None
+    onset = locate_finding(comparison.sample, finding, comparison.periods.window)
+    service = finding.change.service
+    surge = choose_surge(changes, onset, [service]) if finding.change.signal == "traffic" else None
+    return surge or choose_trigger(changes, onset, [service])
 
 
 def _find_effect(comparison: Comparison, name: str) -> ExampleSpan | None:

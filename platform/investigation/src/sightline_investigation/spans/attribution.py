@@ -8,7 +8,8 @@ A part stays with its owner, unless one of these explains it better:
 - for failures without a call, the callee that can no longer be used;
 - for a slow callee, a client that has multiplied its load;
 - for more calls, the cache or callee that they make up for;
-- for calls that fail or are slow, their caller: see `callers`.
+- for calls that fail or are slow, their caller: see `callers`;
+- a service on its path that was changed just when it began to grow.
 """
 
 from __future__ import annotations
@@ -19,12 +20,13 @@ from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 
 from sightline_investigation.model import Change, Kind
-from sightline_investigation.ranking import MIN_SCORE, find_paths
+from sightline_investigation.ranking import MIN_SCORE, find_paths, name_effect
 from sightline_investigation.spans.callers import blame_caller, is_in_some_instances
-from sightline_investigation.spans.facts import Facts, Origin, read_facts
+from sightline_investigation.spans.facts import Facts, Origin
 from sightline_investigation.spans.failures import mentions_address
 from sightline_investigation.spans.findings import Finding, Part
 from sightline_investigation.spans.places import find_shared_place, find_unreached_place
+from sightline_investigation.triggers import choose_surge
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Mapping, Sequence
@@ -61,10 +63,9 @@ class Attribution:
 
 
 def attribute(
-    sample: Database, findings: Sequence[Finding], calls: Collection[tuple[str, str]], window_s: float
+    sample: Database, facts: Facts, findings: Sequence[Finding], calls: Collection[tuple[str, str]], window_s: float
 ) -> Attribution:
     """Return the origins. A finding whose part arises elsewhere suffers from that owner, or is given to it."""
-    facts = read_facts(sample, findings)
     tracer = _Tracer(sample, facts, calls, window_s)
     origins = {part: tracer.follow(part) for part in facts.parts}
     # A place has many parts, and those that hardly grew would hide the others.
@@ -102,9 +103,9 @@ class _Tracer:
                 self._steps[part] = self._explain(part)
             step = self._steps[part]
             if isinstance(step, Origin):
-                return step
+                return self._add_trigger(part, step)
             if step in seen:
-                return Origin(self._facts.parts[part], certain=False)
+                return self._add_trigger(part, Origin(self._facts.parts[part], certain=False))
             part = step
             seen.append(part)
 
@@ -137,12 +138,27 @@ class _Tracer:
         else:
             step = self._find_load(part, part.owner) or blame_caller(facts, part)
             step = step or self._find_holder(part) or self._find_unused(part)
-        doubtful = bool(part.callee) and facts.fits_release(part)
-        if self.kinds.get(part.callee) == "database":
-            # The release of any other client can lock or fill it, too.
-            clients = {row.service for row in facts.connections if row.callee == part.callee} - {part.service}
-            doubtful |= not clients.isdisjoint(facts.released)
-        return step or Origin(facts.parts[part], certain=not doubtful)
+        return step or Origin(facts.parts[part])
+
+    def _add_trigger(self, part: Part, origin: Origin) -> Origin:
+        """Return an origin with the change that set it off. That of another service leaves doubt about the owner."""
+        facts = self._facts
+        owner = origin.finding.change.service
+        if not facts.changes or self.kinds.get(owner) in _PLACES:
+            return origin
+        upstream = find_paths(((callee, caller) for caller, callee in self._calls), [part.service, owner])
+        # A service also fails on what its callees answer.
+        callees = [callee for caller, callee in self._calls if caller == owner and not part.callee]
+        direct = [owner, part.service] if part.callee else [owner]
+        trigger = facts.find_trigger(part, *direct, around=[*upstream, *callees])
+        if trigger is None:
+            surge = choose_surge(facts.changes, facts.onsets[part], upstream)
+            return replace(origin, trigger=surge if part.kind in {"time", "wait"} else None)
+        if trigger.service in {owner, ""}:
+            return replace(origin, trigger=trigger)
+        if owner not in self.kinds:
+            origin = facts.give(part, trigger.service, name_effect(origin.finding.change, trigger))
+        return replace(origin, certain=False, trigger=trigger)
 
     def _list_longest(self, service: str, selection: str, **parameters: str) -> list[tuple[Part, float, float]]:
         """Return the parts in and below a service with their added time in some traces, sampled and in all."""
@@ -199,7 +215,9 @@ class _Tracer:
                 other.service for other in facts.failures if not other.callee and (other.service, store) in unused
             ]
             is_named = mentions_address(self._sample, part, store)
-            if (is_named and part.service not in facts.released) or (part.service in failing and len(failing) > 1):
+            if (is_named and not facts.find_trigger(part, part.service)) or (
+                part.service in failing and len(failing) > 1
+            ):
                 return facts.give(part, store, f"{store} does not answer", certain=is_named)
         return None
 
@@ -236,7 +254,7 @@ class _Tracer:
             failing = Part("failure", part.service, callee)
             if failing in facts.parts and facts.parts[failing].is_clear:
                 return failing
-            if callee in caches and was_spared and part.callee and part.service not in facts.released:
+            if callee in caches and was_spared and part.callee and not facts.find_trigger(part, part.service):
                 return Origin(_describe_misses(facts.parts[part], callee), certain=len(caches) == 1)
         return None
 

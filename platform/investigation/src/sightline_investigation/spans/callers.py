@@ -18,21 +18,23 @@ _NEARLY_ALL = 0.9
 
 def blame_caller(facts: Facts, part: Part) -> Origin | None:
     """Return the part as its caller's, if that is where it arises."""
-    if not part.callee or part.kind == "wait":
+    trigger = facts.find_trigger(part, part.callee, part.service) if part.callee else None
+    is_callees = trigger and trigger.service == part.callee and not is_in_some_instances(facts, part)
+    if not part.callee or part.kind == "wait" or is_callees:
         return None
     caller, failures = part.service, facts.failures.get(part)
     title = f"The calls of {caller} to {part.callee} {'fail' if failures else 'are slow'}"
+    is_changed = trigger is not None and trigger.service == caller
     if failures and failures.impatient:
         title = f"{caller} gives up on {part.callee} sooner than before"
-        return facts.give(part, caller, title, certain=failures.outlasted or caller in facts.released)
-    if is_in_some_instances(facts, part) or _sends_wrong_calls(facts, part) or _is_bad_with_all(facts, part):
+        return facts.give(part, caller, title, certain=failures.outlasted or is_changed)
+    is_wrong = failures and (failures.invalid or (failures.new and (failures.unanswered or is_changed)))
+    if is_wrong or is_in_some_instances(facts, part) or _is_bad_with_all(facts, part):
         return facts.give(part, caller, title)
-    is_new = facts.fits_release(part)
     if _serves_others(facts, part):
-        if is_new or (failures and failures.ratio >= _NEARLY_ALL):
-            return facts.give(part, caller, title, certain=is_new and failures is not None)
-    # A callee that refuses a new version, and has no other client, more often has a reason than a fault.
-    elif is_new and failures and not failures.server_error and _count_bad(facts, part, part.callee) == 1:
+        if is_changed or (failures and failures.ratio >= _NEARLY_ALL):
+            return facts.give(part, caller, title, certain=is_changed and failures is not None)
+    elif is_changed and _count_bad(facts, part, part.callee) == 1 and not _admits_fault(facts, part):
         return facts.give(part, caller, title, certain=False)
     return None
 
@@ -45,11 +47,11 @@ def is_in_some_instances(facts: Facts, part: Part) -> bool:
     )
 
 
-def _sends_wrong_calls(facts: Facts, part: Part) -> bool:
-    failures = facts.failures.get(part)
-    if failures is None:
+def _admits_fault(facts: Facts, part: Part) -> bool:
+    """Return whether a dependency is slow, or says that it has failed. A service would show that in its own spans."""
+    if part.callee not in facts.dependencies:
         return False
-    return failures.invalid or (failures.new and (failures.unanswered or part.service in facts.released))
+    return part not in facts.failures or facts.failures[part].server_error
 
 
 def _is_bad_with_all(facts: Facts, part: Part) -> bool:

@@ -78,6 +78,7 @@ def name_callees(spans: str) -> str:
         -- ddtrace has the system of some spans only in their name, such as `postgres.query`. A socket has only a port.
         coalesce(target.queue, target.database, CASE WHEN type IN ('sql', 'db', 'redis', 'cache', 'mongodb')
             THEN split_part(replace(name, 'postgres.', 'postgresql.'), '.', 1)
+            WHEN list_contains({systems}, target.service) THEN target.service
             WHEN opens THEN {systems}[list_position({ports}, port)] END) AS system
         FROM {spans})"""
 

@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
-from sightline_investigation.model import Change, Event, Gap, Question, Requests
+from sightline_investigation.change_events import list_changed, merge_changes
+from sightline_investigation.model import Change, ChangeEvent, Gap, Question, Requests
 from sightline_investigation.ranking import HIGH_ERROR_RATIO, MAX_SCORE, MIN_SCORE, Ranking
 from sightline_investigation.resource_usage import compare_usage
 from sightline_investigation.spans import services
@@ -14,17 +15,21 @@ from sightline_investigation.spans.behaviour_changes import compare_steps
 from sightline_investigation.spans.duckdb_tables import MS, Database
 from sightline_investigation.spans.durations import compare_durations
 from sightline_investigation.spans.errors import compare_errors, find_origins
+from sightline_investigation.spans.facts import read_facts
 from sightline_investigation.spans.findings import Finding
 from sightline_investigation.spans.logs import compare_untraced_logs, load_logs
 from sightline_investigation.spans.parts import compare_parts, split_work
 from sightline_investigation.spans.periods import Periods
 from sightline_investigation.spans.precedence import Evidence, weigh
 from sightline_investigation.spans.sample import Totals, list_calls, load_sample
+from sightline_investigation.spans.seen_changes import find_new_values, find_surges
 
 COMMON_SLOWDOWN = 2
 """If most services are slower by this factor, they share a cause that no span shows."""
 _SURGE_WEIGHT = 0.7
 """Of the slowest service's score: a surge that only one service cannot take is second to it."""
+_RELEASE_SCORE = 0.9
+"""A release that changes nothing is no cause."""
 _MIN_COVERAGE_S = 5
 """Less data says nothing about a rate."""
 _MIN_COVERED = 0.9
@@ -61,11 +66,15 @@ class Comparison:
     totals: Mapping[tuple[str, bool], Totals]
     calls: frozenset[tuple[str, str]]
     evidence: Sequence[Evidence]
-    deployments: Sequence[Event]
     missing: Sequence[Gap]
     attribution: Attribution
     has_baseline: bool
     explanations: dict[Question, Explanation] = field(default_factory=dict)
+
+    @property
+    def changed(self) -> set[str]:
+        """The services that have a new version, flag or setting, whenever the fault began."""
+        return list_changed(self.attribution.facts.changes)
 
     def count_requests(self, service: str, *, during: bool = True) -> Requests:
         """Return all requests of a service in the window, or in the baseline."""
@@ -111,17 +120,12 @@ def compare_periods(
             gaps.append(Gap("baseline", "the errors are too few or too old to show a change; this is where they begin"))
     if baseline or question.symptom == "latency":
         findings = _add_small_rises(sample, findings, is_common=slowdown >= COMMON_SLOWDOWN)
-    versions = list(services.compare_versions(sample, window))
-    findings += [finding for finding, _ in versions]
-    deployments = [
-        event
-        for event in question.events
-        if event.kind == "deployment"
-        and event.env in {env, ""}
-        and window.start - services.RECENT <= event.at < window.end
-    ]
-    for service in {event.service for event in deployments} - {event.service for _, event in versions}:
-        findings.append(_describe_deployment(sample, service, max(e.at for e in deployments if e.service == service)))
+    seen = list(find_new_values(source, window))
+    if baseline:
+        seen += find_surges(sample, totals, baseline.seconds, window_s)
+    changes = merge_changes(question, seen, env, window)
+    releases = [change for change in changes if change.kind == "release" and (change.service, True) in totals]
+    findings += [_measure_release(sample, release) for release in releases]
 
     measured = {side for usage in usages for side, values in ((False, usage.before), (True, usage.after)) if values}
     gaps += [*_find_gap("traces", traced), *_find_gap("logs", logged), *_find_gap("CPU and memory", measured)]
@@ -129,9 +133,8 @@ def compare_periods(
     if slowdown >= COMMON_SLOWDOWN:
         gaps.append(Gap("hosts", f"most services are {slowdown:.1f} times slower; check what they share"))
     calls = list_calls(sample)
-    attribution = attribute(sample, findings, calls, window_s)
+    attribution = attribute(sample, read_facts(sample, findings, changes, window), findings, calls, window_s)
     evidence = weigh(sample, attribution.findings, calls)
-    deployments += [event for _, event in versions]
     return Comparison(
         source,
         sample,
@@ -142,7 +145,6 @@ def compare_periods(
         totals,
         calls,
         evidence,
-        deployments,
         gaps,
         attribution,
         bool(baseline) and not is_ongoing,
@@ -160,18 +162,21 @@ def _add_small_rises(sample: Database, findings: Sequence[Finding], *, is_common
     return [replace(finding, clarity=clarities.get(finding.part, 0)) for finding in result]
 
 
-def _describe_deployment(sample: Database, service: str, at: int) -> Finding:
+def _measure_release(sample: Database, release: ChangeEvent) -> Finding:
+    """Return how many requests a release serves: by their version if spans have it, else by their time."""
     shares = dict(
         sample.rows(
-            "SELECT during, avg((start_ns >= $at)::INT) FROM requests WHERE service = $service GROUP BY ALL",
-            service=service,
-            at=at * MS,
+            "SELECT during, avg(if($seen, version IS NOT DISTINCT FROM $version, start_ns >= $at)::INT) FROM spans "
+            "WHERE entry AND counted AND service = $service GROUP BY ALL",
+            service=release.service,
+            seen=release.seen,
+            version=release.value,
+            at=release.at * MS,
         )
     )
+    text = f"requests served by the new version {release.value}" if release.seen else "requests after a deployment"
     figures = shares.get(False), shares.get(True, 0)
-    return Finding(
-        Change(service, "version", "requests after a deployment", *figures, "ratio", services.DEPLOYMENT_SCORE)
-    )
+    return Finding(Change(release.service, "version", text, *figures, "ratio", _RELEASE_SCORE))
 
 
 def _names_cause(findings: Sequence[Finding]) -> bool:

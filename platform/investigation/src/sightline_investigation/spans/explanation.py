@@ -45,7 +45,7 @@ def _explain(comparison: Comparison, question: Question) -> Explanation:
             score = max(origin.finding.change.score, own.change.score, _SMALL_RISE_WEIGHT * own.clarity)
             certain = origin.certain and comparison.has_baseline and own.is_clear
             change = replace(origin.finding.change, score=round(score, 3))
-            shares.append(Share(change, rise.symptom.measure, rise.fractions[part], certain))
+            shares.append(Share(change, rise.symptom.measure, rise.fractions[part], certain, origin.trigger))
             if rise.fractions[part] >= MIN_SHARE:
                 main.add(part)
     owners = {origins[part].finding.change.service for part in main}
@@ -54,13 +54,14 @@ def _explain(comparison: Comparison, question: Question) -> Explanation:
     division = Division(tuple(rise.symptom for rise in rises), tuple(shares))
     changed = {item.change.service for item in comparison.evidence if item.change.score >= MIN_SCORE}
     elsewhere = sorted(changed - {change.service for change in changes})
-    return Explanation(rank(changes, comparison.calls, question, division), findings, elsewhere)
+    ranking = rank(changes, comparison.calls, question, division, comparison.changed)
+    return Explanation(ranking, findings, elsewhere)
 
 
 def _follow_answer(comparison: Comparison, origin: Origin) -> Origin:
     """Return the callee that behaves differently just before a service fails, as with an empty result."""
     part = origin.finding.part
-    if part is None or part.kind != "failure" or part.callee:
+    if part is None or part.kind != "failure" or part.callee or origin.trigger:
         return origin
     suspects = {
         name for item in comparison.evidence if item.finding == origin.finding for name in item.change.suffers_from
@@ -69,7 +70,7 @@ def _follow_answer(comparison: Comparison, origin: Origin) -> Origin:
     for item in comparison.evidence:
         change = item.change
         # A release changes logs and calls anyway, so only a bad answer of it counts.
-        is_harmful = item.finding.title or change.service not in comparison.attribution.facts.released
+        is_harmful = item.finding.title or change.service not in comparison.changed
         if change.service in suspects and change.score >= MIN_SCORE and is_harmful and not change.suffers_from:
             return Origin(item.finding, certain=False)
     return origin
@@ -90,7 +91,7 @@ def _mark_effects(comparison: Comparison, parts: Collection[Part]) -> list[Evide
             if len(traces & item.traces.keys()) > MIN_OVERLAP * len(item.traces)
         }
         # A release changes all requests, also where a fault spoils most.
-        if item.change.service in comparison.attribution.facts.released and not item.finding.title:
+        if item.change.service in comparison.changed and not item.finding.title:
             owners = set()
         if item.change.signal in {"cpu", "memory"} and item.change.service in victims:
             owners.add(victims[item.change.service])

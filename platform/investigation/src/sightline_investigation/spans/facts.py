@@ -2,19 +2,23 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, NamedTuple
 
+import numpy as np
+
+from sightline_investigation.model import Window
+from sightline_investigation.spans.duckdb_tables import MS, Database
 from sightline_investigation.spans.failures import Failures, describe_failures
 from sightline_investigation.spans.findings import SUPPORTING_SCORE, Finding, Part
 from sightline_investigation.spans.load import Load, find_loads
-from sightline_investigation.spans.places import Confinement, confine
+from sightline_investigation.spans.places import Confinement, Place, confine
+from sightline_investigation.triggers import Samples, choose_trigger, locate_onset
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Mapping, Sequence
 
-    from sightline_investigation.model import Kind
-    from sightline_investigation.spans.duckdb_tables import Database
+    from sightline_investigation.model import ChangeEvent, Kind
 
 _MAX_PARTS = 30
 """Each takes a few queries, and the clearest ones have the symptom."""
@@ -30,6 +34,12 @@ SELECT service, callee, coalesce(sum(weight) FILTER (during), 0), coalesce(sum(w
     list(DISTINCT operation)
 FROM work JOIN served USING (service, operation) WHERE callee <> '' GROUP BY ALL ORDER BY service, callee
 """
+_COURSE = f"""
+SELECT start_ns // {MS}, (start_ns + duration_ns) // {MS}, coalesce(bad, false)::INT,
+    coalesce(bad OR value > quantile_cont(value, 0.9) FILTER (NOT during) OVER (), false)::INT
+FROM ({{observations}}) JOIN spans USING (id) WHERE NOT reference AND during IS NOT NULL ORDER BY id
+"""
+_NOTHING = "SELECT 0 AS id, 0 AS value, false AS bad WHERE false"
 
 
 class Connection(NamedTuple):
@@ -48,6 +58,7 @@ class Origin:
 
     finding: Finding
     certain: bool = True
+    trigger: ChangeEvent | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -59,7 +70,8 @@ class Facts:
         dependencies: the kind of each callee that has no spans of its own.
         loads: by callee.
         pods: the service of each.
-        released: the services with a new version.
+        changes: what was done to the system in the window or shortly before it.
+        onsets: when each part began to grow; empty without changes.
         starved: the services whose CPU usage rose.
     """
 
@@ -70,8 +82,9 @@ class Facts:
     dependencies: Mapping[str, Kind]
     loads: Mapping[str, Load]
     pods: Mapping[str, str]
-    released: Collection[str]
     starved: Collection[str]
+    changes: Sequence[ChangeEvent] = ()
+    onsets: Mapping[Part, Window] = field(default_factory=dict)
 
     def give(self, part: Part, owner: str, title: str, *, certain: bool = True) -> Origin:
         """Return a part's finding as that of another owner."""
@@ -81,13 +94,31 @@ class Facts:
             change = replace(change, signal="errors")  # it is not the caller that does not answer
         return Origin(replace(finding, change=change, title=title), certain)
 
-    def fits_release(self, part: Part) -> bool:
-        """Return whether the bad spans are of a new version, and too few of another show whether that matters."""
-        untested = self.confinements[part].untested
-        return part.service in self.released and any(place.key == "version" for place in untested)
+    def find_trigger(self, part: Part, *direct: str, around: Collection[str] = ()) -> ChangeEvent | None:
+        """Return the change with which a part began to grow: see `triggers.choose_trigger`."""
+        suspects = [change for change in self.changes if not self._is_cleared(part, change)]
+        return choose_trigger(suspects, self.onsets[part], direct, around) if suspects else None
+
+    def _is_cleared(self, part: Part, change: ChangeEvent) -> bool:
+        """Return whether an earlier version ran beside a release of the part's service, and is as bad."""
+        if not (change.seen and change.kind == "release" and change.service == part.service):
+            return False
+        confinement = self.confinements[part]
+        is_confined = Place("version", change.value) in confinement.proven | confinement.untested
+        return change.ended_at > self.onsets[part].end and not is_confined
 
 
-def read_facts(sample: Database, findings: Sequence[Finding]) -> Facts:
+def locate_finding(sample: Database, finding: Finding, window: Window) -> Window:
+    """Return the times between which the spans of a finding became bad."""
+    rows = sample.rows(_COURSE.format(observations=finding.observations or _NOTHING), **finding.parameters)
+    starts, ends, bad, unusual = np.array(rows, dtype=np.int64).reshape(-1, 4).T
+    # A queue or a leak makes spans unusually slow long before they are as slow as in most of the window.
+    kinds = (bad, unusual) if finding.change.unit == "ms" else (bad,)
+    onsets = [locate_onset(Samples(starts, ends, np.ones_like(marks), marks), window) for marks in kinds]
+    return Window(min(onset.start for onset in onsets), onsets[0].end)
+
+
+def read_facts(sample: Database, findings: Sequence[Finding], changes: Sequence[ChangeEvent], window: Window) -> Facts:
     """Return the facts on the parts of the clearest findings."""
     parts: dict[Part, Finding] = {}
     for finding in sorted(findings, key=lambda item: (-item.change.score, -item.clarity, item.change.text)):
@@ -101,6 +132,7 @@ def read_facts(sample: Database, findings: Sequence[Finding]) -> Facts:
         dependencies=dict(sample.rows(_KINDS)),
         loads=dict(find_loads(sample)) if parts else {},
         pods=dict(sample.rows("SELECT pod, min(service) FROM spans GROUP BY ALL")),
-        released={item.change.service for item in findings if item.change.signal == "version"},
         starved={item.change.service for item in findings if item.change.signal == "cpu" and item.is_clear},
+        changes=changes,
+        onsets={part: locate_finding(sample, finding, window) for part, finding in parts.items() if changes},
     )

@@ -14,6 +14,7 @@ _PEER_TAGS = {
     "queue": ("messaging.system",),
 }
 _DETAIL_TAGS = {
+    "rpc": ("rpc.service", "rpc.method"),
     "statement": ("db.query.text", "db.statement", "sql.query"),
     "pod": ("k8s.pod.name", "pod_name", "service.instance.id"),
     "node": ("k8s.node.name", "kube_node", "host.name", "_dd.hostname"),
@@ -41,7 +42,7 @@ def read_targets(spans: str, *, details: bool = False) -> str:
     """Return a subquery that adds the struct `target` to `spans`, which is what follows a FROM. Its values may be NULL.
 
     It has `address` (`host:port`, without HTTP's default ports), `service`, `database` and `queue`. `details` adds
-    `statement`, `pod`, `node`, `zone` and `tenant`.
+    `rpc`, `statement`, `pod`, `node`, `zone` and `tenant`.
     """
     fields = _TAGS if details else _PEER_TAGS
     structure = json.dumps({key: "VARCHAR" for keys in fields.values() for key in keys})

@@ -86,7 +86,8 @@ WHERE {select_period("start_ns")} AND {_DRAW} < if(error, error_rate, rate) GROU
 """
 # Only a source with ddtrace's spans has these two columns.
 _INPUT = "(FROM input_spans UNION ALL BY NAME SELECT '' AS name, '' AS type WHERE false)"
-_IS_RENAMED = "(aliased OR entered AND kind = 'client' AND type = 'http') IS true"
+_IS_RENAMED = "(aliased OR entered AND kind = 'client' AND (type = 'http' OR in_handler)) IS true"
+"""A call that has a service name of its own. Below another call, it may be a service whose requests have no span."""
 _COPY = f"""
 SELECT trace_lo, trace_hi, span_id, parent_id, service, kind, start_ns, duration_ns,
     if(length(resource) > 120, left(resource, 50) || ' … ' || right(resource, 67), resource) AS resource,
@@ -110,7 +111,8 @@ DROP TABLE raw;
 
 CREATE TABLE outgoing AS
 WITH placed AS (
-    SELECT s.*, p.service <> s.service AS entered FROM numbered s
+    SELECT s.*, p.service <> s.service AS entered, p.kind IN ('server', 'consumer') AS in_handler
+    FROM numbered s
     LEFT JOIN numbered p ON p.trace = s.trace AND p.span_id = s.parent_id),
 named AS ({calls.name_callees(f"placed WHERE {calls.IS_OUTGOING} OR kind = 'internal' AND {calls.CONNECTS}")}),
 entries AS (
@@ -118,7 +120,8 @@ entries AS (
 found AS (
     SELECT *, coalesce(target.statement, full_resource, label) AS statement
     FROM ({calls.find_calls("named", "entries")}))
-SELECT id, role, if({_IS_RENAMED}, service, NULL) AS alias, system, address, peer_name,
+SELECT id, role, if({_IS_RENAMED}, service, NULL) AS alias, system, address,
+    coalesce(peer_name, if(type = 'http', NULL, alias)) AS peer_name,
     nullif(answer.service, service) AS answered,
     answer.resource AS called,
     -- Getting a connection is mostly waiting for the service's own pool.
@@ -131,7 +134,7 @@ DELETE FROM numbered WHERE id IN (SELECT id FROM outgoing WHERE role = 'part') A
     SELECT p.id FROM numbered s ANTI JOIN (FROM outgoing WHERE role = 'part') USING (id)
     JOIN numbered p ON p.trace = s.trace AND p.span_id = s.parent_id);
 
--- ddtrace gives the spans of a database or an HTTP library a service of their own, though its user has made them.
+-- Some tracers give the spans of a database or an HTTP library a service of their own, though its user has made them.
 UPDATE numbered SET service = p.service, version = p.version, entry = false FROM numbered p
 WHERE numbered.id IN (SELECT id FROM outgoing WHERE alias IS NOT NULL) AND p.trace = numbered.trace
     AND p.span_id = numbered.parent_id;
@@ -169,7 +172,7 @@ WITH RECURSIVE owners AS (
 tenants AS (SELECT trace, arg_min(target.tenant, id) AS first FROM numbered GROUP BY trace),
 joined AS (
     SELECT s.* EXCLUDE (name, type, target, full_resource) REPLACE (l.entry AS entry), parent, queued, request,
-        operation, depth, o.* EXCLUDE (id, answered, called), target.pod, target.node, target.zone,
+        operation, depth, o.* EXCLUDE (id, answered, called), target.pod, target.node, target.zone, target.rpc,
         coalesce(target.tenant, tenants.first) AS tenant,
         coalesce(children, 0) AS children, greatest(s.duration_ns - coalesce(covered, 0), 0)::BIGINT AS self_ns,
         -- Some tracers give no kind to the span of a call.
@@ -180,14 +183,17 @@ joined AS (
     LEFT JOIN outgoing o USING (id) LEFT JOIN tenants USING (trace)),
 by_address AS (
     SELECT address, min(answered) AS known FROM joined GROUP BY ALL HAVING min(answered) = max(answered)),
+-- A call that fails before it has connected may have no address.
+by_rpc AS (SELECT rpc, min(answered) AS known FROM joined GROUP BY ALL HAVING min(answered) = max(answered)),
 by_name AS (
     SELECT service, operation, resource, address, min(answered) AS known FROM joined GROUP BY ALL
     HAVING min(answered) = max(answered) AND avg((answered IS NOT NULL)::INT) FILTER (NOT during) > {_MIN_ANSWERED})
-SELECT s.* EXCLUDE (peer_name, system, answered, parent_id) REPLACE (r.during AS during),
+SELECT s.* EXCLUDE (peer_name, system, answered, parent_id, rpc) REPLACE (r.during AS during),
     coalesce(answered, CASE WHEN children = 0 AND s.system IS NULL
-        THEN coalesce(a.known, n.known, s.peer_name) END) AS peer,
+        THEN nullif(coalesce(a.known, n.known, m.known, s.peer_name), s.service) END) AS peer,
     coalesce({_DRAW.replace("trace_lo", "s.trace_lo")} < rate, false) AS counted
 FROM joined s JOIN numbered r ON r.id = s.request LEFT JOIN by_address a ON a.address = s.address
+LEFT JOIN by_rpc m ON m.rpc = s.rpc AND s.address IS NULL AND s.kind = 'client'
 LEFT JOIN by_name n ON n.service = s.service AND n.operation = s.operation AND n.resource = s.resource
     AND n.address IS NOT DISTINCT FROM s.address
 LEFT JOIN rates ON rates.service = s.service AND rates.during = r.during;

@@ -1,4 +1,4 @@
-"""Compares whole services: traffic from outside, versions, and the usage of CPU and memory."""
+"""Compares whole services: traffic from outside, and the usage of CPU and memory."""
 
 from __future__ import annotations
 
@@ -6,17 +6,13 @@ import math
 from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 
-from sightline_investigation.model import Change, Event, Window
+from sightline_investigation.model import Change
 from sightline_investigation.resource_usage import Usage
 from sightline_investigation.spans.duckdb_tables import MS, Database
 from sightline_investigation.spans.findings import Finding, score_rates
 from sightline_investigation.spans.periods import EXPORT_DELAY, MINUTE
 from sightline_investigation.spans.sample import Totals, select_period, select_window
 
-RECENT = 10 * MINUTE
-"""A deployment may come this long before the onset: a rollout takes minutes to reach most requests."""
-DEPLOYMENT_SCORE = 0.9
-"""A deployment that changes nothing is no cause."""
 _MAX_PAUSE_S = 60  # a longer time without data is a hole in the recording, which would lower the rates
 _MAX_PAUSE_GAPS = 10  # times the usual gap: sparse traffic has long gaps without any hole
 _SILENT = 0.1  # of the usual rate: not zero, because a window may begin a little before the outage
@@ -29,7 +25,6 @@ _MAX_IDLE = MINUTE  # before the window: a service that ended earlier did not fa
 _MIN_WINDOW = 2 * EXPORT_DELAY  # in a shorter window, late spans look like silence
 _MAX_SILENCE_SCORE = 5  # silence may only be lost telemetry, so it stays below the clearest errors and delays
 _SCORE_PER_DOUBLING = 3  # with many requests every rise is clear, so its size limits the score
-_MIN_VERSION_LAG = MINUTE  # after a service's first request: a version seen earlier may have run all along
 
 
 class Coverage(NamedTuple):
@@ -87,23 +82,6 @@ def compare_traffic(
         else:
             continue
         yield Finding(Change(service, "traffic", "requests", usual, now, "per_second", score), title=title)
-
-
-def compare_versions(sample: Database, window: Window) -> Iterator[tuple[Finding, Event]]:
-    """Yield the versions that appeared in the window or shortly before it."""
-    rows = sample.rows(
-        f"SELECT service, version, min(start_ns) // {MS} AS first, "
-        "count_if(NOT during) / greatest(sum(count_if(NOT during)) OVER own, 1) AS before, "
-        "count_if(during) / greatest(sum(count_if(during)) OVER own, 1) AS after "
-        "FROM spans WHERE entry AND counted AND version <> '' GROUP BY service, version "
-        "WINDOW own AS (PARTITION BY service) QUALIFY count_if(during) > 0 AND sum(count_if(NOT during)) OVER own > 0 "
-        f"AND (before = 0 OR first >= $recent AND first > min(min(start_ns)) OVER own // {MS} + {_MIN_VERSION_LAG})",
-        recent=window.start - RECENT,
-    )
-    for service, version, first, before, after in rows:
-        text = f"requests served by the new version {version}"
-        change = Change(service, "version", text, before, after, "ratio", DEPLOYMENT_SCORE)
-        yield Finding(change), Event(first, "deployment", f"First request of {service} {version}", service)
 
 
 def read_usage(source: Database) -> list[Usage]:

@@ -8,41 +8,39 @@ from dataclasses import replace
 from sightline_core.outputs.markdown import flat
 from sightline_core.outputs.times import format_elapsed
 from sightline_investigation.alert_groups import Alert
+from sightline_investigation.losses import describe_loss
 from sightline_investigation.metrics.analysis import abridge
-from sightline_investigation.model import Event, Report
+from sightline_investigation.model import Cause, Event, Report
 from sightline_investigation.output import phrases
+from sightline_investigation.output.changes import describe_change_event, name_link
+from sightline_investigation.output.summary import MAX_LOSSES, summarize, write_headline
 from sightline_investigation.output.text import describe_cause
 from sightline_investigation.watch.model import GONE, OK, Incident, Key, Link, Message, MessageKind, TrackedAlert
 
 _MAX_NAMED_ALERTS = 8
 _MAX_EVENTS = 30
 _MAX_GAPS = 8
+_MAX_NEARBY = 3
 _LINE_LENGTH = 400  # chats wrap lines themselves
 
 
 def describe_incident(incident: Incident, now: int, monitor_link: str) -> Message:
-    """Return the first message, or that about a changed cause: impact, cause and evidence, or what was compared."""
-    report = incident.report
+    """Return the first message, or that about a changed cause: the summary, and then the evidence, the best first."""
+    # An alert fires, so there is something to explain.
+    report = incident.report if incident.cause else replace(incident.report, verdict="unknown")
     cause = incident.cause
-    lines = list(_list_alerts(incident.alerts, now))
-    lines += [f"Symptom: {flat(row.text)}: {phrases.describe_symptom(row)}" for row in report.symptoms]
-    lines += [f"Impact: {flat(row.service)}: {phrases.describe_impact(row)}" for row in report.impact]
-    links = []
-    if cause:
-        title = f"{phrases.HEADLINES[cause.confidence]}: {cause.title}"
-        # Links are kept apart, because the text is escaped.
-        unlinked = replace(cause, link="", trace=cause.trace and replace(cause.trace, link=""))
-        rows = describe_cause(unlinked, report, _LINE_LENGTH, best=True)
-        lines += [f"{label.capitalize()}: {text}" if label else text for label, text in rows]
-        lines += [f"Affected: {flat(', '.join(report.affected))}"] if report.affected else []
-        links = [Link("Example trace", cause.trace.link if cause.trace else ""), Link("Cause", cause.link)]
-    else:
-        title = f"No cause found for {_name_subject(incident)}"
+    summary = summarize(report, [tracked.alert.name for tracked in incident.alerts])
+    lines = [f"{label}: {text}" for label, text in summary.parts] if summary else []
+    lines += _list_evidence(cause, report) if cause else []
+    lines += _list_alerts(incident.alerts, now)
     lines += _describe_comparison(report, has_cause=cause is not None)
-    links += [Link("Details", report.link), Link("Monitor", monitor_link)]
+    links = [*(_list_links(cause) if cause else []), Link("Details", report.link), Link("Monitor", monitor_link)]
+    title = write_headline(report) if cause else f"No cause found for {_name_subject(incident)}"
     if incident.messages:
-        return _build(incident, "changed", now, f"The cause has changed. {title}", lines, links)
-    return _build(incident, "opened", now, title, lines, links)
+        message = _build(incident, "changed", now, f"The cause has changed. {title}", lines, links)
+    else:
+        message = _build(incident, "opened", now, title, lines, links)
+    return replace(message, summary=summary)
 
 
 def describe_end(
@@ -107,12 +105,28 @@ def _build(  # noqa: PLR0917 - the parts of a message
         kind=kind,
         at=now,
         env=incident.env,
-        title=f"{flat(title)} ({env}incident {incident.id})",
+        title=f"{flat(title, _LINE_LENGTH)} ({env}incident {incident.id})",
         text="\n".join(lines),
         links=tuple(link for link in links if link.link),
         cause=incident.cause,
         alerts=tuple(tracked.alert for tracked in incident.alerts),
     )
+
+
+def _list_links(cause: Cause) -> Iterator[Link]:
+    if cause.trigger:
+        yield Link(name_link(cause.trigger), cause.trigger.link)
+    if cause.trace:
+        yield Link("Example trace", cause.trace.link)
+    yield Link("Cause", cause.link)
+
+
+def _list_evidence(cause: Cause, report: Report) -> Iterator[str]:
+    # Links are kept apart, because the text is escaped.
+    unlinked = replace(cause, link="", trace=cause.trace and replace(cause.trace, link=""), trigger=None)
+    rows = describe_cause(unlinked, report, _LINE_LENGTH, best=True)
+    for label, text in sorted(rows, key=lambda row: row[0] != "error"):
+        yield f"{label.capitalize()}: {text}" if label else text
 
 
 def _name_subject(incident: Incident) -> str:
@@ -142,10 +156,19 @@ def _list_events(events: Sequence[Event], now: int) -> list[str]:
 
 
 def _describe_comparison(report: Report, *, has_cause: bool) -> Iterator[str]:
+    nearby = [describe_change_event(change, beside=report.window.end) for change in report.nearby_changes]
+    if nearby:
+        more = f"; and {len(nearby) - _MAX_NEARBY} more" if len(nearby) > _MAX_NEARBY else ""
+        yield f"Nearby, but no trigger: {'; '.join(nearby[:_MAX_NEARBY])}{more}"
+    yield from (f"KPI: {flat(describe_loss(loss), _LINE_LENGTH)}" for loss in report.losses[MAX_LOSSES:])
+    yield from (f"Symptom: {flat(row.text)}: {phrases.describe_symptom(row)}" for row in report.symptoms)
+    yield from (f"Requests: {flat(row.service)}: {phrases.describe_impact(row)}" for row in report.impact)
+    if has_cause and report.affected:
+        yield f"Affected: {flat(', '.join(report.affected))}"
     if report.baseline or report.impact:
         yield f"Compared: {phrases.describe_times(report)}"
     if not has_cause:
-        yield from (f"Other change: {flat(row.service)}: {flat(row.text)}" for row in report.other_changes)
+        yield from (f"Other measure: {flat(row.service)}: {flat(row.text)}" for row in report.other_changes)
     if gaps := [f"{flat(gap.signal)}: {flat(gap.reason, _LINE_LENGTH)}" for gap in report.missing]:
         more = f"; and {len(gaps) - _MAX_GAPS} more" if len(gaps) > _MAX_GAPS else ""
         yield f"Missing: {'; '.join(gaps[:_MAX_GAPS])}{more}"

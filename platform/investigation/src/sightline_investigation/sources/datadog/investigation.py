@@ -11,14 +11,15 @@ from sightline_datadog.names import normalize_service, normalize_tag_value
 from sightline_datadog.settings import resolve
 from sightline_datadog.transport import ClientTransport
 from sightline_investigation.alert_groups import Alert, Group, ask_about, explain_alerts
-from sightline_investigation.metrics.analysis import BASELINE_MS, abridge, add_events, analyse
+from sightline_investigation.change_events import LOOK_BACK_MS
+from sightline_investigation.metrics.analysis import BASELINE_MS, abridge, analyse
 from sightline_investigation.metrics.series import Metrics
-from sightline_investigation.model import Question, Report, Window
+from sightline_investigation.model import ChangeEvent, Question, Report, Window
 from sightline_investigation.ranking import find_paths
 from sightline_investigation.sources.datadog import examples
 from sightline_investigation.sources.datadog.alerts import resolve_alerts
 from sightline_investigation.sources.datadog.api import RETRY, TIMEOUT_S, Api, Endpoint
-from sightline_investigation.sources.datadog.deployments import read_deployments
+from sightline_investigation.sources.datadog.deployments import read_changes
 from sightline_investigation.sources.datadog.kpis import read_losses
 from sightline_investigation.sources.datadog.trace_metrics import (
     MAX_LISTED,
@@ -69,6 +70,7 @@ def investigate(
         # Otherwise alerts only add to the question: they choose neither its environment nor its time.
         question = question if about_alerts else resolve_alerts(api, question, None, None)
         roles = {service: assign_roles(service, counts) for service, counts in hits[question.env].items()}
+        question = replace(question, reported_changes=_read_changes(api, question.env, grid))
         metrics = _read_metrics(Reader(api, grid, question.env, roles), question, names)
         app = examples.find_app(target.host, environ.get("DD_SITE") or environ.get("DATADOG_SITE", ""))
         report = add_context(api, app, analyse(metrics, question), metrics)
@@ -90,8 +92,9 @@ def explain(api: Api, alerts: Sequence[Alert], env: str, now_ms: int) -> list[Gr
     env = env or _choose_env(api, question.services, hits)
     roles = {service: assign_roles(service, counts) for service, counts in hits.get(env, {}).items()}
     reader = Reader(api, grid, env, roles)
-    metrics = _read_metrics(reader, replace(question, env=env), names) if roles else grid
-    groups = explain_alerts(alerts, env, None, _MetricAnalysis(reader, metrics))
+    changes = _read_changes(api, env, grid) if roles else None
+    metrics = _read_metrics(reader, replace(question, env=env, reported_changes=changes), names) if roles else grid
+    groups = explain_alerts(alerts, env, None, _MetricAnalysis(reader, metrics, changes))
     return [replace(group, report=_add_gaps(api, group.report)) for group in groups]
 
 
@@ -99,6 +102,7 @@ def explain(api: Api, alerts: Sequence[Alert], env: str, now_ms: int) -> list[Gr
 class _MetricAnalysis:
     reader: Reader
     metrics: Metrics
+    changes: tuple[ChangeEvent, ...] | None
     _reports: dict[Question, Report] = field(default_factory=dict)
 
     def find_first_cause(self, question: Question) -> str | None:
@@ -107,13 +111,24 @@ class _MetricAnalysis:
     def write_report(self, question: Question) -> Report:
         if question not in self._reports:
             series = (*self.metrics.series, *self.reader.read_symptom(question))
-            self._reports[question] = analyse(replace(self.metrics, series=series), question)
+            self._reports[question] = analyse(
+                replace(self.metrics, series=series), replace(question, reported_changes=self.changes)
+            )
         return self._reports[question]
+
+
+def _read_changes(api: Api, env: str, grid: Metrics) -> tuple[ChangeEvent, ...]:
+    # A pipeline may report a change after its first effects, which are the newest points.
+    return tuple(read_changes(api, env, Window(grid.start - LOOK_BACK_MS, grid.time_at(grid.size) + _DELAY_MS)))
 
 
 def _add_gaps(api: Api, report: Report) -> Report:
     verdict = report.verdict if report.causes or api.complete else "unknown"
-    return replace(report, verdict=verdict, missing=tuple(dict.fromkeys([*api.gaps, *report.missing])))
+    unread = {gap.signal for gap in api.gaps}
+    searched = tuple(place for place in report.searched if place not in unread)
+    return replace(
+        report, verdict=verdict, searched=searched, missing=tuple(dict.fromkeys([*api.gaps, *report.missing]))
+    )
 
 
 def _drop_other_alerts(api: Api, question: Question, now_ms: int) -> Question:
@@ -197,15 +212,11 @@ def _read_metrics(reader: Reader, question: Question, names: Collection[str]) ->
 
 
 def add_context(api: Api, app: str, report: Report, metrics: Metrics | None = None) -> Report:
-    """Return a report with examples, deployments and links. Each of its causes takes one span search."""
+    """Return a report with examples and links. Each of its causes takes one span search."""
     causes = []
     for cause in report.causes:
         callers = metrics.list_callers(cause.service)[:MAX_LISTED] if metrics else []
         causes.append(examples.add_examples(api, app, report, cause, callers or cause.path[-2:-1]))
     shown = [impact.service for impact in report.impact]
-    if report.baseline:
-        services = sorted({*shown, *(service for cause in causes for service in cause.path)})
-        times = Window(report.baseline.start, report.window.end)
-        report = add_events(report, read_deployments(api, report.env, services, times))
     link = examples.link_traces(app, examples.select_services(report.env, shown), report.window)
     return _add_gaps(api, replace(report, causes=tuple(causes), link=link))

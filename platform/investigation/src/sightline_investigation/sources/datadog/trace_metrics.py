@@ -108,7 +108,9 @@ class Reader:
         calls = self.api.read(_DEPENDENCIES, parse, {"env": self.env, **times})
         if not calls and len(self.roles) > 1:
             self.api.report(_DEPENDENCIES.signal, "none are known, so a service may be named that only suffers")
-        return replace(self.grid, series=tuple(self._read([(self.roles, ENTRIES, "")], {})), calls=calls or frozenset())
+        series = tuple(self._read([(self.roles, ENTRIES, "")], {}))
+        libraries = frozenset(service for service, roles in self.roles.items() if all(map(_is_call, roles)))
+        return replace(self.grid, series=series, calls=calls or frozenset(), libraries=libraries)
 
     def add_details(self, metrics: Metrics, services: Sequence[str], suspects: Sequence[str]) -> Metrics:
         """Add the resources, versions, statuses and calls of services, and more of suspects. Remove health checks."""
@@ -294,3 +296,9 @@ def _find_role(service: str, operation: str) -> Role:
     if rank is not None and operation != AMBIGUOUS:
         return "consumer" if rank else "server"
     return next((role for role, pattern in _PATTERNS.items() if pattern.fullmatch(operation)), "other")
+
+
+def _is_call(operation: str) -> bool:
+    return operation != AMBIGUOUS and bool(
+        _PATTERNS["client"].fullmatch(operation) or peers.QUERIES.fullmatch(operation)
+    )

@@ -27,6 +27,7 @@ _KINDS = {
     for key in (number, str(number), f"SPAN_KIND_{kind.upper()}")
 }
 _FAILED = {2, "2", "STATUS_CODE_ERROR"}
+_FLAG_EVENTS = frozenset({"feature_flag.evaluation", "feature_flag"})
 _SEVERITIES = ("trace", "debug", "info", "warn", "error", "fatal")
 _LEVELS = {"trace": "debug", "warn": "warning", "err": "error", "fatal": "critical"}
 _SEVERITY_NUMBERS = {
@@ -94,6 +95,8 @@ def _convert_span(span: Span, owner: _Owner) -> Row | None:
         if event.name == "exception":
             details = event.read_attributes()
             tags |= {f"error.{key}": text for key in ("type", "message") if (text := details.get(f"exception.{key}"))}
+    if evaluations := [event for event in span.events if event.name in _FLAG_EVENTS]:
+        tags["events"] = [{"attributes": event.read_attributes()} for event in evaluations]
     failed = span.status.code in _FAILED
     if failed and span.status.message:
         tags.setdefault("error.message", span.status.message)

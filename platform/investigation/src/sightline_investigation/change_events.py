@@ -1,0 +1,90 @@
+"""The one list of what was done to the system: what was reported to the source, and what its telemetry shows."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from dataclasses import replace
+
+from sightline_datadog.names import normalize_service, normalize_tag_value
+from sightline_investigation.model import Cause, ChangeEvent, Event, Question, Window
+from sightline_investigation.output.changes import describe_change_event
+from sightline_investigation.triggers import REPORT_DELAY_MS
+
+LOOK_BACK_MS = 900_000
+"""Changes are listed from this long before the window: a rollout takes minutes to reach most requests."""
+REPORTS = ("deployments", "change events")
+"""What a source that has reports was asked for."""
+_MAX_NEARBY = 20
+
+
+def merge_changes(question: Question, seen: Iterable[ChangeEvent], env: str, window: Window) -> list[ChangeEvent]:
+    """Return the changes in and shortly before a window, by time. One that was both reported and `seen` is one.
+
+    The `finished_at` of a seen release is the last request of the earlier version, even if that is before its `at`.
+    """
+    reported = [
+        change
+        for change in question.reported_changes or ()
+        if change.env in {env, ""}
+        and change.at < window.end + REPORT_DELAY_MS
+        and change.ended_at >= window.start - LOOK_BACK_MS
+    ]
+    changes = []
+    for change in sorted(seen, key=lambda change: change.at):
+        report = _find_report(change, reported)
+        if report is None:
+            changes.append(replace(change, finished_at=change.ended_at))
+        else:
+            reported.remove(report)
+            changes.append(_merge(change, report))
+    return sorted([*changes, *reported], key=lambda change: (change.at, change.service, change.name))
+
+
+def list_changed(changes: Iterable[ChangeEvent]) -> set[str]:
+    """Return the services that have a new version, flag or setting."""
+    return {change.service for change in changes if change.kind != "traffic"}
+
+
+def list_nearby(changes: Iterable[ChangeEvent], causes: Sequence[Cause], start: int) -> tuple[ChangeEvent, ...]:
+    """Return the changes that are no trigger: those on the way to the best cause first, then the nearest to `start`."""
+    triggers = {cause.trigger for cause in causes}
+    path = [name for cause in causes[:1] for name in (cause.service, *cause.path)]
+
+    def order(change: ChangeEvent) -> tuple[bool, bool, int]:
+        return change.service not in path[:1], change.service not in path, abs(change.at - start)
+
+    return tuple(sorted((change for change in changes if change not in triggers), key=order)[:_MAX_NEARBY])
+
+
+def list_events(changes: Iterable[ChangeEvent]) -> list[Event]:
+    """Return changes as entries of a timeline."""
+    return [Event(change.at, "deployment", describe_change_event(change), change.service) for change in changes]
+
+
+def list_searched(question: Question, in_telemetry: Sequence[str]) -> tuple[str, ...]:
+    """Return where changes were looked for."""
+    if question.reported_changes is None:
+        return tuple(in_telemetry)
+    return (*REPORTS, *in_telemetry)
+
+
+def _find_report(seen: ChangeEvent, reported: Sequence[ChangeEvent]) -> ChangeEvent | None:
+    """Return the report with the same value, else the nearest: a pipeline may name a version by its commit."""
+    alike = [
+        report
+        for report in reported
+        if (report.kind, report.name) == (seen.kind, seen.name)
+        and normalize_service(report.service) in {normalize_service(seen.service), ""}
+        and report.at - LOOK_BACK_MS <= seen.at <= report.ended_at + LOOK_BACK_MS
+    ]
+
+    def order(report: ChangeEvent) -> tuple[bool, int]:
+        return normalize_tag_value(report.value) != normalize_tag_value(seen.value), abs(report.at - seen.at)
+
+    return min(alike, key=order, default=None)
+
+
+def _merge(seen: ChangeEvent, report: ChangeEvent) -> ChangeEvent:
+    # A rollout that stops the old version first takes effect before the first request of the new one.
+    at = min(seen.at, max(report.at, seen.finished_at or seen.at))
+    return replace(seen, at=at, finished_at=seen.ended_at, author=report.author, commit=report.commit, link=report.link)

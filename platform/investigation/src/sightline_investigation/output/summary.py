@@ -1,0 +1,90 @@
+"""Words the three parts with which every output begins. They have text from telemetry, so outputs must escape them."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from sightline_core.outputs.markdown import flat
+from sightline_core.quantities import join_names
+from sightline_investigation.losses import describe_loss
+from sightline_investigation.model import Cause, Report, Summary, Symptom
+from sightline_investigation.output import phrases
+from sightline_investigation.output.changes import describe_change_event, name_subject
+
+MAX_LOSSES = 2
+"""A part must fit a phone's screen."""
+_MAX_ITEMS = 2  # of symptoms, services and alerts, likewise
+_MAX_LENGTH = 300
+
+
+def write_headline(report: Report) -> str:
+    """Return the first line: the best cause and how sure it is, or why there is none."""
+    if not report.causes:
+        return phrases.VERDICTS[report.verdict]
+    cause = report.causes[0]
+    headline = f"{phrases.HEADLINES[cause.confidence]}: {flat(cause.title, _MAX_LENGTH)}"
+    if cause.trigger is None or cause.trigger.kind == "traffic":
+        return headline
+    return f"{headline}, after {'' if cause.trigger.kind == 'release' else 'a change of '}{name_subject(cause.trigger)}"
+
+
+def summarize(report: Report, alerts: Sequence[str] = ()) -> Summary | None:
+    """Return what users suffer, the cause and what to do; None if there is nothing to explain.
+
+    `alerts` are the names of those that fire, if the report's timeline lacks them.
+    """
+    if report.verdict == "unchanged":
+        return None
+    names = alerts or [event.text for event in report.timeline if event.kind == "alert"]
+    impact = " ".join(_describe_impact(report, list(dict.fromkeys(names))))
+    if not report.causes:
+        return Summary(impact, f"None was found. {_describe_search(report)}".rstrip(), _advise_without_cause(report))
+    cause = report.causes[0]
+    return Summary(impact, _describe_cause(cause, report), flat(cause.action, 2 * _MAX_LENGTH))
+
+
+def _describe_impact(report: Report, alerts: Sequence[str]) -> Iterator[str]:
+    silent = [row.service for row in report.impact if row.before and row.before.count and not row.after.count]
+    yield from map(_describe_symptom, report.symptoms[:_MAX_ITEMS])
+    if silent:
+        yield f"No requests of {flat(join_names(silent, _MAX_ITEMS))} are seen any more."
+    elif alerts and not report.symptoms:
+        yield f"Alerting: {join_names([flat(name) for name in alerts], _MAX_ITEMS)}."
+    elif not report.symptoms:
+        yield "No rise of failures or latency was measured."
+    yield from (f"{flat(describe_loss(loss), _MAX_LENGTH)}." for loss in report.losses[:MAX_LOSSES])
+
+
+def _describe_symptom(symptom: Symptom) -> str:
+    text = flat(symptom.text)
+    subject = text if text[1:2].isdigit() else text[0].upper() + text[1:]
+    after = phrases.format_value(symptom.after, symptom.unit)
+    if symptom.before is None:
+        return f"{subject}: {after}."
+    return f"{subject} rose from {phrases.format_value(symptom.before, symptom.unit)} to {after}."
+
+
+def _describe_cause(cause: Cause, report: Report) -> str:
+    title = f"{flat(cause.title, _MAX_LENGTH)} ({cause.confidence})."
+    if cause.trigger:
+        return f"{title} {describe_change_event(cause.trigger, beside=report.window.end)}."
+    # Some faults show only a while after their change, so the reader must hear of one in the same service.
+    earlier = [row for row in report.nearby_changes if row.service == cause.service and row.at < report.window.start]
+    if earlier:
+        change = describe_change_event(earlier[0], beside=report.window.end)
+        return f"{title} {change}, but the fault did not begin with that."
+    return f"{title} {_describe_search(report)}".rstrip()
+
+
+def _describe_search(report: Report) -> str:
+    if not report.searched:
+        return ""
+    return f"No trigger was found in {join_names(report.searched, len(report.searched))}."
+
+
+def _advise_without_cause(report: Report) -> str:
+    if report.nearby_changes:
+        return f"Check whether {name_subject(report.nearby_changes[0])}, the nearest change, is related."
+    if report.symptoms:
+        return "Open some failed or slow requests, and see where they differ from the others."
+    return "Check by hand whether users are affected; what could not be compared is listed under Missing."
