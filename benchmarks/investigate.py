@@ -3,7 +3,7 @@
     python benchmarks/investigate.py [--nezha FOLDER...] [--petshop FOLDER] [--drills FOLDER] [--recordings FOLDER...]
 
 The local backend serves the data to Datadog's client, and analyses the spans of drills itself. No folder is changed.
-docs/development/testing.md describes the data, which is not in the repository.
+docs/development/incidents.md describes the data, which is not in the repository.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ import urllib.request
 from collections import defaultdict
 from contextlib import closing, contextmanager
 from dataclasses import dataclass, replace
-from datetime import datetime
+from datetime import UTC, datetime
 from functools import partial
 from itertools import product
 from pathlib import Path
@@ -28,8 +28,10 @@ import duckdb
 import investigate_nezha
 from backend import Backend
 
+from sightline_datadog import change_events, deployments
 from sightline_datadog.names import normalize_service
-from sightline_investigation.model import Question, Report
+from sightline_investigation.model import ChangeEvent, Question, Report
+from sightline_investigation.output.changes import describe_change_event
 from sightline_investigation.sources import datadog, files, local
 from sightline_local.store import Store
 from sightline_local.store.trace_metrics import build_operation_tags, drop_host_tags
@@ -72,6 +74,9 @@ class Case:
     accepted: tuple[str, ...] = ()
     files: Path = Path()
     live: bool = False
+    changes: tuple[dict[str, Any], ...] = ()
+    """What is reported to the backend. A case with such changes is also asked for its trigger."""
+    trigger: dict[str, str] | None = None
 
 
 def parse_time(text: str) -> int:
@@ -152,7 +157,8 @@ def read_recordings(folder: Path) -> Iterator[Case]:
     """Yield the cases of a folder's `truth.json`."""
     for entry in json.loads((folder / "truth.json").read_text()):
         question = Question((entry["entry"],), "", int(entry["start"] * 1000), int(entry["end"] * 1000))
-        yield Case(entry["id"], question, tuple(entry["causes"]), folder / entry["id"], bool(entry.get("live")))
+        case = Case(entry["id"], question, tuple(entry["causes"]), folder / entry["id"], bool(entry.get("live")))
+        yield replace(case, changes=tuple(entry.get("changes", ())), trigger=entry.get("trigger"))
 
 
 def load_recordings(folder: Path, data: Path) -> Iterator[Case]:
@@ -165,6 +171,8 @@ def load_recordings(folder: Path, data: Path) -> Iterator[Case]:
             shift_ms = (int(time.time()) - question.end // 1000) // STEP_S * STEP_S * 1000
             for path in sorted(case.files.rglob("*.json*")):
                 send(backend, list(filter(str.strip, path.read_text().splitlines())), env, shift_ms)
+            for change in case.changes:
+                report_change(backend, change, env, shift_ms)
             moved = replace(question, env=env, start=question.start + shift_ms, end=question.end + shift_ms)
             yield replace(case, question=moved)
     finally:
@@ -186,9 +194,31 @@ def send(backend: Backend, lines: list[str], env: str, shift_ms: int) -> None:
             batches[-1].append(json.dumps(group))
             size += len(batches[-1][-1])
         for batch in filter(None, batches):
-            body, headers = f'{{"{field}": [{",".join(batch)}]}}'.encode(), {"content-type": "application/json"}
-            request = urllib.request.Request(f"http://127.0.0.1:{backend.otlp}/v1/{signal}", body, headers)
-            urllib.request.urlopen(request).close()  # noqa: S310 - the backend that was just started
+            post(backend.otlp, f"/v1/{signal}", f'{{"{field}": [{",".join(batch)}]}}')
+
+
+def report_change(backend: Backend, change: dict[str, Any], env: str, shift_ms: int) -> None:
+    """Send what `sightline datadog deployed` or `changed` would have sent."""
+    at = datetime.fromtimestamp(change["at"] + shift_ms / 1000, UTC)
+    service, value, author = change["service"], change["value"], change["author"]
+    if change["kind"] == "release":
+        source = {"commit": change["commit"], "repository": "https://git.example.com/app"} if change["commit"] else {}
+        tags = (f"author:{author}",) if author else ()
+        deployment = deployments.Deployment(service, at, at, env, value, tags=tags, **source)
+        post(backend.api, deployments.PATH, json.dumps(deployment.body()))
+        return
+    values = {"value": value, "previous": change["previous"]} if change["kind"] == "flag" else {}
+    kind = "feature_flag" if change["kind"] == "flag" else "configuration"
+    event = change_events.Change(kind, change["name"], at, services=(service,), env=env, author=author, **values)
+    post(backend.api, change_events.PATH, json.dumps(event.body()))
+
+
+def post(port: int, path: str, body: str) -> None:
+    """Send JSON to the backend that was just started."""
+    request = urllib.request.Request(
+        f"http://127.0.0.1:{port}{path}", body.encode(), {"content-type": "application/json"}
+    )
+    urllib.request.urlopen(request).close()  # noqa: S310 - the address is made above
 
 
 @contextmanager
@@ -210,18 +240,42 @@ def ask(case: Case, question: Question, source: str, environ: dict[str, str]) ->
     return datadog.investigate(question, monitor=None, slo=None, environ=environ, now_ms=question.end + 60_000)
 
 
+def judge_trigger(case: Case, report: Report) -> Iterator[tuple[str, bool]]:
+    """Yield whether the first cause has the true trigger, and whether any cause has another change as its trigger."""
+    if not case.changes and not case.trigger:
+        return
+    triggers = [cause.trigger for cause in report.causes]
+    if case.trigger:
+        yield "the trigger is named", any(is_same(trigger, case.trigger) for trigger in triggers[:1] if trigger)
+    yield "a harmless change is blamed", any(not is_same(trigger, case.trigger) for trigger in triggers if trigger)
+
+
+def is_same(trigger: ChangeEvent, truth: dict[str, str] | None) -> bool:
+    """Return whether a trigger is the true one. Of two releases of a service, that is the one with its version."""
+    if truth is None or (trigger.kind, trigger.service) != (truth["kind"], truth["service"]):
+        return False
+    if trigger.kind == "release":
+        return trigger.value == truth["value"]
+    return trigger.kind == "traffic" or trigger.name == truth["name"]
+
+
 def judge(case: Case, source: str, environ: dict[str, str], *, verbose: bool) -> Iterator[tuple[str, bool]]:
     """Ask with and without the start; yield what is counted, and whether it is so."""
     for mode, question in (("start given", case.question), ("onset searched", replace(case.question, start=None))):
         report = ask(case, question, source, environ)
         right = [re.sub(r":\d+$", "", cause.service) in case.accepted for cause in report.causes]
-        if verbose or (right[:1] != [True] if case.accepted else report.verdict != "unchanged"):
+        triggers = list(judge_trigger(case, report))
+        is_wrong = right[:1] != [True] if case.accepted else report.verdict != "unchanged"
+        if verbose or is_wrong or any(met == name.endswith("blamed") for name, met in triggers):
             expected = " or ".join(case.accepted) or "nothing"
             print(f"{case.name}, {source}, {mode}: expected {expected}; {report.verdict}")
             for cause in report.causes:
                 change = cause.changes[0]
                 figures = f"{change.text}, {change.before or 0:.3g} to {change.after:.3g}"
                 print(f"  {cause.service} ({cause.confidence}, share {cause.share}): {figures}")
+                if cause.trigger:
+                    print(f"    trigger: {describe_change_event(cause.trigger)}")
+        yield from ((f"{mode}: {name}", met) for name, met in triggers)
         if case.accepted:
             yield f"{mode}: first", right[:1] == [True]
             yield f"{mode}: among three", any(right)
@@ -231,6 +285,13 @@ def judge(case: Case, source: str, environ: dict[str, str], *, verbose: bool) ->
             yield f"{mode}: a cause without a fault", bool(right)
         if right and report.causes[0].confidence == "likely":
             yield f"{mode}: a likely first cause is right", right[0]
+
+
+def choose_sources(folder: Path, chosen: str | None) -> list[str]:
+    """Return the sources for recordings. Files have no reported changes, so a backend reads spans that have some."""
+    has_changes = any(case.changes for case in read_recordings(folder))
+    sources = {"files": "spans" if has_changes else "files", "datadog": "Datadog"}
+    return [sources[chosen]] if chosen else list(sources.values())
 
 
 def measure(options: argparse.Namespace) -> Iterator[tuple[str, bool]]:
@@ -245,12 +306,12 @@ def measure(options: argparse.Namespace) -> Iterator[tuple[str, bool]]:
         drills = sorted(options.drills.glob("*/drill.json"))
         inputs += [("shop", load_drill, path.parent, ["Datadog", "spans"]) for path in drills]
     for folder in options.recordings:
-        if options.source != "datadog":
-            for case in read_recordings(folder):
-                found = judge(case, "files", {}, verbose=options.verbose)
-                yield from ((f"{folder.name}, files, {name}", met) for name, met in found)
-        if options.source != "files":
-            inputs.append((folder.name, load_recordings, folder, ["Datadog"]))
+        sources = choose_sources(folder, options.source)
+        for case in read_recordings(folder) if "files" in sources else ():
+            found = judge(case, "files", {}, verbose=options.verbose)
+            yield from ((f"{folder.name}, files, {name}", met) for name, met in found)
+        if served := [source for source in sources if source != "files"]:
+            inputs.append((folder.name, load_recordings, folder, served))
     for system, load, folder, sources in inputs:
         with tempfile.TemporaryDirectory() as temporary:
             cases = list(load(folder, data := Path(temporary, "data")))

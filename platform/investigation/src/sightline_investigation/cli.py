@@ -5,7 +5,6 @@ from __future__ import annotations
 import os
 import re
 import time
-from dataclasses import asdict
 from datetime import datetime
 from pathlib import Path
 
@@ -21,6 +20,7 @@ from sightline_core.project.choice import Choice, choose_tag
 from sightline_core.project.discovery import find_project, find_valid_project
 from sightline_datadog import settings
 from sightline_investigation.model import MAX_TIME_MS, Question, Report
+from sightline_investigation.output.json_fields import to_fields
 from sightline_investigation.output.markdown import format_markdown
 from sightline_investigation.output.text import format_text
 from sightline_investigation.sources.choice import choose_server
@@ -159,7 +159,7 @@ def main(
         named += used.describe()
     if as_json or form == "json":
         console.out(
-            dumps(envelope({"source": source, "location": place, "environment": name, **asdict(report)})), end=""
+            dumps(envelope({"source": source, "location": place, "environment": name, **to_fields(report)})), end=""
         )
     else:
         console.out_lines(format_markdown(report, named) if form == "markdown" else format_text(report, named, console))

@@ -1,4 +1,4 @@
-"""The question, the changes that were found, and the report. `asdict(report)` is the JSON of command and console.
+"""The question, the changes that were found, and the report, whose fields are those of the JSON.
 
 Times are Unix milliseconds. All strings may hold text from telemetry, so every output must escape them.
 """

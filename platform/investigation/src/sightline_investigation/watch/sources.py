@@ -13,9 +13,10 @@ from sightline_core.errors import SightlineError
 from sightline_datadog.sync.responses import extract
 from sightline_datadog.transport_protocol import Transport
 from sightline_investigation.alert_groups import Alert, AlertList, Group
+from sightline_investigation.change_events import list_events
 from sightline_investigation.model import Event, Report, Window
 from sightline_investigation.sources.datadog.api import Api
-from sightline_investigation.sources.datadog.deployments import read_deployments
+from sightline_investigation.sources.datadog.deployments import read_changes
 from sightline_investigation.sources.datadog.investigation import add_context, explain
 from sightline_investigation.sources.datadog.kpis import read_losses
 from sightline_investigation.sources.local import resolve_links
@@ -45,7 +46,7 @@ class DatadogSource:
         return explain(Api(self.transport), alerts, env, now)
 
     def complete(self, report: Report) -> Report:
-        """Return a report with what only a message needs: examples, deployments and links, as far as they are had."""
+        """Return a report with what only a message needs: examples and links, as far as they are had."""
         with suppress(SightlineError):
             return add_context(Api(self.transport), self.app, report)
         return report
@@ -57,7 +58,8 @@ class DatadogSource:
     def list_deployments(self, env: str, services: Sequence[str], window: Window) -> list[Event]:
         """Return the deployments and changes of services; none if the API does not answer."""
         with suppress(SightlineError):
-            return list(read_deployments(Api(self.transport), env, services, window))
+            changes = read_changes(Api(self.transport), env, window)
+            return list_events(change for change in changes if change.service in {*services, ""})
         return []
 
     def link_monitor(self, monitor: int) -> str:

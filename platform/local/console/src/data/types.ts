@@ -1,5 +1,5 @@
 // The console's API as `sightline_local.web` and `sightline_local.reads` answer it.
-import type { CauseKind, OtherChange, Symptom, Verdict } from "../investigation/types.ts";
+import type { CauseKind, NearbyChange, OtherChange, Summary, Symptom, Verdict } from "../investigation/types.ts";
 
 export type State = "OK" | "WARN" | "ALERT" | "NO DATA" | "NOT EVALUATED";
 export type SloState = "ok" | "warning" | "breached" | "no_data";
@@ -166,6 +166,8 @@ export interface Cause extends Origin, Verdict {
   cause_kind: CauseKind;
   symptoms: Symptom[];
   other_changes: OtherChange[];
+  summary: Summary;
+  nearby_changes: NearbyChange[];
   /** The newest error of the service, if it is another one than the first. */
   latest: Origin | null;
 }

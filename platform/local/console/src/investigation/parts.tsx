@@ -7,6 +7,9 @@ import { Chart } from "../ui/chart.tsx";
 import { Fact, Panel, Time } from "../ui/parts.tsx";
 import type {
   Change,
+  ChangeEvent,
+  NearbyChange,
+  Summary,
   Impact,
   OtherChange,
   RankedCause,
@@ -60,8 +63,48 @@ export function OtherChanges({ changes }: { changes: OtherChange[] }): JSX.Eleme
   return <Changes changes={changes.map((row) => ({ ...row, text: `${row.service}: ${row.text}` }))} />;
 }
 
-/** The console's reports come from spans, so their shares are no estimates. */
-export function Advice({ cause }: { cause: Verdict }): JSX.Element {
+function ChangeLink({ change }: { change: ChangeEvent | null | undefined }): JSX.Element | null {
+  return change?.link ? (
+    <a class="nowrap" href={change.link} title={change.link} target="_blank" rel="noopener noreferrer">
+      Open the {change.commit ? "commit" : "change"}
+    </a>
+  ) : null;
+}
+
+/** The three parts with which the terminal and the watcher's messages begin, too. */
+export function Lead({ summary, cause }: { summary: Summary; cause: Verdict | undefined }): JSX.Element {
+  return (
+    <dl class="pairs advice summary">
+      <Fact name="Impact">{summary.impact}</Fact>
+      <Fact name="Cause">
+        {summary.cause} <ChangeLink change={cause?.trigger} />
+      </Fact>
+      <Fact name="Action">
+        <b>{summary.action}</b>
+      </Fact>
+    </dl>
+  );
+}
+
+export function NearbyChanges({ changes }: { changes: NearbyChange[] }): JSX.Element {
+  return (
+    <ul class="figures">
+      {changes.map((change) => (
+        <li key={`${change.at} ${change.text}`}>
+          <span>
+            {change.text} <ChangeLink change={change} />
+          </span>
+          <span class="nowrap">
+            <Time at={change.at} />
+          </span>
+        </li>
+      ))}
+    </ul>
+  );
+}
+
+/** The console's reports come from spans, so their shares are no estimates. The summary has the first cause's action. */
+export function Advice({ cause, isFirst }: { cause: Verdict; isFirst: boolean }): JSX.Element {
   const { confidence, share, measure } = cause;
   return (
     <dl class="pairs advice">
@@ -71,7 +114,7 @@ export function Advice({ cause }: { cause: Verdict }): JSX.Element {
           <b>{whole(share)}</b> of the additional {measure === "errors" ? "failures" : "time"}
         </Fact>
       )}
-      <Fact name="Do first">{cause.action}</Fact>
+      <Fact name="Action">{!isFirst && cause.action}</Fact>
       <Fact name="Statement">{cause.statement && <code>{cause.statement}</code>}</Fact>
       <Fact name="Client">{cause.client}</Fact>
     </dl>
@@ -108,7 +151,8 @@ export function CausePanel({ cause, rank, report }: { cause: RankedCause; rank: 
     >
       <div class="halves">
         <div>
-          <Advice cause={cause} />
+          {rank === 0 && report.summary && <Lead summary={report.summary} cause={cause} />}
+<Advice cause={cause} isFirst={rank === 0} />
           <Changes changes={cause.changes} />
           <dl class="pairs">
             {cause.tags.map(({ key, value, bad, others, service: owner }) => (

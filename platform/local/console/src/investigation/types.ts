@@ -35,6 +35,22 @@ export interface OtherChange extends Change {
   service: string;
 }
 
+export interface ChangeEvent {
+  at: number;
+  commit: string;
+  link: string;
+}
+
+export interface NearbyChange extends ChangeEvent {
+  text: string;
+}
+
+export interface Summary {
+  impact: string;
+  cause: string;
+  action: string;
+}
+
 /** What the page and an incident's card both say of a cause. */
 export interface Verdict {
   title: string;
@@ -45,6 +61,7 @@ export interface Verdict {
   action: string;
   statement: string;
   client: string;
+  trigger: ChangeEvent | null;
 }
 
 export interface RankedCause extends Verdict {
@@ -90,6 +107,8 @@ export interface Report {
   affected: string[];
   symptoms: Symptom[];
   other_changes: OtherChange[];
+  summary: Summary | null;
+  nearby_changes: NearbyChange[];
   missing: { signal: string; reason: string }[];
   timeline: { at: number; kind: string; text: string; service: string }[];
 }

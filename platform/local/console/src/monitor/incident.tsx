@@ -3,7 +3,7 @@ import type { JSX } from "preact";
 import { ago, ms, plural } from "../data/format.ts";
 import { link } from "../data/router.ts";
 import type { Cause, Incident, Origin } from "../data/types.ts";
-import { Advice, Changes, OtherChanges, Symptoms } from "../investigation/parts.tsx";
+import { Advice, Changes, Lead, NearbyChanges, OtherChanges, Symptoms } from "../investigation/parts.tsx";
 import { LogText } from "../ui/log.tsx";
 import { Badge, Fold, Limited, ServiceName, Time } from "../ui/parts.tsx";
 import { MonitorRows } from "./rows.tsx";
@@ -70,7 +70,8 @@ export function CauseView({ cause }: { cause: Cause }): JSX.Element {
   const slow = cause.kind === "slow";
   return (
     <div class="cause">
-      <Advice cause={cause} />
+      <Lead summary={cause.summary} cause={cause} />
+<Advice cause={cause} isFirst />
       <Changes changes={cause.changes} />
       <OriginView
         origin={cause}
@@ -83,8 +84,13 @@ export function CauseView({ cause }: { cause: Cause }): JSX.Element {
           <Symptoms symptoms={cause.symptoms} />
         </Fold>
       )}
+      {cause.nearby_changes.length > 0 && (
+        <Fold summary={plural(cause.nearby_changes.length, "nearby change")} open={false}>
+          <NearbyChanges changes={cause.nearby_changes} />
+        </Fold>
+      )}
       {cause.other_changes.length > 0 && (
-        <Fold summary={plural(cause.other_changes.length, "other change")} open={false}>
+        <Fold summary={plural(cause.other_changes.length, "other measure")} open={false}>
           <OtherChanges changes={cause.other_changes} />
         </Fold>
       )}

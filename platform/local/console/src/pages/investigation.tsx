@@ -7,7 +7,7 @@ import { useLive } from "../data/live.ts";
 import { type Range, rangeOf, windowQuery } from "../data/range.ts";
 import { link, place, setQuery } from "../data/router.ts";
 import type { ServiceMap } from "../data/types.ts";
-import { CausePanel, ImpactPanel, OtherChanges, Symptoms } from "../investigation/parts.tsx";
+import { CausePanel, ImpactPanel, Lead, NearbyChanges, OtherChanges, Symptoms } from "../investigation/parts.tsx";
 import type { Period, Report } from "../investigation/types.ts";
 import { Drawing } from "../map/drawing.tsx";
 import { EnvChoice, Filters, ServiceChoice } from "../ui/filters.tsx";
@@ -110,6 +110,7 @@ function Answer({ report }: { report: Report }): JSX.Element {
             ) : (
               <Empty title="No answer: the data shows no cause, nor that all is well" />
             )}
+            {report.summary && <Lead summary={report.summary} cause={best} />}
           </Panel>
           {missing}
         </>
@@ -122,8 +123,13 @@ function Answer({ report }: { report: Report }): JSX.Element {
           <Symptoms symptoms={report.symptoms} />
         </Panel>
       )}
+      {report.nearby_changes.length > 0 && (
+        <Panel title="Nearby changes, which are no trigger">
+          <NearbyChanges changes={report.nearby_changes} />
+        </Panel>
+      )}
       {report.other_changes.length > 0 && (
-        <Panel title="Other changes, which explain no symptom">
+        <Panel title="Other measures, which explain no symptom">
           <OtherChanges changes={report.other_changes} />
         </Panel>
       )}

@@ -10,6 +10,7 @@ from typing import Any
 from urllib.parse import quote, urlencode
 
 from sightline_investigation.model import ExampleSpan, Question, Report
+from sightline_investigation.output.json_fields import to_fields
 from sightline_investigation.resource_usage import GAUGES
 from sightline_investigation.spans.analysis import compare
 from sightline_investigation.spans.comparison import Comparison
@@ -18,7 +19,10 @@ from sightline_local.reads.failure_origins import describe_spans, load_children
 from sightline_local.store import Store
 
 _NUMBER = re.compile(r"[0-9a-f-]{8,}|[0-9]+")
-_CARD_FIELDS = frozenset({"title", "changes", "share", "measure", "confidence", "action", "statement", "client"})
+_CARD_FIELDS = frozenset(
+    {"title", "changes", "share", "measure", "confidence", "action", "statement", "client", "trigger"}
+)
+_REPORT_FIELDS = frozenset({"summary", "symptoms", "other_changes", "nearby_changes"})
 _SLOW = frozenset({"self_time", "network", "latency", "cpu", "memory"})
 
 
@@ -86,8 +90,7 @@ def describe_cause(store: Store, comparison: Comparison, report: Report) -> dict
         "service": cause.service,
         "cause_kind": cause.kind,
         **{key: value for key, value in asdict(cause).items() if key in _CARD_FIELDS},
-        "symptoms": [asdict(symptom) for symptom in report.symptoms],
-        "other_changes": [asdict(change) for change in report.other_changes],
+        **{key: value for key, value in to_fields(report).items() if key in _REPORT_FIELDS},
         "latest": latest if latest and _name_error(latest) != _name_error(first) else None,
     }
 

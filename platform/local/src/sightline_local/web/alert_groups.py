@@ -12,12 +12,12 @@ from typing import TYPE_CHECKING, Any
 import duckdb
 
 from sightline_investigation import alert_groups
-from sightline_investigation.alert_groups import Group, Symptom, ask_about, explain_alerts, group_by_cause
-from sightline_investigation.model import Event, Question, Report
+from sightline_investigation.alert_groups import Group, Symptom, ask_about, explain_alerts, group_by_cause, list_kpis
+from sightline_investigation.model import Question, Report
 from sightline_investigation.spans.analysis import find_first_cause, write_report
-from sightline_local.api.dora import DEPLOYMENT
 from sightline_local.api.responses import ApiError
 from sightline_local.reads.investigation import add_links, compare_stored, describe_cause
+from sightline_local.web.kpis import add_stored_losses
 from sightline_local.web.reported_changes import find_reported_changes
 from sightline_slo.kpi_tags import find_kpis
 
@@ -184,21 +184,11 @@ class Investigator:
             return self._answers[key][1]
 
     def _complete(self, question: Question) -> Question:
-        """Return the question with its end, the deployments and the reported changes."""
+        """Return the question with its end and the reported changes."""
         now = self._backend.now_s() * 1000 + 1000
-        events = [
-            Event(
-                fields["finished_at"] // 10**6,
-                "deployment",
-                f"Deployment of {fields['service']} {fields.get('version', '')}".strip(),
-                fields["service"],
-                fields.get("env", ""),
-            )
-            for fields in (deployment["attributes"] for deployment in self._backend.objects.all(DEPLOYMENT))
-        ]
         end = min(question.end or now, now)
         changes = find_reported_changes(self._backend, question.start or end, end)
-        return replace(question, end=end, events=(*question.events, *events), reported_changes=changes)
+        return replace(question, end=end, reported_changes=changes)
 
     def _group(self, alerts: Sequence[Alert], max_environments: int = MAX_ENVIRONMENTS) -> list[Incident]:
         envs = {alert.symptom.env for alert in alerts} - {""}
@@ -232,5 +222,6 @@ class Investigator:
             for own, question in group_by_cause(alerts, env, comparison.periods.onset, analysis.find_first_cause):
                 report = analysis.write_report(question)
                 service = report.causes[0].service
-                cause = describe_cause(self._backend.store, comparison, report)
+                with_losses = add_stored_losses(self._backend, report, list_kpis(alert.symptom for alert in own))
+                cause = describe_cause(self._backend.store, comparison, with_losses)
                 yield Incident(f"service:{service}", comparison.env, service, own, cause, report)

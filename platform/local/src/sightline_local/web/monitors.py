@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from dataclasses import asdict
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
@@ -13,6 +12,7 @@ from sightline_datadog.evaluate.monitor import prepare
 from sightline_datadog.evaluate.state_machine import worst_group
 from sightline_datadog.monitor_roles import ParsedMonitor
 from sightline_datadog.query import canonical, parse_monitor_query, tree
+from sightline_investigation.output.json_fields import to_fields
 from sightline_local.api.responses import ApiError, respond
 from sightline_local.evaluation_sources import open_sources
 from sightline_local.metric_metadata import Metadata
@@ -92,7 +92,7 @@ class MonitorPages:
         # A monitor that is asked about counts even if it is only one condition of an SLO's alert.
         firing = list_alerts(groups, backend.now_s()) if groups else self._list_alerts()
         monitor = read_symptom(groups[0], backend.now_s()) if groups else None
-        return respond(asdict(answer_request(request, backend, self._investigator, firing, monitor)))
+        return respond(to_fields(answer_request(request, backend, self._investigator, firing, monitor)))
 
     def show_monitor(self, request: Request) -> Response:
         """Return one monitor: state, last evaluation, groups, transitions, and its cause unless `cause=false`."""

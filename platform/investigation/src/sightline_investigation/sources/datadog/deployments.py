@@ -2,19 +2,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable
 from datetime import UTC, datetime
 from typing import Any
 
-from sightline_datadog.names import normalize_service, normalize_tag_value
-from sightline_investigation.model import ChangeEvent, Event, Window
+from sightline_datadog.names import normalize_tag_value
+from sightline_investigation.model import ChangeEvent, Window
 from sightline_investigation.reported_changes import list_changes
 from sightline_investigation.sources.datadog.api import Api, Endpoint
-from sightline_investigation.sources.datadog.examples import build_search, parse_time, select_services
+from sightline_investigation.sources.datadog.examples import build_search, select_services
 
 _DORA = Endpoint("/api/v2/dora/deployments", "deployments", "dora_metrics_read")
 _EVENTS = Endpoint("/api/v2/events/search", "change events", "events_read")
-_MAX_EVENTS = 100  # one page; a longer timeline helps nobody
 MAX_RECORDS = 1000  # the largest page of both endpoints
 _CHANGES = "@evt.category:change"
 _KUBERNETES = "source:kubernetes kube_kind:deployment"
@@ -45,37 +44,3 @@ def _read_page(
         return parse([item["attributes"] for item in answer["data"]])
 
     return api.read(endpoint, read, body=body) or []
-
-
-def read_deployments(api: Api, env: str, services: Sequence[str], window: Window) -> Iterator[Event]:
-    """Yield the deployments and changes of services."""
-    scope = select_services(env, services)
-    start, end = (datetime.fromtimestamp(time // 1000, UTC).isoformat() for time in (window.start, window.end))
-    attributes = {"from": start, "to": end, "query": scope, "limit": _MAX_EVENTS}
-    for endpoint, parse, body in (
-        (_DORA, _parse_deployments, {"data": {"type": "dora_deployments_list_request", "attributes": attributes}}),
-        (_EVENTS, _parse_events, build_search(f"{scope} @evt.category:change", window, _MAX_EVENTS)),
-    ):
-        events = api.read(endpoint, parse, body=body) or []
-        if len(events) >= _MAX_EVENTS:
-            api.report(endpoint.signal, f"only {_MAX_EVENTS} were read")
-        yield from (event for where, event in events if where in {env, ""} and event.service in {*services, ""})
-
-
-def _parse_deployments(body: Any) -> list[tuple[str, Event]]:
-    events = []
-    for fields in (item["attributes"] for item in body["data"]):
-        text = f"Deployment of {fields['service']} {fields.get('version') or ''}".rstrip()
-        event = Event(parse_time(fields["started_at"]), "deployment", text, normalize_service(fields["service"]))
-        events.append((normalize_tag_value(fields.get("env") or ""), event))
-    return events
-
-
-def _parse_events(body: Any) -> list[tuple[str, Event]]:
-    events = []
-    for fields in (item["attributes"] for item in body["data"]):
-        tags = dict(tag.split(":", 1) for tag in fields.get("tags") or () if ":" in tag)
-        text = str((fields.get("attributes") or {}).get("title") or "Change")
-        event = Event(parse_time(fields["timestamp"]), "deployment", text, tags.get("service", ""))
-        events.append((tags.get("env", ""), event))
-    return events
