@@ -7,13 +7,12 @@ from collections.abc import Iterator, Sequence
 from sightline_core.outputs.markdown import flat
 from sightline_core.quantities import join_names
 from sightline_investigation.losses import describe_loss
-from sightline_investigation.model import Cause, Report, Summary, Symptom
+from sightline_investigation.model import Cause, Loss, Report, Summary, Symptom
 from sightline_investigation.output import phrases
 from sightline_investigation.output.changes import describe_change_event, name_subject
 
-MAX_LOSSES = 2
-"""A part must fit a phone's screen."""
-_MAX_ITEMS = 2  # of symptoms, services and alerts, likewise
+_MAX_ITEMS = 2
+"""Of symptoms, alerts and losses, each: a part must fit a phone's screen."""
 _MAX_LENGTH = 300
 
 
@@ -43,6 +42,12 @@ def summarize(report: Report, alerts: Sequence[str] = ()) -> Summary | None:
     return Summary(impact, _describe_cause(cause, report), flat(cause.action, 2 * _MAX_LENGTH))
 
 
+def split_losses(report: Report) -> tuple[list[Loss], list[Loss]]:
+    """Return the KPIs that the summary has, and the others, such as those that rose."""
+    shown = [loss for loss in report.losses if loss.shortfall > 0 and report.verdict != "unchanged"][:_MAX_ITEMS]
+    return shown, [loss for loss in report.losses if loss not in shown]
+
+
 def _describe_impact(report: Report, alerts: Sequence[str]) -> Iterator[str]:
     silent = [row.service for row in report.impact if row.before and row.before.count and not row.after.count]
     yield from map(_describe_symptom, report.symptoms[:_MAX_ITEMS])
@@ -52,7 +57,7 @@ def _describe_impact(report: Report, alerts: Sequence[str]) -> Iterator[str]:
         yield f"Alerting: {join_names([flat(name) for name in alerts], _MAX_ITEMS)}."
     elif not report.symptoms:
         yield "No rise of failures or latency was measured."
-    yield from (f"{flat(describe_loss(loss), _MAX_LENGTH)}." for loss in report.losses[:MAX_LOSSES])
+    yield from (f"{flat(describe_loss(loss), _MAX_LENGTH)}." for loss in split_losses(report)[0])
 
 
 def _describe_symptom(symptom: Symptom) -> str:

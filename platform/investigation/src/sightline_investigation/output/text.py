@@ -10,7 +10,7 @@ from sightline_core.outputs.markdown import flat
 from sightline_investigation.losses import describe_loss
 from sightline_investigation.output import phrases
 from sightline_investigation.output.changes import describe_change_event, name_link
-from sightline_investigation.output.summary import MAX_LOSSES, summarize, write_headline
+from sightline_investigation.output.summary import split_losses, summarize, write_headline
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
@@ -79,7 +79,7 @@ def _describe_question(report: Report, source: str, room: int) -> Iterator[tuple
     yield from _list(
         "Requests", [_fit(row.service, _join(phrases.describe_impact(row)), room) for row in report.impact], room
     )
-    yield from _list("KPI", [flat(describe_loss(loss), 2 * room) for loss in report.losses[MAX_LOSSES:]], room)
+    yield from _list("KPI", [flat(describe_loss(loss), 2 * room) for loss in split_losses(report)[1]], room)
 
 
 def describe_cause(cause: Cause, report: Report, room: int, *, best: bool) -> Iterator[tuple[str, str]]:

@@ -13,7 +13,7 @@ from sightline_investigation.metrics.analysis import abridge
 from sightline_investigation.model import Cause, Event, Report
 from sightline_investigation.output import phrases
 from sightline_investigation.output.changes import describe_change_event, name_link
-from sightline_investigation.output.summary import MAX_LOSSES, summarize, write_headline
+from sightline_investigation.output.summary import split_losses, summarize, write_headline
 from sightline_investigation.output.text import describe_cause
 from sightline_investigation.watch.model import GONE, OK, Incident, Key, Link, Message, MessageKind, TrackedAlert
 
@@ -21,6 +21,7 @@ _MAX_NAMED_ALERTS = 8
 _MAX_EVENTS = 30
 _MAX_GAPS = 8
 _MAX_NEARBY = 3
+_FIRST_EVIDENCE = 4  # a chat shows only the first lines, which must include what is missing
 _LINE_LENGTH = 400  # chats wrap lines themselves
 
 
@@ -31,9 +32,9 @@ def describe_incident(incident: Incident, now: int, monitor_link: str) -> Messag
     cause = incident.cause
     summary = summarize(report, [tracked.alert.name for tracked in incident.alerts])
     lines = [f"{label}: {text}" for label, text in summary.parts] if summary else []
-    lines += _list_evidence(cause, report) if cause else []
-    lines += _list_alerts(incident.alerts, now)
-    lines += _describe_comparison(report, has_cause=cause is not None)
+    evidence = list(_list_evidence(cause, report)) if cause else []
+    lines += [*evidence[:_FIRST_EVIDENCE], *_list_doubts(report), *_list_alerts(incident.alerts, now)]
+    lines += [*evidence[_FIRST_EVIDENCE:], *_describe_comparison(report, has_cause=cause is not None)]
     links = [*(_list_links(cause) if cause else []), Link("Details", report.link), Link("Monitor", monitor_link)]
     title = write_headline(report) if cause else f"No cause found for {_name_subject(incident)}"
     if incident.messages:
@@ -81,7 +82,17 @@ def describe_end(
 
 def format_body(message: Message, escape: Callable[[str], str] = str, max_length: int | None = None) -> str:
     """Return the escaped text of a message, and its links."""
-    return join_body(escape(message.text), [f"{link.label}: {link.link}" for link in message.links], max_length)
+    links = [f"{link.label}: {link.link}" for link in message.links]
+    return insert_links(message, escape(message.text).splitlines(), links, max_length)
+
+
+def insert_links(message: Message, lines: Sequence[str], links: Sequence[str], max_length: int | None) -> str:
+    """Return the lines of a message's text with its links after the summary; without a summary, at the end."""
+    if message.summary is None:
+        return join_body("\n".join(lines), links, max_length)
+    count = len(message.summary.parts)
+    start = join_body("\n".join(lines[:count]), links, max_length and max_length - len("\n…"))
+    return join_body("\n".join([start, *lines[count:]]), [], max_length)
 
 
 def join_body(text: str, links: Sequence[str], max_length: int | None) -> str:
@@ -155,12 +166,22 @@ def _list_events(events: Sequence[Event], now: int) -> list[str]:
     return lines
 
 
+def _list_doubts(report: Report) -> Iterator[str]:
+    if nearby := [describe_change_event(change, beside=report.window.end) for change in report.nearby_changes]:
+        yield f"Nearby, but no trigger: {_join_first(nearby, _MAX_NEARBY)}"
+    # A doubt about a KPI is the last gap, and qualifies the summary.
+    gaps = sorted(report.missing, key=lambda gap: not gap.signal.startswith("KPI"))
+    if texts := [f"{flat(gap.signal)}: {flat(gap.reason, _LINE_LENGTH)}" for gap in gaps]:
+        yield f"Missing: {_join_first(texts, _MAX_GAPS)}"
+
+
+def _join_first(texts: Sequence[str], limit: int) -> str:
+    more = f"; and {len(texts) - limit} more" if len(texts) > limit else ""
+    return "; ".join(texts[:limit]) + more
+
+
 def _describe_comparison(report: Report, *, has_cause: bool) -> Iterator[str]:
-    nearby = [describe_change_event(change, beside=report.window.end) for change in report.nearby_changes]
-    if nearby:
-        more = f"; and {len(nearby) - _MAX_NEARBY} more" if len(nearby) > _MAX_NEARBY else ""
-        yield f"Nearby, but no trigger: {'; '.join(nearby[:_MAX_NEARBY])}{more}"
-    yield from (f"KPI: {flat(describe_loss(loss), _LINE_LENGTH)}" for loss in report.losses[MAX_LOSSES:])
+    yield from (f"KPI: {flat(describe_loss(loss), _LINE_LENGTH)}" for loss in split_losses(report)[1])
     yield from (f"Symptom: {flat(row.text)}: {phrases.describe_symptom(row)}" for row in report.symptoms)
     yield from (f"Requests: {flat(row.service)}: {phrases.describe_impact(row)}" for row in report.impact)
     if has_cause and report.affected:
@@ -169,6 +190,3 @@ def _describe_comparison(report: Report, *, has_cause: bool) -> Iterator[str]:
         yield f"Compared: {phrases.describe_times(report)}"
     if not has_cause:
         yield from (f"Other measure: {flat(row.service)}: {flat(row.text)}" for row in report.other_changes)
-    if gaps := [f"{flat(gap.signal)}: {flat(gap.reason, _LINE_LENGTH)}" for gap in report.missing]:
-        more = f"; and {len(gaps) - _MAX_GAPS} more" if len(gaps) > _MAX_GAPS else ""
-        yield f"Missing: {'; '.join(gaps[:_MAX_GAPS])}{more}"
