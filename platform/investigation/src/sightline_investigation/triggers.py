@@ -17,6 +17,7 @@ REPORT_DELAY_MS = 60_000
 """A pipeline may report a change this long after its first effect."""
 _MAX_ONSET_DOUBT = 5
 """The log-likelihood by which a time may fit worse than the best one. Chance exceeds it once in about 150 times."""
+_MAX_EXACT_S = 60
 _SEEN_MARGINS_MS = (5_000, 15_000)
 """A fault may begin this long before and after a change whose time is exact: clocks differ, and caches expire."""
 _REPORTED_MARGINS_MS = (REPORT_DELAY_MS, 120_000)
@@ -94,9 +95,9 @@ def choose_surge(changes: Iterable[ChangeEvent], onset: Window, upstream: Collec
 
 
 def coincides(change: ChangeEvent, onset: Window) -> bool:
-    """Return whether a fault began within seconds of the start of a change."""
+    """Return whether a fault began within seconds of the start of a change. A vague onset fits too many."""
     before_ms, after_ms = _SEEN_MARGINS_MS
-    return change.at - before_ms <= onset.end and onset.start <= change.at + after_ms
+    return onset.seconds <= _MAX_EXACT_S and change.at - before_ms <= onset.end and onset.start <= change.at + after_ms
 
 
 def _precedes(change: ChangeEvent, onset: Window) -> bool:

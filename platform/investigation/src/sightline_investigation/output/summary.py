@@ -24,7 +24,8 @@ def write_headline(report: Report) -> str:
     headline = f"{phrases.HEADLINES[cause.confidence]}: {flat(cause.title, _MAX_LENGTH)}"
     if cause.trigger is None or cause.trigger.kind == "traffic":
         return headline
-    return f"{headline}, after {'' if cause.trigger.kind == 'release' else 'a change of '}{name_subject(cause.trigger)}"
+    deed = "the release" if cause.trigger.kind == "release" else "a change"
+    return f"{headline}, after {deed} of {name_subject(cause.trigger)}"
 
 
 def summarize(report: Report, alerts: Sequence[str] = ()) -> Summary | None:
@@ -55,8 +56,10 @@ def _describe_impact(report: Report, alerts: Sequence[str]) -> Iterator[str]:
         yield f"No requests of {flat(join_names(silent, _MAX_ITEMS))} are seen any more."
     elif alerts and not report.symptoms:
         yield f"Alerting: {join_names([flat(name) for name in alerts], _MAX_ITEMS)}."
-    elif not report.symptoms:
+    elif report.causes and not report.symptoms:
         yield "No rise of failures or latency was measured."
+    elif not report.symptoms:
+        yield "Whether users suffer could not be measured."
     yield from (f"{flat(describe_loss(loss), _MAX_LENGTH)}." for loss in split_losses(report)[0])
 
 

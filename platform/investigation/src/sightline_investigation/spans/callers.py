@@ -34,7 +34,12 @@ def blame_caller(facts: Facts, part: Part) -> Origin | None:
     if _serves_others(facts, part):
         if is_changed or (failures and failures.ratio >= _NEARLY_ALL):
             return facts.give(part, caller, title, certain=is_changed and failures is not None)
-    elif is_changed and _count_bad(facts, part, part.callee) == 1 and not _admits_fault(facts, part):
+    # A dependency that says that it has failed is believed.
+    elif (
+        is_changed
+        and _count_bad(facts, part, part.callee) == 1
+        and not (failures and failures.server_error and part.callee in facts.dependencies)
+    ):
         return facts.give(part, caller, title, certain=False)
     return None
 
@@ -45,13 +50,6 @@ def is_in_some_instances(facts: Facts, part: Part) -> bool:
         place.key == "version" or (place.key == "pod" and facts.pods.get(place.value) == part.service)
         for place in facts.confinements[part].proven
     )
-
-
-def _admits_fault(facts: Facts, part: Part) -> bool:
-    """Return whether a dependency is slow, or says that it has failed. A service would show that in its own spans."""
-    if part.callee not in facts.dependencies:
-        return False
-    return part not in facts.failures or facts.failures[part].server_error
 
 
 def _is_bad_with_all(facts: Facts, part: Part) -> bool:
