@@ -1,8 +1,10 @@
 """What to look at or undo first."""
 
 from sightline_investigation.actions import add_action
-from sightline_investigation.model import Cause, Change, TagValue
+from sightline_investigation.model import Cause, Change, ChangeEvent, TagValue
 from tests.support.tables import table
+
+FLAG = ChangeEvent("flag", 0, "jobs", "f")
 
 
 def tagged(*keys, service="x"):
@@ -26,8 +28,12 @@ def tagged(*keys, service="x"):
         "looking does no harm": (["cpu"], {"confidence": "possible"}, "Check what uses the CPU of x"),
         "a version before a pod": (["errors"], tagged("k8s.pod.name", "version"), "Roll back version 7 of x."),
         "the version of another service": (["errors"], tagged("version", service="web"), "Look at the requests"),
-        "a host before a release": (["errors", "version"], tagged("host", service=""), "Take 7 out of service"),
-        "a release before another tag": (["errors", "version"], tagged("hosting"), "Check the latest release of x"),
+        "a host": (["errors", "version"], tagged("host", service=""), "Take 7 out of service"),
+        "a release that is no trigger": (["errors", "version"], {}, "Read the example trace"),
+        "a trigger before a client": (
+            ["latency"], {"kind": "database", "client": "jobs", "trigger": FLAG}, "Undo the change of the flag f of jobs."
+        ),
+        "perhaps a trigger": (["errors"], {"trigger": FLAG, "confidence": "possible"}, "If the evidence convinces you, undo"),
         "another tag": (["errors"], tagged("resource_name", "plan"), "Look at the requests of x with plan=7."),
         "nothing else": (["errors"], tagged("resource_name"), "Read the example trace"),
     },

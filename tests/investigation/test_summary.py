@@ -63,7 +63,7 @@ def test_a_rise_of_traffic_names_the_bottleneck():
     "fields, end",
     {
         "where it looked": (
-            {"searched": ("deployments", "versions")}, "No trigger was found in deployments, versions."
+            {"searched": ("deployments", "versions")}, "No trigger was found in deployments or versions."
         ),
         "a change of another service is left out": (
             {"searched": ("versions",), "nearby_changes": (done("release", service="web", seconds=-700),)},
@@ -94,6 +94,10 @@ def test_a_cause_without_a_trigger(fields, end):
         "silence": (
             {"impact": (Impact("web", Requests(90, 0, 1, 5), Requests(0, 0, 0, None)),)},
             "No requests of web are seen any more.",
+        ),
+        "fewer requests": (
+            {"impact": (Impact("web", Requests(90, 0, 3, 5), Requests(30, 0, 1, 5)),)},
+            "Requests of web fell from 3/s to 1/s.",
         ),
         "only an alert": ({"timeline": (Event(at(0), "alert", "Disk is full"),)}, "Alerting: Disk is full."),
     },

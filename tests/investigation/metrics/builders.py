@@ -2,8 +2,11 @@
 
 import numpy as np
 
+from sightline_investigation.change_events import merge_changes
 from sightline_investigation.metrics.division import Divider
+from sightline_investigation.metrics.seen_changes import find_releases
 from sightline_investigation.metrics.series import Metrics, Peer, Series, Split
+from sightline_investigation.model import Question, Window
 
 STEP, SIZE = 30_000, 20
 SPLIT = Split(slice(0, 10), slice(10, 20))
@@ -47,7 +50,9 @@ def system(*items, **fields):
 
 
 def divider(*items):
-    return Divider(system(*items), SPLIT, {"errors": 1, "latency": 1})
+    metrics = system(*items)
+    changes = merge_changes(Question(), find_releases(metrics, SPLIT), "", Window(10 * STEP, SIZE * STEP))
+    return Divider(metrics, SPLIT, {"errors": 1, "latency": 1}, changes)
 
 
 def summarize(parts):

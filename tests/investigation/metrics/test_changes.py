@@ -11,8 +11,9 @@ from sightline_investigation.metrics.changes import (
     find_usage_changes,
     find_volume_changes,
 )
+from sightline_investigation.metrics.seen_changes import find_releases
 from sightline_investigation.metrics.series import GaugeSeries
-from sightline_investigation.metrics.service_details import find_tags, find_versions, measure_impact
+from sightline_investigation.metrics.service_details import find_tags, measure_impact
 from sightline_investigation.metrics.volume import Volumes
 from sightline_investigation.model import Cause, Change, Requests
 from tests.investigation.metrics.builders import SPLIT, STEP, calls, divider, serves, spread, system
@@ -188,12 +189,12 @@ def test_which_version_is_new(first, last, is_new):
     flat = {"failing": [0] * 50, "ms": [0] * 50}
     version = serves("web", hits=[100 * (first <= number < last) for number in range(50)], version="2", **flat)
     split = SPLIT._replace(before=slice(0, 40), after=slice(40, 50))
-    found = find_versions(system(serves("web", hits=[100] * 50, **flat), version), split, "web")
+    found = find_releases(system(serves("web", hits=[100] * 50, **flat), version), split)
     assert [event.at for _, event in found] == [first * STEP] * is_new
 
 
 def test_the_version_of_the_first_requests_is_not_new():
-    assert not list(find_versions(system(WEB, serves("web", version="1")), SPLIT, "web"))
+    assert not list(find_releases(system(WEB, serves("web", version="1")), SPLIT))
 
 
 def test_the_impact_counts_requests_and_takes_the_mean_of_known_durations():

@@ -1,6 +1,6 @@
 """Facts about parts that grew. A part is written `time web`, or `failure web>bank` for calls."""
 
-from sightline_investigation.model import Change
+from sightline_investigation.model import Change, ChangeEvent, Window
 from sightline_investigation.spans.facts import Connection, Facts
 from sightline_investigation.spans.failures import Failures
 from sightline_investigation.spans.findings import Finding, Part
@@ -29,8 +29,11 @@ def places(*texts):
     return frozenset(Place(*text.split()) for text in texts)
 
 
-def gather(*items, failures=None, proven=(), untested=(), unanswered=(), **fields):
-    """Return the facts of findings, their names, and connections. Failures and places are those of the first."""
+def gather(*items, failures=None, proven=(), untested=(), unanswered=(), released=(), **fields):
+    """Return the facts of findings, their names, and connections. Failures and places are those of the first.
+
+    The `released` services got version 2 just when all parts began to grow.
+    """
     findings = [grew(item) if isinstance(item, str) else item for item in items if not isinstance(item, Connection)]
     parts = {finding.part: finding for finding in findings}
     first = findings[0].part
@@ -44,7 +47,8 @@ def gather(*items, failures=None, proven=(), untested=(), unanswered=(), **field
         "dependencies": DEPENDENCIES,
         "loads": {},
         "pods": {"web-1": "web", "bank-1": "bank"},
-        "released": (),
+        "changes": [ChangeEvent("release", 1000, service, value="2", seen=True) for service in released],
+        "onsets": dict.fromkeys(parts, Window(0, 2000)),
         "starved": (),
     }
     return Facts(**usual | fields)

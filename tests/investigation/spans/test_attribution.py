@@ -31,16 +31,17 @@ def attribute(monkeypatch):
     def run(items, *, waited=(), held=(), named="", shared=None, weak_too=False, unreached=None, more=(), **fields):
         """`named` is the address in the errors, and `shared` and `unreached` are what is found about places."""
         facts = gather(*items, *HEALTHY, **fields)
-        monkeypatch.setattr(attribution, "read_facts", lambda *_: facts)
         monkeypatch.setattr(attribution, "mentions_address", lambda _sample, _part, address: address == named)
         monkeypatch.setattr(
             attribution,
             "find_shared_place",
-            lambda _sample, parts, clear: shared and (shared, parts if weak_too else clear),
+            lambda parts, clear: shared and (shared, parts if weak_too else clear),
         )
         monkeypatch.setattr(attribution, "find_unreached_place", lambda _sample, lost: unreached and (unreached, lost))
-        calls = {("web", "bank"), ("bank", "ledger"), ("db", "ledger")}
-        return attribution.attribute(Spans(dict(waited), dict(held)), [*facts.parts.values(), *more], calls, WINDOW_S)
+        calls = {("web", "bank"), ("bank", "ledger"), ("db", "ledger"), ("jobs", "db")}
+        return attribution.attribute(
+            Spans(dict(waited), dict(held)), facts, [*facts.parts.values(), *more], calls, WINDOW_S
+        )
 
     return run
 
@@ -56,15 +57,14 @@ def find_owner(attribute):
         "own time": (["time web"], {}, "web"),
         "failing calls": (["failure web>bank"], {}, "bank"),
         "more calls": (["repeats web>bank"], {}, "web"),
-        "wrong calls": (["failure web>bank"], {"failures": {"invalid": True}}, "web"),
         "the slow calls of one version": (["time web>bank"], {"proven": ["version 2"]}, "web"),
-        "the calls of a new version": (["time web>bank"], {"released": ["web"], "untested": ["version 2"]}, "bank?"),
-        "its own time": (["time web"], {"released": ["web"], "untested": ["version 2"]}, "web"),
-        "another client of a database is new": (["time web>db", uses("jobs>db")], {"released": ["jobs"]}, "db?"),
-        "the client itself is": (
-            ["time web>db", uses("web>db"), uses("jobs>cache")], {"released": ["web", "jobs"]}, "db"
-        ),
-        "another client of a cache is": (["time web>cache", uses("jobs>cache")], {"released": ["jobs"]}, "cache"),
+        "the calls of a new version": (["time web>bank"], {"released": ["web"]}, "web?"),
+        "both ends are new": (["time web>bank"], {"released": ["web", "bank"]}, "bank"),
+        "its own time": (["time web"], {"released": ["web"]}, "web"),
+        "its caller is new": (["failure ledger"], {"released": ["web"]}, "web?"),
+        "its callee is new": (["failure web"], {"released": ["bank"]}, "bank?"),
+        "a service further down is": (["failure web"], {"released": ["ledger"]}, "web"),
+        "another client of a database is": (["time web>db"], {"released": ["jobs"]}, "db?"),
     },
 )  # fmt: skip
 def test_a_part_stays_with_its_owner_or_goes_to_its_caller(find_owner, items, fields, owner):
@@ -92,7 +92,7 @@ FAILS = "failure web>bank"
             "ledger",
         ),
         "waiting comes before a doubt about the caller": (
-            [FAILS, "time bank>db"], waits("time bank>db") | {"released": ["web"], "untested": ["version 2"]}, "db"
+            [FAILS, "time bank>db"], waits("time bank>db") | {"released": ["web"]}, "db?"
         ),
         "for its own time, which a pool explains": (
             ["failure web", "time web", "time web>db"], waits("time web") | {"held": {"time web>db": 50_000}}, "db"
@@ -189,8 +189,6 @@ def loads(**sources):
         "or through a service": ([POOL], loads(db=("bank", "jobs", "")), "jobs"),
         "the usual users": ([WORKERS], loads(bank=("web", "", "")), "bank"),
         "a tenant": ([POOL], loads(db=("", "", "acme")), "acme"),
-        "the client is flooded itself": ([POOL], loads(db=("bank", "", ""), bank=("", "", "acme")), "acme"),
-        "two flood each other": ([WORKERS], loads(bank=("web", "", ""), web=("bank", "", "")), "bank"),
         "another callee is flooded": ([POOL], loads(bank=("jobs", "jobs", "")), "db"),
         "load comes before the caller": ([POOL], loads(db=("", "", "acme")) | {"proven": ["version 2"]}, "acme"),
     },

@@ -1,12 +1,13 @@
 """When bad calls are the fault of their caller."""
 
+from sightline_investigation.model import ChangeEvent
 from sightline_investigation.spans.callers import blame_caller
 from tests.investigation.spans.builders import gather, grew, name_owner, uses
 from tests.support.tables import table
 
 FAILS, SLOW = "failure web>bank", "time web>bank"
 RELEASED = {"released": ["web"]}
-NEW = RELEASED | {"untested": ["version 2"]}
+CANARY = {"changes": [ChangeEvent("release", 1000, "web", value="2", finished_at=9000, seen=True)]}
 OTHERS = uses("jobs>bank", 20)
 THREE = uses("web>bank"), uses("web>mail"), uses("edge>web")
 
@@ -33,11 +34,10 @@ def blame(items, fields):
         "only one of its pods": ([SLOW], {"proven": ["node a", "pod web-1"]}, "web"),
         "one of the callee's pods": ([SLOW], {"proven": ["pod bank-1"]}, None),
         "a node with the name of its pod": ([SLOW], {"proven": ["node web-1"]}, None),
-        "invalid requests": ([FAILS], failing(invalid=True), "web"),
         "new calls without an answer": ([FAILS], failing(new=True, unanswered=True), "web"),
         "new calls of a release": ([FAILS], failing(new=True) | RELEASED, "web"),
         "new calls that are answered": ([FAILS], failing(new=True), None),
-        "old calls without an answer": ([FAILS], failing(unanswered=True) | RELEASED, None),
+        "old calls without an answer": ([FAILS], failing(unanswered=True), None),
         "it lacks CPU": ([SLOW], {"starved": ["web"]}, "web"),
         "so does the callee": ([SLOW], {"starved": ["web", "bank"]}, None),
         "a database's CPU is not known": (["time web>db"], {"starved": ["web"]}, None),
@@ -55,14 +55,16 @@ def blame(items, fields):
         "an unclear one": ([FAILS, OTHERS, grew("time bank", score=0.9)], failing(ratio=1), "web?"),
         "it only repeats its calls": ([FAILS, OTHERS, "repeats bank>db", "time mail"], failing(ratio=1), "web?"),
         "it has a new load": ([FAILS, OTHERS], failing(ratio=1) | {"loads": {"bank": None}}, None),
-        "a new version fails, and others are served": ([FAILS, OTHERS], NEW, "web"),
-        "a new version is slow, and others are served": ([SLOW, OTHERS], NEW, "web?"),
-        "a new version is refused": ([FAILS], NEW, "web?"),
-        "it gets a server error": ([FAILS], NEW | failing(server_error=True), None),
-        "it is only slow": ([SLOW], NEW, None),
-        "others are refused too": ([FAILS, "failure jobs>bank"], NEW, None),
+        "a new version fails, and others are served": ([FAILS, OTHERS], RELEASED, "web"),
+        "a new version is slow, and others are served": ([SLOW, OTHERS], RELEASED, "web?"),
+        "a new version is refused": ([FAILS], RELEASED, "web?"),
+        "a provider has a server error": (["failure web>api.example"], RELEASED | failing(server_error=True), None),
+        "it is slow": ([SLOW], RELEASED, "web?"),
+        "the callee is new too": ([FAILS], {"released": ["web", "bank"]}, None),
+        "only a canary is refused": ([FAILS], CANARY | {"untested": ["version 2"]}, "web?"),
+        "others are refused too": ([FAILS, "failure jobs>bank"], RELEASED, None),
         "the version is not new": ([FAILS], {"untested": ["version 2"]}, None),
-        "the old version is refused too": ([FAILS], RELEASED | {"untested": ["pod web-1"]}, None),
+        "the old version is refused too": ([FAILS], CANARY | {"untested": ["pod web-1"]}, None),
     },
 )
 def test_whose_fault_bad_calls_are(items, fields, owner):
@@ -73,7 +75,7 @@ def test_whose_fault_bad_calls_are(items, fields, owner):
     "finding, fields, title, signal",
     {
         "slow": (SLOW, {"proven": ["version 2"]}, "The calls of web to bank are slow", "latency"),
-        "failing": (FAILS, failing(invalid=True), "The calls of web to bank fail", "errors"),
+        "failing": (FAILS, RELEASED, "The calls of web to bank fail", "errors"),
         "impatient": (
             grew(FAILS, signal="no_answer"), failing(impatient=True),
             "web gives up on bank sooner than before", "errors",

@@ -19,10 +19,6 @@ MIN_SHARE = 0.1
 """Smaller shares are within the noise of the division, and repairing them would end no incident."""
 _LIKELY_SHARE = 0.5
 """A likely cause explains more than everything else together."""
-_SECOND_SYMPTOM = 0.5
-"""The weight of a second symptom: it decides between causes with similar shares of the first."""
-_FURTHER_SIGNAL = 0.25
-"""The weight of a service's other signals: they often measure the same requests."""
 _MIN_SHARE_OF_BEST = 0.25
 """Without shares, a much weaker change is more often chance or an effect than a second cause."""
 _FAILURES = frozenset({"errors", "no_answer", "network"})
@@ -181,17 +177,17 @@ def _cap(shares: Sequence[Share]) -> list[Share]:
 
 
 def _rank_by_share(changes: Sequence[Change], symptoms: Sequence[Symptom], shares: Sequence[Share]) -> list[Cause]:
-    weights = {symptom.measure: _SECOND_SYMPTOM if number else 1 for number, symptom in enumerate(symptoms)}
+    measures = [symptom.measure for symptom in symptoms]
     by_service = defaultdict(list)
-    for share in sorted(shares, key=lambda s: (-s.fraction * weights[s.measure], s.change.service, s.change.text)):
+    for share in sorted(shares, key=lambda s: (-s.fraction, s.change.service, s.change.text)):
         by_service[share.change.service].append(share)
     causes = []
     for service, parts in by_service.items():
-        totals = {measure: sum(part.fraction for part in parts if part.measure == measure) for measure in weights}
-        measure = max(totals, key=lambda name: (totals[name] >= MIN_SHARE, totals[name] * weights[name]))
+        totals = {measure: sum(part.fraction for part in parts if part.measure == measure) for measure in measures}
+        measure = max(totals, key=totals.__getitem__)
         if totals[measure] < MIN_SHARE:
             continue
-        weight = sum(totals[name] * weights[name] for name in weights) / sum(weights.values())
+        weight = sum(totals.values()) / len(totals)
         main = [part for part in parts if part.measure == measure]
         listed = [part.change for part in [main[0], *parts] if part is main[0] or part.fraction >= MIN_SHARE]
         listed += [change for change in changes if change.service == service]
@@ -205,7 +201,8 @@ def _rank_by_share(changes: Sequence[Change], symptoms: Sequence[Symptom], share
                 trigger=main[0].trigger,
             )
         )
-    return sorted(causes, key=lambda cause: (-cause.score, cause.service))[:MAX_CAUSES]
+    # Of equal causes, that of the first symptom comes first.
+    return sorted(causes, key=lambda cause: (-cause.score, cause.measure != measures[0], cause.service))[:MAX_CAUSES]
 
 
 def _is_mostly_explained(symptoms: Sequence[Symptom], shares: Sequence[Share]) -> bool:
@@ -226,12 +223,7 @@ def _rank_by_strength(changes: Iterable[Change]) -> list[Cause]:
     by_service = defaultdict(list)
     for change in changes:
         by_service[change.service].append(change)
-    causes = []
-    for listed in by_service.values():
-        strongest = {change.signal: change.score for change in reversed(listed)}
-        best = listed[0].score
-        if best >= MIN_SCORE:
-            causes.append(_build_cause(listed, best + _FURTHER_SIGNAL * (sum(strongest.values()) - best)))
+    causes = [_build_cause(listed, listed[0].score) for listed in by_service.values() if listed[0].score >= MIN_SCORE]
     causes.sort(key=lambda cause: (-cause.score, cause.service))
     return [cause for cause in causes[:MAX_CAUSES] if cause.score >= causes[0].score * _MIN_SHARE_OF_BEST]
 

@@ -42,12 +42,9 @@ _SATURATED = 0.75  # of the limit: a gauge is a mean, so its bursts reach the li
 _MIN_POINTS = 2  # a single one may be a start or a garbage collection
 _PEAK_QUANTILE = 0.9  # of the baseline: its usual peaks, without a single spike
 _LASTING = 0.25  # of the window's points: a rise may begin late, but a spike is none
-_SATURATED_SCORE = 4  # near its limit, an instance outranks every rise without a known limit
-_SATURATED_SLOPE = 6  # a rise from idle to the limit then reaches the highest score, 10
-_UNSATURATED_SLOPE = 2  # with room to spare, only a rise by half the limit names a cause
+_SATURATED_SCORE = 8  # near its limit, an instance outranks every rise without a known limit
 _MIN_MULTIPLE = 3  # of the usual peaks, without a known limit: usage can double with ordinary load
 _MAX_UNLIMITED_SCORE = 3  # without a known limit, nothing shows that the resource ran out
-_MEMORY_DISCOUNT = 3  # caches and heaps fill what they are given
 
 
 class Usage(NamedTuple):
@@ -79,13 +76,11 @@ def compare_usage(usages: Iterable[Usage]) -> Iterator[Change]:
         now = sorted(usage.after)[-max(_MIN_POINTS, int(len(usage.after) * _LASTING))] * gauge.factor
         if not now - high >= _MIN_RISE[gauge.unit]:
             continue
-        if gauge.unit == "ratio" and now >= _SATURATED:
-            score = _SATURATED_SCORE + _SATURATED_SLOPE * min(now - usual, 1)
-        elif gauge.unit == "ratio":
-            score = _UNSATURATED_SLOPE * (now - high)
+        if gauge.unit == "ratio":
+            if now < _SATURATED:
+                continue
+            score: float = _SATURATED_SCORE
         else:
             score = min(now / max(_MIN_MULTIPLE * high, _MIN_RISE[gauge.unit]), _MAX_UNLIMITED_SCORE)
-        if gauge.signal == "memory":
-            score /= _MEMORY_DISCOUNT
         text = f"{'CPU' if gauge.signal == 'cpu' else 'memory'} usage of {usage.instance or usage.service}"
         yield Change(usage.service, gauge.signal, text, usual, now, gauge.unit, score)

@@ -171,16 +171,12 @@ def _search_changes(metrics: Metrics, question: Question, end: int) -> Iterator[
 
 
 def _find_splits(metrics: Metrics, question: Question) -> list[Split]:
-    """Return the windows in which any service changed. The clearest step can also be a recovery, or an older change."""
+    """Return the windows in which any service changed."""
     bounds = []
     for services in filter(None, (question.services, _find_scope(metrics, question.services))):
         levels = [level for service in services for level in _list_levels(metrics, service)]
         if (step := find_onset(levels)) is not None:
             bounds.append((step, metrics.size))
-            if earlier := find_onset(level[:step] for level in levels):
-                bounds += [(earlier, metrics.size), (earlier, step)]
-            if later := find_onset(level[step:] for level in levels):
-                bounds += [(step + later, metrics.size), (step, step + later)]
     recent = _find_recent(metrics, question)
     bounds = [(start, stop) for start, stop in bounds if start >= min(_MIN_BASELINE_POINTS, metrics.size // 4)]
     kept = [(start, stop) for start, stop in dict.fromkeys(bounds) if start < recent.stop and stop > recent.start]

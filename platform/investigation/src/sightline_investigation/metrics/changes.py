@@ -25,16 +25,9 @@ def find_degradations(
     found: list[Part] = []
     for measure in MEASURES:
         rises = {service: divider.find_rise(service, measure) for service in scope}
-        scores = {service: min(rise.shift.strength * weights[service], MAX_SCORE) for service, rise in rises.items()}
-        clear = [service for service in scope if scores[service] >= MIN_SCORE]
-        best = max(scores.values(), default=0)
-        largest = max((rises[service].excess for service in clear), default=0)
-        for service in (name for name in scope if rises[name].shift.strength >= min_strength):
-            score = scores[service]
-            if service in clear:
-                # Of clear changes, that with more additional failures or time comes first.
-                score = MIN_SCORE + (best - MIN_SCORE) * rises[service].excess / largest
-            found += _trace(divider, service, measure, score)
+        for service, rise in rises.items():
+            if rise.shift.strength >= min_strength:
+                found += _trace(divider, service, measure, min(rise.shift.strength * weights[service], MAX_SCORE))
     for service, weight in weights.items():
         refused = divider.blame_refusals(service)
         if refused.change.score >= min_strength:

@@ -14,7 +14,7 @@ import numpy as np
 
 from sightline_investigation.metrics.calls import Call, count_refusals, list_calls
 from sightline_investigation.metrics.seen_changes import locate_shift
-from sightline_investigation.metrics.series import RESOURCE, STATUS, Metrics, Peer, Series, Split, add_series
+from sightline_investigation.metrics.series import RESOURCE, Metrics, Peer, Series, Split, add_series
 from sightline_investigation.metrics.shifts import MIN_REQUESTS, Shift, compare, compare_counts, find_worst
 from sightline_investigation.metrics.silence import MIN_TIMEOUT_MS, list_silent
 from sightline_investigation.model import Change, ChangeEvent, Kind, Measure, Signal, Unit
@@ -24,12 +24,9 @@ MEASURES: tuple[Measure, ...] = ("errors", "latency")
 MIN_EXPLAINED = 0.5
 """What accounts for this part of an excess explains it: the remainder is within the error of the estimate."""
 _NEARLY_ALL = 0.8  # leaves room for the noise of the other requests
-_MIN_CREDIBILITY = 0.1  # so that a call with a visible rise comes first
 _MIN_BUSY = 0.5  # of the time of one connection or worker: with less, nothing queues for them
 _STALLED = 3  # a call that takes this many times as long fills pools and workers that were sized for its usual time
 _MIN_HELD = 0.1  # a queue for a pool or workers is rarely more than ten times the time for which they are held
-_MIN_FAILING = 0.25  # of a call: from here on, its retries and fallbacks shape the caller's time
-_EARLIER_POINTS = 5  # of the baseline: a cause comes an interval or two before its effect, but not more
 _MIN_LOAD = 0.25  # of a callee's calls: fewer additional ones do not overload it
 
 
@@ -131,9 +128,7 @@ class Divider:
         parts = [
             part
             for call, _, weight in credible
-            for part in scale(
-                self._follow(call, measure), passed * weight / weights, certain=not self._began_earlier(call, measure)
-            )
+            for part in scale(self._follow(call, measure), passed * weight / weights)
         ]
         # What calls may have by chance is nobody's.
         rest = excess - sum(amount for _, amount, _ in claims)
@@ -207,46 +202,20 @@ class Divider:
         if not call.measured and (rise := self.find_rise(call.peer.name, measure)).shift.strength > shift.strength:
             shift, amount = rise.shift, rise.excess
         amount = min(max(amount, 0), excess)
-        # A call that usually fails or takes more than its caller does not pass all of that on.
-        usual = self.compare(self.metrics.requests[call.caller], measure)
-        coupling = (usual.before * usual.count + MIN_REQUESTS) / (shift.before * shift.count + MIN_REQUESTS)
-        # A rise may be within a call's noise, and still be most of the excess.
-        credibility = max(shift.credibility, _MIN_CREDIBILITY if amount >= MIN_EXPLAINED * excess else 0)
-        return amount, amount * credibility * min(coupling, 1)
-
-    def _began_earlier(self, call: Call, measure: Measure) -> bool:
-        """Whether a call was already as bad at the end of the baseline, when its caller did not suffer from it."""
-        before = self.split.before
-        middle = max(before.stop - _EARLIER_POINTS, before.start)
-        earlier = Split(slice(before.start, middle), slice(middle, before.stop))
-        own, callers = (
-            compare(series, measure, earlier) for series in (call.series, self.metrics.requests[call.caller])
-        )
-        return (
-            own.strength >= 1 > callers.strength
-            and own.after >= MIN_EXPLAINED * self.compare(call.series, measure).after
-        )
+        return amount, amount * shift.credibility
 
     def _follow(self, call: Call, measure: Measure) -> list[Part]:
         """Return the parts of the excess of a call. A callee that a flood has made slow also fails from it."""
         is_slow = measure == "latency" or self.compare(call.series, "latency").strength >= 1
-        if is_slow and not self._is_new_version(call, measure) and (flood := self._find_flood(call.peer)):
-            return scale(self._follow_failures(flood.caller, flood.peer) or [self._blame_count(flood)], certain=False)
-        return self._follow_down(call, measure)
-
-    def _is_new_version(self, call: Call, measure: Measure) -> bool:
-        return call.measured and self._is_confined(call, measure, "version")
-
-    def _follow_down(self, call: Call, measure: Measure) -> list[Part]:
-        if self._is_new_version(call, measure):
-            return [self._blame_call(call, measure, call.caller)]
+        if is_slow and (flood := self._find_flood(call.peer)):
+            return scale([self._blame_count(flood)], certain=False)
         if call.peer.kind != "service":
             return [self._blame_link(call, measure)]
         callee = call.peer.name
         excess = self.compare(call.series, measure).excess
         rise = self.find_rise(callee, measure)
         passed = min(rise.excess / excess, 1) if excess > 0 else 0
-        if passed >= MIN_EXPLAINED or (measure == "latency" and (not call.measured or self._is_stalled(rise, excess))):
+        if passed >= MIN_EXPLAINED or (measure == "latency" and not call.measured):
             return self.divide(callee, measure)
         if passed <= 0 or not rise.shift.credibility:
             return self._explain_gap(call, measure, excess)
@@ -279,7 +248,7 @@ class Divider:
             found = self._blame_silence(service, measure, rest, is_in_calls=is_in_calls) or self._blame_library(
                 service, rest
             )
-            found = found or self._follow_failures(service) or self._explain_wait(service, rest)
+            found = found or self._explain_wait(service, rest)
         return found or scale([self.blame(service, measure)], certain=not is_in_calls and not self._is_flooded(service))
 
     def _follow_timeouts(self, service: str, failures: float) -> list[Part]:
@@ -316,28 +285,14 @@ class Divider:
         return bool(traffic.credibility) and traffic.after >= MIN_SURGE * traffic.before
 
     def _explain_wait(self, service: str, rest: float) -> list[Part]:
-        """Return the parts of time that goes into more calls, or into waiting for what stalled calls hold."""
+        """Return the parts of time that goes into waiting for the connections that stalled calls hold."""
         rises = [
             (call, Rise(shift := self.compare(call.series, "latency"), call.series, shift.excess))
             for call in self._list_distinct_calls(service)
         ]
         for call, rise in sorted(rises, key=lambda pair: -pair[1].excess):
-            more = self._count_calls(call)
-            if call.measured and more.credibility and more.excess * rise.shift.before >= MIN_EXPLAINED * rest:
-                return [self._blame_count(call)]
             if self._is_stalled(rise, rest):
                 return scale(self._follow(call, "latency"), certain=False)
-        return []
-
-    def _follow_failures(self, service: str, flooded: Peer | None = None) -> list[Part]:
-        """Return the parts of a call that fails so often that retries or a fallback take the service's time."""
-        for call in self._list_distinct_calls(service):
-            shift = self.compare(call.series, "errors")
-            often = shift.excess >= _MIN_FAILING * max(
-                shift.count, self.find_rise(service, "latency").shift.count * _MIN_HELD
-            )
-            if shift.strength >= 1 and often and call.peer != flooded:
-                return scale(self._follow_down(call, "errors"), certain=False)
         return []
 
     def _is_stalled(self, rise: Rise, waited_ms: float) -> bool:
@@ -388,7 +343,7 @@ class Divider:
     def _blame_link(self, call: Call, measure: Measure) -> Part:
         """Return an excess that only the caller measures: as the caller's if others are well, else as the peer's."""
         name = call.peer.name
-        if self._is_confined(call, measure, "host"):
+        if self._is_from_one_host(call, measure):
             return self._blame_call(call, measure, call.caller)
         released = self._is_callers_change(call, measure)
         if call.peer.kind == "service":
@@ -402,23 +357,13 @@ class Divider:
             return replace(part, change=replace(part.change, signal=signal), certain=unanswered)
         others = [other.series for other in self.list_clients(name) if other.caller != call.caller]
         shared = bool(others) and self.compare(add_series(others), measure).strength >= 1
-        if released and not shared and not self._clears_release(call, measure):
+        if released and not shared:
             return replace(self._blame_call(call, measure, call.caller), certain=False)
         return replace(self._blame_call(call, measure, name), kind=call.peer.kind, certain=shared or not released)
 
-    def _clears_release(self, call: Call, measure: Measure) -> bool:
-        """Whether the calls of the earlier version got worse too, or the peer itself says that it is in trouble."""
-        versions = self.metrics.group(call.caller, "version", call.series.operation).values()
-        statuses = self.metrics.select(call.caller, ["client"], STATUS)
-        admitted = [status for status in statuses if status.peer == call.peer and status.value.startswith(("5", "429"))]
-        failures = sum(status.hits[self.split.after].sum() for status in admitted)
-        if measure == "errors" and failures >= MIN_EXPLAINED * self.compare(call.series, measure).excess:
-            return True
-        return any(self.compare(series, measure).strength >= 1 for series in versions)
-
-    def _is_confined(self, call: Call, measure: Measure, key: str) -> bool:
-        """Whether only the calls from one version or host of the caller got worse."""
-        groups = self.metrics.group(call.caller, key, call.series.operation)
+    def _is_from_one_host(self, call: Call, measure: Measure) -> bool:
+        """Whether only the calls from one host of the caller got worse."""
+        groups = self.metrics.group(call.caller, "host", call.series.operation)
         return find_worst(groups, measure, self.split)[1] >= _NEARLY_ALL
 
     def _count_calls(self, call: Call) -> Shift:

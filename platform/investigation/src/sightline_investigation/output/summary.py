@@ -7,12 +7,12 @@ from collections.abc import Iterator, Sequence
 from sightline_core.outputs.markdown import flat
 from sightline_core.quantities import join_names
 from sightline_investigation.losses import describe_loss
-from sightline_investigation.model import Cause, Loss, Report, Summary, Symptom
+from sightline_investigation.model import Cause, Impact, Loss, Report, Summary, Symptom
 from sightline_investigation.output import phrases
 from sightline_investigation.output.changes import describe_change_event, name_subject
 
 _MAX_ITEMS = 2
-"""Of symptoms, alerts and losses, each: a part must fit a phone's screen."""
+"""Of symptoms and of losses, each: a part must fit a phone's screen."""
 _MAX_LENGTH = 300
 
 
@@ -38,7 +38,7 @@ def summarize(report: Report, alerts: Sequence[str] = ()) -> Summary | None:
     names = alerts or [event.text for event in report.timeline if event.kind == "alert"]
     impact = " ".join(_describe_impact(report, list(dict.fromkeys(names))))
     if not report.causes:
-        return Summary(impact, f"None was found. {_describe_search(report)}".rstrip(), _advise_without_cause(report))
+        return Summary(impact, f"Unknown. {_describe_search(report)}".rstrip(), _advise_without_cause(report))
     cause = report.causes[0]
     return Summary(impact, _describe_cause(cause, report), flat(cause.action, 2 * _MAX_LENGTH))
 
@@ -50,17 +50,31 @@ def split_losses(report: Report) -> tuple[list[Loss], list[Loss]]:
 
 
 def _describe_impact(report: Report, alerts: Sequence[str]) -> Iterator[str]:
-    silent = [row.service for row in report.impact if row.before and row.before.count and not row.after.count]
     yield from map(_describe_symptom, report.symptoms[:_MAX_ITEMS])
-    if silent:
-        yield f"No requests of {flat(join_names(silent, _MAX_ITEMS))} are seen any more."
-    elif alerts and not report.symptoms:
-        yield f"Alerting: {join_names([flat(name) for name in alerts], _MAX_ITEMS)}."
-    elif report.causes and not report.symptoms:
-        yield "No rise of failures or latency was measured."
+    drop = next(filter(None, map(_describe_drop, report.impact)), "")
+    if drop:
+        yield drop
     elif not report.symptoms:
-        yield "Whether users suffer could not be measured."
+        yield _describe_no_symptom(report, alerts)
     yield from (f"{flat(describe_loss(loss), _MAX_LENGTH)}." for loss in split_losses(report)[0])
+
+
+def _describe_drop(impact: Impact) -> str:
+    before, after = impact.before, impact.after
+    if before is None or not before.count or after.per_second > before.per_second / 2:
+        return ""
+    if not after.count:
+        return f"No requests of {flat(impact.service)} are seen any more."
+    rates = (phrases.format_value(requests.per_second, "per_second") for requests in (before, after))
+    return f"Requests of {flat(impact.service)} fell from {' to '.join(rates)}."
+
+
+def _describe_no_symptom(report: Report, alerts: Sequence[str]) -> str:
+    if alerts:
+        return f"Alerting: {join_names([flat(name.removeprefix('Alert: ')) for name in alerts], 1)}."
+    if report.causes:
+        return "No rise of failures or latency was measured."
+    return "Whether users suffer could not be measured."
 
 
 def _describe_symptom(symptom: Symptom) -> str:
@@ -87,7 +101,9 @@ def _describe_cause(cause: Cause, report: Report) -> str:
 def _describe_search(report: Report) -> str:
     if not report.searched:
         return ""
-    return f"No trigger was found in {join_names(report.searched, len(report.searched))}."
+    *others, last = report.searched
+    places = f"{', '.join(others)} or {last}" if others else last
+    return f"No trigger was found in {places}."
 
 
 def _advise_without_cause(report: Report) -> str:

@@ -112,7 +112,7 @@ class _Tracer:
     def _find_place(self) -> dict[Part, Origin]:
         facts = self._facts
         strong = {part for part, finding in facts.parts.items() if finding.change.score >= MIN_SCORE}
-        shared = find_shared_place(self._sample, facts.confinements, strong)
+        shared = find_shared_place(facts.confinements, strong)
         unanswered: Counter[str] = Counter()
         for part, failures in facts.failures.items():
             if failures.unanswered and part.callee not in facts.dependencies and not is_in_some_instances(facts, part):
@@ -136,7 +136,7 @@ class _Tracer:
         if part.kind == "failure":
             step = self._find_awaited(part) or blame_caller(facts, part) or self._find_unused(part)
         else:
-            step = self._find_load(part, part.owner) or blame_caller(facts, part)
+            step = self._find_load(part) or blame_caller(facts, part)
             step = step or self._find_holder(part) or self._find_unused(part)
         return step or Origin(facts.parts[part])
 
@@ -221,14 +221,13 @@ class _Tracer:
                 return facts.give(part, store, f"{store} does not answer", certain=is_named)
         return None
 
-    def _find_load(self, part: Part, callee: str, seen: Collection[str] = ()) -> Part | Origin | None:
+    def _find_load(self, part: Part) -> Part | Origin | None:
+        callee = part.owner
         load = self._facts.loads.get(callee)
-        if load is None or callee in seen:
+        if load is None:
             return None
         if (repeats := Part("repeats", load.client, callee)) in self._facts.parts:
             return repeats
-        if earlier := self._find_load(part, load.client, [*seen, callee]):
-            return earlier
         # A dependency that a job fills directly is named itself, with that job as its client.
         if not load.tenant and (not load.root or (load.root == load.client and callee in self.kinds)):
             return None

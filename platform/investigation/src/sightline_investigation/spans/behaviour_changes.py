@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import math
-from collections import Counter, defaultdict
+from collections import Counter
 from collections.abc import Iterator
 from typing import NamedTuple
 
@@ -14,20 +14,14 @@ from sightline_investigation.spans.periods import EXPORT_DELAY, MINUTE
 
 _MIN_RATIO = 5
 """By which the share of the unusual requests must rise: the mix of requests varies."""
-_MIN_MULTIPLE = 2.5  # of the usual calls: twice as many may be one retry
-_HIGH_QUANTILE = 0.75  # of the calls per request: most requests stay within it, and a few large ones do not move it
 _MAX_SCORE = 6.0  # changed behaviour need not hurt, so it stays below the clearest errors and delays
 _RARE = 0.02  # of the requests: a step that so few have is not part of what the operation usually does
-_REGULAR = 0.5  # of the requests: a step that fewer have depends on what is asked for
 _NEW_ERROR = 2  # weight of evidence: an error that the baseline never logged needs only half as much
 _FAMILIAR_ERROR = 0.25  # weight of evidence: errors that a system has anyway come in bursts
-_OPTIONAL_STEP = 0.4  # weight of evidence: kinds of requests come in bursts, too
 _LEAD_TIME = 2 * MINUTE  # an error from just before the window may be the beginning of the incident
 _MIN_REQUESTS = 3  # with a step: one or two are no pattern
 _MIN_PER_COUNT = 4  # requests for each number of repetitions seen; with fewer, a new number is no surprise
-_CHOICE_COST = 2  # evidence that each further operation pays, so that chance in many does not add up
-_MAX_PER_GAIN = 100  # score per share of the requests: however clear, a new step counts from 1 % of them
-_MAX_PER_LOSS = 25  # other changes count from 4 %, because a few spans are always lost
+_MIN_LOSS = 0.04  # of a callee's spans: a few are always lost
 _MAX_OF_LOSS = 1.5  # times the largest share of lost spans: a consumer may run more often on the host that loses them
 _REPEATED = 2  # times per request, above which a count says more than a share
 _HARMFUL = frozenset({"error", "status", "empty", "outcome", "invalid"})
@@ -40,17 +34,14 @@ WITH served AS (SELECT id, trace, service, operation, during, reference, end_ns 
 -- A request that fails as usual skips steps, which is no change of its own.
 clean AS (FROM served ANTI JOIN (SELECT trace FROM logs SEMI JOIN familiar USING (pattern)) USING (trace)),
 sent AS (
-    SELECT id, trace, service, resource, during, reference, start_ns + duration_ns AS end_ns, kind, peer FROM spans
-    WHERE counted AND NOT error
+    SELECT id, trace, service, resource, during, reference, start_ns + duration_ns AS end_ns FROM spans
+    WHERE counted AND NOT error AND kind = 'producer'
         AND (reference OR end_ns < (SELECT max(end_ns) FROM served WHERE during) - {EXPORT_DELAY * MS}))
 SELECT 'request' AS population, * FROM clean
 UNION ALL SELECT 'any', * FROM served WHERE $quiet OR trace IN (SELECT trace FROM logs)
 -- Logs are late, sampled or missing for reasons of their own.
 UNION ALL SELECT 'logged', * FROM clean WHERE trace IN (SELECT trace FROM logs)
-UNION ALL SELECT 'message', * EXCLUDE (kind, peer) FROM sent WHERE kind = 'producer'
--- Without kinds, there may be no status either: the missing child is the only sign of a failed call.
-UNION ALL SELECT 'call', id, trace, service, peer, during, reference, end_ns FROM sent
-WHERE kind = 'internal' AND peer IS NOT NULL;
+UNION ALL SELECT 'message', * FROM sent;
 
 CREATE TABLE steps AS
 WITH events AS (
@@ -69,8 +60,7 @@ WITH events AS (
     UNION ALL SELECT 'request', caller, 'invalid', service, start_ns FROM requests r
     WHERE status_code IN {INVALID_STATUSES}
         AND NOT EXISTS (FROM requests callee WHERE callee.caller = r.id AND callee.status_code >= 400)
-    UNION ALL SELECT 'message', parent, 'consumer', service, start_ns FROM requests WHERE queued
-    UNION ALL SELECT 'call', id, 'answer', peer, start_ns FROM spans WHERE called IS NOT NULL)
+    UNION ALL SELECT 'message', parent, 'consumer', service, start_ns FROM requests WHERE queued)
 SELECT population, service, operation, kind, name, id, during, reference, count(*) AS times, min(at_ns) AS at_ns
 FROM events JOIN subjects USING (population, id) GROUP BY ALL
 """
@@ -88,7 +78,7 @@ FROM counts JOIN sizes USING (population, service, operation) GROUP BY ALL HAVIN
 """
 _LOSSES = f"""
 SELECT avg((called IS NULL)::INT) FILTER (during) - avg((called IS NULL)::INT) FILTER (NOT during) AS loss FROM spans
-WHERE NOT error AND peer IN (SELECT service FROM requests) GROUP BY peer HAVING loss >= {1 / _MAX_PER_LOSS}
+WHERE NOT error AND peer IN (SELECT service FROM requests) GROUP BY peer HAVING loss >= {_MIN_LOSS}
 ORDER BY loss DESC
 """
 _OBSERVATIONS = """
@@ -107,7 +97,6 @@ _KINDS: dict[str, tuple[Signal, str]] = {
     "outcome": ("logs", "requests that log {name} in {operation}"),
     "invalid": ("errors", "requests with a call that {name} rejects as invalid in {operation}"),
     "consumer": ("no_answer", "messages that {name} processed after {operation}"),
-    "answer": ("no_answer", "calls from {service} that reached {name}"),
 }
 _TITLES = {
     "consumer": "{name} does not process its messages",
@@ -157,22 +146,12 @@ def compare_steps(sample: Database) -> Iterator[Finding]:
     ((quiet,),) = sample.rows("SELECT count(*) = 0 FROM logs WHERE traced AND severity = 0")
     sample.run(_BUILD, quiet=quiet)
     losses = [loss for (loss,) in sample.rows(_LOSSES)]
-    alike = defaultdict(list)
     for step in map(_Step._make, sample.rows(_COUNTS)):
         for shift in _find_shifts(step):
             # Where the spans of several callees are lost, those of consumers are lost, too.
             if step.kind == "consumer" and len(losses) > 1 and shift.now - shift.usual <= _MAX_OF_LOSS * losses[0]:
                 continue
-            alike[step.service, step.kind, step.name, shift.direction].append(shift)
-    for shifts in alike.values():
-        # The same change in several operations adds up.
-        total = sum(max(shift.evidence - _CHOICE_COST, 0) for shift in shifts) + _CHOICE_COST
-        best = max(shift.evidence for shift in shifts)
-        for shift in shifts:
-            per_share = _MAX_PER_GAIN if shift.direction in {"appears", "multiplies"} else _MAX_PER_LOSS
-            size = (shift.now - shift.usual) * per_share
-            score = min(score_evidence(total if shift.evidence == best else shift.evidence), size, _MAX_SCORE)
-            yield _describe(shift, score)
+            yield _describe(shift, min(score_evidence(shift.evidence), _MAX_SCORE))
 
 
 def _find_shifts(step: _Step) -> Iterator[_Shift]:
@@ -182,13 +161,10 @@ def _find_shifts(step: _Step) -> Iterator[_Shift]:
     before[0], after[0] = step.of_before - before.total(), step.of_after - after.total()
     unusual = {}
     # More of a usual step is another mix of requests, or a recovery.
-    if step.kind in _HARMFUL or (share <= _RARE and step.kind not in {"consumer", "answer"}):
+    if step.kind in _HARMFUL or (share <= _RARE and step.kind != "consumer"):
         unusual["appears"] = present
     if step.kind not in _HARMFUL and share > _RARE:
         unusual["vanishes"] = [0]
-    if step.kind in {"span", "call"} and normal:
-        high = sorted(normal.elements())[int(normal.total() * _HIGH_QUANTILE)]
-        unusual["multiplies"] = [times for times in present if times >= _MIN_MULTIPLE * high]
     if step.kind in {"span", "call", "log"} and normal.total() >= _MIN_PER_COUNT * len(normal) > 0:
         unusual["differs"] = [times for times in present if normal[times] <= _RARE * normal.total()]
     for direction, times in unusual.items():
@@ -198,10 +174,6 @@ def _find_shifts(step: _Step) -> Iterator[_Shift]:
             evidence = weigh_shares(earlier, step.of_before, later, step.of_after) * step.independence
             if step.kind == "error":
                 evidence *= _FAMILIAR_ERROR if step.familiar else _NEW_ERROR
-            elif max(share, now if direction == "appears" else 0) < _REGULAR and (
-                direction == "vanishes" or step.kind == "call"
-            ):
-                evidence *= _OPTIONAL_STEP
             yield _Shift(step, direction, times, usual, now, evidence)
 
 
@@ -211,7 +183,7 @@ def _describe(shift: _Shift, score: float) -> Finding:
     service = step.name if signal == "no_answer" else step.service
     means = [sum(row[0] * row[column] for row in step.counts) for column in (2, 3)]
     before, after = means[0] / step.of_before, means[1] / step.of_after
-    counted = shift.direction in {"multiplies", "differs"} or (shift.direction == "appears" and after > _REPEATED)
+    counted = shift.direction == "differs" or (shift.direction == "appears" and after > _REPEATED)
     if counted:
         text = f'log lines "{step.name}"' if signal == "logs" else f"calls of {step.name}"
         change = Change(

@@ -8,10 +8,8 @@ from collections.abc import Sequence
 from typing import NamedTuple
 
 import numpy as np
-from numpy.typing import NDArray
 
 from sightline_investigation.model import Change, Signal
-from sightline_investigation.ranking import MIN_SCORE
 from sightline_investigation.spans.duckdb_tables import MS, Database
 from sightline_investigation.spans.findings import SUPPORTING_SCORE, Finding, Part, score_shares
 
@@ -31,18 +29,10 @@ _CLOCK_SKEW_MS = 1000
 """The same for the wait of a message, which is measured with the clocks of two hosts."""
 _SHARE_OF_TRACE = 0.1
 """Also added to both sides: time that is small beside its whole trace matters less."""
-_MIN_ADDED_SHARE = 0.5
-"""A median that adds this share to its whole trace has the size 1, whatever its own factor."""
-_MIN_TRACE_MS = 100
-"""For that rule, a shorter trace counts as this long."""
-_MAX_ADDED_SIZE = 1.5
-"""The largest size that this rule gives."""
 
 # The evidence that a rise is not chance.
 MIN_SLOW = 3
 """Fewer slow traces than this prove nothing."""
-_MAX_BURST_SHARE = 0.25
-"""If slow traces fall into a smaller share of the seconds with traffic, each such second counts only once."""
 _MIN_LASTING_SHARE = 0.8
 """A rise is lasting if this share of the traces is slow, from the first slow one on."""
 _LASTING_SIZE = 1.2
@@ -57,12 +47,8 @@ _MAX_PAUSE_RATIO = 30
 """A rise by this factor is too large for such a pause, and keeps its weight."""
 
 # The score.
-_SIZE_EXPONENT = 1.5
-"""Sizes are logarithms; this power sets large rises further apart from small ones."""
 _MAX_SCORE = 9
 """Below that of errors: a call that times out is slow, too."""
-_MIN_QUANTILE_GAIN = 1.25
-"""A lower quantile describes more requests. Once it names a cause, a higher one must beat it by this factor."""
 _MIN_SERVICES = 4
 """With fewer services, a common slowdown cannot be told from a fault in some of them."""
 
@@ -86,9 +72,8 @@ SELECT hash(part, service, operation, other) AS key, part, service, operation, o
 _SERIES = f"""
 WITH traces AS (SELECT trace, max(end_ns - start_ns) / {MS} AS trace_ms FROM requests GROUP BY ALL)
 SELECT key, part, t.service, t.operation, other, coalesce(median(trace_ms) FILTER (NOT t.during), 0),
-    coalesce(list(ms) FILTER (NOT t.during), []), list(ms ORDER BY id) FILTER (t.during),
-    list(start_ns // 1000000000 ORDER BY id) FILTER (t.during)
-FROM times t JOIN traces USING (trace) JOIN spans USING (id) GROUP BY ALL HAVING bool_or(t.during) ORDER BY key
+    coalesce(list(ms) FILTER (NOT t.during), []), list(ms ORDER BY id) FILTER (t.during)
+FROM times t JOIN traces USING (trace) GROUP BY ALL HAVING bool_or(t.during) ORDER BY key
 """
 _OBSERVATIONS = "SELECT id, NULL AS at_ns, ms AS value, ms >= $slow_ms AS bad FROM times WHERE key = $key"
 _PARTS: dict[str, tuple[Signal, str]] = {
@@ -100,7 +85,7 @@ _PARTS: dict[str, tuple[Signal, str]] = {
 
 
 class _Series(NamedTuple):
-    """The milliseconds of one part of the traces. `other` is the caller; `seconds` has the times of `after`."""
+    """The milliseconds of one part of the traces. `other` is the caller."""
 
     key: int
     part: str
@@ -110,7 +95,6 @@ class _Series(NamedTuple):
     trace_ms: float
     before: list[float]
     after: list[float]
-    seconds: list[int]
 
 
 def compare_durations(sample: Database) -> tuple[list[Finding], float]:
@@ -128,12 +112,6 @@ def describe_part(part: str, service: str, operation: str, other: str) -> tuple[
     return signal, template.format(service=service, operation=operation, other=other)
 
 
-def count_independent(slow: NDArray[np.bool_], seconds: NDArray[np.int64]) -> int:
-    """Return the number of slow traces; of those in bursts, one a second, since one pause delays many at once."""
-    hit = len(set(seconds[slow]))
-    return hit if hit / len(set(seconds)) < _MAX_BURST_SHARE else int(slow.sum())
-
-
 def _find_common_factors(compared: Sequence[_Series]) -> list[float]:
     ratios = defaultdict(list)
     for series in compared:
@@ -148,7 +126,7 @@ def _find_common_factors(compared: Sequence[_Series]) -> list[float]:
 
 def _compare(series: _Series, common: Sequence[float]) -> Finding | None:
     """Return the quantile that rose most clearly. Both the size of the rise and the evidence limit its score."""
-    before, after, seconds = np.array(series.before), np.array(series.after), np.array(series.seconds)
+    before, after = np.array(series.before), np.array(series.after)
     levels = (np.quantile(values, list(_QUANTILES), method="higher").tolist() for values in (before, after))
     best, best_score = None, SUPPORTING_SCORE
     for quantile, factor, usual, now in zip(_QUANTILES, common, *levels, strict=True):
@@ -157,16 +135,12 @@ def _compare(series: _Series, common: Sequence[float]) -> Finding | None:
         floor = (noise_ms + _SHARE_OF_TRACE * series.trace_ms) * factor
         ratio = (now + floor) / (expected + floor)
         size = math.log(ratio, _MIN_RATIO if quantile < _TAIL else _MIN_TAIL_RATIO)
-        if quantile == _MEDIAN and series.part != "queue":
-            # Half as much again is a lot, if this part is most of the trace.
-            added_share = (now - expected) / max(series.trace_ms, _MIN_TRACE_MS, expected)
-            size = max(size, min(added_share / _MIN_ADDED_SHARE, _MAX_ADDED_SIZE))
         if size < SUPPORTING_SCORE:
             continue
         # A trace is slow from the geometric mean of the old and the new level on.
         slow_ms = (expected + floor) * math.sqrt(ratio) - floor
         slow = after >= slow_ms
-        count = count_independent(slow, seconds)
+        count = int(slow.sum())
         earlier = int((before * factor >= slow_ms).sum())
         if count < MIN_SLOW or count / len(after) <= earlier / len(before):
             continue
@@ -175,8 +149,8 @@ def _compare(series: _Series, common: Sequence[float]) -> Finding | None:
         weight = max(size / _LASTING_SIZE, 1) if lasting else max(size / _PASSING_SIZE, _MIN_PASSING_WEIGHT)
         weight *= _PAUSE_WEIGHT if series.part == "self" and ratio < _MAX_PAUSE_RATIO else 1
         evidence = score_shares(earlier, len(before), count, len(after)) * weight
-        score = min(size**_SIZE_EXPONENT, evidence, _MAX_SCORE)
-        if score > best_score * (_MIN_QUANTILE_GAIN if best_score >= MIN_SCORE else 1):
+        score = min(size, evidence, _MAX_SCORE)
+        if score > best_score:
             best, best_score = _describe(series, quantile, (usual, now), slow_ms, score), score
     return best
 

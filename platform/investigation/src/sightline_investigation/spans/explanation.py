@@ -2,26 +2,23 @@
 
 from __future__ import annotations
 
-from collections import defaultdict
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
-from sightline_investigation.ranking import MIN_SCORE, MIN_SHARE, Division, Share, find_paths, rank
+from sightline_investigation.ranking import MIN_SCORE, Division, Share, find_paths, rank
 from sightline_investigation.spans.comparison import Comparison, Explanation
 from sightline_investigation.spans.facts import Origin
-from sightline_investigation.spans.findings import SUPPORTING_SCORE, Part, score_rates
-from sightline_investigation.spans.precedence import MIN_OVERLAP, Evidence, normalize_route, read_evidence
+from sightline_investigation.spans.findings import SUPPORTING_SCORE, score_rates
+from sightline_investigation.spans.precedence import normalize_route
 from sightline_investigation.spans.symptoms import find_rises
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Sequence
+    from collections.abc import Collection
 
     from sightline_investigation.model import Change, Question
 
 _USUAL_TRAFFIC = (0.6, 2)
 """Outside of these multiples of its usual requests, a service's callers may be the cause."""
-_SMALL_RISE_WEIGHT = 0.5
-"""A rise that is not large by itself needs more evidence to count as strong: real latencies drift."""
 _OTHER_SYMPTOM = {"errors": {"self_time", "latency", "network"}, "latency": {"errors", "logs"}, "": set()}
 
 
@@ -36,21 +33,17 @@ def _explain(comparison: Comparison, question: Question) -> Explanation:
     origins = comparison.attribution.origins
     strong = {part for part in origins if comparison.attribution.facts.parts[part].change.score >= MIN_SCORE}
     rises = find_rises(comparison.sample, question, strong, changed=comparison.has_baseline)
-    shares, findings, main = [], [], set()
+    shares, findings = [], []
     for rise in rises:
         for part in sorted(rise.fractions.keys() & origins.keys()):
             origin = _follow_answer(comparison, origins[part])
             findings.append(origin.finding)
             own = comparison.attribution.facts.parts[part]
-            score = max(origin.finding.change.score, own.change.score, _SMALL_RISE_WEIGHT * own.clarity)
+            score = max(origin.finding.change.score, own.change.score)
             certain = origin.certain and comparison.has_baseline and own.is_clear
             change = replace(origin.finding.change, score=round(score, 3))
             shares.append(Share(change, rise.symptom.measure, rise.fractions[part], certain, origin.trigger))
-            if rise.fractions[part] >= MIN_SHARE:
-                main.add(part)
-    owners = {origins[part].finding.change.service for part in main}
-    evidence = _mark_effects(comparison, {part for part in origins if origins[part].finding.change.service in owners})
-    changes = _select_changes(comparison, evidence, question, {share.change.service for share in shares})
+    changes = _select_changes(comparison, question, {share.change.service for share in shares})
     division = Division(tuple(rise.symptom for rise in rises), tuple(shares))
     changed = {item.change.service for item in comparison.evidence if item.change.score >= MIN_SCORE}
     elsewhere = sorted(changed - {change.service for change in changes})
@@ -76,41 +69,13 @@ def _follow_answer(comparison: Comparison, origin: Origin) -> Origin:
     return origin
 
 
-def _mark_effects(comparison: Comparison, parts: Collection[Part]) -> list[Evidence]:
-    """Return the evidence. What changed only in the traces that these parts spoil suffers from their origin."""
-    spoiled: dict[str, set[int]] = defaultdict(set)
-    for part in parts:
-        origin, own = comparison.attribution.origins[part], comparison.attribution.facts.parts[part]
-        spoiled[origin.finding.change.service] |= read_evidence(comparison.sample, own).traces.keys()
-    victims = {part.owner: comparison.attribution.origins[part].finding.change.service for part in sorted(parts)}
-    marked = []
-    for item in comparison.evidence:
-        owners = {
-            name
-            for name, traces in spoiled.items()
-            if len(traces & item.traces.keys()) > MIN_OVERLAP * len(item.traces)
-        }
-        # A release changes all requests, also where a fault spoils most.
-        if item.change.service in comparison.changed and not item.finding.title:
-            owners = set()
-        if item.change.signal in {"cpu", "memory"} and item.change.service in victims:
-            owners.add(victims[item.change.service])
-        owners = (owners | set(item.change.suffers_from)) - {item.change.service}
-        is_cause = item.change.service in spoiled
-        marked.append(
-            replace(item, change=replace(item.change, suffers_from=() if is_cause else tuple(sorted(owners))))
-        )
-    return marked
-
-
-def _select_changes(
-    comparison: Comparison, listed: Sequence[Evidence], question: Question, owners: Collection[str]
-) -> list[Change]:
+def _select_changes(comparison: Comparison, question: Question, owners: Collection[str]) -> list[Change]:
     """Return the changes that concern the requests in question; those of another kind or route count less.
 
     They are in the `owners` of shares, in the services that the requests reach, and in what these suffer from. A change
     of their traffic can come from any service that is connected with them.
     """
+    listed = comparison.evidence
     routes = {(service, normalize_route(question.route)) for service in question.services if question.route}
     on_route = any(routes & evidence.routes for evidence in listed)
     changes = []

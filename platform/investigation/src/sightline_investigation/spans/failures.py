@@ -1,11 +1,10 @@
-"""Tells how the failures of a part came about: by waiting too long, by giving up early, or by a wrong request."""
+"""Tells how the failures of a part came about: by waiting too long, by giving up early, or by a new kind of call."""
 
 from __future__ import annotations
 
 from typing import TYPE_CHECKING, NamedTuple
 
 from sightline_investigation.spans.duckdb_tables import MS, Database
-from sightline_investigation.spans.findings import INVALID_STATUSES
 
 if TYPE_CHECKING:
     from sightline_investigation.spans.findings import Part
@@ -30,7 +29,6 @@ SELECT list(trace) FILTER (timed_out OR extra_ms >= greatest(usual_cost_ms, {_MI
         (SELECT avg((duration_ns > (SELECT median(duration_ns) FROM failed))::INT) FROM alike WHERE NOT during
             AND NOT error) >= {_MIN_LONGER} * count(*) / (SELECT count(*) FROM alike WHERE during), false),
     avg(outlasted::INT) > 0.5,
-    avg(coalesce(status_code IN {INVALID_STATUSES}, false)::INT) > 0.5,
     avg(coalesce(usual_calls = 0, false)::INT) > 0.5,
     avg(unanswered::INT) > 0.5, avg(coalesce(status_code >= 500, false)::INT) > 0.5,
     count(*) / (SELECT count(*) FROM calls WHERE during)
@@ -53,7 +51,6 @@ class Failures(NamedTuple):
         request_ms: the mean duration of their requests.
         impatient: they were given up after a time that earlier calls were allowed to take.
         outlasted: the callee's span shows that it was still at work.
-        invalid: their status says that the request was wrong.
         new: the operation did not make such a call, or run such a statement, in the baseline.
         ratio: their share of all spans of the part.
     """
@@ -63,7 +60,6 @@ class Failures(NamedTuple):
     request_ms: float = 0
     impatient: bool = False
     outlasted: bool = False
-    invalid: bool = False
     new: bool = False
     unanswered: bool = False
     server_error: bool = False

@@ -17,7 +17,7 @@ import numpy as np
 
 from sightline_investigation.model import Change
 from sightline_investigation.spans.duckdb_tables import MS, Database
-from sightline_investigation.spans.durations import MIN_SLOW, NOISE_MS, count_independent, describe_part
+from sightline_investigation.spans.durations import MIN_SLOW, NOISE_MS, describe_part
 from sightline_investigation.spans.findings import SUPPORTING_SCORE, Finding, Part, score_rates, score_shares
 
 if TYPE_CHECKING:
@@ -67,8 +67,7 @@ FROM named JOIN shapes USING (shape) LEFT JOIN waits USING (id)
 """
 _EXTRA = """
 WITH traces AS (
-    SELECT service, callee, during, max(extra_ms) AS ms, min(start_ns) // 1000000000 AS second FROM work
-    GROUP BY service, callee, during, trace),
+    SELECT service, callee, during, max(extra_ms) AS ms FROM work GROUP BY service, callee, during, trace),
 shapes AS (
     SELECT service, callee, operation, shape, any_value(usual_ms) AS usual_ms, weighted_avg(self_ms, weight) AS now_ms,
         sum(extra_ms * weight) AS extra_ms FROM work WHERE during GROUP BY ALL),
@@ -76,7 +75,7 @@ worst AS (
     FROM shapes WHERE extra_ms > 0
     QUALIFY row_number() OVER (PARTITION BY service, callee ORDER BY extra_ms DESC, shape) = 1)
 SELECT service, callee, operation, usual_ms, now_ms, coalesce(list(ms) FILTER (NOT during), []),
-    list(ms ORDER BY second, ms) FILTER (during), list(second ORDER BY second, ms) FILTER (during)
+    list(ms) FILTER (during)
 FROM traces JOIN worst USING (service, callee) GROUP BY ALL ORDER BY service, callee
 """
 _SLOW = """
@@ -111,17 +110,17 @@ def split_work(sample: Database) -> None:
     sample.rows(_BUILD)
 
 
-def measure_rise(before: ArrayLike, after: ArrayLike, seconds: ArrayLike) -> Rise:
+def measure_rise(before: ArrayLike, after: ArrayLike) -> Rise:
     """Compare the additional milliseconds of traces at the level where most of the window's are, whatever its size.
 
-    So one test serves a delay of all requests, and a long delay of a few. `seconds` has the times of `after`.
+    So one test serves a delay of all requests, and a long delay of a few.
     """
     usual, values = np.asarray(before), np.asarray(after)
     ordered = -np.sort(-values[values > 0])
     if not ordered.size:
         return Rise(0, 0)
     slow_ms = max(float(ordered[np.searchsorted(ordered.cumsum(), ordered.sum() / 2)]) / 2, NOISE_MS)
-    count = count_independent(values >= slow_ms, np.array(seconds))
+    count = int((values >= slow_ms).sum())
     earlier = int((usual >= slow_ms).sum())
     known = usual.size or values.size  # without a baseline, all time is additional
     if count < MIN_SLOW or count / values.size <= earlier / known:

@@ -38,8 +38,7 @@ SELECT key, value, list(DISTINCT service), coalesce(sum(weight) FILTER (NOT duri
     sum(before) OVER (PARTITION BY key), coalesce(sum(weight) FILTER (during), 0) AS after,
     sum(after) OVER (PARTITION BY key)
 FROM (SELECT *, unnest(['node', 'zone']) AS key, unnest([node, zone]) AS value FROM spans WHERE entry)
-WHERE value IS NOT NULL AND during IS NOT NULL
-    AND ($services::VARCHAR[] IS NULL OR list_contains($services::VARCHAR[], service))
+WHERE value IS NOT NULL AND during IS NOT NULL AND list_contains($services, service)
 GROUP BY key, value ORDER BY key, value
 """
 
@@ -81,12 +80,11 @@ def confine(sample: Database, finding: Finding) -> Confinement:
 
 
 def find_shared_place(
-    sample: Database, confinements: Mapping[Part, Confinement], clear: Collection[Part]
+    confinements: Mapping[Part, Confinement], clear: Collection[Part]
 ) -> tuple[Place, set[Part]] | None:
     """Return the node, zone or tenant that has the faults of several services, and their parts.
 
-    A service without instances elsewhere proves nothing alone. Such parts count if they are `clear`, and most services
-    of the place have one while most services run elsewhere.
+    A service without instances elsewhere proves nothing, but its parts go to that place too if they are `clear`.
     """
     proven, untested = defaultdict(set), defaultdict(set)
     for part, confinement in confinements.items():
@@ -94,15 +92,11 @@ def find_shared_place(
             proven[place].add(part)
         for place in confinement.untested if part in clear else ():
             untested[place].add(part)
-    served = {Place(*row[:2]): set(row[2]) for row in sample.rows(_SERVED, services=None)}
-    everywhere = {service for services in served.values() for service in services}
-    candidates = {}
-    for place in sorted({*proven, *untested}):
-        here = served.get(place, set())
-        ailing = {part.service for part in untested[place] if not part.callee} & here
-        is_common = len(ailing) >= _MIN_SERVICES and len(ailing) > len(here) / 2 and len(here) <= len(everywhere) / 2
-        if place.key != "version" and (len({part.owner for part in proven[place]}) >= _MIN_SERVICES or is_common):
-            candidates[place] = proven[place] | untested[place]
+    candidates = {
+        place: parts | untested[place]
+        for place, parts in sorted(proven.items())
+        if place.key != "version" and len({part.owner for part in parts}) >= _MIN_SERVICES
+    }
     # One pod has a node and a zone, too, and one node has a zone.
     best = max(candidates, key=lambda p: (len(candidates[p]), -_NARROWEST_FIRST.index(p.key)), default=None)
     return (best, candidates[best]) if best and best.key != "pod" else None

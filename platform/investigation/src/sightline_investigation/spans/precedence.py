@@ -17,19 +17,16 @@ if TYPE_CHECKING:
     from sightline_investigation.model import Change
     from sightline_investigation.spans.duckdb_tables import Database
 
-MIN_OVERLAP = 0.6
+_MIN_OVERLAP = 0.6
 """The share of a change's traces that another must have, to explain it. The rest allows for lost spans and outliers."""
 _MAX_FINDINGS = 40
 """Each takes two queries, and every pair is compared."""
 _PER_SIGNAL = 3
 """Further changes of one service and signal repeat the first in other operations."""
-_MIN_AFFECTED = 0.25
-"""The share of a cause's traces that must have the effect. A harmless change of all requests precedes every error."""
 _MIN_CAUSE_SCORE = 0.5
 """Of the effect's score: without common traces, a much weaker change is no explanation."""
 _MIN_MIXED = 0.05
 """A step that this share of requests has, and this share lacks, depends on the kind of request."""
-_WAITING = frozenset({"self_time", "latency", "network", "no_answer", "cpu"})
 
 
 @dataclass(frozen=True, slots=True)
@@ -60,7 +57,6 @@ def weigh(sample: Database, findings: Iterable[Finding], calls: Collection[tuple
     scores = [evidence.change.score for evidence in listed]
     blamed = [set(evidence.change.suffers_from) for evidence in listed]
     for effect, services in zip(listed, blamed, strict=True):
-        below = find_paths(calls, [effect.change.service])
         above = find_paths(((callee, caller) for caller, callee in calls), [effect.change.service])
         for number, cause in enumerate(listed):
             if cause.change.service == effect.change.service:
@@ -68,9 +64,7 @@ def weigh(sample: Database, findings: Iterable[Finding], calls: Collection[tuple
             if _precedes(cause, effect):
                 services.add(cause.change.service)
                 scores[number] = max(scores[number], effect.change.score)
-            elif (cause.change.service in below and _holds_up(cause.change, effect)) or (
-                cause.change.service in above and _changes_mix(cause, effect)
-            ):
+            elif cause.change.service in above and _changes_mix(cause, effect):
                 services.add(cause.change.service)
     return [
         replace(evidence, change=replace(evidence.change, score=round(score, 3), suffers_from=tuple(sorted(services))))
@@ -106,28 +100,13 @@ def normalize_route(text: str) -> str:
 
 
 def _precedes(cause: Evidence, effect: Evidence) -> bool:
-    """Return whether most traces of the effect had gone wrong before, and the cause usually has that effect."""
+    """Return whether most traces of the effect had gone wrong before, by the cause."""
     earlier = sum(
         at is not None and (first := cause.traces.get(trace)) is not None and first < at
         for trace, at in effect.traces.items()
     )
-    if not earlier or earlier < MIN_OVERLAP * len(effect.traces):
-        return False
-    if effect.change.signal == "no_answer":
-        return False  # what a caller does about it, such as a retry, comes before its last failed call
-    return cause.change.signal in {"errors", "no_answer"} or earlier >= _MIN_AFFECTED * len(cause.traces)
-
-
-def _holds_up(cause: Change, effect: Evidence) -> bool:
-    """Return whether a callee can explain a change of other traces: waiting for it takes a caller's workers."""
-    signal = effect.change.signal
-    if cause.score < max(MIN_SCORE, effect.change.score * _MIN_CAUSE_SCORE):
-        return False
-    if signal == "logs" and not effect.traces:
-        return True
-    if signal in {"calls", "logs"}:
-        return cause.signal == "no_answer"
-    return signal == "network" and cause.signal in _WAITING - {"network"}
+    # What a caller does about unanswered calls, such as a retry, comes before its last one.
+    return bool(earlier) and earlier >= _MIN_OVERLAP * len(effect.traces) and effect.change.signal != "no_answer"
 
 
 def _changes_mix(cause: Evidence, effect: Evidence) -> bool:

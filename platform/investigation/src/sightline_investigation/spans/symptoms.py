@@ -42,7 +42,7 @@ chosen AS (
     UNION ALL SELECT id, alias, resource FROM spans WHERE list_contains($services, alias)
     -- A service that does not answer has no span of the request.
     UNION ALL SELECT id, peer, '' FROM spans WHERE error AND called IS NULL AND list_contains($services, peer))
-SELECT id, c.service, route, trace, during, weight, error, duration_ns / {MS} AS ms, start_ns // 1000000000 AS second
+SELECT id, c.service, route, trace, during, weight, error, duration_ns / {MS} AS ms
 FROM chosen c JOIN spans USING (id) WHERE during IS NOT NULL AND (len($routes) = 1 OR list_contains($routes, route))
 -- A job that begins in the window has no users that could miss it.
 QUALIFY NOT $everything OR kind = 'server'
@@ -71,7 +71,7 @@ FROM asked JOIN routes USING (service, route)
 _DURATIONS = """
 SELECT coalesce(list(ms) FILTER (NOT during), []), coalesce(list(usual_ms) FILTER (NOT during), []),
     list(ms ORDER BY id) FILTER (during), list(coalesce(usual_ms, 0)) FILTER (during),
-    list(second ORDER BY id) FILTER (during), list(weight ORDER BY id) FILTER (during),
+    list(weight ORDER BY id) FILTER (during),
     coalesce(list(weight) FILTER (NOT during), [])
 FROM asked JOIN routes USING (service, route)
 WHERE route <> '' AND after > 0 AND (usual_ms IS NOT NULL OR NOT $changed) GROUP BY service, route
@@ -94,7 +94,6 @@ class _Durations(NamedTuple):
     usual_before: NDArray[np.float64]
     after: NDArray[np.float64]
     usual_after: NDArray[np.float64]
-    seconds: NDArray[np.int64]
     weights: NDArray[np.float64]
     weights_before: NDArray[np.float64]
 
@@ -188,7 +187,7 @@ def _find_percentile(values: NDArray[np.float64], weights: NDArray[np.float64], 
 
 def _is_slower(durations: _Durations, min_rise: float) -> bool:
     added, usual_ms = durations.after - durations.usual_after, durations.usual_after.mean()
-    rise = measure_rise(durations.before - durations.usual_before, added, durations.seconds)
+    rise = measure_rise(durations.before - durations.usual_before, added)
     is_large = added.mean() >= min_rise * usual_ms or rise.slow_ms >= _MIN_TAIL_FACTOR * usual_ms
     return bool(is_large) and rise.score >= MIN_SCORE
 
