@@ -21,7 +21,7 @@ _FAMILIAR_ERROR = 0.25  # weight of evidence: errors that a system has anyway co
 _LEAD_TIME = 2 * MINUTE  # an error from just before the window may be the beginning of the incident
 _MIN_REQUESTS = 3  # with a step: one or two are no pattern
 _MIN_PER_COUNT = 4  # requests for each number of repetitions seen; with fewer, a new number is no surprise
-_MIN_LOSS = 0.04  # of a callee's spans: a few are always lost
+_MIN_LOSS = 0.04  # of the spans of a step or a callee: a few are always lost
 _MAX_OF_LOSS = 1.5  # times the largest share of lost spans: a consumer may run more often on the host that loses them
 _REPEATED = 2  # times per request, above which a count says more than a share
 _HARMFUL = frozenset({"error", "status", "empty", "outcome", "invalid"})
@@ -170,7 +170,8 @@ def _find_shifts(step: _Step) -> Iterator[_Shift]:
     for direction, times in unusual.items():
         earlier, later = (sum(counted[key] for key in times) for counted in (before, after))
         usual, now = earlier / step.of_before, later / step.of_after
-        if now > usual and (now >= _MIN_RATIO * usual or 1 - usual >= _MIN_RATIO * (1 - now)):
+        is_large = now - usual >= (_MIN_LOSS if direction == "vanishes" else 0)
+        if is_large and now > usual and (now >= _MIN_RATIO * usual or 1 - usual >= _MIN_RATIO * (1 - now)):
             evidence = weigh_shares(earlier, step.of_before, later, step.of_after) * step.independence
             if step.kind == "error":
                 evidence *= _FAMILIAR_ERROR if step.familiar else _NEW_ERROR
