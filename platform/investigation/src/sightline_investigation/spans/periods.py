@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING
 import numpy as np
 
 from sightline_core.errors import SightlineError
+from sightline_core.log_status import ERROR_STATUSES
 from sightline_core.suggestions import did_you_mean
 from sightline_investigation.model import Gap, Question, Window
 from sightline_investigation.onset import find_split
@@ -40,16 +41,21 @@ _MAX_OTHER_ENVS = 5  # named in a gap, which should fit a line
 _MAX_SUGGESTIONS = 10  # named in an error's help, which should be read at a glance
 _LATENCY_FLOOR_MS = 5  # added to durations, so that 1 ms more on a fast request is no step
 _ERROR_SCALE = 6  # makes a rise from no failures to about 0.5 % a step of `onset.MIN_STEP`
+_PROBLEM_SCALE = 3  # warnings and 4xx are common in health, so they take about 2 %
 _TRAFFIC_FLOOR = 0.25  # of the mean, added to the requests, so that an empty slot has a logarithm
 _ACTIVITY = f"""
 WITH traced AS (
     SELECT service, (start_ns - $start) // $step AS slot, count_if(entry) AS requests, count(*) AS spans,
-        count_if(entry AND error) AS errors,
+        count_if(entry AND error) AS errors, count(*) FILTER (entry AND status_code BETWEEN 400 AND 499) AS refused,
         sum(if(entry, ln(greatest(duration_ns, 0) / {MS} + {_LATENCY_FLOOR_MS}), 0)) AS logarithms,
         sum(if(entry, greatest(duration_ns, 0) / {MS} + {_LATENCY_FLOOR_MS}, 0)) AS total
-    FROM input_spans WHERE NOT reference AND {IN_ENV} AND start_ns >= $start AND start_ns < $end GROUP BY ALL)
-SELECT service, list([slot, requests, spans, errors, logarithms, total])
-FROM traced GROUP BY service
+    FROM input_spans WHERE NOT reference AND {IN_ENV} AND start_ns >= $start AND start_ns < $end GROUP BY ALL),
+logged AS (
+    SELECT service, (at_ns - $start) // $step AS slot, count(*) AS warnings FROM input_logs
+    WHERE NOT reference AND {IN_ENV} AND at_ns >= $start AND at_ns < $end
+        AND (level IN {ERROR_STATUSES} OR level LIKE 'warn%') GROUP BY ALL)
+SELECT service, list([slot, requests, spans, errors, refused + coalesce(warnings, 0), logarithms, total])
+FROM traced LEFT JOIN logged USING (service, slot) GROUP BY service
 ORDER BY list_contains($services, service) DESC, sum(errors) DESC, sum(requests) DESC, service LIMIT {_MAX_SERVICES}
 """
 
@@ -137,7 +143,7 @@ def _find_onset(source: Database, data: Window, anchor: int, services: Sequence[
         step=step * MS,
         services=[*services, ""],
     )
-    totals = np.zeros((len(rows), size, 5))
+    totals = np.zeros((len(rows), size, 6))
     for number, (_, slots) in enumerate(rows):
         values = np.array(slots)
         totals[number, values[:, 0].astype(int)] = values[:, 1:]
@@ -163,9 +169,10 @@ def _find_onset(source: Database, data: Window, anchor: int, services: Sequence[
 
 def _list_series(points: NDArray[np.float64], width: int) -> Iterator[list[float]]:
     """Yield series that rise when a service gets worse."""
-    for requests, spans, errors, logarithms, total in points.transpose(0, 2, 1):
+    for requests, spans, errors, problems, logarithms, total in points.transpose(0, 2, 1):
         known = np.where(requests > 0, requests, np.nan)
         yield (_ERROR_SCALE * np.sqrt(errors / known)).tolist()
+        yield (_PROBLEM_SCALE * np.sqrt(problems / known)).tolist()
         yield np.log(spans / known).tolist()
         yield np.log(known / np.maximum(spans, 1)).tolist()
         yield (logarithms / known).tolist()
