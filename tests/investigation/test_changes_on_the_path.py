@@ -46,8 +46,9 @@ def name_answer(report):
     return f"{name}: {cause.trigger.kind} {cause.trigger.service}" if cause.trigger else name
 
 
-def evaluated(variant):
-    event = {"attributes": {"feature_flag.key": "new-ids", "feature_flag.result.variant": variant}}
+def evaluated(**result):
+    fields = {f"feature_flag.result.{key}": value for key, value in result.items()}
+    event = {"attributes": {"feature_flag.key": "new-ids", **fields}}
     return {"events": json.dumps([event])}
 
 
@@ -62,7 +63,15 @@ def evaluated(variant):
         "a query is slow by itself": ({}, {"sql_ms": 300}, [], "mysql"),
         "a flag is reported": ({}, {"fails": True}, [reported("flag", "customer", -40)], "customer: flag customer"),
         "a flag is on the spans": (
-            {"tags": evaluated("off")}, {"tags": evaluated("on"), "fails": True}, [], "customer: flag customer"
+            {"tags": evaluated(variant="off")}, {"tags": evaluated(variant="on"), "fails": True},
+            [], "customer: flag customer",
+        ),
+        "its value may be a secret": (
+            {"tags": evaluated(value="db://old")}, {"tags": evaluated(value="db://new"), "fails": True}, [], "customer"
+        ),
+        "its provider fails": (
+            {"tags": evaluated(value=True)}, {"tags": evaluated(value=False, reason="error"), "fails": True},
+            [], "customer",
         ),
         "the caller's setting breaks its callee": (
             {}, {"fails": True}, [reported("configuration", "web")], "web?: configuration web"

@@ -106,10 +106,13 @@ def test_more_requests_for_a_slow_resource_are_no_delay():
 
 @pytest.mark.parametrize(("fault", "tags"), [({}, []), ({"errors": 0.5}, ["2"]), ({"ms": 500}, ["2"])])
 def test_a_new_version_is_only_a_cause_if_it_is_bad(fault, tags):
+    """It is a canary with a tenth of the requests."""
     new = make("web", 1e-9, 10, rate=2e10, key="version", value="2", **fault)
     report = ask_about_parts(make("web", 200, 10, key="version", value="1"), new)
     assert [cause.tags[0].value for cause in report.causes] == tags
-    assert Event(ONSET * STEP, "deployment", "First request of web 2", "web") in report.timeline
+    assert [cause.action for cause in report.causes] == [f"Roll back version {tag} of web." for tag in tags]
+    (release,) = (event for event in report.timeline if event.kind == "deployment")
+    assert (release.text, release.at // STEP) == ("Version 2 of web was released", ONSET)
 
 
 @pytest.mark.slow

@@ -17,6 +17,8 @@ MARKUP = "@all `x` [a](http://b) <img> \x1b[1;31m\x1b]0;t\x07\n::error::x ##[err
 
 
 def build_report(text, link="http://127.0.0.1:1/#/x"):
+    trigger = model.ChangeEvent("release", AT, text, "", text, text, author=text, commit=text, link=link)
+    nearby = model.ChangeEvent("flag", AT - 60_000, text, text, text, text, author=text, link=link)
     cause = model.Cause(
         text,
         f"Errors in {text}",
@@ -33,6 +35,7 @@ def build_report(text, link="http://127.0.0.1:1/#/x"):
         action=f"Drain {text}.",
         statement=text,
         client=text,
+        trigger=trigger,
     )
     impact = model.Impact(text, model.Requests(100, 0, 2, 20), model.Requests(80, 20, 1.5, 400))
     events = (model.Event(AT + 30_000, "alert", text), model.Event(AT, "deployment", "1.1", text))
@@ -40,7 +43,11 @@ def build_report(text, link="http://127.0.0.1:1/#/x"):
     report = model.Report("cause", text, *windows, AT, (impact,), (cause,), (text,), (model.Gap(text, text),), events)
     symptom = model.Symptom("errors", text, 0, 0.25, "ratio", 0.14)
     return replace(
-        report, symptoms=(symptom,), other_changes=(model.Change(text, "calls", text, 1, 2, "per_request", 5),)
+        report,
+        symptoms=(symptom,),
+        other_changes=(model.Change(text, "calls", text, 1, 2, "per_request", 5),),
+        nearby_changes=(nearby,),
+        losses=(model.Loss(text, 126, 6, 120), model.Loss(text, 1, 31, -30)),
     )
 
 
@@ -50,42 +57,51 @@ def as_text(report):
 
 def test_the_text():
     assert as_text(build_report("db")).splitlines() == [
-        "Likely cause: Errors in db",
+        "Likely cause: Errors in db, after the release of version db of db",
+        "Impact    Db rose from 0 % to 25 %. db: 126 → 6 a minute, about 120 fewer than",
+        "          usual.",
+        "Cause     Errors in db (likely). Version db of db was released at 20:26:40 UTC",
+        "          by db (commit db).",
+        "Action    Drain db.",
+        "",
         "Source    files, env db",
         "Window    2026-05-28 20:26:40 to 20:27:40 UTC, baseline 20:16:40 to 20:26:40",
         "Onset     20:26:40 UTC",
         "Alert     db",
         "Symptom   db: 0 % → 25 %, 14 % unexplained",
-        "Impact    db: failed 0 % → 25 %, mean 20 ms → 400 ms, 2/s → 1.5/s",
+        "Requests  db: failed 0 % → 25 %, mean 20 ms → 400 ms, 2/s → 1.5/s",
+        "KPI       db: 1 → 31 a minute, about 30 more than usual",
         "",
         "1. Errors in db",
-        "   share  likely; explains 86 % of the additional failures",
-        "   action Drain db.",
-        "   change db: 10 ms → 1.3 s",
-        "   query  db",
-        "   client db",
-        "   tag    db=db of db: 100 % of bad requests, 2.5 % of others",
-        "   path   shop → db",
-        "   error  db",
-        "   trace  http://127.0.0.1:1/#/x",
-        "   log    db: db db",
-        "   link   http://127.0.0.1:1/#/x",
+        "  share   likely; explains 86 % of the additional failures",
+        "  measure db: 10 ms → 1.3 s",
+        "  query   db",
+        "  client  db",
+        "  tag     db=db of db: 100 % of bad requests, 2.5 % of others",
+        "  path    shop → db",
+        "  error   db",
+        "  trace   http://127.0.0.1:1/#/x",
+        "  log     db: db db",
+        "  commit  http://127.0.0.1:1/#/x",
+        "  link    http://127.0.0.1:1/#/x",
         "",
         "Affected  db",
+        "Nearby    The flag db of db was changed from db to db at 20:25:40 UTC by db",
         "Other     db: db: 1 per request → 2 per request",
         "Missing   db: db",
     ]
 
 
-def test_a_long_change_keeps_its_end_and_its_figures_together():
+def test_a_long_measure_keeps_its_end_and_its_figures_together():
     text = as_text(build_report('requests of /api/v1/stock/warehouses/{id} that log "no shelf"'))
     assert '"no shelf":\n          10 ms → 1.3 s\n' in text
 
 
-def test_three_causes_with_many_changes_take_at_most_50_lines():
+def test_three_causes_with_many_measures_take_at_most_65_lines():
     report = build_report("db")
     cause = replace(report.causes[0], changes=report.causes[0].changes * 9, tags=report.causes[0].tags * 9)
-    assert len(as_text(replace(report, causes=(cause,) * 3, impact=report.impact * 50)).splitlines()) <= 50
+    report = replace(report, causes=(cause,) * 3, impact=report.impact * 50, nearby_changes=report.nearby_changes * 20)
+    assert len(as_text(report).splitlines()) <= 65
 
 
 @pytest.mark.parametrize(
@@ -116,11 +132,14 @@ def test_the_value_of_a_tag_and_the_name_of_a_cause_are_whole(value):
         assert value in output.splitlines()[0]
 
 
-def test_markdown_has_the_action_and_lists_other_changes_apart():
+def test_markdown_has_the_action_and_the_trigger_and_lists_what_explains_nothing_apart():
     text = format_markdown(build_report("db"), "files")
     assert "- Action: `Drain db.`\n- Statement: `db`\n- Client: `db`\n" in text
     assert "- `db=db` of `db`: 100 %" in text
-    assert "### Other changes\n\n- `db`: `db`: 1 per request → 2 per request\n" in text
+    assert "- Trigger: `Version db of db was released at 20:26:40 UTC by db (commit db)` ([commit](" in text
+    assert "### Nearby changes\n\n- `The flag db of db was changed from db to db at 20:25:40 UTC by db`" in text
+    assert "### KPIs\n\n- `db: 126 → 6 a minute, about 120 fewer than usual`\n" in text
+    assert "### Other measures\n\n- `db`: `db`: 1 per request → 2 per request\n" in text
 
 
 def test_telemetry_does_not_control_the_terminal():

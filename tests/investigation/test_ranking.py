@@ -39,11 +39,10 @@ def test_the_strongest_change_comes_first(scores, expected):
     assert names(*(change(service, score) for service, score in scores.items())) == (expected, [])
 
 
-def test_another_signal_adds_a_quarter_and_the_same_signal_nothing():
-    changes = [change("web", 4.4), change("bank", 2, "cpu"), change("bank", 3), change("bank", 4)]
-    first, second = order(changes).causes
-    assert (first.title, first.score, second.score) == ("Errors in bank", 4.5, 4.4)
-    assert [shown.score for shown in first.changes] == [4, 2, 3]
+def test_a_cause_has_its_best_score_and_shows_each_signal_before_a_second_of_one():
+    (cause,) = order([change("bank", 2, "cpu"), change("bank", 3), change("bank", 4)]).causes
+    assert (cause.title, cause.score) == ("Errors in bank", 4)
+    assert [shown.score for shown in cause.changes] == [4, 2, 3]
 
 
 def test_weak_changes_do_not_add_up_to_a_cause():

@@ -70,8 +70,12 @@ def test_a_rise_of_traffic_names_the_bottleneck():
             "No trigger was found in versions.",
         ),
         "an earlier one of its own is not": (
-            {"searched": ("versions",), "nearby_changes": (done("release", value="2", seconds=-700),)},
+            {"nearby_changes": (done("release", value="2", seconds=-700, seen=True),)},
             "Version 2 of bank was released at 07:48:20 UTC, but the fault did not begin with that.",
+        ),
+        "a report may be that of a pipeline's start": (
+            {"nearby_changes": (done("release", value="2", seconds=-700),)},
+            "Version 2 of bank was released at 07:48:20 UTC, but it is not known when that took effect.",
         ),
     },
 )  # fmt: skip
@@ -91,6 +95,8 @@ def test_a_cause_without_a_trigger(fields, end):
             "p99 latency of web rose from 250 ms to 1.4 s.",
         ),
         "no baseline": ({"symptoms": (replace(FAILING, before=None),)}, "Failed requests of web: 48 %."),
+        "no rise": ({"symptoms": (replace(FAILING, before=0.48),)}, "Failed requests of web: 48 %."),
+        "old failures": ({"impact": (Impact("web", None, Requests(60, 30, 1, 5)),)}, "Failed requests of web: 50 %."),
         "silence": (
             {"impact": (Impact("web", Requests(90, 0, 1, 5), Requests(0, 0, 0, None)),)},
             "No requests of web are seen any more.",

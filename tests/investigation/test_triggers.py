@@ -7,7 +7,14 @@ import pytest
 
 from sightline_investigation.change_events import list_nearby, list_searched, merge_changes
 from sightline_investigation.model import Cause, ChangeEvent, Question, Window
-from sightline_investigation.triggers import Samples, choose_surge, choose_trigger, locate_onset, locate_rise
+from sightline_investigation.triggers import (
+    Samples,
+    choose_surge,
+    choose_trigger,
+    is_convincing,
+    locate_onset,
+    locate_rise,
+)
 from tests.support.tables import table
 
 ONSET = Window(1_000_000, 1_002_000)
@@ -34,6 +41,7 @@ def seen(service, at, **fields):
         "an earlier one": (change("bank", 879, "flag"), False),
         "a deployment that is reported a minute late": (change("bank", 1062), True),
         "a rollback": (change("bank", 1063), False),
+        "pods that are removed after the onset": (change("bank", 1008, "kubernetes"), False),
         "a caller, at the very time": (change("web", 985, "configuration"), True),
         "a caller, a little earlier": (change("web", 984, "configuration"), False),
         "a caller's long rollout": (seen("web", 700, until=1200), False),
@@ -61,6 +69,7 @@ def test_a_vague_onset_fits_only_the_changes_of_a_suspect():
         "the exact time": (change("db", 999), change("bank", 900)),
         "the more suspect service": (change("bank", 990), change("db", 1000)),
         "a suspect before the path": (change("bank", 900), change("web", 1000)),
+        "the change before its repair": (change("bank", 900, "flag"), change("bank", 1040, "flag")),
         "the nearer one": (change("bank", 1000, "flag"), change("bank", 990)),
     },
 )
@@ -70,8 +79,22 @@ def test_which_of_two_changes_is_the_trigger(best, other):
 
 
 @table(
+    "trigger, sure",
+    {
+        "a flag that took a minute to arrive": (change("bank", 940, "flag"), True),
+        "a report after the onset": (change("bank", 1008), False),
+        "a long rollout": (seen("bank", 700, until=1200), False),
+        "a flag of no service": (change("", 1000, "flag"), False),
+    },
+)
+def test_which_trigger_is_sure_enough_to_be_undone(trigger, sure):
+    assert choose_trigger([trigger], ONSET, ["bank"]) == trigger
+    assert is_convincing(trigger, ONSET) == sure
+
+
+@table(
     "service, at, fits",
-    {"long before": ("web", 300, True), "after the fault": ("web", 1063, False), "elsewhere": ("jobs", 990, False)},
+    {"long before": ("web", 300, True), "after the fault": ("web", 1018, False), "elsewhere": ("jobs", 990, False)},
 )
 def test_a_rise_of_traffic_may_take_long_to_reach_a_limit(service, at, fits):
     surge = seen(service, at, kind="traffic")
@@ -91,9 +114,13 @@ def test_the_true_onset_is_within_the_located_times(share):
     assert np.median([onset.seconds for onset in onsets]) <= 12 / share
 
 
-@table("bad", {"no requests": [], "none is bad": [0] * 50, "all are": [1] * 50, "a recovery": [1] * 25 + [0] * 25})
-def test_without_a_rise_the_onset_is_around_the_start_of_the_window(bad):
-    assert locate(bad) == Window(940_000, 1_060_000)
+@table("bad", {"none is bad": [0] * 50, "all are": [1] * 50, "a recovery": [1] * 25 + [0] * 25})
+def test_without_a_rise_no_change_fits(bad):
+    assert choose_trigger([change("bank", 1000), change("bank", 10)], locate(bad), ["bank"]) is None
+
+
+def test_without_a_baseline_the_onset_is_around_the_start_of_the_window():
+    assert locate([]) == Window(940_000, 1_060_000)
 
 
 def test_traffic_rises_where_requests_begin_to_come_faster():
@@ -121,6 +148,7 @@ SEEN = seen("bank", 1000, value="2", previous="1", until=1040)
             [change("bank", 1010, value="3"), change("bank", 1050, **REPORTED)], SEEN,
             [("2", 1000, "deploy-bot"), ("3", 1010, "")],
         ),
+        "the rollback": ([change("bank", 1050, value="1", author="ops")], SEEN, [("2", 1000, ""), ("1", 1050, "ops")]),
         "another service": ([change("web", 1050, value="7")], SEEN, [("2", 1000, ""), ("7", 1050, "")]),
         "another environment": ([change("bank", 1050, env="staging", **REPORTED)], SEEN, [("2", 1000, "")]),
         "long before or after": ([change("web", 99), change("web", 1360)], SEEN, [("2", 1000, "")]),

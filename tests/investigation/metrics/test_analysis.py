@@ -233,7 +233,10 @@ def test_a_cause_has_its_release_its_calls_and_its_usage_and_weak_changes_are_li
     report = analyse(system(*items, gauges=gauges), Question(start=10 * STEP))
     assert {change.signal for change in report.causes[0].changes} == {"errors", "version", "calls", "cpu"}
     assert [(change.service, change.signal) for change in report.other_changes] == [("blog", "traffic")]
-    assert [event.text for event in report.timeline] == ["First request of web 2"]
+    assert [event.text for event in report.timeline] == [
+        "The traffic of blog rose from 3.33/s to 30/s",
+        "Version 2 of web was released",
+    ]
 
 
 def test_events_are_added_once_and_in_order():

@@ -45,8 +45,8 @@ REFUSES = serves("web", hits=(0, 50), status="404")
         "a smaller one": ([slower("web", 9)], 1, []),
         "a window that was searched for": ([slower("web", 50), slower("bank", 12)], 1.25, ["web latency 4"]),
         "the highest score": ([slower("web", 900)], 1, ["web latency 10"]),
-        "clear ones by their excess": (
-            [slower("web", 50), slower("bank", 20, hits=500)], 1, ["bank latency 5", "web latency 3"]
+        "each by its strength": (
+            [slower("web", 50), slower("bank", 20, hits=500)], 1, ["bank latency 2", "web latency 5"]
         ),
         "a quiet service weighs less": ([WEB, slower("bank", 40, hits=25)], 1, ["bank latency 2"]),
         "too little to be clear": ([WEB, slower("bank", 12, hits=25)], 1, ["bank latency 0.6"]),
@@ -182,7 +182,7 @@ def test_the_tag_that_sets_bad_requests_apart(signal, first, second, expected):
         "in the window": (45, 50, True),
         "15 minutes before it": (10, 50, True),
         "earlier": (9, 50, False),
-        "gone again": (20, 40, False),
+        "gone again": (20, 40, True),
     },
 )
 def test_which_version_is_new(first, last, is_new):
@@ -190,7 +190,7 @@ def test_which_version_is_new(first, last, is_new):
     version = serves("web", hits=[100 * (first <= number < last) for number in range(50)], version="2", **flat)
     split = SPLIT._replace(before=slice(0, 40), after=slice(40, 50))
     found = find_releases(system(serves("web", hits=[100] * 50, **flat), version), split)
-    assert [event.at for _, event in found] == [first * STEP] * is_new
+    assert [release.at for release in found] == [first * STEP] * is_new
 
 
 def test_the_version_of_the_first_requests_is_not_new():

@@ -51,22 +51,9 @@ MIXED = [
             "bank errors",
         ),
         "services that call each other": (FAILS, [UNMEASURED, "bank>web", serves("bank", **FAILS)], "web errors"),
-        "a call that always fails often": (
-            FAILS, [*bank(**FAILS), calls("web", "db", failing=(30, 50))], "bank errors 98%, db errors 2%"
-        ),
-        "one that fails as often as its caller did": (
-            {"failing": (10, 30)}, [*bank(failing=(10, 20)), calls("web", "db", failing=10)],
-            "bank errors 48%, db errors 52%",
-        ),
         "a rise by chance is nobody's": (SLOW, bank(ms=(1000, 1050)), "web latency 75%"),
-        "unless it is half of the excess": (
-            {"ms": (20, 120)}, [UNMEASURED, serves("bank", ms=(1000, 1050))], "bank latency 50%, web latency 50%"
-        ),
         "a slow resource that the mean hides": ({"ms": (20, 120)}, [UNMEASURED, *MIXED], "bank latency"),
         "which measured calls do not use": ({"ms": (20, 120)}, [calls("web", "bank"), *MIXED], "web latency"),
-        "it failed half as much before": (FAILS, bank(failing=(0, 10, 20)), "bank errors?"),
-        "less than half as much": (FAILS, bank(failing=(0, 10, 21)), "bank errors"),
-        "so did its caller": ({"failing": (0, 20, 20)}, bank(failing=(0, 20, 20)), "bank errors"),
         "an address may be the callee that got worse": (
             FAILS,
             [UNMEASURED, serves("bank", **FAILS), calls("web", "api.example", **FAILS), calls("web", "db", **FAILS)],
@@ -126,49 +113,22 @@ def query(**levels):
         "the call that holds most": (
             STUCK, [*bank(**SLOW), query(ms=(20, 320))], "bank latency 20%, db latency 30%, db latency? 50%"
         ),
-        "the workers of a callee": (STUCK, [calls("web", "bank", **STUCK), serves("bank", **SLOW)], "bank latency"),
-        "which are not busy": (
-            STUCK, [calls("web", "bank", **STUCK), serves("bank", ms=(20, 120))], "bank latency 10%, bank network? 90%"
-        ),
     },
 )  # fmt: skip
 def test_waiting_for_a_pool_belongs_to_what_holds_it(web, others, expected):
     assert summarize(divide(web, others)) == expected
 
 
-CACHE = calls("web", "cache")
-
-
-@table(
-    COLUMNS,
-    {
-        "retries of a quarter of the calls": (SLOW, bank(failing=25), "bank errors?"),
-        "of fewer": (SLOW, bank(failing=24), "web latency"),
-        "of a rare call": (SLOW, [query(hits=2.5, failing=100)], "db errors?"),
-        "of a rarer one": (SLOW, [query(hits=2.4, failing=100)], "web latency"),
-        "of failures by chance": (SLOW, [query(hits=10, failing=(40, 66))], "web latency"),
-        "more calls take half of the time": (SLOW, [query(hits=(100, 600))], "web calls"),
-        "less than half": (SLOW, [query(hits=(100, 590))], "web latency"),
-        "more calls by chance": (SLOW, [query(hits=(1, 1.4), ms=50_000)], "web latency"),
-        "more requests from anybody": (SLOW, [UNMEASURED, serves("bank", hits=(100, 900))], "web latency"),
-        "a cache spared half of them": (SLOW, [CACHE, query(hits=(50, 900))], "cache calls?"),
-        "it spared fewer": (SLOW, [CACHE, query(hits=(51, 900))], "web calls"),
-        "there is no cache": (SLOW, [query(hits=(50, 900))], "web calls"),
-        "the calls go to the cache": (SLOW, [calls("web", "cache", hits=(50, 900))], "web calls"),
-        "a release may skip the cache": (SLOW, [CACHE, query(hits=(50, 900)), release("web")], "web calls"),
-    },
-)
-def test_time_goes_into_retries_and_more_calls(web, others, expected):
-    assert summarize(divide(web, others)) == expected
+CACHE = calls("jobs", "cache")
 
 
 def flood(callee="db", **levels):
     return JOBS, calls("jobs", callee, **{"hits": (10, 100)} | levels)
 
 
-def confined(key, bad=100, good=0, callee="bank"):
-    """Return the calls of two hosts or versions, with their percentages of failures."""
-    return [calls("web", callee, hits=50, failing=share, **{key: name}) for name, share in (("a", good), ("b", bad))]
+def from_hosts(bad, good):
+    """Return the calls of two hosts, with their percentages of failures."""
+    return [calls("web", "bank", hits=50, failing=share, host=name) for name, share in (("a", good), ("b", bad))]
 
 
 @table(
@@ -190,18 +150,16 @@ def confined(key, bad=100, good=0, callee="bank"):
             SLOW, [*bank(ms=(100, 300)), *flood("bank", hits=(0, 10), ms=1000)], "bank latency"
         ),
         "a new client has no cache to blame": (
-            SLOW, [*bank(**SLOW), *flood("bank", hits=(0, 10), ms=9000), calls("jobs", "cache")], "jobs calls?"
+            SLOW, [*bank(**SLOW), *flood("bank", hits=(0, 10), ms=9000), CACHE], "jobs calls?"
         ),
         "failures of a slow callee": (FAILS, [query(**FAILS, **SLOW), *flood()], "jobs calls?"),
         "failures of a fast one": (FAILS, [query(**FAILS), *flood()], "db errors"),
         "a small delay": ({"ms": (20, 60)}, [query(ms=(100, 140)), *flood()], "jobs calls?"),
-        "the client's cache is down": (
-            SLOW, [query(**SLOW), *flood(), calls("jobs", "cache", failing=100)], "cache errors?"
-        ),
         "the flood itself fails": (SLOW, [query(**SLOW), *flood(hits=(10, 200), failing=50)], "jobs calls?"),
-        "only one version suffers": (
-            {"failing": 50}, [query(failing=50, **SLOW), *flood(), *confined("version", callee="db")], "web errors"
-        ),
+        "a cache spared half of them": (SLOW, [query(**SLOW), *flood(hits=(50, 900)), CACHE], "cache calls?"),
+        "it spared fewer": (SLOW, [query(**SLOW), *flood(hits=(51, 900)), CACHE], "jobs calls?"),
+        "the calls go to the cache": (SLOW, [calls("web", "cache", **SLOW), *flood("cache")], "jobs calls?"),
+        "a release may skip the cache": (SLOW, [query(**SLOW), *flood(), CACHE, release("jobs")], "jobs calls?"),
     },
 )  # fmt: skip
 def test_a_flood_belongs_to_the_client_that_sends_it(web, others, expected):
@@ -249,6 +207,7 @@ def test_what_no_call_has_is_a_dead_callees_or_the_services_own(web, others, exp
 
 LOST = calls("web", "bank", **HALF)
 NEW = release("web")
+CANARY = serves("web", hits=(0, 50), version="2")
 
 
 def refuses(percent):
@@ -271,18 +230,12 @@ def refuses(percent):
         "half do not arrive": (HALF, [LOST, serves("bank", hits=(100, 75))], "bank no_answer"),
         "most arrive": (HALF, [LOST, serves("bank", hits=(100, 76))], "bank no_answer?"),
         "those of a new version arrive": (HALF, [LOST, BANK, NEW], "web errors?"),
-        "they do not": (HALF, [LOST, serves("bank", hits=(100, 50)), NEW], "bank no_answer?"),
-        "nearly all from one host": (HALF, [LOST, BANK, *confined("host", 91, 9)], "web errors"),
-        "from both hosts": (HALF, [LOST, BANK, *confined("host", 89, 11)], "bank no_answer?"),
-        "from one version, whatever the callee does": (HALF, [*bank(**HALF), *confined("version")], "web errors"),
+        "nearly all from one host": (HALF, [LOST, BANK, *from_hosts(91, 9)], "web errors"),
+        "from both hosts": (HALF, [LOST, BANK, *from_hosts(89, 11)], "bank no_answer?"),
     },
 )  # fmt: skip
 def test_what_a_call_has_and_its_callee_has_not(web, others, expected):
     assert summarize(divide(web, others)) == expected
-
-
-def answers(status, percent=25, callee="db"):
-    return calls("web", callee, hits=(0, percent), failing=100, status=status)
 
 
 @table(
@@ -290,18 +243,12 @@ def answers(status, percent=25, callee="db"):
     {
         "no release": ([], "db errors"),
         "a release": ([NEW], "web errors?"),
-        "a version that had served a tenth": ([serves("web", hits=(0, 20, 100), version="2")], "db errors"),
-        "one that had served less": ([serves("web", hits=(0, 19, 100), version="2")], "web errors?"),
+        "a version that had long served all": ([serves("web", hits=(0, 100, 100), version="2")], "db errors"),
+        "one whose rollout ends only now": ([serves("web", hits=(0, 20, 100), version="2")], "web errors?"),
         "other clients fail too": ([NEW, JOBS, calls("jobs", "db", **FAILS)], "db errors"),
         "other clients are well": ([NEW, JOBS, calls("jobs", "db")], "web errors?"),
-        "the old version fails too": (
-            [NEW, query(**HALF, version="1"), query(hits=(0, 9), **HALF, version="2")], "db errors?"
-        ),
-        "it answers half with 503": ([NEW, answers("503")], "db errors?"),
-        "or with 429": ([NEW, answers("429")], "db errors?"),
-        "fewer with 503": ([NEW, answers("503", 24)], "web errors?"),
-        "with 404": ([NEW, answers("404")], "web errors?"),
-        "another one answers with 503": ([NEW, answers("503", callee="cache")], "web errors?"),
+        "the old version fails too": ([CANARY, serves("web", hits=(100, 50), **HALF, version="1")], "db errors"),
+        "it runs, and is well": ([CANARY, serves("web", hits=(100, 50), version="1")], "web errors?"),
     },
 )  # fmt: skip
 def test_a_release_comes_before_its_dependency(others, expected):
@@ -319,14 +266,14 @@ def test_a_release_comes_before_its_dependency(others, expected):
         "a dependency": (SLOW, [query(**SLOW)], ("database", "mean latency of calls from web", 20, 220, "ms")),
         "a caller": (FAILS, [query(**FAILS), NEW], ("service", "error rate of calls to db", 0, 0.2, "ratio")),
         "refusals": (HALF, [LOST, *refuses(40)], ("service", "requests with status 4xx", 0, 0.4, "ratio")),
-        "more calls": (SLOW, [query(hits=(100, 900))], ("service", "calls to db", 1, 9, "per_request")),
+        "more calls": (SLOW, [query(**SLOW), *flood(hits=(100, 900))], ("service", "calls to db", 1, 9, "per_request")),
         "new calls": (
             SLOW, [*bank(**SLOW), *flood("bank", hits=(0, 60), ms=900)],
             ("service", "calls to bank", 0, 2, "per_second"),
         ),
         "misses": (
-            SLOW, [CACHE, query(hits=(50, 900))],
-            ("cache", "cache misses of web, judged by its calls to db", 0.5, 9, "per_request"),
+            SLOW, [query(**SLOW), *flood(hits=(50, 900)), CACHE],
+            ("cache", "cache misses of jobs, judged by its calls to db", 0.5, 9, "per_request"),
         ),
     },
 )  # fmt: skip

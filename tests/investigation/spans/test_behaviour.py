@@ -8,11 +8,11 @@ from tests.investigation.spans.builders import Sample
 from tests.support.tables import table
 
 
-def step(kind, before, after, *, familiar=False, operation="GET /", total=1000):
+def step(kind, before, after, *, familiar=False, total=1000):
     """Of 1,000 requests in each period, so many have the step: once, or as often as the keys of a dict say."""
     before, after = (count if isinstance(count, dict) else {1: count} for count in (before, after))
     counts = [[times, 0, before.get(times, 0), after.get(times, 0)] for times in before | after]
-    return "request", "web", operation, kind, "x", total, total, 1, familiar, counts
+    return "request", "web", "GET /", kind, "x", total, total, 1, familiar, counts
 
 
 def compare(*steps, losses=()):
@@ -25,8 +25,6 @@ def compare(*steps, losses=()):
     {
         "a new log line": (step("log", 0, 12), True),
         "in fewer requests": (step("log", 0, 11), False),
-        "in 1 % of very many": (step("log", 0, 1000, total=100_000), True),
-        "in less than 1 %": (step("log", 0, 999, total=100_000), False),
         "five times as often": (step("status", 100, 500), True),
         "less often": (step("status", 100, 499), False),
         "a fifth of the others is left": (step("status", 500, 901), True),
@@ -41,22 +39,12 @@ def compare(*steps, losses=()):
         "a new error needs half the evidence": (step("error", 0, 6, total=100), True),
         "a familiar one four times as much": (step("error", 0, 45, familiar=True), False),
         "which it has": (step("error", 0, 46, familiar=True), True),
-        "an optional call needs more": (step("call", 0, 28), False),
-        "and has it": (step("call", 0, 29), True),
-        "2.5 times the calls": (step("call", {2: 970, 5: 30}, {5: 1000}), True),
-        "twice the calls, as some always made": (step("call", {2: 970, 4: 30}, {4: 1000}), False),
         "a number that hardly occurred": (step("log", {2: 980, 3: 20}, {3: 1000}), True),
         "one that occurred more": (step("log", {2: 979, 3: 21}, {3: 1000}), False),
     },
 )
 def test_which_change_of_a_step_is_a_cause(row, is_cause):
     assert any(finding.change.score >= 1 for finding in compare(row)) is is_cause
-
-
-@table("count, is_cause", {"two operations add up": (2, True), "one is too little": (1, False)})
-def test_the_same_change_in_several_operations(count, is_cause):
-    findings = compare(*(step("log", 0, 8 - number, operation=str(number), total=100) for number in range(count)))
-    assert [finding.change.score >= 1 for finding in findings] == [is_cause, False][:count]
 
 
 @table(

@@ -31,39 +31,32 @@ def proven(*texts):
     return Confinement(places(*texts), places())
 
 
-def both(confinement, first="time web", second="time bank"):
-    return {first: confinement, second: confinement}
+def both(confinement, first="time web"):
+    return {first: confinement, "time bank": confinement}
 
 
 UNTESTED = Confinement(places(), places("node a"))
-SMALL = {"a": ["web", "bank", "mail"], "b": ["x", "y", "z"]}
 
 
 @table(
-    "parts, served, expected",
+    "parts, expected",
     {
-        "two services": (both(proven("zone a")), {}, "zone a"),
-        "two parts of one": (both(proven("zone a"), "time web>bank"), {}, None),
-        "a version": (both(proven("version 2")), {}, None),
-        "a version does not hide a zone": (both(proven("version 2", "zone a")), {}, "zone a"),
-        "a node before its zone": (both(proven("zone a", "node a", "tenant a")), {}, "node a"),
-        "a pod is no place for several": (both(proven("pod a", "node a")), {}, None),
-        "the place with more parts": (both(proven("zone a", "node a")) | {"time mail": proven("zone a")}, {}, "zone a"),
-        "with parts that it cannot prove": (both(proven("node a")) | {"time mail": UNTESTED}, {}, "node a"),
-        "most services of a small node": (both(UNTESTED), SMALL, "node a"),
-        "half of them": (both(UNTESTED), {"a": ["web", "bank", "c", "d"], "b": list("wxyz")}, None),
-        "its only one": ({"time web": UNTESTED}, {"a": ["web"], "b": ["x"]}, None),
-        "a node with most services": (both(UNTESTED), SMALL | {"b": ["x", "y"]}, None),
-        "one only has bad calls": (both(UNTESTED, "time web>db"), SMALL, None),
-        "one is not served there": (both(UNTESTED, "time x"), SMALL, None),
-        "one part is not clear": (both(UNTESTED, "wait web"), SMALL, None),
+        "two services": (both(proven("zone a")), "zone a"),
+        "two parts of one": (both(proven("zone a"), "time web>bank"), None),
+        "a version": (both(proven("version 2")), None),
+        "a version does not hide a zone": (both(proven("version 2", "zone a")), "zone a"),
+        "a node before its zone": (both(proven("zone a", "node a", "tenant a")), "node a"),
+        "a pod is no place for several": (both(proven("pod a", "node a")), None),
+        "the place with more parts": (both(proven("zone a", "node a")) | {"time mail": proven("zone a")}, "zone a"),
+        "with parts that it cannot prove": (both(proven("node a")) | {"time mail": UNTESTED}, "node a"),
+        "but not those that are unclear": (both(proven("node a")) | {"wait mail": UNTESTED}, "node a"),
+        "only such parts": (both(UNTESTED), None),
     },
 )
-def test_the_place_that_several_services_share(parts, served, expected):
+def test_the_place_that_several_services_share(parts, expected):
     confinements = {part(text): confinement for text, confinement in parts.items()}
-    sample = Sample(*(("node", name, services) for name, services in served.items()))
-    found = find_shared_place(sample, confinements, [own for own in confinements if own.kind != "wait"])
-    assert found == (expected and (Place(*expected.split()), set(confinements)))
+    clear = {own for own in confinements if own.kind != "wait"}
+    assert find_shared_place(confinements, clear) == (expected and (Place(*expected.split()), clear))
 
 
 def zone(name, before=(500, 1000), after=(400, 900), services=("bank", "mail")):

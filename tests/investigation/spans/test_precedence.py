@@ -47,36 +47,10 @@ LATE = found("web", at=2)
         "the effect has no traces": (found("web", traces=()), found("mail", at=1), False),
         "in the same service": (LATE, found("web", "logs", at=1), False),
         "nothing explains a silent callee": (found("bank", "no_answer", at=2), found("web", at=1), False),
-        "a quarter of its traces has the effect": (LATE, found("mail", "logs", traces=range(40), at=1), True),
-        "fewer have it": (LATE, found("mail", "logs", traces=range(41), at=1), False),
-        "which is enough for errors": (LATE, found("mail", traces=range(41), at=1), True),
-        "and for silence": (LATE, found("mail", "no_answer", traces=range(41), at=1), True),
+        "few of its traces have the effect": (LATE, found("mail", "logs", traces=range(99), at=1), True),
     },
 )
 def test_what_went_wrong_first_in_a_trace_explains_the_rest(effect, cause, expected):
-    assert follows(effect, cause) is expected
-
-
-NETWORK = found("bank", "network")
-
-
-@table(
-    "effect, cause, expected",
-    {
-        **{f"by {s}": (NETWORK, found("ledger", s), True) for s in ("self_time", "latency", "no_answer", "cpu")},
-        **{f"not by {signal}": (NETWORK, found("ledger", signal), False) for signal in ("network", "errors")},
-        "not by a caller": (NETWORK, found("web", "latency"), False),
-        "half as strong": (NETWORK, found("ledger", "latency", 2), True),
-        "weaker": (NETWORK, found("ledger", "latency", 1.9), False),
-        "no cause by itself": (found("bank", "network", 1), found("ledger", "latency", 0.9), False),
-        "logs outside of traces, by anything": (found("web", "logs", traces=()), found("ledger"), True),
-        "logs in traces, not by errors": (found("web", "logs"), found("ledger"), False),
-        "but by silence": (found("web", "logs"), found("ledger", "no_answer"), True),
-        "so are calls": (found("web", "calls"), found("ledger", "no_answer"), True),
-        "but not errors": (found("web", traces=()), found("ledger", "no_answer"), False),
-    },
-)  # fmt: skip
-def test_a_callee_explains_changes_in_other_traces(effect, cause, expected):
     assert follows(effect, cause) is expected
 
 

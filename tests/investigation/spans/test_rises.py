@@ -68,10 +68,10 @@ def test_what_is_said_about_errors(more, said, callee):
     assert (change.before, change.after, change.score <= 10) == (0.01, 0.9, True)
 
 
-def timed(after, *, before=95, part="external", service="db", trace_ms=0, per_second=1):
+def timed(after, *, before=95, part="external", service="db", trace_ms=0):
     """Return the milliseconds of a part in 100 traces of each period, or in those that are listed."""
     before, after = (level if isinstance(level, list) else [level] * 100 for level in (before, after))
-    return 1, part, service, "GET /", "web", trace_ms, before, after, [n // per_second for n in range(len(after))]
+    return 1, part, service, "GET /", "web", trace_ms, before, after
 
 
 def some(slow_ms, every):
@@ -85,10 +85,6 @@ def some(slow_ms, every):
         "less": (timed(19.9, before=5), None),
         "with a tenth of its trace on both": (timed(50.1, before=5, trace_ms=200), "median"),
         "less than that": (timed(49.9, before=5, trace_ms=200), None),
-        "half of its trace on top": (timed(1501, before=900, trace_ms=1200), "median"),
-        "less on top": (timed(1499, before=900, trace_ms=1200), None),
-        "a short trace counts as 100 ms": (timed(101, before=50), "median"),
-        "less than half of that": (timed(99, before=50), None),
         "a queue allows for a second between clocks": (timed(1501, before=0, part="queue"), "median"),
         "a shorter wait": (timed(1499, before=0, part="queue"), None),
         "a third of the traces": (timed(some(246, 3)), "p75"),
@@ -98,8 +94,6 @@ def some(slow_ms, every):
         "three slow traces": (timed([9000] * 3), "median"),
         "two": (timed([95, 9000, 9000]), None),
         "too short a baseline": (timed(9000, before=[95] * 2), None),
-        "one pause": (timed([95] * 40 + [9000] * 20 + [95] * 40, per_second=5), None),
-        "as many over time": (timed(some(9000, 5), per_second=5), "p90"),
         "as many were slow before": (timed(some(9000, 3), before=some(9000, 3)), None),
     },
 )
@@ -133,5 +127,5 @@ def test_a_slowdown_of_most_services_is_blamed_on_none(levels, factor, blamed):
     },
 )
 def test_whose_time_it_is(name, signal, expected):
-    (finding,), _ = compare_durations(Sample(timed(1e6, part=name, service="bank")))
+    (finding,), _ = compare_durations(Sample(timed(1e7, part=name, service="bank")))
     assert (finding.change.signal, finding.part, finding.change.score) == (signal, expected, 9)

@@ -25,7 +25,7 @@ class Spans:
             return [("web", "db", (after - before) * self.share), ("web", "bank", -1)]
         if sql == symptoms._DURATIONS:
             ones, usual = [1] * 100, [100] * 100
-            return [(usual, usual, self.ms, usual, list(range(100)), ones, ones)] if self.ms else []
+            return [(usual, usual, self.ms, usual, ones, ones)] if self.ms else []
         if sql == symptoms._SPENT:
             return [("web", "db", sum(ms - 100 for ms in self.ms if ms >= slow_ms) * self.share, 0)]
         return [("web",)]

@@ -8,7 +8,7 @@ from sightline_core.errors import SightlineError
 from sightline_core.lookup_indexes import group_by
 from sightline_datadog.monitor_groups import GroupState
 from sightline_investigation.alert_groups import Group
-from sightline_investigation.model import Cause, Chart, Event, Impact, Requests, Window
+from sightline_investigation.model import Cause, ChangeEvent, Chart, Event, Impact, Requests, Window
 from sightline_investigation.watch.incidents import Tracker, describe_error
 from sightline_investigation.watch.model import GONE, State
 from tests.investigation.watch.builders import alert, at, incident, likely, possible, report
@@ -284,7 +284,7 @@ def test_the_environment_of_an_incident(env, expected):
 )
 def test_a_message_says_why_nothing_was_compared(unread, reason):
     (sent,) = Poll([], [alert("disk", tracked=WAITED, unread=unread, **DISK)]).messages
-    assert sent.text.endswith(f"Missing: requests: none were compared, because {reason}")
+    assert f"Missing: requests: none were compared, because {reason}" in sent.text.splitlines()
 
 
 @table("first, expected", {"its first check": (None, 0), "a later one": (at(-60), -60)})
@@ -445,3 +445,19 @@ def test_the_last_message_looks_for_deployments_since_the_last_report(cause, end
 )
 def test_an_error_is_one_line(error, line):
     assert describe_error(error) == line
+
+
+@table(
+    "seconds, confidence, titles",
+    {
+        "from before the alert": (-700, "likely", ["A trigger was found"]),
+        "a doubtful one": (-700, "possible", []),
+        "from after it, such as the repair": (-500, "likely", []),
+    },
+)
+def test_a_trigger_that_is_reported_late_is_news_once(seconds, confidence, titles):
+    triggered = replace(BANK, trigger=ChangeEvent("release", at(seconds), "bank"), confidence=confidence)
+    known = incident(BANK, WEB, checked_at=at(-200), timeline=[Event(at(-300), "cause", BANK.title, "bank")])
+    assert [sent.title.partition(".")[0] for sent in Poll([known], web=triggered).messages] == titles
+    known.checked_at = at(-200)
+    assert Poll([known], web=triggered).messages == []

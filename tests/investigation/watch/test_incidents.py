@@ -175,12 +175,18 @@ def test_a_possible_cause_is_checked_again_before_it_is_named(world):
     assert world.hear(30) == [("opened", "bank")]
 
 
-@pytest.mark.parametrize("error", [SightlineError("no response", why="timeout"), ZeroDivisionError("a bug")])
-def test_an_alert_gets_its_message_if_the_analysis_fails(world, error):
+@pytest.mark.parametrize(
+    ("error", "reason"),
+    [
+        (SightlineError("no response", why="timeout"), "no response: timeout"),
+        (ZeroDivisionError("a bug"), "ZeroDivisionError: a bug"),
+    ],
+)
+def test_an_alert_gets_its_message_if_the_analysis_fails(world, error, reason):
     world.error = error
     world.set("Alert", "web")
     (message,) = world.run(600)
-    assert message.text.endswith(("telemetry: no response: timeout", "telemetry: ZeroDivisionError: a bug"))
+    assert f"Missing: telemetry: {reason}" in message.text.splitlines()
     assert world.warnings
 
 

@@ -2,7 +2,17 @@
 
 from dataclasses import replace
 
-from sightline_investigation.model import Change, Event, ExampleSpan, Gap, Impact, Requests, Symptom, Window
+from sightline_investigation.model import (
+    Change,
+    ChangeEvent,
+    Event,
+    ExampleSpan,
+    Gap,
+    Impact,
+    Requests,
+    Symptom,
+    Window,
+)
 from sightline_investigation.watch.messages import describe_end, describe_incident, format_body, join_body
 from sightline_investigation.watch.model import GONE, Link
 from tests.investigation.watch.builders import alert, at, incident, likely, message, possible, report
@@ -45,12 +55,14 @@ def test_the_title_names_the_cause_or_else_the_services(found, fields, heading):
             None, {"symptoms": (Symptom("errors", "errors of web", 0, 0.5, "ratio"),)},
             "Symptom", "errors of web: 0 % → 50 %, 100 % unexplained",
         ),
-        "impact": (None, {"impact": (Impact("a", None, Requests(10, 5, 2, None)),)}, "Impact", "a: failed 50 %, 2/s"),
+        "requests": (
+            None, {"impact": (Impact("a", None, Requests(10, 5, 2, None)),)}, "Requests", "a: failed 50 %, 2/s"
+        ),
         "action": (replace(BANK, action="Roll back."), {}, "Action", "Roll back."),
         "affected": (BANK, {"affected": ("cart", "web")}, "Affected", "cart, web"),
         "nobody is affected": (BANK, {}, "Affected", None),
-        "other changes without a cause": (None, {"other_changes": LOGS}, "Other change", "mail: more lines"),
-        "but not beside one": (BANK, {"other_changes": LOGS}, "Other change", None),
+        "other measures without a cause": (None, {"other_changes": LOGS}, "Other measure", "mail: more lines"),
+        "but not beside one": (BANK, {"other_changes": LOGS}, "Other measure", None),
         "compared with a baseline": (
             None, {"baseline": Window(at(-3600), at(-600))},
             "Compared", "2027-01-15 07:50:00 to 07:55:00 UTC, baseline 07:00:00 to 07:50:00",
@@ -70,6 +82,25 @@ def test_the_lines_of_a_first_message(cause, fields, label, line):
     assert dict(row.split(": ", 1) for row in text.splitlines()).get(label) == line
 
 
+def test_a_first_message_begins_with_the_three_parts_and_the_link_of_the_trigger_and_lists_nearby_changes_apart():
+    release = ChangeEvent("release", at(-600), "bank", value="2", author="Ann", commit="c0ffee1234", link="to/commit")
+    flags = tuple(ChangeEvent("flag", at(-540), "mail", name, "on", link="to/flag") for name in "abcd")
+    cause = replace(BANK, trigger=release, action="Roll back version 2 of bank.")
+    symptom = Symptom("errors", "errors of web", 0, 0.5, "ratio")
+    sent = announce(report(cause, symptoms=(symptom,), nearby_changes=flags))
+    lines = format_body(sent).splitlines()
+    assert sent.title.startswith("Likely cause: Errors in bank, after the release of version 2 of bank (")
+    assert lines[:5] == [
+        "Impact: Errors of web rose from 0 % to 50 %.",
+        "Cause: Errors in bank (likely). Version 2 of bank was released at 07:50:00 UTC by Ann (commit c0ffee1).",
+        "Action: Roll back version 2 of bank.",
+        "Commit: to/commit",
+        "Monitor: monitors/1",
+    ]
+    nearby = "; ".join(f"The flag {name} of mail was set to on at 07:51:00 UTC" for name in "abc")
+    assert [line for line in lines if "flag" in line] == [f"Nearby, but no trigger: {nearby}; and 1 more"]
+
+
 def test_links_are_apart_from_the_text_and_empty_ones_are_left_out():
     cause = replace(BANK, link="to/cause", trace=ExampleSpan("f00d", "1", "bank", "GET /", 0, 1, link="to/trace"))
     sent = announce(report(cause, link="to/report"))
@@ -84,7 +115,7 @@ def test_links_are_apart_from_the_text_and_empty_ones_are_left_out():
 def test_the_first_eight_alerts_are_named_and_the_last_message_lists_them_only_if_there_are_more(count, more):
     alerts = [alert(f"s{number}", number - 60, ended=0, monitor=7) for number in reversed(range(count))]
     lines = [f"Alert: s{number}, since 07:59:0{number} UTC" for number in range(8)] + more
-    assert announce(None, *alerts).text.splitlines() == lines
+    assert announce(None, *alerts).text.splitlines()[3:] == lines
     assert end(*alerts).text.partition("\nTimeline")[0].splitlines()[1:] == (lines if more else [])
 
 

@@ -31,7 +31,7 @@ def find_releases(metrics: Metrics, split: Split) -> Iterator[ChangeEvent]:
             old = earlier.get(previous, whole.hits - series.hits)
             last = int(np.flatnonzero(old).max(initial=0))
             # In an interval that has both versions, the old one is taken to come first.
-            at = metrics.time_at(first + 1) - _share_ms(metrics, series.hits, whole.hits, first)
+            at = metrics.time_at(first + 1) - _share_ms(metrics, series.hits, _expect_hits(series, whole, first), first)
             replaced_at = metrics.time_at(last) + _share_ms(metrics, old, whole.hits, last)
             yield ChangeEvent("release", at, service, "", version, previous, finished_at=replaced_at, seen=True)
 
@@ -80,6 +80,12 @@ def _locate(metrics: Metrics, split: Split, hits: Values, bad_shares: Values, fi
     starts = metrics.time_at(compared.start) + np.arange(counts.size) * metrics.step // _SLICES
     samples = Samples(starts, starts + metrics.step // _SLICES, counts, counts * sliced.ravel())
     return locate_onset(samples, Window(metrics.time_at(split.after.start), metrics.time_at(split.after.stop)))
+
+
+def _expect_hits(version: Series, whole: Series, first: int) -> Values:
+    """Return the requests of a version at the share that it has after its `first` interval: a canary never gets all."""
+    shares = divide(version.hits, whole.hits)[first + 1 : first + 2]
+    return whole.hits * next((float(share) for share in shares if share > 0), 1)
 
 
 def _share_ms(metrics: Metrics, own: Values, total: Values, index: int) -> int:
