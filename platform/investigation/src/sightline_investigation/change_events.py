@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Collection, Iterable, Sequence
 from dataclasses import replace
 
 from sightline_datadog.names import normalize_service, normalize_tag_value
@@ -30,8 +30,15 @@ def merge_changes(question: Question, seen: Iterable[ChangeEvent], env: str, win
         and change.ended_at >= window.start - LOOK_BACK_MS
     ]
     changes = []
-    for change in sorted(seen, key=lambda change: change.at):
-        report = _find_report(change, reported)
+    shown = sorted(seen, key=lambda change: change.at)
+    known = {
+        (change.service, normalize_tag_value(value))
+        for change in shown
+        for value in (change.value, change.previous)
+        if value
+    }
+    for change in shown:
+        report = _find_report(change, reported, known)
         if report is None:
             changes.append(replace(change, finished_at=change.ended_at))
         else:
@@ -68,13 +75,20 @@ def list_searched(question: Question, in_telemetry: Sequence[str]) -> tuple[str,
     return (*REPORTS, *in_telemetry)
 
 
-def _find_report(seen: ChangeEvent, reported: Sequence[ChangeEvent]) -> ChangeEvent | None:
-    """Return the report with the same value, else the nearest: a pipeline may name a version by its commit."""
+def _find_report(
+    seen: ChangeEvent, reported: Sequence[ChangeEvent], known: Collection[tuple[str, str]]
+) -> ChangeEvent | None:
+    """Return the report with the same value, else the nearest: a pipeline may name a version by its commit.
+
+    A report with another value that is `known` of the service is that of another change, such as the rollback.
+    """
+    others = {value for service, value in known if service == seen.service} - {normalize_tag_value(seen.value)}
     alike = [
         report
         for report in reported
         if (report.kind, report.name) == (seen.kind, seen.name)
         and normalize_service(report.service) in {normalize_service(seen.service), ""}
+        and normalize_tag_value(report.value) not in others
         and report.at - LOOK_BACK_MS <= seen.at <= report.ended_at + LOOK_BACK_MS
     ]
 

@@ -22,6 +22,7 @@ _SEEN_MARGINS_MS = (5_000, 15_000)
 """A fault may begin this long before and after a change whose time is exact: clocks differ, and caches expire."""
 _REPORTED_MARGINS_MS = (REPORT_DELAY_MS, 120_000)
 """The same for one that is only reported: a service polls for its flags and settings."""
+_LONG_AGO = Window(-(2**62), -(2**62))
 
 
 class Samples(NamedTuple):
@@ -36,7 +37,8 @@ class Samples(NamedTuple):
 def locate_onset(samples: Samples, window: Window) -> Window:
     """Return the earliest and the latest time at which the share of bad requests can have risen.
 
-    Without a clear step, that is the time around the start of the `window`.
+    Without a clear step, it rose before the data began, so that no change fits. Without a baseline to show a step,
+    it is taken to have risen around the start of the `window`.
     """
     counts = np.r_[0, np.cumsum(samples.counts)]
     bad = np.r_[0, np.cumsum(samples.bad)]
@@ -45,9 +47,12 @@ def locate_onset(samples: Samples, window: Window) -> Window:
     fit = _log_likelihood(bad, counts) + _log_likelihood(later_bad, later_counts)
     fit = np.where(later_bad * counts > bad * later_counts, fit, fit[0])
     plausible = np.flatnonzero(fit >= fit.max() - _MAX_ONSET_DOUBT)
-    if plausible[0] == 0:
-        return Window(window.start - REPORT_DELAY_MS, window.start + REPORT_DELAY_MS)
-    return Window(int(np.asarray(samples.starts)[plausible[0] - 1]), int(np.asarray(samples.ends)[plausible[-1]]))
+    starts = np.asarray(samples.starts)
+    if plausible[0] > 0:
+        return Window(int(starts[plausible[0] - 1]), int(np.asarray(samples.ends)[plausible[-1]]))
+    if starts.size and starts[0] < window.start:
+        return _LONG_AGO
+    return Window(window.start - REPORT_DELAY_MS, window.start + REPORT_DELAY_MS)
 
 
 def locate_rise(times: ArrayLike, counts: ArrayLike) -> int:
@@ -79,17 +84,32 @@ def choose_trigger(
     for change in changes:
         if change.kind == "traffic":
             continue
-        is_exact = coincides(change, onset)
         if change.service in direct and _precedes(change, onset):
-            candidates.append((not is_exact, direct.index(change.service), abs(change.at - onset.end), change))
-        elif is_exact and change.service in {*around, ""}:
-            candidates.append((True, len(direct), abs(change.at - onset.end), change))
-    return min(candidates, key=lambda candidate: candidate[:3])[3] if candidates else None
+            nearness = direct.index(change.service)
+        elif change.service in {*around, ""} and coincides(change, onset):
+            nearness = len(direct)
+        else:
+            continue
+        is_exact = nearness < len(direct) and coincides(change, onset)
+        # What came after the onset is more often the repair than a late report.
+        order = (_is_late(change, onset), not is_exact, nearness, abs(change.at - onset.end))
+        candidates.append((order, change))
+    return min(candidates, key=lambda candidate: candidate[0])[1] if candidates else None
+
+
+def is_convincing(trigger: ChangeEvent, onset: Window) -> bool:
+    """Return whether a trigger is sure enough to be undone: it names a service, and the fault began with its start.
+
+    A fault that begins late in a long rollout, or before the report of a change, may have nothing to do with it.
+    """
+    after_ms = _get_margins(trigger)[1]
+    return bool(trigger.service) and not _is_late(trigger, onset) and onset.start <= trigger.at + after_ms
 
 
 def choose_surge(changes: Iterable[ChangeEvent], onset: Window, upstream: Collection[str]) -> ChangeEvent | None:
     """Return the rise of traffic at one of the `upstream` services that had begun by an onset."""
-    latest = onset.end + REPORT_DELAY_MS
+    # Traffic that rises later is mostly retries.
+    latest = onset.end + _SEEN_MARGINS_MS[1]
     surges = (change for change in changes if change.kind == "traffic" and change.at <= latest)
     return next((change for change in surges if change.service in upstream), None)
 
@@ -102,8 +122,20 @@ def coincides(change: ChangeEvent, onset: Window) -> bool:
 
 def _precedes(change: ChangeEvent, onset: Window) -> bool:
     """Return whether a fault began with a change or during its rollout, as far as the times are known."""
-    before_ms, after_ms = _SEEN_MARGINS_MS if change.seen else _REPORTED_MARGINS_MS
+    before_ms, after_ms = _get_margins(change)
     return change.at - before_ms <= onset.end and onset.start <= change.ended_at + after_ms
+
+
+def _is_late(change: ChangeEvent, onset: Window) -> bool:
+    return change.at - _SEEN_MARGINS_MS[0] > onset.end
+
+
+def _get_margins(change: ChangeEvent) -> tuple[int, int]:
+    if change.seen:
+        return _SEEN_MARGINS_MS
+    if change.kind == "kubernetes":  # the cluster itself has noted the time
+        return _SEEN_MARGINS_MS[0], _REPORTED_MARGINS_MS[1]
+    return _REPORTED_MARGINS_MS
 
 
 def _log_likelihood(bad: NDArray[np.float64], counts: NDArray[np.float64]) -> NDArray[np.float64]:

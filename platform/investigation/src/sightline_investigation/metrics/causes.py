@@ -15,7 +15,7 @@ from sightline_investigation.metrics.service_details import draw_change, find_ta
 from sightline_investigation.metrics.shifts import compare_counts
 from sightline_investigation.model import Cause, Change, ChangeEvent, Measure, Window
 from sightline_investigation.ranking import name_effect
-from sightline_investigation.triggers import choose_surge, choose_trigger
+from sightline_investigation.triggers import choose_surge, choose_trigger, is_convincing
 
 
 def add_trigger(divider: Divider, part: Part, measure: Measure, entry: str) -> Part:
@@ -38,11 +38,12 @@ def add_trigger(divider: Divider, part: Part, measure: Measure, entry: str) -> P
     # A service also fails on what its callees answer.
     callees = [call.peer.name for call in divider.list_calls(owner)] if part.series.role in ENTRIES else []
     trigger = divider.find_trigger(series, measure, *direct, around=[*upstream, *callees])
+    onset = locate_shift(metrics, divider.split, series, measure)
     if trigger is None:
-        surge = choose_surge(divider.changes, locate_shift(metrics, divider.split, series, measure), upstream)
+        surge = choose_surge(divider.changes, onset, upstream)
         return replace(part, trigger=surge if measure == "latency" else None)
     if trigger.service in {owner, ""}:
-        return replace(part, trigger=trigger)
+        return replace(part, certain=part.certain and is_convincing(trigger, onset), trigger=trigger)
     if part.kind == "service" and not is_library and trigger.service in metrics.requests:
         change = replace(part.change, service=trigger.service, text=f"{part.change.text} ({owner})")
         part = replace(part, change=change, title=name_effect(part.change, trigger))

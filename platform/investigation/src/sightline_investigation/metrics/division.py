@@ -18,7 +18,7 @@ from sightline_investigation.metrics.series import RESOURCE, Metrics, Peer, Seri
 from sightline_investigation.metrics.shifts import MIN_REQUESTS, Shift, compare, compare_counts, find_worst
 from sightline_investigation.metrics.silence import MIN_TIMEOUT_MS, list_silent
 from sightline_investigation.model import Change, ChangeEvent, Kind, Measure, Signal, Unit
-from sightline_investigation.triggers import MIN_SURGE, choose_trigger, coincides
+from sightline_investigation.triggers import MIN_SURGE, choose_trigger, coincides, is_convincing
 
 MEASURES: tuple[Measure, ...] = ("errors", "latency")
 MIN_EXPLAINED = 0.5
@@ -330,12 +330,14 @@ class Divider:
         """
         names = [change.service for change in silent]
         trigger = self.find_trigger(self.metrics.requests[service], measure, *names, service)
+        onset = locate_shift(self.metrics, self.split, self.metrics.requests[service], measure)
         if trigger and trigger.service == service:
-            onset = locate_shift(self.metrics, self.split, self.metrics.requests[service], measure)
             return replace(self.blame(service, measure), certain=coincides(trigger, onset), trigger=trigger)
         if trigger and trigger.service in names:
             dead = silent[names.index(trigger.service)]
-            return Part(dead, self.metrics.requests[dead.service], trigger=trigger)
+            return Part(
+                dead, self.metrics.requests[dead.service], certain=is_convincing(trigger, onset), trigger=trigger
+            )
         counts = (self._count_calls(call) for call in self.list_calls(service) if call.peer.kind == "service")
         is_alone = sum(shift.strength >= 1 and shift.excess < 0 for shift in counts) == 1
         return Part(silent[0], self.metrics.requests[names[0]], certain=is_alone)

@@ -10,6 +10,7 @@ from sightline_investigation.losses import describe_loss
 from sightline_investigation.model import Cause, Impact, Loss, Report, Summary, Symptom
 from sightline_investigation.output import phrases
 from sightline_investigation.output.changes import describe_change_event, name_subject
+from sightline_investigation.ranking import HIGH_ERROR_RATIO
 
 _MAX_ITEMS = 2
 """Of symptoms and of losses, each: a part must fit a phone's screen."""
@@ -70,6 +71,10 @@ def _describe_drop(impact: Impact) -> str:
 
 
 def _describe_no_symptom(report: Report, alerts: Sequence[str]) -> str:
+    for row in report.impact:
+        if row.after.errors >= HIGH_ERROR_RATIO * row.after.count > 0:
+            share = phrases.format_value(row.after.errors / row.after.count, "ratio")
+            return f"Failed requests of {flat(row.service)}: {share}."
     if alerts:
         return f"Alerting: {join_names([flat(name.removeprefix('Alert: ')) for name in alerts], 1)}."
     if report.causes:
@@ -81,7 +86,7 @@ def _describe_symptom(symptom: Symptom) -> str:
     text = flat(symptom.text)
     subject = text if text[1:2].isdigit() else text[0].upper() + text[1:]
     after = phrases.format_value(symptom.after, symptom.unit)
-    if symptom.before is None:
+    if symptom.before is None or symptom.after <= symptom.before:
         return f"{subject}: {after}."
     return f"{subject} rose from {phrases.format_value(symptom.before, symptom.unit)} to {after}."
 
@@ -94,7 +99,8 @@ def _describe_cause(cause: Cause, report: Report) -> str:
     earlier = [row for row in report.nearby_changes if row.service == cause.service and row.at < report.window.start]
     if earlier:
         change = describe_change_event(earlier[0], beside=report.window.end)
-        return f"{title} {change}, but the fault did not begin with that."
+        doubt = "the fault did not begin with that" if earlier[0].seen else "it is not known when that took effect"
+        return f"{title} {change}, but {doubt}."
     return f"{title} {_describe_search(report)}".rstrip()
 
 

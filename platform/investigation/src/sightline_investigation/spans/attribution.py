@@ -155,7 +155,7 @@ class _Tracer:
             surge = choose_surge(facts.changes, facts.onsets[part], upstream)
             return replace(origin, trigger=surge if part.kind in {"time", "wait"} else None)
         if trigger.service in {owner, ""}:
-            return replace(origin, trigger=trigger)
+            return replace(origin, certain=origin.certain and facts.is_convincing(part, trigger), trigger=trigger)
         if owner not in self.kinds:
             origin = facts.give(part, trigger.service, name_effect(origin.finding.change, trigger))
         return replace(origin, certain=False, trigger=trigger)

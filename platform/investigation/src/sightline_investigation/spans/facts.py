@@ -13,7 +13,7 @@ from sightline_investigation.spans.failures import Failures, describe_failures
 from sightline_investigation.spans.findings import SUPPORTING_SCORE, Finding, Part
 from sightline_investigation.spans.load import Load, find_loads
 from sightline_investigation.spans.places import Confinement, Place, confine
-from sightline_investigation.triggers import Samples, choose_trigger, locate_onset
+from sightline_investigation.triggers import Samples, choose_trigger, is_convincing, locate_onset
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Mapping, Sequence
@@ -98,6 +98,12 @@ class Facts:
         """Return the change with which a part began to grow: see `triggers.choose_trigger`."""
         suspects = [change for change in self.changes if not self._is_cleared(part, change)]
         return choose_trigger(suspects, self.onsets[part], direct, around) if suspects else None
+
+    def is_convincing(self, part: Part, trigger: ChangeEvent) -> bool:
+        """Return whether a trigger fits well in time, or is a release beside which the earlier version is healthy."""
+        is_own = trigger.kind == "release" and trigger.service == part.service
+        is_proven = is_own and Place("version", trigger.value) in self.confinements[part].proven
+        return is_proven or is_convincing(trigger, self.onsets[part])
 
     def _is_cleared(self, part: Part, change: ChangeEvent) -> bool:
         """Return whether an earlier version ran beside a release of the part's service, and is as bad."""

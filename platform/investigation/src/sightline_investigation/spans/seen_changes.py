@@ -15,6 +15,7 @@ from sightline_investigation.triggers import MIN_SURGE, describe_surge, locate_r
 SEARCHED = ("versions", "flags on spans", "traffic")
 _MAX_NEW_VALUES = 3
 """A flag with more has a value for each user or request."""
+_MIN_EVALUATIONS = 10  # with fewer, a variant is more often that of a single tester than a change
 _MIN_LAG_MS = 60_000  # after the first value of the data: one that was seen earlier may have been there all along
 _VERSIONS = f"""
 SELECT service, '' AS name, version AS value, start_ns, reference FROM input_spans
@@ -22,22 +23,28 @@ SELECT service, '' AS name, version AS value, start_ns, reference FROM input_spa
 WHERE {select_period("start_ns")} AND entry AND version <> '' AND (kind <> 'client' OR parent_id = 0)
 """
 # OpenTelemetry's conventions put an evaluation into an event of the span; some hooks use its attributes.
+# A long value may be a secret, and one with the reason `error` is only the default.
 _FLAGS = f"""
-SELECT service, fields ->> '/feature_flag.key' AS name, coalesce(fields ->> '/feature_flag.result.variant',
-    fields ->> '/feature_flag.variant', fields ->> '/feature_flag.result.value') AS value, start_ns, reference
+SELECT service, fields ->> '/feature_flag.key' AS name,
+    CASE WHEN lower(fields ->> '/feature_flag.result.reason') IS DISTINCT FROM 'error' THEN coalesce(
+        fields ->> '/feature_flag.result.variant', fields ->> '/feature_flag.variant',
+        nullif(regexp_extract(fields ->> '/feature_flag.result.value', '^[[:word:].-]{{1,12}}$'), '')) END AS value,
+    start_ns, reference
 FROM (SELECT *, unnest(list_append(try(json_extract(tags ->> '/events', '$[*].attributes')), tags::JSON)) AS fields
     FROM input_spans WHERE {select_period("start_ns")} AND contains(tags, 'feature_flag.key'))
 """
 _NEW_VALUES = f"""
 WITH used AS (
     SELECT service, name, value, min(start_ns) FILTER (NOT reference) // {MS} AS first,
-        max(start_ns) FILTER (NOT reference) // {MS} AS last, count_if(NOT {select_window("start_ns")}) AS before
+        max(start_ns) FILTER (NOT reference) // {MS} AS last, count_if(NOT {select_window("start_ns")}) AS before,
+        count(*) AS total
     FROM ({_VERSIONS} UNION ALL {_FLAGS}) WHERE name IS NOT NULL AND value IS NOT NULL GROUP BY ALL)
 SELECT new.service, new.name, new.value, new.first, arg_max(old.value, (old.last IS NOT NULL, old.last, old.value)),
     max(old.last)
 FROM used new JOIN used old ON old.service = new.service AND old.name = new.name AND old.value <> new.value
     AND (old.first IS NULL OR old.first <= new.first)
-WHERE new.first >= $recent GROUP BY new.service, new.name, new.value, new.first
+WHERE new.first >= $recent AND (new.name = '' OR new.total >= {_MIN_EVALUATIONS})
+GROUP BY new.service, new.name, new.value, new.first
 HAVING sum(old.before) > 0 AND (any_value(new.before) = 0 OR new.first > min(old.first) + {_MIN_LAG_MS})
 QUALIFY new.name = '' OR count(*) OVER (PARTITION BY new.service, new.name) <= {_MAX_NEW_VALUES} ORDER BY ALL
 """

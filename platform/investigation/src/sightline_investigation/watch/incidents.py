@@ -222,7 +222,9 @@ class Tracker:
         incident.shared_cause = ""
         incident.timeline += [event for event in report.timeline if event.kind != "alert"]
         if cause := incident.cause:
-            incident.timeline.append(Event(now, "cause", f"{HEADLINES[cause.confidence]}: {cause.title}"))
+            incident.timeline.append(
+                Event(now, "cause", f"{HEADLINES[cause.confidence]}: {cause.title}", cause.service)
+            )
         incident.timeline = list(dict.fromkeys(incident.timeline))[:_MAX_EVENTS]
         self._send(incident, describe_incident(incident, now, self._link(incident)))
 
@@ -243,6 +245,9 @@ class Tracker:
         explained.sort(key=lambda pair: (not _is_likely(pair[1]), -len(pair[0])))
         reports = [report for _, report in explained]
         previous, incident.suspect = incident.suspect, ""
+        if reports and _brings_trigger(reports[0], incident):
+            self._announce(incident, reports[0], now)
+            return
         if not reports or not _replaces(reports, incident.cause):
             return
         service = reports[0].causes[0].service
@@ -344,6 +349,14 @@ def _replaces(reports: Sequence[Report], known: Cause | None) -> bool:
     best, *others = reports[0].causes
     is_gone = all(cause.service != known.service for cause in others)
     return best.confidence == "likely" or (best.share is not None and is_gone)
+
+
+def _brings_trigger(report: Report, incident: Incident) -> bool:
+    """Whether the known cause now has a sure trigger from before the alerts: a pipeline may report only at its end."""
+    known, cause = incident.cause, report.causes[0]
+    if known is None or known.trigger or cause.trigger is None or cause.service != known.service:
+        return False
+    return cause.confidence == "likely" and cause.trigger.at <= min(tracked.alert.since for tracked in incident.alerts)
 
 
 def _list_reached(report: Report) -> set[str]:

@@ -38,7 +38,7 @@ def describe_incident(incident: Incident, now: int, monitor_link: str) -> Messag
     links = [*(_list_links(cause) if cause else []), Link("Details", report.link), Link("Monitor", monitor_link)]
     title = write_headline(report) if cause else f"No cause found for {_name_subject(incident)}"
     if incident.messages:
-        message = _build(incident, "changed", now, f"The cause has changed. {title}", lines, links)
+        message = _build(incident, "changed", now, f"{_name_news(incident)} {title}", lines, links)
     else:
         message = _build(incident, "opened", now, title, lines, links)
     return replace(message, summary=summary)
@@ -122,6 +122,12 @@ def _build(  # noqa: PLR0917 - the parts of a message
         cause=incident.cause,
         alerts=tuple(tracked.alert for tracked in incident.alerts),
     )
+
+
+def _name_news(incident: Incident) -> str:
+    named = [event.service for event in incident.timeline if event.kind == "cause"][-2:]
+    is_same = incident.cause is not None and named == [incident.cause.service] * 2
+    return "A trigger was found." if is_same else "The cause has changed."
 
 
 def _list_links(cause: Cause) -> Iterator[Link]:
