@@ -304,7 +304,7 @@ def test_an_incident_keeps_the_completed_best_cause_without_charts_and_each_even
     found = report(replace(BANK, charts=charts), likely("mail"), impact=(replace(impact, charts=charts),))
     (opened,) = Poll([], [alert("web")], web=replace(found, timeline=events)).state.incidents
     assert opened.report == report(BANK, impact=(impact,), link="completed")
-    assert opened.timeline == [release, Event(at(0), "cause", "Likely cause: Errors in bank")]
+    assert opened.timeline == [release, Event(at(0), "cause", "Likely cause: Errors in bank", "bank")]
 
 
 def test_an_incident_that_never_ends_keeps_its_first_alert_and_the_last_1000_that_have_ended():

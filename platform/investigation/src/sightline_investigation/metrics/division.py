@@ -12,6 +12,7 @@ from functools import cache
 
 import numpy as np
 
+from sightline_investigation.change_events import list_changed
 from sightline_investigation.metrics.calls import Call, count_refusals, list_calls
 from sightline_investigation.metrics.seen_changes import locate_shift
 from sightline_investigation.metrics.series import RESOURCE, Metrics, Peer, Series, Split, add_series
@@ -388,7 +389,7 @@ class Divider:
         change = Change(call.caller, "calls", text, shift.before, shift.after, unit, shift.strength)
         caches = [other.peer for other in self.list_calls(call.caller) if other.peer.kind == "cache"]
         was_spared = unit == "per_request" and shift.before <= MIN_EXPLAINED and call.peer not in caches
-        if caches and was_spared and not self.find_trigger(self.metrics.requests[call.caller], "latency", call.caller):
+        if caches and was_spared and call.caller not in list_changed(self.changes):
             change = replace(
                 change, service=caches[0].name, text=f"cache misses of {call.caller}, judged by its {text}"
             )
