@@ -1,19 +1,37 @@
 """The page with the answer of `sightline investigate`."""
 
-from dataclasses import asdict, replace
+from dataclasses import replace
 
 import pytest
 from playwright.sync_api import expect
 
+from sightline_investigation.output.json_fields import to_fields
 from tests.console.desk import PHONE
 from tests.investigation.test_output import build_report
 
 pytestmark = pytest.mark.browser
 
 
-def show(desk, report):
-    desk.page.route("**/api/local/v1/investigation*", lambda route: route.fulfill(json=asdict(report)))
-    desk.visit("investigation", PHONE)
+def show(desk, report, size=PHONE):
+    desk.page.route("**/api/local/v1/investigation*", lambda route: route.fulfill(json=to_fields(report)))
+    desk.visit("investigation", size)
+    return desk.page.locator(".investigation")
+
+
+def show_card(desk, report, size=PHONE):
+    """Give the card of the third party the summary, the trigger and the nearby changes of a report."""
+    fields = to_fields(report)
+    changed = {name: fields[name] for name in ("summary", "nearby_changes")}
+    changed["trigger"] = fields["causes"][0]["trigger"]
+    answer = desk.world.backend.ask("/api/local/v1/incidents")
+    for incident in answer["incidents"]:
+        if incident["cause"]:
+            incident["cause"] |= changed
+    desk.page.route("**/api/local/v1/incidents*", lambda route: route.fulfill(json=answer))
+    desk.visit("", size)
+    card = desk.page.get_by_role("article", name="processor.test")
+    card.get_by_text("1 nearby change").click()
+    return card
 
 
 @pytest.mark.parametrize("start", ["", "monitors/{0.monitor}", "slos/{0.slo}"])
@@ -26,10 +44,25 @@ def test_the_cause_is_one_click_from_an_incident_a_monitor_and_an_slo(desk, worl
     desk.row("POST /charges").wait_for()
 
 
-def test_telemetry_stays_text_and_fits_a_phone(desk):
+@pytest.mark.parametrize("open_view", [show, show_card])
+def test_the_summary_leads_with_the_link_of_the_trigger_and_nearby_changes_are_apart(desk, open_view):
+    view = open_view(desk, build_report("db", "https://git.test/shop"))
+    summary = view.locator(".cause dl").first
+    expect(summary.locator("dt")).to_have_text(["Impact", "Cause", "Action"])
+    expect(summary.locator("dd")).to_contain_text(["126 → 6 a minute", "Version db of db was released", "Drain db."])
+    expect(summary.get_by_role("link", name="Open the commit")).to_have_attribute("href", "https://git.test/shop")
+    expect(summary).not_to_contain_text("flag")
+    nearby = view.locator("li", has_text="The flag db of db was changed")
+    expect(nearby.get_by_role("link", name="Open the change")).to_have_attribute("href", "https://git.test/shop")
+
+
+@pytest.mark.parametrize("open_view", [show, show_card])
+def test_telemetry_stays_text_and_fits_a_phone(desk, open_view):
     text = "<img src=x>" + "w" * 200
-    show(desk, build_report(text))
-    expect(desk.page.locator(".cause .figures")).to_have_text(f"{text}10 ms → 1.3 s")
+    view = open_view(desk, build_report(text))
+    expect(view.locator(".summary")).to_contain_text(f"Drain {text}.")
+    if open_view is show:
+        expect(view.locator(".cause .figures")).to_have_text(f"{text}10 ms → 1.3 s")
     assert desk.page.locator("main img").count() == 0
     assert desk.page.evaluate("document.documentElement.scrollWidth") <= PHONE[0]
 
@@ -37,14 +70,16 @@ def test_telemetry_stays_text_and_fits_a_phone(desk):
 @pytest.mark.parametrize(("verdict", "words"), [("unchanged", "Nothing to explain"), ("unknown", "No answer")])
 def test_without_a_cause_the_verdict_comes_with_what_was_missing(desk, verdict, words):
     show(desk, replace(build_report("logs"), verdict=verdict, causes=()))
-    expect(desk.page.locator(".investigation .panel")).to_contain_text([words, "Not compared", "Other changes"])
+    expect(desk.page.locator(".investigation .panel")).to_contain_text(
+        [words, "Not compared", "Nearby changes", "Other measures"]
+    )
 
 
 def test_a_place_has_its_share_and_action_and_no_link_to_a_service(desk):
     report = build_report("eu-west-1c")
     show(desk, replace(report, causes=(replace(report.causes[0], kind="zone", confidence="possible"),)))
     expect(desk.page.locator(".investigation h2").first).to_have_text("Possible cause: Errors in eu-west-1c")
-    expect(desk.page.locator(".advice dd")).to_contain_text(["86 % of the additional failures", "Drain eu-west-1c."])
+    expect(desk.page.locator(".advice dd")).to_contain_text(["Drain eu-west-1c.", "86 % of the additional failures"])
     expect(desk.page.locator(".investigation .panel", has_text="Symptoms")).to_contain_text("14 % unexplained")
     expect(desk.page.get_by_role("link", name="Open the service")).to_have_count(0)
 
@@ -52,5 +87,5 @@ def test_a_place_has_its_share_and_action_and_no_link_to_a_service(desk):
 def test_the_card_of_a_third_party_has_its_share_and_no_link_to_a_service(desk):
     desk.visit("")
     card = desk.page.get_by_role("article", name="processor.test")
-    expect(card.locator(".advice")).to_contain_text("of the additional failures")
+    expect(card.locator(".advice:not(.summary)")).to_contain_text("of the additional failures")
     expect(card.locator("a[href*='services/processor.test']")).to_have_count(0)

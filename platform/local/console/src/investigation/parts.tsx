@@ -114,7 +114,11 @@ export function Advice({ cause, isFirst }: { cause: Verdict; isFirst: boolean })
           <b>{whole(share)}</b> of the additional {measure === "errors" ? "failures" : "time"}
         </Fact>
       )}
-      <Fact name="Action">{!isFirst && cause.action}</Fact>
+      {!isFirst && (
+        <Fact name="Action">
+          {cause.action} <ChangeLink change={cause.trigger} />
+        </Fact>
+      )}
       <Fact name="Statement">{cause.statement && <code>{cause.statement}</code>}</Fact>
       <Fact name="Client">{cause.client}</Fact>
     </dl>
@@ -152,7 +156,7 @@ export function CausePanel({ cause, rank, report }: { cause: RankedCause; rank: 
       <div class="halves">
         <div>
           {rank === 0 && report.summary && <Lead summary={report.summary} cause={cause} />}
-<Advice cause={cause} isFirst={rank === 0} />
+          <Advice cause={cause} isFirst={rank === 0} />
           <Changes changes={cause.changes} />
           <dl class="pairs">
             {cause.tags.map(({ key, value, bad, others, service: owner }) => (

@@ -71,7 +71,7 @@ export function CauseView({ cause }: { cause: Cause }): JSX.Element {
   return (
     <div class="cause">
       <Lead summary={cause.summary} cause={cause} />
-<Advice cause={cause} isFirst />
+      <Advice cause={cause} isFirst />
       <Changes changes={cause.changes} />
       <OriginView
         origin={cause}
