@@ -10,19 +10,25 @@ from sightline_core.cli import run
 from sightline_core.http_client import HttpClient
 from sightline_datadog import settings
 from tests.console.backend import running, until
-from tests.investigation.otlp_json import message, span
+from tests.investigation.otlp_json import attributes, message, span
 
 pytestmark = pytest.mark.slow
 
 
-def write_requests(end_s, slow_s):
-    """Return ten minutes of requests, one a second; in the last `slow_s`, stock is slow."""
+def evaluate_flag(at_ns, *, is_on):
+    fields = {"feature_flag.key": "recount", "feature_flag.result.variant": "on" if is_on else "off"}
+    return {"name": "feature_flag.evaluation", "timeUnixNano": str(at_ns), "attributes": attributes(fields)}
+
+
+def write_requests(end_s, slow_s, *, has_flag=False):
+    """Return ten minutes of requests, one a second; in the last `slow_s`, stock is slow, and its flag is on."""
     shop, stock = [], []
     for ago in range(1, 601):
         start, ms, trace = (end_s - ago) * 10**9, (300 if ago <= slow_s else 10) + ago % 3, f"{ago:032x}"
         shop += [span(1, start, ms + 20, traceId=trace, kind=2)]
         shop += [span(2, start, ms + 1, traceId=trace, kind=3, parentSpanId=f"{1:016x}")]
-        stock += [span(3, start, ms, traceId=trace, kind=2, parentSpanId=f"{2:016x}")]
+        events = [evaluate_flag(start, is_on=ago <= slow_s)] if has_flag else []
+        stock += [span(3, start, ms, traceId=trace, kind=2, parentSpanId=f"{2:016x}", events=events)]
     return [message(*shop), message(*stock, resource={"service.name": "stock"})]
 
 
@@ -34,7 +40,7 @@ def investigate(capsys):
 @pytest.fixture(scope="module")
 def backend(tmp_path_factory):
     with running(tmp_path_factory.mktemp("investigate") / "data") as started, closing(HttpClient()) as client:
-        for body in write_requests(int(time.time()), 120):
+        for body in write_requests(int(time.time()), 120, has_flag=True):
             headers = {"content-type": "application/json"}
             assert client.request("POST", f"{started.otlp}/v1/traces", body=body, headers=headers).ok
         until(lambda: started.ask("/api/local/v1/traces?service=stock")["traces"])
@@ -64,6 +70,17 @@ def test_the_source_is_chosen_and_named(investigate, backend, monkeypatch, *, ho
     if source == "local":
         assert data["causes"][0]["service"] == "stock"
         assert data["causes"][0]["trace"]["link"].startswith(f"{backend.api}/#/traces/")
+
+
+@pytest.mark.parametrize("source", ["files", "local"])
+def test_a_flag_that_events_of_spans_evaluate_is_the_trigger(investigate, backend, monkeypatch, tmp_path, source):
+    (tmp_path / "data").write_bytes(b"".join(write_requests(1_780_000_000, 120, has_flag=True)))
+    monkeypatch.setattr(settings, "LOCAL", backend.api)
+    options = ("--files", str(tmp_path)) if source == "files" else ("--source", "local")
+    data = investigate("--service", "shop", *options)[1]["data"]
+    wanted = {"kind": "flag", "service": "stock", "name": "recount", "previous": "off", "value": "on"}
+    assert wanted.items() <= data["causes"][0]["trigger"].items()
+    assert data["summary"]["action"] == "Set the flag recount of stock back to off."
 
 
 def test_a_refusal_of_the_backend_is_an_error(investigate, backend, monkeypatch):

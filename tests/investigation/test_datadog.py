@@ -2,6 +2,7 @@
 
 import json
 import time
+from datetime import UTC, datetime
 
 import pytest
 
@@ -143,7 +144,8 @@ def test_the_cause_has_examples_and_deployments_of_its_environment(backend):
     assert (cause.path, {change.signal for change in cause.changes}) == (("web", BANK), {"errors", "cpu", "version"})
     assert (cause.trace.error, cause.trace.span_id, cause.log.message) == ("no funds", f"{26:016x}", "refused in prod")
     assert cause.trace.link.startswith("https://app.datadoghq.eu/apm/trace/")
-    assert [event.text for event in report.timeline[:2]] == [f"Deployment of {BANK} prod", f"First request of {BANK} 2"]
+    (release,) = (event for event in report.timeline if event.kind == "deployment")
+    assert (release.text, cause.trigger.value, report.nearby_changes) == (f"Version 2 of {BANK} was released", "2", ())
     gaps = ["newest data", "other environments", "databases, caches and third parties", "logs"]
     assert [gap.signal for gap in report.missing] == gaps
     assert ask(backend, HEALTHY).verdict == "unchanged"
@@ -238,16 +240,18 @@ def test_the_calls_of_a_go_service_are_not_its_requests(backend):
 
 
 def test_change_events_are_in_the_timeline(backend):
-    event = {"timestamp": "2026-01-01T00:00:00Z", "tags": ["service:web"], "attributes": {"title": "Flag on"}}
+    at = datetime.fromtimestamp(backend.onset - 300, UTC).isoformat()
+    flag = {"changed_resource": {"type": "feature_flag", "name": "ads"}, "new_value": {"value": "on"}}
+    event = {"timestamp": at, "tags": ["service:web"], "attributes": flag}
     with answering(backend, "v2/events", Said(200, {"data": [{"attributes": event}]}, {})) as proxy:
-        assert ask(backend, host=proxy.address).timeline[0].text == "Flag on"
+        assert ask(backend, host=proxy.address).timeline[0].text == "The flag ads of web was set to on"
 
 
 def test_500_services_need_few_requests_and_none_writes(backend):
     with Proxy(backend.addresses["api"]) as proxy:
         (cause,) = ask(backend, Question(env="large", start=backend.onset * 1000), host=proxy.address).causes
     assert (cause.service, cause.changes[0].after, cause.trace.duration_ms) == ("s321", 1000, 1000)
-    assert len(proxy.log) <= 16
+    assert len(proxy.log) <= 17
     assert all(method == "GET" or path.endswith(("/search", "/deployments")) for method, path in proxy.log)
 
 

@@ -193,6 +193,11 @@ CASES = {
         ),
         ("api.example", "external"),
     ),
+    "retries of the calls that a provider fails": (
+        web(ask("web", "pay", provider(200))),
+        web(ask("web", "pay", *[provider(200, error="x", status_code=503)] * 3, provider(200))),
+        ("api.example", "external"),
+    ),
     "a database to which no connection is made": (
         web(BOOKED),
         web(ask("web", "orders", error='connection to server at "pg-1", port 5432 failed'), **FAILED),

@@ -3,7 +3,7 @@
 import pytest
 
 from sightline_core.errors import SightlineError
-from sightline_investigation.model import Event
+from sightline_investigation.model import ChangeEvent, Event
 from sightline_investigation.spans import sample
 from tests.investigation.traces import END, ONSET, Telemetry, call, node
 
@@ -158,8 +158,10 @@ def test_usual_errors_and_a_harmless_deployment_are_no_cause(seed):
         draw = telemetry.random.random()
         return FAILING if draw < 0.015 else web(bank(ms=500 if draw > 0.97 else 10), version=str(number // 300))
 
-    report = telemetry.add(visit, range(ONSET - 300, END)).ask(events=(Event(ONSET * 1000, "deployment", "", "bank"),))
+    deployment = ChangeEvent("release", ONSET * 1000, "bank")
+    report = telemetry.add(visit, range(ONSET - 300, END)).ask(reported_changes=(deployment,))
     assert (report.verdict, len(report.timeline)) == ("unchanged", 2)
+    assert {change.service for change in report.nearby_changes} == {"bank", "web"}
 
 
 @pytest.mark.parametrize("after", [None, HEALTHY])
@@ -217,10 +219,10 @@ def test_an_older_alert_does_not_hide_a_change():
     assert (titles(report), report.onset / 1000) == (["Errors in bank"], pytest.approx(ONSET, abs=10))
 
 
-def test_a_surge_is_listed_beside_the_service_that_it_slows():
+def test_a_surge_is_the_trigger_of_the_service_that_it_slows():
     telemetry = Telemetry(HEALTHY).add(web(bank(ms=300)), [ONSET + number / 5 for number in range(600)])
     report = telemetry.ask()
-    assert titles(report) == ["Slow requests in bank"]
+    assert titles(report) == ["More traffic at web overloads bank"]
     assert [(change.service, change.signal) for change in report.other_changes] == [("web", "traffic")]
 
 

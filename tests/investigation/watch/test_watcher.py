@@ -56,7 +56,7 @@ def test_two_faults_have_two_messages_without_tickets_parts_and_muted_monitors(b
     assert proxy.log.count(("POST", "/api/v2/spans/events/search")) == (2 if source == "datadog" else 0)
     for part in (
         "Alert: web",
-        "Impact: web: failed 0 % → ",
+        "Requests: web: failed 0 % → ",
         "Action: ",
         "Error: no funds",
         "Log: bank: error no funds",
