@@ -167,3 +167,9 @@ def test_the_cause_and_its_trigger_in_metrics(items, changes, expected):
 def test_a_library_with_a_name_of_its_own_is_the_bottleneck():
     metrics = system(*OVERLOADED, serves("mysql", **SLOW), libraries=frozenset({"mysql"}))
     assert name_answer(analyse(metrics, Question(("web",), start=START_S * 1000))) == "mysql: traffic web"
+
+
+@table("seconds, verdict", {"in the window": (200, "unchanged"), "after its last point": (310, "unknown")})
+def test_a_change_that_the_data_does_not_cover_yet_is_not_called_harmless(seconds, verdict):
+    question = Question(("web",), start=START_S * 1000, reported_changes=(in_metrics("flag", "web", seconds),))
+    assert analyse(system(*measured(web={})), question).verdict == verdict

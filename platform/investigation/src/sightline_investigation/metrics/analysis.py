@@ -265,6 +265,8 @@ def _compare(metrics: Metrics, question: Question, split: Split, end: int) -> Re
     weak = [change for change in changes if change.service not in harmed and not change.suffers_from]
     shown = asked[:_MAX_NAMED] or sorted(entries, key=lambda name: name not in harmed)[:1]
     doubts = list_doubts(ranking, question)
+    if not ranking.causes and question.end is None and any(change.at >= window.end for change in done):
+        doubts.append(Gap("changes", "the latest one is newer than the data that was compared; ask again in a minute"))
     if not ranking.causes and not ranking.symptoms:
         doubts += _list_doubts(divider, volumes, asked or shown)
         # An entry that is new, or has always failed, has no rise.

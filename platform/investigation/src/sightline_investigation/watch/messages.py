@@ -142,7 +142,8 @@ def _list_evidence(cause: Cause, report: Report) -> Iterator[str]:
     # Links are kept apart, because the text is escaped.
     unlinked = replace(cause, link="", trace=cause.trace and replace(cause.trace, link=""), trigger=None)
     rows = describe_cause(unlinked, report, _LINE_LENGTH, best=True)
-    for label, text in sorted(rows, key=lambda row: row[0] != "error"):
+    # The summary has said how sure the cause is, so what was seen comes first.
+    for label, text in sorted(rows, key=lambda row: {"error": 0, "measure": 1}.get(row[0], 2)):
         yield f"{label.capitalize()}: {text}" if label else text
 
 
