@@ -38,6 +38,7 @@ def show_card(desk, report, size=PHONE):
 def test_the_cause_is_one_click_from_an_incident_a_monitor_and_an_slo(desk, world, start):
     desk.visit(start.format(world))
     desk.page.get_by_role("link", name="Investigate").first.click()
+    desk.page.locator(".investigation").wait_for()
     expect(desk.page.locator(".investigation h2").first).to_have_text("Likely cause: processor.test does not answer")
     expect(desk.page.locator(".node.on-path", has_text="processor.test")).to_be_visible()
     desk.page.get_by_role("link", name="Open the trace").first.click()
