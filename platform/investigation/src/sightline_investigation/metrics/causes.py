@@ -41,7 +41,9 @@ def add_trigger(divider: Divider, part: Part, measure: Measure, entry: str) -> P
     onset = locate_shift(metrics, divider.split, series, measure)
     if trigger is None:
         surge = choose_surge(divider.changes, onset, upstream)
-        return replace(part, trigger=surge if measure == "latency" else None)
+        # Requests that do not overlap cannot slow each other down.
+        is_crowded = measure == "latency" and np.nan_to_num(series.time_ms[divider.split.after]).mean() >= metrics.step
+        return replace(part, trigger=surge if is_crowded else None)
     if trigger.service in {owner, ""}:
         return replace(part, certain=part.certain and is_convincing(trigger, onset), trigger=trigger)
     if part.kind == "service" and not is_library and trigger.service in metrics.requests:

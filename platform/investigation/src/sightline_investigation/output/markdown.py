@@ -32,7 +32,7 @@ def format_markdown(report: Report, source: str) -> str:
         "Timeline (UTC)": [_describe_event(event, report.window.start) for event in events],
         "Symptoms": [f"{code(row.text, _MAX_LENGTH)}: {phrases.describe_symptom(row)}" for row in report.symptoms],
         "KPIs": [code(describe_loss(loss), _MAX_LENGTH) for loss in report.losses],
-        "Impact": [f"{code(impact.service)}: {phrases.describe_impact(impact)}" for impact in report.impact],
+        "Requests": [f"{code(impact.service)}: {phrases.describe_impact(impact)}" for impact in report.impact],
         **{
             f"{rank}. {code(cause.title, _MAX_LENGTH)}": list(_describe_cause(cause, report))
             for rank, cause in enumerate(report.causes, 1)

@@ -48,6 +48,9 @@ SELECT kind, service, callee, sum(ms), sum(ms * weight) FROM (
     WHERE during AND list_contains($services, service) AND trace IN ({traces}))
 GROUP BY ALL ORDER BY 5 DESC, 1, 2, 3
 """
+_BUSY_TIME = (
+    "SELECT coalesce(sum(self_ms * weight), 0) FROM work WHERE during AND service = $service AND callee = $callee"
+)
 _LISTED_TRACES = """SELECT unnest(from_json($traces, '["UBIGINT"]'))"""
 _TRACES_OF_SERVICE = "SELECT trace FROM requests WHERE service = $service"
 
@@ -91,7 +94,7 @@ class _Tracer:
         self._sample = sample
         self._facts = facts
         self._calls = calls
-        self._min_held_ms = _MIN_HELD * window_s * 1000
+        self._window_ms = window_s * 1000
         self.kinds = dict(facts.dependencies)
         self._steps: dict[Part, Part | Origin] = dict(self._find_place())
 
@@ -153,12 +156,19 @@ class _Tracer:
         trigger = facts.find_trigger(part, *direct, around=[*upstream, *callees])
         if trigger is None:
             surge = choose_surge(facts.changes, facts.onsets[part], upstream)
-            return replace(origin, trigger=surge if part.kind in {"time", "wait"} else None)
+            return replace(origin, trigger=surge if surge and self._is_crowded(part) else None)
         if trigger.service in {owner, ""}:
             return replace(origin, certain=origin.certain and facts.is_convincing(part, trigger), trigger=trigger)
         if owner not in self.kinds:
             origin = facts.give(part, trigger.service, name_effect(origin.finding.change, trigger))
         return replace(origin, certain=False, trigger=trigger)
+
+    def _is_crowded(self, part: Part) -> bool:
+        """Return whether requests overlap in a part. If they do not, they cannot slow each other down."""
+        if part.kind != "time":
+            return part.kind == "wait"
+        ((busy_ms,),) = self._sample.rows(_BUSY_TIME, service=part.service, callee=part.callee)
+        return bool(busy_ms >= self._window_ms)
 
     def _list_longest(self, service: str, selection: str, **parameters: str) -> list[tuple[Part, float, float]]:
         """Return the parts in and below a service with their added time in some traces, sampled and in all."""
@@ -188,7 +198,7 @@ class _Tracer:
             return None
         for holder, _, held_ms in self._list_longest(service, _TRACES_OF_SERVICE):
             change = self._facts.parts[holder].change
-            if held_ms < self._min_held_ms:
+            if held_ms < _MIN_HELD * self._window_ms:
                 break
             # Inside a service, requests wait only for the connections to its own callees.
             holds_pool = holder.service == service and holder.callee and holder.kind == "time"
