@@ -97,6 +97,17 @@ def test_a_release_of_the_failing_service_shortly_before_or_after_the_onset_is_l
 
 
 @pytest.mark.slow
+def test_a_service_that_slows_and_refuses_under_more_traffic_has_that_trigger():
+    def busy(number):
+        error = "503" * (number % 2)
+        return node("web", "/", 1, call("web", "bank", node("bank", "/", 900, error=error), error=error), error=error)
+
+    calm = node("web", "/", 1, call("web", "bank", node("bank", "/", 20)))
+    report = Telemetry(calm).add(busy, np.arange(ONSET, END, 0.5)).ask("web", start=ONSET * 1000, symptom="errors")
+    assert (name_answer(report), report.causes[0].measure) == ("bank: traffic web", "errors")
+
+
+@pytest.mark.slow
 def test_a_rise_of_traffic_is_the_trigger_of_its_bottleneck():
     telemetry = Telemetry(visit()).add(visit(sql_ms=900), np.arange(ONSET, END, 0.5))
     report = telemetry.ask("web", start=ONSET * 1000)

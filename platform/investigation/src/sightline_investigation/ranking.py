@@ -198,11 +198,17 @@ def _rank_by_share(changes: Sequence[Change], symptoms: Sequence[Symptom], share
                 share=round(totals[measure], 3),
                 measure=measure,
                 confidence="likely" if likely else "possible",
-                trigger=main[0].trigger,
+                trigger=main[0].trigger or _find_surge(parts),
             )
         )
     # Of equal causes, that of the first symptom comes first.
     return sorted(causes, key=lambda cause: (-cause.score, cause.measure != measures[0], cause.service))[:MAX_CAUSES]
+
+
+def _find_surge(shares: Iterable[Share]) -> ChangeEvent | None:
+    """Return the rise of traffic that slows a cause. Its failures are then time-outs and refusals under that load."""
+    triggers = (share.trigger for share in shares if share.fraction >= _LIKELY_SHARE)
+    return next((trigger for trigger in triggers if trigger and trigger.kind == "traffic"), None)
 
 
 def _is_mostly_explained(symptoms: Sequence[Symptom], shares: Sequence[Share]) -> bool:
