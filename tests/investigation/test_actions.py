@@ -31,9 +31,11 @@ def tagged(*keys, service="x"):
         "a host": (["errors", "version"], tagged("host", service=""), "Take 7 out of service"),
         "a release that is no trigger": (["errors", "version"], {}, "Read the example trace"),
         "a trigger before a client": (
-            ["latency"], {"kind": "database", "client": "jobs", "trigger": FLAG}, "Undo the change of the flag f of jobs."
+            ["latency"], {"kind": "database", "client": "jobs", "trigger": FLAG}, "Undo the change of the flag f"
         ),
-        "perhaps a trigger": (["errors"], {"trigger": FLAG, "confidence": "possible"}, "If the evidence convinces you, undo"),
+        "perhaps a trigger": (
+            ["errors"], {"trigger": FLAG, "confidence": "possible"}, "If the evidence convinces you, undo"
+        ),
         "another tag": (["errors"], tagged("resource_name", "plan"), "Look at the requests of x with plan=7."),
         "nothing else": (["errors"], tagged("resource_name"), "Read the example trace"),
     },
