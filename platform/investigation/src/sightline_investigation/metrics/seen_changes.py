@@ -89,4 +89,4 @@ def _expect_hits(version: Series, whole: Series, first: int) -> Values:
 
 
 def _share_ms(metrics: Metrics, own: Values, total: Values, index: int) -> int:
-    return round(metrics.step * min(own[index] / max(total[index], 1), 1))
+    return round(metrics.step * min(float(own[index] / max(total[index], 1)), 1))
