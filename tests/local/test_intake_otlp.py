@@ -152,7 +152,7 @@ def test_a_full_store_answers_retryably_and_acknowledges_nothing(
     after = backend.counters
     assert all(after[name]["stored"] == before[name]["stored"] for name in after)
     dropped = {name: after[name]["dropped"] - before[name]["dropped"] for name in after}
-    points = {"otlp.metrics": 8, "otlp.traces": 2, "otlp.logs": 2, "datadog.series": 4, "datadog.logs": 3}
+    points = {"otlp.metrics": 8, "otlp.traces": 2, "otlp.logs": 2, "datadog.series": 4, "datadog.logs": 4}
     assert {name: dropped[name] for name in points} == points
     assert (dropped["ddtrace.v0.4"], dropped["ddtrace.v0.5"], dropped["ddtrace.stats"]) == (2, 1, 1)
     monkeypatch.undo()

@@ -118,7 +118,9 @@ def routes(backend: Backend) -> list[Route]:
         try:
             await backend.intake.events.save([(record, tags, at)])
         except FullError as error:
-            raise build_error(error.status, error.reason) from None
+            response = respond(build_error(error.status, error.reason).body, error.status)
+            response.headers["retry-after"] = "1"
+            return response
         listed = Event(int(at * 1000), change.title, change.message, "change", tags=tuple(tags))
         await run_in_threadpool(backend.group_states.add_event, listed)
         attributes = {"attributes": {"evt": {"id": record["event"]["id"], "uid": uid}}}
