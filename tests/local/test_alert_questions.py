@@ -65,3 +65,10 @@ def test_a_latency_slo_says_which_requests_are_slow(backend, questions):
     backend.api("POST", "/api/v1/slo", slo)
     backend.api("GET", f"{API}/investigation?slo=Fast")
     assert (questions[-1].services, questions[-1].slow_ms) == (("web",), 250)
+
+
+def test_the_watchers_answer_says_that_reports_were_searched_too(backend):
+    symptom = {"env": "prod", "service": "web", "route": "", "kind": "errors", "has_requests": True}
+    alert = {"monitor": 1, "group": "*", "name": "web", "since": int(time.time() * 1000), "symptom": symptom}
+    (group,) = backend.api("POST", f"{API}/incidents", {"env": "prod", "alerts": [alert]})["groups"]
+    assert group["report"]["searched"][:2] == ["deployments", "change events"]

@@ -52,11 +52,8 @@ def split_losses(report: Report) -> tuple[list[Loss], list[Loss]]:
 
 def _describe_impact(report: Report, alerts: Sequence[str]) -> Iterator[str]:
     yield from map(_describe_symptom, report.symptoms[:_MAX_ITEMS])
-    drop = next(filter(None, map(_describe_drop, report.impact)), "")
-    if drop:
-        yield drop
-    elif not report.symptoms:
-        yield _describe_no_symptom(report, alerts)
+    if not report.symptoms:
+        yield next(filter(None, map(_describe_drop, report.impact)), "") or _describe_no_symptom(report, alerts)
     yield from (f"{flat(describe_loss(loss), _MAX_LENGTH)}." for loss in split_losses(report)[0])
 
 

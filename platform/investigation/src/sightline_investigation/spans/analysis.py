@@ -8,7 +8,7 @@ from dataclasses import replace
 from typing import Any
 
 from sightline_investigation.actions import add_action
-from sightline_investigation.change_events import list_events, list_nearby, list_searched
+from sightline_investigation.change_events import list_events, list_nearby
 from sightline_investigation.model import Cause, ChangeEvent, Event, ExampleSpan, Gap, Impact, Question, Report, Window
 from sightline_investigation.onset import find_split
 from sightline_investigation.ranking import (
@@ -30,7 +30,6 @@ from sightline_investigation.spans.facts import locate_finding
 from sightline_investigation.spans.findings import Finding, score_shares
 from sightline_investigation.spans.periods import Periods, choose_env, propose_periods
 from sightline_investigation.spans.precedence import Evidence, read_evidence
-from sightline_investigation.spans.seen_changes import SEARCHED
 from sightline_investigation.triggers import choose_surge, choose_trigger
 
 MIN_REQUESTS = 10
@@ -142,7 +141,7 @@ def write_report(comparison: Comparison, question: Question) -> Report:
         symptoms=ranking.symptoms,
         other_changes=ranking.other_changes,
         nearby_changes=list_nearby(changes, causes, periods.window.start),
-        searched=list_searched(question, SEARCHED),
+        searched=comparison.searched,
     )
 
 

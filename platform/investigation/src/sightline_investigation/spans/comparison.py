@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
-from sightline_investigation.change_events import list_changed, merge_changes
+from sightline_investigation.change_events import list_changed, list_searched, merge_changes
 from sightline_investigation.model import Change, ChangeEvent, Gap, Question, Requests
 from sightline_investigation.ranking import HIGH_ERROR_RATIO, MAX_SCORE, MIN_SCORE, Ranking
 from sightline_investigation.resource_usage import compare_usage
@@ -22,7 +22,7 @@ from sightline_investigation.spans.parts import compare_parts, split_work
 from sightline_investigation.spans.periods import Periods
 from sightline_investigation.spans.precedence import Evidence, weigh
 from sightline_investigation.spans.sample import Totals, list_calls, load_sample
-from sightline_investigation.spans.seen_changes import find_new_values, find_surges
+from sightline_investigation.spans.seen_changes import SEARCHED, find_new_values, find_surges
 
 COMMON_SLOWDOWN = 2
 """If most services are slower by this factor, they share a cause that no span shows."""
@@ -53,8 +53,8 @@ class Explanation:
 class Comparison:
     """All changes of an environment. Its databases are open inside `analysis.compare`.
 
-    `has_baseline` is false if there is none, or if it has the failures of the alert, too. `explanations` keeps the
-    answers so far.
+    `has_baseline` is false if there is none, or if it has the failures of the alert, too. `searched` says where
+    changes were looked for. `explanations` keeps the answers so far.
     """
 
     source: Database
@@ -69,6 +69,7 @@ class Comparison:
     missing: Sequence[Gap]
     attribution: Attribution
     has_baseline: bool
+    searched: tuple[str, ...]
     explanations: dict[Question, Explanation] = field(default_factory=dict)
 
     @property
@@ -148,6 +149,7 @@ def compare_periods(
         gaps,
         attribution,
         bool(baseline) and not is_ongoing,
+        list_searched(question, SEARCHED),
     )
 
 
