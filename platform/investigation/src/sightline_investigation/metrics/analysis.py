@@ -172,15 +172,14 @@ def _search_changes(metrics: Metrics, question: Question, end: int) -> Iterator[
 
 def _find_splits(metrics: Metrics, question: Question) -> list[Split]:
     """Return the windows in which any service changed."""
-    bounds = []
+    starts = []
     for services in filter(None, (question.services, _find_scope(metrics, question.services))):
         levels = [level for service in services for level in _list_levels(metrics, service)]
         if (step := find_onset(levels)) is not None:
-            bounds.append((step, metrics.size))
-    recent = _find_recent(metrics, question)
-    bounds = [(start, stop) for start, stop in bounds if start >= min(_MIN_BASELINE_POINTS, metrics.size // 4)]
-    kept = [(start, stop) for start, stop in dict.fromkeys(bounds) if start < recent.stop and stop > recent.start]
-    return [_split(metrics, start, stop) for start, stop in kept]
+            starts.append(step)
+    earliest = min(_MIN_BASELINE_POINTS, metrics.size // 4)
+    latest = _find_recent(metrics, question).stop
+    return [_split(metrics, start, metrics.size) for start in dict.fromkeys(starts) if earliest <= start < latest]
 
 
 def _list_levels(metrics: Metrics, service: str) -> Iterator[list[float]]:

@@ -241,15 +241,10 @@ class Divider:
         # These may go to any callee or dependency.
         unnamed = [series for series in self.metrics.select(service, ["client"]) if not series.peer]
         is_in_calls = sum(max(self.compare(series, measure).excess, 0) for series in unnamed) >= MIN_EXPLAINED * rest
-        if measure == "errors":
-            found = self._follow_timeouts(service, rest) or self._blame_silence(
-                service, measure, rest, is_in_calls=is_in_calls
-            )
-        else:
-            found = self._blame_silence(service, measure, rest, is_in_calls=is_in_calls) or self._blame_library(
-                service, rest
-            )
-            found = found or self._explain_wait(service, rest)
+        found = self._follow_timeouts(service, rest) if measure == "errors" else []
+        found = found or self._blame_silence(service, measure, rest, is_in_calls=is_in_calls)
+        if not found and measure == "latency":
+            found = self._blame_library(service, rest) or self._explain_wait(service, rest)
         return found or scale([self.blame(service, measure)], certain=not is_in_calls and not self._is_flooded(service))
 
     def _follow_timeouts(self, service: str, failures: float) -> list[Part]:
