@@ -319,7 +319,7 @@ def test_webhooks_are_sent_in_order_and_retried(world: World) -> None:
     assert received[-1] | {"date": 0} == {
         "alert_id": "2", "alert_transition": "Triggered", "alert_type": "error", "title": "title 2", "body": "text",
         "date": 0, "from": "OK", "to": "ALERT", "reason": "because", "tags": ["team:shop"], "alert_scope": "host:a",
-        "handles": ["@here"],
+        "handles": ["@here"], "recipients": ["@here"], "link": "/monitors/2",
     }  # fmt: skip
     assert world.group_states.events() == []
 

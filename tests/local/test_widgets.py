@@ -34,7 +34,9 @@ def test_markdown_has_only_harmless_tags():
         ("See (https://a.test/x).", [("https://a.test/x", "https://a.test/x")]),
         ("[![CI](https://a.test/i.png)][1]\n\n[1]: https://b.test", [("https://b.test", "Image: CI")]),
         ("[us](mailto:a@b.test)", [("mailto:a@b.test", "us")]),
-        ("[a](/logs) [b](javascript:x) [c](ftp://a.test) `https://a.test`", []),
+        ("[a](/slo?slo_id=1) [b](/monitors#2)", [("/slo?slo_id=1", "a"), ("/monitors#2", "b")]),
+        ("[a](/notebook/1) [b](//a.test/logs)", []),
+        ("[b](javascript:x) [c](ftp://a.test) `https://a.test`", []),
     ],
 )
 def test_links(text, links):

@@ -37,7 +37,7 @@ from sightline_local.api import (
 from sightline_local.api.faults import Faults
 from sightline_local.api.rate_limits import RateLimits
 from sightline_local.api.responses import ApiError, respond
-from sightline_local.web import journeys, search, security, static, status, telemetry, widgets
+from sightline_local.web import journeys, links, search, security, static, status, telemetry, widgets
 from sightline_local.web import metrics as metric_pages
 from sightline_local.web import monitors as monitor_pages
 from sightline_local.web import slos as slo_pages
@@ -92,6 +92,7 @@ def create_api_app(backend: Backend, rules: AccessRules) -> ASGIApp:
             *security.routes(backend),
             *status.routes(backend),
             *faults.routes(),
+            *links.routes(backend),
             *static.routes(),
         ],
         [Middleware(RateLimits, faults=faults, clock=backend.clock)],

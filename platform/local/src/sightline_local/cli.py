@@ -84,6 +84,11 @@ def main() -> None:
 )
 @click.option("--webhook", default="", metavar="URL", help="Send notifications to this URL by POST.")
 @click.option(
+    "--webhook-only-addressed",
+    is_flag=True,
+    help="Send only what Datadog would deliver to somebody: by a handle in the message, or a notification rule.",
+)
+@click.option(
     "--api-key",
     default="",
     envvar="SIGHTLINE_API_KEY",
@@ -127,6 +132,8 @@ def serve(retention: float, metrics_retention: float, max_size: int | None, **op
     from sightline_local.server import Settings, run
     from sightline_local.store.retention import Retention
 
+    if options["webhook_only_addressed"] and not options["webhook"]:
+        raise click.UsageError("--webhook-only-addressed needs --webhook URL")
     console = Console.detect()
     options["evaluate_every_s"] = options.pop("evaluate_every")
     kept = Retention(int(retention), int(retention), int(metrics_retention), max_bytes=max_size)

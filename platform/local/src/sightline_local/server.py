@@ -57,6 +57,7 @@ class Settings:
     allow_hosts: tuple[str, ...] = ()
     allow_origins: tuple[str, ...] = ()
     retention: Retention = field(default_factory=Retention)
+    webhook_only_addressed: bool = False
 
     @property
     def intake_host(self) -> str:
@@ -94,7 +95,7 @@ async def serve(
     async with contextlib.AsyncExitStack() as cleanup:
         listening = _listen(settings, cleanup)
         otlp_grpc_port = _choose_otlp_grpc_port(settings)
-        backend = _assemble(settings, open_store, cleanup)
+        backend = _assemble(settings, _format_url(listening["api"]), open_store, cleanup)
         public = not is_loopback(settings.host)
         # Clients may use any host name for a published port (Docker, a proxy). The API key protects it.
         hosts = frozenset({*settings.allow_hosts, *(("*",) if public else ())})
@@ -132,7 +133,9 @@ async def serve(
         await asyncio.gather(*tasks)
 
 
-def _assemble(settings: Settings, open_store: Callable[..., Store], cleanup: contextlib.AsyncExitStack) -> Backend:
+def _assemble(
+    settings: Settings, address: str, open_store: Callable[..., Store], cleanup: contextlib.AsyncExitStack
+) -> Backend:
     store = open_store(settings.data, retention=settings.retention)
     cleanup.callback(store.close)
     database = Database(settings.data / "config.sqlite")
@@ -143,7 +146,9 @@ def _assemble(settings: Settings, open_store: Callable[..., Store], cleanup: con
     notify: Callable[[Any], None] = lambda _notification: None  # noqa: E731 - no webhook
     if settings.webhook:
         try:
-            webhook = Webhook(settings.webhook, group_states)
+            webhook = Webhook(
+                settings.webhook, group_states, address=address, only_addressed=settings.webhook_only_addressed
+            )
         except ValueError as error:
             raise SightlineError("invalid webhook URL", where="--webhook", why=str(error)) from error
         cleanup.callback(webhook.stop)
@@ -178,20 +183,21 @@ def _choose_otlp_grpc_port(settings: Settings) -> int:
     return wanted
 
 
+def _format_url(listener: socket.socket, other_port: int = 0) -> str:
+    host, port = listener.getsockname()[:2]
+    shown = LOOPBACK if host in {"0.0.0.0", "::"} else host
+    return f"http://{f'[{shown}]' if ':' in shown else shown}:{other_port or port}"
+
+
 def _addresses(
     settings: Settings, listening: dict[str, socket.socket], dogstatsd_port: int, otlp_grpc_port: int
 ) -> dict[str, Any]:
-    def url(name: str, other_port: int = 0) -> str:
-        host, port = listening[name].getsockname()[:2]
-        shown = LOOPBACK if host in {"0.0.0.0", "::"} else host
-        return f"http://{f'[{shown}]' if ':' in shown else shown}:{other_port or port}"
-
     return {
-        "console": url("api") + "/",
-        "api": url("api"),
-        "agent": url("agent"),
-        "otlp": url("otlp"),
-        "otlp_grpc": url("otlp", otlp_grpc_port),
+        "console": _format_url(listening["api"]) + "/",
+        "api": _format_url(listening["api"]),
+        "agent": _format_url(listening["agent"]),
+        "otlp": _format_url(listening["otlp"]),
+        "otlp_grpc": _format_url(listening["otlp"], otlp_grpc_port),
         "dogstatsd": f"{settings.intake_host}:{dogstatsd_port}",
         "dogstatsd_socket": str(settings.dogstatsd_socket) if settings.dogstatsd_socket else None,
         "data": str(settings.data),

@@ -155,6 +155,7 @@ class Evaluator:
         events: list[Event] = []
         notifications = []
         downtimes = ActiveDowntimes(self.objects.all("downtime"), now)
+        notification_rules = [rule["attributes"] for rule in self.objects.all("notification_rule")]
         for monitor in due:
             key = str(monitor["id"])
             before, rules = snapshot.group_states.get(key, {}), self._rules_of(key, monitor)
@@ -165,7 +166,7 @@ class Evaluator:
             for notification in update.notifications:
                 if notification.muted:
                     continue
-                payload = render_notification(monitor, notification, part_values)
+                payload = render_notification(monitor, notification, part_values, notification_rules)
                 notifications.append(payload)
                 tags = (*monitor["tags"], *notification.group)
                 events.append(Event(now * 1000, payload.title, payload.text, "monitor", key, notification.after, tags))

@@ -31,12 +31,25 @@ MAX_QUEUED = 1000
 
 
 class Webhook:
-    """Sends notifications to one URL. A notification that cannot be delivered is recorded as an event."""
+    """Sends notifications to one URL. A notification that cannot be delivered is recorded as an event.
 
-    def __init__(self, url: str, group_states: GroupStates, *, pause: Callable[[float], None] = time.sleep) -> None:
+    `address` is the backend's own, for links. With `only_addressed`, notifications without a recipient are left out.
+    """
+
+    def __init__(
+        self,
+        url: str,
+        group_states: GroupStates,
+        *,
+        address: str = "",
+        only_addressed: bool = False,
+        pause: Callable[[float], None] = time.sleep,
+    ) -> None:
         if not is_http_url(url):
             raise ValueError("it is not an http:// URL")
         self._url = url
+        self._address = address
+        self._only_addressed = only_addressed
         self._group_states = group_states
         # Some receivers respond with a redirect to a result page.
         self._http = HttpClient(timeout_s=TIMEOUT_S, retry=RETRY, redirects=5, environment_proxy=True, sleep=pause)
@@ -46,6 +59,8 @@ class Webhook:
 
     def __call__(self, notification: Notification) -> None:
         """Queue a notification. If the queue is full, record it as an event."""
+        if self._only_addressed and not notification.recipients:
+            return
         try:
             self._queue.put_nowait(notification)
         except queue.Full:
@@ -64,7 +79,7 @@ class Webhook:
                 self._record_failure(notification, error)
 
     def _post(self, notification: Notification) -> str:
-        body = json.dumps(notification.as_data()).encode()
+        body = json.dumps(notification.as_data(self._address)).encode()
         try:
             response = self._http.request("POST", self._url, body=body, headers={"content-type": "application/json"})
         except SightlineError as error:

@@ -8,13 +8,18 @@ from html import escape
 from markdown_it import MarkdownIt
 from markdown_it.token import Token
 
+from sightline_local.web.links import find_page
+
 _PARSER = MarkdownIt("js-default", {"html": False, "breaks": True})
 _SAFE_URL = re.compile(r"https?://|mailto:", re.IGNORECASE)
 _BARE_URL = re.compile(r"(https?://[^\s<>]*[^\s<>.,:;!?'\")\]])")
 
 
 def render_markdown(text: str) -> str:
-    """Return HTML. Raw HTML stays text, images become links, and links other than http, https and mailto are text."""
+    """Return HTML. Raw HTML stays text, and images become links.
+
+    A link is text unless it is http, https, mailto, or a path of Datadog's app for which the console has a page.
+    """
     blocks = _PARSER.parse(text)
     for block in blocks:
         if block.type.startswith("heading_"):
@@ -53,4 +58,6 @@ def _build_link(url: str, label: str) -> str:
 def _build_tags(url: str) -> tuple[str, str]:
     if _SAFE_URL.match(url):
         return f'<a href="{escape(url)}" target="_blank" rel="noopener noreferrer">', "</a>"
+    if find_page(re.split("[?#]", url)[0], {}):
+        return f'<a href="{escape(url)}">', "</a>"
     return f'<span title="{escape(url)}">', "</span>"

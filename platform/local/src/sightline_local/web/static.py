@@ -4,10 +4,9 @@ from __future__ import annotations
 
 from pathlib import Path
 from typing import TYPE_CHECKING
-from urllib.parse import quote
 
 from starlette.concurrency import run_in_threadpool
-from starlette.responses import FileResponse, PlainTextResponse, RedirectResponse
+from starlette.responses import FileResponse, PlainTextResponse
 from starlette.routing import Route
 
 if TYPE_CHECKING:
@@ -43,8 +42,4 @@ def routes(folder: Path = STATIC) -> list[Route]:
         path = (await run_in_threadpool(_files, folder)).get(name)
         return FileResponse(path, headers=HEADERS) if path else PlainTextResponse("Not found\n", 404)
 
-    async def dashboard(request: Request) -> Response:
-        """Lead from the `url` of a dashboard to its page."""
-        return RedirectResponse(f"/#/dashboards/{quote(request.path_params['id'], safe='')}")
-
-    return [Route("/", page), Route("/{name}", asset), Route("/dashboard/{id}/{title:path}", dashboard)]
+    return [Route("/", page), Route("/{name}", asset)]

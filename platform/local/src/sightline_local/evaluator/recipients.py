@@ -1,0 +1,40 @@
+"""Whom notification rules add to a notification.
+
+https://docs.datadoghq.com/monitors/notify/notification_rules/#how-matching-works
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any
+
+from sightline_datadog.evaluate.message_values import conditions
+from sightline_datadog.evaluate.scopes import matches_scope, read_rule_scope
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Iterator, Mapping
+
+    from sightline_datadog.evaluate.states import Notification
+
+
+def list_rule_recipients(
+    rules: Iterable[Mapping[str, Any]], monitor_tags: Iterable[str], notification: Notification
+) -> Iterator[str]:
+    """Yield the handles of the rules, given as their attributes, that match a notification."""
+    transitions = [f"transition_type:{name}" for name, holds in conditions(notification).items() if holds]
+    tags = frozenset({*monitor_tags, *notification.group, *transitions})
+    for rule in rules:
+        if _may_match(read_rule_scope(rule), tags):
+            yield from (f"@{name}" for name in rule.get("recipients") or _choose_conditional(rule, tags))
+
+
+def _choose_conditional(rule: Mapping[str, Any], tags: frozenset[str]) -> list[str]:
+    choices = rule.get("conditional_recipients") or {}
+    met = [condition for condition in choices.get("conditions") or () if _may_match(condition["scope"], tags)]
+    if not met:
+        return list(choices.get("fallback_recipients") or ())
+    return [name for condition in met for name in condition["recipients"]]
+
+
+def _may_match(scope: str, tags: frozenset[str]) -> bool:
+    """A scope that cannot be read counts as matching: one notification too many is better than a lost one."""
+    return matches_scope(scope, tags) is not False
