@@ -85,7 +85,7 @@ def _compare_all(
         elif (kind := source.read_type(parsed[0])) not in {"count", "rate"}:
             yield _build_gap(kpi, f"it is a {kind}, not a count" if kind else "no count with this name was found")
         else:
-            queries[kpi] = _build_query(*parsed, env)
+            queries[kpi] = build_query(*parsed, env)
     if queries:
         rolled_up = [roll_up(query, before.step) for query in queries.values()]
         for kpi, points in zip(queries, source.read_points(rolled_up, before.start, after.stop), strict=True):
@@ -97,7 +97,8 @@ def _list_whole_steps(window: Window, step: int) -> range:
     return range(math.ceil(window.start / 1000 / step) * step, window.end // 1000 // step * step, step)
 
 
-def _build_query(metric: str, where: Mapping[str, str], env: str) -> str:
+def build_query(metric: str, where: Mapping[str, str], env: str) -> str:
+    """Return the query that counts a KPI, without test traffic."""
     tags = [f"{key}:{value}" for key, value in where.items()]
     if env and "env" not in where:
         tags.append(normalize_tag(f"env:{env}"))
@@ -118,7 +119,7 @@ def _compare(kpi: str, query: str, points: Points, before: range, after: range) 
     counted = sum(points.get(second, 0.0) for second in after)
     mean = sum(usual) / len(usual)
     per_minute = 60 / after.step
-    loss = Loss(_name(kpi), mean * per_minute, counted / len(after) * per_minute, mean * len(after) - counted)
+    loss = Loss(name_kpi(kpi), mean * per_minute, counted / len(after) * per_minute, mean * len(after) - counted)
     if abs(loss.shortfall) <= _estimate_chance(usual, len(after)):
         yield _build_gap(kpi, f"{_describe_rates(loss)}, which cannot be told from chance")
         return
@@ -142,10 +143,11 @@ def _estimate_chance(usual: Sequence[float], length: int) -> float:
 
 
 def _build_gap(kpi: str, reason: str) -> Gap:
-    return Gap(f"KPI {_name(kpi)}", reason)
+    return Gap(f"KPI {name_kpi(kpi)}", reason)
 
 
-def _name(kpi: str) -> str:
+def name_kpi(kpi: str) -> str:
+    """Return the name of a KPI in a report, given the value of its tag."""
     metric, *where = kpi.split("/")
     return f"{metric} ({', '.join(where)})" if where else metric
 

@@ -37,7 +37,7 @@ from sightline_local.api import (
 from sightline_local.api.faults import Faults
 from sightline_local.api.rate_limits import RateLimits
 from sightline_local.api.responses import ApiError, respond
-from sightline_local.web import journeys, links, search, security, static, status, telemetry, widgets
+from sightline_local.web import journeys, links, related, search, security, static, status, telemetry, widgets
 from sightline_local.web import metrics as metric_pages
 from sightline_local.web import monitors as monitor_pages
 from sightline_local.web import slos as slo_pages
@@ -52,8 +52,11 @@ if TYPE_CHECKING:
     from sightline_local.backend import Backend
 
 
-def create_api_app(backend: Backend, rules: AccessRules) -> ASGIApp:
-    """Return the application for Datadog's API, the console, and the intake that requires an API key."""
+def create_api_app(backend: Backend, rules: AccessRules, demo_routes: Sequence[Route] = ()) -> ASGIApp:
+    """Return the application for Datadog's API, the console, and the intake that requires an API key.
+
+    With `demo_routes`, the console also has the demo's page.
+    """
     faults = Faults()
     app = _app(
         [
@@ -85,13 +88,15 @@ def create_api_app(backend: Backend, rules: AccessRules) -> ASGIApp:
             *metric_pages.routes(backend),
             *monitor_pages.routes(backend),
             *slo_pages.routes(backend),
-            *telemetry.routes(backend),
+            *telemetry.routes(backend, has_demo=bool(demo_routes)),
+            *demo_routes,
             *search.routes(backend),
             *widgets.routes(backend),
             *journeys.routes(backend),
             *security.routes(backend),
             *status.routes(backend),
             *faults.routes(),
+            *related.routes(backend),
             *links.routes(backend),
             *static.routes(),
         ],

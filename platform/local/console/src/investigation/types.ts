@@ -96,6 +96,13 @@ export interface Impact {
   charts: Series[];
 }
 
+/** A KPI's rates a minute, in the baseline and in the window. */
+export interface Loss {
+  kpi: string;
+  before: number;
+  after: number;
+}
+
 export interface Report {
   verdict: "cause" | "unchanged" | "unknown";
   env: string;
@@ -103,6 +110,7 @@ export interface Report {
   baseline: Period | null;
   onset: number | null;
   impact: Impact[];
+  losses: Loss[];
   causes: RankedCause[];
   affected: string[];
   symptoms: Symptom[];

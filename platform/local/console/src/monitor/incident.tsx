@@ -4,6 +4,7 @@ import { ago, ms, plural } from "../data/format.ts";
 import { link } from "../data/router.ts";
 import type { Cause, Incident, Origin } from "../data/types.ts";
 import { Advice, Changes, Lead, NearbyChanges, OtherChanges, Symptoms } from "../investigation/parts.tsx";
+import { BEFORE_MS, Related } from "../service/related.tsx";
 import { LogText } from "../ui/log.tsx";
 import { Badge, Fold, Limited, ServiceName, Time } from "../ui/parts.tsx";
 import { MonitorRows } from "./rows.tsx";
@@ -51,6 +52,11 @@ export function IncidentCard({ incident }: { incident: Incident }): JSX.Element 
           </div>
         )}
       </div>
+      <Related
+        services={[incident.service, ...alerts.map((alert) => alert.service)]}
+        env={incident.env}
+        range={{ from: incident.since - BEFORE_MS, to: Date.now() }}
+      />
       <Fold summary={plural(alerts.length, "alert")} open={alerts.length === 1}>
         <MonitorRows rows={alerts} />
       </Fold>

@@ -10,6 +10,7 @@ import { headline } from "../investigation/parts.tsx";
 import { findJourney } from "../journey/parts.tsx";
 import { History } from "../monitor/history.tsx";
 import { CauseView, Investigate } from "../monitor/incident.tsx";
+import { MessageText } from "../monitor/message.tsx";
 import { MonitorRows } from "../monitor/rows.tsx";
 import { describeState } from "../monitor/sentence.ts";
 import { Badge, Empty, Fact, Loaded, Panel, Tags, Time } from "../ui/parts.tsx";
@@ -106,7 +107,9 @@ function Detail({ page }: { page: Page }): JSX.Element {
         </Panel>
         <Panel title="Message">
           {page.monitor.message ? (
-            <pre class="code">{page.monitor.message}</pre>
+            <pre class="code">
+              <MessageText text={page.monitor.message} />
+            </pre>
           ) : (
             <p class="muted">This monitor has no message.</p>
           )}

@@ -6,6 +6,7 @@ import { useLive } from "../data/live.ts";
 import { rangeOf, rangeQuery, windowQuery } from "../data/range.ts";
 import { link, place } from "../data/router.ts";
 import { resourceTerm } from "../data/search.ts";
+import { Related } from "../service/related.tsx";
 import { CALLS, linkTo, REQUESTS, Table } from "../service/table.tsx";
 import type { ServicePage as Page } from "../service/types.ts";
 import { Chart, onGrid } from "../ui/chart.tsx";
@@ -37,6 +38,7 @@ export function ServicePage({ id }: { id: string }): JSX.Element {
       <Filters label="Service">
         <EnvChoice />
       </Filters>
+      <Related services={[id]} env={env} range={rangeQuery(range)} />
       <Loaded live={live}>{(page) => <Detail page={page} among={among} />}</Loaded>
     </>
   );

@@ -7,6 +7,7 @@ import { fitWindow } from "../data/range.ts";
 import { link, tracesOf } from "../data/router.ts";
 import type { Evidence, SloPage as Page } from "../data/types.ts";
 import { Investigate } from "../monitor/incident.tsx";
+import { Related } from "../service/related.tsx";
 import { Chart, onGrid } from "../ui/chart.tsx";
 import { Badge, budgetTone, Empty, Fold, Loaded, Meter, Panel, Tags } from "../ui/parts.tsx";
 import { Heading } from "../ui/shell.tsx";
@@ -107,6 +108,7 @@ function Detail({ page }: { page: Page }): JSX.Element {
         </dl>
         {slo.description && <p class="muted">{slo.description.split("\n\n")[0]}</p>}
       </div>
+      <Related slo={row.id} range={{ window: recent }} />
       {row.not_evaluated ? (
         <Empty title="This SLO is not supported">{row.not_evaluated}</Empty>
       ) : (

@@ -7,6 +7,7 @@ import { ms, percent, plural } from "../data/format.ts";
 import { useLive } from "../data/live.ts";
 import { link } from "../data/router.ts";
 import type { TracePage as Page } from "../data/types.ts";
+import { BEFORE_MS, Related } from "../service/related.tsx";
 import { Loaded, Time, Waiting } from "../ui/parts.tsx";
 import { Heading } from "../ui/shell.tsx";
 import { Detail, ErrorPanel } from "../trace/detail.tsx";
@@ -61,6 +62,7 @@ function Whole({ page }: { page: Page }): JSX.Element {
   view.wholeNs = page.duration_ns;
   const active = useComputed(() => view.active.value).value;
   const row = active === null ? undefined : view.rows(tree).find((each) => each.id === active);
+  const start = Number(BigInt(page.start_ns) / 1000000n);
   return (
     <>
       <Summary page={page} tree={tree} />
@@ -72,6 +74,10 @@ function Whole({ page }: { page: Page }): JSX.Element {
         </div>
         {row && <Detail item={row.item} page={page} />}
       </div>
+      <Related
+        services={page.services}
+        range={{ from: start - BEFORE_MS, to: Math.min(start + BEFORE_MS, Date.now()) }}
+      />
     </>
   );
 }
