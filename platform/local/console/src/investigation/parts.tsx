@@ -3,6 +3,7 @@ import type { JSX } from "preact";
 import { NONE, exact, ms, plural, rate, ratio } from "../data/format.ts";
 import { link } from "../data/router.ts";
 import { NO_UNIT, amount } from "../data/units.ts";
+import { LinkTraces } from "../trace/links.tsx";
 import { Chart } from "../ui/chart.tsx";
 import { Fact, Panel, Time } from "../ui/parts.tsx";
 import type {
@@ -205,7 +206,9 @@ export function CausePanel({ cause, rank, report }: { cause: RankedCause; rank: 
             )}
           </p>
         </div>
-        <Charts charts={cause.charts} report={report} colour="--bad-fill" />
+        <LinkTraces filter={{ service: trace?.service, env: report.env }}>
+          <Charts charts={cause.charts} report={report} colour="--bad-fill" />
+        </LinkTraces>
       </div>
     </Panel>
   );
@@ -234,7 +237,9 @@ export function ImpactPanel({
   return (
     <Panel title={`${report.verdict === "cause" ? "Impact on" : "Requests of"} ${service}`} class="impact">
       <Changes changes={changes} />
-      <Charts charts={charts} report={report} colour="--hue0" />
+      <LinkTraces filter={{ service, env: report.env }}>
+        <Charts charts={charts} report={report} colour="--hue0" />
+      </LinkTraces>
     </Panel>
   );
 }

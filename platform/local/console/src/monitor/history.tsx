@@ -4,10 +4,10 @@ import { LOCAL, withQuery } from "../data/api.ts";
 import { plural } from "../data/format.ts";
 import { useLive } from "../data/live.ts";
 import { type Range, windowQuery } from "../data/range.ts";
-import { tracesOf } from "../data/router.ts";
 import { labelOf } from "../data/series.ts";
 import type { Evidence, Measurement } from "../data/types.ts";
 import { amount, quantity } from "../data/units.ts";
+import { LinkTraces } from "../trace/links.tsx";
 import { Chart } from "../ui/chart.tsx";
 import { chooseColours } from "../ui/groups.tsx";
 import { Loaded } from "../ui/parts.tsx";
@@ -41,27 +41,23 @@ export function History(props: {
         );
         return (
           <>
-            <Chart
-              label="Evaluated values and thresholds"
-              seconds={seconds}
-              lines={lines.map((line, at) => ({
-                label: labelOf(line.group) || "value",
-                values: line.values,
-                colour: colours[at] ?? "--accent",
-                kind: "line",
-                show: (value) => quantity(value, unit),
-              }))}
-              show={(value) => amount(value, unit)}
-              marks={marks}
-              height={220}
-              onPick={(second) => {
-                location.hash = tracesOf({
-                  ...evidence,
-                  from: (second - measurement.window.length_s) * 1000,
-                  to: second * 1000,
-                });
-              }}
-            />
+            <LinkTraces filter={evidence} lookBackS={measurement.window.length_s}>
+              <Chart
+                label="Evaluated values and thresholds"
+                seconds={seconds}
+                lines={lines.map((line, at) => ({
+                  label: labelOf(line.group) || "value",
+                  values: line.values,
+                  colour: colours[at] ?? "--accent",
+                  kind: "line",
+                  show: (value) => quantity(value, unit),
+                }))}
+                show={(value) => amount(value, unit)}
+                marks={marks}
+                height={220}
+                atMoments
+              />
+            </LinkTraces>
             {line_count > lines.length && (
               <p class="muted">
                 {lines.length} of {plural(line_count, "group")} are shown, firing ones first.

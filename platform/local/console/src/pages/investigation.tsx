@@ -10,7 +10,7 @@ import type { ServiceMap } from "../data/types.ts";
 import { CausePanel, ImpactPanel, Lead, NearbyChanges, OtherChanges, Symptoms } from "../investigation/parts.tsx";
 import type { Period, Report } from "../investigation/types.ts";
 import { Drawing } from "../map/drawing.tsx";
-import { Related } from "../service/related.tsx";
+import { BEFORE_MS, Related } from "../service/related.tsx";
 import { EnvChoice, Filters, ServiceChoice } from "../ui/filters.tsx";
 import { Empty, Fact, Limited, Loaded, Panel, Time } from "../ui/parts.tsx";
 import { RangePicker } from "../ui/range.tsx";
@@ -108,7 +108,7 @@ function Answer({ report }: { report: Report }): JSX.Element {
           ...report.affected,
         ]}
         env={report.env}
-        range={{ from: (report.baseline ?? report.window).start, to: report.window.end }}
+        range={{ from: report.window.start - BEFORE_MS, to: report.window.end }}
         losses={report.losses}
       />
       {!best && (

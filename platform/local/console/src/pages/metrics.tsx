@@ -10,6 +10,7 @@ import type { Metric, MetricTag } from "../data/types.ts";
 import { defaultQuery, filterBy, findMetrics, groupBy } from "../metrics/complete.ts";
 import { QueryEditor, useTags } from "../metrics/editor.tsx";
 import { explainMistake } from "../metrics/mistakes.ts";
+import { LinkTraces, findScope } from "../trace/links.tsx";
 import { Filters, TextFilter } from "../ui/filters.tsx";
 import { GroupChart, type Timeseries } from "../ui/groups.tsx";
 import { Empty, Limited, Loaded, Panel } from "../ui/parts.tsx";
@@ -42,7 +43,9 @@ export function MetricsPage(): JSX.Element {
                   <QueryEditor query={query} metrics={metrics} run={runTyped} />
                   {mistake && <p class="notice">{mistake}</p>}
                   {query ? (
-                    <Result query={query} range={range} />
+                    <LinkTraces filter={findScope(query)}>
+                      <Result query={query} range={range} />
+                    </LinkTraces>
                   ) : (
                     <Empty title="Select a metric, or type a query">
                       Tab completes names, tags and values. Enter runs the query.

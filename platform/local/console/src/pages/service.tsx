@@ -9,6 +9,7 @@ import { resourceTerm } from "../data/search.ts";
 import { Related } from "../service/related.tsx";
 import { CALLS, linkTo, REQUESTS, Table } from "../service/table.tsx";
 import type { ServicePage as Page } from "../service/types.ts";
+import { LinkTraces } from "../trace/links.tsx";
 import { Chart, onGrid } from "../ui/chart.tsx";
 import { EnvChoice, Filters } from "../ui/filters.tsx";
 import { Empty, Loaded, Panel, Time } from "../ui/parts.tsx";
@@ -114,60 +115,66 @@ function Charts({ page }: { page: Page }): JSX.Element {
     at,
     label: `${source === "dora" ? "deployment" : "version"} ${version ?? ""}`,
   }));
-  const open = (second: number, error: boolean): void => {
-    const [from, to] = [second * 1000, (second + page.width_s) * 1000];
-    location.hash = link(["traces"], { service: page.service, env: place.value.query.get("env"), error, from, to });
-  };
+  const filter = { service: page.service, env: place.value.query.get("env") };
   return (
     <div class="thirds">
       <Panel title="Requests">
-        <Chart
-          label="Requests"
-          seconds={seconds}
-          until={page.now}
-          markers={markers}
-          lines={[
-            { label: "failed", values: column((point) => point[1]), colour: "--bad-fill", kind: "bars", told: failed },
-            { label: "succeeded", values: column((point) => point[1] - point[2]), colour: "--hue9", kind: "bars" },
-          ]}
-          show={count}
-          least={1}
-          onPick={(second) => open(second, false)}
-        />
+        <LinkTraces filter={filter}>
+          <Chart
+            label="Requests"
+            seconds={seconds}
+            until={page.now}
+            markers={markers}
+            lines={[
+              {
+                label: "failed",
+                values: column((point) => point[1]),
+                colour: "--bad-fill",
+                kind: "bars",
+                told: failed,
+              },
+              { label: "succeeded", values: column((point) => point[1] - point[2]), colour: "--hue9", kind: "bars" },
+            ]}
+            show={count}
+            least={1}
+          />
+        </LinkTraces>
       </Panel>
       <Panel title="Errors">
-        <Chart
-          label="Errors"
-          seconds={seconds}
-          until={page.now}
-          markers={markers}
-          lines={[
-            {
-              label: "failed",
-              values: column((point) => (100 * point[2]) / point[1]),
-              colour: "--bad-fill",
-              kind: "line",
-            },
-          ]}
-          show={(value) => percent(value, 1)}
-          least={1}
-          onPick={(second) => open(second, true)}
-        />
+        <LinkTraces filter={{ ...filter, error: true }}>
+          <Chart
+            label="Errors"
+            seconds={seconds}
+            until={page.now}
+            markers={markers}
+            lines={[
+              {
+                label: "failed",
+                values: column((point) => (100 * point[2]) / point[1]),
+                colour: "--bad-fill",
+                kind: "line",
+              },
+            ]}
+            show={(value) => percent(value, 1)}
+            least={1}
+          />
+        </LinkTraces>
       </Panel>
       <Panel title="Durations">
-        <Chart
-          label="Durations"
-          seconds={seconds}
-          until={page.now}
-          markers={markers}
-          lines={[
-            { label: "p50", values: column((point) => point[3]), colour: "--hue9", kind: "line" },
-            { label: "p95", values: column((point) => point[4]), colour: "--hue0", kind: "line" },
-            { label: "p99", values: column((point) => point[5]), colour: "--hue3", kind: "line" },
-          ]}
-          show={ms}
-          onPick={(second) => open(second, false)}
-        />
+        <LinkTraces filter={filter}>
+          <Chart
+            label="Durations"
+            seconds={seconds}
+            until={page.now}
+            markers={markers}
+            lines={[
+              { label: "p50", values: column((point) => point[3]), colour: "--hue9", kind: "line" },
+              { label: "p95", values: column((point) => point[4]), colour: "--hue0", kind: "line" },
+              { label: "p99", values: column((point) => point[5]), colour: "--hue3", kind: "line" },
+            ]}
+            show={ms}
+          />
+        </LinkTraces>
       </Panel>
     </div>
   );

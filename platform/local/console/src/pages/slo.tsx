@@ -8,6 +8,7 @@ import { link, tracesOf } from "../data/router.ts";
 import type { Evidence, SloPage as Page } from "../data/types.ts";
 import { Investigate } from "../monitor/incident.tsx";
 import { Related } from "../service/related.tsx";
+import { LinkTraces } from "../trace/links.tsx";
 import { Chart, onGrid } from "../ui/chart.tsx";
 import { Badge, budgetTone, Empty, Fold, Loaded, Meter, Panel, Tags } from "../ui/parts.tsx";
 import { Heading } from "../ui/shell.tsx";
@@ -132,7 +133,9 @@ function Detail({ page }: { page: Page }): JSX.Element {
           </div>
           <div>
             <Panel title={`Good and bad events, last ${recent === HOUR_S ? "hour" : period(recent)}`}>
-              <Recent page={page} seconds={recent} />
+              <LinkTraces filter={page.evidence}>
+                <Recent page={page} seconds={recent} />
+              </LinkTraces>
             </Panel>
             <Panel title={`Error budget left over ${coverage(row)}`}>
               {isYoung(row) ? (
@@ -180,11 +183,6 @@ function Recent({ page, seconds }: { page: Page; seconds: number }): JSX.Element
       ]}
       show={count}
       least={1}
-      {...(evidence && {
-        onPick: (second: number) => {
-          location.hash = tracesOf({ ...evidence, from: second * 1000, to: (second + interval_s) * 1000 });
-        },
-      })}
     />
   );
 }

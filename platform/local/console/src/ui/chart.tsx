@@ -1,10 +1,11 @@
 // Charts on uPlot. What was not measured is a shaded gap; every chart has its numbers as a table too.
 import { useSignal } from "@preact/signals";
 import type { JSX } from "preact";
-import { useEffect, useRef } from "preact/hooks";
+import { useContext, useEffect, useRef } from "preact/hooks";
 import uPlot from "uplot";
 import { moment, period } from "../data/format.ts";
 import { painted } from "../data/settings.ts";
+import { TracesAt } from "../trace/links.tsx";
 import { Fold } from "./parts.tsx";
 import { type ChartProps, options } from "./plot.ts";
 import { Scroll } from "./scroll.tsx";
@@ -26,6 +27,7 @@ function countComplete(props: ChartProps): number {
 
 /** An incomplete interval would look like a fall. It is only drawn where no value stands right before it. */
 export function Chart(props: ChartProps): JSX.Element {
+  const tracesAt = useContext(TracesAt);
   const complete = countComplete(props);
   const first = props.seconds.findIndex((_, index) => index >= complete && hasValue(props, index - 1));
   const drawn = first < 0 ? props.seconds.length : first;
@@ -35,11 +37,29 @@ export function Chart(props: ChartProps): JSX.Element {
   const markers = (props.markers ?? []).filter(
     ({ at }) => at / 1000 >= (props.seconds[0] ?? 0) && at / 1000 <= (props.seconds.at(-1) ?? 0) + stepOf(props),
   );
+  const length = props.atMoments ? 0 : stepOf(props);
+  const linkPoint = tracesAt && ((second: number) => tracesAt(second, second + length));
   return (
     <figure class="chart" aria-label={props.label}>
-      <Plot {...props} seconds={props.seconds.slice(0, drawn)} lines={lines} markers={markers} complete={complete} />
+      <Plot
+        {...props}
+        seconds={props.seconds.slice(0, drawn)}
+        lines={lines}
+        markers={markers}
+        complete={complete}
+        linkPoint={linkPoint}
+      />
+      {tracesAt && (
+        <a
+          class="chart-traces"
+          href={tracesAt(props.seconds[0] ?? 0, (props.seconds.at(-1) ?? 0) + length)}
+          aria-label={`Traces of this time: ${props.label}`}
+        >
+          Traces of this time
+        </a>
+      )}
       <Fold class="numbers" summary="Numbers">
-        <Numbers {...props} complete={complete} />
+        <Numbers {...props} complete={complete} linkPoint={linkPoint} />
       </Fold>
     </figure>
   );
@@ -103,7 +123,7 @@ function Plot(props: ChartProps & { complete: number }): JSX.Element {
           {index >= props.complete && " (incomplete)"}
         </span>
       </figcaption>
-      <div ref={box} class={props.onPick ? "plot pick" : "plot"} aria-hidden="true" />
+      <div ref={box} class={props.linkPoint ? "plot pick" : "plot"} aria-hidden="true" />
     </>
   );
 }
@@ -132,7 +152,13 @@ function Numbers(props: ChartProps & { complete: number }): JSX.Element {
           {rows.map(({ second, index }) => (
             <tr key={second}>
               <td>
-                {moment(second * 1000)}
+                {props.linkPoint ? (
+                  <a href={props.linkPoint(second)} title="Traces of this time">
+                    {moment(second * 1000)}
+                  </a>
+                ) : (
+                  moment(second * 1000)
+                )}
                 {index >= props.complete && " (incomplete)"}
               </td>
               {props.lines.map((line) => (

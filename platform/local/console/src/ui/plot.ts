@@ -41,7 +41,10 @@ export interface ChartProps {
   least?: number;
   zero?: boolean;
   gaps?: boolean;
-  onPick?: (second: number) => void;
+  /** Whether the values were computed at `seconds`, from the time before. */
+  atMoments?: boolean;
+  /** The address of the traces of a point. */
+  linkPoint?: ((second: number) => string) | null;
 }
 
 const FONT = "11px system-ui, sans-serif";
@@ -147,7 +150,7 @@ export function options(latest: { current: ChartProps }, width: number, at: { va
         (plot) => {
           plot.over.addEventListener("click", () => {
             const second = plot.data[0][plot.cursor.idx ?? -1];
-            if (second !== undefined) latest.current.onPick?.(second);
+            if (second !== undefined && latest.current.linkPoint) location.hash = latest.current.linkPoint(second);
           });
         },
       ],

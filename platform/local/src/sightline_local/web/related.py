@@ -65,9 +65,12 @@ def find_related(
             variables = {name: chosen[key] for key, name in board.variables.items() if chosen.get(key)}
             ranked.append((reasons, {"id": board.id, "title": board.title, "variables": variables}))
     ranked.sort(key=lambda pair: pair[0], reverse=True)
+    # A count has no points while nothing happens, which is just what its chart must show.
     return {
         "dashboards": [row for _, row in ranked],
-        "kpis": [{"name": name, "query": build_query(*parsed, env)} for name, parsed in kpis.items()],
+        "kpis": [
+            {"name": name, "query": f"default_zero({build_query(*parsed, env)})"} for name, parsed in kpis.items()
+        ],
     }
 
 
