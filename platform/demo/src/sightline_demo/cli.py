@@ -24,7 +24,8 @@ from sightline_demo.step_result import StepResult
 
 @click.command()
 @click.option("--quick/--no-quick",
-              help="Shorten the warm-up, and end when requests succeed again, before the alert resolves.")  # fmt: skip
+              help="End when requests succeed again, after about 2 minutes. Without --quick, the demo also waits for"
+                   " the alert to resolve, and takes 15 to 35 minutes.")  # fmt: skip
 @click.option("--for", "at_least", default="0", metavar="DURATION", type=DurationOption(),
               help="Minimum duration of the traffic, such as 10m.")  # fmt: skip
 @click.option("--no-fault", is_flag=True, help="Skip the fault, the alert and the recovery.")
@@ -59,7 +60,8 @@ def main(
 ) -> int:
     """Run the shop, break it, and show the alert and the recovery.
 
-    At a terminal, it then keeps running until Ctrl-C, unless --for or --json is given.
+    At a terminal, it then keeps running until Ctrl-C, unless --for or --json is given. While it runs, you can start
+    each of the shop's faults in the browser.
 
     Exit code 0 if every step passed, 1 if one failed, 2 on errors, 130 if interrupted.
     """
@@ -79,6 +81,7 @@ def main(
         folder=where,
         warm_up_s=warm_up,
         quick=quick,
+        playground=True,
     )
     interrupt = Interrupt()
     interrupt.install()
@@ -87,12 +90,14 @@ def main(
         with contextlib.ExitStack() as ending:
             after_stop = ending.enter_context(contextlib.ExitStack())
             context = ending.enter_context(launcher.open_run(options, console, interrupt))
-            console.note(f"data and logs are in {where}")
+            console.note(f"data and logs are in {where}; logs/{context.log_file.name} has every check")
             context.facts["reopen"] = summary.format_reopen_command(context)
             after_stop.callback(summary.print_reopen_hint, context)
             results = runner.run_steps(context)
             if not (options.stay or as_json):
                 after_stop.pop_all()  # the summary has the hint
+            context.log(summary.list_details(results, context.facts))
+            console.redraw("")
             if as_json:
                 console.out(dumps(envelope(summary.as_json(results, context.facts))), end="")
             else:

@@ -71,6 +71,11 @@ class RunContext:
         """The directory of the run."""
         return self.options.folder
 
+    @property
+    def log_file(self) -> Path:
+        """The log with every check and detail."""
+        return self.folder / "logs" / "demo.out"
+
     def query_backend(self, path: str, **query: str | int | None) -> Any:
         """Return the response of the backend's console API."""
         return self.backend.get(LOCAL + path, **query)
@@ -88,14 +93,34 @@ class RunContext:
         scratch = self.folder / "commands" / "-".join(arguments[:2])
         return self.supervisor.run(command(*arguments), {**self.env, **(env or {})}, scratch=scratch, timeout=timeout)
 
-    def note(self, text: str) -> None:
-        """Print an indented line."""
+    def log(self, text: str) -> None:
+        """Add lines to the log of the run."""
+        self.log_file.parent.mkdir(exist_ok=True)
+        with self.log_file.open("a", encoding="utf-8") as file:
+            file.write(f"{text}\n")
+
+    def step(self, title: str) -> None:
+        """Print and log the start of a step."""
+        self.log(f"==> {title}")
+        self.console.step(title)
+
+    def tell(self, text: str) -> None:
+        """Print and log a line of the story."""
+        self.log(f"    {text}")
         self.console.note(f"    {text}")
 
-    def quote(self, title: str, text: str) -> None:
-        """Print a notification as its receiver gets it."""
-        for line in (title, *text.splitlines()):
-            self.note(f"│ {line}".rstrip())
+    def note(self, text: str) -> None:
+        """Log a detail. A terminal shows it until the next line."""
+        self.log(f"    {text}")
+        self.console.redraw(f"    {text}"[: self.console.width - 1])
+
+    def quote(self, title: str, text: str, *, shown: int) -> None:
+        """Log a notification as its receiver gets it, and print its title and the first `shown` lines."""
+        lines = [f"│ {line}".rstrip() for line in (title, *text.splitlines())]
+        for line in lines[: shown + 1]:
+            self.tell(line)
+        for line in lines[shown + 1 :]:
+            self.log(f"    {line}")
 
     def _wait_to_retry(self) -> bool:
         self.supervisor.require_alive()

@@ -27,6 +27,7 @@ class Options:
         folder: the directory of data and logs.
         warm_up_s: duration of the traffic before the first check.
         quick: end the fault when its cause is found, and do not wait for the alert to resolve.
+        playground: the backend has a generated history, and the page with the fault switches.
     """
 
     telemetry: Mode
@@ -39,6 +40,7 @@ class Options:
     folder: Path
     warm_up_s: float = WARM_UP_S
     quick: bool = False
+    playground: bool = False
 
     def mode_of(self, service: str) -> str:
         """Return the tracer of a service."""

@@ -132,5 +132,5 @@ def investigate(context: RunContext, monitor_id: str) -> tuple[Check, list[str]]
     env = {"DD_HOST": context.ports.url("api"), "COLUMNS": str(context.console.width), "NO_COLOR": "1"}
     done = context.sightline(*arguments, "--source", "local", timeout=TIMEOUT_S, env=env)
     lines = (done.stdout or done.stderr or "no output").splitlines()
-    named = done.code == ExitCode.OK and "payments" in lines[0].split()
+    named = done.code == ExitCode.OK and "payments" in lines[0].partition(",")[0].split()
     return Check("the investigation names payments", named, lines[0]), [f"$ sightline {' '.join(arguments)}", *lines]

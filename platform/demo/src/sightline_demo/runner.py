@@ -31,14 +31,14 @@ def run_steps(context: RunContext) -> list[StepResult]:
         steps.append((5, s5_fault.get_title(context), s5_fault.run))
     results: list[StepResult] = []
     for number, title, run in steps:
-        context.console.step(f"{number}. {title}")
+        context.step(f"{number}. {title}")
         results.append(_timed(context, run))
         _report(context, results[-1])
         if not results[-1].held:
             break
     else:
         _continue_traffic(context)
-    context.console.step(f"6. {s6_summary.TITLE}")
+    context.step(f"6. {s6_summary.TITLE}")
     rows = s6_summary.measure_memory(context, os.getpid())
     if context.load is not None:
         context.facts["bought"] = traffic.totals(context)
@@ -53,7 +53,6 @@ def keep_running(context: RunContext) -> None:
         DemoInterruptedError: the demo was interrupted.
         SightlineError: a process has died.
     """
-    context.console.step(f"traffic continues; the console is at {context.ports.url('api')}/  (Ctrl-C to stop)")
     while True:
         context.interrupt.pause(1.0)
         context.supervisor.require_alive()
@@ -67,16 +66,18 @@ def _timed(context: RunContext, run: Callable[[RunContext], StepResult]) -> Step
 
 def _report(context: RunContext, result: StepResult) -> None:
     if result.skipped:
-        context.note(f"skipped: {result.skipped}")
+        context.log(f"    skipped: {result.skipped}")
     for check in result.checks:
-        sign = context.console.paint("passed", "green") if check.held else context.console.paint("FAILED", "red")
-        context.note(f"{sign}: {check.claim}" + (f" ({check.found})" if check.found else ""))
+        sign = "passed" if check.held else "FAILED"
+        context.log(f"    {sign}: {check.claim}" + (f" ({check.found})" if check.found else ""))
 
 
 def _continue_traffic(context: RunContext) -> None:
     """Continue the traffic for the requested duration."""
     end = context.load_started + context.options.at_least_s
     reported = context.clock()
+    if reported < end:
+        context.tell(f"for another {end - reported:.0f} s, you can break the shop at {context.link('/demo')}")
     while context.clock() < end:
         context.supervisor.require_alive()
         if context.clock() - reported >= HEARTBEAT_S:

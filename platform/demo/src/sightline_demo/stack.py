@@ -16,6 +16,7 @@ __all__ = ["BACKEND", "BROKER", "SERVICES", "service_env", "specs", "telemetry_e
 
 BACKEND = "backend"
 BROKER = "redis"
+ENV = "demo"
 PEERS = {
     "storefront": ("catalog", "cart", "orders"),
     "cart": ("catalog",),
@@ -38,7 +39,7 @@ def telemetry_env(context: RunContext, name: str) -> dict[str, str]:
     """Return the settings with which a process sends telemetry to the backend."""
     env = {
         "SIGHTLINE_SERVICE": name,
-        "SIGHTLINE_ENV": "demo",
+        "SIGHTLINE_ENV": ENV,
         "SIGHTLINE_VERSION": "1.0.0",
         "SIGHTLINE_TELEMETRY": context.options.mode_of(name) if name in SERVICES else _mode(context),
         "SIGHTLINE_AGENT_URL": context.ports.url("agent"),
@@ -74,16 +75,22 @@ def _mode(context: RunContext) -> str:
 def _backend(context: RunContext) -> ProcessSpec:
     logs = context.folder / "logs"
     api = Api(context.ports.url("api"))
+    serve = command("local", "serve")
+    env = dict(context.env)
+    if context.options.playground:
+        serve = module("sightline_demo.playground")
+        env |= {f"SIGHTLINE_{name.upper()}_URL": context.ports.url(name) for name in SERVICES}
+        env |= {"SIGHTLINE_ENV": ENV, "SIGHTLINE_ADMIN_TOKEN": context.admin_token}
     return ProcessSpec(
         BACKEND,
-        command(
-            "local", "serve", "--data", str(context.backend_folder),
+        [
+            *serve, "--data", str(context.backend_folder),
             "--api-port", str(context.ports["api"]), "--agent-port", str(context.ports["agent"]),
             "--otlp-port", str(context.ports["otlp"]), "--otlp-grpc-port", str(context.ports["otlp_grpc"]),
             "--dogstatsd-port", str(context.ports["dogstatsd"]),
-            "--tail", str(logs / "*.jsonl"), "--evaluate-every", "10s",
-        ),
-        context.env,
+            "--tail", str(logs / "*.jsonl"), "--evaluate-every", "5s",
+        ],
+        env,
         logs / "backend.out",
         lambda: api.responds("/healthz"),
     )  # fmt: skip

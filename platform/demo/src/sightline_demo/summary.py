@@ -31,17 +31,41 @@ def as_json(results: Sequence[StepResult], facts: dict[str, Any]) -> dict[str, A
 
 
 def as_text(results: Sequence[StepResult], facts: dict[str, Any], *, staying: bool = True) -> str:
-    """Return the results as text: with links if the servers are `staying` up, else with the command to reopen it."""
-    lines = [
-        f"{_word(item):<8}  {item.number}. {item.title} ({item.seconds:.0f} s)"
-        + (f"\n            {why}" if (why := item.skipped or item.why_not) else "")
-        for item in results
-    ]
-    every = {name: value for item in results for name, value in item.facts.items()}
-    lines += ["", *_times(every), *_bought(facts.get("bought")), *_memory(every.get("memory"))]
-    lines += _investigation(every, staying=staying)
-    lines += _links(every) if staying else [REOPEN, f"    {facts['reopen']}"]
+    """Return the end of the story: what has failed or was skipped, and where to go on."""
+    every = _merge_facts(results)
+    checks = [check for result in results for check in result.checks]
+    passed = sum(check.held for check in checks)
+    lines = [_describe(result) for result in results if result.skipped or not result.held]
+    lines.append(f"{passed} of {len(checks)} checks passed in {sum(result.seconds for result in results):.0f} s")
+    lines += filter(None, (*_bought(facts.get("bought")), every.get("recovery_forecast")))
+    if staying:
+        lines += [
+            "",
+            f"The shop is at {every.get('shop')}, until Ctrl-C. Break it yourself:",
+            f"    {every.get('page')}",
+        ]
+        return "\n".join(lines)
+    lines += [REOPEN, f"    {facts['reopen']}"]
+    if passed == len(checks):
+        lines += ["", f"The shop has stopped. At a terminal, it stays up, and you can break it at {every.get('page')}"]
     return "\n".join(lines)
+
+
+def list_details(results: Sequence[StepResult], facts: dict[str, Any]) -> str:
+    """Return the steps, times, memory, investigation and links, for the log."""
+    every = _merge_facts(results)
+    lines = [*map(_describe, results), "", *_times(every), *_bought(facts.get("bought")), *_memory(every.get("memory"))]
+    return "\n".join([*lines, *every.get("investigation", ()), *_links(every)])
+
+
+def _merge_facts(results: Sequence[StepResult]) -> dict[str, Any]:
+    return {name: value for result in results for name, value in result.facts.items()}
+
+
+def _describe(result: StepResult) -> str:
+    line = f"{_word(result):<8}  {result.number}. {result.title} ({result.seconds:.0f} s)"
+    why = result.skipped or result.why_not
+    return f"{line}\n            {why}" if why else line
 
 
 def _word(result: StepResult) -> str:
@@ -77,12 +101,6 @@ def _memory(memory: dict[str, Any] | None) -> list[str]:
     total = ("total", sum(row["processes"] for row in memory["rows"]), f"{memory['total_mb']:.1f}")
     table = format_table([("", "n", "PSS MB"), *rows, total], right=(1, 2), indent="  ")
     return [f"memory: {memory['how']}", *table, ""]
-
-
-def _investigation(every: dict[str, Any], *, staying: bool) -> list[str]:
-    # Links to a console that has stopped would lead nowhere.
-    text = "\n".join(line for line in every.get("investigation", ()) if staying or "/#/" not in line)
-    return [text.rstrip(), ""] if text else []
 
 
 def _links(every: dict[str, Any]) -> list[str]:

@@ -11,12 +11,14 @@ from sightline_demo.step_result import Check
 from sightline_demo.supervisor import ProcessSpec
 
 MESSAGE_WITHIN_S = 120.0
+_SHOWN_LINES = 4  # the impact, the cause, the action and the error
 _LOG = "logs/watch.out"
 
 
 def start(context: RunContext) -> None:
-    """Start the watcher, which runs until the demo ends."""
-    arguments = ("--source", "local", "--interval", "2s", "--state", str(context.folder / "watch"), "--json")
+    """Start the watcher, which runs until the demo ends. The demo's page reads its events."""
+    state = str(context.folder / "watch")
+    arguments = ("--source", "local", "--interval", "2s", "--state", state, "--event", "--json")
     env = {**context.env, "DD_HOST": context.ports.url("api")}
     spec = ProcessSpec("watch", command("investigate", "--watch", *arguments), env, context.folder / _LOG)
     context.supervisor.start(spec)
@@ -55,6 +57,6 @@ def _wait_for(context: RunContext, monitor_id: str, claim: str, matches: Callabl
     held = context.interrupt.wait_until(poll, timeout=MESSAGE_WITHIN_S, every=0.5)
     if not messages:
         return Check(claim, held=False, found=f"no message; see {context.folder / _LOG}")
-    context.note("the message of `sightline investigate --watch`:")
-    context.quote(messages[-1]["title"], messages[-1]["text"])
+    context.tell("the message of `sightline investigate --watch`:")
+    context.quote(messages[-1]["title"], messages[-1]["text"], shown=_SHOWN_LINES if messages[-1].get("summary") else 1)
     return Check(claim, held, f"message {len(messages)} of the incident: {messages[-1]['title']}")

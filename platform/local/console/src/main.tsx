@@ -1,8 +1,9 @@
 import { type ComponentChildren, render } from "preact";
 import type { JSX } from "preact";
-import { watchContents } from "./data/contents.ts";
+import { hasDemo, watchContents } from "./data/contents.ts";
 import { place } from "./data/router.ts";
 import { DashboardPage, DashboardsPage } from "./pages/dashboards.tsx";
+import { DemoPage } from "./pages/demo.tsx";
 import { EventsPage } from "./pages/events.tsx";
 import { IntakePage } from "./pages/intake.tsx";
 import { InvestigationPage } from "./pages/investigation.tsx";
@@ -31,6 +32,8 @@ function page(): ComponentChildren {
   switch (name) {
     case "":
       return <OverviewPage />;
+    case "demo":
+      return hasDemo.value ? <DemoPage /> : <NotFound />;
     case "investigation":
       return <InvestigationPage />;
     case "slos":
@@ -62,15 +65,19 @@ function page(): ComponentChildren {
     case "dashboards":
       return id ? <DashboardPage key={id} id={id} /> : <DashboardsPage />;
     default:
-      return (
-        <>
-          <Heading title="Page not found" />
-          <Empty title="Page not found">
-            <a href="#/">Go to the overview</a>
-          </Empty>
-        </>
-      );
+      return <NotFound />;
   }
+}
+
+function NotFound(): JSX.Element {
+  return (
+    <>
+      <Heading title="Page not found" />
+      <Empty title="Page not found">
+        <a href="#/">Go to the overview</a>
+      </Empty>
+    </>
+  );
 }
 
 function App(): JSX.Element {

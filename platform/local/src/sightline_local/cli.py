@@ -137,7 +137,8 @@ def serve(retention: float, metrics_retention: float, max_size: int | None, **op
     console = Console.detect()
     options["evaluate_every_s"] = options.pop("evaluate_every")
     kept = Retention(int(retention), int(retention), int(metrics_retention), max_bytes=max_size)
-    settings = Settings(**options, retention=kept)
+    # `sightline_demo.playground` runs this command with an object.
+    settings = Settings(**options, retention=kept, attach_demo=click.get_current_context().obj)
 
     def ready(addresses: dict[str, Any]) -> None:
         console.out(json.dumps(addresses))

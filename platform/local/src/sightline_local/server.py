@@ -8,10 +8,12 @@ import signal
 import socket
 import sys
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
+
+from starlette.routing import Route
 
 from sightline_core.errors import SightlineError
 from sightline_core.loopback import is_loopback
@@ -57,6 +59,8 @@ class Settings:
     allow_hosts: tuple[str, ...] = ()
     allow_origins: tuple[str, ...] = ()
     retention: Retention = field(default_factory=Retention)
+    attach_demo: Callable[[Backend], Sequence[Route]] | None = None
+    """Called before the intake starts; returns the routes of the demo's page."""
     webhook_only_addressed: bool = False
 
     @property
@@ -96,6 +100,7 @@ async def serve(
         listening = _listen(settings, cleanup)
         otlp_grpc_port = _choose_otlp_grpc_port(settings)
         backend = _assemble(settings, _format_url(listening["api"]), open_store, cleanup)
+        demo_routes = settings.attach_demo(backend) if settings.attach_demo else ()
         public = not is_loopback(settings.host)
         # Clients may use any host name for a published port (Docker, a proxy). The API key protects it.
         hosts = frozenset({*settings.allow_hosts, *(("*",) if public else ())})
@@ -112,7 +117,7 @@ async def serve(
         otlp_grpc = backend.intake.start_otlp_grpc(settings.intake_host, otlp_grpc_port)
         cleanup.push_async_callback(otlp_grpc.stop)
         apps = {
-            "api": create_api_app(backend, rules),
+            "api": create_api_app(backend, rules, demo_routes),
             "agent": create_agent_app(backend, open_rules),
             "otlp": create_otlp_app(backend, open_rules),
         }

@@ -18,10 +18,13 @@ from sightline_core.atomic_files import write_text
 from sightline_core.console import Console
 from sightline_core.exit_codes import ExitCode
 from sightline_core.json_output import dumps, envelope
+from sightline_core.outputs.times import format_date
 from sightline_core.progress import progress_line
+from sightline_core.typed_values import pick
 from sightline_slo.commands._status import list_missing, read_datadog, source_options
 
 if TYPE_CHECKING:
+    from sightline_datadog.transport import Transport
     from sightline_slo.commands._slo_selection import Selection
     from sightline_slo.report.model import Month, SloReport
     from sightline_slo.status.model import SloStatus
@@ -130,7 +133,16 @@ def _read_datadog(selection: Selection, month: Month, console: Console) -> tuple
     statuses = read_datadog(transport, selection, declared)
     reports = read_reports(statuses, transport, month, tell)
     reports += map(_report_missing, list_missing(statuses, declared))
-    return reports, target.describe()
+    return reports, target.describe() + (_describe_generated(transport) if target.local else "")
+
+
+def _describe_generated(transport: Transport) -> str:
+    """Return the words that mark the demo's history; nothing for other data."""
+    answer = transport.request("GET", "/api/local/v1/contents")
+    until_ms = pick(answer.body, "generated_until")
+    if not answer.ok or not isinstance(until_ms, int):
+        return ""
+    return f", with generated history until {format_date(until_ms // 1000)}"
 
 
 def _report_missing(status: SloStatus) -> SloReport:

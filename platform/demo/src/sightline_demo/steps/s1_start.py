@@ -14,7 +14,7 @@ TIMEOUT_S = 60.0
 def run(context: RunContext) -> StepResult:
     """Start all processes and wait until they are healthy."""
     if context.ports.moved:
-        context.note(f"ports in use, others chosen for: {', '.join(context.ports.moved)}")
+        context.tell(f"ports in use, others chosen for: {', '.join(context.ports.moved)}")
     started = context.clock()
     for spec in stack.specs(context):
         context.supervisor.start(spec)
@@ -33,6 +33,7 @@ def run(context: RunContext) -> StepResult:
         (Check("backend and six services healthy", held=True, found=f"after {took:.1f} s"),),
         facts={
             "console": context.ports.url("api") + "/",
+            "page": context.link("/demo"),
             "shop": context.ports.url("storefront") + "/",
             "telemetry": {name: context.options.mode_of(name) for name in stack.SERVICES},
             "healthy_after_s": round(took, 2),

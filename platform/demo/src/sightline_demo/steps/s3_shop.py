@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from sightline_demo import root_cause, traffic
+from sightline_demo import root_cause, traffic, watcher
 from sightline_demo.alerts import list_alerting_monitors
 from sightline_demo.context import RunContext
 from sightline_demo.step_result import Check, StepResult
@@ -25,6 +25,7 @@ def run(context: RunContext) -> StepResult:
     traffic.start(context)
     context.note(f"seed {context.options.seed}, {context.options.rate:g} visits per second")
     traffic.add_rare_visits(context)
+    watcher.start(context)
     traffic_s = ENOUGH_VISITS / context.options.rate + TIMEOUT_S
     settle_s = context.options.warm_up_s + TIMEOUT_S
     context.deadline = context.clock() + traffic_s + settle_s
@@ -49,9 +50,9 @@ def run(context: RunContext) -> StepResult:
     slow = [monitor["name"] for monitor in alerting if root_cause.has_slow_traces(context, str(monitor["id"]))]
     unexpected = [monitor["name"] for monitor in alerting if monitor["name"] not in slow]
     if slow:
-        context.note("requests on this machine are slower than the SLOs allow (a lower --rate may help):")
+        context.tell("requests on this machine are slower than the SLOs allow (a lower --rate may help):")
     for name in slow:
-        context.note(f"  {name}")
+        context.tell(f"  {name}")
     claim = "only latency monitors alert before the fault" if slow else "no monitor alerts before the fault"
     return StepResult(
         3,

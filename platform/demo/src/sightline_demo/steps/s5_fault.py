@@ -4,13 +4,14 @@ from __future__ import annotations
 
 import contextlib
 import time
+from functools import cache, partial
+from typing import Any
 
 from sightline_core.errors import SightlineError
 from sightline_core.quantities import count_of
 from sightline_demo import root_cause, traffic, watcher
-from sightline_demo.alerts import BurnRateMonitor, list_alerting_monitors, list_burn_rate_monitors, list_pages
-from sightline_demo.context import RunContext
-from sightline_demo.json_client import Api
+from sightline_demo.alerts import list_alerting_monitors, list_burn_rate_monitors, list_pages
+from sightline_demo.context import LOCAL, RunContext
 from sightline_demo.step_result import Check, StepResult
 from sightline_demo.steps import s3_shop, s4_journey
 
@@ -32,19 +33,18 @@ def get_title(context: RunContext) -> str:
 def run(context: RunContext) -> StepResult:
     """Make payments fail, wait for the page and the message with its cause, end the fault, and see the recovery."""
     context.deadline = context.clock() + LIMIT_S
-    watcher.start(context)
     context.note("An SLO pages once: above a burn rate of 14.4 over 1 h and over 5 min, or of 6 over 6 h and 30 min,")
     context.note("as Datadog's recommendation says. With so little history, a total outage gets there in seconds.")
     _set_payments(context, failing=True)
     began = context.clock()
-    context.note("payments fail from now on")
+    context.tell("the flag failing_payment is switched on: payments fail from now on")
     try:
         paged = _wait_for_page(context, began)
         paged_after = context.clock() - began
         chain = _follow(context, paged) if paged else None
         of_journeys = s4_journey.check_outage(context) if paged else []
-        of_message = [watcher.check_cause(context, paged.monitor_id)] if paged else []
-        answered = root_cause.investigate(context, paged.monitor_id) if paged else None
+        of_message = [watcher.check_cause(context, paged)] if paged else []
+        answered = root_cause.investigate(context, paged) if paged else None
     except BaseException:
         # The payments service may be the cause; an error here must not hide the original one.
         with contextlib.suppress(SightlineError):
@@ -100,15 +100,15 @@ def run(context: RunContext) -> StepResult:
     )
 
 
-def _check_alert_recovers(context: RunContext, paged: BurnRateMonitor) -> tuple[list[Check], dict[str, object]]:
-    context.note("payments work again; the page recovers in 10 to 30 min, when the errors are few in its windows")
+def _check_alert_recovers(context: RunContext, paged: str) -> tuple[list[Check], dict[str, object]]:
+    context.tell("payments work again; the page recovers in 10 to 30 min, when the errors are few in its windows")
     fixed = context.clock()
     recovered = _wait_for_recovery(context, paged, fixed)
     seconds = context.clock() - fixed
     _print_remaining_alerts(context)
-    detail = f"after {seconds:.0f} s" if recovered else f"still alerting: {paged.monitor}"
+    detail = f"after {seconds:.0f} s" if recovered else f"still alerting: monitor {paged}"
     facts: dict[str, object] = {"recovered_after_s": round(seconds, 1) if recovered else None}
-    of_message = [watcher.check_recovery(context, paged.monitor_id)] if recovered else []
+    of_message = [watcher.check_recovery(context, paged)] if recovered else []
     return [Check("the alert recovers", recovered, detail), *of_message], facts
 
 
@@ -134,50 +134,40 @@ def _check_requests_succeed(context: RunContext) -> tuple[list[Check], dict[str,
     return [Check("requests succeed again", ordered, detail)], facts
 
 
-def _wait_for_page(context: RunContext, began: float) -> BurnRateMonitor | None:
-    """Print the burn rates until errors page, and then the page; name the slower monitors that alert meanwhile."""
-    alerting: list[BurnRateMonitor] = []
-    paging = {monitor.monitor_id for monitor in list_burn_rate_monitors(context) if monitor.is_fast}
-    announced = set(paging)
+def _wait_for_page(context: RunContext, began: float) -> str | None:
+    """Print the first page for errors, and return the ID of its monitor."""
     # On a slow machine, latency monitors alert without the fault, and do not recover after it.
-    of_errors = {monitor_id for monitor_id in paging if not root_cause.measures_latency(context, monitor_id)}
+    measures_latency = cache(partial(root_cause.measures_latency, context))
+    pages: list[dict[str, Any]] = []
 
     def poll() -> bool:
         context.supervisor.require_alive()
-        now = list_burn_rate_monitors(context)
-        fast = [item for item in now if item.is_fast and item.monitor_id in of_errors]
-        if fast:
-            context.note(f"+{context.clock() - began:>4.0f} s  {fast[0].describe()}")
-        for item in now:
-            if item.state == "ALERT" and item.monitor_id not in announced:
-                announced.add(item.monitor_id)
-                context.note(f"         slower alert: {item.monitor}")
-        alerting.extend(item for item in fast if item.state == "ALERT")
-        return bool(alerting)
+        context.note(f"waiting for the page since {context.clock() - began:.0f} s")
+        pages.extend(page for page in list_pages(context) if not measures_latency(page["monitor_id"]))
+        return bool(pages)
 
     # Wait longer than the limit, to tell a late alert from a missing one.
-    context.interrupt.wait_until(poll, timeout=PAGE_WITHIN_S + 60, every=2.0)
-    if not alerting:
+    if not context.interrupt.wait_until(poll, timeout=PAGE_WITHIN_S + 60, every=1.0):
         return None
-    context.note(f"ALERT after {context.clock() - began:.0f} s; the page:")
-    for page in list_pages(context):
-        if page["monitor_id"] == alerting[0].monitor_id:
-            context.quote(page["title"], page["text"])
-    return alerting[0]
+    # Of the pages of one evaluation, the visitor should read that of payments.
+    page = min(pages, key=lambda page: "payments" not in page["title"])
+    context.tell(f"the page, after {context.clock() - began:.0f} s:")
+    context.quote(page["title"], page["text"], shown=1)
+    return str(page["monitor_id"])
 
 
-def _print_burn_rate(context: RunContext, paged: BurnRateMonitor, since: float) -> None:
+def _print_burn_rate(context: RunContext, paged: str, since: float) -> None:
     for burn in list_burn_rate_monitors(context):
-        if burn.monitor_id == paged.monitor_id:
+        if burn.monitor_id == paged:
             context.note(f"+{context.clock() - since:>4.0f} s  {burn.describe()}")
 
 
-def _follow(context: RunContext, paged: BurnRateMonitor) -> root_cause.Chain | None:
+def _follow(context: RunContext, paged: str) -> root_cause.Chain | None:
     """Print the chain from the alert to its logs; traces may arrive later than the metrics."""
     chains: list[root_cause.Chain] = []
 
     def poll() -> bool:
-        followed = root_cause.follow(context, paged.monitor_id)
+        followed = root_cause.follow(context, paged)
         if followed is not None:
             chains.append(followed)
         return followed is not None and not followed.services_without_logs
@@ -190,14 +180,14 @@ def _follow(context: RunContext, paged: BurnRateMonitor) -> root_cause.Chain | N
     return chains[-1]
 
 
-def _wait_for_recovery(context: RunContext, paged: BurnRateMonitor, fixed: float) -> bool:
+def _wait_for_recovery(context: RunContext, paged: str, fixed: float) -> bool:
     """Print the burn rate until the monitor has recovered; return False on timeout."""
     last = context.clock() - 60.0
 
     def poll() -> bool:
         nonlocal last
         context.supervisor.require_alive()
-        still = any(str(item["id"]) == paged.monitor_id for item in list_alerting_monitors(context))
+        still = any(str(item["id"]) == paged for item in list_alerting_monitors(context))
         if context.clock() - last >= 60 or not still:
             last = context.clock()
             _print_burn_rate(context, paged, fixed)
@@ -231,13 +221,9 @@ def _links(context: RunContext, chain: root_cause.Chain | None) -> dict[str, str
 
 
 def _set_payments(context: RunContext, *, failing: bool) -> None:
-    """Make all payments fail, or stop doing so.
+    """Make all payments fail, or stop doing so, by the switch that visitors use.
 
     Raises:
-        SightlineError: the payments service does not respond, or refuses the request.
+        SightlineError: the backend or the payments service does not respond, or refuses the request.
     """
-    payments = Api(context.ports.url("payments"), {"authorization": f"Bearer {context.admin_token}"})
-    if failing:
-        payments.send("PUT", "/admin/faults/failing_payment", {"ratio": 1.0})
-    else:
-        payments.send("DELETE", "/admin/faults/failing_payment")
+    context.backend.send("POST", f"{LOCAL}/demo/faults/failing_payment", {"on": failing})

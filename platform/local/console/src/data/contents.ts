@@ -7,6 +7,8 @@ interface Contents {
   now: number;
   first: number | null;
   last: number | null;
+  generated_until: number | null;
+  has_demo: boolean;
   received: boolean;
   services: string[];
   envs: string[];
@@ -19,6 +21,9 @@ const HUES = 10;
 
 export const services = signal<string[]>([]);
 export const environments = signal<string[]>([]);
+export const hasDemo = signal(false);
+/** Before this time, the demo has made up the metrics. */
+export const generatedUntil = signal<number | null>(null);
 /** Where time ranges end if the console was opened on old data; null if they end now. */
 export const dataEnd = signal<number | null>(null);
 /** The start of the data, and the time, when the page was entered: a range must not jump while it is looked at. */
@@ -36,7 +41,10 @@ export function hue(name: string): number {
 
 async function load(opening: boolean): Promise<void> {
   try {
-    const { now, first, last, received, services: names, envs } = await ask<Contents>(`${LOCAL}/contents`);
+    const contents = await ask<Contents>(`${LOCAL}/contents`);
+    const { now, first, last, received, services: names, envs } = contents;
+    hasDemo.value = contents.has_demo;
+    generatedUntil.value = contents.generated_until;
     names.forEach(hue);
     services.value = names.toSorted();
     environments.value = envs;

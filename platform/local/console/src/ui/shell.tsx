@@ -2,7 +2,7 @@
 import type { ComponentChildren, JSX } from "preact";
 import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
 import { LOCAL } from "../data/api.ts";
-import { dataEnd } from "../data/contents.ts";
+import { dataEnd, generatedUntil, hasDemo } from "../data/contents.ts";
 import { ago, clock, count, exact, moment } from "../data/format.ts";
 import { useLive } from "../data/live.ts";
 import { link, place } from "../data/router.ts";
@@ -10,6 +10,7 @@ import { paused, refreshed, theme } from "../data/settings.ts";
 import type { Counter, Counters } from "../data/types.ts";
 
 const PAGES: [string, string][] = [
+  ["demo", "Demo"],
   ["", "Overview"],
   ["investigation", "Investigation"],
   ["slos", "SLOs"],
@@ -23,6 +24,8 @@ const PAGES: [string, string][] = [
   ["events", "Events"],
   ["dashboards", "Dashboards"],
 ];
+/** The pages that show budgets or long ranges of metrics. */
+const WITH_HISTORY = ["", "slos", "metrics", "dashboards"];
 /** Pages without an entry of their own, and the entry that they belong to. */
 const PARENTS = new Map([
   ["services", ""],
@@ -54,7 +57,7 @@ export function Shell({ children }: { children: ComponentChildren }): JSX.Elemen
         </a>
         <nav aria-label="Pages">
           <ul>
-            {PAGES.map(([path, label]) => (
+            {PAGES.slice(hasDemo.value ? 0 : 1).map(([path, label]) => (
               <li key={path}>
                 <a href={link(path ? [path] : [])} aria-current={here === path ? "page" : undefined}>
                   {label}
@@ -70,6 +73,11 @@ export function Shell({ children }: { children: ComponentChildren }): JSX.Elemen
       </header>
       <main id="main" tabIndex={-1}>
         <OldData />
+        {generatedUntil.value && WITH_HISTORY.includes(first) && (
+          <p class="notice spaced">
+            The shop's history before {moment(generatedUntil.value)} is generated. Budgets include it.
+          </p>
+        )}
         {children}
       </main>
       <Intake />

@@ -107,27 +107,37 @@ def routes(backend: Backend) -> list[Route]:
     """Return the route. At Datadog, it is on the host `event-management-intake`."""
 
     async def create(request: Request) -> Response:
-        """Store a change with the events of the API v1, and list it in the console."""
-        change = _read_change(await read_json(request))
-        at = change.read_time(backend.clock())
-        tags = [stored for tag in change.tags if (stored := normalize_tag(tag))]
-        uid = secrets.token_urlsafe(18)
-        record = build_event(change.title, change.message, "info", tags, {"host": change.host})
-        # As text, because the store drops attributes that are nested deeply.
-        record["event"]["details"] = json.dumps(change.describe(uid))
         try:
-            await backend.intake.events.save([(record, tags, at)])
+            identity = await save_change(backend, await read_json(request))
         except FullError as error:
             response = respond(build_error(error.status, error.reason).body, error.status)
             response.headers["retry-after"] = "1"
             return response
-        listed = Event(int(at * 1000), change.title, change.message, "change", tags=tuple(tags))
-        await run_in_threadpool(backend.group_states.add_event, listed)
-        attributes = {"attributes": {"evt": {"id": record["event"]["id"], "uid": uid}}}
+        attributes = {"attributes": {"evt": identity}}
         links = {"self": f"{request.base_url}#/events"}
         return respond({"data": {"attributes": attributes, "id": "_", "type": "event"}, "links": links}, 202)
 
     return [Route("/api/v2/events", create, methods=["POST"])]
+
+
+async def save_change(backend: Backend, body: Any) -> dict[str, str]:
+    """Store a change with the events of the API v1, and list it in the console. Return its `id` and `uid`.
+
+    Raises:
+        ApiError: the body is invalid.
+        FullError: the store takes nothing now.
+    """
+    change = _read_change(body)
+    at = change.read_time(backend.clock())
+    tags = [stored for tag in change.tags if (stored := normalize_tag(tag))]
+    uid = secrets.token_urlsafe(18)
+    record = build_event(change.title, change.message, "info", tags, {"host": change.host})
+    # As text, because the store drops attributes that are nested deeply.
+    record["event"]["details"] = json.dumps(change.describe(uid))
+    await backend.intake.events.save([(record, tags, at)])
+    listed = Event(int(at * 1000), change.title, change.message, "change", tags=tuple(tags))
+    await run_in_threadpool(backend.group_states.add_event, listed)
+    return {"id": record["event"]["id"], "uid": uid}
 
 
 def _read_change(body: Any) -> _Change:

@@ -96,6 +96,13 @@ class GroupStates:
         with self._database.transaction() as db:
             _insert_event(db, event)
 
+    def delete_history(self, monitor_ids: Iterable[object], tag: str) -> None:
+        """Delete the transitions of these monitors, and the events with a tag. Their current states are kept."""
+        with self._database.transaction() as db:
+            db.executemany("DELETE FROM transition WHERE monitor_id = ?", [(str(key),) for key in monitor_ids])
+            db.execute("DELETE FROM event WHERE ? IN (SELECT value FROM json_each(tags))", (tag,))
+            self.version += 1
+
     def transitions(self, monitor_id: str, limit: int = 50) -> list[dict[str, Any]]:
         """Return a monitor's last transitions, newest first."""
         with self._database.transaction() as db:

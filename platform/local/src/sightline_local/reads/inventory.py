@@ -10,6 +10,8 @@ from sightline_datadog.query import tree
 from sightline_local.store import Store
 
 MAX_TAG_VALUES = 1000
+GENERATED_UNTIL = "generated.until"
+"""The key in the table `facts` of the Unix second before which the demo has made up the metrics."""
 _POINTS = (
     "(SELECT series, ts FROM counts UNION ALL SELECT series, ts FROM gauges UNION ALL SELECT series, ts FROM samples)"
 )
@@ -19,11 +21,13 @@ def find_contents(store: Store, now_ms: int) -> dict[str, Any]:
     """Return `now`, `first` and `last` (the data's bounds, or None; Unix milliseconds), `services` and `envs`.
 
     Services are in the order of their first request, so that a new one does not change the colours of the others.
+    `generated_until` is the end of the demo's history, or None; that history is outside the bounds.
     """
+    ((generated_s,),) = store.rows("SELECT max(value::BIGINT) FROM facts WHERE key = ?", (GENERATED_UNTIL,))
     ((first_s, last_s),) = store.rows(
         "SELECT min(second), max(second) FROM (SELECT start_ns // 1000000000 AS second FROM spans UNION ALL "  # noqa: S608 - only constants
-        f"SELECT at_ns // 1000000000 FROM logs UNION ALL SELECT ts FROM {_POINTS}) WHERE second <= ?",
-        (now_ms // 1000,),
+        f"SELECT at_ns // 1000000000 FROM logs UNION ALL SELECT ts FROM {_POINTS}) WHERE second BETWEEN ? AND ?",
+        (generated_s or 0, now_ms // 1000),
     )
     # Runs of journeys are kept longer than their spans and logs.
     ((first_run_s,),) = store.rows("SELECT min(at_ms) // 1000 FROM runs")
@@ -37,6 +41,7 @@ def find_contents(store: Store, now_ms: int) -> dict[str, Any]:
         "now": now_ms,
         "first": None if first_s is None else min(first_s, first_run_s or first_s) * 1000,
         "last": None if last_s is None else (last_s + 1) * 1000,
+        "generated_until": generated_s and generated_s * 1000,
         "services": [name for (name,) in services],
         "envs": [name for (name,) in envs],
     }

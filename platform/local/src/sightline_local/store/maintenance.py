@@ -54,6 +54,14 @@ def prune(cursor: Any, retention: Retention, now: float) -> None:
     cursor.execute("DELETE FROM runs WHERE at_ms < ?", (oldest * 1000,))
 
 
+def delete_values(cursor: Any, tag: str, start: int, end: int) -> set[int]:
+    """Delete the values between two Unix seconds of the series with a tag. Return the IDs of those series."""
+    tagged = "SELECT id FROM series WHERE list_contains(tags, ?)"
+    for table in _VALUE_TABLES:
+        cursor.execute(f"DELETE FROM {table} WHERE ts >= ? AND ts < ? AND series IN ({tagged})", (start, end, tag))  # noqa: S608 - only constants
+    return {identity for (identity,) in cursor.execute(tagged, (tag,)).fetchall()}
+
+
 def prune_evidence(cursor: Any, evidence: Evidence, retention: Retention, now: float) -> None:
     """Delete the evidence that is as old as the log records that have expired."""
     ((newest_ns,),) = cursor.execute("SELECT max(at_ns) FROM logs").fetchall()

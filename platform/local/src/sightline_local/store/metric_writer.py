@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 from sightline_local.store.arrow_batches import build_batch, transpose
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
+    from collections.abc import Callable, Collection, Sequence
 
     from sightline_local.store.metric_buffer import Key, Pending
     from sightline_local.store.series import SeriesRow
@@ -23,6 +23,8 @@ class SliceWriter:
         self._clock = clock
         self._sequence = sequence
         self._known: dict[Key, float] = {}
+        self._rejected_series: Collection[int] = ()
+        self._rejected_seconds = range(0)
 
     def save_series(self, cursor: Any, rows: Sequence[SeriesRow]) -> None:
         """Save new series."""
@@ -41,7 +43,7 @@ class SliceWriter:
 
     def write(self, cursor: Any, pending: Pending) -> None:
         """Write the values. Call `mark_committed` after the transaction."""
-        changed = {key: value for key, value in pending.sets.items() if self._known.get(key) != value}
+        changed = {key: value for key, value in pending.sets.items() if self._is_news(key, value)}
         if changed:
             _register(cursor, "changed", ("series", "ts", "value", "pinned"), _points(changed, last=True))
             cursor.execute(
@@ -74,6 +76,17 @@ class SliceWriter:
     def forget(self) -> None:
         """Empty the cache, after values were deleted."""
         self._known.clear()
+
+    def reject(self, series: Collection[int], start: int, end: int) -> None:
+        """Ignore the values that would replace the deleted ones of these series, until the next call."""
+        self._rejected_series = series
+        self._rejected_seconds = range(start, end)
+
+    def _is_news(self, key: Key, value: float) -> bool:
+        series, second = key
+        if series in self._rejected_series and second in self._rejected_seconds:
+            return False
+        return self._known.get(key) != value
 
     def _save_totals(self, cursor: Any, pending: Pending) -> None:
         rows = [

@@ -205,6 +205,36 @@ class Store:
         """Wait until all queued data is committed and visible to readers."""
         self._writer.flush(timeout_s)
 
+    def write(self, work: Callable[[Any], None]) -> None:
+        """Run `work(cursor)` in one transaction of the writer, after the queued data, and wait for it.
+
+        Raises:
+            SightlineError: it has failed, and has changed nothing.
+        """
+        failures = self._writer.failures
+
+        def run(cursor: Any) -> None:
+            cursor.execute("BEGIN")
+            try:
+                work(cursor)
+            except BaseException:
+                cursor.execute("ROLLBACK")
+                raise
+            cursor.execute("COMMIT")
+
+        self._writer.run_job(run)
+        self.flush()
+        if self._writer.failures > failures:
+            raise SightlineError("cannot write to the telemetry database", why=self._writer.last_failure)
+
+    def delete_metrics(self, tag: str, start: int, end: int) -> None:
+        """Delete the values between two Unix seconds of the series with a tag, also if a sender repeats them.
+
+        Raises:
+            SightlineError: the database cannot be written.
+        """
+        self.write(lambda cursor: self._slices.reject(maintenance.delete_values(cursor, tag, start, end), start, end))
+
     def maintain(self) -> None:
         """Apply retention and compaction. A thread does so once a minute."""
         now = self.clock()

@@ -21,9 +21,9 @@ if TYPE_CHECKING:
     from sightline_local.backend import Backend
 
 
-def routes(backend: Backend) -> list[Route]:
+def routes(backend: Backend, *, has_demo: bool = False) -> list[Route]:
     """Return the routes."""
-    pages = TelemetryPages(backend)
+    pages = TelemetryPages(backend, has_demo=has_demo)
     return [
         Route(f"{PREFIX}/overview", pages.overview),
         Route(f"{PREFIX}/contents", pages.contents),
@@ -37,8 +37,9 @@ def routes(backend: Backend) -> list[Route]:
 class TelemetryPages:
     """The request handlers. Starlette runs those that are not `async` in threads."""
 
-    def __init__(self, backend: Backend) -> None:
+    def __init__(self, backend: Backend, *, has_demo: bool = False) -> None:
         self._backend = backend
+        self._has_demo = has_demo
         self._pages = SloPages(backend)
 
     def overview(self, request: Request) -> Response:
@@ -53,7 +54,8 @@ class TelemetryPages:
     def contents(self, _request: Request) -> Response:
         """Return the time of the newest data, all services, and whether data has arrived since the start."""
         page = reads.find_contents(self._backend.store, self._backend.now_s() * 1000)
-        return respond({**page, "received": any(row["received"] for row in self._backend.intake.counters().values())})
+        received = any(row["received"] for row in self._backend.intake.counters().values())
+        return respond({**page, "received": received, "has_demo": self._has_demo})
 
     async def counters(self, _request: Request) -> Response:
         """Return what was received, stored and dropped by protocol, and statistics of the store and the evaluator."""

@@ -44,7 +44,6 @@ class ClearableStore(Store):
         ClearableStore._cleared_ns = time.time_ns()
         # Some tracers have only milliseconds.
         self._late_until_ns = min(self._cleared_ns, now_ns or self._cleared_ns) // 10**6 * 10**6 - 1000
-        failures, _ = self.write_failures
         self.metrics.forget()
 
         def remove(cursor: Any) -> None:
@@ -53,10 +52,10 @@ class ClearableStore(Store):
                 moved = f"UPDATE {table} SET {column} = 0 WHERE {column} > 0"  # noqa: S608 - only constants
                 cursor.execute(moved if archive else f"DELETE FROM {table}")  # noqa: S608 - as above
 
-        self._writer.run_job(remove)
-        self.flush()
-        if self.write_failures[0] > failures:
-            raise SightlineError("cannot delete the previous test's telemetry", why=self.write_failures[1])
+        try:
+            self.write(remove)
+        except SightlineError as error:
+            raise SightlineError("cannot delete the previous test's telemetry", why=error.why) from error
 
     def offer_spans(self, columns: SpanColumns) -> bool:
         """Queue spans. One that began before the last `clear` is not current, and neither are its trace metrics."""

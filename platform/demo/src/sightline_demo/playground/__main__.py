@@ -1,0 +1,21 @@
+"""`python -m sightline_demo.playground` takes the options of `sightline local serve`."""
+
+from __future__ import annotations
+
+import os
+import sys
+from functools import partial
+
+import click
+
+from sightline_core.errors import SightlineError
+from sightline_core.exit_codes import ExitCode
+from sightline_demo.playground.routes import attach
+from sightline_demo.playground.switches import read_shop
+from sightline_local.cli import serve
+
+try:
+    serve.main(obj=partial(attach, read_shop(os.environ)))
+except SightlineError as error:
+    click.echo(error.frame(), err=True)
+    sys.exit(ExitCode.ERROR)

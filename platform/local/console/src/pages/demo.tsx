@@ -1,0 +1,216 @@
+// The demo's page: the shop's fault switches, and the chain that follows them.
+import { useSignal } from "@preact/signals";
+import type { ComponentChildren, JSX } from "preact";
+import { Note } from "../board/note.tsx";
+import { ask, LOCAL } from "../data/api.ts";
+import { ago, count, exact } from "../data/format.ts";
+import { useLive } from "../data/live.ts";
+import { link } from "../data/router.ts";
+import { Chart, onGrid } from "../ui/chart.tsx";
+import { Badge, Loaded, Panel, Time } from "../ui/parts.tsx";
+import type { Marker } from "../ui/plot.ts";
+import { Heading } from "../ui/shell.tsx";
+
+interface Fault {
+  name: string;
+  title: string;
+  description: string;
+  since: number | null;
+  is_paging: boolean;
+  wait_s: number | null;
+}
+
+interface Message {
+  at: number;
+  title: string;
+  lines: string[];
+  links: Record<string, string>;
+}
+
+interface Kpi {
+  title: string;
+  query: string;
+  from: number;
+  to: number;
+  points: [number, number][];
+  switches: Marker[];
+  lost: number | null;
+}
+
+interface Story {
+  faults: Fault[];
+  pages: { monitor_id: string; at: number; title: string; text: string; is_firing: boolean }[];
+  message: Message | null;
+  last_message: Message | null;
+  kpi: Kpi;
+  recovery_s: number | null;
+  is_restarting: boolean;
+}
+
+const PATH = `${LOCAL}/demo`;
+const REFRESH_MS = 2000;
+
+export function DemoPage(): JSX.Element {
+  const sent = useSignal(0);
+  const busy = useSignal("");
+  const problem = useSignal("");
+  const live = useLive<Story>(`demo ${sent.value}`, () => PATH, REFRESH_MS);
+  const restarting = busy.value === "restart" || !!live.data?.is_restarting;
+  async function post(path: string, body: object): Promise<void> {
+    if (busy.value || restarting) return;
+    busy.value = path;
+    problem.value = "";
+    await ask(`${PATH}/${path}`, undefined, body).catch((error: Error) => (problem.value = error.message));
+    busy.value = "";
+    sent.value += 1;
+  }
+  return (
+    <>
+      <Heading title="Break the shop">
+        <span role="status">{restarting && "Clearing recent data, alerts and incidents; up to a minute…"}</span>
+        {live.data && (
+          <button type="button" aria-disabled={restarting} onClick={() => void post("restart", {})}>
+            Start again
+          </button>
+        )}
+      </Heading>
+      {problem.value && (
+        <p class="failed" role="alert">
+          {problem.value}
+        </p>
+      )}
+      <Loaded live={{ ...live, stale: false }}>
+        {(story) => (
+          <div class="demo">
+            <Panel title="Faults">
+              <ul>
+                {story.faults.map((fault) => (
+                  <li key={fault.name}>
+                    <button
+                      type="button"
+                      role="switch"
+                      id={fault.name}
+                      aria-checked={!!fault.since}
+                      aria-disabled={restarting}
+                      onClick={() => void post(`faults/${fault.name}`, { on: !fault.since })}
+                    />
+                    <div>
+                      <label for={fault.name}>{fault.title}</label> <small>{describeWait(fault)}</small>
+                      <p class="muted">{fault.description}</p>
+                    </div>
+                  </li>
+                ))}
+              </ul>
+            </Panel>
+            <Chain story={story} />
+          </div>
+        )}
+      </Loaded>
+    </>
+  );
+}
+
+function describeWait({ since, is_paging, wait_s }: Fault): string {
+  const on = since ? `on for ${ago(since)}; ` : "";
+  if (is_paging) return `${on}its page is ${since ? "on" : "still on"}`;
+  if (wait_s === null) return `${on}the wait is not known yet`;
+  return `${on}pages in ${about(wait_s)}`;
+}
+
+function about(seconds: number): string {
+  return seconds < 90
+    ? `about ${Math.max(Math.ceil(seconds / 10), 1) * 10} s`
+    : `about ${Math.round(seconds / 60)} min`;
+}
+
+function Chain({ story }: { story: Story }): JSX.Element {
+  const { pages, message, kpi } = story;
+  const broken = story.faults.some((fault) => fault.since);
+  const [page, ...others] = pages;
+  const { seconds, values } = onGrid(kpi.from / 1000, kpi.to / 1000, 10, kpi.points);
+  return (
+    <div>
+      <Step title="1. The page" at={page?.at}>
+        {page ? (
+          <PageTitle {...page} />
+        ) : (
+          <p>{broken ? "Waiting for a monitor…" : "Nobody is paged. Start a fault."}</p>
+        )}
+        {page && <Note content={page.text} />}
+        {others.map((other) => (
+          <PageTitle key={other.monitor_id} {...other} />
+        ))}
+      </Step>
+      <Step title="2. The message with the cause" at={message?.at}>
+        {!message && <p>{page ? "The watcher is looking for the cause…" : "It follows the page."}</p>}
+        {message && (
+          <>
+            <strong>{message.title}</strong>
+            {message.lines.map((line) => (
+              <p key={line}>{line}</p>
+            ))}
+            <p class="links">
+              {Object.entries(message.links).map(([label, href]) => (
+                <a key={label} class="button" href={href}>
+                  {label}
+                </a>
+              ))}
+            </p>
+          </>
+        )}
+      </Step>
+      <Step title="3. The orders lost">
+        <p>
+          {kpi.lost ? <strong>About {exact(kpi.lost)} fewer </strong> : null}
+          {kpi.lost === 0 && "No loss beyond chance. "}
+          {!kpi.lost && "The shop's "}
+          <a href={link(["metrics"], { query: kpi.query })}>{kpi.title}</a>
+          {kpi.lost ? <strong> than usual</strong> : " over time"}
+        </p>
+        <Chart
+          label={kpi.title}
+          seconds={seconds}
+          lines={[{ label: kpi.title, values: values.map((value) => value ?? 0), colour: "--hue0", kind: "bars" }]}
+          markers={kpi.switches}
+          show={count}
+          until={kpi.to}
+          height={100}
+          zero
+        />
+      </Step>
+      <Step title="4. The recovery" at={story.last_message?.at}>
+        <p>{describeRecovery(story, broken)}</p>
+      </Step>
+    </div>
+  );
+}
+
+function describeRecovery({ recovery_s, last_message, pages }: Story, broken: boolean): string {
+  if (recovery_s === null) return last_message?.title ?? (pages.length ? "No page is on any more." : "No page is on.");
+  if (broken) return `If you stop the fault now, the last page ends in ${about(recovery_s)}.`;
+  return `No fault is on. The last page ends in ${about(recovery_s)}, when its window has few enough failures. “Start again” does not wait for that.`;
+}
+
+function Step({
+  title,
+  at,
+  children,
+}: {
+  title: string;
+  at?: number | undefined;
+  children: ComponentChildren;
+}): JSX.Element {
+  return (
+    <Panel title={title} aside={at && <Time at={at} />}>
+      {children}
+    </Panel>
+  );
+}
+
+function PageTitle({ monitor_id, title, is_firing }: Story["pages"][number]): JSX.Element {
+  return (
+    <p>
+      <Badge state={is_firing ? "ALERT" : "OK"} /> <a href={link(["monitors", monitor_id])}>{title}</a>
+    </p>
+  );
+}
