@@ -142,11 +142,15 @@ def test_what_is_invalid_or_missing_is_refused(backend, path, status):
 
 
 def follow(backend, spans, *, step_ids=(1, 2), logs=(), **fields):
-    """Return the origin of a run whose second step failed; a span is (ID, parent, service, status, seconds)."""
+    """Return the origin of a run whose second step failed; a span is (ID, parent, service, status, seconds).
+
+    A sixth item has further columns.
+    """
     trace, now = next(_traces), time.time() - 30
     columns, lines = SpanColumns(), LogColumns()
-    for number, (span_id, parent, service, status, seconds) in enumerate(spans):
+    for number, (span_id, parent, service, status, seconds, *more) in enumerate(spans):
         values = {"service": service, "status_code": status, "error": status >= 500, "duration_ns": int(seconds * 1e9)}
+        values.update(*more)
         add_span(columns, trace_lo=trace, span_id=span_id, parent_id=parent, at=now + number / 1000, **values)
     for service in logs:
         add_log(lines, trace_lo=trace, service=service, level="error", message=f"{service} is ill", at=now)
@@ -172,6 +176,19 @@ def test_the_failing_step_leads_to_its_deepest_failing_service(backend):
 def test_without_spans_of_the_runner_the_last_failed_request_is_followed(backend):
     spans = [(3, 7, "ads", 500, 1), (4, 7, "web", 502, 1), (5, 4, "payments", 500, 1), (6, 7, "web", 200, 1)]
     assert follow(backend, spans, step_ids=(7, 7), logs=["payments"]) == ("error", "payments", "payments is ill", True)
+
+
+def test_a_call_with_a_name_of_its_own_belongs_to_its_caller(backend):
+    """Tracers name a call after its library or its host, also a call inside another."""
+    sql = {"kind": "client", "type": "sql", "name": "postgres.query"}
+    http = {"kind": "client", "type": "http"}
+    view = [*RUNNER, (3, 2, "cms", 500, 1), (4, 3, "cms", 500, 1, {"kind": "internal"})]
+    for calls, service in (
+        ([(5, 4, "defaultdb", 500, 1, sql), (6, 5, "postgres", 500, 1, sql)], "cms"),
+        ([(5, 4, "requests", 500, 1, http), (6, 5, "requests", 500, 1, http)], "cms"),
+        ([(5, 4, "search", 500, 1, http), (6, 5, "search", 500, 1)], "search"),
+    ):
+        assert follow(backend, view + calls, logs=("cms", "search")) == ("error", service, f"{service} is ill", True)
 
 
 def test_other_origins(backend):

@@ -39,6 +39,12 @@ _MAX_STATEMENT_LENGTH = 200
 _LITERAL = r"''(?:[^''\\]|\\.|'''')*(?:''|$)|\$\$.*?\$\$|\b0x[0-9a-f]+|(^|[^\w$])\d[\d.]*\b|(:\s*)\x22[^\x22]*\x22"
 
 IS_OUTGOING = "kind IN ('client', 'producer')"
+IS_RENAMED = "(aliased OR entered AND kind = 'client' AND (type = 'http' OR in_handler)) IS true"
+"""SQL for a call that has a service name of its own, though the service of its parent has made it.
+
+It needs the columns of `name_callees`, and `in_handler`: whether the parent is a server or consumer span. Below another
+call, it may be a service whose requests have no span.
+"""
 CONNECTS = f"(regexp_full_match(name, '{_CONNECTION}') OR regexp_full_match(resource, '{_CONNECTION}')) IS true"
 """SQL for the spans that only look up a name, open a connection or wait for one."""
 STATEMENT = rf"""left(trim(regexp_replace(regexp_replace(regexp_replace(

@@ -86,8 +86,6 @@ WHERE {select_period("start_ns")} AND {_DRAW} < if(error, error_rate, rate) GROU
 """
 # Only a source with ddtrace's spans has these two columns.
 _INPUT = "(FROM input_spans UNION ALL BY NAME SELECT '' AS name, '' AS type WHERE false)"
-_IS_RENAMED = "(aliased OR entered AND kind = 'client' AND (type = 'http' OR in_handler)) IS true"
-"""A call that has a service name of its own. Below another call, it may be a service whose requests have no span."""
 _COPY = f"""
 SELECT trace_lo, trace_hi, span_id, parent_id, service, kind, start_ns, duration_ns,
     if(length(resource) > 120, left(resource, 50) || ' … ' || right(resource, 67), resource) AS resource,
@@ -116,11 +114,12 @@ WITH placed AS (
     LEFT JOIN numbered p ON p.trace = s.trace AND p.span_id = s.parent_id),
 named AS ({calls.name_callees(f"placed WHERE {calls.IS_OUTGOING} OR kind = 'internal' AND {calls.CONNECTS}")}),
 entries AS (
-    FROM placed ANTI JOIN (FROM named WHERE {_IS_RENAMED}) USING (id) WHERE (entry OR entered) AND kind <> 'consumer'),
+    FROM placed ANTI JOIN (FROM named WHERE {calls.IS_RENAMED}) USING (id)
+    WHERE (entry OR entered) AND kind <> 'consumer'),
 found AS (
     SELECT *, coalesce(target.statement, full_resource, label) AS statement
     FROM ({calls.find_calls("named", "entries")}))
-SELECT id, role, if({_IS_RENAMED}, service, NULL) AS alias, system, address,
+SELECT id, role, if({calls.IS_RENAMED}, service, NULL) AS alias, system, address,
     coalesce(peer_name, if(type = 'http', NULL, alias)) AS peer_name,
     nullif(answer.service, service) AS answered,
     answer.resource AS called,

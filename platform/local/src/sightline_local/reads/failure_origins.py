@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator, Mapping
 from typing import Any, NamedTuple
 
 from sightline_core.log_status import ERROR_STATUSES
+from sightline_investigation.spans.calls import IS_RENAMED, name_callees
+from sightline_investigation.spans.peers import read_targets
 from sightline_investigation.spans.sample import SPAN_ERROR
 from sightline_local.reads.logs import COLUMNS, log_row
 from sightline_local.reads.sql_conditions import hex_id
@@ -14,7 +16,7 @@ from sightline_local.store import Store
 
 
 class Span(NamedTuple):
-    """A stored span; `trace` is the low half of its trace's ID."""
+    """A stored span; `trace` is the low half of its trace's ID, and `service` the one that made it."""
 
     trace: int
     id: int
@@ -27,6 +29,11 @@ class Span(NamedTuple):
 
 
 _SPAN = "trace_lo, span_id, parent_id, service, resource, start_ns, duration_ns, error"
+_PLACED = """(
+    SELECT s.*, p.service <> s.service AS entered, p.kind IN ('server', 'consumer') AS in_handler
+    FROM chosen s LEFT JOIN chosen p ON p.trace_lo = s.trace_lo AND p.span_id = s.parent_id)"""
+_IS_INNER = f"{IS_RENAMED} OR NOT entered AND kind NOT IN ('server', 'consumer')"
+_ROWS = f"SELECT DISTINCT {_SPAN}, {_IS_INNER} FROM ({name_callees(read_targets(_PLACED))})"  # noqa: S608 - only constants
 Children = dict[tuple[int, int], list[Span]]
 
 
@@ -37,10 +44,20 @@ def _list_traces(traces: Iterable[int]) -> str:
 def load_children(store: Store, traces: Iterable[int]) -> Children:
     """Return the spans of at least one trace, by trace and parent."""
     children: Children = defaultdict(list)
-    for row in store.rows(f"SELECT DISTINCT {_SPAN} FROM spans WHERE trace_lo IN ({_list_traces(traces)})"):  # noqa: S608 - only integers
-        span = Span(*row)
+    rows = store.rows(f"WITH chosen AS MATERIALIZED (FROM spans WHERE trace_lo IN ({_list_traces(traces)})) {_ROWS}")
+    for span in _name_callers({Span(*fields): is_inner for *fields, is_inner in rows}):
         children[span.trace, span.parent].append(span)
     return children
+
+
+def _name_callers(spans: Mapping[Span, bool]) -> Iterator[Span]:
+    """Yield the spans, a call with its caller's service. Each span says whether its parent's service made it."""
+    owners: dict[tuple[int, int], str] = {}
+    # Parents first, since calls nest: Django's `defaultdb` has psycopg's `postgres` inside.
+    for span in sorted(spans, key=lambda span: (span.start_ns, -span.duration_ns)):
+        service = owners.get((span.trace, span.parent), span.service) if spans[span] else span.service
+        owners[span.trace, span.id] = service
+        yield span._replace(service=service)
 
 
 def find_origin(request: Span, children: Children, *, slow: bool) -> Span:
@@ -83,10 +100,11 @@ def describe_spans(store: Store, spans: set[Span]) -> dict[Span, dict[str, Any]]
     )
     logs = {row[:2]: log_row(row[2:]) for row in records}
     described = {}
-    rows = store.rows(f"SELECT trace_hi, {SPAN_ERROR}, {_SPAN} FROM spans WHERE trace_lo IN ({traces})")  # noqa: S608 - only integers
-    for high, error, *fields in rows:
-        span = Span(*fields)
-        if span not in spans:
+    by_id = {(span.trace, span.id): span for span in spans}
+    rows = store.rows(f"SELECT trace_lo, span_id, trace_hi, {SPAN_ERROR} FROM spans WHERE trace_lo IN ({traces})")  # noqa: S608 - only integers
+    for trace, span_id, high, error in rows:
+        span = by_id.get((trace, span_id))
+        if span is None:
             continue
         described[span] = {
             "service": span.service,
