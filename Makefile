@@ -121,8 +121,8 @@ images: # build the container images (ARGS="vault-helper --registry registry.exa
 release: install # build the release of this commit in dist/ (ARGS="build", "sbom", "sign", or --help)
 	@$(CLEAN) $(PY) .make/release $(ARGS)
 
-compose-test: install # start the shop in containers and check that an SLO gets data (needs Docker)
-	@$(CLEAN) .make/compose-test
+compose-test: install browser # start the shop in containers, restart its backend, and break it in a browser (needs Docker)
+	@$(BROWSER) $(CLEAN) .make/compose-test
 
 clean: ## remove what make built
 	@rm -rf .venv .tools .run platform/local/console/node_modules

@@ -1,11 +1,11 @@
 # The sample shop in containers: six services from one Dockerfile, PostgreSQL, Redis and the local backend,
 # with SLOs, a dashboard, customers, and a watcher that explains each page. See docs/start/compose.md.
 #
-#   docker-compose up --build                      the console is at http://127.0.0.1:4280 (key: local), the shop at :4300
-#   docker-compose --env-file services/datadog.env --profile datadog up      to Datadog, by the vendor's agent (set DD_API_KEY)
-#   docker-compose --env-file services/collector.env --profile otel up       to the local backend, by a collector
-#   docker-compose --profile journeys up --build                             with the shop's journeys, around the clock
-#   docker-compose --profile kafka up --build detector                       the security detector, on the topic `audit` at :9092
+#   docker compose up --build                      break the shop at http://127.0.0.1:4280/?key=local#/demo; it is at :4300
+#   docker compose --env-file services/datadog.env --profile datadog up      to Datadog, by the vendor's agent (set DD_API_KEY)
+#   docker compose --env-file services/collector.env --profile otel up       to the local backend, by a collector
+#   docker compose --profile journeys up --build                             with the shop's journeys, around the clock
+#   docker compose --profile kafka up --build detector                       the security detector, on the topic `audit` at :9092
 #
 # Ports are published on loopback only. The agent protocols have no authentication, so the backend needs an explicit flag
 # to serve them on the containers' private network.
@@ -31,7 +31,8 @@ x-environment: &environment
   OTEL_EXPORTER_OTLP_METRICS_TEMPORALITY_PREFERENCE: ${OTEL_EXPORTER_OTLP_METRICS_TEMPORALITY_PREFERENCE:-cumulative}
   SIGHTLINE_REDIS_URL: redis://redis:6379/0
   SIGHTLINE_TRAFFIC_KEY: ${SIGHTLINE_TRAFFIC_KEY:-}
-  SIGHTLINE_ADMIN_TOKEN: ${SIGHTLINE_ADMIN_TOKEN:-}
+  # Only the storefront has a published port, and it has no fault switches.
+  SIGHTLINE_ADMIN_TOKEN: ${SIGHTLINE_ADMIN_TOKEN:-faults}
   SIGHTLINE_CATALOG_URL: http://catalog:4301
   SIGHTLINE_CART_URL: http://cart:4302
   SIGHTLINE_ORDERS_URL: http://orders:4303
@@ -112,6 +113,17 @@ services:
       SIGHTLINE_LOG_FILE: /var/log/sightline/fulfilment.log
       SIGHTLINE_DATABASE_URL: postgresql+psycopg://shop:shop@postgres/fulfilment
 
+  # It holds the backend's address and loopback interface, as the pause container of a pod does. If the backend held them,
+  # each of its restarts would leave the containers that share them without a network (docker/compose#10263).
+  network:
+    <<: *tool
+    restart: unless-stopped
+    mem_limit: 16m
+    init: true
+    command: ["sleep", "infinity"]
+    networks: {default: {aliases: [backend]}}
+    ports: ["127.0.0.1:${CONSOLE_PORT:-4280}:4280"]
+
   backend:
     build:
       context: .
@@ -120,17 +132,20 @@ services:
       args: {BASE_IMAGE: "${BASE_IMAGE:-python:3.11-slim}", VERSION: "${VERSION:-}"}
     restart: unless-stopped
     mem_limit: 768m
-    command: ["--open-intake", "--tail", "/var/log/sightline/*.log"]
+    # `sightline local serve`, with the shop's history and the page of its faults.
+    entrypoint: ["python", "-m", "sightline_demo.playground", "--data", "/data", "--host", "0.0.0.0"]
+    command: ["--open-intake", "--tail", "/var/log/sightline/*.log", "--evaluate-every", "5s"]
+    network_mode: service:network
     environment:
+      <<: *environment
       SIGHTLINE_API_KEY: ${SIGHTLINE_API_KEY:-local}
-    ports: ["127.0.0.1:${CONSOLE_PORT:-4280}:4280"]
     volumes: ["logs:/var/log/sightline", "backend:/data"]
 
   push:
     <<: *tool
     command: ["sh", "-ec", "sightline slo push /specs --project shop; sightline dashboards push --project shop"]
     # Always to the local backend: no DD_* variable comes from the shell. Keys are sent without TLS only to loopback.
-    network_mode: service:backend
+    network_mode: service:network
     environment:
       DD_HOST: http://127.0.0.1:4280
       DD_API_KEY: ${SIGHTLINE_API_KEY:-local}
@@ -143,8 +158,9 @@ services:
     <<: *tool
     build: {<<: *build, args: {EXTRAS: investigate, BASE_IMAGE: "${BASE_IMAGE:-python:3.11-slim}", VERSION: "${VERSION:-}"}}
     restart: unless-stopped
-    command: ["sightline", "investigate", "--watch", "--source", "local", "--state", "/data/watch", "--listen", "127.0.0.1:4291"]
-    network_mode: service:backend
+    command: ["sightline", "investigate", "--watch", "--source", "local", "--event", "--state", "/data/watch",
+              "--listen", "127.0.0.1:4291"]
+    network_mode: service:network
     environment:
       DD_HOST: http://127.0.0.1:4280
       DD_API_KEY: ${SIGHTLINE_API_KEY:-local}
@@ -181,7 +197,7 @@ services:
     stop_grace_period: 60s
     command: ["serve", "--dir", "/journeys", "--target", "http://storefront:4300", "--listen", "127.0.0.1:4290"]
     # An API key is sent without TLS only to loopback, so the runner shares the backend's network.
-    network_mode: service:backend
+    network_mode: service:network
     environment:
       <<: *environment
       DD_HOST: http://127.0.0.1:4280
@@ -205,7 +221,7 @@ services:
     stop_grace_period: 60s
     command: ["sightline", "secops", "watch", "--kafka", "kafka:19092", "audit", "--max-profile-memory", "256MiB",
               "--datadog", "--console", "http://127.0.0.1:4280"]
-    network_mode: service:backend
+    network_mode: service:network
     environment:
       DD_HOST: http://127.0.0.1:4280
       DD_API_KEY: ${SIGHTLINE_API_KEY:-local}

@@ -8,7 +8,7 @@ import secrets
 import signal
 import time
 from contextlib import contextmanager
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.console import Console
@@ -100,7 +100,7 @@ class Shop:
 
 
 @contextmanager
-def shop(folder: Path, telemetry: Mode) -> Iterator[Shop]:
+def shop(folder: Path, telemetry: Mode, **changes: Any) -> Iterator[Shop]:
     """Start the backend, the broker and six services on free ports; end all of it, however the block ends."""
     run_id = secrets.token_hex(8)
     interrupt = Interrupt()
@@ -109,7 +109,7 @@ def shop(folder: Path, telemetry: Mode) -> Iterator[Shop]:
     )
     with Supervisor(run_id, interrupt) as supervisor:
         context = RunContext(
-            options=options,
+            options=replace(options, **changes),
             console=Console.detect(),
             supervisor=supervisor,
             interrupt=interrupt,

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import os
+import subprocess
 import time
 import uuid
 from typing import TYPE_CHECKING, Any
@@ -11,6 +12,7 @@ from urllib.parse import urlencode
 
 import pytest
 import urllib3
+from tests.support.visitor import Visitor
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -133,3 +135,43 @@ def test_nothing_was_dropped(trace_id: str) -> None:
     assert trace_id
     _, counters = ask("GET", f"{CONSOLE}/api/local/v1/counters", headers=KEY)
     assert {name: row["dropped"] for name, row in counters["protocols"].items() if row["dropped"]} == {}
+
+
+def compose(*arguments):
+    command = [*os.environ["SIGHTLINE_COMPOSE"].split(), *arguments]
+    return subprocess.run(command, capture_output=True, text=True, timeout=120, check=False)
+
+
+def find_started(service):
+    container = compose("ps", "-q", service).stdout.strip()
+    command = ["docker", "inspect", "--format", "{{.State.StartedAt}}", container]
+    return subprocess.run(command, capture_output=True, text=True, check=True).stdout
+
+
+@pytest.mark.timeout(900)
+def test_after_a_restart_of_the_backend_the_journeys_go_on_and_the_watcher_explains_a_fault(chromium):
+    """The engine restarts the container, as after a crash: Compose could restart the others too."""
+    started = {service: find_started(service) for service in ("watcher", "journeys")}
+    subprocess.run(["docker", "restart", compose("ps", "-q", "backend").stdout.strip()], check=True, timeout=120)
+    restarted_ms = time.time() * 1000
+
+    def has_new_run():
+        _, found = ask("GET", f"{CONSOLE}/api/local/v1/logs?service=journeys&from={restarted_ms:.0f}", headers=KEY)
+        return any("journey_run" in json.dumps(log) for log in found["logs"])
+
+    assert eventually(has_new_run, 420)
+    with Visitor(chromium, f"{CONSOLE}/?key={KEY['DD-API-KEY']}", secret="Bearer") as visitor:
+        visitor.start_again()
+        outcome = visitor.follow("failing_payment")
+    assert outcome.paged_after_s <= 60
+    assert "Errors in payments, after a change of the flag failing_payment" in outcome.message
+    for service, port in (("watcher", 4291), ("journeys", 4290)):
+        check = f"import urllib.request as r; r.urlopen('http://127.0.0.1:{port}/healthz', timeout=4)"
+        assert compose("exec", "-T", service, "python", "-c", check).returncode == 0
+        assert find_started(service) == started[service]
+
+
+def test_every_slo_has_a_budget():
+    _, found = ask("GET", f"{CONSOLE}/api/local/v1/slos", headers=KEY)
+    assert found["slos"]
+    assert [row["name"] for row in found["slos"] if row["budget_remaining"] is None or row["partial_data_s"]] == []

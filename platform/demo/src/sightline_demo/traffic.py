@@ -11,7 +11,8 @@ from sightline_core.exit_codes import ExitCode
 from sightline_demo.context import RunContext, command
 from sightline_demo.supervisor import ProcessSpec
 
-USERS = 12
+USERS = 24
+"""So many that customers keep arriving while others wait for a slow shop."""
 FIRST_VISITS = 2
 FIRST_SEED = 29
 """Of the first two visits with this seed, one pays and one leaves its cart."""

@@ -48,7 +48,7 @@ interface Story {
 }
 
 const PATH = `${LOCAL}/demo`;
-const REFRESH_MS = 2000;
+const REFRESH_MS = 3000;
 
 export function DemoPage(): JSX.Element {
   const sent = useSignal(0);

@@ -1,0 +1,66 @@
+"""A visitor breaks the real shop in a real browser."""
+
+import re
+
+import pytest
+from axe_playwright_python.sync_playwright import Axe
+
+from sightline_demo import traffic, watcher
+from sightline_demo.playground.faults import FAULTS
+from sightline_demo.steps import s2_push
+from tests.console.desk import DESKTOP, PHONE
+from tests.e2e.shop import shop
+from tests.support.visitor import Visitor
+
+pytestmark = [pytest.mark.e2e, pytest.mark.browser]
+BASELINE_ORDERS = 30
+
+
+@pytest.fixture(scope="module")
+def context(tmp_path_factory):
+    with shop(tmp_path_factory.mktemp("playground"), "ddtrace", rate=3.0, playground=True) as running:
+        context = running.context
+        context.deadline = context.clock() + 7200
+        traffic.start(context)
+        s2_push.push(context)
+        watcher.start(context)
+
+        def has_baseline():
+            return sum(count for _, count in context.query_backend("/demo")["kpi"]["points"]) >= BASELINE_ORDERS
+
+        assert context.interrupt.wait_until(has_baseline, timeout=120, every=2)
+        yield context
+
+
+@pytest.fixture
+def visitor(chromium, context):
+    with Visitor(chromium, context.ports.url("api") + "/", context.admin_token) as visitor:
+        yield visitor
+
+
+def check_layout(page):
+    for width, height in (PHONE, DESKTOP):
+        page.set_viewport_size({"width": width, "height": height})
+        assert [violation["id"] for violation in Axe().run(page).response["violations"]] == []
+        assert page.evaluate("document.documentElement.scrollWidth") <= width
+
+
+@pytest.mark.timeout(600)
+def test_failing_payments_lead_from_the_page_to_the_cause_and_the_orders_lost(visitor):
+    outcome = visitor.follow("failing_payment", during=lambda: check_layout(visitor.page))
+    assert "Errors in payments, after a change of the flag failing_payment" in outcome.message
+    assert "payments" in outcome.cause
+    assert re.fullmatch(r"About \d+ fewer accepted orders than usual", outcome.loss)
+    assert re.match(r"No fault is on\. The last page ends in about \d+ min", outcome.recovery)
+
+
+@pytest.mark.long
+@pytest.mark.timeout(900)
+@pytest.mark.parametrize("fault", FAULTS, ids=lambda fault: fault.name)
+def test_after_starting_again_each_switch_tells_its_story(visitor, fault):
+    visitor.start_again()
+    outcome = visitor.follow(fault.name)
+    print(outcome)  # noqa: T201 - the expected and the measured wait
+    assert fault.service in outcome.cause
+    assert fault.name in outcome.message
+    assert "The last page ends in" in outcome.recovery
