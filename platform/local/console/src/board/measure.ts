@@ -1,4 +1,5 @@
 // Runs the requests of a widget, with the values of the board's variables.
+import { ask } from "../data/api.ts";
 import {
   type Question,
   type ValueRow,
@@ -11,6 +12,9 @@ import {
 import type { Board, BoardFormula, BoardQuery, BoardRequest, Definition, Unit } from "../data/types.ts";
 import { CURRENCY_CODES, NO_UNIT } from "../data/units.ts";
 import type { Timeseries } from "../ui/groups.tsx";
+import type { Marker } from "../ui/plot.ts";
+
+const MAX_MARKERS = 50;
 
 export type Variables = { name: string; prefix: string; value: string }[];
 
@@ -151,12 +155,35 @@ export async function measureValues(
   };
 }
 
+/** The search of a request that marks events on a chart; undefined for other requests. */
+function findEventSearch({ display_type, queries }: BoardRequest): string | undefined {
+  const query = queries?.[0];
+  return display_type === "overlay" && query?.data_source === "events" ? (query.search?.query ?? "") : undefined;
+}
+
+/** The newest events that match a search, oldest first. */
+async function findMarkers(search: string, { variables, from, to }: Selection, signal: AbortSignal): Promise<Marker[]> {
+  const filter = { query: fillVariables(search, variables) || "*", from: `${from}`, to: `${to}` };
+  const { data } = await ask<{ data: { attributes: { attributes: { title: string; timestamp: number } } }[] }>(
+    "/api/v2/events/search",
+    signal,
+    { filter, page: { limit: MAX_MARKERS } },
+  );
+  return data
+    .map(({ attributes: { attributes } }) => ({ at: attributes.timestamp, label: attributes.title }))
+    .reverse();
+}
+
 export async function measureSeries(
   definition: Definition,
   selection: Selection,
   signal: AbortSignal,
 ): Promise<Timeseries> {
-  const questions = (definition.requests ?? []).map((request) => buildQuestion(request, selection));
+  const requests = definition.requests ?? [];
+  const questions = requests
+    .filter((request) => findEventSearch(request) === undefined)
+    .map((request) => buildQuestion(request, selection));
+  const searches = requests.flatMap((request) => findEventSearch(request) ?? []);
   const interval = chooseInterval({ ...selection, queries: questions.flatMap((question) => question.queries) });
   const several = questions.flatMap((question) => question.formulas).length > 1;
   const answers = questions.map(async (question) => {
@@ -170,5 +197,9 @@ export async function measureSeries(
       return { ...series, unit, suffix, label: words.filter(Boolean).join(" ") };
     });
   });
-  return { series: (await Promise.all(answers)).flat(), interval, from: selection.from, to: selection.to };
+  const [series, markers] = await Promise.all([
+    Promise.all(answers),
+    Promise.all(searches.map((search) => findMarkers(search, selection, signal))),
+  ]);
+  return { series: series.flat(), markers: markers.flat(), interval, from: selection.from, to: selection.to };
 }

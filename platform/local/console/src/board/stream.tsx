@@ -74,8 +74,8 @@ export function ListStream({
           <thead>
             <tr>
               {columns.map((column, at) => (
-                <th key={at} scope="col">
-                  {DEFAULT_COLUMNS.get(column) ?? column}
+                <th key={at} scope="col" class={definition.requests?.[0]?.columns?.[at]?.width}>
+                  {column === "service" ? "Service" : (DEFAULT_COLUMNS.get(column) ?? column)}
                 </th>
               ))}
             </tr>

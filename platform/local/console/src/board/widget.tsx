@@ -7,9 +7,11 @@ import { useLive } from "../data/live.ts";
 import { type Range, moments } from "../data/range.ts";
 import { link } from "../data/router.ts";
 import type { Definition, SloRow, Widget } from "../data/types.ts";
+import { LinkTraces, findScope } from "../trace/links.tsx";
 import { GroupChart, type Timeseries } from "../ui/groups.tsx";
 import { Badge, budgetTone, Meter } from "../ui/parts.tsx";
 import { coverage, isYoung, SloBadge } from "../ui/slo.tsx";
+import { Heatmap, measureHeat } from "./heatmap.tsx";
 import { type Selection, type Variables, fillVariables, measureSeries, measureValues } from "./measure.ts";
 import { ImageLink, Note } from "./note.tsx";
 import { ListStream, measureStream } from "./stream.tsx";
@@ -39,7 +41,9 @@ export function WidgetView({ widget, frame }: { widget: Widget; frame: Frame }):
   return (
     <section class={`panel widget ${definition.type}`} style={{ "--span": span }}>
       {definition.title && <h3>{fillVariables(definition.title, frame.variables)}</h3>}
-      <Inside key={definition.type} definition={definition} frame={frame} />
+      <LinkTraces filter={findScope(fillVariables(JSON.stringify(definition.requests ?? []), frame.variables))}>
+        <Inside key={definition.type} definition={definition} frame={frame} />
+      </LinkTraces>
     </section>
   );
 }
@@ -54,6 +58,8 @@ function Inside({ definition, frame }: { definition: Definition; frame: Frame })
       return <Measured definition={definition} frame={frame} measure={measureValues} View={Sunburst} />;
     case "list_stream":
       return <Measured definition={definition} frame={frame} measure={measureStream} View={ListStream} />;
+    case "heatmap":
+      return <Measured definition={definition} frame={frame} measure={measureHeat} View={Heatmap} />;
     case "slo":
       return <SloWidget id={definition.slo_id ?? ""} />;
     case "query_value":

@@ -347,8 +347,8 @@ export interface BoardRequest {
   display_type?: string;
   q?: string;
   metadata?: { expression: string; alias_name?: string }[];
-  columns?: { field: string }[];
-  query?: { data_source: string; query_string: string; sort?: { column: string; order: string } };
+  columns?: { field: string; width?: string }[];
+  query?: { data_source: string; query?: string; query_string?: string; sort?: { column: string; order: string } };
 }
 
 export interface Definition {

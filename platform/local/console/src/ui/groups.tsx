@@ -6,7 +6,7 @@ import type { Series } from "../data/series.ts";
 import type { Unit } from "../data/types.ts";
 import { NO_UNIT, amount, quantity } from "../data/units.ts";
 import { Chart, onGrid } from "./chart.tsx";
-import type { Line, Mark } from "./plot.ts";
+import type { Line, Mark, Marker } from "./plot.ts";
 
 const MAX_LINES = 10;
 
@@ -35,6 +35,7 @@ function stack(lines: Line[]): Line[] {
 
 export interface Timeseries {
   series: (Series & { label: string; unit: Unit; suffix?: string })[];
+  markers?: Marker[];
   interval: number;
   from: number;
   to: number;
@@ -79,6 +80,7 @@ export function GroupChart(props: {
         show={(value) => amount(value, unit)}
         height={props.height}
         marks={props.marks ?? []}
+        markers={props.data.markers ?? []}
       />
       {series.length > MAX_LINES && (
         <p class="muted">

@@ -8,6 +8,7 @@ import orjson
 from starlette.concurrency import run_in_threadpool
 from starlette.routing import Route
 
+from sightline_datadog.names import normalize_tag
 from sightline_local.api.fields import MAX_EPOCH
 from sightline_local.api.responses import ApiError, invalid_parameter, read_int, read_list, respond
 
@@ -25,6 +26,15 @@ MAX_EVENTS = PAGE_SIZE * (_MAX_PAGES + 1)
 _MAX_GENERATED_EVENTS = 2000
 _TYPES = {"ALERT": "error", "WARN": "warning", "NO DATA": "warning", "OK": "success"}
 _RECORDS = 'SELECT at_ns, attributes FROM logs WHERE attributes LIKE \'%"dogstatsd":"event"%\''
+# The first version of a service only shows when its data begins.
+_NEW_VERSIONS = """
+SELECT start_ns, service, env, version FROM (
+    SELECT service, env, version, min(start_ns) AS start_ns FROM spans
+    WHERE entry AND service IN (SELECT service FROM operations GROUP BY service HAVING count(DISTINCT version) > 1)
+    GROUP BY ALL
+) QUALIFY start_ns > min(start_ns) OVER (PARTITION BY service, env) AND version <> '' AND start_ns >= ? AND start_ns < ?
+ORDER BY start_ns DESC LIMIT 1000
+"""
 
 
 def routes(backend: Backend) -> list[Route]:
@@ -80,6 +90,17 @@ def list_events(backend: Backend, window: tuple[int, int]) -> list[dict[str, Any
     events = [event for event in posted if event is not None]
     events += [event for event in _list_generated(backend) if window[0] <= event["date_happened"] < window[1]]
     return sorted(events, key=lambda event: event["date_happened"], reverse=True)
+
+
+def list_new_versions(backend: Backend, window: tuple[int, int]) -> list[dict[str, Any]]:
+    """Return an event for the first request of each new version, as Datadog's Change Tracking makes one."""
+    events = []
+    for at_ns, service, env, version in backend.store.rows(_NEW_VERSIONS, (window[0] * 10**9, window[1] * 10**9)):
+        tags = [normalize_tag(tag) for tag in (f"service:{service}", f"env:{env or 'none'}", f"version:{version}")]
+        fields = {"title": f"Version {version} of {service}", "text": "", "tags": tags}
+        fields |= {"alert_type": "info", "priority": "normal", "source_type_name": "change_tracking"}
+        events.append(_format(str(at_ns), at_ns // 10**9, fields))
+    return events
 
 
 def _list_generated(backend: Backend) -> list[dict[str, Any]]:

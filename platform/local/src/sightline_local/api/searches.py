@@ -10,7 +10,7 @@ from starlette.concurrency import run_in_threadpool
 from starlette.routing import Route
 
 from sightline_datadog.evaluate.search_matcher import matches_event
-from sightline_local.api.events import MAX_EVENTS, list_events
+from sightline_local.api.events import MAX_EVENTS, list_events, list_new_versions
 from sightline_local.api.json_api import attributes
 from sightline_local.api.responses import ApiError, read_json, respond
 from sightline_local.api.search_bodies import Aggregation, Filter, Search, convert, invalid
@@ -108,7 +108,8 @@ def _aggregate(backend: Backend, wanted: Aggregation, table: Table) -> Record | 
 def _search_events(backend: Backend, wanted: Search) -> list[Record]:
     where, after = read_search(wanted.filter.query), wanted.read_cursor()
     start, end = wanted.filter.read_window(backend.clock())
-    events = list_events(backend, (-(-start // 1000), end // 1000 + 1))
+    window = (-(-start // 1000), end // 1000 + 1)
+    events = list_events(backend, window) + list_new_versions(backend, window)
     if len(events) >= MAX_EVENTS:
         raise invalid("filter.from,to", f"{MAX_EVENTS} events or more: use a shorter time range")
     matches = {

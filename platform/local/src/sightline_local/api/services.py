@@ -26,7 +26,7 @@ WITH seen AS NOT MATERIALIZED (
 )
 SELECT DISTINCT callee.env, callee.service, caller.service FROM seen callee LEFT JOIN seen caller
 ON caller.trace_lo = callee.trace_lo AND caller.span_id = callee.parent_id AND caller.env = callee.env
-WHERE callee.entry ORDER BY ALL
+WHERE callee.entry OR callee.service <> caller.service ORDER BY ALL
 """
 
 

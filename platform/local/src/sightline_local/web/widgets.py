@@ -13,6 +13,8 @@ from sightline_datadog.query.problems import QuerySyntaxError
 from sightline_datadog.query.scanner import Scanner
 from sightline_datadog.query.search import parse_search
 from sightline_local.api.responses import ApiError, read_json, respond
+from sightline_local.search.conditions import SearchError, compile_search
+from sightline_local.search.tables import LOGS
 from sightline_local.store.records import Record, Records
 from sightline_local.web import PREFIX
 from sightline_local.web.parameters import read_ms
@@ -22,6 +24,7 @@ if TYPE_CHECKING:
     from starlette.responses import Response
 
     from sightline_local.backend import Backend
+    from sightline_local.store.metric_scans import Rows
 
 MAX_ROWS = 50
 MAX_NOTE_LENGTH = 100_000
@@ -52,15 +55,25 @@ def routes(backend: Backend) -> list[Route]:
         window = ((read_ms(request, "from") or 0) // 1000, end_ms // 1000 + 1)
         try:
             where = parse_search(Scanner(given.get("query", "")))
-            candidates = Records(backend.store.rows).find_candidates(window, _KINDS[source], where)
+            rows = backend.store.rows if _KINDS[source] else _narrow_logs(backend.store.rows, given.get("query", ""))
+            candidates = Records(rows).find_candidates(window, _KINDS[source], where)
             records = [record for record in candidates if matches_event(where, record)]
         except (QuerySyntaxError, NotEvaluatedError) as error:
             raise ApiError(400, f"Invalid or unsupported query: {error}") from None
         first = _sort(records, given.get("sort", "timestamp"), descending=given.get("order") != "asc")[:MAX_ROWS]
-        rows = [[_read_column(record, column) for column in given.getlist("column")] for record in first]
-        return respond({"rows": rows, "total": len(records)})
+        shown = [[_read_column(record, column) for column in given.getlist("column")] for record in first]
+        return respond({"rows": shown, "total": len(records)})
 
     return [Route(f"{PREFIX}/note", render_note, methods=["POST"]), Route(f"{PREFIX}/stream", list_stream)]
+
+
+def _narrow_logs(rows: Rows, search: str) -> Rows:
+    """Return a reader that sees only the logs of a search. A dashboard would else decode all logs every ten seconds."""
+    try:
+        matching = f"WITH logs AS (FROM main.logs WHERE {compile_search(LOGS, search)})"
+    except SearchError:
+        return rows
+    return lambda sql, parameters: rows(f"{matching} {sql}", parameters)
 
 
 def _read_column(record: Record, column: str) -> Any:
