@@ -118,7 +118,8 @@ def _fill(attributes: Any, values: dict[str, Any]) -> None:
 def _vendor_span(span: Span) -> dict[str, Any]:
     spelled = {"http.response.status_code": "http.status_code", "http.request.method": "http.method"}
     meta = {spelled.get(key, key): str(value) for key, value in span.tags.items()}
-    meta |= {"_dd.p.tid": f"{span.trace >> 64:016x}", "span.kind": span.kind, "env": "demo", "version": "1.4.2"}
+    meta |= {"_dd.p.tid": f"{span.trace >> 64:016x}", "span.kind": span.kind, "env": "demo"}
+    meta.setdefault("version", "1.4.2")
     return {
         "trace_id": span.trace & (2**64 - 1),
         "span_id": span.id,

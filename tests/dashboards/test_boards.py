@@ -14,7 +14,7 @@ from sightline_core.json_output import dumps
 from sightline_dashboards.checks import check_placement
 from sightline_dashboards.compiler import compile_boards, list_keys
 from sightline_dashboards.layout import Group, place
-from sightline_dashboards.widgets import COLUMNS, Widget, toplist, value
+from sightline_dashboards.widgets import COLUMNS, Widget, heatmap, toplist, value
 from sightline_datadog.checks import check
 from sightline_datadog.documents import Document, Kind
 from tests.support.golden import hold
@@ -38,10 +38,10 @@ def test_each_dashboard_equals_its_golden_file(key: str) -> None:
 
 
 @pytest.mark.slow
-@given(st.lists(st.lists(WIDGETS, min_size=1, max_size=9), min_size=1, max_size=4))
-def test_the_layout_keeps_all_widgets_without_overlaps(groups: list[list[Widget]]) -> None:
+@given(st.lists(st.lists(WIDGETS, min_size=1, max_size=9), min_size=1, max_size=4), st.booleans())
+def test_the_layout_keeps_all_widgets_without_overlaps(groups: list[list[Widget]], stretch) -> None:
     """Widgets of any size are placed within the columns and keep their order."""
-    placed = place([Group("g", "white", tuple(group)) for group in groups])
+    placed = place([Group("g", "white", tuple(group)) for group in groups], stretch=stretch)
     assert (
         list(check_placement.check(Document(Kind.DASHBOARD, "k", {"layout_type": "ordered", "widgets": placed}))) == []
     )
@@ -52,6 +52,8 @@ def test_the_layout_keeps_all_widgets_without_overlaps(groups: list[list[Widget]
     for widget, widgets in zip(placed, inside, strict=True):
         lowest = max(each["layout"]["y"] + each["layout"]["height"] for each in widgets)
         assert widget["layout"]["height"] == lowest + 1
+        rows = {each["layout"]["y"] for each in widgets}
+        assert not stretch or sum(each["layout"]["width"] for each in widgets) == COLUMNS * len(rows)
     for above, below in pairwise(placed):
         assert below["layout"]["y"] == above["layout"]["y"] + above["layout"]["height"]
 
@@ -66,6 +68,7 @@ def test_the_layout_keeps_all_widgets_without_overlaps(groups: list[list[Widget]
         ("sum:bad{*}.as_count() / sum:hits{*}.as_count()", None, "avg"),
         ("default_zero(sum:hits{*}.as_count()) / 100", None, "sum"),
         ("count:duration{*}", None, "sum"),
+        ("sum:hits{env:${env}}.as_count()", None, "sum"),
         ("avg:depth{*}", "last", "last"),
         ("p95:duration{$env} by {route}", None, "percentile"),
         ("default_zero(p99.9:duration{*}) * 1000", None, "percentile"),
@@ -82,3 +85,9 @@ def test_the_aggregator_fits_the_query(query: str | dict[str, str], given: str |
     for build in (value, toplist):
         (request,) = build("t", {"a": query}, "a", aggregator=given).definition["requests"]
         assert request["queries"][0]["aggregator"] == expected
+
+
+@pytest.mark.parametrize("query", ["avg:load{*}", "histogram:duration", "histogram:duration{*} by {host}"])
+def test_a_heat_map_refuses_what_the_console_could_not_draw(query: str) -> None:
+    with pytest.raises(ValueError, match="histogram:metric"):
+        heatmap("t", query)

@@ -93,6 +93,38 @@ def compile_command(boards: tuple[str, ...], out: Path | None, directory: Path, 
 
 
 @main.command()
+@click.argument("service")
+@_DIRECTORY
+@click.option(
+    "--env", default="", metavar="NAME", help="The tag `env`. Default: that of the project's only environment."
+)
+@json_option
+def missing(service: str, directory: Path, env: str, *, as_json: bool) -> int:
+    """Show what a service sends that the dashboards lack, as lines of Python to add.
+
+    Reads the last day. Exit code 1 if something is missing or a dashboard is invalid, 2 if something could not be
+    checked, 3 if the service has no metrics.
+    """
+    from sightline_dashboards._discovery.missing import report_missing
+    from sightline_dashboards.service import Service
+    from sightline_datadog.names import normalize_service, normalize_tag_value
+
+    console = Console.detect()
+    variables = find_part([directory], env=env)[1].variables
+    env = normalize_tag_value(env or variables.get("env", ""))
+    if not env:
+        raise click.UsageError("the environment is not known; name it with --env")
+    documents, findings, sources = compile_boards(directory=directory, variables={**variables, "env": env})
+    if not has_errors(findings):
+        return report_missing(Service(normalize_service(service), env), documents, console, as_json=as_json)
+    if as_json:
+        console.out(dumps(envelope(None, findings)), end="")
+    else:
+        console.findings(findings, sources)
+    return ExitCode.FAILED
+
+
+@main.command()
 @_DIRECTORY
 @_SOURCE
 @plan_options

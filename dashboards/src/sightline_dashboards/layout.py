@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from sightline_dashboards.widgets import COLUMNS, Widget
+from sightline_dashboards.widgets import COLUMNS, Widget, mark_events
 
 
 @dataclass(frozen=True, slots=True)
@@ -18,12 +18,16 @@ class Group:
     widgets: tuple[Widget, ...]
 
 
-def place(groups: Sequence[Group]) -> list[dict[str, Any]]:
-    """Return the groups as Datadog's widgets, with their positions."""
+def place(groups: Sequence[Group], *, events: str = "", stretch: bool = False) -> list[dict[str, Any]]:
+    """Return the groups as Datadog's widgets, with their positions.
+
+    `events` is a search whose events all charts mark. With `stretch`, the widgets of a row share its spare columns.
+    """
     placed = []
     top = 0
     for group in groups:
-        inner, height = _place_in_rows(group.widgets)
+        widgets = [mark_events(widget, events) if events else widget for widget in group.widgets]
+        inner, height = _place_in_rows(widgets, stretch=stretch)
         definition = {
             "type": "group",
             "title": group.title,
@@ -39,14 +43,25 @@ def place(groups: Sequence[Group]) -> list[dict[str, Any]]:
     return placed
 
 
-def _place_in_rows(widgets: Sequence[Widget]) -> tuple[list[dict[str, Any]], int]:
+def _place_in_rows(widgets: Sequence[Widget], *, stretch: bool) -> tuple[list[dict[str, Any]], int]:
     placed: list[dict[str, Any]] = []
-    left = top = tallest = 0
+    top = 0
+    for row in _split_rows(widgets):
+        spare = max(COLUMNS - sum(widget.width for widget in row), 0) if stretch else 0
+        left = 0
+        for position, widget in enumerate(row):
+            width = widget.width + (spare + position) // len(row)
+            layout = {"x": left, "y": top, "width": width, "height": widget.height}
+            placed.append({"definition": dict(widget.definition), "layout": layout})
+            left += width
+        top += max(widget.height for widget in row)
+    return placed, top
+
+
+def _split_rows(widgets: Sequence[Widget]) -> list[list[Widget]]:
+    rows: list[list[Widget]] = []
     for widget in widgets:
-        if left + widget.width > COLUMNS:
-            left, top, tallest = 0, top + tallest, 0
-        layout = {"x": left, "y": top, "width": widget.width, "height": widget.height}
-        placed.append({"definition": dict(widget.definition), "layout": layout})
-        left += widget.width
-        tallest = max(tallest, widget.height)
-    return placed, top + tallest
+        if not rows or sum(other.width for other in rows[-1]) + widget.width > COLUMNS:
+            rows.append([])
+        rows[-1].append(widget)
+    return rows

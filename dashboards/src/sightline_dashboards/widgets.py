@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import re
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any
 
+from sightline_core.variables import VARIABLE
 from sightline_datadog.query import parse_metric_query, tree
 
 if TYPE_CHECKING:
@@ -110,6 +111,76 @@ def toplist(
     return Widget({"type": "toplist", "title": title, "requests": [request]}, width, 3)
 
 
+def table(
+    title: str, queries: Queries, columns: Sequence[tuple[str, str, str]], *, rows: int = 10, width: int = 6
+) -> Widget:
+    """Return a table with a row for each group; the queries are reduced to numbers as in `value`.
+
+    Args:
+        title: the title.
+        queries: the queries by the names that formulas use, all with the same `by`.
+        columns: the formula, the label and the unit of each column. The unit may be empty.
+        rows: how many groups are shown, of those with the highest values in the first column.
+        width: in columns of the dashboard.
+    """
+    request = {
+        "response_format": "scalar",
+        "queries": _aggregate(queries, None),
+        "formulas": [{"formula": formula, "alias": label, **_format_unit(unit)} for formula, label, unit in columns],
+        "sort": {"count": rows, "order_by": [{"type": "formula", "index": 0, "order": "desc"}]},
+    }
+    return Widget({"type": "query_table", "title": title, "requests": [request]}, width, 3)
+
+
+def heatmap(title: str, query: str, *, width: int = 4) -> Widget:
+    """Return a heat map of a distribution's values over time.
+
+    Raises:
+        ValueError: the query does not have the form `histogram:metric{tags}`.
+    """
+    if not re.fullmatch(r"histogram:[\w.]+\{.*\}", query) or re.search(r"\}\s*by\s*\{", query):
+        message = f"the query of a heat map must have the form `histogram:metric{{tags}}`, not `{query}`"
+        raise ValueError(message)
+    request = {"request_type": "histogram", "query": _queries({"values": query})[0]}
+    return Widget({"type": "heatmap", "title": title, "requests": [request]}, width, 3)
+
+
+def log_stream(title: str, search: str, *, width: int = 12) -> Widget:
+    """Return a list of the newest logs that match a search, such as `service:web status:error`."""
+    widths = {"timestamp": "auto", "status_line": "auto", "service": "auto", "content": "full"}
+    request = {
+        "response_format": "event_list",
+        "query": {
+            "data_source": "logs_stream",
+            "query_string": search,
+            "sort": {"column": "timestamp", "order": "desc"},
+        },
+        "columns": [{"field": field, "width": size} for field, size in widths.items()],
+    }
+    return Widget({"type": "list_stream", "title": title, "requests": [request]}, width, 3)
+
+
+def deployments(scope: str) -> str:
+    """Return the search for the events of deployments and other changes; `scope` is such as `service:web env:prod`."""
+    # Datadog reports a new `version` of a traced service with the first source. The local backend does so too, and
+    # gives DORA deployments the second: https://docs.datadoghq.com/change_tracking/.
+    return f"(source:change_tracking OR source:deployment OR @evt.category:change) {scope}"
+
+
+def mark_events(widget: Widget, search: str) -> Widget:
+    """Return a `timeseries` with a vertical line at each event that matches a search; other widgets as they are."""
+    if widget.definition.get("type") != "timeseries":
+        return widget
+    events = {"data_source": "events", "search": {"query": search}, "compute": {"aggregation": "count"}}
+    overlay = {
+        "response_format": "timeseries",
+        "queries": _queries({"events": events}),
+        "formulas": [{"formula": "events"}],
+        "display_type": "overlay",
+    }
+    return replace(widget, definition={**widget.definition, "requests": [*widget.definition["requests"], overlay]})
+
+
 def slo(title: str, key: str, *, timeframe: str = "30d", width: int = 3) -> Widget:
     """Return a widget with an SLO's status and error budget; `key` is its key in the specs."""
     definition = {
@@ -142,7 +213,8 @@ def _aggregate(queries: Queries, aggregator: str | None) -> list[dict[str, Any]]
     named = _queries(queries)
     for query in named:
         if query["data_source"] == "metrics":
-            expression, _ = parse_metric_query(query.get("query", ""))
+            # The project's variables, such as `${env}`, only get their values later.
+            expression, _ = parse_metric_query(VARIABLE.sub("value", query.get("query", "")))
             query.setdefault("aggregator", aggregator or _choose_aggregator(expression))
     return named
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from sightline_dashboards.layout import Group, place
-from sightline_dashboards.widgets import note, slo, timeseries, toplist, value
+from sightline_dashboards.widgets import deployments, log_stream, note, slo, table, timeseries, toplist, value
 
 KEY = "shop"
 TITLE = "Shop: SLOs, business, services"
@@ -31,7 +31,7 @@ def build() -> dict[str, Any]:
             _variable("service", "*"),
             _variable("traffic", "customer", ("customer", "synthetic", "load")),
         ],
-        "widgets": place([_slos(), _business(), _requests(), _journeys()]),
+        "widgets": place([_slos(), _business(), _requests(), _journeys()], events=deployments("$service $env")),
     }
 
 
@@ -93,6 +93,10 @@ def _requests() -> Group:
     bad = "sum:http.server.requests{" + _HTTP + ",outcome:bad} by {service}.as_count()"
     by_route = "sum:http.server.requests{" + _HTTP + ",outcome:bad} by {http.route}.as_count()"
     duration = "http.server.request.duration{" + _HTTP + "} by {service}"
+    routes = {
+        "requests": "sum:http.server.requests{" + _HTTP + "} by {service,http.route}.as_count()",
+        "p95": "p95:http.server.request.duration{" + _HTTP + "} by {service,http.route}",
+    }
     return Group(
         "Services: rate, errors, duration",
         "vivid_purple",
@@ -110,7 +114,9 @@ def _requests() -> Group:
                 markers=({"value": "y = 0.3", "display_type": "warning dashed", "label": "checkout objective"},),
                 unit="s",
             ),
-            toplist("Failed requests by route", {"bad": by_route}, "bad", width=12, unit="requests"),
+            toplist("Failed requests by route", {"bad": by_route}, "bad", width=6, unit="requests"),
+            table("Busiest routes", routes, (("requests", "Requests", ""), ("p95", "p95", "s"))),
+            log_stream("Error logs", "$service $env status:error"),
         ),
     )
 

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 import os
 import re
 from collections.abc import Iterator, Sequence
@@ -18,21 +17,25 @@ from sightline_core.project.model import Part, Project
 from sightline_core.project.reader import read_project
 from sightline_core.project.spec import NAME
 from sightline_core.yaml_writer import format_list, format_string
-from sightline_datadog.names import normalize_metric, normalize_tag
+from sightline_dashboards._discovery.proposals import Proposal, propose_basics, quote, write_call
 from sightline_slo.suggestions.env_handles import list_paging
-from sightline_slo.telemetry.traces import NOT_OUTGOING
 
 _FOLDERS = ("slos", "dashboards")
+_ITEM_INDENT = " " * 8
 
 
 @dataclass(frozen=True, slots=True)
 class Service:
-    """A service in APM, and the text of its SLO spec; `name` is that of its files and keys."""
+    """A service in APM, and the text of its SLO spec; `name` is that of its files and keys.
+
+    `proposals` are the widgets that were discovered; without any, its dashboard gets the basic ones.
+    """
 
     service: str
     name: str
     operation: str
     spec: str
+    proposals: tuple[Proposal, ...] = ()
 
 
 def to_name(text: str) -> str:
@@ -85,23 +88,26 @@ def _render_tests(envs: Sequence[str], silence: str) -> str:
 
 def render_dashboard(service: Service, *, with_slo: bool) -> str:
     """Return the dashboard of a service."""
-    declared = yaml.safe_load(service.spec)["slos"]
-    tags = ["env:${env}", normalize_tag(f"service:{service.service}")]
-    if declared[0]["sli"]["apm"].get("exclude_outgoing"):
-        tags += NOT_OUTGOING
-    values = {
-        "name": service.name,
-        "metric": normalize_metric(f"trace.{service.operation}"),
-        "scope": f"{{{','.join(tags)}}}",
-        "title": f"{service.service} (${{env}})",
-    }
-    names = [slo["name"] for slo in declared] if with_slo else []
-    slos = "".join(
-        f'        widgets.slo("{name.title()}", "{service.name}-{name}", width={12 // len(names)}),\n' for name in names
-    )
+    names = [slo["name"] for slo in yaml.safe_load(service.spec)["slos"]] if with_slo else []
+    groups: dict[str, list[str]] = {}
+    for name in names:
+        arguments = [quote(name.title()), quote(f"{service.name}-{name}")]
+        groups.setdefault("SLOs", []).append(write_call("slo", arguments, _ITEM_INDENT, ","))
+    for proposal in service.proposals or propose_basics(service.operation):
+        groups.setdefault(proposal.group, []).append(proposal.write(_ITEM_INDENT))
     return _render(
-        "dashboard", slos=slos, **{key: json.dumps(text, ensure_ascii=False) for key, text in values.items()}
+        "dashboard",
+        imports="from sightline_dashboards.widgets import slo\n" if names else "",
+        name=quote(service.name),
+        title=quote(f"{service.service} (${{env}})"),
+        service=write_call("service = Service", [quote(service.service), 'env="${env}"']),
+        groups="".join(_render_group(title, calls) for title, calls in groups.items()),
     )
+
+
+def _render_group(title: str, calls: Sequence[str]) -> str:
+    items = "\n".join(calls)
+    return f"    {quote(title)}: [\n{items}\n    ],\n"
 
 
 def render_workflow(
@@ -159,8 +165,12 @@ def list_service_files(project: Project, services: Sequence[Service]) -> Iterato
         yield spec, service.spec
         if dashboards is not None and not slos.is_for_prometheus:
             with_slo = dashboards.owner == slos.owner and not os.path.lexists(spec)
-            file = dashboards.path / f"{service.name.replace('-', '_')}_overview.py"
-            yield file, render_dashboard(service, with_slo=with_slo)
+            yield name_dashboard(dashboards, service), render_dashboard(service, with_slo=with_slo)
+
+
+def name_dashboard(dashboards: Part, service: Service) -> Path:
+    """Return the file of a service's dashboard."""
+    return dashboards.path / f"{service.name.replace('-', '_')}_overview.py"
 
 
 def build_workflow(project: Project) -> tuple[Path, str]:

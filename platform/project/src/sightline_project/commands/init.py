@@ -11,10 +11,10 @@ import os
 import re
 import sys
 import time
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from pathlib import Path
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 import click
 
@@ -38,6 +38,9 @@ from sightline_project.scaffold import (
 )
 from sightline_slo.suggestions.env_handles import Routing, list_paging, route_alerts
 
+if TYPE_CHECKING:
+    from sightline_datadog.session import Session
+
 DEFAULT_OPERATION = "http.request"
 _TAG = (r"[A-Za-z0-9][A-Za-z0-9_./:-]{0,99}", "use up to 100 letters, digits and _ . / : -")
 _HANDLE = (r"@[\w.+/@#-]+", "use a handle such as @slack-ops")
@@ -56,7 +59,7 @@ _FORMS = {
     "--service", multiple=True, metavar="NAME", help="A service's name. Repeatable. Default: the folder's name."
 )
 @click.option(
-    "--discover", is_flag=True, help="Find the services and their objectives in Datadog or the local backend."
+    "--discover", is_flag=True, help="Find the services, objectives and widgets in Datadog or the local backend."
 )
 @click.option(
     "--env", multiple=True, metavar="NAME", help="An environment. Repeatable. Default: prod, or as discovered."
@@ -88,8 +91,9 @@ def command(name: str | None, prometheus: str, *, discover: bool, as_json: bool,
         chosen = project.select(next(iter(environments), None))
         source = list_paging([env.variables.get("env", "") for env in chosen])[0]
         environments = [env.variables.get("env", "") for env in project.environments]
-    if discover:
-        services, discovered_env, code = _discover(answers, source, console)
+    session = _connect(console) if discover else None
+    if session:
+        services, discovered_env, code = _discover(answers, source, session, console)
         environments = environments or [discovered_env]
     else:
         environments = environments or ["prod"]
@@ -98,6 +102,7 @@ def command(name: str | None, prometheus: str, *, discover: bool, as_json: bool,
     routing = Routing(answers["notify"], answers["notify_pages"], answers["notify_tickets"], answers["combine"])
     services = [replace(service, spec=route_alerts(service.spec, routing, environments)) for service in services]
     files: dict[Path, str] = {}
+    unchecked: list[str] = []
     caveats = list(_explain_routing(routing, environments))
     if services:
         if project is None:
@@ -109,16 +114,24 @@ def command(name: str | None, prometheus: str, *, discover: bool, as_json: bool,
             caveats.append(f"before you commit the workflow, set {needed} that its comments name")
             existing = filter(os.path.isdir, ("slos", "monitors", "dashboards", "journeys"))
             caveats += [f"{path}/ is not checked or pushed until you name it in {project.file}" for path in existing]
+        if session:
+            from sightline_project.discovered_dashboards import add_proposals
+
+            services, unchecked = add_proposals(services, project, discovered_env, session, console)
         files |= list_service_files(project, services)
-    _write(files, console, as_json=as_json)
+    _write(files, console, unchecked, as_json=as_json)
     if services:
-        for caveat in caveats:
-            console.note(caveat)
-        if for_prometheus:
-            console.note("next: `sightline check`, `sightline render --out rules`, load the files, `sightline doctor`")
-        else:
-            console.note("next: `sightline check`, then `sightline doctor` to see that the queries have data")
+        _explain_next(caveats, console, for_prometheus=for_prometheus)
     return code
+
+
+def _explain_next(caveats: Sequence[str], console: Console, *, for_prometheus: bool) -> None:
+    for caveat in caveats:
+        console.note(caveat)
+    if for_prometheus:
+        console.note("next: `sightline check`, `sightline render --out rules`, load the files, `sightline doctor`")
+    else:
+        console.note("next: `sightline check`, then `sightline doctor` to see that the queries have data")
 
 
 def _describe(service: str, operation: str | None, environments: list[str]) -> Service:
@@ -183,13 +196,19 @@ def _validate(answers: dict[str, Any]) -> None:
                 raise click.BadParameter(f"{value!r}: {fix}", param_hint=f"--{option.replace('_', '-')}")
 
 
-def _discover(answers: dict[str, Any], env: str | None, console: Console) -> tuple[list[Service], str, ExitCode]:
-    """Return the services with their suggested specs, their environment, and the exit code."""
+def _connect(console: Console) -> Session:
     from sightline_datadog.session import open_session
+
+    return open_session(console, project="", cache=False)
+
+
+def _discover(
+    answers: dict[str, Any], env: str | None, session: Session, console: Console
+) -> tuple[list[Service], str, ExitCode]:
+    """Return the services with their suggested specs, their environment, and the exit code."""
     from sightline_slo.commands.suggest import find_exit_code, print_summary
     from sightline_slo.suggestions.services import suggest
 
-    session = open_session(console, project="", cache=False)
     result = suggest(
         session.transport,
         now=int(time.time()),
@@ -205,8 +224,8 @@ def _discover(answers: dict[str, Any], env: str | None, console: Console) -> tup
     return services, result.env or "", find_exit_code(result, named=bool(answers["service"]))
 
 
-def _write(files: dict[Path, str], console: Console, *, as_json: bool) -> int:
-    data: dict[str, list[str]] = {"written": [], "kept": []}
+def _write(files: dict[Path, str], console: Console, unchecked: Sequence[str] = (), *, as_json: bool) -> int:
+    data: dict[str, list[str]] = {"written": [], "kept": [], "unchecked": list(unchecked)}
     for path, text in files.items():
         written = write_new(path, text)
         data["written" if written else "kept"].append(str(path))

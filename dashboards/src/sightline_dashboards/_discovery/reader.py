@@ -1,0 +1,96 @@
+"""Reads from Datadog's API what services have sent in the last day. What cannot be read is noted, not raised."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING, Any
+
+from sightline_core.typed_values import pick, pick_list, pick_text
+from sightline_datadog.names import normalize_metric, normalize_service
+from sightline_datadog.series import Data, Failed, read_series
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+
+    from sightline_datadog.transport_protocol import Transport
+
+WINDOW_S = 86400
+_LASTING = frozenset({401, 403, 429})
+"""After these statuses, the same kind of request would fail again."""
+
+
+@dataclass(slots=True)
+class Reader:
+    """Datadog's API at the Unix time `now`. `failures` has a sentence for each thing that could not be read."""
+
+    transport: Transport
+    now: int
+    failures: list[str] = field(default_factory=list)
+    _refusals: dict[str, str] = field(default_factory=dict)
+
+    def list_callees(self, env: str) -> dict[str, list[str]]:
+        """Return the services that each service calls, with those that a tracer has named after a library."""
+        query = {"env": env, "start": self.now - WINDOW_S, "end": self.now}
+        body = self._read("the calls between services", "apm_read", "/api/v1/service_dependencies", query) or {}
+        return {
+            normalize_service(caller): sorted(
+                {normalize_service(str(name)) for name in pick_list(body, caller, "calls")}
+            )
+            for caller in body
+        }
+
+    def list_metrics(self, service: str, env: str) -> list[str]:
+        """Return the names of a service's metrics. Datadog allows 100 such lists an hour."""
+        query = {"from": self.now - WINDOW_S, "tag_filter": f"env:{env} AND service:{service}"}
+        names = pick_list(self._read("the list of metrics", "metrics_read", "/api/v1/metrics", query), "metrics")
+        # Datadog stores no other names, and another one could not be part of a query.
+        return sorted(name for name in map(str, names) if name and name == normalize_metric(name))
+
+    def read_type(self, metric: str) -> str:
+        """Return `count`, `rate`, `gauge` or `distribution`; empty if it is not known."""
+        return pick_text(self._read("the types of metrics", "metrics_read", f"/api/v1/metrics/{metric}", {}), "type")
+
+    def list_tags(self, metric: str) -> list[str]:
+        """Return the tags of a metric, as `key:value`."""
+        path = f"/api/v2/metrics/{metric}/all-tags"
+        body = self._read("the tags of metrics", "metrics_read", path, {"window[seconds]": WINDOW_S})
+        return list(map(str, pick_list(body, "data", "attributes", "tags")))
+
+    def has_percentiles(self, metric: str) -> bool:
+        """Whether Datadog computes the percentiles of a distribution, which it does not without a configuration."""
+        body = self._read("the configurations of metrics", "metrics_read", f"/api/v2/metrics/{metric}/tags", {})
+        return pick(body, "data", "attributes", "include_percentiles") is True
+
+    def has_logs(self, search: str) -> bool | None:
+        """Whether a log matches a search; None if that is not known."""
+        times = {"from": str((self.now - WINDOW_S) * 1000), "to": str(self.now * 1000)}
+        request = {"filter": {"query": search, **times}, "page": {"limit": 1}}
+        body = self._read("the logs", "logs_read_data", "/api/v2/logs/events/search", {}, request)
+        return None if body is None else bool(pick_list(body, "data"))
+
+    def have_data(self, queries: Sequence[str]) -> list[bool | None]:
+        """Return whether each metric query has data; None if that is not known."""
+        found: list[bool | None] = []
+        for result in read_series(self.transport, queries, self.now - WINDOW_S, self.now):
+            if isinstance(result, Failed):
+                self.failures.append(f"the data of metrics: {result.reason}")
+            found.append(None if isinstance(result, Failed) else isinstance(result, Data))
+        return found
+
+    def _read(self, what: str, scope: str, path: str, query: dict[str, Any], body: object = None) -> Any:
+        """Return the body of the answer; None if the request failed."""
+        if what in self._refusals:
+            self.failures.append(self._refusals[what])
+            return None
+        parameters = [(name, str(value)) for name, value in query.items()]
+        answer = self.transport.request("POST" if body else "GET", path, query=parameters, body=body)
+        if answer.ok and isinstance(answer.body, dict):
+            return answer.body
+        # A metric without a configuration has this status.
+        if answer.status == 404 and path.endswith("/tags"):
+            return {}
+        fix = f"; the application key needs `{scope}`" if answer.status in {401, 403} else ""
+        self.failures.append(f"{what}: {answer.errors}{fix}")
+        if answer.status in _LASTING:
+            self._refusals[what] = self.failures[-1]
+        return None
