@@ -18,7 +18,7 @@ unexport PYTHONDONTWRITEBYTECODE
 PARALLEL := -n 2 --dist loadfile
 QUICK := $(PY) -m pytest -m "not slow" --hypothesis-profile quick -q -rsfE
 
-.PHONY: help demo test test-all pytest test-slow test-long test-platform test-platform-next test-signing test-signing-short test-release test-kubernetes test-containers test-promtool test-isolated lint format docs types install browser tools lock update bench images release compose-test clean
+.PHONY: help demo test test-all pytest test-slow test-long test-platform test-platform-next test-signing test-signing-short test-release test-kubernetes test-containers test-promtool test-isolated lint format docs pictures types install browser tools lock update bench images release compose-test clean
 
 help: # list the main targets: those whose comment starts with a double hash
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-10s %s\n", $$1, $$2}' Makefile
@@ -92,6 +92,9 @@ format: install ## format the code, and apply the fixes of ruff and Biome
 
 docs: install ## build the manual as a site, strictly (ARGS=serve shows it)
 	@$(PY) .make/docs $(ARGS)
+
+pictures: install browser # take the manual's pictures from the demo (five minutes)
+	@$(BROWSER) $(CLEAN) $(PY) .make/pictures
 
 install: .venv/.installed # create the virtual environment, and rebuild the console if its source has changed
 	@$(PY) .make/console

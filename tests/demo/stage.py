@@ -81,6 +81,10 @@ class Backend:
             return "ALERT"
         return "OK" if self.clock() - self.fixed_at >= self.recovers_after_s else "ALERT"
 
+    @property
+    def has_paged(self) -> bool:
+        return self.state == "ALERT" or (self.fixed_at is not None and self.pages_after_s is not None)
+
     def write_messages(self) -> str:
         """Return the watcher's output: a note, another incident, the messages so far, and half a line."""
         other = {"incident": "b", "kind": "recovered", "title": "Other", "text": "", "cause": {"service": "payments"}}
@@ -101,14 +105,14 @@ class Backend:
             messages.append({**messages[-1], "kind": "recovered", "title": "Recovered", "alerts": []})
         return "\n".join(["watching 2 monitors", *map(json.dumps, messages), '{"incident": '])
 
-    def answer(self, method: str, path: str, query: dict[str, list[str]]) -> Any:
+    def answer(self, method: str, path: str, query: dict[str, list[str]], body: Any = None) -> Any:
         self.asked.append((method, path, query))
-        if path.startswith("/admin/faults"):
-            return self._switch(method)
+        if path == f"{LOCAL}/demo/faults/failing_payment":
+            return self._switch(**body)
         return self._read(path.removeprefix(LOCAL))
 
-    def _switch(self, method: str) -> dict[str, str]:
-        if method == "DELETE":
+    def _switch(self, *, on: bool) -> dict[str, str]:
+        if not on:
             self.fixed_at = self.clock()
         else:
             self.failing_since = self.clock()
@@ -123,10 +127,17 @@ class Backend:
         row = {"id": "s1", "name": "Checkout works", "target": 99.9}
         monitor = {"id": 7, "name": "Checkout burns", "state": self.state, "slo_id": "s1", "tags": ["severity:page"]}
         composite = {"monitor_id": 7, "monitor_name": "Checkout burns", "state": self.state}
-        page = {"monitor_id": "7", "state": "ALERT", "title": "[Triggered] Checkout burns", "text": "Checkouts fail."}
+        page = {
+            "monitor_id": "7",
+            "state": "ALERT",
+            "title": "[Triggered] Checkout burns",
+            "text": "Checkouts fail.\nRunbook",
+        }
         ticket = {**page, "monitor_id": "8", "title": "[Triggered] Ticket"}
         pages: dict[str, Any] = {
-            "/events": {"events": [ticket, {**page, "monitor_id": "5"}, *[page] * self.pages]},
+            "/events": {
+                "events": [ticket, {**page, "monitor_id": "5"}, *[page] * (self.pages if self.has_paged else 0)]
+            },
             "/counters": {"evaluator": {"runs": int(self.clock() // 10)}},
             "/monitors": {"monitors": [monitor, {**monitor, "id": 5, "name": "Fast part", "is_part": True}]},
             "/monitors/7": {
@@ -185,20 +196,16 @@ def stage(backend: Backend, folder: Path) -> Iterator[tuple[RunContext, io.Strin
                 request.environ["werkzeug.socket"].recv(1)  # until the client gives up
             return Response(status=503)
         parts = urlsplit(raw_path(request))
-        body = backend.answer(request.method, parts.path, parse_qs(parts.query))
+        body = backend.answer(request.method, parts.path, parse_qs(parts.query), request.get_json(silent=True))
         return json_response({"errors": ["not found"]}, 404) if body is None else json_response(body)
 
     class Commands(Supervisor):
-        log = None
-
         def start(self, spec):
             assert "--watch" in spec.argv
-            self.log = spec.log
-            self.log.parent.mkdir(exist_ok=True)
 
         def require_alive(self):
-            if self.log:
-                self.log.write_text(backend.write_messages())
+            (folder / "logs").mkdir(exist_ok=True)
+            (folder / "logs/watch.out").write_text(backend.write_messages())
 
         def run(self, command, *arguments, **named):
             if "investigate" in command:

@@ -43,16 +43,22 @@ def test_alert_cause_and_recovery(tmp_path: Path) -> None:
     assert "Fast part" not in text
     assert [page["monitor_id"] for page in result.facts["pages"]] == ["7"]
     assert [message["kind"] for message in result.facts["messages"][1:]] == ["opened", "recovered"]
-    assert "burn rate of 14.4 over 1 h and over 5 min" in text
-    assert "Datadog's recommendation" in text
-    assert "Checkout works: burn rate 1.5 (1h), 4.5 (5m), threshold 14.4  OK" in text
-    assert "ALERT after" in text
-    assert f"trace  {TRACE}  (storefront, orders, payments)  fault: failing_payment" in text
-    assert "payments   error   payments failed" in text
+    assert "the page, after 40 s" in text
+    assert len(text.splitlines()) <= 12
+    log = context.log_file.read_text()
+    assert all(line in log for line in text.splitlines())
+    for detail in (
+        "burn rate of 14.4 over 1 h and over 5 min",
+        "│ Runbook",
+        "Checkout works: burn rate 1.5 (1h), 4.5 (5m), threshold 14.4  OK",
+        f"trace  {TRACE}  (storefront, orders, payments)  fault: failing_payment",
+        "payments   error   payments failed",
+    ):
+        assert (detail in log, detail in text) == (True, False)
     assert result.facts["links"]["trace"].endswith(f"/#/traces/{TRACE}")
-    answer = "$ sightline investigate --monitor 7\nLikely cause: Errors in payments\n"
-    assert f"{answer}Details" in summary.as_text([result], {})
-    assert f"{answer}\n{summary.REOPEN}" in summary.as_text([result], {"reopen": ""}, staying=False)
+    assert "$ sightline investigate --monitor 7\nLikely cause: Errors in payments\n" in summary.list_details(
+        [result], {}
+    )
 
 
 @pytest.mark.slow
@@ -60,6 +66,7 @@ def test_alert_cause_and_recovery(tmp_path: Path) -> None:
     ("result", "found"),
     [
         ((0, "Likely cause: Errors in orders\n2. Errors in payments", ""), "Likely cause: Errors in orders"),
+        ((0, "Errors in cart, after a change of payments", ""), "Errors in cart, after a change of payments"),
         ((2, "", "error: no service payments"), "error: no service payments"),
     ],
 )
@@ -81,7 +88,7 @@ def test_another_answer_of_the_investigation_fails_the_step(result, found, tmp_p
         ({"causes": ()}, "the watcher's message names payments: no message"),
         ({"reports_recovery": False}, "the watcher reports the recovery: message 1"),
         ({"pages": 2}, "each burning SLO pages once: 2 pages for 1 SLO"),
-        ({"pages": 0}, "each burning SLO pages once: 0 pages"),
+        ({"pages": 0}, "the alert fires within 3 min"),
     ],
 )
 def test_the_pages_and_the_last_message_of_their_incident_are_judged(changes, failure, tmp_path):
@@ -116,19 +123,17 @@ def test_memory_above_the_target_is_reported_and_passes(tmp_path):
     with stage(Backend(Clock()), tmp_path) as (context, _):
         result = s6_summary.run(context, [], [memory_usage.Row("backend", 1, 5000.0)])
     assert result.held
-    assert "5000.0" in summary.as_text([result], {})
+    assert "5000.0" in summary.list_details([result], {})
 
 
 @pytest.mark.slow
 def test_a_slower_alert_is_not_the_page(tmp_path: Path) -> None:
-    """A hard outage may fire the 24 h monitor first: it is named, and the demo keeps waiting for the page."""
+    """A hard outage may fire the 24 h monitor first, and the demo keeps waiting for the page."""
     backend = Backend(Clock())
     with stage(backend, tmp_path) as (context, output):
         result = s5_fault.run(context)
     assert result.facts["chain"]["monitor"]["id"] == "7"
-    text = output.getvalue()
-    assert text.index("slower alert: Checkout burns slowly") < text.index("ALERT after")
-    assert text.count("Checkout burns slowly") == 1
+    assert "Ticket" not in output.getvalue()
 
 
 def test_the_evidence_of_the_monitor_selects_the_traces(tmp_path: Path) -> None:
@@ -172,7 +177,7 @@ def test_a_monitor_that_does_not_recover_is_named(tmp_path: Path) -> None:
     """It still alerts after the timeout."""
     with stage(Backend(Clock(), recovers_after_s=None), tmp_path) as (context, _):
         result = s5_fault.run(context)
-    assert result.why_not == "the alert recovers: still alerting: Checkout burns"
+    assert result.why_not == "the alert recovers: still alerting: monitor 7"
 
 
 def test_the_fault_ends_when_the_backend_fails(tmp_path: Path) -> None:
@@ -193,10 +198,10 @@ def test_an_error_while_ending_the_fault_does_not_hide_the_first_one(tmp_path: P
     with stage(backend, tmp_path) as (context, _):
         answer = backend.answer
 
-        def mute(method: str, path: str, query: dict[str, list[str]]) -> object:
-            if method == "PUT":
+        def mute(method: str, path: str, query: dict[str, list[str]], body: object) -> object:
+            if body == {"on": True}:
                 context.interrupt.set()
-            return None if method == "DELETE" else answer(method, path, query)
+            return None if body == {"on": False} else answer(method, path, query, body)
 
         backend.answer = mute  # type: ignore[method-assign]
         with pytest.raises(DemoInterruptedError):

@@ -19,8 +19,8 @@ class Alerting(Backend):
     evidence: dict | None = field(default_factory=lambda: {"service": "orders", "min_ms": 300})
     has_slow_traces: bool = True
 
-    def answer(self, method, path, query):
-        page = super().answer(method, path, query)
+    def answer(self, method, path, query, body=None):
+        page = super().answer(method, path, query, body)
         if path.endswith("/monitors"):
             page["monitors"].append({"id": 9, "name": "Second", "state": "ALERT", "slo_id": "s2", "tags": PAGE})
         elif path.endswith("/events"):

@@ -33,13 +33,22 @@ def test_a_step_passes_if_all_its_checks_pass() -> None:
 def test_the_text_names_the_failed_step() -> None:
     """The summary says which step failed and why."""
     text = summary.as_text([HELD, NOT], FACTS)
-    assert "passed    1. start everything (3 s)" in text
+    assert "start everything" not in text
+    assert "2 of 3 checks passed in 3 s" in text
     assert "FAILED    2. push" in text
     assert "a second push changes nothing: 2 changes" in text
     assert "90 visits, 40 orders (1234.56 EUR), 2 cards declined, 0 payments failed" in text
 
 
-def test_the_text_has_times_memory_and_links() -> None:
+@pytest.mark.parametrize("staying", [True, False])
+def test_the_text_ends_with_the_address_of_the_page(staying):
+    result = replace(HELD, facts={"page": "http://127.0.0.1:4280/#/demo", "shop": "http://127.0.0.1:4300/"})
+    text = summary.as_text([result], {"reopen": "sightline local serve"}, staying=staying)
+    assert text.endswith("http://127.0.0.1:4280/#/demo")
+    assert ("The shop has stopped" in text) == (summary.REOPEN in text) == (not staying)
+
+
+def test_the_details_have_times_memory_and_links() -> None:
     """Durations, memory and links are printed."""
     result = replace(
         HELD,
@@ -54,7 +63,7 @@ def test_the_text_has_times_memory_and_links() -> None:
             },
         },
     )  # fmt: skip
-    text = summary.as_text([result], {})
+    text = summary.list_details([result], {})
     assert "healthy after 4.2 s, alert after 61.0 s" in text
     assert "console  http://127.0.0.1:4280/" in text
     assert "512.5\n" in text

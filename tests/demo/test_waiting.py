@@ -19,10 +19,10 @@ def test_a_slow_answer_does_not_end_a_step(tmp_path: Path, monkeypatch: pytest.M
     """A read that times out, and then finds the backend busy, is sent again."""
     monkeypatch.setattr(json_client, "READ_TIMEOUTS_S", (0.05, 15.0))
     backend = Backend(Clock(), pages_after_s=0, recovers_after_s=0, trouble=["slow", "busy"])
-    with stage(backend, tmp_path) as (context, output):
+    with stage(backend, tmp_path) as (context, _):
         assert s5_fault.run(context).held
     assert backend.trouble == []
-    assert "trying again" in output.getvalue()
+    assert "trying again" in context.log_file.read_text()
 
 
 def test_what_ends_the_retries(tmp_path: Path) -> None:
@@ -75,8 +75,8 @@ def test_the_wait_for_traffic_depends_on_the_number_of_visits(
     monkeypatch.setattr(traffic, "start", lambda _context: None)
     monkeypatch.setattr(traffic, "add_rare_visits", lambda _context: None)
     monkeypatch.setattr(traffic, "totals", count)
-    with stage(Backend(Clock(0)), tmp_path) as (context, output):
+    with stage(Backend(Clock(0)), tmp_path) as (context, _):
         context.options = replace(context.options, rate=0.2)
         assert s3_shop.run(context).why_not == failure
         assert count(context)["visits"] < min(first_decline, s3_shop.ENOUGH_VISITS) + 10
-    assert "waiting for the first declined card" in output.getvalue()
+    assert "waiting for the first declined card" in context.log_file.read_text()

@@ -111,11 +111,11 @@ def test_at_a_terminal_it_stays_up_until_ctrl_c(tmp_path: Path) -> None:
         preexec_fn=lambda: os.login_tty(device),  # noqa: PLW1509 - Ctrl-C needs a controlling terminal
     )
     try:
-        story = read_until(terminal, "Ctrl-C to stop")
+        story = read_until(terminal, "/#/demo")
         with pytest.raises(subprocess.TimeoutExpired):
             process.wait(3)
-        links = dict(re.findall(r"^(console|shop) +(\S+)/", story, re.MULTILINE))
-        assert eventually(lambda: Api(links["console"]).responds("/") and Api(links["shop"]).responds("/"), 30)
+        shop, console = re.findall(r"http://[\d.:]+", story)
+        assert eventually(lambda: Api(console).responds("/api/local/v1/demo") and Api(shop).responds("/"), 30)
         os.write(terminal, b"\x03")
         ending = read_until(terminal, "all processes have ended")
         assert process.wait(40) == 0, story
@@ -125,7 +125,7 @@ def test_at_a_terminal_it_stays_up_until_ctrl_c(tmp_path: Path) -> None:
         os.close(terminal)
         os.close(device)
     assert left(folder) == []
-    assert check_reopening(ending) == links["console"]
+    assert check_reopening(ending) == console
 
 
 @pytest.mark.timeout(120)

@@ -100,17 +100,19 @@ def check_demo(tmp_path, length, *arguments):
     assert facts["paged_after_s"] <= 180
     assert facts["recovery_forecast" if length == "--quick" else "recovered_after_s"] is not None
     assert {"browse", "search", "checkout", "declined-card", "account"} < {run["journey"] for run in facts["journeys"]}
-    assert "passed: the journey that pays fails, and no other" in narrated(folder)
+    log = (folder / "logs/demo.out").read_text()
+    assert "passed: the journey that pays fails, and no other" in log
     assert {"storefront", "orders", "payments"} <= set(facts["chain"]["services"])
     assert {line["service"] for line in facts["chain"]["logs"]} == set(facts["chain"]["services"])
-    assert facts["investigation"][1] == "Likely cause: Errors in payments"
+    assert facts["investigation"][1].startswith("Likely cause: Errors in payments, after a change of the flag")
     assert sum(facts["bought_before_fault"]["declined"].values()) > 0
     assert any("PaymentFailures" in page["title"] for page in facts["pages"])
     assert len({page["slo_id"] for page in facts["pages"]}) == len(facts["pages"])
     of_payments = [item for item in facts["messages"] if (item["cause"] or {}).get("service") == "payments"]
     assert of_payments[0]["title"] in narrated(folder)
     assert any(item["kind"] == "recovered" for item in facts["messages"]) or length == "--quick"
-    assert "Datadog's recommendation" in narrated(folder)
+    assert "Datadog's recommendation" in log
+    assert len(narrated(folder).splitlines()) <= 30
     assert beyond == set()
     assert trapped.caught == []
     assert [file for file in folder.rglob("*") if file.is_file() and KEY.encode() in file.read_bytes()] == []

@@ -6,7 +6,7 @@ import os
 from collections.abc import Callable
 from dataclasses import replace
 
-from sightline_demo import traffic
+from sightline_demo import traffic, watcher
 from sightline_demo.context import RunContext
 from sightline_demo.step_result import StepResult
 from sightline_demo.steps import s1_start, s2_push, s3_shop, s4_journey, s5_fault, s6_summary
@@ -37,6 +37,8 @@ def run_steps(context: RunContext) -> list[StepResult]:
         if not results[-1].held:
             break
     else:
+        if not context.options.fault:
+            watcher.start(context)  # for the faults of visitors
         _continue_traffic(context)
     context.step(f"6. {s6_summary.TITLE}")
     rows = s6_summary.measure_memory(context, os.getpid())

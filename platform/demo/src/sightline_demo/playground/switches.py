@@ -70,7 +70,7 @@ class Shop:
         return change.body()
 
     def _request(self, method: str, service: str, path: str, body: object = None) -> str:
-        response = HttpClient(service).request(
+        response = HttpClient(service, help="check that it is running").request(
             method,
             f"{self.urls[service]}/admin/faults{path}",
             headers={"authorization": f"Bearer {self.token}", "content-type": "application/json"},

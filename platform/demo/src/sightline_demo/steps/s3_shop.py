@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from sightline_demo import root_cause, traffic, watcher
+from sightline_demo import root_cause, traffic
 from sightline_demo.alerts import list_alerting_monitors
 from sightline_demo.context import RunContext
 from sightline_demo.step_result import Check, StepResult
@@ -25,7 +25,6 @@ def run(context: RunContext) -> StepResult:
     traffic.start(context)
     context.note(f"seed {context.options.seed}, {context.options.rate:g} visits per second")
     traffic.add_rare_visits(context)
-    watcher.start(context)
     traffic_s = ENOUGH_VISITS / context.options.rate + TIMEOUT_S
     settle_s = context.options.warm_up_s + TIMEOUT_S
     context.deadline = context.clock() + traffic_s + settle_s

@@ -33,6 +33,7 @@ def get_title(context: RunContext) -> str:
 def run(context: RunContext) -> StepResult:
     """Make payments fail, wait for the page and the message with its cause, end the fault, and see the recovery."""
     context.deadline = context.clock() + LIMIT_S
+    watcher.start(context)
     context.note("An SLO pages once: above a burn rate of 14.4 over 1 h and over 5 min, or of 6 over 6 h and 30 min,")
     context.note("as Datadog's recommendation says. With so little history, a total outage gets there in seconds.")
     _set_payments(context, failing=True)
