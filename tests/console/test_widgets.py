@@ -155,7 +155,7 @@ def test_the_console_draws_what_every_helper_makes(desk, backend):
         expect(widget.locator(DRAWN).first, name).to_be_visible(timeout=30_000)
     expect(shown["mark_events"].locator(".marker")).to_contain_text(["Version 1.4.2 of cms", "Deployment of cms 3"])
     expect(shown["mark_events"].locator(".marker")).to_have_count(2)
-    expect(shown["endpoints"].locator("td").first).to_have_text("4 requests")
+    expect(shown["endpoints"].locator("td").first).to_have_text("4")
     expect(shown["error_logs"].locator(".level")).to_have_count(2)
     cells = [(cell.get_attribute("y"), cell.text_content()) for cell in shown["latency_heatmap"].locator("rect").all()]
     assert [(row, "1 value " in text) for row, text in cells] == [("15", True)] * 3 + [("0", True)]

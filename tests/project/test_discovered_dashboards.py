@@ -39,6 +39,7 @@ def _sent(backend):
         build("trace.sqlite.query.hits", "count", *calls, service="sqlite"),
         build("cms.revenue", "count", "currency:eur", "outcome:paid", "traffic:customer"),
         build("cms.drafts", "gauge"),
+        build("cms.drafts", "gauge", "traffic:customer", "kind:post", service="shop"),
         build(LONG, "gauge"),
         build("runtime.python.mem.rss", "gauge"),
         build("kubernetes.memory.usage", "gauge"),
@@ -110,7 +111,7 @@ def test_a_missing_permission_is_not_taken_for_no_data(cli, telemetry):
 
 def test_limits_are_told_and_the_command_shows_the_rest(cli, monkeypatch):
     monkeypatch.setattr(survey, "MAX_OWN_METRICS", 3)
-    assert "left out 2 metrics from cms.revenue on: the limit is 3" in cli(INIT).text
+    assert "left out 2 own metrics: the limit is 3" in cli(INIT).text
     missing = cli("dashboards missing cms --json", 1).data["missing"]
     assert [each["title"] for each in missing] == ["cms.revenue", "cms.upload.size"]
 
@@ -125,3 +126,9 @@ def test_names_stay_text(cli, telemetry, monkeypatch):
     assert "sqlite" in odd.read_text()
     assert "service:bibliothèque_x_env_:y," in str(runpy.run_path(str(odd))["build"]())
     cli("push")
+
+
+def test_a_metric_of_no_known_type_is_still_missing(cli, telemetry):
+    telemetry["/api/v1/metrics/cms.drafts"] = Said(200, {"type": None}, {})
+    cli(INIT)
+    assert cli("dashboards missing cms --json", 1).data["omitted"] == ["cms.drafts: its type is not known"]

@@ -31,7 +31,8 @@ def report_missing(service: Service, documents: Sequence[Document], console: Con
             for each in findings.proposals
         ]
         data = {"service": service.name, "env": service.env, "missing": missing}
-        console.out(dumps(envelope(data | {"left_out": findings.left_out, "unchecked": findings.unchecked})), end="")
+        remarks = {"empty": findings.empty, "omitted": findings.omitted, "unchecked": findings.unchecked}
+        console.out(dumps(envelope(data | remarks)), end="")
     else:
         for proposal in findings.proposals:
             console.out_lines(f"{proposal.write()}  # {proposal.group}")
@@ -44,7 +45,7 @@ def _conclude(findings: Findings, service: Service, console: Console) -> ExitCod
         console.note("add the lines to a group; `service` is a `sightline_dashboards.service.Service`")
     if findings.unchecked:
         return ExitCode.ERROR
-    if findings.proposals or findings.is_cut_short:
+    if findings.proposals or findings.omitted:
         return ExitCode.FAILED
     if not findings.has_metrics:
         console.error(f"service:{service.name} has no metrics in env:{service.env} in the last day; check both names")

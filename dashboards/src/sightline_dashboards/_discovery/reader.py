@@ -50,10 +50,10 @@ class Reader:
         """Return `count`, `rate`, `gauge` or `distribution`; empty if it is not known."""
         return pick_text(self._read("the types of metrics", "metrics_read", f"/api/v1/metrics/{metric}", {}), "type")
 
-    def list_tags(self, metric: str) -> list[str]:
-        """Return the tags of a metric, as `key:value`."""
-        path = f"/api/v2/metrics/{metric}/all-tags"
-        body = self._read("the tags of metrics", "metrics_read", path, {"window[seconds]": WINDOW_S})
+    def list_tags(self, metric: str, service: str, env: str) -> list[str]:
+        """Return the tags that a service gives a metric, as `key:value`."""
+        query = {"window[seconds]": WINDOW_S, "filter[tags]": f"env:{env},service:{service}"}
+        body = self._read("the tags of metrics", "metrics_read", f"/api/v2/metrics/{metric}/all-tags", query)
         return list(map(str, pick_list(body, "data", "attributes", "tags")))
 
     def has_percentiles(self, metric: str) -> bool:

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import re
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, TypeVar
 
 from sightline_core.errors import SightlineError
+from sightline_core.quantities import count_of
 from sightline_dashboards._discovery.coverage import LOG_STREAM, Use, is_shown, list_uses
 from sightline_dashboards._discovery.known_metrics import RUNTIME_CHARTS, is_own
 from sightline_dashboards._discovery.proposals import DEPENDENCIES, LOGS, OWN_METRICS, REQUESTS, RUNTIME, Proposal
@@ -23,6 +24,7 @@ if TYPE_CHECKING:
     from sightline_core.console import Console
     from sightline_datadog.transport_protocol import Transport
 
+Item = TypeVar("Item")
 MAX_DEPENDENCY_WIDGETS = 12
 MAX_OWN_METRICS = 12
 _METHODS = {"count": "count", "rate": "count", "gauge": "gauge", "distribution": "distribution"}
@@ -32,20 +34,27 @@ _GROUPING_KEYS = ("currency", "outcome", "result", "status", "reason", "queue", 
 
 @dataclass(frozen=True, slots=True)
 class Findings:
-    """The widgets that have data, and sentences about what was left out and what could not be checked.
+    """What a service sends.
 
-    They are cut short if a limit was reached.
+    Attributes:
+        proposals: the widgets that have data.
+        empty: the titles of those without.
+        omitted: sentences about what it sends, and yet has no widget.
+        unchecked: sentences about what could not be read.
+        has_metrics: whether it has sent any metric.
     """
 
     proposals: tuple[Proposal, ...]
-    left_out: tuple[str, ...]
+    empty: tuple[str, ...]
+    omitted: tuple[str, ...]
     unchecked: tuple[str, ...]
     has_metrics: bool
-    is_cut_short: bool
 
     def explain(self, service: str, console: Console) -> None:
-        """Print the sentences."""
-        for sentence in self.left_out:
+        """Print what has no widget, and why."""
+        if self.empty:
+            console.note(f"{service}: left out {', '.join(self.empty)}: no data in the last day")
+        for sentence in self.omitted:
             console.note(f"{service}: left out {sentence}")
         for sentence in self.unchecked:
             console.warn(f"{service}: could not check {sentence}")
@@ -75,7 +84,7 @@ class Survey:
         """Return the widgets of a service, without those that are `shown`; by default, for its entry operation."""
         service = Service(name, self._env)
         self._reader.failures = list(self._failures)
-        left_out: list[str] = []
+        omitted: list[str] = []
 
         def is_new(proposal: Proposal) -> bool:
             return not is_shown(_find_use(proposal, service), service.other(proposal.other or name), shown)
@@ -83,25 +92,19 @@ class Survey:
         metrics = self._reader.list_metrics(name, self._env)
         own = [metric for metric in metrics if is_own(metric, metrics)]
         own = [metric for metric in own if is_new(Proposal(OWN_METRICS, "gauge", (metric,)))]
-        if beyond := own[MAX_OWN_METRICS:]:
-            left_out.append(f"{len(beyond)} metrics from {beyond[0]} on: the limit is {MAX_OWN_METRICS}")
         dependencies = list(filter(is_new, self._propose_dependencies(name)))
-        if excess := dependencies[MAX_DEPENDENCY_WIDGETS:]:
-            left_out.append(f"{len(excess)} widgets of dependencies: the limit is {MAX_DEPENDENCY_WIDGETS}")
         runtime = list(_propose_runtime(metrics))
         proposals = [
             *filter(is_new, _propose_requests(operation or self._find_entry(name))),
-            *self._propose_own(own[:MAX_OWN_METRICS], left_out),
-            *dependencies[:MAX_DEPENDENCY_WIDGETS],
+            *self._propose_own(name, own, omitted),
+            *_limit(dependencies, MAX_DEPENDENCY_WIDGETS, "dependency widget", omitted),
             *filter(is_new, [*runtime, Proposal(LOGS, "error_logs")]),
         ]
         kept, empty = self._split_by_data(proposals, service)
         if metrics and not runtime:
             empty.append("Runtime metrics")
-        if empty:
-            left_out.append(f"{', '.join(empty)}: no data in the last day")
         unchecked = tuple(dict.fromkeys(self._reader.failures))
-        return Findings(tuple(kept), tuple(left_out), unchecked, bool(metrics), bool(beyond or excess))
+        return Findings(tuple(kept), tuple(empty), tuple(omitted), unchecked, bool(metrics))
 
     def _find_entry(self, service: str, *, guess: bool = True) -> str:
         """Return the operation of the requests that a service serves; empty if it has none."""
@@ -130,13 +133,13 @@ class Survey:
         for other, operation in calls:
             yield Proposal(DEPENDENCIES, "calls", (operation,), other=other)
 
-    def _propose_own(self, metrics: Sequence[str], left_out: list[str]) -> Iterator[Proposal]:
-        for metric in metrics:
+    def _propose_own(self, service: str, metrics: Sequence[str], omitted: list[str]) -> Iterator[Proposal]:
+        for metric in _limit(metrics, MAX_OWN_METRICS, "own metric", omitted):
             method = _METHODS.get(self._reader.read_type(metric))
             if method is None:
-                left_out.append(f"{metric}: its type is not known")
+                omitted.append(f"{metric}: its type is not known")
                 continue
-            options = _choose_tags(self._reader.list_tags(metric))
+            options = _choose_tags(self._reader.list_tags(metric, service, self._env))
             if method == "distribution" and self._reader.has_percentiles(metric):
                 options["percentiles"] = True
             yield Proposal(OWN_METRICS, method, (metric,), options)
@@ -161,6 +164,12 @@ class Survey:
         queries = [re.sub(r" by \{[^}]*\}", "", probe) for probe in probes.values()]
         found = dict(zip(probes, self._reader.have_data(queries), strict=True))
         return [found[use] if use in found else self._reader.has_logs(use.text) for use in uses]
+
+
+def _limit(items: Sequence[Item], most: int, noun: str, omitted: list[str]) -> Sequence[Item]:
+    if len(items) > most:
+        omitted.append(f"{count_of(len(items) - most, noun)}: the limit is {most}")
+    return items[:most]
 
 
 def _find_use(proposal: Proposal, service: Service) -> Use:

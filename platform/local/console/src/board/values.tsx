@@ -1,9 +1,9 @@
 // Widgets with one value for the whole time range: query value, top list and table.
 import type { JSX } from "preact";
-import { NONE } from "../data/format.ts";
+import { NONE, exact } from "../data/format.ts";
 import { labelOf } from "../data/series.ts";
 import type { Definition } from "../data/types.ts";
-import { quantity } from "../data/units.ts";
+import { amount, quantity } from "../data/units.ts";
 import { Scroll } from "../ui/scroll.tsx";
 import type { Values } from "./measure.ts";
 
@@ -70,7 +70,15 @@ export function Toplist(props: Props): JSX.Element {
   );
 }
 
+/** A column with a heading of its own need not repeat what it counts. */
+function formatCell(value: number | null | undefined, column: Values["columns"][number], heading?: string): string {
+  return heading && typeof value === "number" && !column.suffix
+    ? amount(value, column.unit, exact)
+    : format(value, column);
+}
+
 export function QueryTable(props: Props): JSX.Element {
+  const formulas = props.definition.requests?.[0]?.formulas;
   const { columns } = props.data;
   const rows = selectRows(props, TABLE_ROWS);
   if (rows.length === 0) return <NoData />;
@@ -95,7 +103,7 @@ export function QueryTable(props: Props): JSX.Element {
               </th>
               {columns.map((column, at) => (
                 <td key={at} class="num">
-                  {format(row.values[at], column)}
+                  {formatCell(row.values[at], column, formulas?.[at]?.alias)}
                 </td>
               ))}
             </tr>

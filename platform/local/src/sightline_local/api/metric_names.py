@@ -10,7 +10,7 @@ from starlette.routing import Route
 from sightline_datadog.query import parse_metric_query, tree
 from sightline_local import metric_metadata, reads
 from sightline_local.api import fields
-from sightline_local.api.responses import ApiError, Handlers, invalid_parameter, read_int, read_json, respond
+from sightline_local.api.responses import ApiError, Handlers, invalid_parameter, read_int, read_json, read_list, respond
 from sightline_local.store.metric_buffer import floor_to_slice
 
 if TYPE_CHECKING:
@@ -45,11 +45,12 @@ class MetricNames(Handlers):
         return respond({"from": str(since), "metrics": names})
 
     async def list_tags(self, request: Request) -> Response:
-        """Return the tags of a metric's series that have data within `window[seconds]`, four hours or more."""
+        """Return the tags of a metric's series with `filter[tags]` and data in `window[seconds]`, 4 hours or more."""
         name, store = request.path_params["name"], self._backend.store
         window = max(read_int(request, "window[seconds]", _TAG_WINDOW_S, maximum=fields.MAX_EPOCH), _TAG_WINDOW_S)
         await run_in_threadpool(self._describe, name)
-        tags = await run_in_threadpool(reads.find_active_tags, store, name, int(self._backend.now_s()) - window)
+        since = int(self._backend.now_s()) - window
+        tags = await run_in_threadpool(reads.find_active_tags, store, name, since, read_list(request, "filter[tags]"))
         return respond({"data": {"id": name, "type": "metrics", "attributes": {"tags": tags}}})
 
     async def get(self, request: Request) -> Response:

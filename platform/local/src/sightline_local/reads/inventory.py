@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter, defaultdict
+from collections.abc import Collection
 from typing import Any
 
 from sightline_datadog.evaluate.tag_filters import matches
@@ -57,10 +58,11 @@ def find_active_metrics(store: Store, since_s: int, where: tree.Filter) -> list[
     ]
 
 
-def find_active_tags(store: Store, name: str, since_s: int) -> list[str]:
-    """Return the sorted tags of a metric's series that have a point since a Unix second."""
+def find_active_tags(store: Store, name: str, since_s: int, having: Collection[str] = ()) -> list[str]:
+    """Return the sorted tags of a metric's series that have a point since a Unix second, and all tags of `having`."""
     active = _find_active_series(store, since_s)
-    return sorted({tag for series in store.index.find(name) if series.id in active for tag in series.tags})
+    found = [series for series in store.index.find(name) if series.id in active and set(having) <= set(series.tags)]
+    return sorted({tag for series in found for tag in series.tags})
 
 
 def _find_active_series(store: Store, since_s: int) -> set[int]:
