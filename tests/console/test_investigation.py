@@ -41,6 +41,8 @@ def test_the_cause_is_one_click_from_an_incident_a_monitor_and_an_slo(desk, worl
     desk.page.locator(".investigation").wait_for()
     expect(desk.page.locator(".investigation h2").first).to_have_text("Likely cause: processor.test does not answer")
     expect(desk.page.locator(".node.on-path", has_text="processor.test")).to_be_visible()
+    expect(desk.page.locator(".related a")).to_contain_text(["shop.orders.placed", "Shop: SLOs"])
+    assert "var-service=payments" in desk.page.get_by_role("link", name="Shop: SLOs").get_attribute("href")
     desk.page.get_by_role("link", name="Open the trace").first.click()
     desk.row("POST /charges").wait_for()
 
@@ -90,3 +92,5 @@ def test_the_card_of_a_third_party_has_its_share_and_no_link_to_a_service(desk):
     card = desk.page.get_by_role("article", name="processor.test")
     expect(card.locator(".advice:not(.summary)")).to_contain_text("of the additional failures")
     expect(card.locator("a[href*='services/processor.test']")).to_have_count(0)
+    expect(card.locator(".related a")).to_contain_text(["shop.orders.placed", "Shop: SLOs"])
+    expect(card.locator("a[href*='var-service=processor']")).to_have_count(0)

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 from urllib.parse import parse_qs
 
 import pytest
+from axe_playwright_python.sync_playwright import Axe
 
 from tests.console.world import REASON
 
@@ -165,3 +166,26 @@ def test_a_board_shows_formulas_over_logs(desk, world):
     boards = world.backend.ask("/api/v1/dashboard")["dashboards"]
     desk.visit(f"dashboards/{next(row['id'] for row in boards if row['title'].startswith('Every'))}")
     desk.page.get_by_role("row", name=f"payments {len(world.failing)}", exact=True).wait_for()
+
+
+def test_from_a_pages_link_to_the_kpi_the_dashboard_and_the_traces_of_a_chart(desk, world):
+    """The last step is taken by keyboard, and keeps the service and environment of the dashboard's variables."""
+    page = desk.page
+    monitors = world.backend.ask("/api/local/v1/monitors")["monitors"]
+    (paging,) = (row for row in monitors if row["slo_id"] == world.slo and row["type"] == "composite")
+    page.goto(f"{world.backend.api}/monitors#{paging['id']}/edit")
+    page.get_by_role("link", name="/slo?slo_id=").click()
+    page.get_by_role("link", name="shop.orders.placed (outcome:accepted)").click()
+    page.get_by_role("figure", name="Result of the query").wait_for()
+    page.go_back()
+    page.get_by_role("link", name="Shop: SLOs, business, services").click()
+    page.goto(f"{page.url}&var-env=demo")
+    page.get_by_role("heading", name="Requests by service", exact=True).scroll_into_view_if_needed()
+    chart = page.get_by_role("figure", name="Requests by service", exact=True)
+    chart.get_by_text("Numbers").press("Enter")
+    assert Axe().run(page, ".numbers[open]").response["violations"] == []
+    chart.locator("tbody a").first.press("Enter")
+    page.get_by_role("heading", name="Traces", exact=True).wait_for()
+    query = _query(desk)
+    assert (query["service"], query["env"]) == ("payments", "demo")
+    assert 0 < int(query["to"]) - int(query["from"]) <= 60_000

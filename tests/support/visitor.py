@@ -97,7 +97,7 @@ class Visitor:
         during()
 
         self.open(self.link("Open the SLO"), re.compile(r"^\w+: "))
-        expect(self.page.locator(".headline")).to_contain_text(re.compile(r"Error budget left\s*\d+\.?\d* %"))
+        expect(self.page.locator(".headline")).to_contain_text(re.compile(r"Error budget left\s*\d+\.?\d*\s%"))
         expect(self.page.locator("main")).to_contain_text("is generated")
         self.open(self.link("Investigate"), "Investigation")
         cause = self.page.locator(".investigation h2").first.inner_text()

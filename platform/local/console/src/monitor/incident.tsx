@@ -53,7 +53,7 @@ export function IncidentCard({ incident }: { incident: Incident }): JSX.Element 
         )}
       </div>
       <Related
-        services={[incident.service, ...alerts.map((alert) => alert.service)]}
+        services={[cause?.cause_kind === "service" ? cause.service : null, ...alerts.map((alert) => alert.service)]}
         env={incident.env}
         range={{ from: incident.since - BEFORE_MS, to: Date.now() }}
       />

@@ -75,6 +75,15 @@ export function InvestigationPage(): JSX.Element {
   );
 }
 
+/** The services of a report, the nearest to the cause first. A cause may also be a database or a place. */
+function listServices({ causes, impact, affected }: Report): string[] {
+  const paths = causes.flatMap(({ kind, service, path }) => {
+    const callers = path.filter((name) => name !== service).reverse();
+    return kind === "service" ? [service, ...callers] : callers;
+  });
+  return [...paths, ...impact.map(({ service }) => service), ...affected];
+}
+
 function Answer({ report }: { report: Report }): JSX.Element {
   const [best] = report.causes;
   const alerts = report.timeline.filter((event) => event.kind === "alert").map((event) => event.text);
@@ -102,11 +111,7 @@ function Answer({ report }: { report: Report }): JSX.Element {
         </dl>
       </div>
       <Related
-        services={[
-          ...(best?.path.toReversed() ?? []),
-          ...[...report.causes, ...report.impact].map(({ service }) => service),
-          ...report.affected,
-        ]}
+        services={listServices(report)}
         env={report.env}
         range={{ from: report.window.start - BEFORE_MS, to: report.window.end }}
         losses={report.losses}

@@ -75,7 +75,10 @@ function Whole({ page }: { page: Page }): JSX.Element {
         {row && <Detail item={row.item} page={page} />}
       </div>
       <Related
-        services={page.services}
+        services={[
+          ...page.spans.filter(({ kind }) => kind === "server").map(({ service }) => service),
+          ...page.services,
+        ]}
         range={{ from: start - BEFORE_MS, to: Math.min(start + BEFORE_MS, Date.now()) }}
       />
     </>

@@ -50,6 +50,7 @@ def routes(backend: Backend) -> list[Route]:
     sections = {pattern.split("/")[1].rstrip("(") for pattern in _PAGES}
     return [
         Route("/monitors", _follow_fragment),
+        Route("/dashboard/{id}/{title:path}", _follow),
         *(Route(f"/synthetics/{view}/{{id}}", partial(_follow_test, backend)) for view in ("details", "edit")),
         *(Route(f"/{section}{rest}", _follow) for section in sorted(sections) for rest in ("", "/{rest:path}")),
     ]

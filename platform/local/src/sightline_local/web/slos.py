@@ -95,7 +95,7 @@ class SloPages(Handlers):
     def _slo(self, slo_id: str, now: int) -> dict[str, Any]:
         body = self._backend.objects.get("slo", slo_id)
         if body is None:
-            raise ApiError(404, f"SLO not found: {slo_id} not found")
+            raise ApiError(404, f"SLO not found: {slo_id}")
         row = self._row(body, now)
         page: dict[str, Any] = {"slo": body, "row": row, "statuses": [], "burn": [], "budget_series": []}
         page |= {"series": {"interval_s": RECENT_INTERVAL_S, "points": []}, "evidence": None}
