@@ -27,8 +27,8 @@ def report_missing(service: Service, documents: Sequence[Document], console: Con
     findings = survey.propose(service.name, shown=shown)
     if as_json:
         missing = [
-            {"group": each.group, "title": each.build(service).definition["title"], "python": each.write()}
-            for each in findings.proposals
+            {"group": proposal.group, "title": proposal.build(service).definition["title"], "python": proposal.write()}
+            for proposal in findings.proposals
         ]
         data = {"service": service.name, "env": service.env, "missing": missing}
         remarks = {"empty": findings.empty, "omitted": findings.omitted, "unchecked": findings.unchecked}

@@ -166,10 +166,10 @@ class Survey:
         return [found[use] if use in found else self._reader.has_logs(use.text) for use in uses]
 
 
-def _limit(items: Sequence[Item], most: int, noun: str, omitted: list[str]) -> Sequence[Item]:
-    if len(items) > most:
-        omitted.append(f"{count_of(len(items) - most, noun)}: the limit is {most}")
-    return items[:most]
+def _limit(items: Sequence[Item], limit: int, noun: str, omitted: list[str]) -> Sequence[Item]:
+    if len(items) > limit:
+        omitted.append(f"{count_of(len(items) - limit, noun)}: the limit is {limit}")
+    return items[:limit]
 
 
 def _find_use(proposal: Proposal, service: Service) -> Use:

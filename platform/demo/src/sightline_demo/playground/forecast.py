@@ -57,12 +57,13 @@ class Outlook:
         def count(window_s: int, ahead_s: int) -> tuple[float, float]:
             first = bisect_left(seconds, self.now + ahead_s - window_s)
             added = rate * min(window_s, ahead_s)
-            return bad_before[-1] - bad_before[first] + added * bad_share, total_before[-1] - total_before[
-                first
-            ] + added
+            bad = bad_before[-1] - bad_before[first]
+            total = total_before[-1] - total_before[first]
+            return bad + added * bad_share, total + added
 
         def fires(alert: BurnAlert, ahead_s: int) -> bool:
-            long, short = count(alert.long_s, ahead_s), count(alert.short_s, ahead_s)
+            long = count(alert.long_s, ahead_s)
+            short = count(alert.short_s, ahead_s)
             return long[0] >= min_failures and all(bad > total * alert.max_share for bad, total in (long, short))
 
         for ahead_s in range(0, HORIZON_S, SLICE_S):

@@ -146,8 +146,9 @@ class Story:
         points = []
         for second in sorted({second for values in counts.values() for second in values}):
             sums = {query: values.get(second, 0.0) for query, values in counts.items()}
-            total, bad, good = (part and compute_on_sums(part, sums) for part in (sli.total, sli.bad, sli.good))
-            points.append((second, (total or 0) - (good or 0) if bad is None else bad, total or 0))
+            total = _compute(sli.total, sums)
+            bad = total - _compute(sli.good, sums) if sli.bad is None else _compute(sli.bad, sums)
+            points.append((second, bad, total))
         return points
 
     def _count(self, query: tree.MetricQuery) -> dict[int, float]:
@@ -185,6 +186,12 @@ class Story:
     def _find_effect(self, period: Period) -> tuple[int, int]:
         """Return the time in which a fault changed a KPI: a backlog is worked off after its end."""
         return period.start, (period.end or self._now) + SLICE_S
+
+
+def _compute(expression: tree.Expression | None, sums: Mapping[tree.MetricQuery, float]) -> float:
+    if expression is None:
+        return 0.0
+    return compute_on_sums(expression, sums) or 0.0
 
 
 def _list_switches(periods: Sequence[Period]) -> list[dict[str, Any]]:
