@@ -2,7 +2,7 @@
 
 import pytest
 
-from sightline_demo.playground.forecast import BurnAlert, Outlook, estimate_loss
+from sightline_demo.playground.forecast import BurnAlert, Outlook, estimate_loss, split_counts
 
 NOW = 100_000
 
@@ -52,6 +52,8 @@ def test_the_wait_for_the_recovery(outlook, seconds):
         ([3, 20, 20, 18, 19, 17], [(35, 60)], 0),
         ([3, 20, 0, 0, 60, 20], [(20, 50)], 0),  # a backlog was worked off
         ([3, 20, 0, 20, 0, 20], [(20, 30), (40, 50)], 40),
+        ([3, 25, *[20] * 10], [(20, 120)], 0),  # the only usual slice was a little high
+        ([3, 5, *[0] * 10], [(20, 120)], 50),
         ([3, 20, 20], [], None),
         ([3, 0, 0], [(5, 30)], None),
         ([], [(5, 30)], None),
@@ -59,4 +61,4 @@ def test_the_wait_for_the_recovery(outlook, seconds):
 )
 def test_the_loss(counts, faults, lost):
     by_second = {10 * index: count for index, count in enumerate(counts) if count}
-    assert estimate_loss(by_second, faults, 10 * len(counts)) == lost
+    assert estimate_loss(*split_counts(by_second, faults, 10 * len(counts))) == lost

@@ -28,7 +28,8 @@ def backend(tmp_path_factory):
         found.api("POST", "/api/v2/series", {"series": [series]})
         found.store.flush()
         for name, query in MONITORS.items():
-            found.api("POST", "/api/v1/monitor", {"name": name, "type": "query alert", "query": query})
+            tags = ["sightline_project:web", f"slo:{name}"]
+            found.api("POST", "/api/v1/monitor", {"name": name, "type": "query alert", "query": query, "tags": tags})
         until(lambda: {row["state"] for row in found.api("GET", f"{API}/monitors")["monitors"]} == {"ALERT"})
         yield found
 
@@ -65,6 +66,15 @@ def test_a_latency_slo_says_which_requests_are_slow(backend, questions):
     backend.api("POST", "/api/v1/slo", slo)
     backend.api("GET", f"{API}/investigation?slo=Fast")
     assert (questions[-1].services, questions[-1].slow_ms) == (("web",), 250)
+
+
+@pytest.mark.parametrize(("project", "alerts"), [("web", ["balancer"]), ("other", [])])
+def test_an_slo_has_the_alerts_of_metric_monitors_with_its_tags(backend, questions, project, alerts):
+    query = {"numerator": "sum:good{service:web}.as_count()", "denominator": "sum:all{service:web}.as_count()"}
+    slo = {"name": project, "type": "metric", "query": query, "thresholds": [{"timeframe": "7d", "target": 99}]}
+    backend.api("POST", "/api/v1/slo", slo | {"tags": [f"sightline_project:{project}", "slo:balancer"]})
+    backend.api("GET", f"{API}/investigation?slo={project}")
+    assert [event.text for event in questions[-1].events] == alerts
 
 
 def test_the_watchers_answer_says_that_reports_were_searched_too(backend):

@@ -91,6 +91,7 @@ class Visitor:
         paged_after_s = time.monotonic() - began
         page = self.panel("The page").get_by_role("link").first.inner_text()
         assert fault.slo in page
+        expect(self.page.locator("main a[href^='http']")).to_have_count(0)
         message = self.panel("The message").locator("strong")
         message.wait_for(timeout=WAIT_MS)
         title = message.inner_text()
@@ -108,7 +109,10 @@ class Visitor:
         expect(self.page.locator("[data-rows]")).not_to_be_empty()
 
         self.go_back_to_the_switches()
-        loss = self.panel("The orders lost").locator("p").first.inner_text()
+        figure = self.panel("The orders lost").locator("p").first
+        # A slow shop still sells.
+        expect(figure).to_contain_text(re.compile("fewer|no loss" if fault.delay_ms else "fewer"), timeout=WAIT_MS)
+        loss = figure.inner_text()
         self.open(self.link(fault.kpi.title), "Metrics")
         expect(self.page.locator("main canvas").first).to_be_visible(timeout=60_000)
 

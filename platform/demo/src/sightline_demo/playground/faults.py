@@ -13,6 +13,11 @@ class Kpi:
     metric: str
     tags: tuple[str, ...] = ()
 
+    def build_query(self, env: str) -> str:
+        """Return the query that counts it for customers."""
+        scope = ",".join((*self.tags, f"env:{env}", "traffic:customer"))
+        return f"sum:{self.metric}{{{scope}}}.as_count()"
+
 
 ACCEPTED = Kpi("accepted orders", "shop.orders.placed", ("outcome:accepted",))
 SHIPPED = Kpi("shipped orders", "shop.orders.fulfilled")
@@ -77,7 +82,7 @@ FAULTS = (
         "slow_query",
         "catalog",
         "Slow query",
-        "Every query of the catalog takes 0.4 seconds.",
+        "The catalog makes one more query for each request, which takes 0.4 seconds.",
         "catalog-latency",
         delay_ms=400,
     ),

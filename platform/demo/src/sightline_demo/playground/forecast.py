@@ -70,18 +70,15 @@ class Outlook:
             yield ahead_s, any(fires(alert, ahead_s) for alert in self.alerts)
 
 
-def estimate_loss(counts: Mapping[int, float], faults: Sequence[tuple[int, int]], until: int) -> int | None:
-    """Return how many events are missing since the first fault, by the rate of all the time without one.
-
-    The watcher's figure needs more than a minute before the fault, since it does not know when the shop was healthy.
+def split_counts(
+    counts: Mapping[int, float], faults: Sequence[tuple[int, int]], until: int
+) -> tuple[list[float], list[float]]:
+    """Return the counts of the slices without a fault, and of those with one.
 
     Args:
         counts: the events by slice; one without any may be missing.
         faults: the start of each, and when its effect ended.
         until: the end of the complete slices.
-
-    Returns:
-        0 if chance explains the difference, and None if there is nothing to compare yet.
     """
     first = min((second for second, count in counts.items() if count), default=until)
     usual = []
@@ -91,8 +88,18 @@ def estimate_loss(counts: Mapping[int, float], faults: Sequence[tuple[int, int]]
             affected.append(counts.get(second, 0.0))
         else:
             usual.append(counts.get(second, 0.0))
+    return usual, affected
+
+
+def estimate_loss(usual: Sequence[float], affected: Sequence[float]) -> int | None:
+    """Return how many events the affected slices lack; 0 if chance explains that, None with nothing to compare.
+
+    The watcher's figure needs more than a minute before the fault, since it does not know when the shop was healthy.
+    """
     if not usual or not affected:
         return None
-    expected = sum(usual) / len(usual) * len(affected)
-    missing = expected - sum(affected)
-    return round(missing) if missing > _MIN_DEVIATIONS * math.sqrt(expected) else 0
+    ratio = len(affected) / len(usual)
+    missing = sum(usual) * ratio - sum(affected)
+    # Both counts vary. This is the variance of `missing` if they have the same rate.
+    variance = (sum(usual) + sum(affected)) * ratio
+    return round(missing) if missing > _MIN_DEVIATIONS * math.sqrt(variance) else 0

@@ -55,10 +55,11 @@ class DemoPage:
         self._changing = asyncio.Lock()
         self._switched_at = 0
         self._is_restarting = False
+        self._earlier_orders: list[float] = []
 
     def show(self, _request: Request) -> Response:
         """Return the faults, and what has followed them."""
-        story = msgspec.to_builtins(Story(self._backend, self._shop.env).describe())
+        story = msgspec.to_builtins(Story(self._backend, self._shop.env, self._earlier_orders).describe())
         return respond({**story, "is_restarting": self._is_restarting})
 
     async def switch(self, request: Request) -> Response:
@@ -86,10 +87,16 @@ class DemoPage:
         self._is_restarting = True
         try:
             async with self._changing:
-                await _run(lambda: start_again(self._backend, self._shop))
+                await _run(self._start_again)
         finally:
             self._is_restarting = False
         return respond({})
+
+    def _start_again(self) -> None:
+        # The seconds that are left would be too few to know the usual rate of orders.
+        usual = Story(self._backend, self._shop.env).list_usual_orders()
+        start_again(self._backend, self._shop)
+        self._earlier_orders += usual
 
     def _refuse_while_restarting(self) -> None:
         if self._is_restarting:

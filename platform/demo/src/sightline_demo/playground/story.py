@@ -6,14 +6,15 @@ from dataclasses import dataclass
 from functools import cache
 from typing import TYPE_CHECKING, Any
 
+from sightline_core.diagnostics import ADDRESS
 from sightline_datadog.evaluate.formula import compute_on_sums
 from sightline_datadog.evaluate.metric_slo import MetricSlo
 from sightline_datadog.evaluate.slos import read_slo
 from sightline_datadog.monitor_groups import is_paging
-from sightline_datadog.monitor_roles import ParsedMonitor
+from sightline_datadog.monitor_roles import ParsedMonitor, Role
 from sightline_datadog.query import parse_metric_query, parse_monitor_query, tree
-from sightline_demo.playground.faults import ACCEPTED, FAULTS, Fault
-from sightline_demo.playground.forecast import BurnAlert, Outlook, Point, estimate_loss
+from sightline_demo.playground.faults import ACCEPTED, FAULTS, Fault, Kpi
+from sightline_demo.playground.forecast import BurnAlert, Outlook, Point, estimate_loss, split_counts
 from sightline_demo.playground.history import GAP_S
 from sightline_demo.playground.switches import PROJECT_TAG, Period, list_periods
 from sightline_local.api.events import list_events
@@ -28,6 +29,8 @@ if TYPE_CHECKING:
 DELAY_S = 15
 """From an event until a monitor has seen it: the export of metrics, and the next evaluation."""
 _CHART_S = 900
+_REPOSITORY = f"{ADDRESS}/blob/main/"
+"""The demo needs no network, so the page names a runbook by its path in the clone."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -81,9 +84,10 @@ def read_message(event: Mapping[str, Any]) -> Message:
 
 
 class Story:
-    """The state of the shop at one moment."""
+    """The state of the shop at one moment. `earlier_orders` are those of healthy slices that have been deleted."""
 
-    def __init__(self, backend: Backend, env: str) -> None:
+    def __init__(self, backend: Backend, env: str, earlier_orders: Sequence[float] = ()) -> None:
+        self._earlier_orders = earlier_orders
         self._backend = backend
         self._env = env
         self._now = backend.now_s()
@@ -102,6 +106,11 @@ class Story:
             "kpi": self._describe_kpi(),
             "recovery_s": max(map(self._find_recovery_s, self._firing), default=None),
         }
+
+    def list_usual_orders(self) -> list[float]:
+        """Return the accepted orders of each slice without a fault. As many are shipped."""
+        usual, _ = self._split(self._count_kpi(ACCEPTED))
+        return usual
 
     def _describe_fault(self, fault: Fault) -> dict[str, Any]:
         since = next((period.start for period in self._periods if period.fault is fault and period.end is None), None)
@@ -162,26 +171,33 @@ class Story:
         pages: dict[str, dict[str, Any]] = {}
         for event in self._backend.group_states.events(MAX_EVENTS):
             if event["state"] == "ALERT" and event["monitor_id"] in paging:
-                page = {name: event[name] for name in ("monitor_id", "at", "title", "text")}
+                page = {name: event[name] for name in ("monitor_id", "at", "title")}
+                page["text"] = event["text"].replace(_REPOSITORY, "")
                 pages.setdefault(event["monitor_id"], page | {"is_firing": event["monitor_id"] in firing})
         expected = [key for key in pages for period in self._periods[-1:] if _is_page_of(paging[key], period.fault)]
         return sorted(pages.values(), key=lambda page: page["monitor_id"] not in expected)
 
     def _describe_kpi(self) -> dict[str, Any]:
         kpi = self._periods[-1].fault.kpi if self._periods else ACCEPTED
-        text = f"sum:{kpi.metric}{{{','.join((*kpi.tags, f'env:{self._env}', 'traffic:customer'))}}}.as_count()"
-        expression, _ = parse_metric_query(text)
-        counts = self._count(expression) if isinstance(expression, tree.MetricQuery) else {}
+        counts = self._count_kpi(kpi)
+        usual, affected = self._split(counts)
         start = max(min(counts, default=self._now), self._now - _CHART_S)
         return {
             "title": kpi.title,
-            "query": text,
+            "query": kpi.build_query(self._env),
             "from": start * 1000,
             "to": self._now * 1000,
             "points": [[second, count] for second, count in counts.items() if second >= start],
             "switches": _list_switches(self._periods),
-            "lost": estimate_loss(counts, [self._find_effect(period) for period in self._periods], self._now - SLICE_S),
+            "lost": estimate_loss([*self._earlier_orders, *usual], affected),
         }
+
+    def _count_kpi(self, kpi: Kpi) -> dict[int, float]:
+        expression, _ = parse_metric_query(kpi.build_query(self._env))
+        return self._count(expression) if isinstance(expression, tree.MetricQuery) else {}
+
+    def _split(self, counts: Mapping[int, float]) -> tuple[list[float], list[float]]:
+        return split_counts(counts, [self._find_effect(period) for period in self._periods], self._now - SLICE_S)
 
     def _find_effect(self, period: Period) -> tuple[int, int]:
         """Return the time in which a fault changed a KPI: a backlog is worked off after its end."""
@@ -213,7 +229,7 @@ def _list_slo_keys(monitor: Mapping[str, Any]) -> list[str]:
 
 
 def _watches_traffic(monitor: Mapping[str, Any]) -> bool:
-    return _pages(monitor) and monitor["type"] not in {"composite", "slo alert"}
+    return ParsedMonitor(monitor).role is Role.TRAFFIC
 
 
 def _is_page_of(monitor: Mapping[str, Any], fault: Fault) -> bool:

@@ -112,7 +112,7 @@ export function DemoPage(): JSX.Element {
 
 function describeWait({ since, is_paging, wait_s }: Fault): string {
   const on = since ? `on for ${ago(since)}; ` : "";
-  if (is_paging) return `${on}its page is ${since ? "on" : "still on"}`;
+  if (is_paging) return since ? `${on}its page is on` : "its SLO pages already";
   if (wait_s === null) return `${on}the wait is not known yet`;
   return `${on}pages in ${about(wait_s)}`;
 }
@@ -162,7 +162,8 @@ function Chain({ story }: { story: Story }): JSX.Element {
       <Step title="3. The orders lost">
         <p>
           {kpi.lost ? <strong>About {exact(kpi.lost)} fewer </strong> : null}
-          {kpi.lost === 0 && "No loss beyond chance. "}
+          {kpi.lost === 0 && "So far, no loss beyond chance. "}
+          {kpi.lost === null && broken && "It is too early for a figure. "}
           {!kpi.lost && "The shop's "}
           <a href={link(["metrics"], { query: kpi.query })}>{kpi.title}</a>
           {kpi.lost ? <strong> than usual</strong> : " over time"}

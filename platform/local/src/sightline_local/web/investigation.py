@@ -115,10 +115,18 @@ def _read_subject(
             queries = slo_figures.list_queries(slo)
             evidence |= slo_figures.find_trace_filter(read_slo(slo), 0, 0)
         symptom = replace(build_symptom(evidence, queries), kpis=find_kpis(slo["tags"]))
-        return symptom, [alert for alert in firing if alert.row["slo_id"] == slo["id"]]
+        return symptom, [alert for alert in firing if _is_alert_of(alert, slo)]
     named = re.fullmatch(r"service:([^@]+)(?:@(.*))?", query.get("incident", ""))
     if named and (query.get("from") or query.get("to")):
         return build_symptom({"service": named[1], "env": named[2] or ""}), []
     if service := query.get("service"):
         return build_symptom({"service": service}), [alert for alert in firing if alert.symptom.service == service]
     return None, list(firing)
+
+
+def _is_alert_of(alert: Alert, slo: Mapping[str, Any]) -> bool:
+    """The query of a monitor on traffic names no SLO, but it has the SLO's tags."""
+    if alert.row["slo_id"]:
+        return bool(alert.row["slo_id"] == slo["id"])
+    tags = slo_figures.find_slo_tags(slo)
+    return bool(tags) and tags == slo_figures.find_slo_tags(alert.row)
