@@ -13,7 +13,7 @@ from tests.e2e.shop import shop
 from tests.support.visitor import Visitor
 
 pytestmark = [pytest.mark.e2e, pytest.mark.browser]
-BASELINE_ORDERS = 30
+BASELINE_SLICES = 3  # the first and the last are incomplete
 
 
 @pytest.fixture(scope="module")
@@ -26,7 +26,7 @@ def context(tmp_path_factory):
         watcher.start(context)
 
         def has_baseline():
-            return sum(count for _, count in context.query_backend("/demo")["kpi"]["points"]) >= BASELINE_ORDERS
+            return sum(count > 0 for _, count in context.query_backend("/demo")["kpi"]["points"]) >= BASELINE_SLICES
 
         assert context.interrupt.wait_until(has_baseline, timeout=120, every=2)
         yield context

@@ -163,7 +163,7 @@ function Chain({ story }: { story: Story }): JSX.Element {
         <p>
           {kpi.lost ? <strong>About {exact(kpi.lost)} fewer </strong> : null}
           {kpi.lost === 0 && "So far, no loss beyond chance. "}
-          {kpi.lost === null && broken && "It is too early for a figure. "}
+          {kpi.lost === null && broken && "A figure needs about 20 seconds with a fault, and 20 without. "}
           {!kpi.lost && "The shop's "}
           <a href={link(["metrics"], { query: kpi.query })}>{kpi.title}</a>
           {kpi.lost ? <strong> than usual</strong> : " over time"}
