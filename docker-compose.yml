@@ -32,7 +32,7 @@ x-environment: &environment
   SIGHTLINE_REDIS_URL: redis://redis:6379/0
   SIGHTLINE_TRAFFIC_KEY: ${SIGHTLINE_TRAFFIC_KEY:-}
   # Only the storefront has a published port, and it has no fault switches.
-  SIGHTLINE_ADMIN_TOKEN: ${SIGHTLINE_ADMIN_TOKEN:-faults}
+  SIGHTLINE_ADMIN_TOKEN: ${SIGHTLINE_ADMIN_TOKEN:-shop-faults}
   SIGHTLINE_CATALOG_URL: http://catalog:4301
   SIGHTLINE_CART_URL: http://cart:4302
   SIGHTLINE_ORDERS_URL: http://orders:4303

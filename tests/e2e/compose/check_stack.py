@@ -160,9 +160,10 @@ def test_after_a_restart_of_the_backend_the_journeys_go_on_and_the_watcher_expla
         return any("journey_run" in json.dumps(log) for log in found["logs"])
 
     assert eventually(has_new_run, 420)
-    with Visitor(chromium, f"{CONSOLE}/?key={KEY['DD-API-KEY']}", secret="Bearer") as visitor:
+    with Visitor(chromium, f"{CONSOLE}/?key={KEY['DD-API-KEY']}", "shop-faults") as visitor:
         visitor.start_again()
         outcome = visitor.follow("failing_payment")
+    print(outcome)  # noqa: T201 - the expected and the measured wait
     assert outcome.paged_after_s <= 60
     assert "Errors in payments, after a change of the flag failing_payment" in outcome.message
     for service, port in (("watcher", 4291), ("journeys", 4290)):
