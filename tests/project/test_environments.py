@@ -103,7 +103,8 @@ def test_init_pages_only_for_production_and_its_tests_survive_a_looser_staging(c
     prod = compile_bodies("prod")
     assert prod["billing-availability-page-fast"]["message"].endswith("@pagerduty-a")
     assert prod["mail-availability-page-fast"]["message"].endswith("@pagerduty-b")
-    assert "@" not in str(compile_bodies("staging"))
+    # The dashboards' search for changes names an attribute, which is no handle.
+    assert "@" not in str(compile_bodies("staging")).replace("@evt.category:", "")
     cli("check --strict")
     edit("sightline.yaml", "quiet: false", "quiet: true")
     assert set(cli("check --json", 1).codes) >= {"PRJ005"}, "production's tests still run"

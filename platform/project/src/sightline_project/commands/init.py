@@ -119,7 +119,7 @@ def command(name: str | None, prometheus: str, *, discover: bool, as_json: bool,
 
             services, unchecked = add_proposals(services, project, discovered_env, session, console)
         files |= list_service_files(project, services)
-    _write(files, console, unchecked, as_json=as_json)
+    _write(files, console, unchecked if discover else None, as_json=as_json)
     if services:
         _explain_next(caveats, console, for_prometheus=for_prometheus)
     return code
@@ -224,8 +224,10 @@ def _discover(
     return services, result.env or "", find_exit_code(result, named=bool(answers["service"]))
 
 
-def _write(files: dict[Path, str], console: Console, unchecked: Sequence[str] = (), *, as_json: bool) -> int:
-    data: dict[str, list[str]] = {"written": [], "kept": [], "unchecked": list(unchecked)}
+def _write(files: dict[Path, str], console: Console, unchecked: list[str] | None = None, *, as_json: bool) -> int:
+    data: dict[str, list[str]] = {"written": [], "kept": []}
+    if unchecked is not None:
+        data["unchecked"] = unchecked
     for path, text in files.items():
         written = write_new(path, text)
         data["written" if written else "kept"].append(str(path))
