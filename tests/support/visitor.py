@@ -63,7 +63,8 @@ class Visitor:
         link.first.click()
         expect(self.page).not_to_have_url(before)
         expect(self.page.locator("main h1")).to_have_text(heading or re.compile(r"."), timeout=60_000)
-        self.page.locator(".loading").first.wait_for(state="detached")
+        # An investigation waits for that of the watcher, which is slow on a busy machine.
+        self.page.locator(".loading").first.wait_for(state="detached", timeout=WAIT_MS)
         expect(self.page.locator(".failed")).to_have_count(0)
 
     def link(self, name):
