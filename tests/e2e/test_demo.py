@@ -114,7 +114,7 @@ def test_at_a_terminal_it_stays_up_until_ctrl_c(tmp_path: Path) -> None:
         story = read_until(terminal, "/#/demo")
         with pytest.raises(subprocess.TimeoutExpired):
             process.wait(3)
-        shop, console = re.findall(r"http://[\d.:]+", story)
+        shop, console = re.findall(r"http://[\d.:]+", story.partition("6. summary")[2])
         assert eventually(lambda: Api(console).responds("/api/local/v1/demo") and Api(shop).responds("/"), 30)
         os.write(terminal, b"\x03")
         ending = read_until(terminal, "all processes have ended")
