@@ -121,7 +121,7 @@ def print_reopen_hint(context: RunContext) -> None:
     """Say how to open a run that was stopped, if the backend has stored anything."""
     if context.backend_folder.is_dir():
         context.console.note(REOPEN)
-        context.note(format_reopen_command(context))
+        context.console.note(f"    {format_reopen_command(context)}")
 
 
 def _find_program() -> list[str]:
