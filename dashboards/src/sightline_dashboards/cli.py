@@ -113,7 +113,7 @@ def missing(service: str, directory: Path, env: str, *, as_json: bool) -> int:
     variables = find_part([directory], env=env)[1].variables
     env = normalize_tag_value(env or variables.get("env", ""))
     if not env:
-        raise click.UsageError("the environment is not known; name it with --env")
+        raise click.UsageError("cannot determine the environment; pass --env")
     documents, findings, sources = compile_boards(directory=directory, variables={**variables, "env": env})
     if not has_errors(findings):
         return report_missing(Service(normalize_service(service), env), documents, console, as_json=as_json)

@@ -92,6 +92,7 @@ class Story:
         self._env = env
         self._now = backend.now_s()
         self._periods = list_periods(backend, env)
+        self._monitors = list_monitors(backend)
         self._firing = list_firing(backend)
         self._read_outlook = cache(self._measure_outlook)
 
@@ -124,7 +125,7 @@ class Story:
     def _find_wait_s(self, fault: Fault, elapsed_s: int) -> int | None:
         """Return the seconds until a fault pages; None while its SLO is not pushed or has no traffic."""
         if fault.bad_share is None:
-            queries = [_parse(monitor) for monitor in list_monitors(self._backend) if _is_page_of(monitor, fault)]
+            queries = [_parse(monitor) for monitor in self._monitors if _is_page_of(monitor, fault)]
             silences = [query.window_s for query in queries if isinstance(query, tree.MetricAlert)]
             return max(silences[0] + DELAY_S - elapsed_s, 0) if silences else None
         wait_s = self._read_outlook(fault.slo).find_page_s(fault.bad_share, fault.min_failures)
@@ -141,7 +142,7 @@ class Story:
             return Outlook((), (), self._now)
         slo = read_slo(bodies[0])
         alerts = []
-        for monitor in list_monitors(self._backend):
+        for monitor in self._monitors:
             if key not in _list_slo_keys(monitor) or "severity:ticket" in monitor["tags"]:
                 continue
             query = _parse(monitor)
@@ -166,7 +167,7 @@ class Story:
 
     def _list_pages(self) -> list[dict[str, Any]]:
         """Return the last page of each monitor: first that of the newest fault's SLO, then the newest."""
-        paging = {str(monitor["id"]): monitor for monitor in list_monitors(self._backend) if _pages(monitor)}
+        paging = {str(monitor["id"]): monitor for monitor in self._monitors if _pages(monitor)}
         firing = {str(monitor["id"]) for monitor in self._firing}
         pages: dict[str, dict[str, Any]] = {}
         for event in self._backend.group_states.events(MAX_EVENTS):

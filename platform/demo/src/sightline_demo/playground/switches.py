@@ -97,7 +97,7 @@ def read_shop(environ: Mapping[str, str]) -> Shop:
         raise SightlineError(
             "missing or invalid variables of the shop",
             where=", ".join(missing),
-            help="set them as for the services; without the shop, use `sightline local serve`",
+            help="use the same values as the services; without the shop, use `sightline local serve`",
         )
     urls = {service: environ[name].rstrip("/") for service, name in variables.items()}
     return Shop(environ["SIGHTLINE_ENV"], urls, secret_variable(environ, "SIGHTLINE_ADMIN_TOKEN"))
