@@ -50,6 +50,7 @@ FOUNDATIONS = {
         {
             "sightline_datadog.series",
             "sightline_local.api.queries",  # serves it
+            "sightline_local.terminal.commands",  # shows the backend's own answer, for any number of queries
         },
     ),
     "run_program": (

@@ -3,10 +3,8 @@
 from __future__ import annotations
 
 import json
-import os
 import re
 import shutil
-from collections.abc import Callable
 from contextlib import suppress
 from pathlib import Path
 from typing import Any
@@ -18,15 +16,15 @@ from sightline_core import atomic_files
 from sightline_core.console import Console
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
-from sightline_core.http_client import HttpClient, Response, is_http_url, secret_variable
+from sightline_core.http_client import Response
 from sightline_core.json_output import dumps, envelope
-from sightline_core.loopback import is_loopback
 from sightline_core.option_types import DurationOption
 from sightline_core.outputs.tables import format_table
 from sightline_core.quantities import count_of
+from sightline_local.terminal import commands
+from sightline_local.terminal.client import URL_OPTION, fetch
 
 DEFAULT_DATA = Path(".run") / "local"
-ADDRESS = "http://127.0.0.1:4280"
 _DATA = click.option(
     "--data",
     type=click.Path(file_okay=False, path_type=Path),
@@ -54,7 +52,10 @@ def _parse_origin(text: str) -> str:
     return match[1].removesuffix(":80" if match[2] == "http" else ":443")
 
 
-@click.group(context_settings={"help_option_names": ["-h", "--help"]})
+@click.group(
+    commands=[commands.spans, commands.trace, commands.logs, commands.query],
+    context_settings={"help_option_names": ["-h", "--help"]},
+)
 def main() -> None:
     """Run the local Datadog-compatible backend."""
 
@@ -149,21 +150,8 @@ def serve(retention: float, metrics_retention: float, max_size: int | None, **op
     return ExitCode.OK
 
 
-def _find_address() -> str:
-    address = os.environ.get("DD_HOST", "")
-    return address if address.startswith("http") and is_loopback(address) else ADDRESS
-
-
-_URL = click.option(
-    "--url",
-    default=_find_address,
-    envvar="SIGHTLINE_LOCAL_URL",
-    help=f"URL of the backend. Default: DD_HOST if that is on this machine, otherwise {ADDRESS}.",
-)
-
-
 @main.command()
-@_URL
+@URL_OPTION
 @click.option("--json", "as_json", is_flag=True, help="Print JSON.")
 def status(url: str, *, as_json: bool) -> int:
     """Show received, stored and dropped data by protocol.
@@ -171,7 +159,7 @@ def status(url: str, *, as_json: bool) -> int:
     Exit code 1 if data was dropped.
     """
     console = Console.detect()
-    counters = _get(url.rstrip("/") + "/api/local/v1/counters")
+    counters = fetch(url.rstrip("/") + "/api/local/v1/counters")
     dropped = sum(protocol["dropped"] for protocol in counters["protocols"].values())
     if as_json:
         console.out(dumps(envelope(counters)))
@@ -196,7 +184,7 @@ def status(url: str, *, as_json: bool) -> int:
 
 
 @main.command("status-page")
-@_URL
+@URL_OPTION
 @click.option("--out", type=click.Path(dir_okay=False, path_type=Path), help="HTML file. Default: standard output.")
 @click.option("--title", default="Service status", show_default=True, help="Title of the page.")
 @click.option("--tag", "tags", multiple=True, metavar="TAG", help="Only journeys with this tag. Repeatable.")
@@ -208,7 +196,7 @@ def export_status_page(url: str, out: Path | None, tags: tuple[str, ...], **opti
     The file is replaced atomically, and kept if the backend does not answer.
     """
     query = urlencode({**options, "tag": ",".join(tags)})
-    page = _get(f"{url.rstrip('/')}/api/local/v1/status.html?{query}", _read_page)
+    page = fetch(f"{url.rstrip('/')}/api/local/v1/status.html?{query}", _read_page)
     if out is None:
         Console.detect().out(page.rstrip())
         return ExitCode.OK
@@ -252,18 +240,3 @@ def reset(data: Path, *, yes: bool) -> int:
         data.rmdir()  # a symbolic link or a mount point cannot be removed
     console.note(f"deleted {data}")
     return ExitCode.OK
-
-
-def _get(url: str, read: Callable[[Response], Any] = Response.json) -> Any:
-    key = secret_variable(os.environ, "SIGHTLINE_API_KEY")
-    if not is_http_url(url):
-        raise SightlineError("invalid URL of the backend", where=url, help="use http://HOST:PORT")
-    client = HttpClient("the backend", help="start it with `sightline local serve`", environment_proxy=True)
-    response = client.request("GET", url, headers={"DD-API-KEY": key} if key else {})
-    try:
-        if response.ok:
-            return read(response)
-        why = f"status {response.status}" + (f": {response.text[:200]}" if response.status == 400 else "")
-    except ValueError as error:
-        why = str(error)
-    raise SightlineError("unexpected response from the backend", where=url, why=why, help="check --url and the API key")

@@ -7,8 +7,10 @@ import contextlib
 import signal
 import socket
 import sys
+import threading
 import time
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
+from concurrent.futures import Future
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
@@ -136,6 +138,33 @@ async def serve(
         for server in servers:
             server.should_exit = True
         await asyncio.gather(*tasks)
+
+
+@contextlib.contextmanager
+def serve_in_thread(
+    data: Path, open_store: Callable[..., Store] = Store.open, **options: Any
+) -> Iterator[tuple[dict[str, Any], Backend]]:
+    """Run `serve` on free ports, and yield the addresses and the backend. `options` are further `Settings`."""
+    settings = Settings(data, api_port=0, agent_port=0, otlp_port=0, dogstatsd_port=0, **options)
+    ready: Future[tuple[dict[str, Any], Backend]] = Future()
+    stop = asyncio.Event()
+    loop = asyncio.new_event_loop()
+
+    def run_loop() -> None:
+        try:
+            with asyncio.Runner(loop_factory=lambda: loop) as runner:
+                runner.run(serve(settings, lambda *parts: ready.set_result(parts), stop, open_store))
+        except Exception as error:  # noqa: BLE001 - the caller's thread raises it
+            ready.set_exception(error)
+
+    thread = threading.Thread(target=run_loop, name="backend", daemon=True)
+    thread.start()
+    started = ready.result()
+    try:
+        yield started
+    finally:
+        loop.call_soon_threadsafe(stop.set)
+        thread.join()
 
 
 def _assemble(

@@ -84,6 +84,10 @@ class Intake:
         """Wait until the UDP datagrams that have arrived are processed. Return False after the timeout."""
         return self._udp is None or self._udp.drain(timeout_s)
 
+    def take_datagram(self, data: bytes) -> None:
+        """Store a datagram of DogStatsD that has arrived on another UDP socket."""
+        Dogstatsd(self._store, self._clock).datagram(data, self._counters["dogstatsd.udp"])
+
     def _reader(self, bound: socket.socket, protocol: str) -> DatagramReader:
         parser = Dogstatsd(self._store, self._clock)
         return DatagramReader(bound, parser.datagram, self._counters[protocol], protocol)

@@ -33,6 +33,15 @@ _OPTIONS = (
 )
 
 
+def create_otlp_server(create_handler: Callable[[str], Callable[[bytes, grpc.ServicerContext], bytes]]) -> grpc.Server:
+    """Return a server without a port, with a handler for each of `traces`, `metrics` and `logs`."""
+    server = grpc.server(ThreadPoolExecutor(_THREADS, "otlp-grpc"), options=_OPTIONS)
+    for service, signal in _SERVICES.items():
+        method: grpc.RpcMethodHandler[bytes, bytes] = grpc.unary_unary_rpc_method_handler(create_handler(signal))
+        server.add_generic_rpc_handlers((grpc.method_handlers_generic_handler(service, {"Export": method}),))
+    return server
+
+
 class OtlpGrpc:
     """The gRPC server. Requests are handled by the event loop in which it was created, as those over HTTP."""
 
@@ -44,10 +53,7 @@ class OtlpGrpc:
         """
         self._otlp = otlp
         self._loop = asyncio.get_running_loop()
-        self._server = grpc.server(ThreadPoolExecutor(_THREADS, "otlp-grpc"), options=_OPTIONS)
-        for service, signal in _SERVICES.items():
-            method: grpc.RpcMethodHandler[bytes, bytes] = grpc.unary_unary_rpc_method_handler(self._handler(signal))
-            self._server.add_generic_rpc_handlers((grpc.method_handlers_generic_handler(service, {"Export": method}),))
+        self._server = create_otlp_server(self._handler)
         where = f"[{host}]:{port}" if ":" in host else f"{host}:{port}"
         try:
             self.port = self._server.add_insecure_port(where)

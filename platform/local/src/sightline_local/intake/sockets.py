@@ -73,6 +73,8 @@ class DatagramReader:
     def stop(self) -> None:
         """Stop the thread and close the socket."""
         self._stopping.set()
+        with contextlib.suppress(OSError):
+            self._socket.sendto(b"", self._socket.getsockname())  # it wakes the thread
         self._thread.join(3)
         self._socket.close()
 

@@ -13,7 +13,7 @@ from sightline_local.store import Store
 
 MAX_SPANS = 20_000
 _MAX_LOGS = 2_000
-_FIELDS = (
+SPAN_FIELDS = (
     "trace_hi, span_id, parent_id, service, name, resource, type, kind, start_ns, duration_ns, error, "
     "status_code, source, tags, entry"
 )
@@ -31,7 +31,7 @@ def find_trace(store: Store, id_text: str) -> dict[str, Any] | None:
         return None
     low, high = key
     rows = store.rows(
-        f"SELECT {_FIELDS} FROM spans WHERE trace_lo = ? ORDER BY start_ns, duration_ns DESC, span_id LIMIT ?",  # noqa: S608 - only constants
+        f"SELECT {SPAN_FIELDS} FROM spans WHERE trace_lo = ? ORDER BY start_ns, duration_ns DESC, span_id LIMIT ?",  # noqa: S608 - only constants
         (low, MAX_SPANS),
     )
     # Tracers with 64-bit trace IDs send no high half; their spans match any high half.
@@ -63,7 +63,7 @@ def find_trace(store: Store, id_text: str) -> dict[str, Any] | None:
         "start_ns": str(start),
         "duration_ns": end - start,
         "services": sorted({row[3] for row in ordered}),
-        "spans": [_span(row, start) for row in ordered],
+        "spans": [span_row(row, start) for row in ordered],
         "logs": [log_row(row) for row in records],
         "missing_parents": [f"{span_id:016x}" for span_id in missing],
         "external_parents": [f"{span_id:016x}" for span_id in sorted(external)],
@@ -74,7 +74,8 @@ def _is_request(row: tuple[Any, ...]) -> bool:
     return bool(row[14]) and row[7] not in {"client", "producer"}
 
 
-def _span(row: tuple[Any, ...], start: int) -> dict[str, Any]:
+def span_row(row: tuple[Any, ...], start: int) -> dict[str, Any]:
+    """Return a row of `SPAN_FIELDS` in the format of the API; its offset counts from the Unix nanosecond `start`."""
     _, span_id, parent_id, service, name, resource, kind_type, kind, at, length, error, status, source, tags, _ = row
     return {
         "span_id": f"{span_id:016x}",

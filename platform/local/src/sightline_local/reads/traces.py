@@ -9,6 +9,7 @@ from typing import Any
 from sightline_core.errors import SightlineError
 from sightline_local.intake.ids import parse_status_code, parse_trace_id
 from sightline_local.reads.sql_conditions import ROUTE_TAG, Where, hex_id
+from sightline_local.reads.trace_details import SPAN_FIELDS, span_row
 from sightline_local.search.conditions import compile_console_search
 from sightline_local.search.facets import count_facets
 from sightline_local.search.tables import SPANS
@@ -85,6 +86,22 @@ def find_traces(store: Store, wanted: TraceFilter) -> dict[str, Any]:
         "truncated": len(matches) > limit,
         "next": f"{chosen[-1][3]}_{chosen[-1][0]}" if len(matches) > limit else None,
     }
+
+
+def find_spans(store: Store, wanted: TraceFilter) -> dict[str, Any]:
+    """Return the newest matching `spans`, and `truncated`, whether there are more."""
+    where = _where(wanted)
+    rows = store.rows(
+        f"SELECT trace_hi, trace_lo, start_ns, env, {SPAN_FIELDS} FROM spans WHERE {where} "  # noqa: S608 - only constants, values are parameters
+        "ORDER BY start_ns DESC LIMIT ?",
+        [*where.parameters, wanted.limit + 1],
+    )
+    spans = []
+    for high, low, start_ns, env, *fields in rows[: wanted.limit]:
+        span = span_row(tuple(fields), start_ns)
+        del span["start_offset_ns"]
+        spans.append({"trace_id": hex_id(high, low), "start_ns": str(start_ns), "env": env, **span})
+    return {"spans": spans, "truncated": len(rows) > wanted.limit}
 
 
 def find_trace_facets(store: Store, wanted: TraceFilter) -> dict[str, Any]:

@@ -140,6 +140,13 @@ class SpanColumns:
             for name, values in zip(names, zip(*rows, strict=True), strict=True):
                 getattr(self, name).extend(values)
 
+    def remove_named(self, name: str) -> None:
+        """Remove the spans with this operation or resource."""
+        positions = self.shared or range(len(self))
+        kept = [name not in {self.name[position], self.resource[position]} for position in positions]
+        for column in (*IDS_AND_TIMES, "shared") if self.shared else self.__slots__:
+            setattr(self, column, list(compress(getattr(self, column), kept)))
+
     def to_batch(self) -> RecordBatch:
         """Return the spans as one Arrow batch."""
         own, others = (

@@ -37,7 +37,13 @@ class SeriesRow:
 
 
 class SeriesIndex:
-    """All series. Thread-safe. The writer saves new series (`take_unsaved`)."""
+    """All series. Thread-safe. The writer saves new series (`take_unsaved`).
+
+    Attributes:
+        retag: if set, `intern` calls it with its first three arguments, and uses the tags that it returns.
+    """
+
+    retag: Callable[[str, Kind, tuple[str, ...]], tuple[str, ...]] | None = None
 
     def __init__(
         self,
@@ -64,6 +70,8 @@ class SeriesIndex:
         `interval_s` marks a new count as a rate (`SeriesRow`). Do not keep the ID: unused series are removed.
         """
         with self._lock:
+            if self.retag is not None:
+                tags = self.retag(name, kind, tags)
             series_id = self._ids.get((name, kind, tags))
             if series_id is None:
                 if len(self._ids) >= self._limit or self._text_left <= 0:

@@ -258,3 +258,10 @@ class Store:
     def _run_maintenance(self) -> None:
         while not self._closed.wait(maintenance.PERIOD_S):
             self.maintain()
+
+
+class KeepingStore(Store):
+    """A store that deletes nothing, whatever its age."""
+
+    def maintain(self) -> None:
+        """Do nothing."""

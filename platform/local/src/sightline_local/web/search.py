@@ -9,7 +9,7 @@ from starlette.routing import Route
 from sightline_local.api.responses import invalid_parameter, read_int, respond
 from sightline_local.intake.ids import parse_trace_id
 from sightline_local.reads.logs import LogFilter, find_log_facets, find_logs
-from sightline_local.reads.traces import TraceFilter, find_trace_facets, find_traces
+from sightline_local.reads.traces import TraceFilter, find_spans, find_trace_facets, find_traces
 from sightline_local.search.conditions import SearchError, read_search
 from sightline_local.web import PREFIX
 from sightline_local.web.parameters import match_cursor, read_cursor, read_duration, read_flag, read_ms, read_sort
@@ -42,6 +42,7 @@ def routes(backend: Backend) -> list[Route]:
 
     return [
         route("/traces", _read_trace_filter, find_traces, "traces"),
+        route("/spans", _read_trace_filter, find_spans, "spans"),
         route("/logs", _read_log_filter, find_logs, "logs"),
         route("/facets/traces", _read_trace_filter, find_trace_facets, "facets"),
         route("/facets/logs", _read_log_filter, find_log_facets, "facets"),

@@ -28,6 +28,7 @@ def routes(backend: Backend, *, has_demo: bool = False) -> list[Route]:
         Route(f"{PREFIX}/overview", pages.overview),
         Route(f"{PREFIX}/contents", pages.contents),
         Route(f"{PREFIX}/counters", pages.counters),
+        Route(f"{PREFIX}/flush", pages.flush, methods=["POST"]),
         Route(f"{PREFIX}/traces/{{id}}", pages.trace),
         Route(f"{PREFIX}/service", pages.service),
         Route(f"{PREFIX}/service-map", pages.service_map),
@@ -69,6 +70,11 @@ class TelemetryPages:
             "hidden_levels": store.hidden_levels.as_data(),
         }
         return respond({"protocols": intake.counters(), "store": kept, "evaluator": runs, **warnings})
+
+    def flush(self, _request: Request) -> Response:
+        """Wait until a search finds what has arrived."""
+        self._backend.store.flush()
+        return respond({})
 
     def trace(self, request: Request) -> Response:
         """Return one trace with its logs, by full ID or by its low 64 bits in hexadecimal or decimal."""

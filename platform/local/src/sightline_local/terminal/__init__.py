@@ -1,0 +1,1 @@
+"""Searches of the backend from the terminal."""
