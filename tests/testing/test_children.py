@@ -8,8 +8,8 @@ import sys
 
 import pytest
 
-from sightline_core.errors import SightlineError
 from sightline_testing.children import Children
+from sightline_testing.errors import FixtureError
 from tests.testing.plain_runs import PLUGIN, run_plain
 from tests.testing.test_variables import ADDRESSES
 
@@ -83,7 +83,7 @@ def test_further_attributes_keep_the_service_and_the_env(children, monkeypatch):
     ],
 )
 def test_a_failed_start_says_why(children, command, options, expected):
-    with pytest.raises(SightlineError) as raised:
+    with pytest.raises(FixtureError) as raised:
         children.start(command, **options)
     assert [text for text in expected if text not in raised.value.frame()] == []
     assert not children.running

@@ -28,9 +28,13 @@ def build_session(exclude=(), plugins=(), status=0, failed=0, source=pytest.Conf
     return SimpleNamespace(config=config, exitstatus=status, testsfailed=failed)
 
 
+def build_plugin(results):
+    return CoveragePlugin(lambda: {"results": list(results), "exclude": {}, "series": []}, lambda _: [])
+
+
 def finish(results, workers=(), **options):
     """Return the exit code and the lines of a run, which has `results` itself or the outputs of `workers`."""
-    plugin, lines = CoveragePlugin(lambda: list(results)), []
+    plugin, lines = build_plugin(results), []
     session = build_session(plugins=["dsession"] * bool(workers), **options)
     plugin.pytest_runtestloop(session)
     for output in workers:
@@ -41,7 +45,7 @@ def finish(results, workers=(), **options):
 
 
 def work(*results):
-    plugin, session = CoveragePlugin(lambda: results), build_session()
+    plugin, session = build_plugin(results), build_session()
     session.config.workeroutput = {}
     plugin.pytest_runtestloop(session)
     plugin.pytest_sessionfinish(session)

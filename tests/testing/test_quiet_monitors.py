@@ -3,7 +3,7 @@
 import pytest
 
 from sightline_testing.alerts import Alerts
-from sightline_testing.connection import FixtureError
+from sightline_testing.errors import FixtureError
 from sightline_testing.results import MonitorResult
 
 RESULTS = {

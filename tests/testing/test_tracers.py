@@ -35,6 +35,16 @@ def test_plain_opentelemetry(tmp_path):
     assert (run.code, run.errors, run.leaked) == (0, "", [])
 
 
+def test_silence_is_no_answer_unless_the_signal_is_connected(tmp_path):
+    run = run_plain(tmp_path, *PLUGIN, "-pno:ddtrace", "-osightline_export_delay=0.1", "test_signals.py")
+    assert (run.code, run.leaked) == (0, []), run.output
+
+
+def test_a_test_without_the_fixture_is_left_alone(tmp_path):
+    run = run_plain(tmp_path, *PLUGIN, "-pno:ddtrace", "test_without_fixture.py")
+    assert (run.code, run.leaked) == (0, []), run.output
+
+
 def list_application_data(run):
     """A ddtrace that starts before the plugin asks its Agent for its features, and reports its own start and end."""
     return [path for path in run.leaked if path not in {"/info", "/v0.7/config"} and not path.startswith("/telemetry/")]
@@ -64,7 +74,7 @@ def test_what_cannot_be_redirected_stops_the_run(tmp_path):
     assert run.code == pytest.ExitCode.USAGE_ERROR, run.output
     assert not [path for path in run.leaked if path.endswith(("citestcycle", "traces"))]
     assert "ddtrace has started Test Optimization" in run.errors
-    assert "-p sightline_testing" in run.errors
+    assert "sightline run -- pytest" in run.errors
 
 
 def test_help_needs_no_environment(tmp_path):

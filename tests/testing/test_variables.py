@@ -3,7 +3,8 @@
 import pytest
 
 from sightline_testing.addresses import Addresses
-from sightline_testing.variables import set_variables
+from sightline_testing.server.run_store import EnvRule
+from sightline_testing.variables import list_own_envs, set_variables
 
 ADDRESSES = Addresses(*(f"http://127.0.0.1:{port}" for port in (1, 2, 3, 4)), "127.0.0.1:5")
 ELSEWHERE = """
@@ -63,3 +64,24 @@ def test_no_signal_is_left_for_a_dotenv_file_to_redirect(protocol, path):
 def test_without_an_env_the_own_one_stays(env):
     own = {"DD_ENV": "dev", "DD_TAGS": "env:dev"}
     assert own.items() <= apply(dict(own), env).items()
+
+
+def test_only_the_fixture_gets_the_endpoints_of_single_signals():
+    environ = apply({"OTEL_EXPORTER_OTLP_METRICS_ENDPOINT": "https://otlp.example"}, None)
+    assert [name for name in environ if name.endswith("_ENDPOINT")] == ["OTEL_EXPORTER_OTLP_ENDPOINT"]
+
+
+@pytest.mark.parametrize(
+    ("sent", "is_set", "stored"),
+    [
+        *((sent, is_set, "prod") for sent in (None, "", "none", "a", "b", "C", "prod") for is_set in (False, True)),
+        *((sent, False, "prod") for sent in ("test", "unittest", "dev", "local", "demo")),
+        ("dev", True, "dev"),
+        ("production", False, "production"),
+        ("staging", False, "staging"),
+    ],
+)
+def test_which_env_counts_as_the_project_s(sent, is_set, stored):
+    environ = {"DD_ENV": "a", "DD_TAGS": "subenv:staging,env:b", "OTEL_RESOURCE_ATTRIBUTES": "deployment.environment=c"}
+    assert EnvRule("prod", frozenset(list_own_envs(environ)), is_set).apply(sent) == stored
+    assert EnvRule().apply(sent) == sent

@@ -3,3 +3,4 @@ name: billing
 environments:
   prod: {}
 slos: slos
+monitors: monitors.yaml

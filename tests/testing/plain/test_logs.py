@@ -37,7 +37,8 @@ def test_a_silenced_logger_is_not_seen(sightline, logger):
     logger.addHandler(logging.NullHandler())
     logger.propagate = False
     logger.error("silenced")
-    assert not sightline.logs(timeout=0)
+    logging.getLogger("other").error("kept")
+    assert [log.message for log in sightline.logs()] == ["kept"]
 
 
 def test_the_default_format_of_basic_config_keeps_the_level(sightline, logger):

@@ -62,7 +62,7 @@ def test_a_mock_of_requests_does_not_see_the_export(sightline):
 
 def test_a_failed_export_is_a_gap(sightline):
     provider.get_tracer("test").start_span("lost").end()
-    with mock.patch("socket.socket", side_effect=RuntimeError), pytest.raises(FixtureError, match="has failed"):
+    with mock.patch("_socket.socket", side_effect=RuntimeError), pytest.raises(FixtureError, match="has failed"):
         sightline.spans(timeout=0)
 
 
@@ -72,13 +72,12 @@ def test_a_disabled_sdk_is_a_gap(sightline, monkeypatch):
         sightline.spans(timeout=0)
 
 
-def test_a_shared_resource_is_not_changed():
-    assert TracerProvider(resource=Resource.get_empty()).resource.attributes
-    assert not Resource.get_empty().attributes
+def test_a_resource_is_not_changed():
+    assert not TracerProvider(resource=Resource.get_empty()).resource.attributes
 
 
 def test_an_address_that_a_module_has_set_is_undone():
-    assert not os.environ["OTEL_EXPORTER_OTLP_LOGS_ENDPOINT"].startswith(REAL_URL + "/")
+    assert "OTEL_EXPORTER_OTLP_LOGS_ENDPOINT" not in os.environ
 
 
 def test_a_record_that_goes_out_by_otlp_counts_once(sightline):

@@ -6,6 +6,7 @@ import io
 import os
 import sys
 from collections.abc import Sequence
+from itertools import takewhile
 from pathlib import Path
 
 import click
@@ -46,7 +47,7 @@ def run(argv: Sequence[str]) -> int:
     errors are printed as JSON, too.
     """
     console = Console.detect()
-    as_json = "--json" in argv
+    as_json = "--json" in takewhile(lambda word: word != "--", argv)
 
     def print_json(failure: SightlineError) -> None:
         if as_json:

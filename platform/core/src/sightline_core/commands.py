@@ -54,6 +54,7 @@ COMMANDS = {
     "push": Command("sightline_project.commands.push:push", "Make Datadog match the project."),
     "render": Command("sightline_project.commands.render:command", "Write the project's rules for Prometheus."),
     "rule": Command("sightline_core.rule_command:main", "Explain the code of a finding."),
+    "run": Command("sightline_testing.run.cli:command", "Run tests or a server, and check their telemetry.", "local"),
     "sbom": Command("sightline_signing.cli:sbom", "Create, compare and scan software bills of materials.", "sbom"),
     "schema": Command("sightline_project.commands.schema:command", "Print the JSON Schema of sightline.yaml."),
     "secops": Command("sightline_secops.cli:main", "Find attacks in audit logs.", "secops"),
@@ -65,7 +66,7 @@ COMMANDS = {
     "verify": Command("sightline_signing.cli:verify", "Verify images, files and releases against a policy.", "signing"),
 }
 SECTIONS = {
-    "Start": ("init", "check", "plan", "push", "drift", "render", "doctor", "investigate", "demo"),
+    "Start": ("init", "check", "run", "plan", "push", "drift", "render", "doctor", "investigate", "demo"),
     "Areas": ("slo", "dashboards", "journeys", "load", "drill", "datadog", "local"),
     "Platform": ("eks", "vault", "kube", "signing", "sign", "verify", "slsa", "sbom", "compliance", "secops"),
     "Reference": ("rule", "schema"),

@@ -1,7 +1,7 @@
 """A pytest plugin that tests a service's telemetry and alerts. Load it with `pytest -p sightline_testing`."""
 
 from sightline_testing.alerts import Alerts
-from sightline_testing.connection import FixtureError
+from sightline_testing.errors import FixtureError
 from sightline_testing.fixture import Processes, Sightline
 from sightline_testing.results import Log, MonitorResult, Span
 

@@ -4,6 +4,9 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
+PROBE = "sightline.probe"
+"""The name of a span, and the start of a metric's name, that only tests the connection."""
+
 
 @dataclass(frozen=True, slots=True)
 class Addresses:

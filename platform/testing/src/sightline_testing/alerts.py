@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from sightline_testing.connection import FixtureError
+from sightline_testing.errors import FixtureError
 from sightline_testing.results import MonitorResult, indent
 
 if TYPE_CHECKING:

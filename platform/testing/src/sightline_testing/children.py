@@ -3,30 +3,35 @@
 from __future__ import annotations
 
 import os
+import shlex
 import signal
-import socket
 import subprocess
+import sys
 import tempfile
 import threading
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from pathlib import Path
+from typing import Any
 from urllib.parse import quote
 
-from sightline_core.outputs import shell
-from sightline_testing import variables
+from sightline_testing import sockets, variables
 from sightline_testing.addresses import Addresses
-from sightline_testing.connection import FixtureError
+from sightline_testing.errors import FixtureError
+from sightline_testing.sockets import HOST
 
-HOST = "127.0.0.1"
 PORT_MARK = "{port}"
 START_TIMEOUT_S = 60.0
 STOP_TIMEOUT_S = 5.0
 _ATTRIBUTES = "OTEL_RESOURCE_ATTRIBUTES"
 _POLL_S = 0.02
 _SHOWN_CHARACTERS = 4000
-# It leads the child's process group, and kills it when its input ends: also if pytest itself is killed.
-_GUARD = ("/bin/sh", "-c", "trap '' TERM; read line; kill -KILL 0")
+_GUARD = ("/bin/sh", "-c", "trap '' TERM INT HUP QUIT USR1 USR2; read line; kill -KILL 0")
+
+
+def start_guard() -> subprocess.Popen[bytes]:
+    """Start the leader of a new process group. It kills the group when its input ends, so also if we are killed."""
+    return subprocess.Popen(_GUARD, stdin=subprocess.PIPE, **_join_group(0))  # noqa: S603 - a constant
 
 
 class Child:
@@ -46,12 +51,12 @@ class Child:
         self.service = service
         self.port = port
         self.url = f"http://{HOST}:{port}"
-        self._command = shell.command(*command)
+        self._command = shlex.join(command)
         self._wait_for_export = wait_for_export
         self._taken = 0
         descriptor, path = tempfile.mkstemp(".log", dir=folder)
         self._path = Path(path)
-        self._guard = subprocess.Popen(_GUARD, stdin=subprocess.PIPE, process_group=0)  # noqa: S603 - a constant
+        self._guard = start_guard()
         try:
             self._process = subprocess.Popen(  # noqa: S603 - the test's own command, without a shell
                 command,
@@ -60,7 +65,7 @@ class Child:
                 stdin=subprocess.DEVNULL,
                 stdout=descriptor,
                 stderr=descriptor,
-                process_group=self._guard.pid,
+                **_join_group(self._guard.pid),
             )
         except OSError as error:
             self._guard.communicate()
@@ -101,9 +106,9 @@ class Child:
         """
         fix = f"a server must listen on {HOST} at $PORT, or at `{PORT_MARK}` in its command; else pass `listens=False`"
         for _ in range(int(timeout / _POLL_S) + 1):  # no deadline, since the test may have replaced `time`
-            with socket.socket() as probe:
-                if probe.connect_ex((HOST, self.port)) == 0:
-                    return
+            with suppress(OSError):
+                sockets.connect(self.url).close()
+                return
             if not self.running:
                 raise self._fail(f"ended with exit code {self._process.returncode} before it listened", fix)
             threading.Event().wait(_POLL_S)
@@ -146,9 +151,10 @@ class Child:
 
 
 class Children:
-    """The programs of a test, or of the session. Their output is kept in `folder`."""
+    """The programs of a test, or of the session. Their output is kept in `folder`, and `env` is their tag."""
 
-    def __init__(self, folder: Path, addresses: Addresses, wait_for_export: Callable[[], None]) -> None:
+    def __init__(self, folder: Path, addresses: Addresses, wait_for_export: Callable[[], None], env: str = "") -> None:
+        self.env = env
         self._wait_for_export = wait_for_export
         self._folder = folder
         self._addresses = addresses
@@ -159,6 +165,16 @@ class Children:
     def running(self) -> bool:
         """Whether any program still runs."""
         return any(child.running for child in self._children)
+
+    @property
+    def has_started(self) -> bool:
+        """Whether any program was started."""
+        return bool(self._children)
+
+    @property
+    def has_logs(self) -> bool:
+        """Whether the output of any program counts as logs."""
+        return bool(self._logging)
 
     def start(
         self,
@@ -182,17 +198,19 @@ class Children:
         if isinstance(command, str) or not command:
             raise FixtureError("the command must be a list of words", help='write it as `["node", "app.js"]`')
         given = {name: str(value) for name, value in (env or {}).items()}
-        port = int(given.get("PORT", "").replace(PORT_MARK, "") or _find_free_port())
+        port = int(given.get("PORT", "").replace(PORT_MARK, "") or sockets.find_free_port())
         words = [str(word).replace(PORT_MARK, str(port)) for word in command]
         given = {name: value.replace(PORT_MARK, str(port)) for name, value in given.items()}
-        attributes = [os.environ.get(_ATTRIBUTES), service and f"service.name={quote(service)}", given.get(_ATTRIBUTES)]
         environ = {**os.environ, **given, "PORT": str(port), "PYTHONUNBUFFERED": "1"}
-        variables.set_variables(environ, self._addresses, None)  # the application may have changed them
+        environ[_ATTRIBUTES] = os.environ.get(_ATTRIBUTES, "")
+        variables.set_variables(environ, self._addresses, self.env)  # the application may have changed them
         _refuse_destinations(words, given, environ)
         if service:
             environ["DD_SERVICE"] = service
             environ.pop("OTEL_SERVICE_NAME", None)  # Go's tracer warns if both are set
+        own_attributes = environ.get(_ATTRIBUTES)
         environ |= given
+        attributes = [own_attributes, service and f"service.name={quote(service)}", given.get(_ATTRIBUTES)]
         environ[_ATTRIBUTES] = ",".join(filter(None, attributes))  # the last value of a key counts
         service = environ.get("DD_SERVICE") or environ.get("OTEL_SERVICE_NAME") or Path(words[0]).name
         self._folder.mkdir(parents=True, exist_ok=True)
@@ -231,7 +249,8 @@ def _refuse_destinations(words: list[str], given: Mapping[str, str], safe: Mappi
         )
 
 
-def _find_free_port() -> int:
-    with socket.socket() as probe:
-        probe.bind((HOST, 0))
-        return int(probe.getsockname()[1])
+def _join_group(leader: int) -> dict[str, Any]:
+    """Return the arguments of `Popen` for a process group."""
+    if sys.hexversion < 0x030B0000:  # Python 3.10
+        return {"preexec_fn": lambda: os.setpgid(0, leader)}
+    return {"process_group": leader}

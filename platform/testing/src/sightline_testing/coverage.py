@@ -2,19 +2,16 @@
 
 from __future__ import annotations
 
-from collections import Counter, defaultdict
 from dataclasses import replace
-from fnmatch import fnmatchcase
 from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from sightline_testing.coverage_results import Result, State
+from sightline_testing.coverage_results import EXCLUDE, Result, State, summarize
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Sequence
+    from collections.abc import Callable, Sequence
 
-_EXCLUDE = "sightline_coverage_exclude"
 _OUTPUT = "sightline_coverage"
 _SELECTIONS = ("keyword", "markexpr", "deselect", "lf", "ignore", "ignore_glob")
 
@@ -25,14 +22,15 @@ def add_options(parser: pytest.Parser) -> None:
     listing = "list the monitors, SLOs and widgets whose queries match nothing that the tests send"
     group.addoption("--sightline-coverage", action="store_true", help=listing)
     group.addoption("--sightline-coverage-fail", action="store_true", help="list them, and fail if there are any")
-    parser.addini(_EXCLUDE, "patterns of keys or metrics that the coverage leaves out, one a line", type="linelist")
+    parser.addini(EXCLUDE, "patterns of keys or metrics that the coverage leaves out, one a line", type="linelist")
 
 
 class CoveragePlugin:
     """Measures at the end of each process that runs tests, and reports in the main one."""
 
-    def __init__(self, measure: Callable[[], Any]) -> None:
-        """`measure` returns the result of `server.coverage.measure` for the data of this process."""
+    def __init__(self, measure: Callable[[], Any], report_cardinality: Callable[[list[Any]], list[str]]) -> None:
+        """The functions call the backend's `measure_coverage` and `report_cardinality`."""
+        self._report_cardinality = report_cardinality
         self._measure = measure
         self._outputs: list[dict[str, Any]] = []
         self._has_run = False
@@ -58,7 +56,7 @@ class CoveragePlugin:
             return
         if not config.pluginmanager.has_plugin("dsession"):
             try:
-                self._outputs.append({"results": self._measure()})
+                self._outputs.append(self._measure())
             except Exception as error:  # noqa: BLE001 - it is reported, and must not hide the results of the tests
                 self._outputs.append({"error": str(error)})
         if hasattr(config, "workeroutput"):
@@ -79,28 +77,19 @@ class CoveragePlugin:
 
     def _report(self, session: pytest.Session) -> str:
         """Write the lines of the report. Return why the coverage fails; "" if it does not."""
-        measured = [output["results"] for output in self._outputs if "results" in output]
+        measured = [output for output in self._outputs if "results" in output]
         errors = sorted({output["error"] for output in self._outputs if "error" in output})
         self._lines = [f"not measured: {error}" for error in errors]
         if not measured:
             return "the coverage was not measured"
-        results = [_choose_best([Result(**row) for row in rows]) for rows in zip(*measured, strict=True)]
-        for pattern in session.config.getini(_EXCLUDE):
-            if not any(_is_named(result, pattern) for result in results):
-                self._lines.append(f"warning: `{pattern}` in {_EXCLUDE} matches no key and no metric")
-            results = [replace(one, state=State.EXCLUDED) if _is_named(one, pattern) else one for one in results]
-        self._lines += _describe(results)
-        states: dict[str, int] = {}
-        for result in results:
-            states[result.user] = min(result.state, states.get(result.user, State.EXCLUDED))
-        counts = Counter(states.values())
-        totals = ", ".join(f"{counts[state]} {state.label}" for state in State)
-        self._lines.append(f"monitors, SLOs and widgets: {totals}")
-        if counts[State.NOT_COVERED]:
-            if errors or _is_partial(session):
-                self._lines.append("Tests were selected or have failed, so the whole suite may cover more.")
-            return f"{counts[State.NOT_COVERED]} not covered; send their data in a test, or list them in {_EXCLUDE}"
-        return "" if counts[State.COVERED] else "no monitor, SLO or widget was checked"
+        by_query = zip(*(output["results"] for output in measured), strict=True)
+        results = [_choose_best([Result(**row) for row in rows]) for rows in by_query]
+        summary = summarize(results, dict.fromkeys(session.config.getini(EXCLUDE), EXCLUDE) | measured[0]["exclude"])
+        self._lines += summary.lines
+        if summary.counts[State.NOT_COVERED] and (errors or _is_partial(session)):
+            self._lines.append("Tests were selected or have failed, so the whole suite may cover more.")
+        self._lines += self._report_cardinality([row for output in measured for row in output["series"]])
+        return summary.explain_failure(EXCLUDE)
 
 
 def _choose_best(results: Sequence[Result]) -> Result:
@@ -111,26 +100,8 @@ def _choose_best(results: Sequence[Result]) -> Result:
     return replace(best, detail="\n  in another worker, ".join(sorted(fullest)))
 
 
-def _is_named(result: Result, pattern: str) -> bool:
-    return any(name == pattern or fnmatchcase(name, pattern) for name in result.names)
-
-
 def _is_partial(session: pytest.Session) -> bool:
     config = session.config
     is_selected = any(config.getoption(name, default=None) for name in _SELECTIONS)
     has_stopped = session.testsfailed or session.exitstatus == pytest.ExitCode.INTERRUPTED
     return bool(is_selected or has_stopped or config.args_source is pytest.Config.ArgsSource.ARGS)
-
-
-def _describe(results: Sequence[Result]) -> Iterator[str]:
-    """Yield each query that needs attention once, with the objects that use it."""
-    users: dict[tuple[int, str, str], list[str]] = defaultdict(list)
-    for result in results:
-        if result.detail and result.state != State.EXCLUDED:
-            users[result.state, result.query, result.detail].append(result.user)
-    for (state, query, detail), names in sorted(users.items()):
-        label = "warning" if state == State.COVERED else State(state).label
-        yield f"{label}: {query}" if query else f"{label}: {detail}"
-        if query:
-            yield f"  {detail}"
-        yield from (f"    {name}" for name in dict.fromkeys(names))

@@ -1,9 +1,15 @@
-"""What the backend's process tells pytest about the coverage."""
+"""The results of the coverage and their report, for pytest and for `sightline run`."""
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from collections import Counter, defaultdict
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
 from enum import IntEnum
+from fnmatch import fnmatchcase
+
+EXCLUDE = "sightline_coverage_exclude"
+PROJECT_EXCLUDE = "`coverage.exclude` of sightline.yaml"
 
 
 class State(IntEnum):
@@ -37,3 +43,51 @@ class Result:
     state: int
     closeness: int = 0
     detail: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class Summary:
+    """The results after the exclusions, the number of objects in each state, and the lines of the report."""
+
+    results: Sequence[Result]
+    counts: Counter[int]
+    lines: Sequence[str]
+
+    def explain_failure(self, setting: str) -> str:
+        """Say why the coverage fails, and name the setting for exclusions; empty if it passes."""
+        if missed := self.counts[State.NOT_COVERED]:
+            return f"{missed} not covered; send their data in a test, or list them in {setting}"
+        return "" if self.counts[State.COVERED] else "no monitor, SLO or widget was checked"
+
+
+def summarize(results: Sequence[Result], exclusions: Mapping[str, str]) -> Summary:
+    """Return the report. `exclusions` has patterns, each with the setting that it comes from."""
+    lines = []
+    for pattern, setting in exclusions.items():
+        if not any(_is_named(result, pattern) for result in results):
+            lines.append(f"warning: `{pattern}` in {setting} matches no key and no metric")
+        results = [replace(one, state=State.EXCLUDED) if _is_named(one, pattern) else one for one in results]
+    states: dict[str, int] = {}
+    for result in results:
+        states[result.user] = min(result.state, states.get(result.user, State.EXCLUDED))
+    counts = Counter(states.values())
+    totals = ", ".join(f"{counts[state]} {state.label}" for state in State)
+    return Summary(results, counts, [*lines, *_describe(results), f"monitors, SLOs and widgets: {totals}"])
+
+
+def _is_named(result: Result, pattern: str) -> bool:
+    return any(name == pattern or fnmatchcase(name, pattern) for name in result.names)
+
+
+def _describe(results: Sequence[Result]) -> Iterator[str]:
+    """Yield each query that needs attention once, with the objects that use it."""
+    users: dict[tuple[int, str, str], list[str]] = defaultdict(list)
+    for result in results:
+        if result.detail and result.state != State.EXCLUDED:
+            users[result.state, result.query, result.detail].append(result.user)
+    for (state, query, detail), names in sorted(users.items()):
+        label = "warning" if state == State.COVERED else State(state).label
+        yield f"{label}: {query}" if query else f"{label}: {detail}"
+        if query:
+            yield f"  {detail}"
+        yield from (f"    {name}" for name in dict.fromkeys(names))

@@ -2,15 +2,16 @@
 
 from __future__ import annotations
 
+import sys
 import time
 from typing import TYPE_CHECKING, Any
 
-from sightline_core.quantities import count_of, join_names
-from sightline_testing.alerts import Alerts
+from sightline_testing.alerts import NOT_EVALUATED, Alerts
 from sightline_testing.children import Children
-from sightline_testing.connection import FixtureError
+from sightline_testing.errors import FixtureError
 from sightline_testing.results import EmptyResult, Log, MonitorResult, Span, indent
 from sightline_testing.session import pause
+from sightline_testing.signals import require_signal
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -21,6 +22,11 @@ DEFAULT_RATE = "60/m"
 IN_PROCESS_TIMEOUT_S = 0.3
 """After a flush, only what another thread is just finishing can still arrive."""
 POLL_S = 0.1
+_MAX_SHOWN_SPANS = 5
+_BLOCKED_LOOP = (
+    "a read blocks the event loop, so its other tasks cannot run; await them first, or read in a thread: "
+    "`await asyncio.to_thread(sightline.spans, QUERY)`"
+)
 
 
 class Processes:
@@ -40,7 +46,7 @@ class Processes:
     def variables(self) -> dict[str, str]:
         """The variables for a program that is started otherwise. Reads then allow for its export delay."""
         self._expect_outsiders()
-        return dict(self._session.variables)
+        return self._session.variables
 
     def _expect_outsiders(self) -> None:
         self._session.has_outsiders = True
@@ -53,7 +59,7 @@ class Sightline(Processes):
     """
 
     def __init__(self, session: Session) -> None:
-        self._children = Children(session.folder, session.addresses, session.wait_for_export)
+        self._children = Children(session.folder, session.addresses, session.wait_for_export, session.env)
         super().__init__(session, self._children)
         self._call = session.connection.call
         self._has_outsiders = False
@@ -66,22 +72,23 @@ class Sightline(Processes):
         """Return the spans that match a search, oldest first, once there are `at_least` or after `timeout` seconds."""
         __tracebackhide__ = True
         found = self._search("spans", query, at_least, timeout)
-        return [Span(**span) for span in found] or EmptyResult(f"spans({query!r})")
+        return [Span(**span) for span in found] or EmptyResult(f"spans({query!r})", _explain_blocked_loop())
 
     def logs(self, query: str = "*", *, at_least: int = 1, timeout: float | None = None) -> list[Log]:
         """Return the log records that match a search, as `spans` does."""
         __tracebackhide__ = True
         found = self._search("logs", query, at_least, timeout)
-        return [Log(**log) for log in found] or EmptyResult(f"logs({query!r})")
+        return [Log(**log) for log in found] or EmptyResult(f"logs({query!r})", _explain_blocked_loop())
 
     def metric(self, query: str) -> float | None:
         """Return the value of a query such as `sum:orders.placed{*}` over the whole test; None if it has no data."""
         __tracebackhide__ = True
         self._settle()
-        value, explanation = self._call("read_metric", text=query)
+        value, explanation, source = self._call("read_metric", text=query)
         if value is None:
             self._require_complete(f"metric({query!r}) found nothing")
             self._notes.append(f"metric({query!r}) found nothing: {explanation}")
+            self._require_signal(f"metric({query!r}) found nothing", *source)
             return None
         return float(value)
 
@@ -115,15 +122,21 @@ class Sightline(Processes):
         self._settle()
         number, assumption = self._call("simulate", after=after, rate=rate, requests=requests)
         patterns = {"select": _as_list(select), "ignore": _as_list(ignore)}
+        gaps = [*self._list_gaps(), *self._call("describe_other_envs")]
 
         def evaluate(key: str | None) -> list[MonitorResult]:
             __tracebackhide__ = True
-            results = [MonitorResult(**result) for result in self._call("evaluate", number=number, key=key, **patterns)]
+            rows, sources = self._call("evaluate", number=number, key=key, **patterns)
+            results = [MonitorResult(**row) for row in rows]
             if key is not None and results[0].after_s is None:
                 self._quiet_keys.add(key)
+            # `Alerts` reports these two itself.
+            if not gaps and not any(one.state == NOT_EVALUATED and one.after_s is None for one in results):
+                for quiet_key, *source in sources:
+                    self._require_signal(f"`{quiet_key}` has not alerted", *source)
             return results
 
-        alerts = Alerts(assumption, evaluate, self._list_gaps())
+        alerts = Alerts(assumption, evaluate, gaps)
         self._notes.append(alerts)
         return alerts
 
@@ -140,7 +153,7 @@ class Sightline(Processes):
 
     def _close(self) -> str:
         """Stop the test's programs. Return a warning about unfinished spans, if there are any."""
-        self._children.stop(wait=self._session.keeps_all)
+        self._children.stop(wait=self._session.keeps_all or self._session.connection.is_under_run)
         self._session.flush(self._children)
         return self._describe_unfinished()
 
@@ -155,6 +168,7 @@ class Sightline(Processes):
     def _clear(self, *, begin_test: bool) -> None:
         self._session.flush(self._children)
         self._session.tracers.begin_test()
+        self._session.mocks.begin_test()
         self._call("clear", archive=self._session.keeps_all, begin_test=begin_test, now_ns=time.time_ns())
 
     def _settle(self, *, expects_data: bool = True) -> None:
@@ -176,6 +190,7 @@ class Sightline(Processes):
             )
         if not isinstance(timeout, int | float | None):
             raise FixtureError(f"invalid timeout {timeout!r}", help="use a number of seconds")
+        is_waiting = bool(timeout)
         deadline = None
         while True:
             has_tracer = self._session.flush(self._children)
@@ -191,15 +206,27 @@ class Sightline(Processes):
         if len(found) < at_least:
             heading = f"{table}({query!r}) found {len(found) or 'nothing'} within {timeout:g} s"
             self._notes.append(heading + indent(self._call("explain", table=table, text=query)))
+            if is_waiting and _explain_blocked_loop():
+                raise FixtureError(heading, help=_BLOCKED_LOOP)
         if not found:
             self._require_complete(f"{table}({query!r}) found nothing", needs_spans=table == "spans")
+            self._require_signal(f"{table}({query!r}) found nothing", table)
         return list(found)
+
+    def _require_signal(self, what: str, signal: str, metric: str = "") -> None:
+        __tracebackhide__ = True
+        is_local = not (self._has_other_processes or self._children.has_started)
+        if signal == "logs" and not is_local and (self._children.has_logs or self._session.children.has_logs):
+            return
+        require_signal(self._session, what, signal, metric, is_local=is_local)
 
     def _require_complete(self, what: str, *, needs_spans: bool = True) -> None:
         __tracebackhide__ = True
         unneeded = "" if needs_spans else self._describe_unfinished()
         if gaps := [gap for gap in self._list_gaps() if gap != unneeded]:
-            raise FixtureError(f"{what}, and the test's telemetry is incomplete", why="\n".join(gaps))
+            raise FixtureError(
+                f"{what}, and the test's telemetry is incomplete", why="\n".join(gaps), help=_explain_blocked_loop()
+            )
 
     def _list_gaps(self) -> list[str]:
         gaps = [self._describe_unfinished(), self._call("describe_losses"), *self._session.list_gaps()]
@@ -209,10 +236,20 @@ class Sightline(Processes):
         names = self._session.tracers.list_unfinished()
         if not names:
             return ""
+        noun = "span" if len(names) == 1 else "spans"
+        shown = ", ".join(list(dict.fromkeys(names))[:_MAX_SHOWN_SPANS])
         return (
-            f"{count_of(len(names), 'unfinished span')}: {join_names(list(dict.fromkeys(names)))}. An unfinished span "
+            f"{len(names)} unfinished {noun}: {shown}. An unfinished span "
             "is not sent. With Flask's test client, close each response: `client.get(…).close()`"
         )
+
+
+def _explain_blocked_loop() -> str:
+    """Return a hint if this thread runs an event loop in which other tasks wait."""
+    try:
+        return _BLOCKED_LOOP if len(sys.modules["asyncio"].all_tasks()) > 1 else ""
+    except (KeyError, RuntimeError):
+        return ""
 
 
 def _as_list(patterns: str | Sequence[str]) -> list[str]:

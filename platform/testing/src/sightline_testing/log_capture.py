@@ -14,7 +14,7 @@ from logging.handlers import QueueHandler
 from typing import Any
 from weakref import WeakKeyDictionary
 
-from sightline_testing.tracers.patches import ImportWatcher, wrap
+from sightline_testing.patches import ImportWatcher, wrap
 
 _TRACER_LOGGERS = frozenset({"ddtrace", "datadog", "opentelemetry"})
 _OTLP_EXPORTERS = [f"opentelemetry.exporter.otlp.proto.{protocol}._log_exporter" for protocol in ("http", "grpc")]
@@ -33,6 +33,8 @@ class LogCapture:
         self._basic_handlers: list[logging.Handler] | None = None
         self._basic_level: int | None = None
         self._enabled = False
+        self._lowers_level = False
+        self._with_errors: set[str] = set()
         self._watcher: ImportWatcher | None = None
 
     def install(self) -> None:
@@ -40,6 +42,7 @@ class LogCapture:
         if self._watcher is None:
             wrap(logging.Logger, "callHandlers", self._call_handlers)
             wrap(logging.Logger, "getEffectiveLevel", self._lower_level)
+            wrap(logging.Logger, "isEnabledFor", self._note_error)
             wrap(logging.Handler, "format", self._format)
             wrap(logging, "basicConfig", self._configure)
             self._watcher = ImportWatcher(
@@ -49,8 +52,10 @@ class LogCapture:
                 }
             )
 
-    def switch(self, *, enabled: bool) -> None:
-        """Start or stop to collect. While it is stopped, logging behaves as without the plugin."""
+    def switch(self, *, enabled: bool, lowers_level: bool = False) -> None:
+        """Start or stop to collect. Unless it `lowers_level` for a `basicConfig`, logging behaves as without it."""
+        self._lowers_level = lowers_level
+        self._with_errors.clear()
         self._enabled = enabled
         logging.root.setLevel(logging.root.level)  # it empties the loggers' caches of levels
 
@@ -58,6 +63,21 @@ class LogCapture:
         """Return the default service and the text of each line since the last call."""
         entries = [self._entries.popleft() for _ in range(len(self._entries))]
         return [(service, line) for service, text in entries for line in text.split("\n") if line.strip()]
+
+    def explain_loss(self, *, has_data: bool) -> str:
+        """Say why the test's logs would be lost; empty if there is no sign of that."""
+        if logging.root.manager.disable >= (logging.ERROR if has_data else logging.INFO):
+            return "`logging.disable` has switched logging off"
+        if self._with_errors and not has_data:
+            return f"the logger `{min(self._with_errors)}` has discarded an error"
+        if "loguru" in sys.modules and not has_data:
+            return "loguru's own sinks are not collected"
+        if structlog := sys.modules.get("structlog"):
+            config = structlog.get_config()
+            parts = [config["logger_factory"], *config["processors"]]
+            if any(type(part).__module__ == "structlog.testing" for part in parts):
+                return "structlog is configured for testing, and writes nothing"
+        return ""
 
     def close(self) -> None:
         """Stop collecting."""
@@ -95,8 +115,13 @@ class LogCapture:
             elif not (has_handler or is_discarded or record in self._seen):
                 self._add(_to_json(record))
 
+    def _note_error(self, original: Callable[..., bool], logger: logging.Logger, level: int) -> bool:
+        if level >= logging.ERROR and logger.name.partition(".")[0] not in _TRACER_LOGGERS:
+            self._with_errors.add(logger.name)
+        return original(logger, level)
+
     def _lower_level(self, original: Callable[..., int], logger: logging.Logger) -> int:
-        if self._enabled and self._basic_level is not None and not _find_own_level(logger):
+        if self._lowers_level and self._basic_level is not None and not _find_own_level(logger):
             return min(original(logger), self._basic_level)
         return original(logger)
 
@@ -124,7 +149,7 @@ class LogCapture:
                 given = filter(_is_own, options.get("handlers") or [logging.Handler()])
                 self._basic_handlers = [_imitate(handler, formatter) for handler in given]
                 self._basic_level = logging.Handler(options["level"]).level if "level" in options else None
-        self.switch(enabled=self._enabled)
+        self.switch(enabled=self._enabled, lowers_level=self._lowers_level)
         original(**options)
 
     def _watch_structlog(self, module: Any) -> None:

@@ -11,11 +11,11 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from sightline_core.errors import SightlineError
 from sightline_testing import coverage
+from sightline_testing.coverage_results import EXCLUDE
+from sightline_testing.errors import FixtureError
 from sightline_testing.fixture import Processes, Sightline
 from sightline_testing.session import EXPORT_DELAY_S, Session
-from sightline_testing.variables import set_variables
 
 if TYPE_CHECKING:
     from collections.abc import Generator, Iterator
@@ -26,7 +26,7 @@ _get_session = cache(Session)
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
-    """Add the options, and start the backend: with `-p`, no other hook runs before ddtrace's plugin is imported."""
+    """Add the options, and set the variables: with `-p`, no other hook runs before ddtrace's plugin is imported."""
     env = "the project's environment, or the tag `env`, whose monitors are tested"
     parser.getgroup("sightline").addoption("--sightline-env", metavar="NAME", help=env)
     parser.addini("sightline_env", env)
@@ -39,7 +39,7 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 
 
 def pytest_load_initial_conftests(early_config: pytest.Config) -> None:
-    """Set `env` before a `conftest.py` imports the application."""
+    """Connect the tracers before a `conftest.py` imports the application."""
     _prepare(early_config, early_config.known_args_namespace)
 
 
@@ -47,7 +47,13 @@ def pytest_configure(config: pytest.Config) -> None:
     """Add the coverage. If a `conftest.py` has loaded the plugin, this is its first hook after the options."""
     _prepare(config, config.option)
     if _get_session().keeps_all:
-        config.pluginmanager.register(coverage.CoveragePlugin(_measure_coverage))
+        config.pluginmanager.register(coverage.CoveragePlugin(_measure_coverage, _report_cardinality))
+
+
+def pytest_sessionstart(session: pytest.Session) -> None:
+    """Start the backend for the coverage, if xdist has turned out to use no workers."""
+    if _get_session().keeps_all and not session.config.pluginmanager.has_plugin("dsession"):
+        _get_session().start()
 
 
 def _prepare(config: pytest.Config, options: Any) -> None:
@@ -57,12 +63,24 @@ def _prepare(config: pytest.Config, options: Any) -> None:
     with _usage_errors():
         if _PREPARED not in config.stash:
             config.stash[_PREPARED] = True
-            session.export_delay_s = _read_delay(config.getini("sightline_export_delay"))
-            env = options.sightline_env or config.getini("sightline_env") or None
-            session.choose_project(config.rootpath, config.getini("sightline_project"), env)
-            session.keeps_all = options.sightline_coverage or options.sightline_coverage_fail
-            session.logs.switch(enabled=session.keeps_all)
+            _begin_run(session, config, options)
         session.connect()
+
+
+def _begin_run(session: Session, config: pytest.Config, options: Any) -> None:
+    session.export_delay_s = _read_delay(config.getini("sightline_export_delay"))
+    session.keeps_all = options.sightline_coverage or options.sightline_coverage_fail
+    session.shares_logs = session.connection.is_under_run and getattr(options, "capture", "no") in {"fd", "sys"}
+    env = options.sightline_env or config.getini("sightline_env") or None
+    session.begin_run(config.rootpath, config.getini("sightline_project"), env)
+    session.connection.call("add_exclusions", patterns=config.getini(EXCLUDE))
+    if session.keeps_all or options.sightline_env:
+        session.read_project()
+    if session.keeps_all:
+        session.set_variables(session.env)
+        # What a `conftest.py` sends counts too, but xdist's controller runs no tests.
+        if "PYTEST_XDIST_WORKER" in os.environ or not getattr(options, "numprocesses", None):
+            session.start()
 
 
 def _read_delay(text: str) -> float:
@@ -71,7 +89,7 @@ def _read_delay(text: str) -> float:
     except ValueError:
         seconds = math.nan
     if not 0 <= seconds <= 600:
-        raise SightlineError(f"invalid sightline_export_delay `{text}`", help="use seconds from 0 to 600, such as 2.5")
+        raise FixtureError(f"invalid sightline_export_delay `{text}`", help="use seconds from 0 to 600, such as 2.5")
     return seconds
 
 
@@ -82,15 +100,19 @@ def _measure_coverage() -> Any:
     return session.connection.call("measure_coverage")
 
 
-def _format_error(error: SightlineError) -> str:
-    return "sightline: " + error.frame().removeprefix("error: ")
+def _report_cardinality(series: list[Any]) -> Any:
+    return _get_session().connection.call("report_cardinality", series=series)
+
+
+def _format_error(error: FixtureError) -> str:
+    return f"sightline: {error}"
 
 
 @contextmanager
 def _usage_errors() -> Iterator[None]:
     try:
         yield
-    except SightlineError as error:
+    except FixtureError as error:
         raise pytest.UsageError(_format_error(error)) from None
 
 
@@ -98,13 +120,14 @@ def _connect() -> None:
     """Stop the run rather than let a test send telemetry anywhere else."""
     try:
         _get_session().connect()
-    except SightlineError as error:
+    except FixtureError as error:
         pytest.exit(_format_error(error), pytest.ExitCode.USAGE_ERROR)
 
 
 def pytest_report_header(config: pytest.Config) -> str:
-    """Name the project and its environment."""
-    header = "; ".join([f"sightline: {_get_session().summary}", *_get_session().list_gaps()])
+    """Name the project and its environment, if they have been read."""
+    summary = _get_session().summary or "telemetry stays on this machine"
+    header = "; ".join([f"sightline: {summary}", *_get_session().list_gaps()])
     if hasattr(config.option, "ddtrace") and (config.option.ddtrace or config.getini("ddtrace")):
         return f"{header}; --ddtrace is ignored, since nothing may reach Datadog"
     return header
@@ -112,7 +135,7 @@ def pytest_report_header(config: pytest.Config) -> str:
 
 def pytest_collection_finish() -> None:
     """Connect what the test modules have imported, and undo what `load_dotenv(override=True)` has set meanwhile."""
-    _get_session().variables |= set_variables(os.environ, _get_session().addresses, None)
+    _get_session().set_variables()
     _connect()
 
 
@@ -130,8 +153,7 @@ def pytest_runtest_call() -> None:
 
 def pytest_runtest_logfinish() -> None:
     """Do not keep the logs of tests without the fixture in memory."""
-    session = _get_session()
-    session.send_lines(discard=not session.keeps_all)
+    _get_session().send_lines()
 
 
 @pytest.hookimpl(wrapper=True)
@@ -141,7 +163,7 @@ def pytest_runtest_makereport(item: pytest.Item) -> Generator[None, pytest.TestR
     if report.failed and _FIXTURE in item.stash:
         try:
             text = item.stash[_FIXTURE]._describe()  # noqa: SLF001 - it is not for tests
-        except SightlineError as error:
+        except FixtureError as error:
             text = error.frame()
         # Unlike `report.sections`, these are also shown with `--show-capture=no`.
         if text and (add_section := getattr(report.longrepr, "addsection", None)):
@@ -153,18 +175,32 @@ def pytest_runtest_makereport(item: pytest.Item) -> Generator[None, pytest.TestR
 def sightline_session() -> Iterator[Processes]:
     """Start programs that serve several tests, with their telemetry sent to the fixture `sightline`."""
     session = _get_session()
+    session.start()
     yield Processes(session, session.children)
-    session.children.stop(wait=session.keeps_all)
+    session.children.stop(wait=session.keeps_all or session.connection.is_under_run)
+
+
+@pytest.fixture(autouse=True)
+def _sightline_variables(request: pytest.FixtureRequest) -> Iterator[None]:
+    """Set the variables of a test with the fixture before its other fixtures, which may change and restore them."""
+    session = _get_session()
+    if "sightline" not in request.fixturenames or session.keeps_all:
+        yield
+        return
+    session.start()
+    with session.use_variables():
+        yield
 
 
 @pytest.fixture
 def sightline(request: pytest.FixtureRequest) -> Iterator[Sightline]:
     """Read the spans, logs and metrics of this test, and the alerts that they would cause."""
     session = _get_session()
-    fixture = request.node.stash[_FIXTURE] = Sightline(session)
-    session.logs.switch(enabled=True)
-    yield fixture
-    session.logs.switch(enabled=session.keeps_all)
-    del request.node.stash[_FIXTURE]
-    if unfinished := fixture._close():  # noqa: SLF001 - it is not for tests
-        warnings.warn(pytest.PytestWarning(unfinished), stacklevel=1)
+    session.start()
+    with session.use_fixture():
+        fixture = Sightline(session)
+        request.node.stash[_FIXTURE] = fixture
+        yield fixture
+        del request.node.stash[_FIXTURE]
+        if unfinished := fixture._close():  # noqa: SLF001 - it is not for tests
+            warnings.warn(pytest.PytestWarning(unfinished), stacklevel=1)

@@ -5,8 +5,6 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, TypeVar
 
-from sightline_core.durations import format_duration
-
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence
 
@@ -43,12 +41,12 @@ class Log:
 class EmptyResult(list[Record]):
     """An empty list that says in a failed assertion what was searched for."""
 
-    def __init__(self, call: str) -> None:
+    def __init__(self, call: str, hint: str = "") -> None:
         super().__init__()
-        self._call = call
+        self._text = f"{call} found nothing" + (f"; {hint}" if hint else "")
 
     def __repr__(self) -> str:
-        return f"[] ({self._call} found nothing)"
+        return f"[] ({self._text})"
 
 
 @dataclass(frozen=True, slots=True)
@@ -72,7 +70,7 @@ class MonitorResult:
     def __str__(self) -> str:
         alerted = ""
         if self.after_s is not None:
-            when = f"after {format_duration(self.after_s, several=True)}" if self.after_s else "in the baseline already"
+            when = f"after {_format_seconds(self.after_s)}" if self.after_s else "in the baseline already"
             alerted = f", alerted {when}" + ("" if list(self.groups) == ["*"] else f" for {'; '.join(self.groups)}")
         return f"{self.key}: {self.state}{alerted}: {self.reason}"
 
@@ -80,3 +78,8 @@ class MonitorResult:
 def indent(lines: Iterable[object]) -> str:
     """Return the lines below a heading."""
     return "".join(f"\n  {line}" for line in lines)
+
+
+def _format_seconds(seconds: int) -> str:
+    parts = {"d": seconds // 86_400, "h": seconds // 3600 % 24, "m": seconds // 60 % 60, "s": seconds % 60}
+    return "".join(f"{count}{unit}" for unit, count in parts.items() if count)

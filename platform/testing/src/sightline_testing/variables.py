@@ -60,10 +60,12 @@ _LOCAL_DETECTORS = "env,host,os,process,serviceinstance,container"
 def set_variables(environ: MutableMapping[str, str], addresses: Addresses, env: str | None) -> dict[str, str]:
     """Point every client at the backend, remove what could send elsewhere, and return the variables that were set.
 
-    Without `env`, the user's own stays.
+    If `env` is None, no signal gets an endpoint of its own. If it is None or empty, the user's own env stays.
     """
     variables = {**_name_addresses(addresses), **dict.fromkeys(_SWITCHED_OFF, "false"), **_INTERVALS}
-    variables |= _choose_exporters(environ) | _name_signals(environ, addresses)
+    variables |= _choose_exporters(environ)
+    if env is not None:
+        variables |= _name_signals(environ, addresses)
     if env:
         variables |= _name_env(environ, env)
     exempt = f"{environ.get('no_proxy', '')},{environ.get('NO_PROXY', '')},127.0.0.1".replace(" ", "").split(",")
@@ -84,6 +86,13 @@ def set_variables(environ: MutableMapping[str, str], addresses: Addresses, env: 
             variables[name] = _JAVA_PROPERTY.sub(keep_property, environ[name])
     environ.update(variables)
     return variables
+
+
+def list_own_envs(environ: Mapping[str, str]) -> set[str]:
+    """Return the values that the variables give to the tag `env`."""
+    lists = " ".join(environ.get(name, "") for name in ("DD_TAGS", "DATADOG_TAGS", "OTEL_RESOURCE_ATTRIBUTES"))
+    listed = re.findall(r"(?<![^,\s])(?:env|deployment\.environment(?:\.name)?)[:=]([^,\s]+)", lists)
+    return {*listed, environ.get("DD_ENV", ""), environ.get("SIGHTLINE_ENV", "")} - {""}
 
 
 def find_java_destinations(options: str) -> list[str]:

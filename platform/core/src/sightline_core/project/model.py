@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
-from sightline_core.project.spec import SlosSpec
+from sightline_core.project.spec import CardinalitySpec, CoverageSpec, SlosSpec
 from sightline_core.suggestions import suggestion
 
 if TYPE_CHECKING:
@@ -80,7 +80,7 @@ class Environment:
 class Project:
     """A valid project file; `unmanaged` are the parts that are checked, but never pushed.
 
-    `removed` and `repository` are the fields of these names.
+    `removed`, `repository`, `coverage` and `cardinality` are the fields of these names.
     """
 
     name: str
@@ -90,6 +90,8 @@ class Project:
     unmanaged: tuple[Part, ...]
     removed: tuple[str, ...] = ()
     repository: str = ""
+    coverage: CoverageSpec = field(default_factory=CoverageSpec)
+    cardinality: CardinalitySpec = field(default_factory=CardinalitySpec)
 
     @property
     def parts(self) -> list[Part]:

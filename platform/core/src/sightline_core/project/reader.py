@@ -49,6 +49,7 @@ def read_project(text: str, file: Path) -> tuple[Project | None, list[Diagnostic
     environments = tuple(replace(env, moves=select_moves(moves, env.name, env.owners)) for env in environments)
     findings += _check_project_moves(moves, environments)
     project = Project(root.name, file, text, environments, tuple(unmanaged), root.removed, root.repository)
+    project = replace(project, coverage=root.coverage, cardinality=root.cardinality)
     return None if has_errors(findings) else project, ordered(findings)
 
 

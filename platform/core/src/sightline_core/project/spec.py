@@ -37,6 +37,7 @@ NameSuffix = Annotated[
 ]
 Address = Annotated[str, Pattern(_ADDRESS, help=_ADDRESS_HELP)]
 MovedAddress = Annotated[str, Pattern(rf"{_ADDRESS}|project\.{NAME}", help=f"{_ADDRESS_HELP} and project")]
+SeriesLimit = Annotated[int, Range(least=0)]
 Variables = Annotated[Mapping[str, Scalar], Doc("The values of ${name} in SLOs, monitors, dashboards and their tests.")]
 
 
@@ -145,6 +146,24 @@ class MoveSpec:
 
 
 @spec_class
+class CoverageSpec:
+    """Which monitors, SLOs and widgets the tests must feed."""
+
+    exclude: Annotated[tuple[str, ...], Doc("Patterns of the keys and metrics that tests cannot feed.")] = ()
+
+
+@spec_class
+class CardinalitySpec:
+    """Limits for the series of custom metrics in one run of the tests, as Datadog counts them."""
+
+    max_series: Annotated[SeriesLimit | None, Doc("The limit for all metrics together.")] = None
+    max_series_per_metric: Annotated[SeriesLimit | None, Doc("The limit for a metric without its own.")] = None
+    metrics: Annotated[
+        Mapping[str, SeriesLimit], Doc("Limits by name or pattern. The tags of these metrics are accepted.")
+    ] = field(default_factory=dict)
+
+
+@spec_class
 class ProjectSpec:
     """The whole file."""
 
@@ -168,3 +187,5 @@ class ProjectSpec:
     moved: Annotated[tuple[MoveSpec, ...], Doc("New names. The objects keep their IDs in Datadog.")] = ()
     removed: Annotated[tuple[Address, ...], Doc("Reviewed deletions, which need no --allow-deletes.")] = ()
     repository: Annotated[str, Doc("The name that objects record. Default: that of the Git remote `origin`.")] = ""
+    coverage: Annotated[CoverageSpec, Doc("For `sightline run` and pytest.")] = field(default_factory=CoverageSpec)
+    cardinality: Annotated[CardinalitySpec, Doc("Limits for custom metrics.")] = field(default_factory=CardinalitySpec)

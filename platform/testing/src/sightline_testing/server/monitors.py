@@ -11,8 +11,11 @@ from sightline_core.quantities import join_names
 from sightline_core.suggestions import suggestion
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.external_documents import ExternalDocument
+from sightline_datadog.query import tree
 from sightline_datadog.references import Address, references, resolve
+from sightline_datadog.sync.metric_tags import is_trace_metric
 from sightline_local.api.monitor_body import complete_options
+from sightline_testing.server.coverage_queries import Query, Search, list_uses
 from sightline_testing.server.envs import excludes_env, list_envs
 
 if TYPE_CHECKING:
@@ -109,7 +112,24 @@ def select_monitors(monitors: Sequence[Monitor], select: Sequence[str], ignore: 
     chosen = match(select) - match(ignore) if monitors else set()
     if left := [monitor for monitor in monitors if monitor.id in chosen and not monitor.is_left_out]:
         return left
-    raise SightlineError("no monitor is selected", help="check `select`, `ignore`, and the env in pytest's header")
+    raise SightlineError("no monitor is selected", help="check `select`, `ignore`, and `sightline.env`")
+
+
+def list_sources(monitor: Monitor) -> list[tuple[str, str]]:
+    """Return the result of `find_source` for each query that a monitor depends on."""
+    return [find_source(query) for _, _, query in list_uses(monitor.documents) if not isinstance(query, str)]
+
+
+def find_source(query: Query) -> tuple[str, str]:
+    """Return the signal that feeds a query, and the name of its metric if it has one.
+
+    Events and service checks count as metrics, since the same clients send them.
+    """
+    if isinstance(query, tree.MetricQuery):
+        return ("spans", "") if is_trace_metric(query.metric) else ("metrics", query.metric)
+    if isinstance(query, Search) and query.source != "events":
+        return query.source, ""
+    return "metrics", ""
 
 
 def _list_needed(monitor: Document, known: Mapping[Address, Document]) -> list[Document]:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import threading
 from collections import Counter
 from dataclasses import dataclass, replace
 from functools import cached_property
@@ -14,10 +15,15 @@ from sightline_core.project.choice import choose_tag
 from sightline_core.project.discovery import find_project
 from sightline_core.project.reader import read_project
 from sightline_core.suggestions import suggestion
+from sightline_datadog.documents import Kind
 from sightline_datadog.external_documents import NOT_CHECKED, ExternalDocument
+from sightline_datadog.query import tree
 from sightline_datadog.references import UNKNOWN_REFERENCE
+from sightline_local.store.metric_scans import read_percentile
 from sightline_project.compiler import compile_environment
 from sightline_project.part_compiler import read_external, require_path
+from sightline_testing.coverage_results import PROJECT_EXCLUDE
+from sightline_testing.server.coverage_queries import list_uses
 from sightline_testing.server.envs import list_envs
 
 if TYPE_CHECKING:
@@ -30,7 +36,9 @@ if TYPE_CHECKING:
 
 _PRODUCTION = ("prod", "production")
 _NOT_CHECKED = ": not checked"
-_CHOOSE = "set `sightline_env` in pytest's configuration, or use --sightline-env"
+_CHOOSE = "use `sightline run --env`, or pytest's `sightline_env` or --sightline-env"
+_COMPILING = threading.Lock()
+"""Dashboards are imported, and `sightline run` serves each process of pytest in a thread."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -74,6 +82,8 @@ class TestedProject:
 
     Attributes:
         env: the tag `env` that its queries ask for; empty if they ask for none.
+        exclusions: the patterns that the coverage leaves out, each with the name of its setting.
+        limits: the limits for custom metrics.
     """
 
     def __init__(self, project: Project, name: str | None) -> None:
@@ -83,6 +93,8 @@ class TestedProject:
             SightlineError: that is not clear.
         """
         self._project = project
+        self.exclusions = dict.fromkeys(project.coverage.exclude, PROJECT_EXCLUDE)
+        self.limits = project.cardinality
         self._environment = _choose_environment(project, name)
         self.env = self._environment.variables.get("env") or name or ""
         if not self.env:
@@ -96,6 +108,19 @@ class TestedProject:
     def monitors(self) -> Declared:
         """The documents that alerts depend on. Raises `SightlineError` if the project has errors."""
         return self.compile("slos", "monitors")
+
+    @cached_property
+    def declared(self) -> Declared:
+        """The same with the dashboards."""
+        with _COMPILING:
+            return self.compile("slos", "monitors", "dashboards")
+
+    def list_metrics_with_percentiles(self) -> set[str]:
+        """Return the distributions whose percentiles the project enables or reads."""
+        documents = self.declared.documents
+        enabled = {one.key for one in documents if one.kind is Kind.METRIC and one.body.get("include_percentiles")}
+        queries = [query for _, _, query in list_uses(documents) if isinstance(query, tree.MetricQuery)]
+        return enabled | {query.metric for query in queries if query.condition or read_percentile(query)}
 
     def compile(self, *areas: str) -> Declared:
         """Return the documents of these areas, and those of other tools.

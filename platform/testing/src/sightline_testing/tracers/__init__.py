@@ -2,38 +2,39 @@
 
 from __future__ import annotations
 
-from sightline_core.errors import SightlineError
 from sightline_testing.addresses import Addresses
+from sightline_testing.errors import USE_RUN, FixtureError
+from sightline_testing.patches import ImportWatcher
 from sightline_testing.tracers.api_clients import ApiClients
 from sightline_testing.tracers.ddtrace import Ddtrace
 from sightline_testing.tracers.dogstatsd import DogStatsd
+from sightline_testing.tracers.library import Sender
 from sightline_testing.tracers.opentelemetry import OpenTelemetry
-from sightline_testing.tracers.patches import ImportWatcher
 from sightline_testing.tracers.telemetry import Telemetry
 
 
 class Tracers:
-    """All libraries that send telemetry, whenever the application imports them. An empty `env` changes none."""
+    """All libraries that send telemetry, whenever the application imports them."""
 
-    def __init__(self, addresses: Addresses, env: str) -> None:
-        self._libraries = [kind(addresses, env) for kind in (Ddtrace, OpenTelemetry, DogStatsd, ApiClients, Telemetry)]
+    def __init__(self, addresses: Addresses) -> None:
+        self._libraries = [kind(addresses) for kind in (Ddtrace, OpenTelemetry, DogStatsd, ApiClients, Telemetry)]
         self._watcher: ImportWatcher | None = None
 
     def redirect(self) -> None:
         """Make the libraries send to the backend from now on, whatever address they are given.
 
         Raises:
-            SightlineError: One of them cannot be redirected.
+            FixtureError: One of them cannot be redirected.
         """
         if self._watcher is None:
             hooks = {name: hook for library in self._libraries for name, hook in library.list_hooks().items()}
             self._watcher = ImportWatcher(hooks)
         for module, reason in self._watcher.failures.items():
-            raise SightlineError(
+            raise FixtureError(
                 "this version of a library cannot be redirected to the tests' backend",
                 where=module,
                 why=reason,
-                help="upgrade the library or Sightline; the manual lists the tested versions",
+                help=f"upgrade the library or Sightline; without the fixture, {USE_RUN}",
             )
         for library in self._libraries:
             library.check()
@@ -42,6 +43,12 @@ class Tracers:
         """Send everything that is finished, and return whether this process uses any of the libraries."""
         in_use = [library.flush() for library in self._libraries]
         return any(in_use)
+
+    def probe(self, signal: str, metric: str, *, has_data: bool) -> list[Sender]:
+        """Return the clients of `spans` or `metrics` that must be connected, once their probes are sent."""
+        if signal == "spans":
+            return [sender for library in self._libraries for sender in library.probe_spans(has_data=has_data)]
+        return [sender for library in self._libraries for sender in library.probe_metrics(metric, has_data=has_data)]
 
     def list_unfinished(self) -> list[str]:
         """Describe the open spans that were started since `begin_test`."""

@@ -8,9 +8,9 @@ from collections.abc import Callable
 from contextlib import suppress
 from typing import Any
 
-from sightline_core.loopback import is_loopback
+from sightline_testing.patches import Hooks, wrap
+from sightline_testing.sockets import is_loopback
 from sightline_testing.tracers.library import Library
-from sightline_testing.tracers.patches import Hooks, wrap
 
 
 class ApiClients(Library):

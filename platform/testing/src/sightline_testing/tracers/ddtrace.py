@@ -7,9 +7,10 @@ import sys
 from collections.abc import Callable
 from typing import Any
 
-from sightline_core.errors import SightlineError
-from sightline_testing.tracers.library import LOAD_EARLY, Library
-from sightline_testing.tracers.patches import Hooks, find_instances, wrap
+from sightline_testing.addresses import PROBE
+from sightline_testing.errors import USE_RUN, FixtureError
+from sightline_testing.patches import Hooks, find_instances, wrap
+from sightline_testing.tracers.library import Library, Sender
 
 # Products with connections of their own, by the module and class that exist once they have started.
 _PRODUCTS = {
@@ -32,20 +33,20 @@ class Ddtrace(Library):
         return {"ddtrace": self._adopt, "ddtrace.llmobs._writer": self._silence_llm_writers}
 
     def check(self) -> None:
-        """Raise a `SightlineError` if it could send elsewhere."""
+        """Raise a `FixtureError` if it could send elsewhere."""
         if self._products:
-            raise SightlineError(
+            raise FixtureError(
                 f"ddtrace has started {self._products[0]}, which cannot be redirected to the tests' backend",
                 why="it started before the plugin was loaded",
-                help=f"{LOAD_EARLY}, and replace `ddtrace-run` with `import ddtrace.auto` in conftest.py",
+                help=USE_RUN,
             )
         if self._has_other_writer():
             self.failures.add(f"ddtrace sends no spans, because its writer is a {type(self._writer).__name__}")
         elif self._tracer is not None and self._tracer.agent_trace_url != self.addresses.agent:
-            raise SightlineError(
+            raise FixtureError(
                 "ddtrace cannot be redirected to the tests' backend",
                 where=self._tracer.agent_trace_url or "a writer without an Agent",
-                help=f"{LOAD_EARLY}, without `ddtrace-run`, and let the tracer read DD_TRACE_AGENT_URL",
+                help=f"let the tracer read DD_TRACE_AGENT_URL, and {USE_RUN}; with xdist, do not use `ddtrace-run`",
             )
 
     def flush(self) -> bool:
@@ -54,6 +55,15 @@ class Ddtrace(Library):
             return self._tracer is not None
         self._tracer.flush()
         return self._writer is None or self._writer.status.value == "running" or bool(self._list_open())
+
+    def probe_spans(self, *, has_data: bool) -> list[Sender]:
+        """Send a span, if the application uses the tracer."""
+        if has_data or self._tracer is None or not (self.flush() or _has_patched()):
+            return []
+        span = self._tracer.start_span(PROBE)
+        span.finish()
+        self.flush()
+        return [Sender("ddtrace's tracer", [f"span:{span.span_id}"])]
 
     def list_unfinished(self) -> list[str]:
         """Describe the open spans that were started since `begin_test`."""
@@ -81,8 +91,6 @@ class Ddtrace(Library):
 
     def _adopt(self, ddtrace: Any) -> None:
         self._tracer = getattr(ddtrace, "tracer", None)
-        if self.env:
-            ddtrace.config.env = self.env
         writer = self._writer
         if not hasattr(writer, "_exporter_lock"):
             return  # another version, which `check` accepts if it has read our variables
@@ -123,6 +131,10 @@ class Ddtrace(Library):
     def _silence_llm_writers(self, module: Any) -> None:
         """The application can start LLM Observability with a key and a site of its own."""
         wrap(module.BaseLLMObsWriter, "_send_payload", lambda *_arguments, **_options: None)
+
+
+def _has_patched() -> bool:
+    return bool(getattr(sys.modules.get("ddtrace._monkey"), "_PATCHED_MODULES", ()))
 
 
 def _flush_in_turn(original: Callable[..., None], writer: Any, /, *arguments: Any, **options: Any) -> None:

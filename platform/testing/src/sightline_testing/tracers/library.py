@@ -2,21 +2,26 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
-from typing import Any
+from collections.abc import Callable, Sequence
+from typing import Any, NamedTuple
 
 from sightline_testing.addresses import Addresses
-from sightline_testing.tracers.patches import Hooks
+from sightline_testing.patches import Hooks
 
-LOAD_EARLY = "run pytest with `-p sightline_testing`, on the command line or in `addopts`"
+
+class Sender(NamedTuple):
+    """A client of the application. It is connected if it is known to be, or if one of its marks has arrived."""
+
+    name: str
+    marks: Sequence[str] = ()
+    is_connected: bool = False
 
 
 class Library:
     """A library that the application may import. Once `closed` is set, it sends nothing."""
 
-    def __init__(self, addresses: Addresses, env: str) -> None:
+    def __init__(self, addresses: Addresses) -> None:
         self.addresses = addresses
-        self.env = env
         self.closed = False
         self.failures: set[str] = set()
 
@@ -25,11 +30,19 @@ class Library:
         raise NotImplementedError
 
     def check(self) -> None:
-        """Raise a `SightlineError` if it could send elsewhere."""
+        """Raise a `FixtureError` if it could send elsewhere."""
 
     def flush(self) -> bool:
         """Send what is buffered, and return whether the application uses the library."""
         return False
+
+    def probe_spans(self, *, has_data: bool) -> list[Sender]:  # noqa: ARG002 - for subclasses
+        """Return the tracers that must be connected. Unless the test `has_data`, send a probe through them."""
+        return []
+
+    def probe_metrics(self, metric: str, *, has_data: bool) -> list[Sender]:  # noqa: ARG002 - as above
+        """Probe and return the clients that could send a metric."""
+        return []
 
     def list_unfinished(self) -> list[str]:
         """Describe the open spans that were started since `begin_test`."""
@@ -44,7 +57,7 @@ class Library:
 
     def note_failure(self, send: Callable[..., Any], /, *arguments: Any, **options: Any) -> Any:
         """Call a function that sends, and add to `failures` if it raises or returns OpenTelemetry's `FAILURE`."""
-        failure = f"an export of {type(self).__name__} has failed; if the test blocks sockets, allow 127.0.0.1"
+        failure = f"an export of {type(self).__name__} has failed"
         try:
             result = send(*arguments, **options)
         except Exception:

@@ -8,9 +8,9 @@ from contextlib import suppress
 from dataclasses import replace
 from typing import Any
 
-from sightline_core.errors import SightlineError
-from sightline_testing.tracers.library import LOAD_EARLY, Library
-from sightline_testing.tracers.patches import Hooks, wrap
+from sightline_testing.errors import USE_RUN, FixtureError
+from sightline_testing.patches import Hooks, wrap
+from sightline_testing.tracers.library import Library
 
 _LEASE_WAIT_S = 2.0
 
@@ -26,12 +26,12 @@ class Telemetry(Library):
         return {"sightline_telemetry.telemetry": self._adopt}
 
     def check(self) -> None:
-        """Raise a `SightlineError` if it has started with other addresses."""
+        """Raise a `FixtureError` if it has started with other addresses."""
         if self._earlier and self._earlier.mode != "none" and self._earlier != self._redirect(self._earlier):
-            raise SightlineError(
+            raise FixtureError(
                 "sightline_telemetry was configured before the plugin was loaded",
                 where=f"service {self._earlier.service}",
-                help=LOAD_EARLY,
+                help=USE_RUN,
             )
 
     def flush(self) -> bool:

@@ -1,0 +1,84 @@
+"""The options of `sightline run`, and its exit code."""
+
+from __future__ import annotations
+
+import sys
+from contextlib import redirect_stdout
+from pathlib import Path
+
+import click
+
+from sightline_core import atomic_files
+from sightline_core.console import Console
+from sightline_core.errors import SightlineError
+from sightline_core.exit_codes import ExitCode
+from sightline_core.json_output import dumps, envelope
+from sightline_core.outputs import shell
+
+
+@click.command("run", context_settings={"allow_interspersed_args": False})
+@click.option(
+    "--fail-on",
+    "checks",
+    type=click.Choice(["coverage", "cardinality"]),
+    multiple=True,
+    help="Fail if a monitor, SLO or widget got no data, or if a metric has too many series. Repeatable.",
+)
+@click.option("--env", metavar="NAME", help="Environment whose monitors are checked. Default: the only one, or prod.")
+@click.option("--set-env", is_flag=True, help="Also set DD_ENV to that environment, and each signal's OTLP endpoint.")
+@click.option("--data", type=click.Path(file_okay=False, path_type=Path), help="Keep the data in this new directory.")
+@click.option("--report", "file", type=click.Path(dir_okay=False, path_type=Path), help="Write the report as JSON.")
+@click.argument("words", nargs=-1, required=True, type=click.UNPROCESSED, metavar="-- COMMAND...")
+def command(
+    words: tuple[str, ...],
+    checks: tuple[str, ...],
+    env: str | None,
+    data: Path | None,
+    file: Path | None,
+    *,
+    set_env: bool,
+) -> int:
+    """Run tests or a server against a fresh local backend, and check their telemetry.
+
+    The command gets the backend's addresses in the tracers' variables, and its output counts as logs. Under pytest,
+    tests can use the fixture `sightline`. At the end, a report on standard error shows what arrived, the monitors
+    that got no data, and the metrics with unbounded tags.
+
+    The exit code is the command's; 1 if that is 0 and a check of --fail-on has failed.
+    """
+    _check_paths(data, file)
+    from sightline_testing.run.runner import choose_project, run_with_backend
+
+    console = Console.detect()
+    with redirect_stdout(sys.stderr):  # dashboards are Python, and may print
+        project = choose_project(env, checks, sets_env=set_env)
+        code, report = run_with_backend(words, project, console, env_name=env, sets_env=set_env, data=data)
+    console.step("sightline run")
+    for line in report.describe():
+        console.note(line)
+    if data:
+        console.note(f"open the data with: {shell.command('sightline', 'local', 'serve', '--data', data)}")
+    failures = {check: reason for check in checks if (reason := report.explain_failure(check))}
+    for check, reason in failures.items():
+        console.error(f"--fail-on {check}: {reason}")
+    if file:
+        _write_report(file, {"exit_code": code, "failures": failures, **report.as_json()})
+    return code or (ExitCode.FAILED if failures else ExitCode.OK)
+
+
+def _check_paths(data: Path | None, file: Path | None) -> None:
+    if data and data.is_dir() and any(data.iterdir()):
+        reset = shell.command("sightline", "local", "reset", "--data", data)
+        fix = f"use a new directory, or delete an earlier run with `{reset}`"
+        raise SightlineError("--data is not empty", where=str(data), why="old data would count for this run", help=fix)
+    if file and not file.parent.is_dir() and file.parent != data:
+        raise SightlineError("the folder of --report does not exist", where=str(file.parent), help="create it")
+
+
+def _write_report(file: Path, data: dict[str, object]) -> None:
+    try:
+        atomic_files.write_text(file, dumps(envelope(data)))
+    except OSError as error:
+        raise SightlineError(
+            "cannot write the report", where=str(file), why=str(error), help="check --report"
+        ) from None

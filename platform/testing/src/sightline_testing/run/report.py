@@ -1,0 +1,102 @@
+"""What a run has sent, which monitors it has fed, and its cardinality."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import asdict, dataclass
+from typing import TYPE_CHECKING, Any
+
+from sightline_core.errors import SightlineError
+from sightline_core.project.spec import CardinalitySpec
+from sightline_core.quantities import count_of, join_names
+from sightline_testing.coverage_results import EXCLUDE, PROJECT_EXCLUDE, Result, State, Summary, summarize
+from sightline_testing.server.cardinality import Cardinality, measure_cardinality
+from sightline_testing.server.host import Run
+
+if TYPE_CHECKING:
+    from sightline_testing.server.project import TestedProject
+
+_NO_TRACER = "no spans and no metrics arrived; the command must start its tracer, as with `ddtrace-run`"
+
+
+@dataclass(frozen=True, slots=True)
+class Report:
+    """`coverage` is a text if it was not measured, and then says why. `notes` are lines on the telemetry as a whole."""
+
+    spans: int
+    logs: int
+    services: Sequence[str]
+    coverage: Summary | str
+    cardinality: Cardinality
+    notes: Sequence[str]
+
+    def explain_failure(self, check: str) -> str:
+        """Say why the check `coverage` or `cardinality` fails; empty if it passes."""
+        if check == "cardinality":
+            return self.cardinality.explain_failure()
+        if isinstance(self.coverage, str):
+            return "the coverage was not measured"
+        return self.coverage.explain_failure(PROJECT_EXCLUDE)
+
+    def describe(self) -> list[str]:
+        """Return the lines for the terminal."""
+        spans = count_of(self.spans, "span") + (f" of {join_names(self.services)}" if self.services else "")
+        metrics = count_of(len(self.cardinality.metrics), "custom metric")
+        lines = [f"received {spans}; {count_of(self.logs, 'log')}; {metrics}", *self.notes]
+        if isinstance(self.coverage, str):
+            lines.append(f"coverage not measured: {self.coverage}")
+        else:
+            lines += self.coverage.lines
+        return lines + self.cardinality.describe() if self.cardinality.metrics else lines
+
+    def as_json(self) -> dict[str, Any]:
+        """Return the data of `--report`."""
+        coverage: dict[str, Any] = {"error": self.coverage, "queries": []}
+        if not isinstance(self.coverage, str):
+            coverage = {"error": None, "queries": list(map(_format_result, self.coverage.results))}
+        received = {"spans": self.spans, "logs": self.logs, "services": self.services, "notes": self.notes}
+        return {"received": received, "coverage": coverage, "cardinality": asdict(self.cardinality)}
+
+
+def build_report(run: Run, project: TestedProject | str, warnings: Sequence[str]) -> Report:
+    """Measure the stored telemetry. `project` is a text if there is none, and then says why."""
+    store = run.store
+    ((spans, services),) = store.rows("SELECT count(*), coalesce(list_sort(list(DISTINCT service)), []) FROM spans")
+    ((logs,),) = store.rows("SELECT count(*) FROM logs")
+    series = store.list_series()
+    notes = [f"warning: {warning}" for warning in dict.fromkeys(warnings) if warning]
+    if not spans and not series:
+        notes.append(f"warning: {_NO_TRACER}")
+    if isinstance(project, str):
+        return Report(spans, logs, services, project, measure_cardinality(series, CardinalitySpec(), ()), notes)
+    coverage = _measure_coverage(run, project)
+    with_percentiles = project.list_metrics_with_percentiles() if series and not isinstance(coverage, str) else set()
+    cardinality = measure_cardinality(series, project.limits, with_percentiles)
+    return Report(spans, logs, services, coverage, cardinality, [*notes, *_describe_envs(run)])
+
+
+def describe_error(error: SightlineError) -> str:
+    """Return an error in one line."""
+    return ": ".join(filter(None, [error.where, error.message, error.why])) + (f"; {error.help}" if error.help else "")
+
+
+def _measure_coverage(run: Run, project: TestedProject) -> Summary | str:
+    from sightline_testing.server.coverage import measure
+
+    try:
+        results = [Result(**row) for row in measure(run.store, project.declared)]
+    except SightlineError as error:
+        return describe_error(error)
+    return summarize(results, dict.fromkeys(run.exclusions, EXCLUDE) | project.exclusions)
+
+
+def _describe_envs(run: Run) -> list[str]:
+    rule = run.store.env_rule
+    changed = [f"env:{env}" for env in sorted(run.store.sent_envs) if rule.apply(env) != env]
+    if rule.is_set or not changed:
+        return []
+    return [f"note: {join_names(changed)} counted as env:{rule.env}; --set-env gives the command DD_ENV={rule.env}"]
+
+
+def _format_result(result: Result) -> dict[str, str]:
+    return {"object": result.user, "query": result.query, "state": State(result.state).label, "detail": result.detail}

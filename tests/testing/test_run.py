@@ -1,0 +1,139 @@
+"""`sightline run` leaves a command as it is, and reports on what it has sent."""
+
+import json
+import os
+import select
+import signal
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+from tests.testing.billing_project import copy_billing, replace_text
+
+pytestmark = pytest.mark.slow
+BIN = Path(sys.executable).parent
+RUN = [BIN / "sightline", "run"]
+SEND = """
+import os, socket, sys
+for line in sys.argv[1:]:
+    socket.socket(type=socket.SOCK_DGRAM).sendto(line.encode(), ("127.0.0.1", int(os.environ["DD_DOGSTATSD_PORT"])))
+"""
+
+
+def build_environment(**variables):
+    own = {name: value for name, value in os.environ.items() if not name.startswith(("SIGHTLINE_", "PYTEST_"))}
+    return own | variables
+
+
+def accept_ctrl_c():
+    """A shell starts its background jobs with SIGINT ignored."""
+    signal.signal(signal.SIGINT, signal.SIG_DFL)
+
+
+def run(folder, *arguments, typed=b"", **variables):
+    environ = build_environment(**variables)
+    done = subprocess.run([*RUN, *arguments], cwd=folder, env=environ, input=typed, capture_output=True, check=False)
+    return done.returncode, done.stdout, done.stderr.decode()
+
+
+def test_streams_and_the_exit_code_are_the_command_s_and_its_output_is_kept_as_logs(tmp_path):
+    typed = b'\xff\x1b[31mred\x1b[0m\n{"level": "error", "message": "no stock"}'
+    script = 'cat; echo "$DD_ENV $DD_SITE [$OTEL_EXPORTER_OTLP_LOGS_ENDPOINT] $0" >&2; exit 7'
+    arguments = ["--data=kept", "--fail-on=cardinality", "sh", "-c", script, "--json"]
+    code, output, errors = run(tmp_path, *arguments, typed=typed, DD_ENV="mine", DD_SERVICE="gate")
+    assert (code, output) == (7, typed)
+    assert "\nmine sightline.invalid [] --json\n" in errors
+    assert "coverage not measured: no sightline.yaml" in errors
+
+    search = [BIN / "sightline", "local", "logs", "--data=kept", "--json", "service:gate -mine"]
+    logs = json.loads(subprocess.check_output(search, cwd=tmp_path))["data"]["logs"]
+    assert [(log["level"], log["message"]) for log in logs] == [("info", "\ufffdred"), ("error", "no stock")]
+    assert "--data is not empty" in run(tmp_path, "--data=kept", "true")[2]
+
+
+@pytest.mark.parametrize(
+    ("arguments", "message"),
+    [
+        (["--fail-on=coverage", "touch", "ran"], "no sightline.yaml"),
+        (["--report=missing/report.json", "touch", "ran"], "does not exist"),
+        (["--", "no-such-program", "--json"], "cannot start the command"),
+    ],
+)
+def test_an_error_comes_before_the_command(tmp_path, arguments, message):
+    code, output, errors = run(tmp_path, *arguments)
+    assert (code, output, list(tmp_path.iterdir())) == (2, b"", [])
+    assert message in errors
+
+
+@pytest.mark.parametrize(("number", "code"), [(signal.SIGINT, 130), (signal.SIGTERM, 5), (signal.SIGKILL, -9)])
+def test_a_signal_reaches_the_command_and_its_children(tmp_path, number, code):
+    os.mkfifo(tmp_path / "alive")
+    child = (
+        "import signal, time; signal.signal(signal.SIGINT, signal.SIG_DFL); file = open('alive', 'w'); time.sleep(90)"
+    )
+    command = [*RUN, "sh", "-c", """trap 'exit 5' TERM; "$0" -c "$1"; exit 9""", sys.executable, child]
+    options = {"stdin": subprocess.DEVNULL, "preexec_fn": accept_ctrl_c}
+    with subprocess.Popen(command, cwd=tmp_path, **options) as process:
+        with (tmp_path / "alive").open() as alive:
+            process.send_signal(number)
+            assert select.select([alive], [], [], 60)[0], "the child still runs"
+        assert process.wait() == code
+
+
+def test_in_a_terminal_the_command_has_one_and_gets_ctrl_c_once(tmp_path):
+    script = (
+        "import os, signal, time; got = []; signal.signal(signal.SIGINT, lambda *_: got.append(1))\n"
+        "print('ready', os.isatty(1))\nwhile not got: time.sleep(0.01)\ntime.sleep(1.5); print('got', len(got))"
+    )
+    own_end, terminal = os.openpty()
+    with (
+        subprocess.Popen([*RUN, sys.executable, "-c", script], cwd=tmp_path, preexec_fn=lambda: os.login_tty(terminal)),  # noqa: PLW1509
+        os.fdopen(own_end) as screen,
+    ):
+        os.close(terminal)
+        assert next(line for line in screen if "ready" in line) == "ready True\n"
+        os.write(own_end, b"\x03")
+        assert next(screen).endswith("got 1\n")
+        assert any("received 0 spans" in line for line in screen)
+
+
+def test_a_daemon_of_the_command_is_neither_awaited_nor_killed(tmp_path):
+    code, output, _ = run(tmp_path, "sh", "-c", "sleep 600 & echo $!")
+    state = subprocess.check_output(["ps", "-o", "stat=", "-p", output.strip()])
+    os.kill(int(output), signal.SIGKILL)
+    assert (code, state[:1]) == (0, b"S")
+
+
+def test_the_project_s_exclusions_and_limits_decide(tmp_path):
+    project = copy_billing(tmp_path)
+    with (project / "sightline.yaml").open("a") as file:
+        file.write("coverage: {exclude: ['kubernetes.*']}\ncardinality: {metrics: {billing.payment.amount: 9}}\n")
+    lines = ["billing.payment.amount:1|d", *(f"billing.time:1|h|#path:/orders/{number}" for number in range(3))]
+    code, _, errors = run(project, "--fail-on=cardinality", "--report=out.json", sys.executable, "-c", SEND, *lines)
+    report = json.loads((project / "out.json").read_text())["data"]
+    assert (code, report["exit_code"], list(report["failures"])) == (1, 0, ["cardinality"])
+    assert [(metric["name"], metric["series"], *metric["problems"]) for metric in report["cardinality"]["metrics"]] == [
+        ("billing.time", 15, "`path` has 3 values, with raw paths such as /orders/0"),
+        ("billing.payment.amount", 10, "the project's limit is 9"),
+    ]
+    assert "11 not covered, 0 not checked, 1 covered, 1 excluded" in errors
+
+
+def test_the_workers_of_xdist_have_the_fixture_and_feed_one_report(tmp_path):
+    command = [BIN / "pytest", "-pxdist", "-n2"]
+    arguments = ["--fail-on=coverage", "--fail-on=cardinality", *command]
+    code, output, errors = run(copy_billing(tmp_path), *arguments, PYTEST_DISABLE_PLUGIN_AUTOLOAD="1", DD_ENV="mine")
+    assert code == 0, output.decode() + errors
+    assert "0 not covered, 0 not checked, 12 covered, 1 excluded" in errors
+    assert "env:mine" in errors
+
+
+def test_a_renamed_metric_fails_a_run_whose_tests_pass(tmp_path):
+    project = copy_billing(tmp_path)
+    replace_text(project, "billing.payments", "billing.charges")
+    arguments = ["--fail-on=coverage", "--set-env", BIN / "ddtrace-run", BIN / "pytest"]
+    code, output, errors = run(project, *arguments, PYTEST_DISABLE_PLUGIN_AUTOLOAD="1")
+    assert (code, b"4 passed" in output) == (1, True), output.decode()
+    assert "error: --fail-on coverage: 2 not covered" in errors
