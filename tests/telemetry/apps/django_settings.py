@@ -1,5 +1,5 @@
 SECRET_KEY = "test"
-ALLOWED_HOSTS = ["127.0.0.1"]
+ALLOWED_HOSTS = ["127.0.0.1", "testserver"]
 ROOT_URLCONF = "django_app"
 MIDDLEWARE = ["django_app.guard"]
 LOGGING = {

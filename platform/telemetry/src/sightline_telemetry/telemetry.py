@@ -10,7 +10,7 @@ from multiprocessing import current_process
 from typing import TYPE_CHECKING, Any
 
 from sightline_telemetry import _uwsgi, logs, request_scope, shutdown, traffic_tokens
-from sightline_telemetry.frameworks import hooks, web
+from sightline_telemetry.frameworks import _test_clients, hooks, web
 from sightline_telemetry.http_client import HttpClient, TokenSource
 from sightline_telemetry.ids import SpanIds
 from sightline_telemetry.metric_checks import Checker
@@ -122,6 +122,7 @@ class Telemetry:
 
     def flush(self, timeout_s: float = 3.0) -> None:
         """Send the buffered spans and metrics."""
+        _test_clients.end_streams()
         self.tracing.flush(timeout_s)
         self.metrics.flush(timeout_s)
 
@@ -132,6 +133,7 @@ class Telemetry:
         """
         if not self._stopped.acquire(blocking=False):
             return
+        _test_clients.end_streams()
         for relay in self._relays:
             relay.stop(timeout_s)
         deadline = time.monotonic() + timeout_s

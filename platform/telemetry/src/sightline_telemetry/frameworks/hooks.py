@@ -10,7 +10,7 @@ from wrapt import register_post_import_hook
 
 from sightline_telemetry import _callers, logs, request_scope, shutdown
 from sightline_telemetry._compatibility import tolerate
-from sightline_telemetry.frameworks import _http_clients, jobs, web
+from sightline_telemetry.frameworks import _http_clients, _test_clients, jobs, web
 from sightline_telemetry.frameworks.patches import Active, around
 
 # A function that runs for each request: its module, class and name, and the protocol of the app.
@@ -34,6 +34,8 @@ def install(active: Active) -> None:
         "django.core.handlers.base": web.patch_django,
         "django.core.handlers.wsgi": web.patch_django_wsgi,
         "django.core.handlers.asgi": web.patch_django_asgi,
+        "django.test.client": _test_clients.patch_django,
+        "werkzeug.test": _test_clients.patch_werkzeug,
         "django.utils.log": lambda _, module: around(module, "configure_logging")(logs.restore_after),
         "starlette.routing": lambda _, module: web.patch_routes(module.Route, module.Mount),
         "fastapi.routing": lambda _, module: web.patch_routes(module.APIRoute),

@@ -84,7 +84,8 @@ def _has_spans(app: Any, library: str) -> bool:
     """Whether an integration of the tracer opens the spans of `app`, as under `ddtrace-run`."""
     if _is(app, "django.core.handlers.base", "BaseHandler"):
         if library == "ddtrace":  # under ASGI, it has a middleware around the handler
-            return _is(app, "django.core.handlers.wsgi", "WSGIHandler") and is_patched_by_ddtrace("django")
+            is_wsgi = _is(app, "django.core.handlers.wsgi", "WSGIHandler")
+            return (is_wsgi or _is(app, "django.test.client", "ClientHandler")) and is_patched_by_ddtrace("django")
         return any(name.startswith(f"{library}.") for name in sys.modules["django.conf"].settings.MIDDLEWARE)
     if _is(app, "starlette.applications", "Starlette"):
         if library == "ddtrace":
