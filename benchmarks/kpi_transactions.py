@@ -2,12 +2,14 @@
 
 Targets: with 16 writers and 50 ms of work in each transaction, at least 85 % of the throughput without a KPI; no
 deadlock; and the exact total in the local backend after ten `kill -9` of the relay. The writers are threads of this
-process, and so is the relay while the throughput is measured. Run it from the root, on an idle machine:
+process, and so is the relay while the throughput is measured. As in a service, each transaction is in a span, and
+its queries are traced. The CPU time is that of this process. Run it from the root, on an idle machine:
 
     .venv/bin/python -m benchmarks.kpi_transactions
 """
 
 import argparse
+import logging
 import os
 import random
 import statistics
@@ -32,13 +34,14 @@ from tests.support.postgres import fresh_database, postgres_server
 
 from sightline_core.loopback import without_vendor_env
 from sightline_service.kpis import SqlKpiStore, start_kpis
-from sightline_telemetry import configure_from_env, declare_kpi
+from sightline_telemetry import Telemetry, configure_from_env, declare_kpi, span
 
 TARGET = 0.85
 WRITERS = 16
 WORK_S = 0.05
 ROUNDS = 5
 ROUND_S = 4
+RELAY_WAIT_S = 1.2
 KILLS = 10
 ROLLBACK_SHARE = 0.1
 MAX_WAIT_S = 60
@@ -66,7 +69,7 @@ def write_during(
         while not stop.is_set():
             items = sorted(chance.sample(range(WRITERS), 2)) if shared_items else [writer]
             try:
-                with engine.connect() as connection:
+                with span("order"), engine.connect() as connection:
                     for item in items:
                         connection.execute(SELL, {"item": item, "counted": int(kpis is not None)})
                         if kpis is not None:
@@ -88,10 +91,16 @@ def write_during(
         return sum(results, Counter())
 
 
-def measure_rate(engine: Engine, kpis: SqlKpiStore | None) -> float:
-    """Return the transactions a second of one round."""
+def measure_round(telemetry: Telemetry, engine: Engine, kpis: SqlKpiStore | None) -> tuple[float, float]:
+    """Return the transactions a second, and the milliseconds of CPU time for one."""
+    cpu_before = time.process_time()
     began = time.monotonic()
-    return write_during(partial(time.sleep, ROUND_S), engine, kpis)["done"] / (time.monotonic() - began)
+    done = write_during(partial(time.sleep, ROUND_S), engine, kpis)["done"]
+    rate = done / (time.monotonic() - began)
+    # Otherwise, the next round would pay for sending this one's last rows and spans.
+    time.sleep(RELAY_WAIT_S)
+    telemetry.flush()
+    return rate, (time.process_time() - cpu_before) / done * 1000
 
 
 def ask(engine: Engine, query: str) -> Any:
@@ -128,18 +137,20 @@ def has_new_holder(engine: Engine, holder: str) -> bool:
 
 def measure(url: str, backend: LocalBackend) -> bool:
     """Print the figures, and return whether they meet the targets."""
+    telemetry = configure_from_env("benchmark")  # first, because earlier connections are not traced
     engine = create_engine(url, pool_size=WRITERS + 1)
     with engine.begin() as connection:
         connection.execute(text("CREATE TABLE stock AS SELECT generate_series(0, 99) AS id, 0 AS counted"))
-    telemetry = configure_from_env("benchmark")
     kpis = start_kpis(url)
-    measure_rate(engine, kpis)  # opens the connections
-    rounds = [(measure_rate(engine, None), measure_rate(engine, kpis)) for _ in range(ROUNDS)]
-    plain, counted = map(statistics.median, zip(*rounds, strict=True))
+    measure_round(telemetry, engine, kpis)  # opens the connections
+    rounds = [measure_round(telemetry, engine, None) + measure_round(telemetry, engine, kpis) for _ in range(ROUNDS)]
+    plain, plain_ms, counted, counted_ms = map(statistics.median, zip(*rounds, strict=True))
+    print(f"CPU time of a transaction: {plain_ms:.2f} ms without the KPI, which adds {counted_ms - plain_ms:.2f} ms")
     print(f"transactions a second: {plain:.0f} without the KPI, {counted:.0f} with it ({counted / plain:.0%})")
 
     outcomes = write_during(partial(time.sleep, 2 * ROUND_S), engine, kpis, shared_items=True)
     telemetry.shutdown(MAX_WAIT_S)
+    logging.disable(logging.WARNING)  # ddtrace warns of spans after its shutdown
     outcomes += write_during(partial(kill_relays, engine, url), engine, kpis, shared_items=True)
     done = outcomes.pop("done")
     print(f"transactions on shared rows: {done} done, {outcomes.total()} failed {dict(outcomes) or ''}")

@@ -12,7 +12,7 @@ pytest.importorskip("opentelemetry.proto", reason="the extra `otel` is not in th
 
 from opentelemetry.proto.collector.metrics.v1.metrics_service_pb2 import ExportMetricsServiceRequest
 from sqlalchemy import event, make_url
-from sqlalchemy.exc import DBAPIError
+from sqlalchemy.exc import DBAPIError, OperationalError
 from werkzeug import Response
 
 from sightline_telemetry.kpi import KpiRelay
@@ -56,6 +56,7 @@ def test_a_locked_table_loses_only_the_kpi_and_settings_are_kept(team, options):
     store = team.start()
     engine = team.connect(connect_args={"options": "-c lock_timeout=77s"}, execution_options=options)
     with engine.begin() as connection:
+        connection.exec_driver_sql("SELECT 1").close()
         with team.engine.begin() as migration:
             migration.exec_driver_sql("LOCK TABLE kpi_outbox")
             store.record(connection, CARTS, 10)
@@ -118,6 +119,38 @@ def test_a_connection_lost_during_the_insert_is_not_hidden(team):
             store.record(connection, CARTS)
 
 
+def test_a_lost_connection_without_listeners_is_sqlalchemys_error_too(team):
+    store = team.start()
+    with team.engine.connect() as connection:
+        pid = connection.exec_driver_sql("SELECT pg_backend_pid()").scalar()
+        team.sql(f"SELECT pg_terminate_backend({pid}, 30000)")
+        with pytest.raises(OperationalError, match="INSERT INTO kpi_outbox") as raised:
+            store.record(connection, CARTS)
+        assert raised.value.connection_invalidated
+        assert connection.invalidated
+
+
+def test_a_busy_relay_sends_whole_buckets_and_stops_writing_when_idle(team):
+    _, store = made(team.url, Clock(1000))
+    team.stack.callback(store.close)
+    with socket.socket(type=socket.SOCK_DGRAM) as agent:
+        agent.bind(("127.0.0.1", 0))
+        agent.settimeout(30)
+        transport = DogstatsdKpiTransport(Settings("shop", dogstatsd=f"udp://127.0.0.1:{agent.getsockname()[1]}"))
+        team.stack.callback(transport.close)
+        relay = KpiRelay(store, transport, clock=Clock())
+        for total in (50, 100):
+            with team.engine.begin() as connection:
+                for value in [2, 3] * 10:
+                    store.record(connection, CARTS, value)
+            assert relay.step() == 20
+            assert agent.recv(2000).decode().startswith(f"{CARTS}:{total}|")
+        assert relay.step() == 0
+        holder = team.sql("SELECT holder FROM kpi_lease")
+        assert relay.step() == 0
+        assert team.sql("SELECT holder FROM kpi_lease") == holder
+
+
 def test_many_kpis_use_few_subtransactions_and_the_next_transaction_is_guarded_again(team):
     store = team.start()
     with team.engine.connect() as connection:
@@ -145,6 +178,20 @@ def test_a_kpi_is_one_query_and_its_values_stay_text(team):
     with team.engine.connect() as connection:
         rows = connection.exec_driver_sql("SELECT occurred_at, name, value, attributes FROM kpi_outbox").all()
     assert rows == [(1.5, text, 2**53, text)]
+
+
+@pytest.mark.parametrize("encoding", ["utf8", "latin1"])
+@pytest.mark.parametrize("conforming", ["on", "off"])
+def test_values_stay_text_without_listeners_too(postgres_team, encoding, conforming):
+    """Such a query bypasses SQLAlchemy and the cursor."""
+    store = postgres_team.start()
+    text = "it's 100 %s %(id)s :id ü \\'; --"
+    row = {"occurred_at": 1700000000.123456, "name": text, "value": 2**53, "attributes": text}
+    with postgres_team.connect(connect_args={"client_encoding": encoding}).begin() as connection:
+        connection.exec_driver_sql(f"SET LOCAL standard_conforming_strings = {conforming}")
+        store._writer.write(connection, row)
+        rows = connection.exec_driver_sql("SELECT occurred_at, name, value, attributes FROM kpi_outbox").all()
+    assert rows == [tuple(row.values())]
 
 
 def test_failed_inserts_use_up_no_savepoints(team):

@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
+import logging
 import re
 import secrets
 import sys
-from contextlib import contextmanager, nullcontext, suppress
+from contextlib import contextmanager, suppress
 from functools import cache, lru_cache, partial
 from typing import TYPE_CHECKING, Any
 
@@ -26,7 +27,8 @@ MAX_SAVEPOINTS = 16
 _SERIALIZATION_FAILURE = "40001"
 _TIMEOUTS = {"55P03", "57014"}  # `lock_timeout`, `statement_timeout`
 _PARAMETER = re.compile(r":(\w+)")
-_USABLE = {0, 2}  # libpq's states of a connection without a transaction, and with one that has not failed
+_IN_TRANSACTION = 2  # libpq's state of a connection whose transaction has begun and not failed
+_USABLE = {0, _IN_TRANSACTION}  # 0 is a connection without a transaction
 _COLUMNS = "id, occurred_at, name, value, attributes"
 _VALUES = ":id, :occurred_at, :name, :value, :attributes"
 _COUNT = "CAST(concat('0', current_setting('sightline.kpis', true)) AS integer)"
@@ -38,6 +40,7 @@ _COUNT_AND_LIMIT_WAIT = (
 )
 _RESTORE_WAIT = "SELECT set_config('lock_timeout', current_setting('sightline.lock_timeout'), true)"
 _parse = cache(text)
+_to_pyformat = cache(partial(_PARAMETER.sub, r"%(\1)s"))
 
 
 class NotRecordedError(Exception):
@@ -56,13 +59,12 @@ class Writer:
     def __init__(self, table: str) -> None:
         into = f"INSERT INTO {table} ({_COLUMNS})"
         self._insert = f"{into} VALUES ({_VALUES})"
-        self._guarded_insert = f"{into} SELECT {_VALUES} WHERE {_COUNT} <= {MAX_SAVEPOINTS}"
         # A savepoint that writes nothing is no subtransaction. It still checks the table and the privileges, and takes
         # the lock that keeps others from dropping or altering the table, so the last insert is unlikely to fail.
         self._statements = (
             "SAVEPOINT sightline_kpi",
             _COUNT_AND_LIMIT_WAIT,
-            self._guarded_insert,
+            f"{into} SELECT {_VALUES} WHERE {_COUNT} <= {MAX_SAVEPOINTS}",
             _RESTORE_WAIT,
             "RELEASE SAVEPOINT sightline_kpi",
             f"{into} SELECT {_VALUES} WHERE {_COUNT} > {MAX_SAVEPOINTS}",
@@ -77,7 +79,11 @@ class Writer:
             connection = connection.connection()
         if isinstance(connection, Connection):
             execute = partial(_execute_in_sqlalchemy, connection)
-            self._write(connection.dialect.name, connection.connection.dbapi_connection, execute, row)
+            driver = connection.connection.dbapi_connection
+            if _can_execute_directly(connection, driver):
+                self._write_to_postgresql(driver, execute, row, partial(_execute_directly, connection, driver))
+            else:
+                self._write(connection.dialect.name, driver, execute, row)
         elif hasattr(connection, "in_atomic_block"):
             self._write_in_django(connection, row)
         else:
@@ -128,16 +134,19 @@ class Writer:
         except Exception as error:
             raise NotRecordedError(error) from error
 
-    def _write_to_postgresql(self, driver: Any, execute: Execute, row: Row) -> None:
+    def _write_to_postgresql(self, driver: Any, execute: Execute, row: Row, direct: Execute | None = None) -> None:
         values = {**row, "id": pending_id(), "wait": str(self._wait_ms)}
         sent = 0
         try:
             # One round trip where the driver can: in a busy process, each one also waits for Python's global lock.
-            with _bind_in_client(driver) as takes_several:
-                for query in (self._query,) if takes_several else self._statements:
-                    with nullcontext() if self._guarded_insert in query else suppress_tracing():
+            if direct:
+                direct(self._query, values)
+            else:
+                # A span with this long text would take more CPU time than the query.
+                with suppress_tracing(), _bind_in_client(driver) as takes_several:
+                    for query in (self._query,) if takes_several else self._statements:
                         execute(query, **values)
-                    sent += 1
+                        sent += 1
         except Exception as error:
             # If the first query never left this process, returning to its savepoint would fail the transaction.
             needs_undo = sent > 0 or not _is_usable(driver)
@@ -212,6 +221,43 @@ def _sqlstate(error: Exception) -> str | None:
 def _execute_in_sqlalchemy(connection: Connection, statement: str, **values: object) -> None:
     # With the caller's `stream_results`, the statement would be declared as a cursor.
     connection.execute(_parse(statement), values, execution_options={"stream_results": False, "yield_per": 0}).close()
+
+
+def _can_execute_directly(connection: Connection, driver: Any) -> bool:
+    """Whether this is an open transaction of psycopg 3, whose queries no listener, log or own cursor wants to see."""
+    if connection.dialect.driver != "psycopg" or connection.dialect.is_async or not connection.in_transaction():
+        return False
+    if connection.dispatch.before_cursor_execute or connection.dispatch.after_cursor_execute:
+        return False
+    if driver.pgconn.transaction_status != _IN_TRANSACTION or driver.pgconn.pipeline_status:
+        return False
+    if connection.engine.logger.isEnabledFor(logging.INFO):
+        return False
+    return isinstance(driver.cursor_factory, type) and _is_standard_cursor(driver.cursor_factory)
+
+
+@lru_cache(maxsize=64)
+def _is_standard_cursor(cursor_class: type) -> bool:
+    packages = {base.__module__.partition(".")[0] for base in cursor_class.__mro__}
+    return packages <= {"psycopg", "opentelemetry", "typing", "builtins"}
+
+
+def _execute_directly(connection: Connection, driver: Any, statement: str, values: Row) -> None:
+    """Send a query past SQLAlchemy, the tracer and psycopg's cursor, which take most of its CPU time."""
+    psycopg = sys.modules["psycopg"]
+    query = _to_pyformat(statement)
+    try:
+        with driver.lock:
+            encoding = driver.info.encoding
+            quote = psycopg.pq.Escaping(driver.pgconn).escape_literal
+            literals = {name.encode(): quote(str(value).encode(encoding)) for name, value in values.items()}
+            driver.pgconn.send_query(query.encode(encoding) % literals)
+            # Unlike libpq's own waiting, this lets signals and gevent through.
+            last = driver.wait(psycopg.generators.execute(driver.pgconn))[-1]
+        if last.status != psycopg.pq.ExecStatus.COMMAND_OK:
+            raise psycopg.errors.error_from_result(last, encoding)  # noqa: TRY301 - as the cursor would
+    except BaseException as error:  # noqa: BLE001 - raised again as SQLAlchemy's, which also discards a lost connection
+        connection._handle_dbapi_exception(error, query, values, None, None)  # noqa: SLF001 - no public way
 
 
 def _execute_in_django(connection: Any, statement: str, **values: object) -> None:

@@ -10,6 +10,7 @@ import json
 import os
 import time
 from contextlib import contextmanager
+from functools import lru_cache
 from typing import TYPE_CHECKING, Any
 
 from sqlalchemy import MetaData, delete, func, insert, inspect, literal, or_, select, text, update
@@ -23,7 +24,7 @@ from sightline_service.database import _SCHEMA_LOCK, Database
 from sightline_service.tables import SharedTables
 from sightline_telemetry import UndeclaredSignalError, get_logger
 from sightline_telemetry._otlp_variables import prefers_deltas
-from sightline_telemetry.kpi import _DISCARDS, _SENDS, KpiRow, Series
+from sightline_telemetry.kpi import _DISCARDS, _MIN_BUSY_ROWS, _SENDS, KpiRow, Series
 from sightline_telemetry.metric_registry import MAX_KPI_NAME
 from sightline_telemetry.process_names import is_gone
 from sightline_telemetry.telemetry import active
@@ -79,6 +80,7 @@ class SqlKpiStore:
         self._backlogs: dict[int, Backlog] = {}
         self._failing: set[str] = set()
         self._prepared = False
+        self._is_busy = False
         self._forget_at = 0.0
         self._attempt("prepare the kpi tables", self._prepare)
 
@@ -127,7 +129,9 @@ class SqlKpiStore:
             self._attempt("number the new kpis", self._move_committed)
         outbox = self._shared_tables.kpi_outbox
         query = select(outbox).where(outbox.c.id > cursor).order_by(outbox.c.id).limit(limit)
-        return self._rows(query)
+        rows = self._rows(query)
+        self._is_busy = len(rows) >= _MIN_BUSY_ROWS
+        return rows
 
     def read_between(self, start: float, end: float, up_to_id: int) -> Sequence[KpiRow]:
         """Return the rows of a time range."""
@@ -214,6 +218,15 @@ class SqlKpiStore:
         if isinstance(self._database, GuestDatabase) and self._prepared and self._clock() >= self._forget_at:
             self._attempt("delete sent kpis", self._forget_or_pause)
 
+    def _read_merged(self, start: float, end: float, up_to_id: int) -> Sequence[KpiRow]:
+        """Like `read_between`, but equal increments are one row, with their sum and the time `start`."""
+        outbox = self._shared_tables.kpi_outbox
+        when = (outbox.c.occurred_at >= start, outbox.c.occurred_at < end, outbox.c.id.between(1, up_to_id))
+        same = (outbox.c.name, outbox.c.value, outbox.c.attributes)  # SQLite's own sum fails beyond 64 bits
+        with self._connect() as connection:
+            rows = connection.execute(select(*same, func.count()).where(*when).group_by(*same)).all()
+        return [KpiRow(up_to_id, start, name, value * times, dict(_series(tags))) for name, value, tags, times in rows]
+
     def _prepare(self) -> None:
         if self._prepared:
             return
@@ -259,7 +272,8 @@ class SqlKpiStore:
         if value > _MAX_VALUE or len(name) > MAX_KPI_NAME:
             self._backlog.lose([name], f"the value is over {_MAX_VALUE}, or the name over {MAX_KPI_NAME} characters")
             return None
-        return {"occurred_at": self._clock(), "name": name, "value": int(value), "attributes": _pairs(checked)}
+        pairs = _pairs(*checked.items())
+        return {"occurred_at": self._clock(), "name": name, "value": int(value), "attributes": pairs}
 
     def _insert(self, rows: Sequence[Row]) -> None:
         if not self._database.sqlite:
@@ -280,9 +294,10 @@ class SqlKpiStore:
     def _move_committed(self) -> None:
         outbox = self._shared_tables.kpi_outbox
         pending = select(outbox.c.id).where(outbox.c.id < 0)
-        with self._connect() as connection:
-            if connection.scalar(pending.order_by(outbox.c.id).limit(1)) is None:
-                return
+        if not self._is_busy:
+            with self._connect() as connection:
+                if connection.scalar(pending.order_by(outbox.c.id).limit(1)) is None:
+                    return
         # `+ 0` keeps the planner from reading the whole outbox in the order of time.
         oldest = pending.order_by(outbox.c.occurred_at + 0).limit(_MAX_ROWS).correlate(None)
         moved = delete(outbox).where(outbox.c.id < 0, outbox.c.id.in_(oldest)).returning(outbox).cte()
@@ -326,12 +341,14 @@ class SqlKpiStore:
     def _rows(self, query: object) -> list[KpiRow]:
         with self._connect() as connection:
             rows = connection.execute(query).all()  # type: ignore[call-overload]  # any select of the outbox
-        return [KpiRow(row.id, row.occurred_at, row.name, row.value, dict(json.loads(row.attributes))) for row in rows]
+        return [KpiRow(row_id, at, name, value, dict(_series(tags))) for row_id, at, name, value, tags in rows]
 
 
-def _pairs(attributes: Mapping[str, str]) -> str:
-    return json.dumps(sorted(attributes.items()))
+@lru_cache(maxsize=1024)
+def _pairs(*attributes: tuple[str, str]) -> str:
+    return json.dumps(sorted(attributes))
 
 
+@lru_cache(maxsize=1024)
 def _series(attributes: str) -> tuple[tuple[str, str], ...]:
     return tuple((key, value) for key, value in json.loads(attributes))

@@ -18,6 +18,7 @@ import time
 import uuid
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
+from functools import lru_cache
 from typing import Protocol
 
 from sightline_telemetry import _uwsgi, metric_registry
@@ -32,6 +33,7 @@ _FINAL_LEASE_WAIT_S = 2.0
 _SENDS = " sends"  # the ends of the names of lease holders
 _DISCARDS = " discards"
 _MAX_TOTAL = 2**63 - 1
+_MIN_BUSY_ROWS = 10
 
 _log = get_logger(__name__)
 
@@ -49,6 +51,11 @@ class Series:
         return cls(name, tuple(sorted(attributes.items())))
 
 
+@lru_cache(maxsize=1024)
+def _find_series(name: str, *attributes: tuple[str, str]) -> Series:
+    return Series.of(name, dict(attributes))
+
+
 @dataclass(frozen=True, slots=True)
 class KpiRow:
     """An increment of the KPI `name` by `value`, an integer (money in minor units), at the Unix time `occurred_at`."""
@@ -62,7 +69,7 @@ class KpiRow:
     @property
     def series(self) -> Series:
         """The series that it increments."""
-        return Series.of(self.name, self.attributes)
+        return _find_series(self.name, *self.attributes.items())
 
     @property
     def bucket(self) -> int:
@@ -173,13 +180,17 @@ class KpiRelay:
         self._stop = threading.Event()
         self._thread: threading.Thread | None = None
         self._refreshed = float("-inf")
+        self._last_sent = 0
 
     def step(self, wait_s: float = 0.0) -> int:
         """Send one batch and return how many rows were accepted; the others are sent in the next step.
 
         If another relay has the lease, wait up to `wait_s` for it, then return 0.
         """
-        if not self._store.read_after(self._store.cursor(), 1) and not self._refresh_is_due():
+        # Looking first saves an idle service the writes of the lease. A busy one would only read twice.
+        is_busy = self._last_sent >= _MIN_BUSY_ROWS and not wait_s
+        self._last_sent = 0
+        if not is_busy and not self._store.read_after(self._store.cursor(), 1) and not self._refresh_is_due():
             return 0
         # Unique per step: workers forked after the relay was created would share a name.
         holder = f"{process_name()} {uuid.uuid4().hex}"
@@ -188,9 +199,11 @@ class KpiRelay:
         if expires is None:
             return 0
         try:
-            return self._send(expires)
+            sent = self._send(expires)
         finally:
             self._store.release(holder)
+        self._last_sent = sent
+        return sent
 
     def drain(self, wait_s: float = 0.0) -> int:
         """Send batches until none is left or accepted; return the number of rows sent."""

@@ -42,9 +42,11 @@ class DogstatsdKpiTransport:
         last = rows[-1].id
         self._newest = max(self._newest, *(row.occurred_at for row in rows))
         lines: list[str] = []
+        # Each round reads its whole bucket again. The faster way is not part of `KpiStore`, which others implement.
+        read = getattr(store, "_read_merged", store.read_between)
         for bucket in sorted({row.bucket for row in rows}):
             touched = {row.series for row in rows if row.bucket == bucket}
-            lines += self._lines(bucket, store.read_between(bucket, bucket + BUCKET_S, last), touched)
+            lines += self._lines(bucket, read(bucket, bucket + BUCKET_S, last), touched)
         return self._send_lines(lines)
 
     def refresh(self, store: KpiStore, totals: Mapping[Series, int]) -> bool:

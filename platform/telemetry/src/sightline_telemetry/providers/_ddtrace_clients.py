@@ -8,6 +8,8 @@ from collections.abc import Mapping
 from contextvars import ContextVar
 from typing import Any
 
+from wrapt import register_post_import_hook
+
 from sightline_telemetry._compatibility import tolerate
 from sightline_telemetry.frameworks.patches import around
 from sightline_telemetry.settings import parse_tags
@@ -47,6 +49,19 @@ def enable() -> None:
 
     ddtrace.patch(raise_errors=False, **dict.fromkeys(names, True))
     _added.update(names)
+    register_post_import_hook(_skip_suppressed_queries, "ddtrace.contrib.dbapi")
+
+
+def _skip_suppressed_queries(module: Any) -> None:
+    """Save the time of spans that would only be dropped, such as those of KPIs."""
+
+    def execute(original: Any, cursor: Any, *args: Any, **options: Any) -> Any:
+        if suppressed.get():
+            return cursor.__wrapped__.execute(*args, **options)
+        return original(cursor, *args, **options)
+
+    with tolerate("ddtrace", "kpis take more CPU time"):
+        around(module.TracedCursor, "execute")(execute)
 
 
 def _is_enabled(name: str, environ: Mapping[str, str]) -> bool:
