@@ -4,12 +4,18 @@ import json
 import os
 import select
 import signal
+import socket
 import subprocess
 import sys
 from pathlib import Path
 
 import pytest
+import urllib3
 
+from sightline_testing.sockets import find_free_port
+from tests.local.clients import services
+from tests.support.servers import program
+from tests.support.service import wait_for
 from tests.testing.billing_project import copy_billing, replace_text
 
 pytestmark = pytest.mark.slow
@@ -137,3 +143,56 @@ def test_a_renamed_metric_fails_a_run_whose_tests_pass(tmp_path):
     code, output, errors = run(project, *arguments, PYTEST_DISABLE_PLUGIN_AUTOLOAD="1")
     assert (code, b"4 passed" in output) == (1, True), output.decode()
     assert "error: --fail-on coverage: 2 not covered" in errors
+
+
+TEAM_S_TESTS = f"""
+import importlib.util, logging, sys
+
+def test_only_the_plugin_is_exposed():
+    assert sys.version_info[:2] == (3, 10)
+    assert not any(map(importlib.util.find_spec, ["sightline_core", "click", "duckdb"]))
+    logging.getLogger("billing").error("pytest hides this line")
+
+def test_the_fixture(sightline):
+    line = "billing.payments:1|c|#outcome:declined,method:card"
+    sightline.start([sys.executable, "-c", {SEND!r}, line], listens=False).wait()
+    assert "declined-payments" in sightline.alerts(requests=1, rate="200/m")
+"""
+
+
+@pytest.mark.real_servers
+def test_the_fixture_needs_nothing_in_the_team_s_environment(tmp_path):
+    python = program.need("team-python")
+    project = copy_billing(tmp_path)
+    (project / "pytest.ini").write_text("[pytest]\nfilterwarnings = error\nsightline_export_delay = 0")
+    (project / "test_team.py").write_text(TEAM_S_TESTS)
+    script = '"$0" -m pytest --noconftest test_team.py && "$1" local logs status:error'
+    code, output, errors = run(project, "sh", "-c", script, python, BIN / "sightline")
+    assert (code, b"2 passed" in output, b"pytest hides this line" in output) == (0, True, True), (
+        output.decode() + errors
+    )
+
+
+@pytest.mark.real_servers
+def test_a_server_in_node_is_reported_when_it_is_stopped(tmp_path):
+    port = find_free_port()
+    command = [*RUN, "--report=out.json", *services.build_command(services.NODE, tmp_path)]
+
+    def is_listening():
+        with socket.socket() as probe:
+            return probe.connect_ex(("127.0.0.1", port)) == 0
+
+    with services.create_provider() as provider:
+        environ = build_environment(PORT=str(port), PROVIDER_URL=provider.url, DD_SERVICE="billing")
+        with subprocess.Popen(command, cwd=tmp_path, env=environ, stderr=subprocess.PIPE, text=True) as process:
+            try:
+                console = process.stderr.readline().split()[-1]
+                wait_for(is_listening, 60)
+                urllib3.request("POST", f"http://127.0.0.1:{port}/pay?fail=1")
+                wait_for(lambda: urllib3.request("GET", f"{console}api/local/v1/spans").json()["spans"], 60)
+            finally:
+                process.terminate()
+                process.communicate()
+    report = json.loads((tmp_path / "out.json").read_text())["data"]
+    assert (process.returncode, "billing" in report["received"]["services"]) == (143, True)
+    assert [metric["name"] for metric in report["cardinality"]["metrics"]] == ["billing.payments"]

@@ -231,9 +231,21 @@ def _can_execute_directly(connection: Connection, driver: Any) -> bool:
         return False
     if driver.pgconn.transaction_status != _IN_TRANSACTION or driver.pgconn.pipeline_status:
         return False
-    if connection.engine.logger.isEnabledFor(logging.INFO):
+    if connection.engine.logger.isEnabledFor(logging.INFO) or not _has_known_internals():
         return False
     return isinstance(driver.cursor_factory, type) and _is_standard_cursor(driver.cursor_factory)
+
+
+@cache
+def _has_known_internals() -> bool:
+    """Whether the private functions of `_execute_directly` exist. A later version without one gets the cursor."""
+    functions = (
+        (sys.modules.get("psycopg.generators"), "execute"),
+        (sys.modules.get("psycopg.errors"), "error_from_result"),
+        (sys.modules["psycopg"].Connection, "wait"),
+        (Connection, "_handle_dbapi_exception"),
+    )
+    return all(hasattr(owner, name) for owner, name in functions)
 
 
 @lru_cache(maxsize=64)

@@ -12,6 +12,7 @@ from sightline_core import atomic_files
 from sightline_core.console import Console
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
+from sightline_core.garbage_collector import collect_rarely
 from sightline_core.json_output import dumps, envelope
 from sightline_core.outputs import shell
 
@@ -47,10 +48,10 @@ def command(
     The exit code is the command's; 1 if that is 0 and a check of --fail-on has failed.
     """
     _check_paths(data, file)
-    from sightline_testing.run.runner import choose_project, run_with_backend
-
     console = Console.detect()
-    with redirect_stdout(sys.stderr):  # dashboards are Python, and may print
+    with collect_rarely(), redirect_stdout(sys.stderr):  # dashboards are Python, and may print
+        from sightline_testing.run.runner import choose_project, run_with_backend
+
         project = choose_project(env, checks, sets_env=set_env)
         code, report = run_with_backend(words, project, console, env_name=env, sets_env=set_env, data=data)
     console.step("sightline run")

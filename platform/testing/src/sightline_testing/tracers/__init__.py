@@ -17,7 +17,7 @@ class Tracers:
     """All libraries that send telemetry, whenever the application imports them."""
 
     def __init__(self, addresses: Addresses) -> None:
-        self._libraries = [kind(addresses) for kind in (Ddtrace, OpenTelemetry, DogStatsd, ApiClients, Telemetry)]
+        self._libraries = [kind(addresses) for kind in (Telemetry, Ddtrace, OpenTelemetry, DogStatsd, ApiClients)]
         self._watcher: ImportWatcher | None = None
 
     def redirect(self) -> None:

@@ -35,7 +35,9 @@ class Telemetry(Library):
             )
 
     def flush(self) -> bool:
-        """Send the KPIs that wait in an outbox. The other libraries say whether they are in use."""
+        """End unread streams, and send the KPIs of an outbox. The other libraries say whether they are in use."""
+        if test_clients := getattr(self._module, "_test_clients", None):  # older versions have none
+            test_clients.end_streams()
         for relay in self._module._active._relays if self._module and self._module._active else ():
             if not relay._stop.is_set():
                 with suppress(Exception):  # such as a database that the test has stopped; the relay's thread logs it
