@@ -14,14 +14,15 @@ import pytest
 from sightline_testing import coverage
 from sightline_testing.coverage_results import EXCLUDE
 from sightline_testing.errors import FixtureError
-from sightline_testing.fixture import Processes, Sightline
 from sightline_testing.session import EXPORT_DELAY_S, Session
 
 if TYPE_CHECKING:
     from collections.abc import Generator, Iterator
 
+    from sightline_testing.fixture import Processes, Sightline
+
 _PREPARED = pytest.StashKey[bool]()
-_FIXTURE = pytest.StashKey[Sightline]()
+_FIXTURE = pytest.StashKey["Sightline"]()
 _get_session = cache(Session)
 
 
@@ -174,6 +175,8 @@ def pytest_runtest_makereport(item: pytest.Item) -> Generator[None, pytest.TestR
 @pytest.fixture(scope="session")
 def sightline_session() -> Iterator[Processes]:
     """Start programs that serve several tests, with their telemetry sent to the fixture `sightline`."""
+    from sightline_testing.fixture import Processes
+
     session = _get_session()
     session.start()
     yield Processes(session, session.children)
@@ -195,6 +198,8 @@ def _sightline_variables(request: pytest.FixtureRequest) -> Iterator[None]:
 @pytest.fixture
 def sightline(request: pytest.FixtureRequest) -> Iterator[Sightline]:
     """Read the spans, logs and metrics of this test, and the alerts that they would cause."""
+    from sightline_testing.fixture import Sightline
+
     session = _get_session()
     session.start()
     with session.use_fixture():

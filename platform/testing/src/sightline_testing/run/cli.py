@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import atexit
+import gc
 import sys
 from contextlib import redirect_stdout
 from pathlib import Path
@@ -48,6 +50,7 @@ def command(
     The exit code is the command's; 1 if that is 0 and a check of --fail-on has failed.
     """
     _check_paths(data, file)
+    atexit.register(gc.freeze)  # or Python would scan all objects of the backend before it exits
     console = Console.detect()
     with collect_rarely(), redirect_stdout(sys.stderr):  # dashboards are Python, and may print
         from sightline_testing.run.runner import choose_project, run_with_backend

@@ -40,7 +40,7 @@ def choose_project(env: str | None, checks: Sequence[str], *, sets_env: bool) ->
         if project := find_project():
             from sightline_testing.server.project import TestedProject
 
-            return TestedProject(project, env)
+            return TestedProject(project, env, for_coverage=True)
     except SightlineError as error:
         if env or checks or sets_env:
             raise

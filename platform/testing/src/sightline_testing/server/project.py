@@ -86,8 +86,10 @@ class TestedProject:
         limits: the limits for custom metrics.
     """
 
-    def __init__(self, project: Project, name: str | None) -> None:
+    def __init__(self, project: Project, name: str | None, *, for_coverage: bool = False) -> None:
         """Choose the environment by its name or tag; by default the only one, or production.
+
+        `for_coverage` says that `declared` will be needed anyway, so that nothing is compiled twice.
 
         Raises:
             SightlineError: that is not clear.
@@ -98,7 +100,7 @@ class TestedProject:
         self._environment = _choose_environment(project, name)
         self.env = self._environment.variables.get("env") or name or ""
         if not self.env:
-            self.env = self._find_env()
+            self.env = self._find_env(for_coverage=for_coverage)
 
     def describe(self) -> str:
         """Return the file and the tag, for pytest's header."""
@@ -146,12 +148,15 @@ class TestedProject:
         warnings = [Skipped(one) for one in findings if one.code == NOT_CHECKED and one.severity is Severity.WARNING]
         return Declared(scopes, [one for one in warnings if one.subject not in names])
 
-    def _find_env(self) -> str:
+    def _find_env(self, *, for_coverage: bool) -> str:
         """For a project without `${env}`, return the tag that its queries have."""
         try:
-            tags = Counter(tag for documents in self.monitors.scopes.values() for tag in list_envs(documents))
+            declared = self.declared if for_coverage else self.monitors
         except SightlineError:
             return ""  # `alerts` reports it; the other tests need no monitors
+        tags: Counter[str] = Counter()
+        for documents in declared.scopes.values():
+            tags.update(list_envs([document for document in documents if document.kind in {Kind.MONITOR, Kind.SLO}]))
         # A pattern such as `prod*` stands for its text without the star.
         exact = [tag.replace("*", "") for tag, _ in tags.most_common() if tag.strip("*")]
         exact.sort(key=lambda tag: tag not in tags)
