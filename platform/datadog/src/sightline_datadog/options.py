@@ -21,7 +21,7 @@ ALL = 10**9
 """The value of `--allow-deletes all`."""
 
 
-class Deletions(click.ParamType[int]):
+class Deletions(click.ParamType):  # type: ignore[type-arg]  # not generic in older versions of click
     """A number, or `all`."""
 
     name = "N|all"

@@ -56,7 +56,8 @@ def to_event(record: logging.LogRecord) -> dict[str, Any]:
         event.setdefault("level_name", record.levelname)
     event[ORIGIN] = Origin(record.created, level, record.name, ids if isinstance(ids, SpanIds) else None)
     if record.exc_info:
-        event["exc_info"] = record.exc_info
+        if record.exc_info != (None, None, None):  # older structlog writes this as "NoneType: None"
+            event["exc_info"] = record.exc_info
     elif record.exc_text:  # a record that was pickled, such as by a SocketHandler
         event["exception"] = record.exc_text
     if record.stack_info:

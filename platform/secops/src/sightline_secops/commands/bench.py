@@ -27,7 +27,7 @@ _DETECTORS = {"both": Settings(), "knowledge": Settings(learning=False), "learne
 _FORMER_EPISODES: dict[str, Episodes] = {"unseen": "development-2", "held-out": "development-3"}
 
 
-class _EpisodesChoice(click.Choice[str]):
+class _EpisodesChoice(click.Choice):  # type: ignore[type-arg]  # not generic in older versions of click
     def convert(self, value: Any, param: click.Parameter | None, ctx: click.Context | None) -> str:
         """Also accept a former name, and keep it, because the JSON repeats it."""
         return str(value) if value in _FORMER_EPISODES else super().convert(value, param, ctx)

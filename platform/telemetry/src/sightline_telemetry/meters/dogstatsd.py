@@ -108,4 +108,4 @@ class DogstatsdMeter:
     def shutdown(self, timeout_s: float) -> None:
         """Send the buffered values and stop."""
         self.flush(timeout_s)
-        self._client.stop(timeout_s)
+        self._client.stop()  # without a background sender, there is nothing to wait for

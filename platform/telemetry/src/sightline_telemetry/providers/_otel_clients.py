@@ -7,7 +7,7 @@ from importlib import import_module
 from typing import Any
 
 from opentelemetry import trace
-from opentelemetry.instrumentation.utils import is_http_instrumentation_enabled
+from opentelemetry.instrumentation.utils import is_http_instrumentation_enabled, is_instrumentation_enabled
 from opentelemetry.metrics import NoOpMeterProvider
 from wrapt import register_post_import_hook
 
@@ -43,6 +43,8 @@ class _ClientTracer(TracerWrapper):
 
     def _start(self, name: str, options: dict[str, Any]) -> trace.Span:
         parent = trace.get_current_span(options.get("context"))
+        if not is_instrumentation_enabled():  # older instrumentations, such as that of Redis, do not check this
+            return trace.NonRecordingSpan(parent.get_span_context())
         scope = getattr(parent, "instrumentation_scope", None)
         if scope is not None and scope.name == self._scope:  # the program has instrumented this client, too
             return trace.NonRecordingSpan(parent.get_span_context())
@@ -70,7 +72,9 @@ def install(inner: trace.TracerProvider, calls: CallNames) -> None:
     disabled = set(listed.replace("-", "_").replace(",", " ").split())
     provider = _ClientProvider(inner, calls)
     register_post_import_hook(_otel_drivers.patch_engines, "sqlalchemy.engine")
-    register_post_import_hook(_otel_drivers.patch_dbapi, f"{_PACKAGE}.dbapi")
+    register_post_import_hook(_otel_drivers.patch_suppression, f"{_PACKAGE}.dbapi")
+    for name in ("dbapi", "psycopg", "psycopg2"):
+        register_post_import_hook(_otel_drivers.patch_dbapi, f"{_PACKAGE}.{name}")
     if disabled.isdisjoint({"*", "sqlite3"}):
         register_post_import_hook(partial(_otel_drivers.patch_sqlite, provider), "sqlite3")
     if disabled.isdisjoint({"*", "urllib"}):

@@ -94,7 +94,10 @@ class _Processor(BatchSpanProcessor):
 
     def shutdown(self) -> None:
         """Export the spans within the time limit and stop."""
-        self._batch_processor.shutdown(int(self.timeout_s * 1000))
+        try:
+            self._batch_processor.shutdown(int(self.timeout_s * 1000))
+        except (AttributeError, TypeError):  # older versions take no time limit
+            run_limited(super().shutdown, self.timeout_s)
 
 
 @cache

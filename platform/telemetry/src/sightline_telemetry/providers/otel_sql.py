@@ -10,10 +10,9 @@ from pathlib import PurePath
 from typing import TYPE_CHECKING, Any
 
 from opentelemetry.instrumentation.sqlalchemy.engine import EngineTracer
+from opentelemetry.instrumentation.utils import is_instrumentation_enabled
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-
     from opentelemetry.trace import Span
 
 MAX_SUMMARY_LENGTH = 255  # the limit of the semantic conventions
@@ -42,16 +41,21 @@ def summarise(statement: str) -> str:
 class SummaryTracer(EngineTracer):
     """The tracer of the SQLAlchemy instrumentation, with the summary as span name and `db.query.summary`."""
 
+    def _before_cur_exec(self, conn: Any, cursor: Any, statement: Any, params: Any, *rest: Any) -> Any:
+        if not is_instrumentation_enabled():  # older versions do not check this
+            return statement, params
+        return super()._before_cur_exec(conn, cursor, statement, params, *rest)  # type: ignore[no-untyped-call]  # contrib leaves it untyped
+
     def _operation_name(self, db_name: str | None, statement: object) -> str:
         del db_name
         return (summarise(statement) if isinstance(statement, str) else "") or str(self.vendor)
 
-    def _set_db_client_span_attributes(
-        self, span: "Span", statement: object, db_name: str | None, attrs: "Mapping[str, Any]"
-    ) -> None:
-        super()._set_db_client_span_attributes(span, statement, db_name, attrs)
-        name = self._operation_name(db_name, statement)
+    def _set_db_client_span_attributes(self, span: "Span", statement: object, *rest: Any) -> None:
+        # Newer versions pass the name of the database before the attributes.
+        super()._set_db_client_span_attributes(span, statement, *rest)
+        name = self._operation_name(None, statement)
         span.set_attribute("db.query.summary", name)
         span.set_attribute("db.operation.name", name.partition(" ")[0])
-        if self.vendor == "sqlite" and db_name:
-            span.set_attribute("db.namespace", PurePath(db_name).stem)
+        for key in ("db.namespace", "db.name"):  # the current convention, and that of older versions
+            if self.vendor == "sqlite" and (path := rest[-1].get(key)):
+                span.set_attribute(key, PurePath(path).stem)
