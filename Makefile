@@ -18,7 +18,7 @@ unexport PYTHONDONTWRITEBYTECODE
 PARALLEL := -n 2 --dist loadfile
 QUICK := $(PY) -m pytest -m "not slow" --hypothesis-profile quick -q -rsfE
 
-.PHONY: help demo test test-all pytest test-slow test-long test-platform test-platform-next test-signing test-signing-short test-release test-kubernetes test-containers test-promtool test-isolated lint format docs pictures types install browser tools lock update bench images release compose-test clean
+.PHONY: help demo test test-all pytest test-slow test-long test-platform test-platform-next test-signing test-signing-short test-release test-kubernetes test-containers test-promtool test-isolated test-lowest lint format docs pictures types install browser tools lock update bench images release compose-test clean
 
 help: # list the main targets: those whose comment starts with a double hash
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-10s %s\n", $$1, $$2}' Makefile
@@ -73,6 +73,9 @@ test-promtool: install # the rules of each kind of SLI, and every exported test 
 
 test-isolated: install browser # the tests of each extra in an environment with only that extra
 	@$(BROWSER) $(CLEAN) $(PY) .make/isolated $(ARGS)
+
+test-lowest: install # telemetry, the backend and the plugin with the lowest versions that pyproject.toml allows (ARGS=--short)
+	@$(CLEAN) $(PY) .make/lowest $(ARGS)
 
 lint: install ## ruff, mypy, import-linter, deptry, and Biome for the console
 	@.venv/bin/ruff format --check --quiet $(SOURCES) || { echo "run: make format" >&2; exit 1; }

@@ -19,6 +19,23 @@ def test_every_command_is_where_the_table_says(name: str) -> None:
     assert command.help
 
 
+def read_helps(command: click.Command) -> list[str]:
+    """Return the help of a command and of all commands below it."""
+    context = click.Context(command)
+    helps = [command.get_help(context)]
+    if isinstance(command, click.Group):
+        for name in command.list_commands(context):
+            helps += read_helps(command.get_command(context, name))
+    return helps
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", COMMANDS)
+def test_every_subcommand_loads_and_has_a_help(name: str) -> None:
+    """In `make test-lowest`, this finds a command whose definition needs a newer click than we declare."""
+    assert all(text.startswith("Usage:") for text in read_helps(COMMANDS[name].load()))
+
+
 def test_help_loads_no_command() -> None:
     """The help of the whole command imports nothing but core."""
     script = (

@@ -16,6 +16,7 @@ import pytest
 
 from tests.local import examples
 from tests.local.kit import total, until
+from tests.support.versions import is_older
 
 if TYPE_CHECKING:
     from tests.local.kit import Running
@@ -125,6 +126,7 @@ def test_info_offers_what_is_decoded(backend: Running) -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.skipif(is_older("ddtrace", "4.16"), reason="optional: older versions of ddtrace do not list the headers")
 def test_info_has_what_ddtrace_asks_for(backend: Running) -> None:
     """Its debugger and its feature flags look for endpoints and headers; else they warn or go to Datadog itself."""
     from ddtrace.internal.openfeature._evp_transport import REQUIRED_EVP_PROXY_HEADERS

@@ -25,6 +25,7 @@ from sightline_core.errors import SightlineError
 from sightline_local.store.writer import Writer
 from tests.local.kit import running, total
 from tests.support.servers import ports
+from tests.support.versions import is_older
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -32,6 +33,17 @@ if TYPE_CHECKING:
     from tests.local.kit import Running
 
 EXPORT = "/opentelemetry.proto.collector.trace.v1.TraceService/Export"
+
+
+def build_warning(body: str, resource: Resource) -> LogRecord:
+    """Return a record of the current span. Older SDKs need their own class, and add neither span nor resource."""
+    if not is_older("opentelemetry-sdk", "1.38"):
+        return LogRecord(body=body, severity_number=SeverityNumber.WARN)
+    from opentelemetry.sdk._logs import LogRecord as SdkLogRecord
+
+    span = trace.get_current_span().get_span_context()
+    ids = {"trace_id": span.trace_id, "span_id": span.span_id, "trace_flags": span.trace_flags}
+    return SdkLogRecord(body=body, severity_number=SeverityNumber.WARN, resource=resource, **ids)
 
 
 @pytest.mark.parametrize("compression", [grpc.Compression.NoCompression, grpc.Compression.Gzip])
@@ -46,7 +58,7 @@ def test_all_signals_of_the_sdk_arrive(backend: Running, compression: grpc.Compr
     meters = MeterProvider([PeriodicExportingMetricReader(OTLPMetricExporter(**to))], resource=resource)
     with tracers.get_tracer("test").start_as_current_span("hello", kind=trace.SpanKind.SERVER):
         meters.get_meter("test").create_counter("greeted").add(2)
-        loggers.get_logger("test").emit(LogRecord(body="said hello", severity_number=SeverityNumber.WARN))
+        loggers.get_logger("test").emit(build_warning("said hello", resource))
     for provider in (tracers, loggers, meters):
         provider.shutdown()
     assert backend.count("spans", f"service = '{service}'") == 1

@@ -4,6 +4,7 @@ import json
 
 import pytest
 
+from tests.support.versions import is_older
 from tests.telemetry.receivers import receiver
 from tests.telemetry.scripts import environment, run_script
 from tests.telemetry.servers import LAUNCHERS, read_log, running
@@ -56,7 +57,10 @@ def test_the_tracer_s_variables_switch_integrations_off(mode, variables, tmp_pat
         work = f"sqlite3.connect(':memory:').execute('SELECT 1').connection.close(); httpx.get('{state.url}/peer')"
         code = f"{CONFIGURE}import httpx, sqlite3\nwith span('job'): {work}"
         run_script(code, tmp_path, environment(state, mode, **variables))
-    assert [span.resource for span in state.spans()] == ["job"]
+    expected = ["job"]
+    if mode == "otel" and is_older("opentelemetry-instrumentation-redis", "0.60b0"):
+        expected += ["EXISTS", "XRANGE"]  # the launcher's instrumentation cannot be suppressed
+    assert [span.resource for span in state.spans()] == expected
 
 
 @pytest.mark.parametrize(
