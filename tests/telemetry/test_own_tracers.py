@@ -57,10 +57,7 @@ def test_the_tracer_s_variables_switch_integrations_off(mode, variables, tmp_pat
         work = f"sqlite3.connect(':memory:').execute('SELECT 1').connection.close(); httpx.get('{state.url}/peer')"
         code = f"{CONFIGURE}import httpx, sqlite3\nwith span('job'): {work}"
         run_script(code, tmp_path, environment(state, mode, **variables))
-    expected = ["job"]
-    if mode == "otel" and is_older("opentelemetry-instrumentation-redis", "0.60b0"):
-        expected += ["EXISTS", "XRANGE"]  # the launcher's instrumentation cannot be suppressed
-    assert [span.resource for span in state.spans()] == expected
+    assert [span.resource for span in state.spans()] == ["job"]
 
 
 @pytest.mark.parametrize(
@@ -98,7 +95,10 @@ def test_polling_has_no_spans_under_a_launcher(mode, launcher, database_url, red
         running(f"{launcher} python poll.py", tmp_path, state, mode, DATABASE=database_url, REDIS=redis_url) as process,
     ):
         assert process.wait(100) == 0
-    assert [span.resource for span in state.spans()] == ["job"]
+    expected = ["job"]
+    if mode == "otel" and is_older("opentelemetry-instrumentation-redis", "0.60b0"):
+        expected += ["EXISTS", "XRANGE"]  # the launcher's instrumentation cannot be suppressed
+    assert [span.resource for span in state.spans()] == expected
 
 
 # ddtrace itself needs its names, so they are hidden only from Sightline's modules.
