@@ -80,6 +80,7 @@ def results_of(store, *documents):
     return [Result(**row) for row in json.loads(json.dumps(measure(store, Declared({"p": documents}, ()))))]
 
 
+DEPLOYMENTS = {"display_type": "overlay", "queries": [{"data_source": "events", "search": {"query": "source:ci"}}]}
 CASES = [
     (metric("sum:orders.placed{outcome:ok} by {region}"), COVERED, ""),
     (metric("default_zero(sum:order.placed{*})"), NOT_COVERED, "the nearest is `orders.placed`"),
@@ -124,6 +125,7 @@ CASES = [
     (monitor('formula("a").last("5m") > 1', "log alert"), NOT_CHECKED, "no query was found"),
     (monitor("123 && 123", "composite"), NOT_CHECKED, "`123` is not in the project"),
     (widget(requests=[{"q": "sum:orders.placed{$env,region:$region.value} by {$group}"}]), COVERED, ""),
+    (widget(requests=[{"q": "sum:orders.placed{*}"}, DEPLOYMENTS], events=[{"q": "deployed"}]), COVERED, ""),
     (widget(requests=[{"q": "orders"}]), NOT_CHECKED, "no known query in a `timeseries` widget"),
     (widget(requests=[{"log_query": {"search": {"query": "status:warn"}}}]), NOT_COVERED, "status:warn"),
     (widget(requests=[{"apm_query": {"compute": {"aggregation": "avg", "facet": "@plans"}}}]), NOT_COVERED, "@plan"),

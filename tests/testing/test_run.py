@@ -45,7 +45,7 @@ def run(folder, *arguments, typed=b"", **variables):
 
 
 def test_streams_and_the_exit_code_are_the_command_s_and_its_output_is_kept_as_logs(tmp_path):
-    typed = b'\xff\x1b[31mred\x1b[0m\n{"level": "error", "message": "no stock"}'
+    typed = b'\xff\x1b[31mred\x1b[0m\n# {"level": "error", "message": "no stock"}'
     script = 'cat; echo "$DD_ENV $DD_SITE [$OTEL_EXPORTER_OTLP_LOGS_ENDPOINT] $0" >&2; exit 7'
     arguments = ["--data=kept", "--fail-on=cardinality", "sh", "-c", script, "--json"]
     code, output, errors = run(tmp_path, *arguments, typed=typed, DD_ENV="mine", DD_SERVICE="gate")
@@ -143,6 +143,31 @@ def test_a_renamed_metric_fails_a_run_whose_tests_pass(tmp_path):
     code, output, errors = run(project, *arguments, PYTEST_DISABLE_PLUGIN_AUTOLOAD="1")
     assert (code, b"4 passed" in output) == (1, True), output.decode()
     assert "error: --fail-on coverage: 2 not covered" in errors
+
+
+def test_closed_streams_do_no_harm(tmp_path):
+    assert subprocess.call(["sh", "-c", 'exec "$@" <&- >&-', "sh", *RUN, "echo", "lost"], cwd=tmp_path, timeout=90) == 0
+
+
+DJANGO_SITE = """
+from django.http import HttpResponse
+from django.test import SimpleTestCase
+from django.urls import path
+
+urlpatterns = [path("pay", lambda request: HttpResponse())]
+
+class Tests(SimpleTestCase):
+    def test_pay(self):
+        assert self.client.get("/pay").status_code == 200
+"""
+
+
+def test_the_test_runner_of_django_under_ddtrace_run(tmp_path):
+    (tmp_path / "settings.py").write_text("SECRET_KEY = ROOT_URLCONF = 'test_site'")
+    (tmp_path / "test_site.py").write_text(DJANGO_SITE)
+    command = [BIN / "ddtrace-run", sys.executable, "-m", "django", "test", "--settings=settings"]
+    code, _, errors = run(tmp_path, *command, DD_SERVICE="site")
+    assert (code, "Ran 1 test" in errors, "spans of site" in errors) == (0, True, True), errors
 
 
 TEAM_S_TESTS = f"""

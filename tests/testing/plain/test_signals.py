@@ -103,6 +103,23 @@ def test_probes_leave_no_data(sightline):
         sightline.alerts()
 
 
+def test_a_working_tracer_that_no_request_uses(sightline, app):
+    app.log.warning("declined")
+    check(sightline, missing={"spans"})
+
+
+def test_a_mocked_counter_that_has_counted_before(sightline, app):
+    serve(app)
+    provider = MeterProvider([PeriodicExportingMetricReader(OTLPMetricExporter())])
+    app.declined = provider.get_meter("billing").create_counter("billing.declined")
+    app.declined.add(1)
+    sightline.clear()
+    serve(app)
+    with mock.patch.object(app, "declined"):
+        check(sightline, missing={"metrics"})
+    provider.shutdown()
+
+
 def test_spans_in_memory_beside_a_connected_provider(sightline, app):
     serve(app)
     with create_tracer(InMemorySpanExporter()) as app.tracer:
@@ -111,6 +128,7 @@ def test_spans_in_memory_beside_a_connected_provider(sightline, app):
 
 
 def test_a_counter_in_memory_beside_a_connected_client(sightline, app):
+    serve(app)
     app.statsd.increment("paid")
     provider = MeterProvider([InMemoryMetricReader()])
     provider.get_meter("billing").create_counter("billing.declined").add(1)

@@ -1,10 +1,13 @@
 """What a test without the fixture sees, before and after one with it."""
 
 import os
+import socket
 import sys
 import threading
 from http.server import BaseHTTPRequestHandler, HTTPServer
+from unittest import mock
 
+from datadog import DogStatsd
 from opentelemetry.exporter.otlp.proto.http.trace_exporter import OTLPSpanExporter
 
 from sightline_testing.plugin import _get_session
@@ -35,6 +38,18 @@ def test_an_exporter_reaches_a_server_of_the_test():
         threading.Thread(target=server.handle_request, daemon=True).start()
         OTLPSpanExporter(f"http://127.0.0.1:{server.server_port}/own").export([])
     assert paths == ["/own"]
+
+
+def test_dogstatsd_reaches_a_mock_and_a_unix_socket_of_the_test():
+    with mock.patch("socket.socket") as mocked:
+        mocked().getsockopt.return_value = 0
+        DogStatsd().increment("own")
+    mocked().send.assert_called_once()
+    with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as listener:
+        listener.bind("own.socket")
+        listener.settimeout(10)
+        DogStatsd(socket_path="own.socket").increment("own")
+        assert listener.recv(999).startswith(b"own:1")
 
 
 def test_the_fixture_sets_the_env(monkeypatch, sightline):

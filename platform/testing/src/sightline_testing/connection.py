@@ -8,11 +8,11 @@ from __future__ import annotations
 
 import _socket
 import contextlib
-import json
 import os
 import subprocess
 import sys
 import threading
+from json import dumps, loads
 from pathlib import Path
 from typing import Any
 
@@ -48,12 +48,12 @@ class Connection:
         __tracebackhide__ = True
         with self._lock, contextlib.suppress(ConnectionError):
             self._number += 1
-            self._requests.write(json.dumps([self._number, method, arguments], default=repr).encode() + b"\n")
+            self._requests.write(dumps([self._number, method, arguments], default=repr).encode() + b"\n")
             self._requests.flush()
             while line := self._replies.readline():
                 # A timeout of a test can interrupt a call, whose reply is then still to be read.
                 if line.startswith(b"[%d," % self._number):
-                    _, result, error = json.loads(line)
+                    _, result, error = loads(line)
                     if error:
                         raise FixtureError(**error)
                     return result

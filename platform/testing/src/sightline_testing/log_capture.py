@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 import logging
 import os
 import re
@@ -10,6 +9,7 @@ import sys
 from collections import deque
 from collections.abc import Callable
 from contextlib import suppress
+from json import dumps  # by name, since a test may mock `json.dumps`
 from logging.handlers import QueueHandler
 from typing import Any
 from weakref import WeakKeyDictionary
@@ -190,7 +190,7 @@ def _find_own_level(logger: logging.Logger) -> int:
 
 def _to_json(record: logging.LogRecord) -> str:
     """Return a record without its fields, since only a formatter of the application would write them."""
-    return json.dumps({"level": record.levelname, "message": record.getMessage(), **_find_trace()[1]})
+    return dumps({"level": record.levelname, "message": record.getMessage(), **_find_trace()[1]})
 
 
 def _find_trace() -> tuple[str, dict[str, str]]:

@@ -12,7 +12,7 @@ from typing import Any
 from sightline_testing.patches import find_instances, wrap
 
 _MODULES = {
-    "spans": r"ddtrace(\._trace\..*)?|opentelemetry(\.sdk)?\.trace\b.*",
+    "spans": r"ddtrace(\._trace\..*)?|opentelemetry(\.sdk)?\.trace\b.*|opentelemetry\.instrumentation\..*",
     "metrics": r"datadog(\.dogstatsd\..*)?|opentelemetry(\.sdk)?\.metrics\b.*|sightline_telemetry\.meters\b.*",
     "logs": r"logging|structlog\b.*|sightline_telemetry\.logs",
 }
@@ -58,9 +58,15 @@ def _find_clients(patcher: Any) -> dict[str, str]:
         # pytest keeps no original of a method that it hides on an instance.
         if signal := _find_signal(original) or _find_signal(getattr_static(type(target), name, None)):
             replacement = getattr(target, name, None)
-            if _find_signal(replacement) != signal and getattr(replacement, "_mock_wraps", None) is None:
-                names[signal] = name
+            if _find_signal(replacement) != signal and not _is_spy(replacement):
+                names[signal] = f"{target.__name__}.{name}" if type(target) is ModuleType else name
     return names
+
+
+def _is_spy(replacement: object) -> bool:
+    """Whether a mock calls the original, as with `wraps=` or pytest-mock's `spy`."""
+    attributes = getattr(replacement, "__dict__", {})
+    return attributes.get("_mock_wraps") is not None or "spy_return" in attributes
 
 
 def _find_signal(value: Any) -> str:

@@ -35,10 +35,10 @@ def require_signal(session: Session, what: str, signal: str, metric: str, *, is_
 
 
 def _find_problem(session: Session, signal: str, metric: str, *, is_local: bool) -> str:
-    if metric and _has_arrived(session, f"metric:{metric}"):
-        return ""
     if name := session.mocks.find_replaced(signal):
         return f"the test has replaced `{name}` with a mock"
+    if metric and _has_arrived(session, f"metric:{metric}"):
+        return ""
     has_data = _has_arrived(session, signal)
     if not has_data and not is_local:
         return f"no {signal} have arrived in this test, and the clients of another process cannot be probed"
@@ -52,6 +52,9 @@ def _probe(session: Session, signal: str, metric: str, *, has_data: bool) -> str
     for sender in senders:
         if not sender.is_connected and not _has_arrived(session, *sender.marks):
             return f"what {sender.name} sends does not reach the backend"
+    # A probe tests the tracer, but not whether the application's requests are instrumented.
+    if signal == "spans" and not has_data and session.connection.call("has_traffic"):
+        return "the test has caused logs or metrics, but no span; check that its requests are instrumented"
     if has_data or senders:
         return ""
     return f"no {signal} have arrived in this test, and the application uses no client that could send them"

@@ -5,7 +5,9 @@ from __future__ import annotations
 import _socket
 import re
 import socket
+from collections.abc import Iterator
 from contextlib import closing, suppress
+from typing import Any
 from urllib.parse import urlsplit
 
 from sightline_testing.patches import find_instances
@@ -54,8 +56,15 @@ def find_free_port() -> int:
 
 def is_own_port(port: int | None, kind: int) -> bool:
     """Whether this process has bound a port, which is then a test's mock, and no Agent."""
+    return any(own_kind == kind and name[1:2] == (port,) for own_kind, name in _list_bound())
+
+
+def is_own_path(path: str) -> bool:
+    """Whether this process has bound a Unix socket."""
+    return any(name == path for _, name in _list_bound())
+
+
+def _list_bound() -> Iterator[tuple[int, Any]]:
     for candidate in find_instances(_SOCKET_CLASS):
         with suppress(OSError):  # it is closed
-            if candidate.type == kind and candidate.getsockname()[1:2] == (port,):
-                return True
-    return False
+            yield candidate.type, candidate.getsockname()

@@ -43,6 +43,7 @@ _SWITCHED_OFF = (
     "DD_TRACE_STARTUP_LOGS",
     "DD_TRACE_STATS_COMPUTATION_ENABLED",
     "DD_TRACE_TRACER_METRICS_ENABLED",
+    "DD_TRACE_UNITTEST_ENABLED",  # a part of Test Optimization, which crashes `manage.py test` if the rest is off
 )
 _INTERVALS = {
     "DD_TRACE_WRITER_INTERVAL_SECONDS": "0.1",

@@ -43,7 +43,7 @@ class AgentCounts:
             counted = self._count(metric, point, series, leading=leading)
             if not math.isclose(counted, stored):
                 if metric.name not in self._differences:
-                    _LOG.warning("Datadog's Agent would miscount %r; see `sightline local status`", metric.name)
+                    _LOG.warning("Datadog's Agent would miscount %r; send it with delta temporality", metric.name)
                 self._differences[metric.name] = self._differences.get(metric.name, 0.0) + counted - stored
 
     def _count(self, metric: metrics_pb2.Metric, point: Any, series: int, *, leading: bool) -> float:

@@ -21,6 +21,8 @@ MAX_LINE_BYTES = 1_000_000
 _FORWARDED = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP, signal.SIGQUIT, signal.SIGUSR1, signal.SIGUSR2)
 _FROM_KEYBOARD = (signal.SIGINT, signal.SIGQUIT)
 _ESCAPE_CODE = re.compile(r"\x1b\[[0-?]*[ -/]*[@-~]")
+_TAP_COMMENT = re.compile(r"^\s*# (?=\{)")
+"""What `node --test` puts before a log in JSON."""
 _CHUNK_BYTES = 65536
 _LAST_READS = 256
 _POLL_S = 0.02
@@ -59,6 +61,13 @@ def run_command(words: Sequence[str], environ: Mapping[str, str], take_lines: Ca
             with suppress(queue.Empty):
                 _forward(signals.get(timeout=_POLL_S), process, group)
     return process.returncode if process.returncode >= 0 else 128 - process.returncode
+
+
+def open_standard_streams() -> None:
+    """Fill those that are closed (`>&-`), or a socket of the backend would take the place of one."""
+    while (descriptor := os.open(os.devnull, os.O_RDWR)) <= 2:
+        os.set_inheritable(descriptor, True)  # noqa: FBT003 - it takes no keyword
+    os.close(descriptor)
 
 
 def _catch_signals(cleanup: ExitStack) -> queue.SimpleQueue[int]:
@@ -126,4 +135,4 @@ def _write(stream: int, data: bytes) -> None:
 
 def _decode(lines: list[bytes]) -> list[str]:
     texts = (_ESCAPE_CODE.sub("", line[:MAX_LINE_BYTES].decode(errors="replace")) for line in lines)
-    return [text for text in texts if text.strip()]
+    return [_TAP_COMMENT.sub("", text) for text in texts if text.strip()]

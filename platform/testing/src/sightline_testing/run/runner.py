@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+import logging
 import os
+import sys
 import tempfile
 from collections.abc import Mapping, Sequence
 from contextlib import ExitStack, closing
+from logging.handlers import BufferingHandler
 from pathlib import Path
 from typing import TYPE_CHECKING, cast
 
@@ -15,7 +18,7 @@ from sightline_core.outputs import shell
 from sightline_core.project.discovery import find_project
 from sightline_local.server import serve_in_thread
 from sightline_testing.run.plugins import PluginServer
-from sightline_testing.run.process import run_command
+from sightline_testing.run.process import open_standard_streams, run_command
 from sightline_testing.run.report import Report, build_report, describe_error
 from sightline_testing.server.host import Run
 from sightline_testing.server.losses import count_losses, describe_losses
@@ -67,7 +70,12 @@ def run_with_backend(
     """
     env = (env_name or "") if isinstance(project, str) else project.env
     own_envs = list_own_envs(os.environ)
+    open_standard_streams()
     with ExitStack() as cleanup:
+        # The backend's warnings belong into the report, not between the lines of the command.
+        backend_log = BufferingHandler(sys.maxsize)
+        logging.getLogger("sightline_local").addHandler(backend_log)
+        cleanup.callback(logging.getLogger("sightline_local").removeHandler, backend_log)
         folder = Path(cleanup.enter_context(_create_folder()))
         target = Target(*cleanup.enter_context(serve_in_thread(data or folder / "data", RunStore.open)))
         run = Run(cast("RunStore", target.backend.store), env_name, sets_env)
@@ -81,6 +89,7 @@ def run_with_backend(
             code, warnings = _run_with_logs(words, environ | plugins.expose(environ), run.store)
         relay.drain()
         run.store.flush()
+        warnings += [record.getMessage() for record in backend_log.buffer]
         return code, build_report(run, project, [*warnings, describe_losses(count_losses(target.backend, relay))])
 
 

@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.lookup_indexes import group_by
+from sightline_core.typed_values import pick
 from sightline_datadog.document_fields import monitor_query, options, widgets
 from sightline_datadog.documents import Document, Kind, list_contents
 from sightline_datadog.evaluate.composite import monitors_of
@@ -98,8 +99,18 @@ def _list_objects(document: Document) -> Iterator[tuple[str, Span | None, list[s
         if definition.get("type") not in _WITHOUT_TELEMETRY:
             title = definition.get("title") or number
             name = f'{document.name}, widget "{title}"'
-            queries = list(_list_inside(definition)) or [f"no known query in a `{definition.get('type')}` widget"]
+            queries = list(_list_inside(_remove_markers(definition))) or [
+                f"no known query in a `{definition.get('type')}` widget"
+            ]
             yield name, document.place(path), [*keys, f"{keys[0]}/{title}"], queries
+
+
+def _remove_markers(definition: Mapping[str, Any]) -> Mapping[str, Any]:
+    """Return a chart without the events that are drawn over it, such as deployments, which no test sends."""
+    kept = {name: value for name, value in definition.items() if name != "events"}
+    if isinstance(kept.get("requests"), list):
+        kept["requests"] = [request for request in kept["requests"] if pick(request, "display_type") != "overlay"]
+    return kept
 
 
 def _find_gaps(document: Document) -> str:

@@ -71,6 +71,12 @@ class Requests:
         self._relay.drain()
         return any(mark in self._store.marks or mark in self._relay.probes for mark in marks)
 
+    def has_traffic(self) -> bool:
+        """Whether the test has caused logs or metrics. Gauges do not count, since they report by themselves."""
+        self._flush()
+        sample = read_sample(self._store, *CURRENT)
+        return bool(sample.logs or sample.samples or any(value for _, value in sample.counts))
+
     def describe_other_envs(self) -> list[str]:
         """Return a line for each env of the test's telemetry that may only be the application's default."""
         rule = self._store.env_rule

@@ -25,7 +25,8 @@ _BOUNDED_KEY = re.compile(
     r"([._-]?(id|code))?"
 )
 _ID_KEY = re.compile(r"(.*[._-])?(id|uuid|guid)|(user|order|request|session|customer|account|trace)(id)?")
-_DIGIT = re.compile(r"\d")
+_DIGIT = re.compile(r"(?<![/._]v)\d")
+"""Not the version in a route such as `/v2/orders`."""
 
 
 class _Shape(NamedTuple):
@@ -49,7 +50,7 @@ _SHAPES = (
     _Shape(
         "email addresses", r"^[\w.-]+_[a-z0-9.-]+\.(com|org|net|edu|io|example|test|[a-z]{2})$", 5, can_be_pool=True
     ),
-    _Shape("arbitrary numbers", r"(?<!\d)\d{4,}(?<!00)(?!\d)", 10, can_be_pool=True),
+    _Shape("arbitrary numbers", r"(?<!\d)\d{4,}(?<!00)(?!\d)", 8, can_be_pool=True),
 )
 
 

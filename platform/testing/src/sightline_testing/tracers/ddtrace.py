@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import sys
+import threading
 from collections.abc import Callable
 from typing import Any
 
@@ -92,7 +93,7 @@ class Ddtrace(Library):
     def _adopt(self, ddtrace: Any) -> None:
         self._tracer = getattr(ddtrace, "tracer", None)
         writer = self._writer
-        if not hasattr(writer, "_exporter_lock"):
+        if not hasattr(writer, "_create_exporter"):
             return  # another version, which `check` accepts if it has read our variables
         wrap(type(writer), "_create_exporter", self._create_exporter)
         wrap(type(writer), "_send_payload", self.send_unless_closed)
@@ -124,7 +125,7 @@ class Ddtrace(Library):
         writer._agentless_stats_endpoint = None
         writer._otlp_metrics_endpoint = None
         writer._compute_stats_enabled = False
-        if writer._otlp_endpoint:
+        if getattr(writer, "_otlp_endpoint", None):
             writer._otlp_endpoint = f"{self.addresses.otlp}/v1/traces"
         return original(writer)
 
@@ -139,5 +140,5 @@ def _has_patched() -> bool:
 
 def _flush_in_turn(original: Callable[..., None], writer: Any, /, *arguments: Any, **options: Any) -> None:
     """Wait for the writer's own thread, which may have taken traces from the buffer and not sent them yet."""
-    with writer._exporter_lock:
+    with vars(writer).setdefault("_exporter_lock", threading.RLock()):
         original(writer, *arguments, **options)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import socket
 import sys
 from collections.abc import Callable
+from contextlib import suppress
 from itertools import count
 from typing import Any
 from weakref import WeakKeyDictionary
@@ -62,7 +63,7 @@ class DogStatsd(Library):
 
     def _adopt(self, module: Any) -> None:
         wrap(module.DogStatsd, "_get_udp_socket", self._connect_unless_mock)
-        wrap(module.DogStatsd, "_get_uds_socket", lambda *_arguments: self._connect())
+        wrap(module.DogStatsd, "_get_uds_socket", self._connect_unless_own_path)
         watch_instances(module.DogStatsd, self._note_packets)
         for client in find_instances(module.DogStatsd):
             self._note_packets(client)
@@ -72,6 +73,14 @@ class DogStatsd(Library):
         is_backend = self.addresses.dogstatsd.endswith(f":{port}")
         if sockets.is_loopback(host or "") and not is_backend and sockets.is_own_port(int(port), socket.SOCK_DGRAM):
             return original(host, port, *rest)
+        if hasattr(sys.modules[original.__module__].socket.socket, "assert_called"):  # the test reads a mock's calls
+            with suppress(Exception):  # unless that mock blocks sockets
+                return original(sockets.HOST, int(self.addresses.dogstatsd.rpartition(":")[2]), *rest)
+        return self._connect()
+
+    def _connect_unless_own_path(self, original: Callable[..., Any], _client: Any, path: str, *rest: Any) -> Any:
+        if sockets.is_own_path(str(path).rpartition("://")[2]):
+            return original(path, *rest)
         return self._connect()
 
     def _connect(self) -> Any:
@@ -87,7 +96,7 @@ def _is_in_use(client: Any) -> bool:
     if type(client).__module__.startswith("ddtrace."):
         return False
     package = sys.modules.get("datadog")
-    if client is not getattr(package, "statsd", None) or client.socket:
+    if client.socket or client is not getattr(package, "statsd", None):
         return True
     others = [module for name, module in list(sys.modules.items()) if name.partition(".")[0] != "datadog"]
     values = (value for module in others if type(module) is type(sys) for value in list(vars(module).values()))

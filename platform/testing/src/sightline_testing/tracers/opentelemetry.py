@@ -93,7 +93,8 @@ class OpenTelemetry(Library):
     def _exports_metrics(self, provider: Any) -> bool:
         """Whether an empty export is sent. A probe with a value would stay in the provider for ever."""
         self._export.is_sent = False
-        for reader in getattr(provider, "_metric_readers", None) or getattr(provider._sdk_config, "metric_readers", ()):
+        readers: Any = getattr(provider._sdk_config, "metric_readers", ())  # of older versions
+        for reader in getattr(provider, "_metric_readers", readers):
             if exporter := getattr(reader, "_exporter", None):
                 exporter.export(sys.modules["opentelemetry.sdk.metrics.export"].MetricsData([]))
         return bool(self._export.is_sent)
