@@ -21,7 +21,7 @@ SIGHTLINE = Path(sys.executable).with_name("sightline")
 ENVIRON = {name: value for name, value in os.environ.items() if name != "PYTHONDONTWRITEBYTECODE"}
 MAX_RUN_S = 0.5
 MAX_PLUGIN_S = 0.3
-ROUNDS = 7
+ROUNDS = 11
 
 
 def time_serve(data: str) -> float:

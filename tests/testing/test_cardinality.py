@@ -10,6 +10,7 @@ import pytest
 
 from sightline_core.project.spec import CardinalitySpec
 from sightline_datadog.names import normalize_tag
+from sightline_testing.run.report import Report
 from sightline_testing.server.cardinality import Series, measure_cardinality
 
 
@@ -110,3 +111,9 @@ def test_the_project_s_limits(key, limits, fails):
 
 def test_no_metric_is_no_pass():
     assert "none was checked" in measure("any", []).explain_failure()
+
+
+@pytest.mark.parametrize("has_lost_metrics", [False, True])
+def test_lost_metrics_are_no_pass(has_lost_metrics):
+    report = Report(0, 0, [], "no project", measure("kind", "ab"), [], has_lost_metrics)
+    assert bool(report.explain_failure("cardinality")) is has_lost_metrics

@@ -7,6 +7,7 @@ import signal
 import socket
 import subprocess
 import sys
+import tempfile
 from pathlib import Path
 
 import pytest
@@ -81,7 +82,10 @@ def test_a_signal_reaches_the_command_and_its_children(tmp_path, number, code):
     )
     command = [*RUN, "sh", "-c", """trap 'exit 5' TERM; "$0" -c "$1"; exit 9""", sys.executable, child]
     options = {"stdin": subprocess.DEVNULL, "preexec_fn": accept_ctrl_c}
-    with subprocess.Popen(command, cwd=tmp_path, **options) as process:
+    with (
+        tempfile.TemporaryDirectory() as leftovers,
+        subprocess.Popen(command, cwd=tmp_path, env=build_environment(TMPDIR=leftovers), **options) as process,
+    ):
         with (tmp_path / "alive").open() as alive:
             process.send_signal(number)
             assert select.select([alive], [], [], 60)[0], "the child still runs"

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import sqlite3
+from functools import cache
 from typing import TYPE_CHECKING
 
 import duckdb
@@ -12,42 +13,16 @@ from starlette.middleware import Middleware
 from starlette.routing import Route
 
 from sightline_local.access_control import AccessControl, AccessRules
-from sightline_local.api import (
-    change_events,
-    corrections,
-    dashboards,
-    dora,
-    downtimes,
-    downtimes_v2,
-    events,
-    gates,
-    gates_evaluation,
-    metric_configurations,
-    metric_names,
-    monitors,
-    notification_rules,
-    powerpacks,
-    queries,
-    searches,
-    services,
-    slo_status,
-    slos,
-    synthetics,
-)
 from sightline_local.api.faults import Faults
 from sightline_local.api.rate_limits import RateLimits
 from sightline_local.api.responses import ApiError, respond
-from sightline_local.web import journeys, links, related, search, security, static, status, telemetry, widgets
-from sightline_local.web import metrics as metric_pages
-from sightline_local.web import monitors as monitor_pages
-from sightline_local.web import slos as slo_pages
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Callable, Sequence
 
     from starlette.requests import Request
     from starlette.responses import Response
-    from starlette.types import ASGIApp
+    from starlette.types import ASGIApp, Receive, Scope, Send
 
     from sightline_local.backend import Backend
 
@@ -57,53 +32,23 @@ def create_api_app(backend: Backend, rules: AccessRules, demo_routes: Sequence[R
 
     With `demo_routes`, the console also has the demo's page.
     """
+    from sightline_local.api_routes import list_routes  # it is slow to import, and `defer_app` may never need it
+
     faults = Faults()
-    app = _app(
-        [
-            _health(backend),
-            # `AccessControl` has already checked the key.
-            Route("/api/v1/validate", lambda _: respond({"valid": True})),
-            Route("/api/v2/validate_keys", lambda _: respond({"status": "ok"})),
-            *corrections.routes(backend),
-            *slos.routes(backend),
-            *monitors.routes(backend),
-            *dashboards.routes(backend),
-            *downtimes.routes(backend),
-            *downtimes_v2.routes(backend),
-            *notification_rules.routes(backend),
-            *powerpacks.routes(backend),
-            *synthetics.routes(backend),
-            *gates.routes(backend),
-            *gates_evaluation.routes(backend),
-            *dora.routes(backend),
-            *events.routes(backend),
-            *change_events.routes(backend),
-            *searches.routes(backend),
-            *slo_status.routes(backend),
-            *queries.routes(backend),
-            *metric_configurations.routes(backend),
-            *services.routes(backend),
-            *metric_names.routes(backend),
-            *backend.intake.datadog_routes(),
-            *metric_pages.routes(backend),
-            *monitor_pages.routes(backend),
-            *slo_pages.routes(backend),
-            *telemetry.routes(backend, has_demo=bool(demo_routes)),
-            *demo_routes,
-            *search.routes(backend),
-            *widgets.routes(backend),
-            *journeys.routes(backend),
-            *security.routes(backend),
-            *status.routes(backend),
-            *faults.routes(),
-            *related.routes(backend),
-            *links.routes(backend),
-            *static.routes(),
-        ],
-        [Middleware(RateLimits, faults=faults, clock=backend.clock)],
-    )
+    routes = [_health(backend), *list_routes(backend, faults, demo_routes)]
+    app = _app(routes, [Middleware(RateLimits, faults=faults, clock=backend.clock)])
     app.state.backend = backend
     return AccessControl(app, rules)
+
+
+def defer_app(create: Callable[[], ASGIApp]) -> ASGIApp:
+    """Return an application that is created at its first request."""
+    get_app = cache(create)
+
+    async def handle(scope: Scope, receive: Receive, send: Send) -> None:
+        await get_app()(scope, receive, send)
+
+    return handle
 
 
 def create_agent_app(backend: Backend, rules: AccessRules) -> ASGIApp:

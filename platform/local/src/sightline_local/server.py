@@ -12,6 +12,7 @@ import time
 from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import Future
 from dataclasses import dataclass, field
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -20,7 +21,7 @@ from starlette.routing import Route
 from sightline_core.errors import SightlineError
 from sightline_core.loopback import is_loopback
 from sightline_local.access_control import AccessRules
-from sightline_local.apps import create_agent_app, create_api_app, create_otlp_app
+from sightline_local.apps import create_agent_app, create_api_app, create_otlp_app, defer_app
 from sightline_local.backend import Backend
 from sightline_local.config.database import Database
 from sightline_local.config.group_states import GroupStates
@@ -64,6 +65,8 @@ class Settings:
     attach_demo: Callable[[Backend], Sequence[Route]] | None = None
     """Called before the intake starts; returns the routes of the demo's page."""
     webhook_only_addressed: bool = False
+    defers_api: bool = False
+    """Whether the API and the console are loaded at their first request, which most runs of tests never make."""
 
     @property
     def intake_host(self) -> str:
@@ -118,8 +121,9 @@ async def serve(
         backend.intake.start_tail(settings.tails)
         otlp_grpc = backend.intake.start_otlp_grpc(settings.intake_host, otlp_grpc_port)
         cleanup.push_async_callback(otlp_grpc.stop)
+        create_api = partial(create_api_app, backend, rules, demo_routes)
         apps = {
-            "api": create_api_app(backend, rules, demo_routes),
+            "api": defer_app(create_api) if settings.defers_api else create_api(),
             "agent": create_agent_app(backend, open_rules),
             "otlp": create_otlp_app(backend, open_rules),
         }
@@ -145,7 +149,7 @@ def serve_in_thread(
     data: Path, open_store: Callable[..., Store] = Store.open, **options: Any
 ) -> Iterator[tuple[dict[str, Any], Backend]]:
     """Run `serve` on free ports, and yield the addresses and the backend. `options` are further `Settings`."""
-    settings = Settings(data, api_port=0, agent_port=0, otlp_port=0, dogstatsd_port=0, **options)
+    settings = Settings(data, api_port=0, agent_port=0, otlp_port=0, dogstatsd_port=0, defers_api=True, **options)
     ready: Future[tuple[dict[str, Any], Backend]] = Future()
     stop = asyncio.Event()
     loop = asyncio.new_event_loop()

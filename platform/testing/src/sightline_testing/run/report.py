@@ -16,6 +16,7 @@ from sightline_testing.server.host import Run
 if TYPE_CHECKING:
     from sightline_testing.server.project import TestedProject
 
+_LOST = "metrics came too fast, so some were lost and not checked; let the DogStatsD client buffer or aggregate them"
 _NO_TRACER = "no spans and no metrics arrived; the command must start its tracer, as with `ddtrace-run`"
 
 
@@ -29,11 +30,12 @@ class Report:
     coverage: Summary | str
     cardinality: Cardinality
     notes: Sequence[str]
+    has_lost_metrics: bool = False
 
     def explain_failure(self, check: str) -> str:
         """Say why the check `coverage` or `cardinality` fails; empty if it passes."""
         if check == "cardinality":
-            return self.cardinality.explain_failure()
+            return self.cardinality.explain_failure() or (_LOST if self.has_lost_metrics else "")
         if isinstance(self.coverage, str):
             return "the coverage was not measured"
         return self.coverage.explain_failure(PROJECT_EXCLUDE)

@@ -8,6 +8,7 @@ import sys
 import tempfile
 from collections.abc import Mapping, Sequence
 from contextlib import ExitStack, closing
+from dataclasses import replace
 from logging.handlers import BufferingHandler
 from pathlib import Path
 from typing import TYPE_CHECKING, cast
@@ -90,7 +91,9 @@ def run_with_backend(
         relay.drain()
         run.store.flush()
         warnings += [record.getMessage() for record in backend_log.buffer]
-        return code, build_report(run, project, [*warnings, describe_losses(count_losses(target.backend, relay))])
+        report = build_report(run, project, [*warnings, describe_losses(count_losses(target.backend, relay))])
+        lost = relay.count_lost() + target.backend.intake.counters()["dogstatsd.udp"]["dropped"]
+        return code, replace(report, has_lost_metrics=lost > 0)
 
 
 def _create_folder() -> tempfile.TemporaryDirectory[str]:
