@@ -13,6 +13,8 @@ __all__ = ["Alerts", "FixtureError", "Log", "MonitorResult", "Processes", "Sight
 
 # The backend's process imports this package too, and should not wait for pytest.
 pytest_plugins = ["sightline_testing.plugin"]
+# pytest would compile each of our modules again to rewrite its assertions, which doubles the cost of loading them.
+getattr(__spec__.loader, "_must_rewrite", set()).discard(__name__)
 
 
 def __getattr__(name: str) -> Any:

@@ -2,14 +2,13 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from typing import NamedTuple
 
 PROBE = "sightline.probe"
 """The name of a span, and the start of a metric's name, that only tests the connection."""
 
 
-@dataclass(frozen=True, slots=True)
-class Addresses:
+class Addresses(NamedTuple):
     """The URLs of the tests' backend, all on 127.0.0.1. `dogstatsd` is `host:port`."""
 
     api: str

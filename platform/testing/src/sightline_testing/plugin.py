@@ -5,7 +5,7 @@ from __future__ import annotations
 import math
 import os
 import warnings
-from contextlib import contextmanager
+from contextlib import ExitStack, contextmanager, suppress
 from functools import cache
 from typing import TYPE_CHECKING, Any
 
@@ -183,16 +183,22 @@ def sightline_session() -> Iterator[Processes]:
     session.children.stop(wait=session.keeps_all or session.connection.is_under_run)
 
 
-@pytest.fixture(autouse=True)
-def _sightline_variables(request: pytest.FixtureRequest) -> Iterator[None]:
-    """Set the variables of a test with the fixture before its other fixtures, which may change and restore them."""
+@pytest.hookimpl(tryfirst=True)
+def pytest_fixture_setup(request: pytest.FixtureRequest) -> None:
+    """Set the variables of a test with `sightline` before its first own fixture, which may change and restore them."""
+    test = request.node
     session = _get_session()
-    if "sightline" not in request.fixturenames or session.keeps_all:
-        yield
+    if request.scope != "function" or "sightline" not in getattr(test, "fixturenames", ()) or session.keeps_all:
         return
-    session.start()
-    with session.use_variables():
-        yield
+    if _PREPARED in test.stash:
+        return
+    cleanup = ExitStack()
+    test.addfinalizer(cleanup.close)
+    test.stash[_PREPARED] = True
+    cleanup.callback(test.stash.__delitem__, _PREPARED)  # the test may be run again
+    with suppress(FixtureError):  # the fixture itself raises it
+        session.start()
+        cleanup.enter_context(session.use_variables())
 
 
 @pytest.fixture

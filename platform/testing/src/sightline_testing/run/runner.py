@@ -79,7 +79,7 @@ def run_with_backend(
         cleanup.callback(logging.getLogger("sightline_local").removeHandler, backend_log)
         folder = Path(cleanup.enter_context(_create_folder()))
         target = Target(*cleanup.enter_context(serve_in_thread(data or folder / "data", RunStore.open)))
-        run = Run(cast("RunStore", target.backend.store), env_name, sets_env)
+        run = Run(cast("RunStore", target.backend.store), env_name, sets_env, exclusions=[])
         run.store.env_rule = EnvRule(env, frozenset(own_envs), is_set=sets_env or own_envs == {env})
         relay = cleanup.enter_context(closing(Relay()))
         relay.attach(target)

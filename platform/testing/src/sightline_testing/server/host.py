@@ -7,12 +7,10 @@ import shutil
 import socket
 import threading
 import time
-import traceback
 from contextlib import ExitStack, suppress
-from dataclasses import asdict, dataclass, field
 from importlib.util import find_spec
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, cast
+from typing import TYPE_CHECKING, Any, NamedTuple, cast
 
 from sightline_testing.server.relay import Relay, Target
 
@@ -25,14 +23,13 @@ if TYPE_CHECKING:
 _NEEDED = ("duckdb", "starlette", "uvicorn")
 
 
-@dataclass(frozen=True, slots=True)
-class Run:
+class Run(NamedTuple):
     """The store and the options of `sightline run`. pytest adds its own exclusions of the coverage."""
 
     store: RunStore
     env_name: str | None
     sets_env: bool
-    exclusions: list[str] = field(default_factory=list)
+    exclusions: list[str]
 
 
 class Host:
@@ -76,7 +73,7 @@ class Host:
             from sightline_core.installation import require_extra
 
             require_extra("testing", *_NEEDED, what="without `sightline run`, the fixture `sightline`")
-        return asdict(self._relay.addresses), bool(self._run and self._run.sets_env)
+        return self._relay.addresses._asdict(), bool(self._run and self._run.sets_env)
 
     def choose_project(self, root: str, file: str, env: str | None) -> tuple[str, str]:
         """Return the tag `env`, and a line that names the project."""
@@ -137,6 +134,8 @@ class Host:
             call = getattr(self, method, None) or getattr(self._requests, method)
             return [number, call(**arguments), None]
         except Exception as error:  # noqa: BLE001 - the other tests still need the backend
+            import traceback
+
             from sightline_core.errors import SightlineError
 
             if isinstance(error, SightlineError):
