@@ -68,6 +68,7 @@ ELSEWHERE = {
     "drill run --junit": "needs a server; `atomic_files` writes it",
     "load run --ledger": "tests/synthetics/load/test_ledger.py",
     "local status-page --out": "needs a server; `atomic_files` writes it",
+    "run --report": "starts a server; `atomic_files` writes it",
     "sbom image --out": "needs syft; `atomic_files` writes it",
     "sbom python --out": "needs the extra `sbom`; `atomic_files` writes it",
     "sbom scan --out": "needs grype; `atomic_files` writes it",

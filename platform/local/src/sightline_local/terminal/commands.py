@@ -130,7 +130,7 @@ def _connect(url: str, data: Path | None) -> Iterator[str]:
     """Yield the address of a backend that can find all that has arrived."""
     if data is None:
         address = url.rstrip("/")
-        read_response(send("POST", f"{address}{PREFIX}/flush"), address)
+        fetch(f"{address}{PREFIX}/flush")
         yield address
         return
     if not (data / "config.sqlite").is_file():

@@ -28,7 +28,7 @@ def routes(backend: Backend, *, has_demo: bool = False) -> list[Route]:
         Route(f"{PREFIX}/overview", pages.overview),
         Route(f"{PREFIX}/contents", pages.contents),
         Route(f"{PREFIX}/counters", pages.counters),
-        Route(f"{PREFIX}/flush", pages.flush, methods=["POST"]),
+        Route(f"{PREFIX}/flush", pages.flush),
         Route(f"{PREFIX}/traces/{{id}}", pages.trace),
         Route(f"{PREFIX}/service", pages.service),
         Route(f"{PREFIX}/service-map", pages.service_map),
