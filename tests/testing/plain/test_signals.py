@@ -227,3 +227,17 @@ def test_ddtrace_is_probed_once_it_is_in_use(sightline):
     tracer.configure(trace_processors=[Discard()])
     with pytest.raises(FixtureError, match="ddtrace's tracer"):
         sightline.spans(timeout=0)
+
+
+def test_a_shared_program_sends_a_metric(sightline, sightline_session):
+    code = "import datadog, os, socket; datadog.statsd.increment('started')\n"
+    code += "server = socket.create_server(('127.0.0.1', int(os.environ['PORT']))); __import__('signal').pause()"
+    sightline_session.start([sys.executable, "-c", code])
+    assert sightline.metric("sum:started{*}") == 1
+
+
+def test_that_program_stays_connected_but_another_is_not(sightline):
+    assert sightline.metric("sum:billing.declined{*}") is None
+    sightline.start(["true"], listens=False)
+    with pytest.raises(FixtureError, match="cannot be probed"):
+        sightline.metric("sum:billing.declined{*}")

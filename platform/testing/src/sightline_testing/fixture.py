@@ -66,6 +66,7 @@ class Sightline(Processes):
         self._notes: list[str | Alerts] = []
         self._quiet_keys: set[str] = set()
         session.wait_for_others()
+        session.note_shared_signals()
         self._clear(begin_test=True)
 
     def spans(self, query: str = "*", *, at_least: int = 1, timeout: float | None = None) -> list[Span]:
@@ -153,6 +154,7 @@ class Sightline(Processes):
 
     def _close(self) -> str:
         """Stop the test's programs. Return a warning about unfinished spans, if there are any."""
+        self._session.has_only_shared = self._has_only_shared
         self._children.stop(wait=self._session.keeps_all or self._session.connection.is_under_run)
         self._session.flush(self._children)
         return self._describe_unfinished()
@@ -164,6 +166,10 @@ class Sightline(Processes):
     def _has_other_processes(self) -> bool:
         session = self._session
         return self._children.running or self._has_outsiders or session.children.running or session.has_outsiders
+
+    @property
+    def _has_only_shared(self) -> bool:
+        return self._session.children.running and not (self._children.has_started or self._has_outsiders)
 
     def _clear(self, *, begin_test: bool) -> None:
         self._session.flush(self._children)
@@ -218,7 +224,8 @@ class Sightline(Processes):
         is_local = not (self._has_other_processes or self._children.has_started)
         if signal == "logs" and not is_local and (self._children.has_logs or self._session.children.has_logs):
             return
-        require_signal(self._session, what, signal, metric, is_local=is_local)
+        was_sent = self._has_only_shared and signal in self._session.shared_signals
+        require_signal(self._session, what, signal, metric, is_local=is_local, was_sent=was_sent)
 
     def _require_complete(self, what: str, *, needs_spans: bool = True) -> None:
         __tracebackhide__ = True

@@ -36,6 +36,8 @@ class Session:
         env: the tag `env` of all telemetry; empty if the project has none, or has not been read.
         summary: a line that names the project; empty until it has been read.
         children: the processes that serve several tests.
+        shared_signals: the signals that have arrived in earlier tests whose only programs were those.
+        has_only_shared: whether that holds for the last test that has ended.
         has_outsiders: whether a process that the fixture did not start may send telemetry to any test.
         export_delay_s: the time within which another process sends its telemetry.
         keeps_all: whether the telemetry of all tests is kept, for the coverage.
@@ -57,6 +59,8 @@ class Session:
         self.env = ""
         self.summary = ""
         self.children = Children(self.folder, self.addresses, self.wait_for_export)
+        self.shared_signals: set[str] = set()
+        self.has_only_shared = False
         self.has_outsiders = False
         self.export_delay_s = EXPORT_DELAY_S
         self.keeps_all = False
@@ -179,6 +183,14 @@ class Session:
         """Wait until the processes that serve several tests have sent their telemetry, if there are any."""
         if self.children.running or self.has_outsiders:
             self.wait_for_export()
+
+    def note_shared_signals(self) -> None:
+        """Note what has arrived in the last test, since a healthy program may send no log or metric in the next."""
+        if not self.children.running:
+            self.shared_signals.clear()
+        elif self.has_only_shared:
+            signals = ("logs", "metrics")
+            self.shared_signals.update(name for name in signals if self.connection.call("has_arrived", marks=[name]))
 
     @property
     def _is_reading(self) -> bool:

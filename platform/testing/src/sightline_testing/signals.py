@@ -20,26 +20,27 @@ _HELP = (
 )
 
 
-def require_signal(session: Session, what: str, signal: str, metric: str, *, is_local: bool) -> None:
+def require_signal(session: Session, what: str, signal: str, metric: str, *, is_local: bool, was_sent: bool) -> None:
     """Raise a `FixtureError` that begins with `what` unless a signal is connected.
 
     `metric` is the name that was asked for, if any. Unless the application `is_local`, a probe proves nothing.
+    The signal `was_sent` if the same programs have delivered it in an earlier test.
     """
     __tracebackhide__ = True
-    if not _find_problem(session, signal, metric, is_local=is_local):
+    if not _find_problem(session, signal, metric, is_local=is_local, was_sent=was_sent):
         return
     gc.collect()  # a client that an earlier test has mocked may be garbage
-    if problem := _find_problem(session, signal, metric, is_local=is_local):
+    if problem := _find_problem(session, signal, metric, is_local=is_local, was_sent=was_sent):
         message = f"{what}, but the signal `{signal}` is not connected"
         raise FixtureError(message, why=problem, help=_HELP.format(signal=signal))
 
 
-def _find_problem(session: Session, signal: str, metric: str, *, is_local: bool) -> str:
+def _find_problem(session: Session, signal: str, metric: str, *, is_local: bool, was_sent: bool) -> str:
     if name := session.mocks.find_replaced(signal):
         return f"the test has replaced `{name}` with a mock"
     if metric and _has_arrived(session, f"metric:{metric}"):
         return ""
-    has_data = _has_arrived(session, signal)
+    has_data = was_sent or _has_arrived(session, signal)
     if not has_data and not is_local:
         return f"no {signal} have arrived in this test, and the clients of another process cannot be probed"
     if signal == "logs":
