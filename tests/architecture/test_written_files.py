@@ -64,6 +64,7 @@ WRITTEN = {
 }
 """What is written in one go, and the rest of a command line that writes it."""
 ELSEWHERE = {
+    "audit --output": "needs a server; `atomic_files` writes it",
     "compliance github --out": "needs a server; `atomic_files` writes it",
     "drill run --junit": "needs a server; `atomic_files` writes it",
     "load run --ledger": "tests/synthetics/load/test_ledger.py",

@@ -29,7 +29,7 @@ def metrics(backend):
     ("query", "code", "message"),
     [
         ("avg:queue.depth{env:prod} by {service}", 0, "1 of 1 metric queries have data"),
-        ("default_zero(avg:queue.dept{*})", 1, "the nearest is `queue.depth`"),
+        ("default_zero(avg:queue.dept{*})", 1, "did you mean `queue.depth`"),
         ("avg:queue.depth{env:prd}", 1, "did you mean `env:prod`"),
         ("sum:trace.http.request.errors{service:billing}", 1, "has the operations flask.request"),
     ],
@@ -38,7 +38,7 @@ def test_a_query_without_data_gets_the_nearest_name(cli, api, query, code, messa
     write_project("monitors: monitors")
     write_monitor(query=query)
     assert message in cli("doctor", code).out
-    assert api.writes == []
+    assert api.changes == []
 
 
 @pytest.mark.parametrize(
@@ -84,4 +84,5 @@ def test_a_rate_limit_keeps_the_results_and_says_what_is_left(cli, api):
     passed, left = read_data_verdicts(cli)
     assert passed == "30 of 100 metric queries have data"
     assert left.startswith("70 of 100 queries were not checked")
-    assert api.log.count(("GET", "/api/v1/query")) == 2
+    before_assumptions = api.log[: api.log.index(("GET", "/api/v1/monitor"))]
+    assert before_assumptions.count(("GET", "/api/v1/query")) == 2

@@ -58,7 +58,7 @@ def test_muted_pages_with_a_misspelt_handle_fail_and_nothing_is_written(cli, api
     assert len(alerts) < len(backend.monitors()), "the parts of composites are no alerts"
     assert verdicts[0]["message"].startswith(f"{len(alerts)} of {len(alerts)} alerts: muted by the downtime")
     assert_only(read(cli, "handle"), "failed", "did you mean `@pagerduty-billing`?")
-    assert api.writes == []
+    assert api.changes == []
 
 
 @pytest.mark.parametrize(("scope", "state"), [("env:prod", "warning"), ("env:staging", "ok")])

@@ -112,10 +112,13 @@ def test_the_workflow_is_valid_and_its_commands_work(cli):
     cli("init")
     file = Path(".github/workflows/sightline.yml")
     subprocess.run([need("actionlint"), file], check=True)
-    for job in yaml.safe_load(file.read_text())["jobs"].values():
+    jobs = yaml.safe_load(file.read_text())["jobs"]
+    doctor = jobs["drift"]["steps"].pop()["run"].removeprefix("sightline").replace('"$ENVIRONMENT"', "prod")
+    for job in jobs.values():
         line = job["steps"][-1]["run"].removeprefix("sightline").partition(">>")[0]
         output = cli(line.replace('"$ENVIRONMENT"', "prod")).out
     assert "No drift" in output
+    assert "FAIL data: no data" in cli(doctor, 1).out
 
 
 @pytest.mark.slow

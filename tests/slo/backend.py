@@ -113,6 +113,12 @@ class Proxy:
             connection.close()
 
     @property
+    def changes(self) -> list[tuple[str, str]]:
+        """The requests that neither read, search nor validate."""
+        reads = ("/validate", "/search", "/aggregate", "/dora/deployments")
+        return [(method, path) for method, path in self.log if method in WRITES and not path.endswith(reads)]
+
+    @property
     def writes(self) -> list[tuple[str, str]]:
         """What was written, as (method, kind)."""
         return [(method, path.split("/")[3]) for method, path in self.log if method in WRITES]

@@ -34,6 +34,7 @@ def minutes(newest, oldest=1400, every=1):
         (5, True, {HITS: Data((*minutes(12, 20).lines, *minutes(40).lines), 720)}, []),
         (5, True, {HITS: Data((*minutes(12, 300).lines, *minutes(900).lines), 720)}, [HITS]),
         (5, True, {}, []),
+        (5, False, {HITS: minutes(40, every=60)}, []),
         (12, True, {HITS: minutes(12)}, []),
         (5, False, {HITS: minutes(60, 70)}, [HITS]),
         (5, False, {HITS: minutes(61, 70)}, []),
@@ -51,6 +52,7 @@ def test_a_monitor_waits_for_its_delay_and_its_shortest_window():
         {"type": "slo alert", "query": burn_rate, "options": {"evaluation_delay": 900}},
         {"type": "query alert", "query": f"sum(last_1h):{ERRORS}.as_count() > 3"},
         {"type": "query alert", "query": "avg(last_10m):avg:depth{*} by {host} > 3"},
+        {"type": "query alert", "query": "avg(last_15m):avg:depth{*} > 3", "options": {"require_full_window": True}},
         {"type": "composite", "query": "1 && 2"},
         {"type": "slo alert", "query": burn_rate.replace("slo:a", "slo:elsewhere")},
     ]
@@ -60,6 +62,7 @@ def test_a_monitor_waits_for_its_delay_and_its_shortest_window():
         (1200, {HITS, ERRORS}, {HITS, ERRORS}),
         (3600, {ERRORS}, {HITS, ERRORS}),
         (600, {"avg:depth{*}"}, set()),
+        (300, {"avg:depth{*}"}, set()),
     ]
 
 

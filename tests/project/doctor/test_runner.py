@@ -21,8 +21,9 @@ def stub(monkeypatch):
     return api
 
 
-def run():
-    return list(examine(None, (NOW - 3600, NOW), lambda _text: None))
+def run(**options):
+    verdicts = examine(None, (NOW - 3600, NOW), lambda _text: None, **options)
+    return [verdict for verdict in verdicts if verdict.subject not in {"assumption", "endpoint"}]
 
 
 @table(
@@ -57,6 +58,15 @@ def test_handles_are_only_looked_up_in_an_organisation(stub, status, words):
     write_monitor(message="@pagerduty-billing")
     stub.answers[STATUS] = status
     assert words in run()[-1].message
+
+
+@pytest.mark.parametrize(("read_only", "states"), [(False, ["ok", "failed"]), (True, ["ok"])])
+def test_the_key_of_a_schedule_need_not_write(stub, read_only, states):
+    write_project("monitors: monitors")
+    write_monitor()
+    permission = {"type": "permissions", "attributes": {"name": "monitors_read"}}
+    stub.answers["GET /api/v2/current_user"] = {"included": [permission]}
+    assert [verdict.state for verdict in run(read_only=read_only) if verdict.subject == "permission"] == states
 
 
 def test_a_file_with_an_error_is_not_checked(stub):

@@ -31,6 +31,7 @@ class Command(NamedTuple):
 
 
 COMMANDS = {
+    "audit": Command("sightline_project.commands.audit:command", "Find the monitors that cannot fire.", "datadog"),
     "check": Command("sightline_project.commands.check:command", "Validate and test the whole project, offline."),
     "compliance": Command("sightline_compliance.cli:main", "Assess controls by signed evidence.", "compliance"),
     "dashboards": Command("sightline_dashboards.cli:main", "List and compile dashboards."),
@@ -66,7 +67,7 @@ COMMANDS = {
     "verify": Command("sightline_signing.cli:verify", "Verify images, files and releases against a policy.", "signing"),
 }
 SECTIONS = {
-    "Start": ("init", "check", "run", "plan", "push", "drift", "render", "doctor", "investigate", "demo"),
+    "Start": ("audit", "init", "check", "run", "plan", "push", "drift", "render", "doctor", "investigate", "demo"),
     "Areas": ("slo", "dashboards", "journeys", "load", "drill", "datadog", "local"),
     "Platform": ("eks", "vault", "kube", "signing", "sign", "verify", "slsa", "sbom", "compliance", "secops"),
     "Reference": ("rule", "schema"),

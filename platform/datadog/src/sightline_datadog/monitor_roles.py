@@ -113,7 +113,10 @@ class ParsedMonitor:
 
 
 def explain_refusal(body: Mapping[str, Any] | None, why: str) -> str:
-    """Return why Datadog refused an object; for a combined page, with the field that avoids it."""
-    if why and ParsedMonitor(body or {}).role is Role.COMBINED_PAGE:
+    """Return why Datadog refused an object; for a composite of an SLO's alerts, with the field that avoids it."""
+    monitor = ParsedMonitor(body or {})
+    if why and monitor.role is Role.COMBINED_PAGE:
         return f"{why}; if Datadog does not accept this page, remove `alerting.combine`, so that each window pages"
+    if why and monitor.body.get("type") == "composite" and monitor.list_values("slo:"):
+        return f"{why}; if Datadog does not accept this alert, remove `guard` from its SLO, so that it needs no parts"
     return why

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Any
 from urllib.parse import quote_plus
 
 from sightline_core.errors import SightlineError
+from sightline_core.typed_values import pick_text
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Mapping, Sequence
@@ -31,6 +32,7 @@ class Line:
     scope: str
     tags: Mapping[str, str]
     points: Mapping[int, float]
+    unit: str = ""
 
 
 @dataclass(frozen=True, slots=True)
@@ -108,6 +110,16 @@ def read_batch(transport: Transport, queries: Sequence[str], start: int, end: in
         return [Failed("unexpected form of the answer", answer)] * len(queries)
 
 
+def read_separately(transport: Transport, queries: Sequence[str], start: int, end: int) -> Iterator[Result]:
+    """Like `read_batch`, but a query that Datadog refuses does not fail the others: they are sent again in halves."""
+    results = read_batch(transport, queries, start, end)
+    if isinstance(results[0], Failed) and results[0].refused and len(queries) > 1:
+        yield from read_separately(transport, queries[: len(queries) // 2], start, end)
+        yield from read_separately(transport, queries[len(queries) // 2 :], start, end)
+    else:
+        yield from results
+
+
 def roll_up(query: str, step_s: int) -> str:
     """Return a query with a point for each step, aggregated over time as it is over its series."""
     method = query.partition(":")[0]
@@ -149,7 +161,8 @@ def _parse_lines(body: Any, count: int) -> Iterable[list[Line]]:
         if points:
             tags = {key: value for key, _, value in (tag.partition(":") for tag in series.get("tag_set") or ())}
             index = series["query_index"] if count > 1 else 0
-            lines[index].append(Line(str(series.get("scope", "")), tags, points))
+            unit = pick_text((series.get("unit") or [None])[0], "name")
+            lines[index].append(Line(str(series.get("scope", "")), tags, points, unit))
     return lines.values()
 
 

@@ -56,7 +56,7 @@ class RateLimiter:
     def take(self, method: str, path: str) -> float:
         """Count a request, and return how many seconds to wait before sending it."""
         with self._lock:
-            limit = self._limits.get(self._names.get(_route(method, path), ""))
+            limit = self._limits.get(self._names.get(find_route(method, path), ""))
             now = self._clock()
             if limit is None or now >= limit.until:
                 return 0.0
@@ -70,7 +70,7 @@ class RateLimiter:
         left, wait = headers.get("x-ratelimit-remaining", ""), asked_wait(headers, self._clock())
         if not left.isdigit() or wait is None:
             return
-        route = _route(method, path)
+        route = find_route(method, path)
         with self._lock:
             name = headers.get("x-ratelimit-name") or "/".join(map(str, route))
             self._names[route] = name
@@ -83,7 +83,7 @@ class RateLimiter:
             self._limits[name] = _Limit(least, until)
 
 
-def _route(method: str, path: str) -> tuple[str, str, int]:
+def find_route(method: str, path: str) -> tuple[str, str, int]:
     """Return what requests with the same limit have in common. A list and one of its objects have different limits."""
     steps = path.split("/")
     return method, "/".join(steps[:4]), len(steps)

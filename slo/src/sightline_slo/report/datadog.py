@@ -137,15 +137,18 @@ class _Reader:
         self, queries: Sequence[tree.MetricQuery], method: tuple[str, ...], start: int, end: int
     ) -> dict[tree.MetricQuery, dict[int, float]]:
         # Two months have at most 1,488 hours, and Datadog gives 1,500 points.
-        rollup = tree.Call("rollup", (*method, str(HOUR_S)))
-        hourly = (
-            replace(query, calls=(*(call for call in query.calls if call.name not in {"rollup", "fill"}), rollup))
-            for query in queries
-        )
+        hourly = (_by_hour(query, method) for query in queries)
         results = read_series(self.transport, map(canonical, hourly), start, end - 1)
         return {
             query: require_counts(result, "read the metrics") for query, result in zip(queries, results, strict=True)
         }
+
+
+def _by_hour(query: tree.MetricQuery, method: tuple[str, ...]) -> tree.MetricQuery:
+    if query.aggregator == "count":
+        method = ()  # only distributions are counted, and their rollup has no method
+    calls = [call for call in query.calls if call.name not in {"rollup", "fill"}]
+    return replace(query, calls=(*calls, tree.Call("rollup", (*method, str(HOUR_S)))))
 
 
 def _count_seconds(changes: Sequence[Sequence[float]], month: Month, corrected: Sequence[Interval]) -> Hours:

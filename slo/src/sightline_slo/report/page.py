@@ -12,7 +12,7 @@ from sightline_slo.status.model import State
 from sightline_slo.status.page import draw_budget, format_document, format_state
 
 _STATES = {Verdict.MISSED: State.BREACHED, Verdict.GAPS: State.WARNING, Verdict.MET: State.OK}
-_STYLE = """
+STYLE = """
 main>h2{margin-top:2.5rem;font-size:1.25rem}h3{margin:0;font-size:1.0625rem}ul{margin:.25rem 0;padding-left:1.25rem}
 .cards{display:grid;grid-template-columns:repeat(auto-fill,minmax(min(100%,30rem),1fr));gap:1rem;align-items:start}
 section{margin:0}section .soft{font-size:.875rem}.legend{white-space:nowrap;margin-left:.6em}
@@ -42,7 +42,7 @@ def format_page(reports: Sequence[SloReport], month: Month, source: str) -> str:
             f"<table><thead><tr>{heads}</tr></thead><tbody>{rows}</tbody></table></div>",
             f'<div class="cards">{cards}</div>',
         ]
-    return format_document(title, "".join(parts), _STYLE)
+    return format_document(title, "".join(parts), STYLE)
 
 
 def _align(head: str) -> str:

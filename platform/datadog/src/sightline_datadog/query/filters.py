@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
 from sightline_datadog.query import tree
@@ -103,6 +104,19 @@ def find_mixed_filters(expression: tree.Expression | None) -> tuple[Problem, ...
             message = f"a filter cannot mix `{min(used & _SYMBOLS)}` with `{min(used & _WORDS)}`"
             problems.append(Problem(SYNTAX, message, *query.at, help="write `AND` for `,`, and `NOT` for `!`"))
     return tuple(problems)
+
+
+def join_filters(parts: Sequence[tree.Filter]) -> tree.All:
+    """Return the filter that requires all parts, with `,` or AND as the parts allow."""
+    kept = tuple(part for part in parts if part != tree.Term("*")) or (tree.Term("*"),)
+    used = {word.upper() for part in kept for node in tree.walk_filter(part) for word in _list_operators(node)}
+    # The outermost parts are always printed with commas.
+    return tree.All((tree.All(kept),) if used & _WORDS and len(kept) > 1 else kept)
+
+
+def split_filter(where: tree.Filter) -> list[tree.Filter]:
+    """Return the parts that a filter requires, whether `,` or AND joins them."""
+    return [inner for part in where.parts for inner in split_filter(part)] if isinstance(where, tree.All) else [where]
 
 
 def _list_operators(node: tree.Filter) -> list[str]:

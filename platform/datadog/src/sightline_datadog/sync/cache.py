@@ -104,13 +104,18 @@ class Cache:
 
 
 def open_cache(target: Target, environ: Mapping[str, str] = os.environ) -> Cache:
-    """Return the cache of a target. Its name depends on the API key, because organisations share an address."""
+    """Return the cache of a target."""
+    return Cache(find_cache_file(target, "datadog", environ))
+
+
+def find_cache_file(target: Target, folder: str, environ: Mapping[str, str]) -> Path | None:
+    """Return a target's file in the user's cache, if any. It depends on the API key: organisations share an address."""
     home = environ.get("HOME")
     base = environ.get("XDG_CACHE_HOME") or (f"{home}/.cache" if home else "")
     if not base:
-        return Cache(None)
+        return None
     name = hashlib.sha256(f"{target.host}\n{target.api_key}".encode()).hexdigest()[:16]
-    return Cache(Path(base) / "sightline" / "datadog" / f"{name}.json")
+    return Path(base) / "sightline" / folder / f"{name}.json"
 
 
 def _load(path: Path) -> tuple[dict[str, dict[str, Any]], dict[str, dict[str, int]]]:

@@ -58,8 +58,7 @@ def check_tag_policies(plan: Plan, transport: Transport, places: Places) -> list
     if not changes:
         return []
     try:
-        answer = transport.request("GET", "/api/v2/monitor/policy")
-        policies = extract(answer, _parse_policies, "read them")
+        policies = read_policies(transport)
     except SightlineError as error:
         message = f"the tag policies were not checked: {error.why or error.message}"
         return [Diagnostic.warning(NOT_VALIDATED, message, fix="reading them needs the permission `monitors_read`")]
@@ -69,6 +68,15 @@ def check_tag_policies(plan: Plan, transport: Transport, places: Places) -> list
             place = places.get((change.project, change.name))
             names.setdefault((change.kind, violation, _suggest_fix(change, policy), place), []).append(change.name)
     return [_report(join_names(refused), *finding) for finding, refused in names.items()]
+
+
+def read_policies(transport: Transport) -> list[TagPolicy]:
+    """Return the tag policies of the organisation.
+
+    Raises:
+        SightlineError: the API refused or did not answer.
+    """
+    return extract(transport.request("GET", "/api/v2/monitor/policy"), _parse_policies, "read them")
 
 
 def _parse_policies(body: Any) -> list[TagPolicy]:

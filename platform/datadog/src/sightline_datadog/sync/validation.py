@@ -52,7 +52,7 @@ def validate_monitors(plan: Plan, documents: Sequence[Document], session: Sessio
     ready = [
         replace(change, body=body)
         for change in monitors
-        if not references(body := _fill_message(resolve(change.body, ids)))
+        if not references(body := fill_message(resolve(change.body, ids)))
         and not any(metric in body.get("query", "") for metric in metrics)
     ]
     refusals, failures = _request_validation(ready, session)
@@ -74,7 +74,7 @@ def validate_monitors(plan: Plan, documents: Sequence[Document], session: Sessio
     return replace(plan, problems=(*plan.problems, *problems))
 
 
-def _fill_message(body: dict[str, Any]) -> dict[str, Any]:
+def fill_message(body: dict[str, Any]) -> dict[str, Any]:
     """Return a monitor with a made-up ID for each reference in its message, where an ID is only part of a link."""
     if waiting := references(body.get("message")):
         return {**body, "message": resolve(body["message"], dict.fromkeys(waiting, "0"))}

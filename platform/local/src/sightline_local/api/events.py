@@ -72,7 +72,7 @@ def routes(backend: Backend) -> list[Route]:
 
 
 def _without_details(event: Mapping[str, Any]) -> dict[str, Any]:
-    """Leave out the attributes of a change event, which only the API v2 has."""
+    """Leave out the attributes of a change or an alert, which only the API v2 has."""
     return {key: value for key, value in event.items() if key != "details"}
 
 
@@ -130,6 +130,8 @@ def _as_v1(event: Mapping[str, Any]) -> dict[str, Any]:
     source = "alert" if event["kind"] == "monitor" else event["kind"]
     kind = _TYPES.get(str(event["state"]), "info")
     fields |= {"alert_type": kind, "priority": "normal", "source_type_name": source}
+    if source == "alert" and str(event["monitor_id"]).isdecimal():
+        fields["details"] = orjson.dumps({"monitor_id": int(event["monitor_id"])}).decode()
     return _format(str(event["id"]), event["at"] // 1000, fields)
 
 

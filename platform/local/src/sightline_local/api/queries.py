@@ -22,6 +22,7 @@ from sightline_local.api.query_series import (
 from sightline_local.api.responses import ApiError, Handlers, invalid_parameter, read_int, read_json, respond
 from sightline_local.api.slo_measures import PERCENTAGES
 from sightline_local.evaluation_sources import open_sources
+from sightline_local.metric_metadata import Metadata
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -39,6 +40,7 @@ _MIN_INTERVAL_S = 1
 _PERCENT = {
     "family": "percentage", "name": "percent", "plural": "percent", "scale_factor": 1.0, "short_name": "%", "id": 17,
 }  # fmt: skip
+_SHARE_UNITS = {"percent": [_PERCENT, None], "fraction": [{"family": "percentage", "name": "fraction"}, None]}
 
 
 def routes(backend: Backend) -> list[Route]:
@@ -69,8 +71,9 @@ class Queries(Handlers):
             results = await run_in_threadpool(self._compute_lines, text, window)
         except NotEvaluatedError as error:
             raise invalid_parameter("query", f"{error}") from None
+        units = await run_in_threadpool(self._list_units, [expression for expression, _ in results])
         series = [
-            _format_series(expression, group, line, window) | {"query_index": index}
+            _format_series(expression, group, line, window) | {"query_index": index, "unit": units[index]}
             for index, (expression, lines) in enumerate(results)
             for group, line in sorted(lines.items())
             if line
@@ -90,6 +93,14 @@ class Queries(Handlers):
                 "message": "",
             }
         )
+
+    def _list_units(self, expressions: Sequence[tree.Expression]) -> list[Any]:
+        """Return the unit of each plain query that is a percentage or a fraction, and None for the others."""
+        metadata = Metadata(self._backend)
+        names = [
+            metadata.describe(node.metric)["unit"] if isinstance(node, tree.MetricQuery) else "" for node in expressions
+        ]
+        return [_SHARE_UNITS.get(name) for name in names]
 
     def _compute_lines(self, text: str, window: QueryWindow) -> list[tuple[tree.Expression, Lines]]:
         with open_sources(self._backend) as sources:
@@ -194,7 +205,6 @@ def _format_series(
         "start": points[0][0] * 1000,
         "end": (points[-1][0] + window.interval) * 1000 - 1000,
         "pointlist": [[moment * 1000, value] for moment, value in points],
-        "unit": None,
     }
 
 

@@ -73,7 +73,7 @@ def format_event(event: Record) -> Record:
 
 
 def _read_details(event: Record) -> Record:
-    """Return the attributes of a change event; other events have none."""
+    """Return the attributes of a change or an alert; other events have none."""
     return dict(json.loads(event.get("details", "{}")))
 
 

@@ -6,6 +6,7 @@ from collections import defaultdict
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
+from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_local.store.arrow_batches import build_table_sql
 from sightline_local.store.bins import build_count_sql, compute_quantile
 
@@ -90,6 +91,8 @@ def scan_points(rows: Rows, aggregation: Aggregation, groups: Sequence[Sequence[
         return rows(_build_scalar_sql(aggregation, moment, joined))
     if aggregation.percentile is None:
         summand = aggregation.summand
+        if not summand and aggregation.over_series not in _SUMMARY:
+            raise NotEvaluatedError(f"unsupported aggregator `{aggregation.over_series}` for a distribution")
         table, value = (summand[0], f"sum({summand[1]})") if summand else ("samples", _SUMMARY[aggregation.over_series])
         return rows(f"SELECT g, {moment}, {value} FROM {table} {joined} GROUP BY g, moment ORDER BY g, moment")  # noqa: S608 - only integers and constants
     bins: dict[tuple[int, int], list[tuple[float, float, float]]] = defaultdict(list)

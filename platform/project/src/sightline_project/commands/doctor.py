@@ -1,8 +1,8 @@
 """Check that a page would reach somebody.
 
 Names muted alerts, unknown handles and queries without data, and checks the site, keys, permissions, extras and
-programs. In Prometheus, checks that the rules are loaded, current and healthy. Nothing is written.
-Exit code 1 if a check fails.
+programs. In Prometheus, checks that the rules are loaded, current and healthy. Tries what Sightline assumes about
+Datadog, and each request that an investigation needs. Nothing is written. Exit code 1 if a check fails.
 """
 
 from __future__ import annotations
@@ -31,14 +31,19 @@ _LABELS = {
 @click.command("doctor", help=__doc__)
 @click.option("--env", metavar="NAME", help="Only this environment. Default: all.")
 @click.option("--since", type=DurationOption(), default="1d", show_default=True, help="How far back to look for data.")
+@click.option("--read-only", is_flag=True, help="The key is not for a push, so it needs no permission to write.")
+@click.option("--summary", is_flag=True, help="Print no names, queries or values, for a bug report.")
 @click.option("--json", "as_json", is_flag=True, help="Print JSON.")
-def command(env: str | None, since: float, *, as_json: bool) -> int:
+def command(env: str | None, since: float, *, as_json: bool, read_only: bool = False, summary: bool = False) -> int:
     """Print the verdicts."""
     from sightline_project.doctor.runner import examine
+    from sightline_project.doctor.summary import summarize
 
     console, now = Console.detect(), int(time.time())
-    verdicts = list(examine(env, (max(now - int(since), 0), now), progress_line(console)))
+    verdicts = list(examine(env, (max(now - int(since), 0), now), progress_line(console), read_only=read_only))
     counts = Counter(verdict.state for verdict in verdicts)
+    if summary:
+        verdicts = summarize(verdicts)
     if as_json:
         console.out(dumps(envelope([asdict(verdict) for verdict in verdicts])), end="")
     else:

@@ -93,9 +93,18 @@ class Directory:
         try:
             return self._find(kind, handle.text[1:] if kind == "email" else name)
         except SightlineError as error:
-            forbidden = error.why.startswith("status 403")
-            fix = f"give the application key {_PERMISSIONS[kind]}" if forbidden else ""
-            return self._refusals.setdefault(kind, _not_checked(error.why, fix))
+            return self._give_up(handle, error.why)
+
+    def _give_up(self, handle: Handle, why: str) -> Verdict:
+        if why.startswith("status 501"):  # the answer of the local backend
+            self._transport = None
+            return self.look_up(handle)
+        fix = f"give the application key {_PERMISSIONS[handle.kind]}" if why.startswith("status 403") else ""
+        return self._refusals.setdefault(handle.kind, _not_checked(why, fix))
+
+    def has_failed(self, handle: Handle) -> bool:
+        """Whether a request for a handle of this kind has failed."""
+        return handle.kind in self._refusals
 
     def _find(self, kind: str, name: str) -> Verdict:
         if kind in _BY_NAME:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import math
 from dataclasses import dataclass, replace
+from itertools import pairwise
 from typing import TYPE_CHECKING
 
 from sightline_core.lookup_indexes import group_by
@@ -11,7 +12,9 @@ from sightline_core.outputs.times import format_elapsed
 from sightline_core.quantities import join_names
 from sightline_datadog.document_fields import find_referenced, monitor_query, options
 from sightline_datadog.documents import Document, Kind
-from sightline_datadog.evaluate.windows import read_delay_s
+from sightline_datadog.evaluate.metric_alert import MAX_EMPTY_BUCKETS
+from sightline_datadog.evaluate.pointwise_formulas import fills
+from sightline_datadog.evaluate.windows import read_delay_s, read_window
 from sightline_datadog.query import canonical, tree
 from sightline_datadog.rhythm import is_overdue
 from sightline_datadog.series import Data, Failed, read_series, roll_up
@@ -53,6 +56,8 @@ def list_waits(documents: Sequence[Document]) -> Iterator[Wait]:
             queries = _list_texts(slo)
         elif isinstance(alert, tree.MetricAlert) and alert.window_s:
             window_s = alert.window_s
+            if options(monitor).get("require_full_window") is True and not fills(alert.expression):
+                window_s = min(window_s, (MAX_EMPTY_BUCKETS + 2) * read_window(alert).bucket_s)
             queries = _list_texts(monitor)
         else:
             continue
@@ -77,22 +82,27 @@ def check_ages(transport: Transport, waits: Sequence[Wait], now: int) -> Iterato
             found[text] = result
     late = [(text, wait) for wait in waits for text in find_late(wait, found)]
     for text, pairs in group_by(late, lambda pair: pair[0]).items():
-        yield _warn(text, found[text].age_s, [wait for _, wait in pairs])
+        yield describe_delay(text, found[text].age_s, [wait for _, wait in pairs])
 
 
 def find_late(wait: Wait, found: Mapping[str, Data]) -> Iterator[str]:
     """Yield the queries whose points are late for a monitor. Those of rare events, such as failures, never are."""
+    if all(found[text].age_s <= wait.seconds for text in wait.queries if text in found):
+        return
     times = {text: sorted(found[text].sum_groups()) for text in wait.queries | wait.slo_queries if text in found}
     most = max(map(len, times.values()), default=0)
     for text in sorted(wait.queries & times.keys()):
         seconds = times[text]
         age_s = found[text].age_s
         was_burst = not wait.slo_queries and age_s > max(seconds[-1] - seconds[0], _MAX_DELAY_S)
-        if not was_burst and age_s > wait.seconds and is_overdue(seconds, age_s, most):
+        # The newest point of an hourly job is up to an hour old without being late.
+        interval_s = min((later - earlier for earlier, later in pairwise(seconds)), default=_STEP_S)
+        if not was_burst and age_s - interval_s + _STEP_S > wait.seconds and is_overdue(seconds, age_s, most):
             yield text
 
 
-def _warn(text: str, age_s: int, waits: Sequence[Wait]) -> Verdict:
+def describe_delay(text: str, age_s: int, waits: Sequence[Wait]) -> Verdict:
+    """Return the warning for a query whose newest point is too old for these monitors."""
     waited = format_elapsed(min(wait.seconds for wait in waits))
     message = f"the newest point of {text} is {format_elapsed(age_s)} old, but a monitor only looks back {waited}"
     minutes = 5 * math.ceil(age_s / 300)

@@ -17,7 +17,7 @@ from sightline_datadog.document_fields import monitor_query
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.query import canonical, parse_metric_query, tree
 from sightline_datadog.query.filter_tags import list_selected_tags
-from sightline_datadog.series import Data, Failed, read_batch, split_batches
+from sightline_datadog.series import Data, Failed, read_separately, split_batches
 from sightline_datadog.sync.responses import extract
 from sightline_project.doctor.verdicts import Verdict
 
@@ -25,6 +25,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 
     from sightline_datadog.transport_protocol import Transport
+    from sightline_project.doctor.findings import Finding
 
 MAX_EXPLAINED = 25
 """Each explanation may list metrics or tags, and the hourly limit for that is shared by the whole organisation."""
@@ -37,9 +38,20 @@ _ANY = tree.Term("*")
 
 
 class DataCheck:
-    """Asks for the data between two Unix seconds; no request is sent twice."""
+    """Asks for the data between two Unix seconds; no request is sent twice.
 
-    def __init__(self, transport: Transport, start: int, end: int) -> None:
+    `look_back` returns what the longer history of empty queries shows; None for one whose silence is normal.
+    """
+
+    def __init__(
+        self,
+        transport: Transport,
+        start: int,
+        end: int,
+        look_back: Callable[[list[tree.MetricQuery]], Mapping[tree.MetricQuery, Finding | None]] = lambda _empty: {},
+    ) -> None:
+        self._look_back = look_back
+        self._histories: Mapping[tree.MetricQuery, Finding | None] = {}
         self._transport, self._start, self._end = transport, start, end
         self._results: dict[str, bool | str] = {}
         """Whether a query has a point, or why it is refused."""
@@ -63,6 +75,8 @@ class DataCheck:
             self._ask(queries, tell)
             empty = [query for query in queries if self._results[_as_text(query)] is False]
             self._ask(filter(None, map(find_traffic, empty)), tell)
+            unexplained = [query for query in empty if self._results[_as_text(find_traffic(query) or query)] is False]
+            self._histories = self._look_back(unexplained[:MAX_EXPLAINED])
         except SightlineError as error:
             failure = Verdict.of("data", error)
         tell("")
@@ -76,7 +90,7 @@ class DataCheck:
         if passed:
             yield Verdict("ok", "data", f"{passed} of {len(queries)} metric queries have data")
         for source, named in users.items():
-            if isinstance(source, str):
+            if isinstance(source, str) and source != "log alert":  # `check_logs` has these
                 yield Verdict("unknown", "data", f"{source}: only metrics are queried", where=join_names(list(named)))
         if failure:
             message = f"{len(queries) - len(checked)} of {len(queries)} queries were not checked: {failure.message}"
@@ -92,18 +106,24 @@ class DataCheck:
         if isinstance(has_data, str):
             return Verdict("failed", "data", f"{text} is refused: {has_data}")
         if has_data:
-            keys = {tag.partition(":")[0] for tag in self._tags(query.metric)} if query.by else set()
-            if query.by and not keys:
+            tags = self._tags(query.metric) if query.by else []
+            if query.by and not tags:
                 return Verdict("unknown", "data", f"{text} has data, but the tags to group by cannot be listed")
-            for key in query.by:
-                if key.lower() not in keys:
-                    fix = suggestion(key, keys, f"it has {join_names(sorted(keys))}")
-                    return Verdict("failed", "data", f"{text}: the metric has no tag `{key}`", fix)
+            if missing := explain_groups(query, tags):
+                return Verdict("failed", "data", f"{text}: the metric has no tag `{missing[0]}`", missing[1])
             return None
+        return self._check_empty(query, text)
+
+    def _check_empty(self, query: tree.MetricQuery, text: str) -> Verdict:
         traffic = find_traffic(query)
         if traffic and self._results[_as_text(traffic)] is True:
             return Verdict("ok", "data", f"{text} has no data, because no request has failed")
+        finding = self._histories.get(query)
+        if query in self._histories and finding is None:
+            return Verdict("warning", "data", f"no data for {text}, but it is rare or only counts failures")
         self._explained += 1
+        if finding and finding.health.is_fault:
+            return Verdict("failed", "data", f"no data for {text}", f"{finding.evidence}; {finding.fix}")
         fix = self._explain(traffic or query) if self._explained <= MAX_EXPLAINED else ""
         return Verdict("failed", "data", f"no data for {text}", fix)
 
@@ -130,20 +150,15 @@ class DataCheck:
             progress.step()
 
     def _query(self, texts: Sequence[str]) -> None:
-        """Send queries in one request. One bad query spoils it, so a refused request is sent again in halves."""
-        results = read_batch(self._transport, texts, self._start, self._end)
-        first = results[0]
-        if not isinstance(first, Failed):
-            self._results.update({text: isinstance(found, Data) for text, found in zip(texts, results, strict=True)})
-        elif first.answer.status == 403:
-            raise SightlineError("the permission timeseries_query is missing")
-        elif not first.refused:
-            raise first.as_error("query metrics")
-        elif len(texts) == 1:
-            self._results[texts[0]] = first.reason
-        else:
-            self._query(texts[: len(texts) // 2])
-            self._query(texts[len(texts) // 2 :])
+        for text, result in zip(texts, read_separately(self._transport, texts, self._start, self._end), strict=True):
+            if not isinstance(result, Failed):
+                self._results[text] = isinstance(result, Data)
+            elif result.answer.status == 403:
+                raise SightlineError("the permission timeseries_query is missing")
+            elif not result.refused:
+                raise result.as_error("query metrics")
+            else:
+                self._results[text] = result.reason
 
     def _list_metrics(self, tag: str) -> list[str]:
         parameters = [("from", str(self._start)), *([("tag_filter", tag)] if tag else [])]
@@ -170,6 +185,15 @@ def explain_operation(query: tree.MetricQuery, list_metrics: Callable[[str], Seq
     operations = [name[6:-5] for name in own if name.startswith("trace.") and name.endswith(".hits")]
     operations.sort(key=lambda name: not name.endswith(".request"))
     return f"{service} has the operations {join_names(operations)}" if operations else ""
+
+
+def explain_groups(query: tree.MetricQuery, tags: Sequence[str]) -> tuple[str, str] | None:
+    """Return the first key that a query groups by and that its metric's tags lack, and the fix."""
+    keys = sorted({tag.partition(":")[0] for tag in tags})
+    for key in query.by:
+        if key != "*" and key.lower() not in keys:
+            return key, suggestion(key, keys, f"it has {join_names(keys)}")
+    return None
 
 
 def explain_tags(query: tree.MetricQuery, tags: Sequence[str]) -> str:
@@ -232,7 +256,8 @@ def list_mapping_queries(mapping: Mapping[str, Any]) -> Iterator[tree.MetricQuer
 def simplify(query: tree.MetricQuery) -> tree.MetricQuery:
     """Drop the functions, which may fill gaps, and the template variables, which a viewer chooses."""
     where = _drop_variables(query.where) or tree.All((_ANY,))
-    return tree.MetricQuery(query.aggregator, query.metric, where, tuple(tag for tag in query.by if "$" not in tag))
+    aggregator = "count" if query.aggregator == "histogram" else query.aggregator  # only a heat map can ask for that
+    return tree.MetricQuery(aggregator, query.metric, where, tuple(tag for tag in query.by if "$" not in tag))
 
 
 def _drop_variables(where: tree.All) -> tree.All | None:

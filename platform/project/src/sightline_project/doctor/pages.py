@@ -14,7 +14,7 @@ from sightline_core.quantities import count_of, join_names
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.evaluate.scopes import read_rule_scope
 from sightline_datadog.external_documents import ExternalDocument
-from sightline_datadog.monitor_roles import ParsedMonitor
+from sightline_datadog.monitor_roles import ParsedMonitor, explain_refusal
 from sightline_datadog.ownership import Mark
 from sightline_datadog.references import references
 from sightline_datadog.sync.endpoints import ENDPOINTS
@@ -69,7 +69,7 @@ def list_alerts(owner: str, documents: Sequence[Document], forgotten: Collection
     parts |= {document.address for document in documents if ParsedMonitor(document.body).is_part}
     forgotten_tags = {f"slo:{key}" for key in forgotten}
     for document in documents:
-        if document.kind in _ALERTS and (document.address not in parts or _list_recipients(document.body)):
+        if document.kind in _ALERTS and (document.address not in parts or list_recipients(document.body)):
             tags = document.body.get("tags") or ()
             is_forgotten = _PAGE_TAG in tags and not forgotten_tags.isdisjoint(tags)
             yield Alert(owner, document, Groups.of(document, by_address), is_forgotten, documents)
@@ -150,7 +150,7 @@ class PageCheck:
     def _check(self, alert: Alert, live: _Body | None) -> Iterator[Verdict]:
         declared = alert.document.body
         body = live or declared
-        if not _list_recipients(body):
+        if not list_recipients(body):
             verdict = self._explain_silence(alert, body)
             yield verdict
             if verdict.state != "unknown":
@@ -159,20 +159,19 @@ class PageCheck:
             yield Verdict("failed", "page", f"not checked: {self._unread[alert.document.kind]}")
         elif live is None:
             yield self._explain_absence(alert)
-        elif stopped := _describe_stop(live):
-            on_purpose = stopped == _describe_stop(declared)
+        elif stopped := describe_stop(live):
+            on_purpose = stopped == describe_stop(declared)
             yield Verdict("warning" if on_purpose else "failed", "page", stopped, "start it in its file, and push")
         else:
             yield from self._check_mutes(alert, live)
 
     def _explain_silence(self, alert: Alert, body: _Body) -> Verdict:
-        if _list_recipients(alert.document.body):
+        if list_recipients(alert.document.body):
             return Verdict("failed", "page", "the files name a handle, but Datadog has none", "run `sightline push`")
         if Kind.NOTIFICATION_RULE in self._unread:
             return Verdict("unknown", "page", f"no handle, and {self._unread[Kind.NOTIFICATION_RULE]}")
-        for rule in self._lists[Kind.NOTIFICATION_RULE]:
-            if alert.groups.match(read_rule_scope(rule), body.get("tags") or ()) is not False:
-                return Verdict("unknown", "page", f"no handle; the notification rule `{rule['name']}` is not checked")
+        if rules := find_rules(self._lists[Kind.NOTIFICATION_RULE], alert.groups, body):
+            return Verdict("unknown", "page", f"no handle; the notification rule `{rules[0]['name']}` is not checked")
         if alert.forgotten:
             return Verdict("failed", "page", "a page without a handle or a notification rule", "add `notify:`")
         return Verdict("warning", "page", "no handle is declared for the state Alert")
@@ -180,10 +179,14 @@ class PageCheck:
     def _explain_absence(self, alert: Alert) -> Verdict:
         tags = alert.document.body.get("tags") or ()
         slos = [Mark(alert.owner, Kind.SLO, tag.removeprefix("slo:")) for tag in tags if tag.startswith("slo:")]
+        fix = "run `sightline push`" if alert.owner else "apply it"
+        parts = [Mark(alert.owner, *address) for address in references(alert.document.body.get("query"))]
+        if parts and all(part.kind == Kind.MONITOR and part in self._objects for part in parts):
+            fix = explain_refusal(alert.document.body, "only its parts exist, so it was refused or deleted")
         if _PAGE_TAG in tags and any(mark in self._objects for mark in slos):
-            return Verdict("failed", "page", "the SLO is pushed, but not this page", "run `sightline push`")
+            return Verdict("failed", "page", "the SLO is pushed, but not this page", fix)
         # `doctor` is also run before the first push.
-        return Verdict("warning", "page", "not pushed yet", "run `sightline push`" if alert.owner else "apply it")
+        return Verdict("warning", "page", "not pushed yet", fix)
 
     def _check_mutes(self, alert: Alert, live: _Body) -> Iterator[Verdict]:
         doubtful: list[Mute] = []
@@ -205,11 +208,18 @@ class PageCheck:
             yield Verdict("unknown", "page", f"may be muted: {self._unread[Kind.DOWNTIME]}", fix)
 
 
-def _list_recipients(body: _Body) -> list[Handle]:
+def find_rules(rules: Sequence[_Body], groups: Groups, body: _Body) -> list[_Body]:
+    """Return the notification rules that may route the alerts of a monitor."""
+    return [rule for rule in rules if groups.match(read_rule_scope(rule), body.get("tags") or ()) is not False]
+
+
+def list_recipients(body: _Body) -> list[Handle]:
+    """Return the handles that the state Alert notifies."""
     return list_handles(str(body.get("message") or ""), on_alert=True)
 
 
-def _describe_stop(body: _Body) -> str:
+def describe_stop(body: _Body) -> str:
+    """Say why an alert is switched off; empty if it is on."""
     if body.get("draft_status") == "draft":
         return "a draft, which notifies nobody"
     return "paused" if body.get("status") == "paused" else ""

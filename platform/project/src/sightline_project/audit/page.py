@@ -1,0 +1,126 @@
+"""An audit as a single HTML file, in the style of the monthly report."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from html import escape
+from itertools import groupby
+
+from sightline_core.outputs.log import visible
+from sightline_core.outputs.times import format_time
+from sightline_project.audit import text
+from sightline_project.audit.model import Entry, Report
+from sightline_project.doctor.findings import Chart, Health
+from sightline_slo.report.page import STYLE
+from sightline_slo.report.text import NO_TEAM
+from sightline_slo.status.model import State
+from sightline_slo.status.page import format_document, format_state
+
+_STATES = {Health.NOISY: State.WARNING, Health.NOT_CHECKED: State.NO_DATA, Health.NO_FAULT: State.OK}
+_STYLE = """
+.cards,details{margin-top:1rem}summary{cursor:pointer}details li{margin:.5rem 0}code{font-size:.8125rem}
+figure{margin:.75rem 0}figure svg{display:block;width:100%;height:4rem;border-bottom:1px solid var(--soft)}
+.bars{fill:var(--ink)}figure .gap{opacity:.2}.axis{display:flex;justify-content:space-between;gap:1rem}
+"""
+_HEIGHT = 100
+_MIN_BAR = 3  # so that a zero differs from a gap
+
+
+def format_page(report: Report) -> str:
+    """Return the document."""
+    teams = {_text(f"Team {team}" if team else NO_TEAM): entries for team, entries in report.by_team().items()}
+    rows = [
+        [f'<a href="#team-{number}">{team}</a>', *(str(len(_select(entries, health))) for health in Health)]
+        for number, (team, entries) in enumerate(teams.items())
+    ]
+    parts = [
+        f"<h1>{text.TITLE}</h1><p>{text.count_verdicts(report.entries)}</p>",
+        f'<p class="soft">{_text(report.source)}, {format_time(report.at)}</p>',
+        f'<p class="soft">{text.describe_replays(report)}</p>',
+        _format_table("Verdicts by team", ["team", *Health], rows),
+    ]
+    if report.left_out:
+        parts.append(f"<h2>{text.LEFT_OUT}</h2>{_format_list(map(_text, report.left_out))}")
+    for number, (team, entries) in enumerate(teams.items()):
+        cards = "".join(_format_card(entry) for entry in entries if entry.health.is_fault)
+        parts.append(f'<h2 id="team-{number}">{team}</h2><div class="cards">{cards}</div>')
+        for health in (Health.NOT_CHECKED, Health.NO_FAULT):
+            if others := _select(entries, health):
+                summary = format_state(_STATES[health], f"{len(others)} {health}")
+                parts.append(
+                    f"<details><summary>{summary}</summary>{_format_list(map(_format_item, others))}</details>"
+                )
+    if report.unwatched:
+        services = [list(map(_text, row)) for row in text.list_services(report)]
+        parts.append(f"<h2>{text.UNWATCHED}</h2>{_format_table(text.UNWATCHED, text.SERVICE_HEAD, services)}")
+    return format_document(text.TITLE, "".join(parts), STYLE + _STYLE)
+
+
+def _text(value: str) -> str:
+    return escape(visible(value))
+
+
+def _select(entries: Sequence[Entry], health: Health) -> list[Entry]:
+    return [entry for entry in entries if entry.health is health]
+
+
+def _format_list(items: Iterable[str]) -> str:
+    return f"<ul>{''.join(f'<li>{item}</li>' for item in items)}</ul>"
+
+
+def _format_table(label: str, head: Sequence[str], rows: Iterable[Sequence[str]]) -> str:
+    heads = "".join(f'<th scope="col">{name}</th>' for name in head)
+    body = ""
+    for first, *others in rows:
+        cells = "".join(f'<td data-label="{name}">{cell}</td>' for name, cell in zip(head[1:], others, strict=True))
+        body += f'<tr><th scope="row">{first}</th>{cells}</tr>'
+    table = f"<table><thead><tr>{heads}</tr></thead><tbody>{body}</tbody></table>"
+    return f'<div class="scroll" role="region" aria-label="{label}" tabindex="0">{table}</div>'
+
+
+def _format_link(entry: Entry) -> str:
+    identity = _text(text.describe_entry(entry))
+    return f'<a href="{escape(entry.url)}">{identity}</a>' if entry.url else identity
+
+
+def _format_item(entry: Entry) -> str:
+    details = "".join(f'<br><span class="soft">{_text(line)}</span>' for line in text.list_details(entry))
+    return f"{_text(entry.name)} ({_format_link(entry)}){details}"
+
+
+def _format_card(entry: Entry) -> str:
+    verdict = format_state(_STATES.get(entry.health, State.BREACHED), entry.health)
+    parts = [f"<h3>{_text(entry.name or entry.id)}</h3><p>{verdict} · {_format_link(entry)}</p>"]
+    parts.append(f'<p class="soft"><code>{_text(entry.query)}</code></p>')
+    for finding in text.list_shown(entry):
+        label = "Evidence" if finding.health.is_fault else "Note"
+        parts.append(f"<p><b>{label}:</b> {_text(finding.evidence)}</p>")
+        if finding.fix:
+            parts.append(f"<p><b>Fix:</b> {_text(finding.fix)}</p>")
+        if finding.chart:
+            parts.append(_draw(finding.chart))
+    parts.append(f'<p class="soft">{_text(text.describe_replay(entry))}</p>')
+    return f"<section>{''.join(parts)}</section>"
+
+
+def _draw(chart: Chart) -> str:
+    """Return a bar for each step with data, because a line would join what the gaps are meant to show."""
+    known = [value for value in chart.values if value is not None]
+    low = min([0, *known])
+    extent = (max([0, *known]) - low) or 1
+    paths = {"bars": "", "gap": ""}
+    left = 0
+    for value, steps in groupby(chart.values):
+        width = len(list(steps))
+        height = _HEIGHT if value is None else max(_HEIGHT * (value - low) / extent, _MIN_BAR)
+        paths["gap" if value is None else "bars"] += f"M{left} {_HEIGHT}v-{height:.0f}h{width}V{_HEIGHT}Z"
+        left += width
+    caption = f"{chart.title}: up to {max(known):g}" if known else chart.title
+    if None in chart.values:
+        caption += "; grey is no data"
+    shapes = "".join(f'<path class="{name}" d="{path}"/>' for name, path in paths.items() if path)
+    return (
+        f'<figure><svg viewBox="0 0 {left} {_HEIGHT}" preserveAspectRatio="none" aria-hidden="true">{shapes}</svg>'
+        f'<div class="axis soft"><span>{format_time(chart.start)}</span><span>{format_time(chart.end)}</span></div>'
+        f'<figcaption class="soft">{_text(caption)}</figcaption></figure>'
+    )

@@ -1,0 +1,115 @@
+"""Answers whether the alert of a monitor would reach somebody."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from sightline_core.outputs.times import format_time
+from sightline_datadog.document_fields import options
+from sightline_datadog.documents import Document, Kind
+from sightline_datadog.evaluate.downtimes import Downtime, read_mutes
+from sightline_datadog.evaluate.message_handles import Handle
+from sightline_datadog.evaluate.monitor_options import notifies_no_data
+from sightline_datadog.monitor_groups import list_states
+from sightline_project.audit.organisation import QUALITY, Organisation
+from sightline_project.doctor.findings import Finding, Health, report_unread
+from sightline_project.doctor.handles import Directory, list_handles
+from sightline_project.doctor.mutes import Groups
+from sightline_project.doctor.pages import describe_stop, find_rules, list_recipients
+from sightline_project.doctor.reader import DAY_S
+
+UNCONFIRMED = "unconfirmed handle"
+_ENDLESS_S = 365 * DAY_S
+_MAX_DATE = 253402300799  # the end of the year 9999
+
+
+def check_mutes(monitor: Document, now: int) -> Iterator[Finding]:
+    """Yield a fault if all alerts are muted for a year or more, and a remark for any other mute.
+
+    It reads the monitor's own `matching_downtimes`, because listing downtimes needs the scope that also writes them.
+    """
+    if stopped := describe_stop(monitor.body):
+        yield Finding(Health.REACHES_NOBODY, "mute", f"it is {stopped}", "publish it, or delete it")
+    mutes = [mute for mute in read_mutes(monitor.body) if mute.end > now]
+    if not mutes:
+        return
+    groups = Groups.of(monitor, {})
+    endless = [mute for mute in mutes if mute.end > now + _ENDLESS_S]
+    known = [state.group.split(",") for state in list_states(monitor.body) if state.group != "*"]
+    mutes_known = bool(known) and all(
+        any(mute.mutes((*tags, *groups.certain), now) for mute in endless) for tags in known
+    )
+    for mute in mutes:
+        covered = groups.match(mute.scope)
+        if mute in endless and (covered or mutes_known):
+            fix = "cancel the downtime or give it an end, or delete the monitor"
+            yield Finding(Health.REACHES_NOBODY, "mute", _describe_mute(mute), fix)
+        elif mute in endless and not known and (covered is None or not groups.possible):
+            yield Finding(Health.NOT_CHECKED, "mute", f"{_describe_mute(mute)}, which may be all of its alerts")
+        elif covered is not False:
+            yield Finding(Health.NO_FAULT, "mute", _describe_mute(mute))
+
+
+def _describe_mute(mute: Downtime) -> str:
+    until = "without end" if mute.end > _MAX_DATE else f"until {format_time(mute.end)}"
+    return f"it is muted {until}" if mute.scope == "*" else f"it is muted {until} for {mute.scope}"
+
+
+def list_routed(monitor: Document, organisation: Organisation) -> list[Handle]:
+    """Return the handles that notification rules may add to a monitor's alerts."""
+    rules = find_rules(organisation.rules, Groups.of(monitor, {}), monitor.body) if organisation.rules else []
+    names: list[str] = []
+    for rule in rules:
+        conditional = rule.get("conditional_recipients") or {}
+        for source in (rule, *(conditional.get("conditions") or ())):
+            names += source.get("recipients") or ()
+        names += conditional.get("fallback_recipients") or ()
+    return list_handles(" ".join(f"@{name.lstrip('@')}" for name in names))
+
+
+def check_handles(monitor: Document, organisation: Organisation, directory: Directory) -> Iterator[Finding]:
+    """Yield a fault if no handle of the state Alert exists, and remarks on single handles otherwise."""
+    handles = list(dict.fromkeys([*list_recipients(monitor.body), *list_routed(monitor, organisation)]))
+    verdicts = {handle: directory.look_up(handle) for handle in handles}
+    wrong = {handle: verdict for handle, verdict in verdicts.items() if verdict.state == "failed"}
+    has_none = len(wrong) == len(handles)
+    if has_none and Kind.NOTIFICATION_RULE in organisation.unread:
+        yield report_unread(organisation.unread[Kind.NOTIFICATION_RULE])
+        return
+    if not handles:
+        yield _explain_absence(monitor)
+    for handle, verdict in verdicts.items():
+        if verdict.state in {"failed", "warning"}:
+            health = Health.REACHES_NOBODY if has_none else Health.NO_FAULT
+            yield Finding(health, "handle", f"{handle.text}: {verdict.message}", verdict.help)
+    if not has_none and not any(verdict.state == "ok" for verdict in verdicts.values()):
+        yield _explain_doubt(monitor, [handle for handle in handles if handle not in wrong], organisation, directory)
+
+
+def _explain_absence(monitor: Document) -> Finding:
+    message = str(monitor.body.get("message") or "")
+    fix = "add a handle for the state Alert, or a notification rule"
+    if not list_handles(message):
+        return Finding(Health.REACHES_NOBODY, "handle", "it has no handle, and no notification rule matches it", fix)
+    if notifies_no_data(options(monitor)) and "is_no_data" in message:
+        return Finding(Health.NOT_CHECKED, "handle", "it notifies of missing data only, which may be intended", fix)
+    return Finding(Health.REACHES_NOBODY, "handle", "its handles are only notified in other states than Alert", fix)
+
+
+def _explain_doubt(
+    monitor: Document, handles: Sequence[Handle], organisation: Organisation, directory: Directory
+) -> Finding:
+    names = ", ".join(handle.text for handle in handles)
+    if "broken_at_handle" in organisation.quality.get(monitor.id, ()):
+        written = list_handles(f"{monitor.body.get('message')} {options(monitor).get('escalation_message')}")
+        is_only = len(written) == 1 and written == handles and Kind.NOTIFICATION_RULE not in organisation.unread
+        evidence = f"Datadog's Monitor Quality reports a broken handle, and an alert only has {names}"
+        return Finding(Health.REACHES_NOBODY if is_only else Health.NOT_CHECKED, "handle", evidence, "correct it")
+    for handle in filter(directory.has_failed, handles):
+        verdict = directory.look_up(handle)
+        return report_unread(f"cannot look up the handles of {handle.kind}: {verdict.help or verdict.message}")
+    if QUALITY in organisation.unread:
+        return report_unread(organisation.unread[QUALITY])
+    if all(directory.look_up(handle).state == "warning" for handle in handles):
+        return Finding(Health.NOT_CHECKED, "handle", f"{names} may reach nobody")
+    return Finding(Health.NO_FAULT, UNCONFIRMED, f"{names}: {directory.look_up(handles[0]).message}")

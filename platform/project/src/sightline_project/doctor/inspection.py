@@ -1,0 +1,147 @@
+"""Answers whether one monitor or SLO can fire, by its own queries. Call these in `Reader.run`."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from contextlib import suppress
+from dataclasses import replace
+from datetime import datetime
+from typing import Any
+
+from sightline_datadog.document_fields import monitor_query, options
+from sightline_datadog.documents import Document
+from sightline_datadog.evaluate.errors import NotEvaluatedError
+from sightline_datadog.evaluate.metric_slo import parse_slo
+from sightline_datadog.evaluate.monitor_options import notifies_no_data
+from sightline_datadog.evaluate.pointwise_formulas import fills
+from sightline_datadog.evaluate.time_slice import read_time_slice
+from sightline_datadog.evaluate.windows import read_window
+from sightline_datadog.query import alert_nodes, tree
+from sightline_datadog.query.problems import QuerySyntaxError
+from sightline_project.doctor import ranges
+from sightline_project.doctor.findings import Finding, Health, report_unread
+from sightline_project.doctor.full_windows import check_full_window
+from sightline_project.doctor.log_searches import SearchCheck, list_searches
+from sightline_project.doctor.reader import DAY, DAY_S, Reader, UnreadError
+from sightline_project.doctor.silence import Use, check_silence, to_probe
+
+ESTABLISHED_S = 14 * DAY_S
+"""A younger monitor may have been written before its service."""
+
+
+def collect(*checks: Iterable[Finding | None]) -> list[Finding]:
+    """Return the findings of generators. One that cannot read its data ends with a finding that says so."""
+    findings: dict[Finding | None, None] = {}
+    for check in checks:
+        try:
+            for finding in check:
+                findings[finding] = None
+        except UnreadError as error:
+            findings[report_unread(str(error))] = None
+        except (NotEvaluatedError, QuerySyntaxError) as error:
+            findings[Finding(Health.NOT_CHECKED, "query", f"its query cannot be read: {error}")] = None
+    return list(filter(None, findings))
+
+
+def read_time(value: object) -> int:
+    """Return a time of Datadog's API in Unix seconds; 0 if there is none."""
+    if isinstance(value, int | float):
+        return int(value)
+    try:
+        return int(datetime.fromisoformat(str(value)).timestamp())
+    except ValueError:
+        return 0
+
+
+def check_settings(reader: Reader, monitor: Document) -> Iterator[Finding | None]:
+    """Yield the findings on a metric monitor's threshold and window."""
+    alert = monitor_query(monitor)
+    if not isinstance(alert, tree.MetricAlert):
+        return
+    reader.read_all(map(to_probe, tree.queries(alert.expression)), DAY)
+    possible = ranges.find_alert_range(alert, lambda query: reader.read(to_probe(query), DAY))
+    yield _check_threshold(possible, alert, options(monitor))
+    if options(monitor).get("require_full_window") is True:
+        with suppress(NotEvaluatedError):  # the window of a forecast is in the future
+            yield check_full_window(reader, alert.expression, read_window(alert))
+
+
+def _check_threshold(
+    possible: ranges.Range, alert: tree.MetricAlert | alert_nodes.SearchAlert, given: Mapping[str, Any]
+) -> Finding | None:
+    # `< 0` is the usual way to write a monitor that only notifies of missing data.
+    is_heartbeat = notifies_no_data(given) and alert.comparator == "<" and alert.threshold <= 0
+    return None if is_heartbeat else ranges.check_threshold(possible, alert.comparator, alert.threshold)
+
+
+def check_logs(reader: Reader, monitor: Document) -> Iterator[Finding | None]:
+    """Yield the findings on a log monitor. A formula is only dead if all of its searches are."""
+    if monitor.body.get("type") != "log alert":
+        return
+    alert = monitor_query(monitor)
+    searches = []
+    if isinstance(alert, alert_nodes.SearchAlert | alert_nodes.FormulaAlert):
+        searches = list_searches(alert, options(monitor))
+    if not searches:
+        raise NotEvaluatedError("it has no search")
+    if isinstance(alert, alert_nodes.SearchAlert) and tree.call_arguments(alert.calls, "rollup")[:1] == ["count"]:
+        yield _check_threshold(ranges.COUNT, alert, options(monitor))
+    findings = [SearchCheck(reader, search).run() for search in searches]
+    for finding in filter(None, findings):
+        yield finding if all(findings) else replace(finding, health=Health.NOT_CHECKED)
+
+
+def check_metrics(reader: Reader, monitor: Document) -> Iterator[Finding]:
+    """Yield the findings on the data of a metric monitor."""
+    alert = monitor_query(monitor)
+    if isinstance(alert, tree.MetricAlert):
+        yield from _check_expression(reader, alert.expression, _describe_use(monitor.body.get("created"), reader.now))
+
+
+def check_slo(reader: Reader, slo: Document) -> Iterator[Finding]:
+    """Yield the findings on the data of an SLO of metrics or time slices."""
+    use = _describe_use(slo.body.get("created_at"), reader.now)
+    if slo.body.get("type") == "time_slice":
+        yield from _check_expression(reader, read_time_slice(slo.body).expression, use)
+    elif slo.body.get("type") != "monitor":
+        sli = parse_slo(slo.body)
+        yield from _check_expression(reader, sli.total, use)
+        if sli.good:
+            yield from _check_expression(reader, sli.good, use)
+        if sli.bad:
+            yield from _check_expression(reader, sli.bad, replace(use, counts_failures=True))
+
+
+def _describe_use(created: object, now: int) -> Use:
+    return Use(is_established=0 < read_time(created) <= now - ESTABLISHED_S)
+
+
+def _check_expression(reader: Reader, expression: tree.Expression, use: Use) -> Iterator[Finding]:
+    queries = tree.queries(expression)
+    reader.read_all(map(to_probe, queries), DAY)
+    findings = {query: finding for query in queries if (finding := check_silence(reader, query, use))}
+    if is_blocked(expression, lambda query: query in findings and findings[query].health.is_fault):
+        yield from findings.values()
+        return
+    health = Health.NOT_CHECKED if is_blocked(expression, findings.__contains__) else Health.NO_FAULT
+    for finding in findings.values():
+        yield replace(finding, health=health, chart=None)
+
+
+def is_blocked(node: tree.Expression, is_silent: Callable[[tree.MetricQuery], bool]) -> bool:
+    """Whether an expression needs a query that is silent. A sum does without the terms that count as zero."""
+    if isinstance(node, tree.MetricQuery):
+        return is_silent(node)
+    if isinstance(node, tree.Function):
+        return any(is_blocked(argument, is_silent) for argument in node.arguments)
+    if not isinstance(node, tree.Arithmetic):
+        return False
+    sides = [side for side in (node.left, node.right) if tree.queries(side)]
+    blocked = [side for side in sides if is_blocked(side, is_silent)]
+    if node.operator == "+" and len(blocked) < len(sides):
+        return not all(map(_counts_as_zero, blocked))
+    return bool(blocked)
+
+
+def _counts_as_zero(node: tree.Expression) -> bool:
+    return fills(node) or all(query.has("as_count") for query in tree.queries(node))

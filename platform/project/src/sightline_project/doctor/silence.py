@@ -1,0 +1,270 @@
+"""Decides whether a metric query without recent points is dead, or only counts something that has not happened."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass, replace
+from difflib import get_close_matches
+
+from sightline_core.outputs.times import format_date
+from sightline_core.suggestions import KnownNames
+from sightline_datadog.evaluate.tag_filters import fits
+from sightline_datadog.query import canonical, tree
+from sightline_datadog.query.filter_tags import list_fixed_tags, list_selected_tags
+from sightline_datadog.query.filters import join_filters, split_filter
+from sightline_datadog.rhythm import find_usual_silence_s, has_stopped
+from sightline_project.doctor.findings import Finding, Health
+from sightline_project.doctor.missing_data import (
+    explain_groups,
+    explain_operation,
+    explain_tags,
+    find_traffic,
+    simplify,
+)
+from sightline_project.doctor.reader import DAY, DAY_S, HOUR_S, MONTH, RETENTION, History, Reader
+from sightline_project.doctor.spellings import find_respelling, is_related, names_failure, names_outcome
+
+MAX_CANDIDATES = 4
+_WEEK_AND_DAY_S = 8 * DAY_S
+_MIN_POINTS = 3
+_ORIGINS = ("service:", "env:", "host:")
+_RESTORE = "send the data again, point the query at what replaced it, or delete the monitor"
+
+
+@dataclass(frozen=True, slots=True)
+class Use:
+    """What is known about the monitor that reads a query.
+
+    Attributes:
+        is_established: it is too old to be waiting for its first data.
+        counts_failures: the query is known to count bad events, whatever its name.
+    """
+
+    is_established: bool
+    counts_failures: bool = False
+
+
+def to_probe(query: tree.MetricQuery) -> tree.MetricQuery:
+    """Return a query for one series, of the points that a monitor sees: it ignores those without its group tags."""
+    where = query.where
+    if keys := [key for key in query.by if key != "*"]:
+        where = join_filters([*split_filter(where), *(tree.Term(f"{key}:*") for key in keys)])
+    return tree.MetricQuery(query.aggregator, query.metric, where)
+
+
+def is_in_rhythm(history: History) -> bool:
+    """Whether it has a recent point, or its silence is like earlier ones of the last month or two."""
+    if not history.points:
+        return False
+    usual_s = min(find_usual_silence_s(sorted(history.points)), 2 * MONTH.length_s)
+    return history.age_s <= max(usual_s, HOUR_S + history.step_s)
+
+
+def check_silence(reader: Reader, query: tree.MetricQuery, use: Use) -> Finding | None:
+    """Return why a query is dead, or why that is unknown; None if its data arrives."""
+    day = reader.read(to_probe(query), DAY)
+    if day.points and day.age_s <= HOUR_S:
+        return None
+    past = reader.read_past(to_probe(query))
+    # If every hour has had points, the minutes show sooner that they have stopped.
+    has_every_hour = find_usual_silence_s(sorted(past.points)) == 2 * HOUR_S
+    if is_in_rhythm(day if has_every_hour else past):
+        return None
+    return _Silence(reader, query, use, past).explain()
+
+
+class _Silence:
+    """Looks for evidence about a query that has no point, or has been silent for unusually long."""
+
+    def __init__(self, reader: Reader, query: tree.MetricQuery, use: Use, past: History) -> None:
+        self._reader = reader
+        self._query = query
+        self._use = use
+        self._past = past
+        self._seconds = sorted(past.points)
+        # Names are listed for a time within the silence, so that the old ones are not among them.
+        silent_s = past.age_s - past.step_s if past.points else MONTH.length_s
+        windows = (DAY_S, _WEEK_AND_DAY_S, MONTH.length_s)
+        self._window_s = max((window for window in windows if window <= silent_s), default=4 * HOUR_S)
+        self._outcomes = list(filter(names_outcome, list_selected_tags(query.where)))
+        labels = [tag for tag in list_selected_tags(query.where) if not tag.startswith(_ORIGINS)]
+        self._counts_failures = use.counts_failures or any(map(names_failure, [query.metric, *labels]))
+
+    def explain(self) -> Finding | None:
+        """Return the finding; None if the query only counts failures of something that goes on."""
+        if self._query.metric.startswith("trace.") and (traffic := find_traffic(self._query)):
+            return check_silence(self._reader, traffic, Use(self._use.is_established))
+        metrics = self._reader.list_metrics(self._window_s)
+        if not any(metrics):
+            return self._doubt("no other metric arrives either")
+        tags = list(self._reader.list_tags(self._query.metric, self._window_s)) if self._query.metric in metrics else []
+        finding = self._explain_stop(metrics, tags) if self._seconds else self._explain_absence(metrics, tags)
+        if finding:
+            return finding
+        if self._counts_failures and not self._has_other_failures(tags) and (witness := self._find_witness()):
+            return check_silence(self._reader, witness, Use(self._use.is_established))
+        return self._explain_without_new_name(metrics, tags)
+
+    def _explain_without_new_name(self, metrics: KnownNames, tags: list[str]) -> Finding:
+        if tags and not self._counts_failures and (fix := self._explain_missing_key(tags)):
+            return self._accuse("the metric arrives without that tag", fix)
+        if tag := self._find_vanished_tag():
+            fix = explain_tags(self._query, tags) if tags else _RESTORE
+            return self._accuse(f"no metric has had the tag {tag} for a month", fix)
+        if self._counts_failures:
+            return self._doubt("that is normal while nothing fails, but a wrong name looks the same")
+        if self._seconds:
+            return self._doubt("its history does not show whether it has stopped or only pauses")
+        counts_events = self._outcomes or self._query.has("as_count") or self._query.has("as_rate")
+        if counts_events or not self._use.is_established:
+            return self._doubt("what it reads may not have happened yet", self._suggest(metrics, tags))
+        return self._accuse(self._describe_survivors(tags), self._suggest(metrics, tags))
+
+    def _explain_stop(self, metrics: KnownNames, tags: list[str]) -> Finding | None:
+        if successor := self._find_successor(dict(self._list_candidates(metrics, tags))):
+            name, began = successor
+            return self._accuse(f"{name} began on {format_date(began)}", f"did you mean `{name}`?")
+        # Failures may simply have ended, unless the metric used to say so with zeros.
+        may_have_ended = self._counts_failures and all(self._past.points.values())
+        if not may_have_ended and has_stopped(self._seconds, self._past.age_s):
+            return self._accuse(self._describe_survivors(tags), self._suggest(metrics, tags))
+        return self._explain_groups(tags)
+
+    def _explain_absence(self, metrics: KnownNames, tags: list[str]) -> Finding | None:
+        metric = self._query.metric
+        if metric not in metrics and (name := find_respelling(metric, metrics.shortlist(metric))):
+            return self._accuse(f"{name} arrives", f"did you mean `{name}`?")
+        for tag in self._list_missing_tags(tags):
+            if name := find_respelling(tag, tags):
+                return self._accuse(f"the metric arrives with {name}", f"did you mean `{name}`?")
+        if metric.endswith(".hits") and (operations := self._explain_operation()):
+            return self._accuse(operations, "use the metric of one of these operations")
+        return self._explain_groups(tags)
+
+    def _explain_groups(self, tags: list[str]) -> Finding | None:
+        missing = explain_groups(self._query, tags) if tags else None
+        if not missing or names_outcome(missing[0]) or self._window_s < DAY_S:
+            return None
+        if not is_in_rhythm(self._reader.read(to_probe(replace(self._query, by=())), MONTH)):
+            return None
+        return self._accuse(f"the metric arrives without the tag {missing[0]}, so there is no group", missing[1])
+
+    def _explain_operation(self) -> str:
+        return explain_operation(self._query, lambda tag: list(self._reader.list_metrics(self._window_s, tag)))
+
+    def _explain_missing_key(self, tags: list[str]) -> str:
+        keys = {tag.partition(":")[0] for tag in tags}
+        missing = [tag for tag in self._list_missing_tags(tags) if tag.partition(":")[0] not in keys]
+        return explain_tags(self._query, tags) if missing and self._window_s >= _WEEK_AND_DAY_S else ""
+
+    def _list_missing_tags(self, tags: list[str]) -> list[str]:
+        wanted = map(str.lower, list_selected_tags(self._query.where))
+        return [tag for tag in wanted if not any(fits(tag, known) for known in tags)]
+
+    def _list_candidates(self, metrics: KnownNames, tags: list[str]) -> Iterator[tuple[str, tree.MetricQuery]]:
+        """Yield the names that may have replaced one of the query's, each with a query for all of its points."""
+        everything = tree.MetricQuery("avg", self._query.metric, join_filters(()))
+        if not tags:
+            for name in _list_nearest(self._query.metric, metrics.shortlist(self._query.metric)):
+                yield name, replace(everything, metric=name)
+        for tag in self._list_missing_tags(tags):
+            # When failures end, successes begin.
+            alike = [known for known in tags if names_failure(known) == names_failure(tag)]
+            for name in _list_nearest(tag, KnownNames(alike).shortlist(tag)):
+                if not names_outcome(tag) or not _differs_by_digits(tag, name):
+                    yield name, replace(everything, where=join_filters([tree.Term(name)]))
+
+    def _find_successor(self, candidates: dict[str, tree.MetricQuery]) -> tuple[str, int] | None:
+        """Return the name that began when the query stopped and still arrives, and the time of its first point."""
+        if len(self._seconds) < _MIN_POINTS:
+            return None
+        first = self._seconds[0]
+        last = self._seconds[-1]
+        earliest = max(last - _WEEK_AND_DAY_S, (first + last) // 2)
+        latest = last + max(2 * find_usual_silence_s(self._seconds), DAY_S)
+        period = MONTH if self._past.step_s == MONTH.step_s else RETENTION
+        for name, history in zip(candidates, self._reader.read_all(candidates.values(), period), strict=True):
+            if (
+                len(history.points) >= _MIN_POINTS
+                and is_in_rhythm(history)
+                and earliest <= min(history.points) <= latest
+            ):
+                return name, min(history.points)
+        return None
+
+    def _has_other_failures(self, tags: list[str]) -> bool:
+        """Whether the metric spells its outcomes in another way, such as `status:500` for `status:error`."""
+        for tag in filter(names_outcome, self._list_missing_tags(tags)):
+            key, _, value = tag.partition(":")
+            others = [known.partition(":")[2] for known in tags if known.startswith(f"{key}:")]
+            is_alike = any(_differs_by_digits(value, other) for other in others)
+            if not is_alike and any(other[:1].isdigit() or names_failure(other) for other in others):
+                return True
+        return False
+
+    def _find_witness(self) -> tree.MetricQuery | None:
+        """Return the query for any outcome, if this one selects some. It has data while nothing fails."""
+        if traffic := find_traffic(self._query):
+            return traffic
+        parts = []
+        for part in split_filter(self._query.where):
+            selected = list(list_selected_tags(part))
+            if not selected or not all(map(names_outcome, selected)) or selected == ["outcome:good"]:
+                parts.append(part)
+            elif not names_failure(key := selected[0].partition(":")[0]) and key != "reason":
+                parts.append(tree.Term(f"{key}:*"))
+        if parts == split_filter(self._query.where):
+            return None
+        by = tuple(key for key in self._query.by if not names_outcome(key))
+        return replace(self._query, where=join_filters(parts), by=by)
+
+    def _find_vanished_tag(self) -> str:
+        if self._window_s < _WEEK_AND_DAY_S or not (self._seconds or self._use.is_established):
+            return ""
+        return next(
+            (tag for tag in self._list_origins() if not any(self._reader.list_metrics(MONTH.length_s, tag))), ""
+        )
+
+    def _list_origins(self) -> list[str]:
+        tags = map(str.lower, list_fixed_tags(self._query.where))
+        return sorted((tag for tag in tags if tag.startswith(_ORIGINS)), reverse=True)
+
+    def _describe_survivors(self, tags: list[str]) -> str:
+        if tags:
+            return "the metric arrives with other tags"
+        for tag in self._list_origins()[:1]:
+            goes_on = any(self._reader.list_metrics(self._window_s, tag))
+            return f"other metrics of {tag} arrive" if goes_on else f"nothing else of {tag} arrives either"
+        return "other metrics arrive"
+
+    def _suggest(self, metrics: KnownNames, tags: list[str]) -> str:
+        if operations := self._explain_operation():
+            return operations
+        if not tags:
+            nearest = _list_nearest(self._query.metric, metrics.shortlist(self._query.metric))
+            # A mere sibling, such as `cache.hits` for `cache.size`, is no hint.
+            nearest = [name for name in nearest if is_related(self._query.metric, name)]
+            return f"{_RESTORE}; the nearest name is `{nearest[0]}`" if nearest else _RESTORE
+        if missing := explain_groups(self._query, tags):
+            return f"the metric has no tag `{missing[0]}` to group by; {missing[1]}"
+        return explain_tags(self._query, tags)
+
+    def _describe(self) -> str:
+        text = canonical(simplify(self._query))
+        if not self._seconds:
+            return f"{text} has had no data in 15 months"
+        return f"{text} has had no data since {format_date(self._seconds[-1])}"
+
+    def _accuse(self, evidence: str, fix: str) -> Finding:
+        return Finding(Health.CANNOT_FIRE, "data", f"{self._describe()}; {evidence}", fix, self._past.draw())
+
+    def _doubt(self, reason: str, fix: str = "") -> Finding:
+        return Finding(Health.NOT_CHECKED, "data", f"{self._describe()}; {reason}", fix)
+
+
+def _list_nearest(name: str, known: Iterable[str]) -> list[str]:
+    return get_close_matches(name, [other for other in known if other != name], MAX_CANDIDATES, 0.5)
+
+
+def _differs_by_digits(name: str, other: str) -> bool:
+    return list(filter(str.isalpha, name)) == list(filter(str.isalpha, other))
