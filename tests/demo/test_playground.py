@@ -24,6 +24,7 @@ from sightline_service import problems
 from sightline_service.faults import Faults
 from tests.local.kit import add_log, add_span, running, total
 from tests.support.mock_server import MockServer
+from tests.support.paths import ROOT
 
 TOKEN = "of-the-shop"
 DEMO = "/api/local/v1/demo"
@@ -67,6 +68,10 @@ def test_each_slo_has_a_budget_and_a_report_that_is_labelled(tmp_path, monkeypat
         report = capsys.readouterr().out
         assert "3 met." in report
         assert "with generated history until" in report
+        monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path / "cache"))
+        assert run(["datadog", "push", str(ROOT / "platform/demo/audit"), "--project", "audit-example", "--yes"]) == 0
+        assert run(["audit", "--team", "billing"]) == 1
+        assert "3 monitors, 0 SLOs: 2 cannot fire, 1 reaches nobody" in capsys.readouterr().out
         now = int(time.time())
         assert total(backend.store, "sum:http.server.requests{*}.as_count()", now - GAP_S - 60, now) is None
         assert total(backend.store, "sum:http.server.requests{!history:generated}.as_count()") is None

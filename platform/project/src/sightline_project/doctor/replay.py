@@ -122,7 +122,7 @@ def _summarize(agreement: Agreement, watch: MetricWatch, values: set[float], ale
         word, nearest = "nearest", min(values, key=lambda value: abs(value - threshold))
     text = f"its {word} value in {format_elapsed(length_s)} was {nearest:g}"
     text += f", and it alerts {describe_comparator(comparator)} {threshold:g}"
-    return Replay(agreement, f"{text}; it triggered {count_of(alerts, 'time')}" if alerts else text, nearest)
+    return Replay(agreement, f"{text}; it would have triggered {count_of(alerts, 'time')}" if alerts else text, nearest)
 
 
 def _parse(monitor: Mapping[str, Any]) -> MetricWatch:
