@@ -23,8 +23,8 @@ from sightline_local.store.arrow_batches import LogColumns, SpanColumns
 from sightline_service import problems
 from sightline_service.faults import Faults
 from tests.local.kit import add_log, add_span, running, total
+from tests.support.conformance import ROOT
 from tests.support.mock_server import MockServer
-from tests.support.paths import ROOT
 
 TOKEN = "of-the-shop"
 DEMO = "/api/local/v1/demo"

@@ -39,6 +39,11 @@ SERIES = [
     ("cron.duration", WEB, ages(20, 0.02), 3),
     ("today.lag", WEB, [*ages(20, 1), *range(80 * 60, DAY, 60)], 3),
     ("outage.lag", WEB, [*ages(28, 20), *ages(15, 8)], 3),
+    ("pods", "phase:pending", BEFORE, 1),
+    ("pods", "phase:running", AFTER, 1),
+    ("tasks", "result:failure", BEFORE, 1),
+    ("tasks", "result:ko", AFTER, 1),
+    ("sender.timeouts", WEB, AFTER, 2),
     ("mended.timeouts", WEB, BEFORE, 2),
     ("migration.rows", WEB, ages(9, 8.5), 2),
     ("net.tx_errors", WEB, LIVE, 0),
@@ -83,6 +88,12 @@ CASES = {
     "stopped today": (gauge("avg:today.lag{*}"), "not checked: stopped or only pauses", {}),
     "after one outage": (gauge("avg:outage.lag{*}"), "not checked: stopped or only pauses", {}),
     "another kind of status": (count("web.requests{status:error}"), "not checked: a wrong name", {}),
+    "an incident has ended": (gauge("max:pods{phase:pending}"), "not checked: only pauses", {}),
+    "steady failures have ended": (count("tasks{result:failure}"), "not checked: a wrong name", {}),
+    "a contradiction": (count("web.requests{status:500,!status:5*}"), "not checked", {}),
+    "a comma for OR": (count("web.requests{status:500,status:503}"), "cannot fire: status IN (500, 503)", {}),
+    "a variable": (gauge("avg:queue.depth{env:$env}"), "not checked: template variable", {}),
+    "only a mention": (DEPTH, "not checked: may reach nobody", {"message": "@here search @http.url"}),
     "one burst": (gauge("avg:migration.rows{*}"), "not checked: stopped or only pauses", {}),
     "not launched": (gauge("avg:launch.size{*}"), "not checked: may not have happened yet", {}),
     "renamed errors": (count("orders.failed{*}"), "cannot fire: did you mean `shop.orders.failures`?", {}),
@@ -128,6 +139,9 @@ DERIVED = {
     "dead or alive": "no fault found: its part",
     "deleted part": "cannot fire: does not exist",
     "dead SLO": "cannot fire: shop.orders.failures",
+    "*": "cannot fire: all events as good",
+    "!code:5*": "cannot fire: without that tag",
+    "!status:5*": "no fault found",
     "its alert": "cannot fire: its SLO",
 }
 EXPECTED = {name: case[1] for name, case in CASES.items()} | DERIVED
@@ -169,6 +183,9 @@ def _create_objects(backend):
     slo = {"name": "dead SLO", "type": "metric", "query": query, "thresholds": [{"timeframe": "30d", "target": 99}]}
     slo_id = backend.call("POST", "/api/v1/slo", slo)["data"][0]["id"]
     create("its alert", f'burn_rate("{slo_id}").over("30d").long_window("1h").short_window("5m") > 14')
+    for good in ("*", "!code:5*", "!status:5*"):
+        query = {"numerator": total.replace("*", good), "denominator": total}
+        backend.call("POST", "/api/v1/slo", slo | {"name": good, "query": query})
     downtime = {"scope": "env:prod", "monitor_identifier": {"monitor_tags": ["case:muted"]}}
     backend.call("POST", "/api/v2/downtime", {"data": {"type": "downtime", "attributes": downtime}})
     rule = {"name": "web", "filter": {"tags": ["case:routed"]}, "recipients": ["slack-web"]}

@@ -24,7 +24,7 @@ AUDIT = "audit --json --no-replay"
 
 @pytest.fixture(scope="module")
 def organisation(tmp_path_factory):
-    backend = Backend.start(tmp_path_factory.mktemp("audit"), evaluate_every="1h")
+    backend = Backend.start(tmp_path_factory.mktemp("audit"), "--retention", "30d", evaluate_every="1h")
     try:
         fill(backend)
         yield backend
@@ -147,7 +147,7 @@ def test_it_goes_on_after_a_rate_limit_or_ctrl_c(cli, proxy, monkeypatch, code):
         ("--team web --tag case:nightly --all", 0, "no fault found: nightly"),
         ("--tag case:its-alert", 1, "shop.orders.failures"),
         ("--tag case:check", 3, "1 not checked"),
-        ("--team nobody", 3, "nothing to check"),
+        ("--team lgos", 3, "did you mean `team:logs`?"),
         ("-o a.pdf", 2, "must end with"),
         ("-o missing/a.md", 2, "does not exist"),
     ],

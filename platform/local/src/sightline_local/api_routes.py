@@ -43,7 +43,7 @@ _RECIPIENTS = ("/api/v1/integration/{rest:path}", "/api/v2/integration/{rest:pat
 
 def _refuse_lookup(_request: Request) -> Response:
     """Status 404 would say that the recipient of a handle does not exist."""
-    return respond({"errors": ["The local backend has no integrations, teams or users"]}, 501)
+    return respond({"errors": ["The local backend has no integrations, teams or users"]}, 422)
 
 
 def list_routes(backend: Backend, faults: Faults, demo_routes: Sequence[Route]) -> list[Route]:

@@ -86,6 +86,11 @@ def check_handles(monitor: Document, organisation: Organisation, directory: Dire
         yield _explain_doubt(monitor, [handle for handle in handles if handle not in wrong], organisation, directory)
 
 
+def _is_mere_mention(handle: Handle) -> bool:
+    """Whether it looks like a chat's mention or a log's attribute, such as `@here` or `@http.status_code`."""
+    return handle.text in {"@here", "@channel"} or (handle.kind == "person" and "." in handle.text)
+
+
 def _explain_absence(monitor: Document) -> Finding:
     message = str(monitor.body.get("message") or "")
     fix = "add a handle for the state Alert, or a notification rule"
@@ -110,6 +115,6 @@ def _explain_doubt(
         return report_unread(f"cannot look up the handles of {handle.kind}: {verdict.help or verdict.message}")
     if QUALITY in organisation.unread:
         return report_unread(organisation.unread[QUALITY])
-    if all(directory.look_up(handle).state == "warning" for handle in handles):
+    if all(directory.look_up(handle).state == "warning" or _is_mere_mention(handle) for handle in handles):
         return Finding(Health.NOT_CHECKED, "handle", f"{names} may reach nobody")
     return Finding(Health.NO_FAULT, UNCONFIRMED, f"{names}: {directory.look_up(handles[0]).message}")

@@ -11,6 +11,7 @@ from urllib.parse import quote
 from sightline_core.outputs.times import format_elapsed, format_time
 from sightline_core.progress import Progress
 from sightline_core.quantities import count_of
+from sightline_core.suggestions import KnownNames, suggestion
 from sightline_datadog.document_fields import monitor_query
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.monitor_groups import has_tags, is_paging
@@ -95,6 +96,10 @@ class Audit:
         if self._checkpoint.findings:
             began = format_time(self._checkpoint.began)
             self._left_out.append(f"data that the unfinished audit of {began} had read was not read again")
+        known = {tag for document in self._organisation.documents.values() for tag in document.body.get("tags") or ()}
+        for tag in self._request.tags:
+            if not has_tags(known, [tag]):
+                self._left_out.append(f"nothing has the tag {tag}; {suggestion(tag, KnownNames(known), 'check it')}")
         try:
             self._check_notifications()
             self._check_queries()

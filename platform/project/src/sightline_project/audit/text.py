@@ -7,6 +7,7 @@ from collections.abc import Callable, Iterator, Sequence
 from dataclasses import asdict
 
 from sightline_core.json_output import dumps, envelope
+from sightline_core.lookup_indexes import group_by
 from sightline_core.outputs import markdown
 from sightline_core.outputs.log import visible
 from sightline_core.outputs.tables import format_table
@@ -108,7 +109,10 @@ def format_markdown(report: Report) -> str:
         blocks += [f"## {LEFT_OUT}", "\n".join(f"- {markdown.code(reason, _MAX_TEXT)}" for reason in report.left_out)]
     for team, entries in report.by_team().items():
         blocks += [f"## Team {markdown.code(team)}" if team else f"## {NO_TEAM}", count_verdicts(entries)]
-        blocks.append("\n".join(line for entry in entries for line in _format_item(entry)))
+        for health, alike in group_by(entries, lambda entry: entry.health).items():
+            items = "\n".join(line for entry in alike for line in _format_item(entry))
+            folded = [f"<details><summary>{len(alike)} {health}</summary>", items, "</details>"]
+            blocks += folded if health is Health.NO_FAULT else [items]
     if report.unwatched:
         rows = [(markdown.code(name), markdown.code(env), requests) for name, env, requests in list_services(report)]
         blocks += [f"## {UNWATCHED}", "\n".join(markdown.table(SERVICE_HEAD, rows))]

@@ -81,6 +81,8 @@ def command(
     checkpoint = Checkpoint.load(find_cache_file(target, "audit", os.environ), int(time.time()))
     if restart:
         checkpoint.forget_results(int(time.time()))
+    if checkpoint.findings:
+        console.note(f"going on from an unfinished audit with {count_of(len(checkpoint.findings), 'result')}")
     tell = progress_line(console)
     transport = ThrottledTransport(target, checkpoint.usage, tell)
     app = target.host if target.local else find_app(target.host, os.environ.get("DD_SITE", ""))

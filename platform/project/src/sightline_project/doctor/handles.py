@@ -96,7 +96,7 @@ class Directory:
             return self._give_up(handle, error.why)
 
     def _give_up(self, handle: Handle, why: str) -> Verdict:
-        if why.startswith("status 501"):  # the answer of the local backend
+        if why.startswith("status 422: The local backend"):
             self._transport = None
             return self.look_up(handle)
         fix = f"give the application key {_PERMISSIONS[handle.kind]}" if why.startswith("status 403") else ""

@@ -17,6 +17,8 @@ from sightline_datadog.evaluate.pointwise_formulas import fills
 from sightline_datadog.evaluate.time_slice import read_time_slice
 from sightline_datadog.evaluate.windows import read_window
 from sightline_datadog.query import alert_nodes, tree
+from sightline_datadog.query.filter_tags import list_selected_tags
+from sightline_datadog.query.filters import join_filters, split_filter
 from sightline_datadog.query.problems import QuerySyntaxError
 from sightline_project.doctor import ranges
 from sightline_project.doctor.findings import Finding, Health, report_unread
@@ -24,6 +26,7 @@ from sightline_project.doctor.full_windows import check_full_window
 from sightline_project.doctor.log_searches import SearchCheck, list_searches
 from sightline_project.doctor.reader import DAY, DAY_S, Reader, UnreadError
 from sightline_project.doctor.silence import Use, check_silence, to_probe
+from sightline_project.doctor.spellings import names_failure
 
 ESTABLISHED_S = 14 * DAY_S
 """A younger monitor may have been written before its service."""
@@ -108,8 +111,21 @@ def check_slo(reader: Reader, slo: Document) -> Iterator[Finding]:
         yield from _check_expression(reader, sli.total, use)
         if sli.good:
             yield from _check_expression(reader, sli.good, use)
+            yield from _check_exclusions(reader, sli.good, sli.total, use)
         if sli.bad:
             yield from _check_expression(reader, sli.bad, replace(use, counts_failures=True))
+
+
+def _check_exclusions(reader: Reader, good: tree.Expression, total: tree.Expression, use: Use) -> Iterator[Finding]:
+    """Yield a finding if the good events of an SLO are all of its events, whatever happens."""
+    if good == total:
+        yield Finding(Health.CANNOT_FIRE, "threshold", "it counts all events as good", "leave the bad events out")
+    elif isinstance(good, tree.MetricQuery) and isinstance(total, tree.MetricQuery):
+        added = [part for part in split_filter(good.where) if part not in split_filter(total.where)]
+        match added:
+            case [tree.Term(negated=True) as term] if term.value and not names_failure(term.key):
+                where = join_filters([*split_filter(total.where), tree.Term(f"{term.key}:*")])
+                yield from _check_expression(reader, replace(good, where=where), use)
 
 
 def _describe_use(created: object, now: int) -> Use:
@@ -118,6 +134,8 @@ def _describe_use(created: object, now: int) -> Use:
 
 def _check_expression(reader: Reader, expression: tree.Expression, use: Use) -> Iterator[Finding]:
     queries = tree.queries(expression)
+    if any("$" in tag for query in queries for tag in list_selected_tags(query.where)):
+        raise NotEvaluatedError("it has a template variable, which only a dashboard fills in")
     reader.read_all(map(to_probe, queries), DAY)
     findings = {query: finding for query in queries if (finding := check_silence(reader, query, use))}
     if is_blocked(expression, lambda query: query in findings and findings[query].health.is_fault):

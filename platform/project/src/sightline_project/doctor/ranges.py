@@ -19,6 +19,7 @@ _UNCHANGED = frozenset({"", "exclude_null", "timeshift"})
 _SHARES = frozenset({"anomalies", "is_greater", "is_less"})
 _PART = re.compile(r"err(or)?s?|fail(ed|ures?)|[45]xx|used|free|available|success(es|ful)?|succeeded")
 _WHOLE = re.compile(r"total|requests?|hits|calls|attempt(s|ed)|limit|capacity|max|size")
+_FLAG = re.compile(r"(?<![^isu]s)[._](up|can_connect)$")  # `nodes.up` is a number of nodes
 _ABOVE_100 = frozenset({"cpu", "change", "growth", "delta", "diff"})
 """A process or a container can use 100 % of each core, and a change has no limit."""
 _MIN_PERCENT = 10
@@ -54,11 +55,14 @@ def check_threshold(possible: Range, comparator: tree.Comparator, threshold: flo
 
 def find_alert_range(alert: tree.MetricAlert, read: Read) -> Range:
     """Return the range of the value that a monitor compares; `read` returns the recent points of a query."""
-    if alert.other:
+    # Whoever waits for a negative value knows that the metric can have one.
+    if alert.other or alert.threshold < 0:
         return Range()
     possible = _find_range(alert.expression, read)
-    if isinstance(alert.expression, tree.MetricQuery) and alert.threshold >= _MIN_PERCENT:
-        possible = _find_named_ratio(alert.expression, read(alert.expression)) or possible
+    match alert.expression:
+        case (tree.MetricQuery() as query) | tree.Arithmetic("-", tree.Number(1), tree.MetricQuery() as query):
+            if alert.threshold >= _MIN_PERCENT:
+                possible = _find_named_ratio(query, read(query)) or possible
     # With `as_count`, the formula is applied to sums; otherwise its points are added up.
     adds_points = alert.aggregator == "sum" and not any(leaf.has("as_count") for leaf in tree.queries(alert.expression))
     if adds_points:
@@ -118,7 +122,7 @@ def _find_query_range(query: tree.MetricQuery, history: History) -> Range:
         return Range()
     elif history.unit == "fraction":
         possible = Range(0, 1, f"the unit of {query.metric} is a fraction")
-    elif words[-1:] == ["up"] or words[-2:] == ["can", "connect"]:
+    elif _FLAG.search(query.metric):
         possible = Range(0, 1, f"{query.metric} is a flag")
     elif history.unit == "percent" and (_ABOVE_100.isdisjoint(words) or query.metric.startswith("system.cpu.")):
         possible = Range(0, 100, f"the unit of {query.metric} is percent")

@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
 from difflib import get_close_matches
 
-from sightline_core.outputs.times import format_date
+from sightline_core.outputs.times import format_date, format_elapsed
 from sightline_core.suggestions import KnownNames
-from sightline_datadog.evaluate.tag_filters import fits
+from sightline_datadog.evaluate.tag_filters import by_key, fits, matches
 from sightline_datadog.query import canonical, tree
 from sightline_datadog.query.filter_tags import list_fixed_tags, list_selected_tags
 from sightline_datadog.query.filters import join_filters, split_filter
@@ -22,7 +23,14 @@ from sightline_project.doctor.missing_data import (
     simplify,
 )
 from sightline_project.doctor.reader import DAY, DAY_S, HOUR_S, MONTH, RETENTION, History, Reader
-from sightline_project.doctor.spellings import find_respelling, is_related, names_failure, names_outcome
+from sightline_project.doctor.spellings import (
+    find_respelling,
+    is_related,
+    is_respelling,
+    names_failure,
+    names_outcome,
+    share_subject,
+)
 
 MAX_CANDIDATES = 4
 _WEEK_AND_DAY_S = 8 * DAY_S
@@ -101,7 +109,7 @@ class _Silence:
         finding = self._explain_stop(metrics, tags) if self._seconds else self._explain_absence(metrics, tags)
         if finding:
             return finding
-        if self._counts_failures and not self._has_other_failures(tags) and (witness := self._find_witness()):
+        if self._may_be_unused(tags) and (witness := self._find_witness()):
             return check_silence(self._reader, witness, Use(self._use.is_established))
         return self._explain_without_new_name(metrics, tags)
 
@@ -117,7 +125,7 @@ class _Silence:
             return self._doubt("its history does not show whether it has stopped or only pauses")
         counts_events = self._outcomes or self._query.has("as_count") or self._query.has("as_rate")
         if counts_events or not self._use.is_established:
-            return self._doubt("what it reads may not have happened yet", self._suggest(metrics, tags))
+            return self._doubt("what it reads may not have happened yet")
         return self._accuse(self._describe_survivors(tags), self._suggest(metrics, tags))
 
     def _explain_stop(self, metrics: KnownNames, tags: list[str]) -> Finding | None:
@@ -125,13 +133,17 @@ class _Silence:
             name, began = successor
             return self._accuse(f"{name} began on {format_date(began)}", f"did you mean `{name}`?")
         # Failures may simply have ended, unless the metric used to say so with zeros.
-        may_have_ended = self._counts_failures and all(self._past.points.values())
+        may_have_ended = (self._counts_failures or self._outcomes) and all(self._past.points.values())
         if not may_have_ended and has_stopped(self._seconds, self._past.age_s):
             return self._accuse(self._describe_survivors(tags), self._suggest(metrics, tags))
         return self._explain_groups(tags)
 
     def _explain_absence(self, metrics: KnownNames, tags: list[str]) -> Finding | None:
         metric = self._query.metric
+        for key, values in by_key(dict.fromkeys(list_fixed_tags(self._query.where))).items():
+            if len(values) > 1:
+                fix = f"for any of them, write `{key} IN ({', '.join(values)})`, and AND for the other commas"
+                return self._accuse(f"it requires several values of {key} at once", fix)
         if metric not in metrics and (name := find_respelling(metric, metrics.shortlist(metric))):
             return self._accuse(f"{name} arrives", f"did you mean `{name}`?")
         for tag in self._list_missing_tags(tags):
@@ -166,13 +178,13 @@ class _Silence:
         everything = tree.MetricQuery("avg", self._query.metric, join_filters(()))
         if not tags:
             for name in _list_nearest(self._query.metric, metrics.shortlist(self._query.metric)):
-                yield name, replace(everything, metric=name)
+                if not self._counts_failures or share_subject(self._query.metric, name):
+                    yield name, replace(everything, metric=name)
         for tag in self._list_missing_tags(tags):
-            # When failures end, successes begin.
-            alike = [known for known in tags if names_failure(known) == names_failure(tag)]
+            # When one outcome ends, another begins: `phase:running` is not the new name of `phase:pending`.
+            alike = [known for known in tags if not names_outcome(tag) or _is_same_outcome(tag, known)]
             for name in _list_nearest(tag, KnownNames(alike).shortlist(tag)):
-                if not names_outcome(tag) or not _differs_by_digits(tag, name):
-                    yield name, replace(everything, where=join_filters([tree.Term(name)]))
+                yield name, replace(everything, where=join_filters([tree.Term(name)]))
 
     def _find_successor(self, candidates: dict[str, tree.MetricQuery]) -> tuple[str, int] | None:
         """Return the name that began when the query stopped and still arrives, and the time of its first point."""
@@ -191,6 +203,13 @@ class _Silence:
             ):
                 return name, min(history.points)
         return None
+
+    def _may_be_unused(self, tags: list[str]) -> bool:
+        """Whether it counts rare failures, in a way that fits the outcomes that its metric has."""
+        if not self._counts_failures or (self._seconds and has_stopped(self._seconds, self._past.age_s)):
+            return False
+        own = by_key(tag.replace("*", "") for tag in list_selected_tags(self._query.where))
+        return matches(self._query.where, own) and not self._has_other_failures(tags)
 
     def _has_other_failures(self, tags: list[str]) -> bool:
         """Whether the metric spells its outcomes in another way, such as `status:500` for `status:error`."""
@@ -253,17 +272,25 @@ class _Silence:
         text = canonical(simplify(self._query))
         if not self._seconds:
             return f"{text} has had no data in 15 months"
+        if self._past.age_s < 2 * DAY_S:
+            return f"{text} has had no data for about {format_elapsed(self._past.age_s)}"
         return f"{text} has had no data since {format_date(self._seconds[-1])}"
 
     def _accuse(self, evidence: str, fix: str) -> Finding:
         return Finding(Health.CANNOT_FIRE, "data", f"{self._describe()}; {evidence}", fix, self._past.draw())
 
-    def _doubt(self, reason: str, fix: str = "") -> Finding:
-        return Finding(Health.NOT_CHECKED, "data", f"{self._describe()}; {reason}", fix)
+    def _doubt(self, reason: str) -> Finding:
+        return Finding(Health.NOT_CHECKED, "data", f"{self._describe()}; {reason}")
 
 
 def _list_nearest(name: str, known: Iterable[str]) -> list[str]:
     return get_close_matches(name, [other for other in known if other != name], MAX_CANDIDATES, 0.5)
+
+
+def _is_same_outcome(tag: str, other: str) -> bool:
+    has_same_value = tag.partition(":")[2] == other.partition(":")[2]
+    are_both_failures = all(re.search(r":(err|fail)[a-z]*$", name) for name in (tag, other))
+    return has_same_value or are_both_failures or is_respelling(tag, other)
 
 
 def _differs_by_digits(name: str, other: str) -> bool:

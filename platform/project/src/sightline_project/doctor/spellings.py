@@ -55,6 +55,11 @@ def is_related(name: str, other: str) -> bool:
     return words <= others or others <= words or is_respelling(name, other)
 
 
+def share_subject(name: str, other: str) -> bool:
+    """Whether two names have a word in common, beyond one such as `errors`."""
+    return not all(map(names_failure, set(_list_stems(name)) & set(_list_stems(other))))
+
+
 def find_respelling(name: str, known: Iterable[str]) -> str:
     """Return the first known name that is another spelling of a name; empty if there is none."""
     return next((other for other in known if is_respelling(name, other)), "")
