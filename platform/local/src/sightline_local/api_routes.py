@@ -4,8 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from starlette.requests import Request
-from starlette.responses import Response
 from starlette.routing import Route
 
 from sightline_local.api import (
@@ -38,13 +36,6 @@ from sightline_local.web import metrics as metric_pages
 from sightline_local.web import monitors as monitor_pages
 from sightline_local.web import slos as slo_pages
 
-_RECIPIENTS = ("/api/v1/integration/{rest:path}", "/api/v2/integration/{rest:path}", "/api/v2/team", "/api/v2/users")
-
-
-def _refuse_lookup(_request: Request) -> Response:
-    """Status 404 would say that the recipient of a handle does not exist."""
-    return respond({"errors": ["The local backend has no integrations, teams or users"]}, 422)
-
 
 def list_routes(backend: Backend, faults: Faults, demo_routes: Sequence[Route]) -> list[Route]:
     """Return them in the order in which they are matched."""
@@ -52,7 +43,6 @@ def list_routes(backend: Backend, faults: Faults, demo_routes: Sequence[Route]) 
         # `AccessControl` has already checked the key.
         Route("/api/v1/validate", lambda _: respond({"valid": True})),
         Route("/api/v2/validate_keys", lambda _: respond({"status": "ok"})),
-        *(Route(path, _refuse_lookup) for path in _RECIPIENTS),
         *corrections.routes(backend),
         *slos.routes(backend),
         *monitors.routes(backend),

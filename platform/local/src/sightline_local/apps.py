@@ -86,7 +86,10 @@ async def _handle_api_error(_request: Request, error: ApiError) -> Response:
     return respond(error.body, error.status)
 
 
-async def _handle_http_error(_request: Request, error: HTTPException) -> Response:
+async def _handle_http_error(request: Request, error: HTTPException) -> Response:
+    # A plain "Not Found" would say that the recipient of a handle does not exist.
+    if request.url.path.startswith(("/api/v1/integration/", "/api/v2/integration/", "/api/v2/team", "/api/v2/users")):
+        return respond({"errors": ["The local backend has no integrations, teams or users"]}, error.status_code)
     return respond({"errors": [error.detail]}, error.status_code)
 
 

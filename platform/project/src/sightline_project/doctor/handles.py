@@ -42,6 +42,7 @@ _PREFIXES = (*_BY_NAME, *_LISTS, "slack", "team", "oncall", "victorops", "servic
 _MIN_TYPO_SIMILARITY = 0.75
 _COMMANDS = frozenset({"@pagerduty-acknowledge", "@pagerduty-resolve", "@opsgenie-acknowledge", "@opsgenie-close"})
 _PAGE_SIZE = 100
+_NO_DIRECTORY = "The local backend has no integrations"
 _WITH_VARIABLE = re.compile(r"(?<!\S)@[^\s{]*\{\{[^}]*\}\}\S*")
 _ON_ALERT = {
     "is_alert": True,
@@ -96,7 +97,7 @@ class Directory:
             return self._give_up(handle, error.why)
 
     def _give_up(self, handle: Handle, why: str) -> Verdict:
-        if why.startswith("status 422: The local backend"):
+        if _NO_DIRECTORY in why:
             self._transport = None
             return self.look_up(handle)
         fix = f"give the application key {_PERMISSIONS[handle.kind]}" if why.startswith("status 403") else ""
@@ -161,7 +162,9 @@ class Directory:
             answer = self._transport.request("GET", path, query=parameters)
             # For a Slack account that does not exist, the specification allows 400 as well.
             absent = answer.status == 404 or (answer.status == 400 and "/slack/" in path)
-            self._answers[path, parameters] = None if absent else extract(answer, read, "look it up")
+            self._answers[path, parameters] = (
+                None if absent and _NO_DIRECTORY not in answer.errors else extract(answer, read, "look it up")
+            )
         return self._answers[path, parameters]
 
 
