@@ -70,6 +70,7 @@ def logs(search):
 
 
 DEPTH = gauge("avg:queue.depth{env:prod} by {host}")
+REQUESTS = "sum:web.requests{*}.as_count()"
 FULL = {"require_full_window": True}
 # The query, `VERDICT: WORDS OF THE EVIDENCE OR THE FIX`, and options; `message` among them is the monitor's.
 CASES = {
@@ -89,16 +90,22 @@ CASES = {
     "after one outage": (gauge("avg:outage.lag{*}"), "not checked: stopped or only pauses", {}),
     "another kind of status": (count("web.requests{status:error}"), "not checked: a wrong name", {}),
     "an incident has ended": (gauge("max:pods{phase:pending}"), "not checked: only pauses", {}),
-    "steady failures have ended": (count("tasks{result:failure}"), "not checked: a wrong name", {}),
+    "steady failures have ended": (count("tasks{result:failure}"), "not checked: a changed name", {}),
+    "any rare event": (count("web.requests{legacy:true}", threshold="> 0"), "not checked: nothing fails", {}),
     "a contradiction": (count("web.requests{status:500,!status:5*}"), "not checked", {}),
     "a comma for OR": (count("web.requests{status:500,status:503}"), "cannot fire: status IN (500, 503)", {}),
     "a variable": (gauge("avg:queue.depth{env:$env}"), "not checked: template variable", {}),
     "only a mention": (DEPTH, "not checked: may reach nobody", {"message": "@here search @http.url"}),
     "one burst": (gauge("avg:migration.rows{*}"), "not checked: stopped or only pauses", {}),
-    "not launched": (gauge("avg:launch.size{*}"), "not checked: may not have happened yet", {}),
+    "not launched": (gauge("avg:launch.size{*}"), "not checked: waiting for its first event", {}),
     "renamed errors": (count("orders.failed{*}"), "cannot fire: did you mean `shop.orders.failures`?", {}),
     "stopped": (gauge("default_zero(avg:legacy.lag{service:web})"), "cannot fire: other metrics of service:web", {}),
     "stopped long ago": (gauge("avg:ancient.size{*}"), "cannot fire: no data since", {}),
+    "only good events": (
+        f"sum(last_10m):{REQUESTS} / ({REQUESTS} + sum:orders.failed{{*}}.as_count()) < 0.99",
+        "cannot fire: did you mean `shop.orders.failures`?",
+        {},
+    ),
     "mistyped metric": (gauge("avg:queue.dept{*}"), "cannot fire: did you mean `queue.depth`?", {}),
     "mistyped tag": (gauge("avg:queue.depth{env:production}"), "cannot fire: did you mean `env:prod`?", {}),
     "renamed tag": (gauge("avg:pool.size{service:cart}"), "cannot fire: did you mean `service:cart-api`?", {}),
@@ -120,6 +127,9 @@ CASES = {
     "late": (gauge("avg:aws.elb.latency{*}"), "cannot fire: evaluation_delay", {}),
     "late and waiting": (gauge("avg:aws.elb.latency{*}"), "no fault found", {"evaluation_delay": 3000}),
     "no error log": (logs("service:web status:error @route:*"), "no fault found", {}),
+    "no failed request log": (logs("service:web status:error @elapsed_ms:[500 TO 599]"), "no fault found", {}),
+    "a word for a number": (logs("service:web @elapsed_ms:5xx"), "not checked: a changed text or value", {}),
+    "two statuses": (logs("service:web status:error status:warn"), "not checked: a changed text or value", {}),
     "a rare message": (logs("service:web OutOfMemory"), "not checked: a changed text", {}),
     "a field of errors": (logs("service:web @error.kind:Timeout"), "not checked: only be set when", {}),
     "stopped field": (logs("service:web @duration_ms:>900"), "cannot fire: arrive without @duration_ms", {}),
@@ -127,7 +137,11 @@ CASES = {
     "renamed logs": (logs("service:billing status:error"), "cannot fire: did you mean `service:billing-api`?", {}),
     "check": ('"ntp.in_sync".over("*").by("host").last(2).count_by_status()', "not checked: `service check`", {}),
     "no handle": (DEPTH, "reaches nobody: no handle", {"message": "Look."}),
-    "recovery only": (DEPTH, "reaches nobody: other states", {"message": "{{#is_recovery}}@slack-a{{/is_recovery}}"}),
+    "recovery only": (
+        DEPTH,
+        "reaches nobody: @slack-a only for other states",
+        {"message": "{{#is_recovery}}@slack-a{{/is_recovery}}"},
+    ),
     "wrong handle": (DEPTH, "reaches nobody: `@pagerduty-a`", {"message": "@pagerdooty-a"}),
     "one wrong handle": (DEPTH, "no fault found: `@pagerduty-a`", {"message": "@pagerdooty-a @slack-a"}),
     "routed": (DEPTH, "no fault found", {"message": "Look."}),
@@ -135,14 +149,20 @@ CASES = {
     "muted": (DEPTH, "reaches nobody: muted without end", {}),
 }
 DERIVED = {
-    "dead and alive": "cannot fire: its part",
+    "dead and alive": 'cannot fire: "stopped": ',
     "dead or alive": "no fault found: its part",
     "deleted part": "cannot fire: does not exist",
     "dead SLO": "cannot fire: shop.orders.failures",
     "*": "cannot fire: all events as good",
     "!code:5*": "cannot fire: without that tag",
     "!status:5*": "no fault found",
-    "its alert": "cannot fire: its SLO",
+    "!status:error": "not checked: a wrong name",
+    "good and dead": "cannot fire: shop.orders.failures",
+    "good and none failed": "no fault found",
+    "swapped": "cannot fire: all events as good",
+    "slices below 90": "cannot fire: counts downtime at or above 90",
+    "slices below 0.9": "no fault found",
+    "its alert": "cannot fire: fix: in SLO ",
 }
 EXPECTED = {name: case[1] for name, case in CASES.items()} | DERIVED
 
@@ -178,14 +198,30 @@ def _create_objects(backend):
     deleted = create("deleted", DEPTH)
     create("deleted part", f"{deleted} && {ids['part']}")
     backend.call("DELETE", f"/api/v1/monitor/{deleted}?force=true")
-    total = "sum:web.requests{*}.as_count()"
+    total = REQUESTS
     query = {"numerator": f"{total} - sum:orders.failed{{*}}.as_count()", "denominator": total}
     slo = {"name": "dead SLO", "type": "metric", "query": query, "thresholds": [{"timeframe": "30d", "target": 99}]}
     slo_id = backend.call("POST", "/api/v1/slo", slo)["data"][0]["id"]
     create("its alert", f'burn_rate("{slo_id}").over("30d").long_window("1h").short_window("5m") > 14')
-    for good in ("*", "!code:5*", "!status:5*"):
+    for good in ("*", "!code:5*", "!status:5*", "!status:error"):
         query = {"numerator": total.replace("*", good), "denominator": total}
         backend.call("POST", "/api/v1/slo", slo | {"name": good, "query": query})
+    hits = "sum:trace.flask.request.hits{service:web}.as_count()"
+    for name, (good, events) in {
+        "good and dead": (total, f"{total} + sum:orders.failed{{*}}.as_count()"),
+        "good and none failed": (hits, f"{hits} + {hits.replace('hits', 'errors')}"),
+        "swapped": (total, total.replace("*", "status:200")),
+    }.items():
+        backend.call("POST", "/api/v1/slo", slo | {"name": name, "query": {"numerator": good, "denominator": events}})
+    for threshold in (90, 0.9):
+        queries = [{"data_source": "metrics", "name": "a", "query": "avg:disk.in_use{*}"}]
+        slices = {
+            "query": {"formulas": [{"formula": "a"}], "queries": queries},
+            "comparator": "<",
+            "threshold": threshold,
+        }
+        body = {"name": f"slices below {threshold}", "type": "time_slice", "sli_specification": {"time_slice": slices}}
+        backend.call("POST", "/api/v1/slo", body | {"thresholds": slo["thresholds"]})
     downtime = {"scope": "env:prod", "monitor_identifier": {"monitor_tags": ["case:muted"]}}
     backend.call("POST", "/api/v2/downtime", {"data": {"type": "downtime", "attributes": downtime}})
     rule = {"name": "web", "filter": {"tags": ["case:routed"]}, "recipients": ["slack-web"]}

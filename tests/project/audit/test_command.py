@@ -143,7 +143,7 @@ def test_it_goes_on_after_a_rate_limit_or_ctrl_c(cli, proxy, monkeypatch, code):
 @pytest.mark.parametrize(
     ("selection", "code", "words"),
     [
-        ("--team logs", 1, "6 monitors, 0 SLOs: 3 cannot fire, 2 not checked, 1 no fault found"),
+        ("--team logs", 1, "9 monitors, 0 SLOs: 3 cannot fire, 4 not checked, 2 no fault found"),
         ("--team web --tag case:nightly --all", 0, "no fault found: nightly"),
         ("--tag case:its-alert", 1, "shop.orders.failures"),
         ("--tag case:check", 3, "1 not checked"),
@@ -154,6 +154,13 @@ def test_it_goes_on_after_a_rate_limit_or_ctrl_c(cli, proxy, monkeypatch, code):
 )
 def test_the_selection_and_the_exit_code(cli, selection, code, words):
     assert words in cli(f"audit --no-replay {selection}", code).text
+
+
+@pytest.mark.usefixtures("proxy")
+def test_a_report_that_cannot_be_written_is_still_printed(cli):
+    result = cli(f"audit --no-replay --tag case:ratio -o {'a' * 250}.md", 2)
+    assert "cannot write the report" in result.text
+    assert "1 cannot fire" in result.out
 
 
 def test_without_the_list_of_monitors_there_is_no_report(cli, proxy):

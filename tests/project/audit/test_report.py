@@ -33,6 +33,16 @@ def test_the_worst_come_first_and_pages_before_others():
     assert list(teams.items()) == [("b", entries[:0:-1]), ("a", entries[:1])]
 
 
+def test_the_team_with_most_dead_monitors_comes_first():
+    entries = [entry(Health.CANNOT_FIRE, "a", pages=True), *[entry(Health.CANNOT_FIRE, "b")] * 2]
+    assert list(Report("", 0, entries, [], [], is_complete=True).by_team()) == ["b", "a"]
+
+
+def test_a_report_to_pass_around_explains_each_verdict():
+    for document in (format_page(REPORT), text.format_markdown(REPORT)):
+        assert all(text.LEGEND[health] in document for health in Health)
+
+
 def test_names_stay_text_in_the_terminal_and_in_json():
     lines = list(text.format_lines(REPORT, lambda words, _: words, show_all=True))
     assert all(line.isprintable() for line in lines)

@@ -92,6 +92,13 @@ SLO = {"id": "s", "name": "s", "type": "monitor", "monitor_ids": [], "thresholds
         "a broken channel": ({}, quality("broken_at_handle"), "reaches nobody: Monitor Quality"),
         "one of two is broken": ({"message": "@slack-a @slack-b"}, quality("broken_at_handle"), "not checked"),
         "no Monitor Quality": ({}, {SEARCH: 500}, "not checked: Monitor Quality"),
+        "a downtime": ({"matching_downtimes": [{"id": 7, "scope": ["*"]}]}, {}, "reaches nobody: by the downtime 7"),
+        "No Data despite points": ({"overall_state": "No Data"}, {}, "not checked: kept it in No Data"),
+        "No Data for a moment": (
+            {"overall_state": "No Data", "overall_state_modified": format_timestamp(NOW - 600)},
+            {},
+            "no fault found",
+        ),
         "a draft": ({"draft_status": "draft"}, {}, "reaches nobody: draft"),
         "a guard without its composite": ({"message": "", "tags": ["part:failures"]}, {}, "reaches nobody"),
         "one group is muted": (muted("host:a"), {}, "no fault found: muted without end for host:a"),
@@ -132,6 +139,19 @@ def test_the_verdict(fields, answers, expected):
 )
 def test_old_points_are_only_late_with_evidence(fields, value, expected):
     assert_verdict(audit(fields, value=value), expected)
+
+
+@pytest.mark.parametrize(
+    ("query", "verdict"),
+    [
+        ("max:a.spillover{*} > 5", "cannot fire"),
+        ("max:a.spillover{*} > 0", "not checked"),
+        ("max:a.spillover{*} >= 1", "not checked"),
+        ("max:a.waiting{reason:crashloopbackoff} > 5", "not checked"),
+    ],
+)
+def test_a_metric_that_only_exists_while_something_fails_is_not_accused(query, verdict):
+    assert_verdict(audit({"query": f"max(last_5m):{query}"}, value=lambda *_: None), verdict)
 
 
 @table(

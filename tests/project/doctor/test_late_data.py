@@ -80,7 +80,7 @@ def wait_for(key, seconds, query=HITS, slo_queries=()):
     ("age", "waits", "verdicts"),
     {
         "in time": (2, [wait_for("a", 300)], []),
-        "a monitor": (11, [wait_for("a", 300)], ["warning: set `options.evaluation_delay` to 900; monitor a"]),
+        "a monitor": (11, [wait_for("a", 300)], ["warning: set `options.evaluation_delay` to 900 seconds; monitor a"]),
         "an SLO": (
             10,
             [wait_for("a", 300), wait_for("b", 300, HITS, [HITS])],

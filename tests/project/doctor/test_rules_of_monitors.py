@@ -15,7 +15,7 @@ from sightline_project.doctor.missing_data import simplify
 from sightline_project.doctor.ranges import check_threshold, find_alert_range
 from sightline_project.doctor.reader import History
 from sightline_project.doctor.silence import to_probe
-from sightline_project.doctor.spellings import is_respelling, names_failure
+from sightline_project.doctor.spellings import is_related, is_respelling, names_failure
 from tests.support.tables import table
 
 
@@ -39,6 +39,14 @@ from tests.support.tables import table
 )
 def test_a_sibling_is_no_respelling(names, same):
     assert is_respelling(*names.split()) is same
+
+
+@pytest.mark.parametrize(
+    ("names", "related"),
+    [("a.lag a.lag.seconds", True), ("a.errors a.error.count", True), ("memory.total memory.free", False)],
+)
+def test_a_sibling_is_no_hint(names, related):
+    assert is_related(*names.split()) is related
 
 
 def test_failures_are_told_by_whole_words():
@@ -130,7 +138,9 @@ def test_full_windows_are_those_that_the_evaluator_evaluates(seed):
         ("default_zero(avg:dead{*}) + avg:b{*}", False),
         ("default_zero(avg:dead{*}) + 1", True),
         ("sum:dead{*}.as_count() / (sum:dead{*}.as_count() + sum:b{*}.as_count())", True),
-        ("sum:b{*}.as_count() / (sum:dead{*}.as_count() + sum:b{*}.as_count())", False),
+        ("100 * sum:b{*}.as_count() / (sum:dead{*}.as_count() + sum:b{*}.as_count())", True),
+        ("sum:b{*}.as_count() / (sum:dead{*}.as_count() + sum:b{*}.as_count() + sum:c{*}.as_count())", False),
+        ("sum:c{*}.as_count() / (sum:dead{*}.as_count() + sum:b{*}.as_count())", False),
     ],
 )
 def test_a_sum_does_without_a_term_that_counts_as_zero(text, blocked):

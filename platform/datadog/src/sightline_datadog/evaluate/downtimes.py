@@ -23,6 +23,7 @@ class Downtime:
     start: float
     end: float = FOREVER
     muting: Muting = field(default_factory=Muting)
+    id: str = field(default="", compare=False)
 
     def mutes(self, group: Group, now: float) -> bool:
         """Whether it mutes a group at `now`."""
@@ -59,7 +60,9 @@ def read_mutes(monitor: Mapping[str, Any]) -> list[Downtime]:
     """Return what mutes a monitor that was read `with_downtimes`: its active downtimes, and the rest of `silenced`."""
     listed = monitor.get("matching_downtimes") or ()
     active = [
-        Downtime(",".join(body.get("scope") or ["*"]), 0.0, float(body.get("end") or FOREVER))
+        Downtime(
+            ",".join(body.get("scope") or ["*"]), 0.0, float(body.get("end") or FOREVER), id=str(body.get("id") or "")
+        )
         for body in listed
         if body.get("active") is not False
     ]

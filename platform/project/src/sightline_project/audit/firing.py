@@ -46,7 +46,7 @@ class FiringCheck:
             settings = inspection.check_settings(reader, document)
             logs = inspection.check_logs(reader, document)
             findings = inspection.collect(findings, settings, logs, self._check_delay(document))
-        return findings
+        return findings or inspection.collect(self._check_state(document))
 
     def draw(self, document: Document) -> Chart | None:
         """Return the last day of a document's first metric query, if it has one with data."""
@@ -58,6 +58,14 @@ class FiringCheck:
 
     def _list_queries(self, document: Document) -> list[tree.MetricQuery]:
         return list_metric_queries(self._organisation.add_parts([document]))
+
+    def _check_state(self, monitor: Document) -> Iterator[Finding]:
+        """Yield a doubt if Datadog has seen no data although each query had some, for a reason that no check knows."""
+        histories = self._reader.read_all(map(to_probe, list_metric_queries([monitor])), DAY)
+        newest = min((max(history.points, default=0) for history in histories), default=0)
+        if _has_seen_nothing(monitor, newest):
+            reason = "its queries have points, but Datadog has kept it in No Data"
+            yield Finding(Health.NOT_CHECKED, "state", reason, "check that its queries have groups in common")
 
     def _check_delay(self, monitor: Document) -> Iterator[Finding]:
         slos = [part for part in self._organisation.add_parts([monitor]) if part.kind is Kind.SLO]
@@ -79,17 +87,22 @@ class FiringCheck:
 
     def _explain_age(self, wait: Wait, text: str, history: History, *, is_polled: bool) -> Finding:
         """Tell points that are always late from points that have just stopped."""
-        verdict = describe_delay(text, history.age_s, [replace(wait, slo_queries=frozenset())])
         newest = max(history.points)
         has_advanced = newest > self._first_seen.setdefault(history.title, newest)
-        body = wait.monitor.body
-        unchanged_since = max(inspection.read_time(body.get(key)) for key in ("overall_state_modified", "modified"))
-        states = {state.status for state in list_states(body)}
-        saw_nothing = states == {"No Data"} and 0 < unchanged_since < newest - HOUR_S
-        if is_polled or has_advanced or saw_nothing:
+        is_late = is_polled or has_advanced or _has_seen_nothing(wait.monitor, newest)
+        verdict = describe_delay(text, history.age_s, [replace(wait, slo_queries=frozenset())], is_always_late=is_late)
+        if is_late:
             return Finding(Health.CANNOT_FIRE, "delay", verdict.message, verdict.help, history.draw(2 * HOUR_S))
         reason = f"{verdict.message}; it is late, or has just stopped"
         return Finding(Health.NOT_CHECKED, LATE_OR_STOPPED, reason, verdict.help)
+
+
+def _has_seen_nothing(monitor: Document, point_at: int) -> bool:
+    """Whether it has been in No Data, unchanged, since an hour before a point's Unix second."""
+    body = monitor.body
+    unchanged_since = max(inspection.read_time(body.get(key)) for key in ("overall_state_modified", "modified"))
+    states = {state.status for state in list_states(body)}
+    return states == {"No Data"} and 0 < unchanged_since < point_at - HOUR_S
 
 
 def list_metric_queries(documents: Iterable[Document]) -> list[tree.MetricQuery]:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Sequence
 from dataclasses import asdict, dataclass
 from typing import Any
@@ -60,6 +61,12 @@ class Report:
     is_complete: bool
 
     def by_team(self) -> dict[str, list[Entry]]:
-        """Return the entries of each team. The worst come first, pages before others, and so do their teams."""
+        """Return the entries of each team. The worst teams and entries come first, and pages before others."""
         entries = sorted(self.entries, key=lambda entry: (entry.health.rank, not entry.pages, entry.name, entry.id))
-        return dict(group_by(entries, lambda entry: entry.team))
+        teams = group_by(entries, lambda entry: entry.team)
+        return dict(sorted(teams.items(), key=lambda team: _count_worst_first(team[1]), reverse=True))
+
+
+def _count_worst_first(entries: Sequence[Entry]) -> list[int]:
+    counts = Counter(entry.health for entry in entries)
+    return [counts[health] for health in Health]

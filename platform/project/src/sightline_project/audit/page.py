@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Sequence
 from html import escape
 from itertools import groupby
@@ -30,14 +31,16 @@ def format_page(report: Report) -> str:
     """Return the document."""
     teams = {_text(f"Team {team}" if team else NO_TEAM): entries for team, entries in report.by_team().items()}
     rows = [
-        [f'<a href="#team-{number}">{team}</a>', *(str(len(_select(entries, health))) for health in Health)]
+        [f'<a href="#team-{number}">{team}</a>', *text.list_counts(entries)]
         for number, (team, entries) in enumerate(teams.items())
     ]
     parts = [
         f"<h1>{text.TITLE}</h1><p>{text.count_verdicts(report.entries)}</p>",
         f'<p class="soft">{_text(report.source)}, {format_time(report.at)}</p>',
+        _format_table("Verdicts by team", text.TEAM_HEAD, rows),
+        f"<h2>{text.LEGEND_TITLE}</h2>",
+        _format_list(f"<b>{term}:</b> {meaning}" for term, meaning in text.LEGEND.items()),
         f'<p class="soft">{text.describe_replays(report)}</p>',
-        _format_table("Verdicts by team", ["team", *Health], rows),
     ]
     if report.left_out:
         parts.append(f"<h2>{text.LEFT_OUT}</h2>{_format_list(map(_text, report.left_out))}")
@@ -47,9 +50,9 @@ def format_page(report: Report) -> str:
         for health in (Health.NOT_CHECKED, Health.NO_FAULT):
             if others := _select(entries, health):
                 summary = format_state(_STATES[health], f"{len(others)} {health}")
-                parts.append(
-                    f"<details><summary>{summary}</summary>{_format_list(map(_format_item, others))}</details>"
-                )
+                has_doubtful_page = health is Health.NOT_CHECKED and any(entry.pages for entry in others)
+                tag = "<details open>" if has_doubtful_page else "<details>"
+                parts.append(f"{tag}<summary>{summary}</summary>{_format_list(map(_format_item, others))}</details>")
     if report.unwatched:
         services = [list(map(_text, row)) for row in text.list_services(report)]
         parts.append(f"<h2>{text.UNWATCHED}</h2>{_format_table(text.UNWATCHED, text.SERVICE_HEAD, services)}")
@@ -58,6 +61,10 @@ def format_page(report: Report) -> str:
 
 def _text(value: str) -> str:
     return escape(visible(value))
+
+
+def _format_sentence(value: str) -> str:
+    return re.sub(r"`([^`]+)`", r"<code>\1</code>", _text(value))
 
 
 def _select(entries: Sequence[Entry], health: Health) -> list[Entry]:
@@ -84,7 +91,7 @@ def _format_link(entry: Entry) -> str:
 
 
 def _format_item(entry: Entry) -> str:
-    details = "".join(f'<br><span class="soft">{_text(line)}</span>' for line in text.list_details(entry))
+    details = "".join(f'<br><span class="soft">{_format_sentence(line)}</span>' for line in text.list_details(entry))
     return f"{_text(entry.name)} ({_format_link(entry)}){details}"
 
 
@@ -94,9 +101,9 @@ def _format_card(entry: Entry) -> str:
     parts.append(f'<p class="soft"><code>{_text(entry.query)}</code></p>')
     for finding in text.list_shown(entry):
         label = "Evidence" if finding.health.is_fault else "Note"
-        parts.append(f"<p><b>{label}:</b> {_text(finding.evidence)}</p>")
+        parts.append(f"<p><b>{label}:</b> {_format_sentence(finding.evidence)}</p>")
         if finding.fix:
-            parts.append(f"<p><b>Fix:</b> {_text(finding.fix)}</p>")
+            parts.append(f"<p><b>Fix:</b> {_format_sentence(finding.fix)}</p>")
         if finding.chart:
             parts.append(_draw(finding.chart))
     parts.append(f'<p class="soft">{_text(text.describe_replay(entry))}</p>')

@@ -28,7 +28,8 @@ def check_parts(document: Document, organisation: Organisation, own: Findings, d
         if part is None and kind in organisation.unread:
             yield report_unread(organisation.unread[kind])
         elif part is None:
-            yield Finding(Health.CANNOT_FIRE, "part", f"{label} does not exist", "replace it, or delete this as well")
+            fix = f"replace {key[1:]} with one that exists, or delete {_name_kind(document.kind)} {document.id}"
+            yield Finding(Health.CANNOT_FIRE, "part", f"{label} does not exist", fix)
         else:
             yield from _check_burn_rate(document, part)
             findings = [*own[part.address], *check_parts(part, organisation, own, depth + 1)]
@@ -36,7 +37,7 @@ def check_parts(document: Document, organisation: Organisation, own: Findings, d
             if worst and worst.check == FAILED_REQUEST:
                 inherited[part.id] = worst
             elif worst and worst.health is not Health.NO_FAULT:
-                inherited[part.id] = replace(worst, check="part", evidence=f"{label}: {worst.evidence}")
+                inherited[part.id] = _inherit(worst, label, part)
     if inherited:
         alert = monitor_query(document)
         any_part = tree.Any(tuple(tree.Term(key[1:]) for _, key in addresses))
@@ -44,6 +45,19 @@ def check_parts(document: Document, organisation: Organisation, own: Findings, d
         health = combine(condition, {part: finding.health for part, finding in inherited.items()})
         for finding in inherited.values():
             yield replace(finding, health=max(health, finding.health, key=lambda health: health.rank))
+
+
+def _inherit(finding: Finding, label: str, part: Document) -> Finding:
+    """Return a part's finding for the whole, whose team may not know the part."""
+    fix = finding.fix
+    # A part of a part has already said where the fix belongs.
+    if fix and finding.check != "part":
+        fix = f"in {_name_kind(part.kind)} {part.id}: {fix}"
+    return replace(finding, check="part", evidence=f'{label}, "{part.body.get("name")}": {finding.evidence}', fix=fix)
+
+
+def _name_kind(kind: Kind) -> str:
+    return "SLO" if kind is Kind.SLO else "monitor"
 
 
 def combine(condition: tree.Filter, parts: Mapping[str, Health]) -> Health:

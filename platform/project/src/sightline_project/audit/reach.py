@@ -52,7 +52,9 @@ def check_mutes(monitor: Document, now: int) -> Iterator[Finding]:
 
 def _describe_mute(mute: Downtime) -> str:
     until = "without end" if mute.end > _MAX_DATE else f"until {format_time(mute.end)}"
-    return f"it is muted {until}" if mute.scope == "*" else f"it is muted {until} for {mute.scope}"
+    scope = "" if mute.scope == "*" else f" for {mute.scope}"
+    downtime = f" by the downtime {mute.id}" if mute.id else ""
+    return f"it is muted {until}{scope}{downtime}"
 
 
 def list_routed(monitor: Document, organisation: Organisation) -> list[Handle]:
@@ -94,11 +96,12 @@ def _is_mere_mention(handle: Handle) -> bool:
 def _explain_absence(monitor: Document) -> Finding:
     message = str(monitor.body.get("message") or "")
     fix = "add a handle for the state Alert, or a notification rule"
-    if not list_handles(message):
+    names = ", ".join(dict.fromkeys(handle.text for handle in list_handles(message)))
+    if not names:
         return Finding(Health.REACHES_NOBODY, "handle", "it has no handle, and no notification rule matches it", fix)
     if notifies_no_data(options(monitor)) and "is_no_data" in message:
         return Finding(Health.NOT_CHECKED, "handle", "it notifies of missing data only, which may be intended", fix)
-    return Finding(Health.REACHES_NOBODY, "handle", "its handles are only notified in other states than Alert", fix)
+    return Finding(Health.REACHES_NOBODY, "handle", f"its message has {names} only for other states than Alert", fix)
 
 
 def _explain_doubt(

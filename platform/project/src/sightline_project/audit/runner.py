@@ -282,7 +282,8 @@ class Audit:
             f"{reason} ({number} not fully checked)" if number else reason for reason, number in failures.items()
         ]
         if unconfirmed := sum(_has(entry.findings, UNCONFIRMED) for entry in entries):
-            left_out.append(f"the API cannot confirm that the handles of {count_of(unconfirmed, 'monitor')} exist")
+            monitors = count_of(unconfirmed, "monitor")
+            left_out.append(f"the API cannot confirm that the handles of {monitors} exist; a test notification can")
         if 0 < (covered_s := self._triggers.until - self._triggers.since) < WEEK_S:
             left_out.append(f"there are too many alert events, so flapping was counted for {format_elapsed(covered_s)}")
         left_out += self._left_out

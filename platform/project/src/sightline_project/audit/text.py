@@ -23,6 +23,17 @@ TITLE = "Monitor audit"
 UNWATCHED = "Services that no working page or SLO watches"
 SERVICE_HEAD = ("service", "env", "requests in a day")
 LEFT_OUT = "Left out"
+TEAM_HEAD = ("team", *Health)
+LEGEND_TITLE = "How to read this"
+LEGEND = {
+    Health.CANNOT_FIRE: "It stays quiet whatever happens, because of its data, its threshold, its window or a part.",
+    Health.REACHES_NOBODY: "It is muted without end, or has no handle that exists.",
+    Health.NOISY: "It flaps, or has alerted for weeks.",
+    Health.NOT_CHECKED: "Its data could not be read, or does not settle the question. Its team should look at it.",
+    Health.NO_FAULT: "No check found anything. That does not show that its threshold is a good one.",
+    "replay": "Sightline evaluated the monitor on its recent data, and compared the result with Datadog's alerts.",
+}
+"""For those who are given the report, and have not read the manual."""
 _COLOURS = {Health.CANNOT_FIRE: "red", Health.REACHES_NOBODY: "red", Health.NO_FAULT: "green"}
 _MAX_TEXT = 2000
 
@@ -33,6 +44,12 @@ def count_verdicts(entries: Sequence[Entry]) -> str:
     counts = Counter(entry.health for entry in entries)
     verdicts = ", ".join(f"{counts[health]} {health}" for health in Health if counts[health])
     return f"{count_of(len(entries) - slos, 'monitor')}, {count_of(slos, 'SLO')}: {verdicts or 'nothing to check'}"
+
+
+def list_counts(entries: Sequence[Entry]) -> list[str]:
+    """Return the number of each verdict, in the order of `TEAM_HEAD`."""
+    counts = Counter(entry.health for entry in entries)
+    return [str(counts[health]) for health in Health]
 
 
 def describe_replays(report: Report) -> str:
@@ -49,8 +66,9 @@ def describe_replays(report: Report) -> str:
 
 
 def describe_entry(entry: Entry) -> str:
-    """Return what an entry is, such as `monitor 12, pages`."""
-    return f"{'SLO' if entry.kind == 'slo' else entry.kind} {entry.id}{', pages' if entry.pages else ''}"
+    """Return what an entry is, such as `paging monitor 12`."""
+    kind = "SLO" if entry.kind == "slo" else entry.kind
+    return f"paging {kind} {entry.id}" if entry.pages else f"{kind} {entry.id}"
 
 
 def describe_replay(entry: Entry) -> str:
@@ -104,10 +122,15 @@ def format_lines(report: Report, paint: Callable[[str, str], str], *, show_all: 
 def format_markdown(report: Report) -> str:
     """Return the document. Whatever comes from the organisation is code, so it has no markup and mentions nobody."""
     source = f"{markdown.code(report.source)}, {format_time(report.at)}"
-    blocks = [f"# {TITLE}", source, count_verdicts(report.entries), describe_replays(report)]
+    blocks = [f"# {TITLE}", source, count_verdicts(report.entries)]
+    teams = report.by_team()
+    counts = [(markdown.code(team) if team else NO_TEAM, *list_counts(entries)) for team, entries in teams.items()]
+    blocks.append("\n".join(markdown.table(TEAM_HEAD, counts)))
+    legend = "\n".join(f"- **{term}**: {meaning}" for term, meaning in LEGEND.items())
+    blocks += [f"## {LEGEND_TITLE}", legend, describe_replays(report)]
     if report.left_out:
         blocks += [f"## {LEFT_OUT}", "\n".join(f"- {markdown.code(reason, _MAX_TEXT)}" for reason in report.left_out)]
-    for team, entries in report.by_team().items():
+    for team, entries in teams.items():
         blocks += [f"## Team {markdown.code(team)}" if team else f"## {NO_TEAM}", count_verdicts(entries)]
         for health, alike in group_by(entries, lambda entry: entry.health).items():
             items = "\n".join(line for entry in alike for line in _format_item(entry))

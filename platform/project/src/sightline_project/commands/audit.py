@@ -17,6 +17,7 @@ import click
 
 from sightline_core.atomic_files import write_text
 from sightline_core.console import Console
+from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 from sightline_core.garbage_collector import collect_rarely
 from sightline_core.progress import progress_line
@@ -90,9 +91,11 @@ def command(
     audit = Audit(transport, request, checkpoint, tell)
     with collect_rarely():
         report = audit.run()
-    for output in outputs:
-        write_text(output, _format(report, _FORMATS[output.suffix]))
-    _print(console, report, "json" if as_json else form or "text", show_all=show_all)
+    try:
+        for output in outputs:
+            _write(output, report)
+    finally:
+        _print(console, report, "json" if as_json else form or "text", show_all=show_all)
     console.note("; ".join([f"sent {count_of(transport.requests, 'request')}", *(f"wrote {path}" for path in outputs)]))
     is_unfinished = audit.has_more or transport.was_cut_short
     if not is_unfinished:
@@ -111,6 +114,14 @@ def _check_output(path: Path) -> None:
         raise click.BadParameter(f"{path} must end with one of {', '.join(_FORMATS)}", param_hint="--output")
     if not path.parent.is_dir():
         raise click.BadParameter(f"the folder {path.parent} does not exist", param_hint="--output")
+
+
+def _write(path: Path, report: Report) -> None:
+    try:
+        write_text(path, _format(report, _FORMATS[path.suffix]))
+    except OSError as error:
+        fix = "choose another --output; the next run reuses the data that this one has read"
+        raise SightlineError("cannot write the report", where=str(path), why=str(error.strerror), help=fix) from error
 
 
 def _format(report: Report, form: str) -> str:

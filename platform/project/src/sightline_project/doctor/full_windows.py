@@ -48,7 +48,8 @@ def check_full_window(reader: Reader, expression: tree.Expression, window: Windo
         reason = f"it requires a full window, and {history.title} has too few recent points to show that it fills one"
         return Finding(Health.NOT_CHECKED, "full window", reason, _FIX)
     evidence = (
-        f"it requires a full window, but {history.title} filled {full} of the last {with_data:,} windows with data"
+        f"it requires a full window, but {history.title} is too sparse: "
+        f"{with_data:,} recent windows had points, and {full} of them were full"
     )
     chart = history.draw(min(max(history.age_s + HOUR_S, 120 * window.bucket_s), period.length_s))
     return Finding(Health.CANNOT_FIRE, "full window", evidence, _FIX, chart)

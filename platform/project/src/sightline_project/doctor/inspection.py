@@ -14,7 +14,7 @@ from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.evaluate.metric_slo import parse_slo
 from sightline_datadog.evaluate.monitor_options import notifies_no_data
 from sightline_datadog.evaluate.pointwise_formulas import fills
-from sightline_datadog.evaluate.time_slice import read_time_slice
+from sightline_datadog.evaluate.time_slice import TimeSliceSli, read_time_slice
 from sightline_datadog.evaluate.windows import read_window
 from sightline_datadog.query import alert_nodes, tree
 from sightline_datadog.query.filter_tags import list_selected_tags
@@ -30,6 +30,7 @@ from sightline_project.doctor.spellings import names_failure
 
 ESTABLISHED_S = 14 * DAY_S
 """A younger monitor may have been written before its service."""
+_OPPOSITES: Mapping[str, tree.Comparator] = {">": "<=", ">=": "<", "<": ">=", "<=": ">"}
 
 
 def collect(*checks: Iterable[Finding | None]) -> list[Finding]:
@@ -98,34 +99,67 @@ def check_metrics(reader: Reader, monitor: Document) -> Iterator[Finding]:
     """Yield the findings on the data of a metric monitor."""
     alert = monitor_query(monitor)
     if isinstance(alert, tree.MetricAlert):
-        yield from _check_expression(reader, alert.expression, _describe_use(monitor.body.get("created"), reader.now))
+        use = _describe_use(monitor.body.get("created"), reader.now)
+        yield from _check_expression(reader, alert.expression, replace(use, counts_failures=_alerts_on_any(alert)))
+
+
+def _alerts_on_any(alert: tree.MetricAlert) -> bool:
+    """Whether a single event makes it alert, so that its metric may never be sent while all is well."""
+    is_lowest = (alert.comparator, alert.threshold) in {(">", 0), (">=", 1)}
+    return is_lowest and len(tree.queries(alert.expression)) == 1 and not alert.other
 
 
 def check_slo(reader: Reader, slo: Document) -> Iterator[Finding]:
     """Yield the findings on the data of an SLO of metrics or time slices."""
     use = _describe_use(slo.body.get("created_at"), reader.now)
     if slo.body.get("type") == "time_slice":
-        yield from _check_expression(reader, read_time_slice(slo.body).expression, use)
+        yield from _check_time_slice(reader, read_time_slice(slo.body), use)
     elif slo.body.get("type") != "monitor":
         sli = parse_slo(slo.body)
-        yield from _check_expression(reader, sli.total, use)
         if sli.good:
-            yield from _check_expression(reader, sli.good, use)
+            yield from _check_expression(reader, tree.Arithmetic("/", sli.good, sli.total), use)
             yield from _check_exclusions(reader, sli.good, sli.total, use)
         if sli.bad:
+            yield from _check_expression(reader, sli.total, use)
             yield from _check_expression(reader, sli.bad, replace(use, counts_failures=True))
+
+
+def _check_time_slice(reader: Reader, sli: TimeSliceSli, use: Use) -> Iterator[Finding]:
+    yield from _check_expression(reader, sli.expression, use)
+    downtime = tree.MetricAlert("avg", sli.slice_s, sli.expression, _OPPOSITES[sli.comparator], sli.threshold)
+    possible = ranges.find_alert_range(downtime, lambda query: reader.read(to_probe(query), DAY))
+    if finding := ranges.check_threshold(possible, downtime.comparator, downtime.threshold, "counts downtime"):
+        yield finding
 
 
 def _check_exclusions(reader: Reader, good: tree.Expression, total: tree.Expression, use: Use) -> Iterator[Finding]:
     """Yield a finding if the good events of an SLO are all of its events, whatever happens."""
-    if good == total:
+    if good == total or _includes(good, total):
         yield Finding(Health.CANNOT_FIRE, "threshold", "it counts all events as good", "leave the bad events out")
     elif isinstance(good, tree.MetricQuery) and isinstance(total, tree.MetricQuery):
         added = [part for part in split_filter(good.where) if part not in split_filter(total.where)]
         match added:
             case [tree.Term(negated=True) as term] if term.value and not names_failure(term.key):
-                where = join_filters([*split_filter(total.where), tree.Term(f"{term.key}:*")])
-                yield from _check_expression(reader, replace(good, where=where), use)
+                yield from _check_excluded(reader, good, total, term, use)
+
+
+def _includes(good: tree.Expression, total: tree.Expression) -> bool:
+    """Whether the good events are the total with a wider filter, as when the two are swapped."""
+    if not isinstance(good, tree.MetricQuery) or not isinstance(total, tree.MetricQuery):
+        return False
+    return replace(good, where=total.where) == total and ranges.is_narrower(total, good)
+
+
+def _check_excluded(
+    reader: Reader, good: tree.MetricQuery, total: tree.MetricQuery, excluded: tree.Term, use: Use
+) -> list[Finding]:
+    """Return the findings on the key of the tag that sets bad events apart, or else on its value."""
+
+    def select(tag: str) -> tree.MetricQuery:
+        return replace(good, where=join_filters([*split_filter(total.where), tree.Term(tag)]))
+
+    on_key = list(_check_expression(reader, select(f"{excluded.key}:*"), use))
+    return on_key or list(_check_expression(reader, select(excluded.text), replace(use, counts_failures=True)))
 
 
 def _describe_use(created: object, now: int) -> Use:
@@ -137,6 +171,7 @@ def _check_expression(reader: Reader, expression: tree.Expression, use: Use) -> 
     if any("$" in tag for query in queries for tag in list_selected_tags(query.where)):
         raise NotEvaluatedError("it has a template variable, which only a dashboard fills in")
     reader.read_all(map(to_probe, queries), DAY)
+    use = replace(use, metrics=frozenset(query.metric for query in queries))
     findings = {query: finding for query in queries if (finding := check_silence(reader, query, use))}
     if is_blocked(expression, lambda query: query in findings and findings[query].health.is_fault):
         yield from findings.values()
@@ -147,7 +182,10 @@ def _check_expression(reader: Reader, expression: tree.Expression, use: Use) -> 
 
 
 def is_blocked(node: tree.Expression, is_silent: Callable[[tree.MetricQuery], bool]) -> bool:
-    """Whether an expression needs a query that is silent. A sum does without the terms that count as zero."""
+    """Whether an expression needs a query that is silent.
+
+    A sum does without the terms that count as zero, unless that leaves a ratio of a value to itself.
+    """
     if isinstance(node, tree.MetricQuery):
         return is_silent(node)
     if isinstance(node, tree.Function):
@@ -158,7 +196,16 @@ def is_blocked(node: tree.Expression, is_silent: Callable[[tree.MetricQuery], bo
     blocked = [side for side in sides if is_blocked(side, is_silent)]
     if node.operator == "+" and len(blocked) < len(sides):
         return not all(map(_counts_as_zero, blocked))
-    return bool(blocked)
+    return bool(blocked) or _divides_by_itself(node, is_silent)
+
+
+def _divides_by_itself(node: tree.Arithmetic, is_silent: Callable[[tree.MetricQuery], bool]) -> bool:
+    """Whether it is like `good / (good + bad)`, and all that is bad is silent."""
+    numerator = set(tree.queries(node.left))
+    denominator = set(tree.queries(node.right))
+    if node.operator != "/" or not numerator or not numerator < denominator:
+        return False
+    return all(map(is_silent, denominator - numerator))
 
 
 def _counts_as_zero(node: tree.Expression) -> bool:

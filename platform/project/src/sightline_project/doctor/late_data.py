@@ -101,17 +101,20 @@ def find_late(wait: Wait, found: Mapping[str, Data]) -> Iterator[str]:
             yield text
 
 
-def describe_delay(text: str, age_s: int, waits: Sequence[Wait]) -> Verdict:
+def describe_delay(text: str, age_s: int, waits: Sequence[Wait], *, is_always_late: bool = False) -> Verdict:
     """Return the warning for a query whose newest point is too old for these monitors."""
     waited = format_elapsed(min(wait.seconds for wait in waits))
     message = f"the newest point of {text} is {format_elapsed(age_s)} old, but a monitor only looks back {waited}"
+    if any(read_delay_s(options(wait.monitor)) for wait in waits):
+        message += ", including its delay"
+    condition = "its points are always late, so" if is_always_late else "if its points are always late,"
     minutes = 5 * math.ceil(age_s / 300)
     if age_s > _MAX_DELAY_S:
         fix = "check that the metric is still sent"
     elif any(wait.slo_queries for wait in waits):
-        fix = f"if its points are always late, set `alerting.evaluation_delay: {minutes}m` in the SLO's spec"
+        fix = f"{condition} set `alerting.evaluation_delay: {minutes}m` in the SLO's spec"
     else:
-        fix = f"if its points are always late, set `options.evaluation_delay` to {minutes * 60}"
+        fix = f"{condition} set `options.evaluation_delay` to {minutes * 60} seconds"
     return Verdict("warning", "delay", message, fix, join_names([wait.monitor.name for wait in waits]))
 
 

@@ -74,6 +74,8 @@ class SearchCheck:
         # A text may have been reworded, and nothing would show that.
         self._is_structured = all(term.key in {*_ORIGINS, *self._fields, "status"} for term in terms)
         self._is_structured &= not any(isinstance(part, tree.Any) for part in self._parts)
+        # Nor would anything show a wrong word as an attribute's value, or two values that exclude each other.
+        self._is_structured &= not any(map(_has_word, terms)) and len({term.key for term in terms}) == len(terms)
 
     def run(self) -> Finding | None:
         """Return why the search is dead, or why that is unknown; None if its logs can arrive."""
@@ -99,7 +101,9 @@ class SearchCheck:
         missing = next((term for term in self._origin if term.startswith("service:") and term not in services), "")
         near = find_respelling(missing, services)
         if services and _has_stopped(origin):
-            near = near or did_you_mean(missing, services) or ""
+            # Without the key, which makes any two tags look alike.
+            by_name = {service.removeprefix("service:"): service for service in services}
+            near = near or by_name.get(did_you_mean(missing.removeprefix("service:"), by_name) or "", "")
         elif not near:
             return _doubt(origin, "the logs may be rare, excluded from the index, or hidden from this key")
         return _accuse(origin, "other services' logs arrive", near)
@@ -129,6 +133,12 @@ class SearchCheck:
             return parse_answer(answer, parse, "logs", "logs_read_data")
 
         return self._reader.remember(repr(body), read)
+
+
+def _has_word(term: tree.Term | tree.Membership) -> bool:
+    """Whether it asks for a word in an attribute, rather than for a number, a range or any value."""
+    values = term.values if isinstance(term, tree.Membership) else [term.value or ""]
+    return term.key.startswith("@") and any(map(str.isalpha, "".join(values).replace(" TO ", "")))
 
 
 def _has_stopped(history: History) -> bool:

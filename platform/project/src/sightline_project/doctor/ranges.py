@@ -38,16 +38,19 @@ class Range:
 COUNT = Range(0, math.inf, "it is a count")
 
 
-def check_threshold(possible: Range, comparator: tree.Comparator, threshold: float) -> Finding | None:
-    """Return a finding if no value of a range passes a threshold."""
+def check_threshold(
+    possible: Range, comparator: tree.Comparator, threshold: float, effect: str = "alerts"
+) -> Finding | None:
+    """Return a finding if no value of a range passes a threshold; `effect` is what happens beyond it."""
     nearest = min(max(threshold, possible.low), possible.high)
     if any(passes(value, comparator, threshold) for value in (possible.low, nearest, possible.high)):
         return None
     bound = f"at least {possible.low:g}" if nearest == possible.low else f"at most {possible.high:g}"
-    evidence = f"it alerts {describe_comparator(comparator)} {threshold:g}, but its value is {bound}: {possible.reason}"
+    condition = f"{describe_comparator(comparator)} {threshold:g}"
+    evidence = f"it {effect} {condition}, but its value is {bound}: {possible.reason}"
     fix = "choose a threshold that the query can reach"
     if threshold == nearest:
-        fix = f"compare with `{comparator}=`, or {fix}"
+        fix = f"{fix}; only if exactly {threshold:g} is a failure too, let the comparison include that value"
     elif possible.high == 1 and 1 < threshold <= 100:
         fix = f"for {threshold:g} %, set the threshold to {threshold / 100:g}"
     return Finding(Health.CANNOT_FIRE, "threshold", evidence, fix)
@@ -161,9 +164,17 @@ def _is_part(part: tree.Expression, whole: tree.Expression, read: Read) -> bool:
     return False
 
 
+def is_narrower(query: tree.MetricQuery, other: tree.MetricQuery) -> bool:
+    """Whether a query's filter has all parts of another's."""
+    return set(split_filter(other.where)) <= {*split_filter(query.where), tree.Term("*")}
+
+
 def _is_named_part(part: tree.MetricQuery, whole: tree.MetricQuery) -> bool:
-    is_narrower = set(split_filter(whole.where)) <= {*split_filter(part.where), tree.Term("*")}
-    if not is_narrower or (part.aggregator, part.calls, part.by) != (whole.aggregator, whole.calls, whole.by):
+    if not is_narrower(part, whole) or (part.aggregator, part.calls, part.by) != (
+        whole.aggregator,
+        whole.calls,
+        whole.by,
+    ):
         return False
     if part.metric == whole.metric:
         return part.aggregator in {"sum", "count"} and whole.condition is None

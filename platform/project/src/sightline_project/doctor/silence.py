@@ -46,10 +46,12 @@ class Use:
     Attributes:
         is_established: it is too old to be waiting for its first data.
         counts_failures: the query is known to count bad events, whatever its name.
+        metrics: the metrics of its expression. None of them is the new name of another.
     """
 
     is_established: bool
     counts_failures: bool = False
+    metrics: frozenset[str] = frozenset()
 
 
 def to_probe(query: tree.MetricQuery) -> tree.MetricQuery:
@@ -110,7 +112,9 @@ class _Silence:
         if finding:
             return finding
         if self._may_be_unused(tags) and (witness := self._find_witness()):
-            return check_silence(self._reader, witness, Use(self._use.is_established))
+            # A metric with a reason, such as that of waiting containers, may only be sent while there is one.
+            has_reason = any(tag.startswith("reason:") for tag in self._outcomes)
+            return check_silence(self._reader, witness, Use(self._use.is_established, counts_failures=has_reason))
         return self._explain_without_new_name(metrics, tags)
 
     def _explain_without_new_name(self, metrics: KnownNames, tags: list[str]) -> Finding:
@@ -120,12 +124,13 @@ class _Silence:
             fix = explain_tags(self._query, tags) if tags else _RESTORE
             return self._accuse(f"no metric has had the tag {tag} for a month", fix)
         if self._counts_failures:
-            return self._doubt("that is normal while nothing fails, but a wrong name looks the same")
+            other = "a changed name" if self._seconds else "a wrong name"
+            return self._doubt(f"that is normal while nothing fails, but {other} looks the same")
         if self._seconds:
             return self._doubt("its history does not show whether it has stopped or only pauses")
         counts_events = self._outcomes or self._query.has("as_count") or self._query.has("as_rate")
         if counts_events or not self._use.is_established:
-            return self._doubt("what it reads may not have happened yet")
+            return self._doubt("it may be waiting for its first event, or for a new service")
         return self._accuse(self._describe_survivors(tags), self._suggest(metrics, tags))
 
     def _explain_stop(self, metrics: KnownNames, tags: list[str]) -> Finding | None:
@@ -262,7 +267,8 @@ class _Silence:
         if not tags:
             nearest = _list_nearest(self._query.metric, metrics.shortlist(self._query.metric))
             # A mere sibling, such as `cache.hits` for `cache.size`, is no hint.
-            nearest = [name for name in nearest if is_related(self._query.metric, name)]
+            related = [name for name in nearest if is_related(self._query.metric, name)]
+            nearest = [name for name in related if name not in self._use.metrics]
             return f"{_RESTORE}; the nearest name is `{nearest[0]}`" if nearest else _RESTORE
         if missing := explain_groups(self._query, tags):
             return f"the metric has no tag `{missing[0]}` to group by; {missing[1]}"

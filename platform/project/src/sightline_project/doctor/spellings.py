@@ -50,8 +50,8 @@ def is_respelling(name: str, other: str) -> bool:
 
 def is_related(name: str, other: str) -> bool:
     """Whether one name is a respelling of the other, or has all of its words."""
-    words = set(_list_stems(name))
-    others = set(_list_stems(other))
+    words = set(split_words(name))
+    others = set(split_words(other))
     return words <= others or others <= words or is_respelling(name, other)
 
 
