@@ -96,6 +96,16 @@ def test_reset_empties_a_folder_that_cannot_be_removed(tmp_path: Path) -> None:
 
 
 @pytest.mark.slow
+def test_reset_keeps_the_files_of_others(tmp_path: Path) -> None:
+    """`--data .` must not cost a repository."""
+    Store.open(tmp_path, clock=Clock()).close()
+    for name in ("config.sqlite", "config.sqlite-wal", "config.sqlite.bak", "notes.txt"):
+        (tmp_path / name).touch()
+    assert run(["local", "reset", "--yes", "--data", str(tmp_path)]) == 0
+    assert sorted(path.name for path in tmp_path.iterdir()) == ["config.sqlite.bak", "notes.txt"]
+
+
+@pytest.mark.slow
 def test_what_was_flushed_survives_a_kill(tmp_path: Path) -> None:
     """A process killed with signal 9 leaves every committed row, and a lock that nobody holds."""
     script = f"""

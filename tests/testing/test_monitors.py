@@ -168,6 +168,8 @@ def test_or_says_what_there_is(monitors, name, message, fix):
         ("*", "", "shop:errors shop:errors-eu shop:slow mail:slow mail:lag mail:disk"),
         ("errors", "", "shop:errors"),
         ("errors* disk", "", "shop:errors shop:errors-eu mail:disk"),
+        ("*", "s*", "shop:errors shop:errors-eu mail:lag mail:disk"),
+        ("mail*", "", "mail:slow mail:lag mail:disk"),
         ("shop:*", "errors slow", "shop:errors-eu"),
         ("mail:*", "datadog_monitor.* dev", "mail:slow mail:lag"),
     ],

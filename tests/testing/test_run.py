@@ -60,12 +60,31 @@ def test_streams_and_the_exit_code_are_the_command_s_and_its_output_is_kept_as_l
     assert "--data is not empty" in run(tmp_path, "--data=kept", "true")[2]
 
 
+def test_the_name_of_a_test_is_no_log(tmp_path):
+    names = [
+        "=== RUN   TestDeclined",
+        "    --- PASS: TestPay/declined (0.00s)",
+        "ok 1 - declined",
+        "# Subtest: declined",
+        "  ✓ declined (3 ms)",
+        "tests/test_pay.py::test_declined PASSED [ 50%]",
+        "[gw0] [ 50%] PASSED tests/test_pay.py::test_declined",
+        "tests/test_declined.py ..s   [100%]",
+        "test_declined (shop.tests.Pay.test_declined) ... ok",
+    ]
+    logs = ["card declined", "pay.py:12 declined", "ok: declined", "test_pay (shop.tests.Pay) ... card declined"]
+    run(tmp_path, "--data=kept", "cat", typed="\n".join([*names, *logs]).encode())
+    search = [BIN / "sightline", "local", "logs", "--data=kept", "--json", "*"]
+    stored = json.loads(subprocess.check_output(search, cwd=tmp_path))["data"]["logs"]
+    assert sorted(log["message"] for log in stored) == sorted(logs)
+
+
 @pytest.mark.parametrize(
     ("arguments", "message"),
     [
         (["--fail-on=coverage", "touch", "ran"], "no sightline.yaml"),
         (["--report=missing/report.json", "touch", "ran"], "does not exist"),
-        (["--", "no-such-program", "--json"], "cannot start the command"),
+        (["--data=ran", "--", "no-such-program", "--json"], "cannot start the command"),
     ],
 )
 def test_an_error_comes_before_the_command(tmp_path, arguments, message):

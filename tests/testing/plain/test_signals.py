@@ -18,6 +18,7 @@ from opentelemetry.sdk.metrics.export import InMemoryMetricReader, PeriodicExpor
 from opentelemetry.sdk.trace import TracerProvider, sampling
 from opentelemetry.sdk.trace.export import SimpleSpanProcessor
 from opentelemetry.sdk.trace.export.in_memory_span_exporter import InMemorySpanExporter
+from opentelemetry.trace import StatusCode
 
 from sightline_testing import FixtureError
 
@@ -125,6 +126,29 @@ def test_spans_in_memory_beside_a_connected_provider(sightline, app):
     with create_tracer(InMemorySpanExporter()) as app.tracer:
         serve(app)
     check(sightline, missing={"spans"})
+
+
+@pytest.mark.parametrize(
+    ("exporter", "signal"), [(OTLPSpanExporter, "spans"), (OTLPMetricExporter, "metrics")], ids=["spans", "metrics"]
+)
+def test_an_exporter_that_is_mocked_after_the_first_request(sightline, app, exporter, signal):
+    serve(app)
+    with mock.patch.object(exporter, "export"):
+        serve(app)
+    check(sightline, missing={signal})
+
+
+@pytest.mark.parametrize(("status", "missing"), [(StatusCode.ERROR, {"spans"}), (StatusCode.UNSET, ())])
+def test_a_filter_may_drop_any_span_but_a_failed_one(sightline, app, status, missing):
+    class Filter(OTLPSpanExporter):
+        def export(self, spans):
+            return super().export([span for span in spans if span.name == "pay"])
+
+    with create_tracer(Filter()) as app.tracer:
+        serve(app)
+        with app.tracer.start_as_current_span("health") as span:
+            span.set_status(status)
+        check(sightline, missing=missing)
 
 
 def test_a_counter_in_memory_beside_a_connected_client(sightline, app):

@@ -20,11 +20,20 @@ from sightline_core.http_client import Response
 from sightline_core.json_output import dumps, envelope
 from sightline_core.option_types import DurationOption
 from sightline_core.outputs.tables import format_table
-from sightline_core.quantities import count_of
+from sightline_core.quantities import count_of, join_names
 from sightline_local.terminal import commands
 from sightline_local.terminal.client import URL_OPTION, fetch
 
 DEFAULT_DATA = Path(".run") / "local"
+_OWN_FILES = (
+    "config.sqlite",
+    "config.sqlite-*",
+    "telemetry.duckdb",
+    "telemetry.duckdb.wal",
+    "evidence",
+    "spill",
+    "lock",
+)
 _DATA = click.option(
     "--data",
     type=click.Path(file_okay=False, path_type=Path),
@@ -221,7 +230,7 @@ def _read_page(response: Response) -> str:
 def reset(data: Path, *, yes: bool) -> int:
     """Delete all stored data.
 
-    The backend must not be running.
+    The backend must not be running. Other files in its directory are kept.
     """
     console = Console.detect()
     if not data.is_dir():
@@ -230,12 +239,15 @@ def reset(data: Path, *, yes: bool) -> int:
     if not (data / "config.sqlite").is_file():
         raise SightlineError("not a data directory of the backend", where=str(data), why="it has no config.sqlite")
     if not yes:
-        click.confirm(f"Delete {data} and all its data?", abort=True, err=True)
+        click.confirm(f"Delete all of the backend's data in {data}?", abort=True, err=True)
     from sightline_local.store import Store
 
     Store.open(data).close()  # fails if another process uses the directory
-    for path in [*data.iterdir()]:
+    for path in [path for pattern in _OWN_FILES for path in data.glob(pattern)]:
         shutil.rmtree(path) if path.is_dir() and not path.is_symlink() else path.unlink()
+    if kept := sorted(path.name for path in data.iterdir()):
+        console.note(f"deleted the backend's data in {data}, and kept {join_names(kept)}")
+        return ExitCode.OK
     with suppress(OSError):
         data.rmdir()  # a symbolic link or a mount point cannot be removed
     console.note(f"deleted {data}")

@@ -12,9 +12,12 @@ from typing import Any
 from sightline_testing.patches import find_instances, wrap
 
 _MODULES = {
-    "spans": r"ddtrace(\._trace\..*)?|opentelemetry(\.sdk)?\.trace\b.*|opentelemetry\.instrumentation\..*",
-    "metrics": r"datadog(\.dogstatsd\..*)?|opentelemetry(\.sdk)?\.metrics\b.*|sightline_telemetry\.meters\b.*",
-    "logs": r"logging|structlog\b.*|sightline_telemetry\.logs",
+    "spans": r"ddtrace(\._trace\..*)?|opentelemetry((\.sdk)?\.trace\b|\.instrumentation\.|.*\.trace_exporter\b).*",
+    "metrics": (
+        r"datadog(\.dogstatsd\..*)?|opentelemetry((\.sdk)?\.metrics|.*\.metric_exporter)\b.*"
+        r"|sightline_telemetry\.meters\b.*"
+    ),
+    "logs": r"logging|structlog\b.*|sightline_telemetry\.logs|opentelemetry.*\._log_exporter\b.*",
 }
 """The modules of each signal's clients."""
 _PATCHERS = (("unittest.mock", "_patch", "__exit__"), ("pytest", "MonkeyPatch", "undo"))

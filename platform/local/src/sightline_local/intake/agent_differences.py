@@ -19,6 +19,7 @@ from sightline_local.intake.otlp_points import read_number
 from sightline_local.store.series import MAX_SERIES
 
 _EXPIRY_S = 3600  # `delta_ttl`
+_USE_DELTA = "OTEL_EXPORTER_OTLP_METRICS_TEMPORALITY_PREFERENCE=delta"
 _LOG = logging.getLogger(__name__)
 
 
@@ -43,7 +44,11 @@ class AgentCounts:
             counted = self._count(metric, point, series, leading=leading)
             if not math.isclose(counted, stored):
                 if metric.name not in self._differences:
-                    _LOG.warning("Datadog's Agent would miscount %r; send it with delta temporality", metric.name)
+                    _LOG.warning(
+                        "Datadog's Agent would miscount %r; send it with delta temporality, by %s",
+                        metric.name,
+                        _USE_DELTA,
+                    )
                 self._differences[metric.name] = self._differences.get(metric.name, 0.0) + counted - stored
 
     def _count(self, metric: metrics_pb2.Metric, point: Any, series: int, *, leading: bool) -> float:

@@ -152,7 +152,12 @@ def _ask(url: str, parameters: dict[str, Any], question: str) -> Any:
     response = send("GET", f"{url}?{urlencode(parameters, errors='replace')}")
     if response.status == 400 and response.text.startswith("{"):
         why = "; ".join(response.json()["errors"])
-        raise SightlineError("invalid query", where=question, why=why, help="use the syntax of the console")
+        raise SightlineError(
+            "invalid query",
+            where=question,
+            why=why,
+            help="write it as in the console, such as `sum:orders.placed{env:prod}.as_count()`",
+        )
     return read_response(response, url)
 
 

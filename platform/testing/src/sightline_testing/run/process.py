@@ -23,6 +23,13 @@ _FROM_KEYBOARD = (signal.SIGINT, signal.SIGQUIT)
 _ESCAPE_CODE = re.compile(r"\x1b\[[0-?]*[ -/]*[@-~]")
 _TAP_COMMENT = re.compile(r"^\s*# (?=\{)")
 """What `node --test` puts before a log in JSON."""
+_TEST_NAME = re.compile(
+    r"\s*(=== (RUN|PAUSE|CONT|NAME)|--- (PASS|FAIL|SKIP):) "  # go test
+    r"|\s*((not )?ok \d+|# Subtest:|[✓✔✕✖▶○]) "  # TAP, node --test, Jest, Mocha and Vitest
+    r"|(\[gw\d+\] .*)?\S+\.py(::| [.sFExX]+ +\[)"  # pytest
+    r"|test\w* \([\w.]+\) \.\.\. (ok|FAIL|ERROR|skipped .*)?$"  # unittest and Django
+)
+"""The lines in which test runners name a test. `TestDeclined` would otherwise feed a monitor of the word `declined`."""
 _CHUNK_BYTES = 65536
 _LAST_READS = 256
 _POLL_S = 0.02
@@ -135,4 +142,4 @@ def _write(stream: int, data: bytes) -> None:
 
 def _decode(lines: list[bytes]) -> list[str]:
     texts = (_ESCAPE_CODE.sub("", line[:MAX_LINE_BYTES].decode(errors="replace")) for line in lines)
-    return [_TAP_COMMENT.sub("", text) for text in texts if text.strip()]
+    return [_TAP_COMMENT.sub("", text) for text in texts if text.strip() and not _TEST_NAME.match(text)]

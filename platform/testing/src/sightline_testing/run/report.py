@@ -17,7 +17,10 @@ if TYPE_CHECKING:
     from sightline_testing.server.project import TestedProject
 
 _LOST = "metrics came too fast, so some were lost and not checked; let the DogStatsD client buffer or aggregate them"
-_NO_TRACER = "no spans and no metrics arrived; the command must start its tracer, as with `ddtrace-run`"
+_NO_TRACER = (
+    "no spans and no metrics arrived; the command must start its tracer, and flush it before it ends. "
+    "In Python, `ddtrace-run` and `opentelemetry-instrument` do both"
+)
 
 
 @dataclass(frozen=True, slots=True)

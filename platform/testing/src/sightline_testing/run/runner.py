@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import logging
 import os
+import shutil
 import sys
 import tempfile
 from collections.abc import Mapping, Sequence
@@ -69,6 +70,9 @@ def run_with_backend(
     Raises:
         SightlineError: the backend or the command cannot be started.
     """
+    # Before the backend fills `data`, which the corrected command would then refuse.
+    if not shutil.which(words[0]):
+        raise _refuse_command(words, "there is no such program, or it is not executable")
     env = (env_name or "") if isinstance(project, str) else project.env
     own_envs = list_own_envs(os.environ)
     open_standard_streams()
@@ -116,6 +120,9 @@ def _run_with_logs(words: Sequence[str], environ: Mapping[str, str], store: RunS
     try:
         return run_command(words, environ, take_lines), warnings
     except OSError as error:
-        fix = "check its name and PATH; set variables before `sightline`, and use `sh -c` for a shell's syntax"
-        why = error.strerror or str(error)
-        raise SightlineError("cannot start the command", where=shell.command(*words), why=why, help=fix) from None
+        raise _refuse_command(words, error.strerror or str(error)) from None
+
+
+def _refuse_command(words: Sequence[str], why: str) -> SightlineError:
+    fix = "check its name and PATH; set variables before `sightline`, and use `sh -c` for a shell's syntax"
+    return SightlineError("cannot start the command", where=shell.command(*words), why=why, help=fix)

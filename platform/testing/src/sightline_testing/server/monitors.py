@@ -105,14 +105,20 @@ def select_monitors(monitors: Sequence[Monitor], select: Sequence[str], ignore: 
     def match(patterns: Sequence[str]) -> set[str]:
         ids = set()
         for pattern in patterns:
-            matching = {monitor.id for monitor in monitors if any(fnmatchcase(name, pattern) for name in monitor.names)}
-            ids |= matching or {find_monitor(monitors, pattern).id}
+            ids |= _match(monitors, pattern) or {find_monitor(monitors, pattern).id}
         return ids
 
     chosen = match(select) - match(ignore) if monitors else set()
     if left := [monitor for monitor in monitors if monitor.id in chosen and not monitor.is_left_out]:
         return left
     raise SightlineError("no monitor is selected", help="check `select`, `ignore`, and `sightline.env`")
+
+
+def _match(monitors: Sequence[Monitor], pattern: str) -> set[str]:
+    """Return the IDs that match. `pay-*` means the keys that begin so, if there are any, not the project `pay-prod`."""
+    matching = [(monitor, name) for monitor in monitors for name in monitor.names if fnmatchcase(name, pattern)]
+    by_key = {monitor.id for monitor, name in matching if name in {monitor.names[0], *monitor.names[2:]}}
+    return by_key or {monitor.id for monitor, _ in matching}
 
 
 def list_sources(monitor: Monitor) -> list[tuple[str, str]]:

@@ -22,6 +22,7 @@ from sightline_testing.tracers.library import Library, Sender
 
 _EXPORTERS = "opentelemetry.exporter.otlp.proto"
 _MAX_MARKS = 1000
+_MAX_FAILED_MARKS = 50
 
 
 class OpenTelemetry(Library):
@@ -33,6 +34,7 @@ class OpenTelemetry(Library):
         self._open: dict[int, Any] = {}
         # The marks of the test's last spans, by the processor of their provider.
         self._ended: defaultdict[int, deque[str]] = defaultdict(lambda: deque(maxlen=_MAX_MARKS))
+        self._failed: deque[str] = deque(maxlen=_MAX_FAILED_MARKS)
         self._export = threading.local()
 
     def list_hooks(self) -> Hooks:
@@ -59,7 +61,9 @@ class OpenTelemetry(Library):
         name = "OpenTelemetry's TracerProvider"
         providers = [provider for provider in self._providers if hasattr(provider, "get_tracer")]
         if self._ended or has_data or not providers:
-            return [Sender(name, list(marks)) for marks in list(self._ended.values())]
+            # A filter may drop the spans of health checks, but a lost error would make the test look healthy.
+            failed = [Sender("a failed span's TracerProvider", [mark]) for mark in list(self._failed)]
+            return [*(Sender(name, list(marks)) for marks in list(self._ended.values())), *failed]
         current = sys.modules["opentelemetry.trace"].get_tracer_provider()
         if current in providers:
             providers = [current]
@@ -86,6 +90,7 @@ class OpenTelemetry(Library):
         """Forget the open spans, and leave the current one."""
         self._open.clear()
         self._ended.clear()
+        self._failed.clear()
         trace = sys.modules.get("opentelemetry.trace")
         if trace is not None and trace.get_current_span().get_span_context().is_valid:
             sys.modules["opentelemetry.context"].attach(trace.set_span_in_context(trace.INVALID_SPAN))
@@ -108,6 +113,8 @@ class OpenTelemetry(Library):
             original(span, *arguments, **options)
             if self._open.pop(id(span), None) is not None and span.name != PROBE:
                 self._ended[id(span._span_processor)].append(_format_mark(span))
+                if not span.status.is_ok:
+                    self._failed.append(_format_mark(span))
 
         wrap(module.Span, "start", start)
         wrap(module.Span, "end", end)
