@@ -73,6 +73,7 @@ def test_the_name_of_a_test_is_no_log(tmp_path):
         "test_declined (shop.tests.Pay.test_declined) ... ok",
     ]
     logs = ["card declined", "pay.py:12 declined", "ok: declined", "test_pay (shop.tests.Pay) ... card declined"]
+    logs.append("at=test_pay.py::test_declined")
     run(tmp_path, "--data=kept", "cat", typed="\n".join([*names, *logs]).encode())
     search = [BIN / "sightline", "local", "logs", "--data=kept", "--json", "*"]
     stored = json.loads(subprocess.check_output(search, cwd=tmp_path))["data"]["logs"]

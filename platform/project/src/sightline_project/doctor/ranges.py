@@ -170,11 +170,8 @@ def is_narrower(query: tree.MetricQuery, other: tree.MetricQuery) -> bool:
 
 
 def _is_named_part(part: tree.MetricQuery, whole: tree.MetricQuery) -> bool:
-    if not is_narrower(part, whole) or (part.aggregator, part.calls, part.by) != (
-        whole.aggregator,
-        whole.calls,
-        whole.by,
-    ):
+    is_alike = (part.aggregator, part.calls, part.by) == (whole.aggregator, whole.calls, whole.by)
+    if not is_alike or not is_narrower(part, whole):
         return False
     if part.metric == whole.metric:
         return part.aggregator in {"sum", "count"} and whole.condition is None

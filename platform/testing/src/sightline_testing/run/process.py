@@ -26,7 +26,7 @@ _TAP_COMMENT = re.compile(r"^\s*# (?=\{)")
 _TEST_NAME = re.compile(
     r"\s*(=== (RUN|PAUSE|CONT|NAME)|--- (PASS|FAIL|SKIP):) "  # go test
     r"|\s*((not )?ok \d+|# Subtest:|[✓✔✕✖▶○]) "  # TAP, node --test, Jest, Mocha and Vitest
-    r"|(\[gw\d+\] .*)?\S+\.py(::| [.sFExX]+ +\[)"  # pytest
+    r"|(\[gw\d+\] .*)?[\w./-]+\.py(::| [.sFExX]+ +\[)"  # pytest
     r"|test\w* \([\w.]+\) \.\.\. (ok|FAIL|ERROR|skipped .*)?$"  # unittest and Django
 )
 """The lines in which test runners name a test. `TestDeclined` would otherwise feed a monitor of the word `declined`."""
