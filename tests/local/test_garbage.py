@@ -38,6 +38,7 @@ PARAMETERS = (
     "filter[deleted]", "filter[shared]", "page[cursor]", "page_number", "with_creator", "with_downtimes",
     "end", "current_only", "group_states", "include", "facets_only", "sort", "cursor", "host", "tag_filter", "id",
     "env", "cause", "location", "title", "days", "tag", "slo", "incident", "monitor",
+    "live", "paused", "services", "slo_id", "spanID", "filter[tags]",
 )  # fmt: skip
 VALUES = (
     "²", "-1", "0", "9" * 40, "9" * 5000, "NaN", "inf", "1e400", "\0", "%", "' OR 1=1 --", "*", "a" * 9000, "²xx",
