@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import logging
 import os
-import shutil
 import sys
 import tempfile
 from collections.abc import Mapping, Sequence
@@ -17,6 +16,7 @@ from typing import TYPE_CHECKING, cast
 from sightline_core.console import Console
 from sightline_core.errors import SightlineError
 from sightline_core.outputs import shell
+from sightline_core.programs import find_program
 from sightline_core.project.discovery import find_project
 from sightline_local.server import serve_in_thread
 from sightline_testing.run.plugins import PluginServer
@@ -71,7 +71,7 @@ def run_with_backend(
         SightlineError: the backend or the command cannot be started.
     """
     # Before the backend fills `data`, which the corrected command would then refuse.
-    if not shutil.which(words[0]):
+    if not find_program(words[0], {"PATH": os.environ.get("PATH", os.defpath)}):
         raise _refuse_command(words, "there is no such program, or it is not executable")
     env = (env_name or "") if isinstance(project, str) else project.env
     own_envs = list_own_envs(os.environ)
