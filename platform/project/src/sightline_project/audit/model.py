@@ -64,9 +64,10 @@ class Report:
         """Return the entries of each team. The worst teams and entries come first, and pages before others."""
         entries = sorted(self.entries, key=lambda entry: (entry.health.rank, not entry.pages, entry.name, entry.id))
         teams = group_by(entries, lambda entry: entry.team)
-        return dict(sorted(teams.items(), key=lambda team: _count_worst_first(team[1]), reverse=True))
+        return dict(sorted(teams.items(), key=lambda team: [*count_by_health(team[1]).values()], reverse=True))
 
 
-def _count_worst_first(entries: Sequence[Entry]) -> list[int]:
+def count_by_health(entries: Sequence[Entry]) -> dict[Health, int]:
+    """Return the number of entries with each verdict, worst first."""
     counts = Counter(entry.health for entry in entries)
-    return [counts[health] for health in Health]
+    return {health: counts[health] for health in Health}

@@ -13,7 +13,7 @@ from sightline_core.outputs.log import visible
 from sightline_core.outputs.tables import format_table
 from sightline_core.outputs.times import format_time, format_timestamp
 from sightline_core.quantities import count_of
-from sightline_project.audit.model import Entry, Report
+from sightline_project.audit.model import Entry, Report, count_by_health
 from sightline_project.audit.reach import UNCONFIRMED
 from sightline_project.doctor.findings import Finding, Health
 from sightline_project.doctor.replay import Agreement
@@ -41,15 +41,13 @@ _MAX_TEXT = 2000
 def count_verdicts(entries: Sequence[Entry]) -> str:
     """Return a line such as `9 monitors, 1 SLO: 2 cannot fire, 8 no fault found`."""
     slos = sum(entry.kind == "slo" for entry in entries)
-    counts = Counter(entry.health for entry in entries)
-    verdicts = ", ".join(f"{counts[health]} {health}" for health in Health if counts[health])
+    verdicts = ", ".join(f"{count} {health}" for health, count in count_by_health(entries).items() if count)
     return f"{count_of(len(entries) - slos, 'monitor')}, {count_of(slos, 'SLO')}: {verdicts or 'nothing to check'}"
 
 
 def list_counts(entries: Sequence[Entry]) -> list[str]:
     """Return the number of each verdict, in the order of `TEAM_HEAD`."""
-    counts = Counter(entry.health for entry in entries)
-    return [str(counts[health]) for health in Health]
+    return [str(count) for count in count_by_health(entries).values()]
 
 
 def describe_replays(report: Report) -> str:
@@ -152,13 +150,12 @@ def _format_item(entry: Entry) -> Iterator[str]:
 
 def format_json(report: Report) -> str:
     """Return the document."""
-    verdicts = Counter(entry.health for entry in report.entries)
     replays = Counter(entry.replay.agreement for entry in report.entries if entry.replay)
     data = {
         "source": report.source,
         "at": format_timestamp(report.at),
         "complete": report.is_complete,
-        "verdicts": {health: verdicts[health] for health in Health},
+        "verdicts": count_by_health(report.entries),
         "replays": {agreement: replays[agreement] for agreement in Agreement},
         "left_out": report.left_out,
         "unwatched_services": [asdict(service) for service in report.unwatched],
