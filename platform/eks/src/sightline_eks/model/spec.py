@@ -200,11 +200,7 @@ class Application:
     port: Annotated[Count, Doc("The port at which its load balancer reaches its pods.")] = 8080
     connections: tuple[Connection, ...] = ()
     kinds: Annotated[tuple[Kind, ...], Doc("Further kinds that it may create in its namespace.")] = ()
-    canary: Annotated[
-        str,
-        Pattern(r"([\w.-][\w./-]*)?", help="write the file or folder of its SLO specs, relative to this file"),
-        Doc("Its SLO specs, relative to this file. Argo Rollouts then has Sightline judge each release by them."),
-    ] = ""
+    canary: Annotated[bool, Doc("Whether Argo Rollouts runs its releases, and Sightline judges them.")] = False
 
     @property
     def home(self) -> str:
