@@ -126,6 +126,8 @@ shop.certificate: [shop, "arn:aws:acm:eu-central-1:444455556666:certificate/0000
 
 applications.name: [existing, invoices, needs an order, {addons.own.reaches: [], addons.own.reached_by: []}]
 applications.path: [existing, apps/invoices, restarts pods]
+applications.revision: [existing, v1.0.0, needs an order]
+applications.repository: [existing, "https://git.acme.com/billing.git", needs an order]
 applications.vault: [existing, true, needs an order]
 applications.host: [existing, invoices.acme.com, none]  # Its Ingress names the host and the certificate.
 applications.public: [existing, true, in place]

@@ -31,6 +31,7 @@ from sightline_eks.model.argocd import (
     name_fleet,
 )
 from sightline_eks.model.component import Component, Json, Namespace, Permits
+from sightline_eks.model.own_sources import list_own_sources
 from sightline_kube.manifests import CLUSTER_SCOPED
 
 if TYPE_CHECKING:
@@ -179,9 +180,22 @@ def _build_set(env: Environment) -> Json:
         ],
         "syncPolicy": fixed_settings.APPLICATION_SET_SYNC,
         "template": template,
-        "templatePatch": SOURCES_PATCH % json.dumps(env.spec.revision),
+        "templatePatch": build_patch(env.spec.revision, list_own_sources(env)),
     }
     return build_object(_VERSION, "ApplicationSet", name_environment(env), spec=spec)
+
+
+def build_patch(revision: str, own_sources: Mapping[str, Mapping[str, str]]) -> str:
+    """Return the `templatePatch` that gives applications their own sources, and all other components `revision`."""
+    patch = SOURCES_PATCH % json.dumps(revision)
+    if not own_sources:
+        return patch
+    start, key, others = patch.partition("  sources:\n")
+    branches = [
+        f"if eq .component {json.dumps(name)} }}}}\n    - {json.dumps(source, sort_keys=True)}\n  {{{{- else "
+        for name, source in sorted(own_sources.items())
+    ]
+    return start + key + "  {{- " + "".join(branches) + "}}\n" + others + "  {{- end }}\n"
 
 
 def _build_projects(env: Environment, parts: Sequence[Component]) -> Iterator[Json]:

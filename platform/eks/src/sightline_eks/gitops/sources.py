@@ -2,11 +2,16 @@
 
 The file names no revision. Argo CD reads it at the environment's revision and adds that, so a pinned environment also
 takes its list of components and the versions of their charts from there.
+
+An application with its own revision is released without a promotion. Its whole source is therefore in the
+ApplicationSet, where it replaces that of the file: a revision never meets the repository or path of another commit.
 """
 
 from __future__ import annotations
 
 from typing import TYPE_CHECKING
+
+from sightline_eks.model.own_sources import list_own_sources
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -17,6 +22,8 @@ if TYPE_CHECKING:
 DESCRIPTION = "application.json"
 PLATFORM = "platform"
 """The project of all components that are not applications."""
+NO_REVISION = "needs-promotion.lock"
+"""Keeps the environment's revision from another repository. Git allows no such name, so Argo CD syncs nothing."""
 _CA_BUNDLES = (
     ("admissionregistration.k8s.io", "MutatingWebhookConfiguration", ".webhooks[]?.clientConfig.caBundle"),
     ("admissionregistration.k8s.io", "ValidatingWebhookConfiguration", ".webhooks[]?.clientConfig.caBundle"),
@@ -58,6 +65,10 @@ def describe(env: Environment, part: Component) -> Json:
 def _list_sources(env: Environment, part: Component) -> Iterator[Json]:
     shared, folder = env.fleet.shared, find_folder(env, part.name)
     git = {"repoURL": shared.repository}
+    source = list_own_sources(env).get(part.name)
+    if source and source["repoURL"] != shared.repository:
+        yield source | {"targetRevision": NO_REVISION}
+        return
     own = {"path": part.source or f"{folder}/manifests"} if part.source or part.manifests else {}
     if part.release and not part.release.local:
         chart = env.spec.addons.list_charts(env.fleet.versions)[part.release.chart]

@@ -33,6 +33,8 @@ from sightline_vault.model.cluster import BucketName
 VERSION = "sightline/eks/v1"
 PINNED = re.compile(r"[0-9a-f]{40}|(.*[/-])?v?[0-9]+([.-][0-9]+)+([-.][\w.]+)?")
 """A full commit hash, or a tag that ends with a version."""
+_REPOSITORY = Pattern(r"(https|ssh)://[\w.@:~/-]+|git@[\w.-]+:[\w.~/-]+", help="write the URL of a Git repository")
+_REVISION = Pattern(r"\w[\w./-]*", help="write a branch, a tag or a commit")
 
 
 def _parse_site(text: str) -> str:
@@ -46,11 +48,7 @@ class Shared:
     """What all environments share, wherever the hub is."""
 
     company: Annotated[Name, Doc("The prefix of names that must be unique in AWS, such as those of buckets.")]
-    repository: Annotated[
-        str,
-        Pattern(r"(https|ssh)://[\w.@:~/-]+|git@[\w.-]+:[\w.~/-]+", help="write the URL of a Git repository"),
-        Doc("The Git repository that Argo CD reads."),
-    ]
+    repository: Annotated[str, _REPOSITORY, Doc("The Git repository that Argo CD reads.")]
     registry: Registry = ""
     release: Release = ""
     path: Annotated[Folder, Doc("The rendered folder in the repository.")] = "platform/eks/rendered"
@@ -201,6 +199,12 @@ class Application:
     connections: tuple[Connection, ...] = ()
     kinds: Annotated[tuple[Kind, ...], Doc("Further kinds that it may create in its namespace.")] = ()
     canary: Annotated[bool, Doc("Whether Argo Rollouts runs its releases, and Sightline judges them.")] = False
+    repository: Annotated[
+        Annotated[str, _REPOSITORY] | None, Doc("The Git repository that has `path`; default: that of the specs.")
+    ] = None
+    revision: Annotated[
+        Annotated[str, _REVISION] | None, Doc("What Argo CD deploys of it; default: the environment's `revision`.")
+    ] = None
 
     @property
     def home(self) -> str:
@@ -279,9 +283,7 @@ class EnvironmentSpec:
     access: Access
     budget: Budget
     production: Annotated[bool, Doc("Stricter checks; unless it is the hub, `revision` must be pinned.")] = False
-    revision: Annotated[
-        str, Pattern(r"\w[\w./-]*", help="write a branch, a tag or a commit"), Doc("What Argo CD deploys.")
-    ] = "main"
+    revision: Annotated[str, _REVISION, Doc("What Argo CD deploys.")] = "main"
     hub: Hub | None = None
     node_groups: tuple[NodeGroup, ...] = (NodeGroup("system"),)
     karpenter: Karpenter = field(default_factory=Karpenter)

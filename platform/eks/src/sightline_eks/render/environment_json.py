@@ -12,6 +12,7 @@ from sightline_eks.components.kyverno import POLICIES
 from sightline_eks.infrastructure.needs import list_endpoints, list_needs
 from sightline_eks.infrastructure.ports import list_rules
 from sightline_eks.model.frontends import Frontend, list_frontends
+from sightline_eks.model.own_sources import list_own_sources
 from sightline_eks.model.secret_injection import vault_layout
 from sightline_eks.model.subnets import HUB_PORTS, SERVICE_CIDR
 
@@ -49,6 +50,7 @@ def summarise(env: Environment) -> Json:
         "regions": {environment.name: environment.spec.region for environment in fleet.environments},
         "networks": {environment.name: str(environment.spec.network.cidr) for environment in fleet.environments},
         "revisions": {environment.name: environment.spec.revision for environment in fleet.environments},
+        **_summarise_own_sources(env),
         **_summarise_network(spec.network),
         **({"allow_from": list(map(str, spec.cluster.allow_from))} if spec.cluster.allow_from else {}),
         **_summarise_infrastructure(env),
@@ -68,6 +70,13 @@ def summarise(env: Environment) -> Json:
 def hash_policy(policy: object) -> str:
     """Return a digest of an admission policy, however it is formatted."""
     return hashlib.sha256(json.dumps(policy, sort_keys=True, default=str).encode()).hexdigest()
+
+
+def _summarise_own_sources(env: Environment) -> Json:
+    """Return the applications' own sources by environment. The hub has the ApplicationSets of all."""
+    members = env.fleet.environments if env.spec.is_hub else (env,)
+    sources = {member.name: own for member in members if (own := list_own_sources(member))}
+    return {"own_sources": sources} if sources else {}
 
 
 def _summarise_hosts(env: Environment) -> Json:

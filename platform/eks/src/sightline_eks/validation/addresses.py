@@ -53,6 +53,9 @@ def _list_names(fleet: Fleet) -> Iterator[tuple[str, Span]]:
     if fleet.internal_domain:
         yield fleet.internal_domain, fleet.locate_shared("internal_domain")
     for env in fleet.environments:
+        for index, app in enumerate(env.spec.applications):
+            if app.repository:
+                yield find_host(app.repository), env.document.span_of(("applications", index, "repository"))
         if env.spec.network.dns_zone:
             yield env.spec.network.dns_zone, env.document.span_of(("network", "dns_zone"))
 
@@ -60,6 +63,7 @@ def _list_names(fleet: Fleet) -> Iterator[tuple[str, Span]]:
 def _list_needed(env: Environment) -> Iterator[str]:
     """Yield the addresses of nodes, images, charts and the signing policy. EKS042 covers those of the section `hub`."""
     yield "ec2.internal" if env.spec.region == "us-east-1" else f"{env.spec.region}.compute.internal"
+    yield from (app.repository for app in env.spec.applications if app.repository)
     for part in components_of(env):
         yield from (image.repository for image in part.images)
         if part.release and not part.release.local:

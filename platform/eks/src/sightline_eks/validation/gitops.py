@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from zoneinfo import available_timezones
 
 from sightline_core.codes import Code
-from sightline_core.diagnostics import Diagnostic
+from sightline_core.diagnostics import Diagnostic, Span
 from sightline_core.suggestions import suggestion
 from sightline_eks.gitops.sources import PLATFORM
 from sightline_eks.model.external_hub import METADATA_KEY, ExternalHub
@@ -90,10 +90,18 @@ def validate(fleet: Fleet, components: Mapping[str, Sequence[Component]]) -> Ite
 
 
 def validate_repository(fleet: Fleet) -> Iterator[Diagnostic]:
-    """Yield the mistakes in the URL of the repository, which components need."""
-    scheme, _, rest = fleet.shared.repository.partition("://")
+    """Yield the mistakes in the URLs of the repositories, which components need."""
+    yield from _check_url(fleet.shared.repository, fleet.locate_shared("repository"))
+    for env in fleet.environments:
+        for index, app in enumerate(env.spec.applications):
+            if app.repository:
+                yield from _check_url(app.repository, env.document.span_of(("applications", index, "repository")))
+
+
+def _check_url(url: str, span: Span) -> Iterator[Diagnostic]:
+    scheme, _, rest = url.partition("://")
     user, _, host = rest.partition("/")[0].rpartition("@")
-    port, span = host.partition(":")[2], fleet.locate_shared("repository")
+    port = host.partition(":")[2]
     # Azure DevOps puts the organisation where HTTPS has the user.
     if ":" in user or (user and scheme == "https" and host != "dev.azure.com"):
         fix = "remove them, and give them to `sightline eks bootstrap --repository-credentials`"

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 import re
 from typing import TYPE_CHECKING
 
@@ -10,11 +9,12 @@ from sightline_core.rules import Finding, rule
 from sightline_eks.checks.expectations import EMPTY, NOT_OFF, OFF, SET, Want, expect, flag, one_of, require
 from sightline_eks.checks.readers.environment_json import Part
 from sightline_eks.checks.readers.yaml_node import Node
-from sightline_eks.gitops.argocd_projects import APPLICATION_KINDS, SOURCES_PATCH
-from sightline_eks.gitops.sources import DESCRIPTION, PLATFORM
+from sightline_eks.gitops.argocd_projects import APPLICATION_KINDS, build_patch
+from sightline_eks.gitops.sources import DESCRIPTION, NO_REVISION, PLATFORM
 from sightline_eks.model import fixed_settings
 from sightline_eks.model.argocd import EXTERNAL_PREFIX, IN_CLUSTER, NAMESPACE, PROJECTS, ROOT
 from sightline_eks.model.component import Permits
+from sightline_eks.model.spec import PINNED
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -50,9 +50,8 @@ def check_projects(env: Rendered) -> Iterator[Finding]:
             yield from require(spec, dict.fromkeys(_LISTS, EMPTY))
             continue
         for repo in spec["sourceRepos"]:
-            yield from expect(
-                repo, Want("a declared repository", lambda node: node.text in {summary.repository, *charts})
-            )
+            if repo.text != summary.find_repository(own):
+                yield from expect(repo, Want("a declared repository", lambda node: node.text in charts))
         part = summary.components.get(own, Part())
         permits = part.permits or Permits()
         namespaces = {part.namespace if part.addon else own or NAMESPACE, *permits.namespaces}
@@ -114,6 +113,9 @@ def check_sources(env: Rendered) -> Iterator[Finding]:
     summary = env.summary
     if summary.production and not summary.is_hub and not summary.is_pinned:
         yield flag(env.declared["revision"], "is a branch, but this is production", "pin a tag or a commit")
+    for source in env.declared["own_sources"].child(summary.name).entries():
+        if summary.production and not PINNED.fullmatch(source["targetRevision"].text):
+            yield flag(source["targetRevision"], "is a branch, but this is production", "pin a tag or a commit")
     for manifest in env.of("Application"):
         name, spec = manifest["metadata.name"].text, manifest["spec"]
         target, component = (summary.hub, ROOT) if name == ROOT else (name.removesuffix(f"-{PROJECTS}"), PROJECTS)
@@ -150,7 +152,8 @@ def _check_set(application_set: Node, summary: Summary) -> Iterator[Finding]:
     }
     yield from require(spec["template.spec"], wanted)
     # A patch can change any field of an Application, so only the one that adds the sources is accepted.
-    if revision is None or spec["templatePatch"].text.split() != (SOURCES_PATCH % json.dumps(revision)).split():
+    patch = build_patch(revision or "", summary.own_sources.get(name, {}))
+    if revision is None or spec["templatePatch"].text.split() != patch.split():
         yield flag(
             spec["templatePatch"], f"does not just add the sources at `{revision}`", "run `sightline eks render`"
         )
@@ -158,7 +161,9 @@ def _check_set(application_set: Node, summary: Summary) -> Iterator[Finding]:
 
 def _list_sources(summary: Summary, name: str, part: Part) -> Iterator[dict[str, object]]:
     folder = f"{summary.path}/{summary.name}/kubernetes/{name}"
-    git: dict[str, object] = {"repoURL": summary.repository}
+    git: dict[str, object] = {"repoURL": summary.find_repository(name)}
+    if git["repoURL"] != summary.repository:
+        git["targetRevision"] = NO_REVISION
     own = {"path": part.source or f"{folder}/manifests"} if part.source or part.manifests else {}
     if part.chart and not part.local:
         helm = {"releaseName": name, "valueFiles": [f"$values/{folder}/values.yaml"]}

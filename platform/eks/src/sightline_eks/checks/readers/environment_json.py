@@ -120,10 +120,15 @@ class Summary:
     secops: Secops | None = None
     eks_addons: Mapping[str, str] = field(default_factory=dict)
     addon_policies: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
+    own_sources: Mapping[str, Mapping[str, Mapping[str, str]]] = field(default_factory=dict)
 
     def port(self, service: HubService) -> int:
         """Return the port at which the spokes reach a hub service."""
         return (self.ports or {}).get(service, HUB_PORTS[service])
+
+    def find_repository(self, component: str) -> str:
+        """Return the Git repository of a component."""
+        return self.own_sources.get(self.name, {}).get(component, {}).get("repoURL", self.repository)
 
     @property
     def vault_layout(self) -> VaultLayout:

@@ -18,6 +18,7 @@ from sightline_eks.components.argocd.common import (
 from sightline_eks.model.argocd import ARGOCD, NAMESPACE, REDIS, REDIS_PROXY, REDIS_TLS, build_object
 from sightline_eks.model.component import ON_SYSTEM_NODES, Component, Flow, Json, Namespace, Release
 from sightline_eks.model.flow_peers import HTTPS, Peers
+from sightline_eks.model.own_sources import list_repositories
 from sightline_eks.model.remote_hosts import list_ports
 
 if TYPE_CHECKING:
@@ -66,7 +67,7 @@ def _list_flows(env: Environment) -> Iterator[Flow]:
     for pods in (_CONTROLLER, _REPOSITORIES):
         yield Flow(pods, select(REDIS), (REDIS_PORT,), "cache")
     charts = [chart.repository for chart in env.spec.addons.list_charts(env.fleet.versions).values()]
-    ports = list_ports([env.fleet.shared.repository, *charts])
+    ports = list_ports([*list_repositories(env), *charts])
     yield Flow(_REPOSITORIES, peers.internet, ports, "the Git repository and Helm charts")
 
 

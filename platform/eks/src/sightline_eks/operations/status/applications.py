@@ -11,6 +11,7 @@ from sightline_eks.gitops.sources import is_installed
 from sightline_eks.model.argocd import PROJECTS, ROOT, name_application
 from sightline_eks.model.component import Json
 from sightline_eks.model.fleet import Environment
+from sightline_eks.model.own_sources import list_own_sources
 from sightline_eks.operations.live_checks import fail, warn
 from sightline_eks.operations.readiness.model import Reason
 from sightline_eks.operations.status.cluster_reader import ClusterReader
@@ -22,10 +23,12 @@ MAX_AGE = dt.timedelta(minutes=30)
 def check_applications(reader: ClusterReader, now: dt.datetime) -> Iterator[Reason]:
     """Yield the problems of the Applications that the spec calls for. Others are not looked at."""
     applications = {item["metadata"]["name"]: item for item in reader.list_objects("Application")}
+    own = {name_application(reader.env, name): source for name, source in list_own_sources(reader.env).items()}
     for name in _list_names(reader.env):
         if name in applications:
+            wanted = own.get(name, {"targetRevision": reader.env.spec.revision})
             yield from _check_status(f"Application {name}", applications[name], now)
-            yield from _check_revision(f"Application {name}", applications[name], reader.env.spec.revision)
+            yield from _check_source(f"Application {name}", applications[name], wanted)
         else:
             yield fail(f"Application {name} is missing")
 
@@ -56,8 +59,9 @@ def _check_status(label: str, application: Json, now: dt.datetime) -> Iterator[R
         yield warn(f"{label} failed in its last sync: {pick_text(status, 'operationState', 'message')}")
 
 
-def _check_revision(label: str, application: Json, revision: str) -> Iterator[Reason]:
+def _check_source(label: str, application: Json, wanted: dict[str, str]) -> Iterator[Reason]:
     for source in pick_list(application, "spec", "sources"):
-        followed = pick_text(source, "targetRevision")
-        if "chart" not in source and followed != revision:
-            yield fail(f"{label} follows `{followed}`, and the spec says `{revision}`")
+        for key, value in wanted.items():
+            followed = pick_text(source, key)
+            if "chart" not in source and followed != value:
+                yield fail(f"{label} follows `{followed}`, and the spec says `{value}`")
