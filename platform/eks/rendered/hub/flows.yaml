@@ -37,6 +37,10 @@ peers:
     namespace: argocd
     labels:
       app.kubernetes.io/name: argocd-applicationset-controller
+  argocd-notifications:
+    namespace: argocd
+    labels:
+      app.kubernetes.io/name: argocd-notifications
   argocd-redis:
     namespace: argocd
     labels:
@@ -260,6 +264,24 @@ flows:
   - 53/UDP
   - 53
   why: DNS
+- from: argocd-notifications
+  to:
+  - api-server
+  - api-server+control-plane
+  ports:
+  - 443
+  why: the status of the Applications
+- from: argocd-notifications
+  to: dns
+  ports:
+  - 53/UDP
+  - 53
+  why: DNS
+- from: argocd-notifications
+  to: internet
+  ports:
+  - 443
+  why: Datadog's API
 - from: argocd-redis
   to: dns
   ports:
@@ -410,6 +432,11 @@ flows:
   ports:
   - 8082
   why: the check argocd of argocd-application-controller
+- from: datadog-agent
+  to: argocd-notifications
+  ports:
+  - 9001
+  why: the check argocd of argocd-notifications
 - from: datadog-agent
   to: cert-manager
   ports:

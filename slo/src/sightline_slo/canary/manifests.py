@@ -52,12 +52,13 @@ class Installation:
 def build_manifests(installation: Installation) -> list[Json]:
     """Return all objects but the Secret with the keys."""
     namespace = installation.namespace
-    ports = [{"name": "http", "port": PORT}]
     controller = {"from": [build_pod_peer({}, installation.controller_namespace)], "ports": build_ports(PORT)}
     objects = [
-        _build_template(installation),
-        _build_deployment(installation),
-        build_object("v1", "Service", NAME, namespace, _LABELS, spec={"selector": _LABELS, "ports": ports}),
+        build_object(
+            "argoproj.io/v1alpha1", "AnalysisTemplate", NAME, namespace, _LABELS, spec=build_analysis(installation)
+        ),
+        build_deployment(installation),
+        build_service(installation),
         build_network_policy(NAME, namespace, _LABELS, ingress=[controller], labels=_LABELS),
     ]
     if installation.specs:
@@ -67,7 +68,14 @@ def build_manifests(installation: Installation) -> list[Json]:
     return objects
 
 
-def _build_template(installation: Installation) -> Json:
+def build_service(installation: Installation) -> Json:
+    """Return the server's Service."""
+    spec = {"selector": _LABELS, "ports": [{"name": "http", "port": PORT}]}
+    return build_object("v1", "Service", NAME, installation.namespace, _LABELS, spec=spec)
+
+
+def build_analysis(installation: Installation) -> Json:
+    """Return the spec of the AnalysisTemplate."""
     looks = math.ceil(installation.wait_s / MINUTE_S)
     address = f"http://{NAME}.{installation.namespace}.svc:{PORT}"
     url = address + VERDICT_PATH + "?service={{args.service}}&version={{args.version}}&slos={{args.slos}}"
@@ -84,11 +92,11 @@ def _build_template(installation: Installation) -> Json:
         "consecutiveErrorLimit": min(installation.wait_s, _MAX_OUTAGE_S) // _RETRY_S,
         "provider": {"web": {"url": url, "jsonPath": "{$.data}", "timeoutSeconds": MINUTE_S}},
     }
-    spec = {"args": [{"name": "service"}, {"name": "version"}, {"name": "slos", "value": ""}], "metrics": [metric]}
-    return build_object("argoproj.io/v1alpha1", "AnalysisTemplate", NAME, installation.namespace, _LABELS, spec=spec)
+    return {"args": [{"name": "service"}, {"name": "version"}, {"name": "slos", "value": ""}], "metrics": [metric]}
 
 
-def _build_deployment(installation: Installation) -> Json:
+def build_deployment(installation: Installation) -> Json:
+    """Return the server, which takes its keys from the Secret of its name."""
     arguments = [f"--listen=0.0.0.0:{PORT}", *installation.arguments]
     if installation.specs:
         arguments.append(f"--specs={_SPECS_FOLDER}/{_SPECS_FILE}")

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 
 READ, WRITE, REMOVE = ("get", "list", "watch"), ("create", "update", "patch"), ("delete", "deletecollection")
@@ -77,6 +78,13 @@ def split(name: str) -> tuple[str, str]:
     main, slash, subresource = name.partition("/")
     plural, _, group = main.partition(".")
     return group, f"{plural}{slash}{subresource}"
+
+
+def name_plural(kind: str) -> str:
+    """Return the resource of `GROUP/KIND`, by the rules of English that most makers follow."""
+    group, _, name = kind.lower().partition("/")
+    plural = re.sub("(?<![aeiou])y$", "ie", name).replace("endpoints", "endpoint")
+    return join(group, plural + ("es" if plural.endswith(("s", "x", "ch", "sh")) else "s"))
 
 
 def _list_names(table: dict[str, str]) -> Iterator[str]:

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING
 
 from sightline_core import yaml_writer
 from sightline_core.spec import spec_class
+from sightline_eks.model.addon_spec import Kind
 from sightline_eks.model.field_types import Label
 from sightline_eks.model.spec import Grant, Persona, Waiver
 
@@ -26,6 +27,7 @@ class Declaration:
     """The section `access` of a spec.
 
     `applications` are the namespaces of a grant that names none. `signing` is whether the cluster has Kyverno.
+    `kinds` are the further kinds of all applications.
     """
 
     grants: tuple[Grant, ...]
@@ -33,6 +35,7 @@ class Declaration:
     personas: Mapping[str, Persona] = field(default_factory=dict)
     waivers: tuple[Waiver, ...] = ()
     signing: bool = False
+    kinds: tuple[Kind, ...] = ()
 
 
 def declare(env: Environment, parts: Iterable[Component]) -> Declaration:
@@ -40,7 +43,8 @@ def declare(env: Environment, parts: Iterable[Component]) -> Declaration:
     namespaces = {part.namespace.name for part in parts if part.namespace and part.namespace.application}
     namespaces |= {application.name for application in env.spec.applications}
     access, signing = env.spec.access, env.spec.signing is not None
-    return Declaration(access.grants, tuple(sorted(namespaces)), access.personas, access.waivers, signing)
+    kinds = tuple(sorted({kind for application in env.spec.applications for kind in application.further_kinds}))
+    return Declaration(access.grants, tuple(sorted(namespaces)), access.personas, access.waivers, signing, kinds)
 
 
 def dump_declaration(declared: Declaration) -> str:

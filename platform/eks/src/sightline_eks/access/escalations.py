@@ -106,6 +106,8 @@ ESCALATIONS = {
 }
 """By the names that waivers use."""
 _BY_RIGHT = {right: name for name, escalation in ESCALATIONS.items() for right in escalation.rights}
+# This aborts or promotes a Rollout. It only chooses among the versions that Git has deployed.
+_BY_RIGHT["rollouts.argoproj.io/status", "patch"] = ""
 
 
 def find_escalations(rights: Iterable[Right]) -> dict[str, list[Right]]:

@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 
 def build_objects(declared: Declaration) -> Iterator[Json]:
     """Yield a ClusterRole for each granted persona, a Role in each of its namespaces, and their bindings."""
-    personas = merge_personas(declared.personas, signing=declared.signing)
+    personas = merge_personas(declared.personas, signing=declared.signing, kinds=declared.kinds)
     for name in sorted({grant.persona for grant in declared.grants}):
         groups = _place_groups(declared, name)
         if name == BREAK_GLASS:

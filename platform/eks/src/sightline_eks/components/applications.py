@@ -16,4 +16,5 @@ def build(env: Environment) -> Iterator[Component]:
     """Yield a component for each entry of `applications`."""
     for app in env.spec.applications:
         namespace = Namespace(app.name, injection=app.vault, application=True)
-        yield Component(app.name, namespace, source=app.path, permits=Permits(app.kinds) if app.kinds else None)
+        permits = Permits(app.further_kinds) if app.further_kinds else None
+        yield Component(app.name, namespace, source=app.path, permits=permits)

@@ -83,3 +83,22 @@ with_signing:
         resources: [clusterpolicies.kyverno.io, imagevalidatingpolicies.policies.kyverno.io,
                     mutatingpolicies.policies.kyverno.io, validatingpolicies.policies.kyverno.io,
                     policyreports.wgpolicyk8s.io]
+
+# What they get in a cluster whose applications may have Rollouts. They also read the other kinds that these declare.
+with_rollouts:
+  ci:
+    why: Waits for a Rollout.
+    namespaced:
+      - {verbs: [get, list, watch], resources: [rollouts.argoproj.io, analysisruns.argoproj.io, experiments.argoproj.io]}
+
+  developer:
+    why: Aborts, retries and promotes a Rollout. Its pods cannot be changed by its status.
+    namespaced:
+      - {verbs: [patch], resources: [rollouts.argoproj.io/status]}
+
+  viewer:
+    why: Reads Rollouts and their analyses.
+    cluster:
+      - verbs: [get, list, watch]
+        resources: [rollouts.argoproj.io, analysisruns.argoproj.io, experiments.argoproj.io,
+                    analysistemplates.argoproj.io, clusteranalysistemplates.argoproj.io]

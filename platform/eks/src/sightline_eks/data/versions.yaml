@@ -43,6 +43,13 @@ charts:
     # The minors that Argo CD 3.4 is tested with (docs/operator-manual/tested-kubernetes-versions.md); 3.5 adds 1.36.
     kubernetes: ["1.32", "1.35"]
     source: https://github.com/argoproj/argo-helm/tree/argo-cd-10.1.1/charts/argo-cd
+  argo-rollouts:
+    repository: https://argoproj.github.io/argo-helm
+    chart: argo-rollouts
+    version: 2.41.0
+    # The minors that Argo Rollouts 1.9.1 is tested with (.github/workflows/testing.yaml).
+    kubernetes: ["1.32", "1.35"]
+    source: https://github.com/argoproj/argo-helm/tree/argo-rollouts-2.41.0/charts/argo-rollouts
   aws-load-balancer-controller:
     repository: https://aws.github.io/eks-charts
     chart: aws-load-balancer-controller
@@ -99,6 +106,10 @@ charts:
     source: https://github.com/vmware-tanzu/helm-charts/tree/velero-12.1.0/charts/velero
 
 images:
+  argo-rollouts:
+    repository: quay.io/argoproj/argo-rollouts
+    tag: v1.9.1
+    source: https://github.com/argoproj/argo-rollouts/tree/v1.9.1
   argocd: {repository: quay.io/argoproj/argocd, tag: v3.4.7, source: "https://github.com/argoproj/argo-cd/tree/v3.4.7"}
   argocd-agent:
     repository: quay.io/argoprojlabs/argocd-agent

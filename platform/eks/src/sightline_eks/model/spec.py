@@ -33,6 +33,7 @@ from sightline_vault.model.cluster import BucketName
 VERSION = "sightline/eks/v1"
 PINNED = re.compile(r"[0-9a-f]{40}|(.*[/-])?v?[0-9]+([.-][0-9]+)+([-.][\w.]+)?")
 """A full commit hash, or a tag that ends with a version."""
+ROLLOUT = "argoproj.io/Rollout"
 _REPOSITORY = Pattern(r"(https|ssh)://[\w.@:~/-]+|git@[\w.-]+:[\w.~/-]+", help="write the URL of a Git repository")
 _REVISION = Pattern(r"\w[\w./-]*", help="write a branch, a tag or a commit")
 
@@ -211,6 +212,11 @@ class Application:
         """The namespace of its pods."""
         return self.name
 
+    @property
+    def further_kinds(self) -> tuple[str, ...]:
+        """`kinds`, and that of `canary`."""
+        return (*self.kinds, ROLLOUT) if self.canary else self.kinds
+
 
 @spec_class
 class SyncWindow:
@@ -304,6 +310,11 @@ class EnvironmentSpec:
     def is_pinned(self) -> bool:
         """Whether `revision` cannot move."""
         return PINNED.fullmatch(self.revision) is not None
+
+    @property
+    def has_canary(self) -> bool:
+        """Whether the platform runs Argo Rollouts here."""
+        return any(app.canary for app in self.applications)
 
     @property
     def zones(self) -> tuple[str, ...]:

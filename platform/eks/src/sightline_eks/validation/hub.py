@@ -48,6 +48,7 @@ def validate_hub(fleet: Fleet) -> Iterator[Diagnostic]:
     document = fleet.external.document
     for env in fleet.environments:
         yield from _check_environment(env)
+        yield from _check_canary(env)
     for name, section in SECTIONS.items():
         service = fleet.external.find_service(name)
         yield from _check_address(service, document.span_of((section, "address")))
@@ -69,6 +70,15 @@ def _check_accounts(fleet: Fleet) -> Iterator[Diagnostic]:
             message = f"`{first.name}` is in this account, too"
             fix = "this works, but its administrators control both clusters: separate accounts are safer"
             yield Diagnostic.warning(SHARED_ACCOUNT, message, env.document.span_of(("account",)), fix)
+
+
+def _check_canary(env: Environment) -> Iterator[Diagnostic]:
+    fleet = env.fleet
+    for index, app in enumerate(env.spec.applications):
+        if app.canary and not (fleet.shared.registry and fleet.shared.release):
+            span = env.document.span_of(("applications", index, "canary"))
+            fix = f"set `registry` and `release` in {fleet.locate_shared('registry').file}, or remove `canary`"
+            yield Diagnostic.error(CONFLICT, "the canary's judge needs Sightline's image", span, fix)
 
 
 def _check_secops(fleet: Fleet) -> Iterator[Diagnostic]:

@@ -10,6 +10,7 @@ from sightline_core.suggestions import suggestion
 from sightline_eks.access import api_resources
 from sightline_eks.access.escalations import ESCALATIONS, find_escalations
 from sightline_eks.component_registry import components_of
+from sightline_eks.components.canary import ROLLOUTS
 from sightline_eks.gitops.argocd_projects import APPLICATION_KINDS
 from sightline_eks.gitops.sources import PLATFORM
 from sightline_eks.infrastructure.names import CNI_PODS, EBS_PODS, name_resource
@@ -45,18 +46,12 @@ _ADMINISTRATION = re.compile(r"arn:aws:iam::aws:policy/(AdministratorAccess.*|IA
 
 def is_cluster_wide(kind: str) -> bool:
     """Whether `GROUP/KIND` is known to have no namespace."""
-    return _name_plural(kind) in api_resources.CLUSTER_SCOPED or kind.partition("/")[2] in CLUSTER_SCOPED
-
-
-def _name_plural(kind: str) -> str:
-    group, _, name = kind.lower().partition("/")
-    plural = re.sub("(?<![aeiou])y$", "ie", name).replace("endpoints", "endpoint")
-    return api_resources.join(group, plural + ("es" if plural.endswith("s") else "s"))
+    return api_resources.name_plural(kind) in api_resources.CLUSTER_SCOPED or kind.partition("/")[2] in CLUSTER_SCOPED
 
 
 def explain_refusal(kind: str, *, application: bool) -> str:
     """Return why an application, or else an add-on, may not declare `GROUP/KIND`; empty if it may."""
-    escalations = find_escalations([(_name_plural(kind), "create")])
+    escalations = find_escalations([(api_resources.name_plural(kind), "create")])
     escalation = _STEERED_BY_GROUP.get(kind.partition("/")[0]) or next(iter(escalations), "")
     if kind == "/Namespace" or (application and kind in {"/LimitRange", "/ResourceQuota"}):
         return "the platform creates the namespace and its limits"
@@ -84,7 +79,7 @@ def check_kinds(env: Environment) -> Iterator[Problem]:
         lists["addons", "own", index, "cluster_kinds"] = addon.cluster_kinds
     for path, kinds in lists.items():
         for index, kind in enumerate(kinds):
-            at, is_known = (*path, index), _name_plural(kind) in api_resources.KNOWN
+            at, is_known = (*path, index), api_resources.name_plural(kind) in api_resources.KNOWN
             if not is_known and "." not in kind:
                 yield at, f"Kubernetes has no kind `{kind}`", "write its whole group: rbac.authorization.k8s.io/Role"
             elif reason := explain_refusal(kind, application=path[0] == "applications"):
@@ -112,6 +107,10 @@ def check_addons(env: Environment) -> Iterator[Problem]:
     applications = dict.fromkeys((app.name for app in env.spec.applications), "an application")
     taken_names = dict.fromkeys(names, "the platform") | applications
     taken_namespaces = dict.fromkeys(namespaces, "the platform") | applications
+    # An environment without `canary` may install its own.
+    if ROLLOUTS not in applications:
+        del taken_names[ROLLOUTS]
+        taken_namespaces.pop(ROLLOUTS, None)
     for at, addon in addons.declared.items():
         if addon.name in taken_names:
             yield (*at, "name"), f"the name `{addon.name}` belongs to {taken_names[addon.name]}", "choose another one"
@@ -131,6 +130,9 @@ def check_addons(env: Environment) -> Iterator[Problem]:
 
 
 def _check_own(env: Environment, addon: OwnAddon, at: Path) -> Iterator[Problem]:
+    if env.spec.has_canary and ROLLOUTS in {addon.name, addon.home, addon.chart and addon.chart.name}:
+        fix = "remove this entry, or `canary`: docs/eks/releases-reference.md says how the platform takes it over"
+        yield (*at, "name"), "`canary` installs Argo Rollouts already", fix
     if bool(addon.chart) == bool(addon.path):
         yield (*at, "name"), f"`{addon.name}` needs either `chart` or `path`", "set one of them"
     elif addon.values and not addon.chart:

@@ -8,6 +8,8 @@ from typing import TYPE_CHECKING
 from sightline_core import yaml_writer
 from sightline_core.lookup_indexes import group_by
 from sightline_core.outputs import markdown, shell
+from sightline_eks.components.argocd.sync_reports import API_KEY_FIELD
+from sightline_eks.model.argocd import NAMESPACE, NOTIFICATIONS
 from sightline_eks.model.component import Component, Secret, VaultRole
 from sightline_eks.model.secret_injection import (
     ANNOTATION_PREFIX,
@@ -34,6 +36,12 @@ them. With `-cas=0`, Vault refuses to replace a secret, so the commands can be r
 _GIVEN = """\
 Put each value into the file after `@`, without a line break at its end (`printf %s "$VALUE" > FILE`), and delete the
 files afterwards."""
+_SYNC_REPORTS = """\
+Argo CD reads Datadog's API key from a Secret. Write it as break-glass, and again whenever the key changes."""
+_COPY_KEY = (
+    f"kubectl -n {NAMESPACE} create secret generic {NOTIFICATIONS} --from-file={API_KEY_FIELD}=datadog.api_key "
+    "--dry-run=client -o yaml | kubectl apply --server-side -f -"
+)
 
 
 def format_secrets(env: Environment, parts: Sequence[Component]) -> str:
@@ -51,6 +59,8 @@ def format_secrets(env: Environment, parts: Sequence[Component]) -> str:
         paragraphs += ["## Your values", _GIVEN, markdown.fenced(given, "console")]
     if random := [_format_random(env, secret) for secret in secrets if secret.random]:
         paragraphs += ["## Random values", markdown.fenced(random, "console")]
+    if env.spec.is_hub:
+        paragraphs += ["## The reports of syncs", _SYNC_REPORTS, markdown.fenced([_COPY_KEY], "console")]
     return "\n\n".join([*paragraphs, *_describe_applications(env)]) + "\n"
 
 

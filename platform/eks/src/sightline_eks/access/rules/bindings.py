@@ -13,15 +13,18 @@ from sightline_eks.access.personas import Right
 from sightline_eks.access.rbac_objects import build_objects
 from sightline_eks.access.rules.rule_input import ADMINISTRATORS, AccessInput
 from sightline_eks.access.waivers import list_waived
-from sightline_eks.model.argocd import AGENT, NAMESPACE, PRINCIPAL
+from sightline_eks.model.argocd import AGENT, NAMESPACE, NOTIFICATIONS, PRINCIPAL
 
 _FOR_SERVERS = ("system:auth-delegator", "extension-apiserver-authentication-reader")
 """The API server's roles by which another server checks the tokens and certificates of its clients."""
 _BUILT_IN = (ADMIN_ROLE, "admin", "edit", "view")
 
 _MAX_LISTED = 3
-_NEEDED = {f"{NAMESPACE}/{name}": ("secrets", "configuration", "argo-cd") for name in (PRINCIPAL, AGENT)}
+_NEEDED: dict[str, tuple[str, ...]] = {
+    f"{NAMESPACE}/{name}": ("secrets", "configuration", "argo-cd") for name in (PRINCIPAL, AGENT)
+}
 """What service accounts need in their own namespace: argocd-agent copies Applications and their repositories."""
+_NEEDED[f"{NAMESPACE}/{NOTIFICATIONS}"] = ("argo-cd",)
 
 
 @rule(

@@ -67,7 +67,7 @@ ACCEPTED = (
     Accepted("CKV_K8S_11", ("*",), "A limit for the CPU throttles without need; requests share it."),
     Accepted("CKV_K8S_15", ("*",), "An image with a digest cannot change."),
     Accepted("CKV_K8S_35", ("Deployment/argocd-*",), "Argo CD reads the password of Redis from a variable."),
-    Accepted("CKV_K8S_38", ("Deployment/argocd-agent-*", "StatefulSet/vault"), "They call the API server."),
+    Accepted("CKV_K8S_38", ("Deployment/argocd-*", "StatefulSet/vault"), "They call the API server."),
     Accepted("CKV_K8S_40", ("*",), "The images have their own users; none is root, and no host path is mounted."),
 )
 

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING
 
 from sightline_eks.components.argocd.agent import build_agent
 from sightline_eks.components.argocd.installation import build_argocd
+from sightline_eks.components.argocd.notifications import build_notifications
 from sightline_eks.components.argocd.principal import build_principal
 
 if TYPE_CHECKING:
@@ -21,6 +22,7 @@ if TYPE_CHECKING:
 
 
 def build(env: Environment) -> Iterator[Component]:
-    """Yield the components `argocd` and `argocd-agent`."""
+    """Yield the components `argocd`, `argocd-agent` and `argocd-notifications`."""
     yield build_argocd(env)
     yield build_principal(env) if env.spec.is_hub else build_agent(env)
+    yield from build_notifications(env)

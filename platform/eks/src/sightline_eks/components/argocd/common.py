@@ -24,7 +24,7 @@ WRITE = (*READ, "create", "update", "patch", "delete")
 AGENTS_UNIT = "argocd-agent"
 """The organisational unit in the certificate of an agent. No other certificate of the CA can log in as one."""
 _RBAC = "rbac.authorization.k8s.io"
-_USER = 999
+USER = 999
 # These programs read their certificates only at the start. So the container notes their checksums, and fails its
 # liveness probe when the kubelet has mounted renewed ones.
 _START = 'sha256sum /tls/*/* >/run/tls/loaded && exec "$0" "$@"'
@@ -77,7 +77,7 @@ def build_workload(workload: Workload) -> Iterator[Json]:
         "enableServiceLinks": False,
         "priorityClassName": "system-cluster-critical",
         **ON_SYSTEM_NODES,
-        "securityContext": builders.build_pod_security(_USER, fs_group=_USER),
+        "securityContext": builders.build_pod_security(USER, fs_group=USER),
         "containers": [_build_container(workload)],
         "volumes": [*secrets, {"name": "checksums", "emptyDir": {"sizeLimit": "1Mi"}}],
     }
@@ -136,11 +136,17 @@ def build_roles(account: str, cluster_rules: Sequence[Json]) -> Iterator[Json]:
 
 def bind_roles(account: str, home: str, local: Sequence[Json], everywhere: Sequence[Json]) -> Iterator[Json]:
     """Yield a Role and a ClusterRole with their bindings, for a service account of the namespace `home`."""
+    yield from bind_role(account, home, "Role", local)
+    yield from bind_role(account, home, "ClusterRole", everywhere)
+
+
+def bind_role(account: str, home: str, kind: str, rules: Sequence[Json]) -> Iterator[Json]:
+    """Yield a Role or a ClusterRole with its binding, for a service account of the namespace `home`."""
+    namespace = home if kind == "Role" else ""
     subjects = [{"kind": "ServiceAccount", "name": account, "namespace": home}]
-    for kind, namespace, rules in (("Role", home, local), ("ClusterRole", "", everywhere)):
-        version, role = f"{_RBAC}/v1", {"apiGroup": _RBAC, "kind": kind, "name": account}
-        yield builders.build_object(version, kind, account, namespace, rules=rules)
-        yield builders.build_object(version, f"{kind}Binding", account, namespace, roleRef=role, subjects=subjects)
+    role = {"apiGroup": _RBAC, "kind": kind, "name": account}
+    yield builders.build_object(f"{_RBAC}/v1", kind, account, namespace, rules=rules)
+    yield builders.build_object(f"{_RBAC}/v1", f"{kind}Binding", account, namespace, roleRef=role, subjects=subjects)
 
 
 def build_server_certificate(name: str, *hosts: str) -> Json:

@@ -132,6 +132,15 @@ def _watch_gitops(env: Environment, at: str) -> Iterator[RunbookMonitor]:
             f"For 30 minutes, {{{{application.name}}}} has been {title}.",
             "promote-and-roll-back",
         )
+    if env.spec.is_hub:
+        failures = f"argocd.notifications_controller.notifications.deliveries.count{{{at},succeeded:false}}"
+        yield RunbookMonitor(
+            "sync-reports",
+            "syncs are not reported",
+            f"sum(last_1h):default_zero(sum:{failures}.as_count()) > 0",
+            "Datadog did not take {{value}} reports of Argo CD, so investigations do not know these releases.",
+            "syncs-not-reported",
+        )
 
 
 def _watch_expiry(env: Environment, at: str) -> Iterator[RunbookMonitor]:

@@ -188,6 +188,67 @@ spec:
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
+  name: allow-argocd-notifications
+  namespace: argocd
+spec:
+  podSelector:
+    matchLabels:
+      app.kubernetes.io/name: argocd-notifications
+  policyTypes:
+  - Ingress
+  - Egress
+  ingress:
+  - from:
+    - namespaceSelector:
+        matchLabels:
+          kubernetes.io/metadata.name: datadog
+      podSelector:
+        matchLabels:
+          agent.datadoghq.com/component: agent
+    ports:
+    - port: 9001
+      protocol: TCP
+  egress:
+  - to:
+    - ipBlock:
+        cidr: 172.20.0.1/32
+    - ipBlock:
+        cidr: 10.0.216.0/27
+    - ipBlock:
+        cidr: 10.0.216.32/27
+    - ipBlock:
+        cidr: 10.0.216.64/27
+    ports:
+    - port: 443
+      protocol: TCP
+  - to:
+    - namespaceSelector:
+        matchLabels:
+          kubernetes.io/metadata.name: kube-system
+      podSelector:
+        matchLabels:
+          k8s-app: kube-dns
+    ports:
+    - port: 53
+      protocol: TCP
+    - port: 53
+      protocol: UDP
+  - to:
+    - ipBlock:
+        cidr: 0.0.0.0/0
+        except:
+        - 10.0.0.0/8
+        - 100.64.0.0/10
+        - 169.254.0.0/16
+        - 172.16.0.0/12
+        - 192.168.0.0/16
+    ports:
+    - port: 443
+      protocol: TCP
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
   name: allow-argocd-redis
   namespace: argocd
 spec:

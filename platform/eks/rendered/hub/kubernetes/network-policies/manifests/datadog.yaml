@@ -100,6 +100,16 @@ spec:
   - to:
     - namespaceSelector:
         matchLabels:
+          kubernetes.io/metadata.name: argocd
+      podSelector:
+        matchLabels:
+          app.kubernetes.io/name: argocd-notifications
+    ports:
+    - port: 9001
+      protocol: TCP
+  - to:
+    - namespaceSelector:
+        matchLabels:
           kubernetes.io/metadata.name: cert-manager
       podSelector:
         matchLabels:

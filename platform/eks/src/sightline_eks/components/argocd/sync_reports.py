@@ -1,0 +1,85 @@
+"""The settings with which Argo CD's notifications report syncs to Datadog, as deployments that `investigate` reads.
+
+A notification is one request, and a deployment has one service. So the trigger has a condition for each workload of a
+sync, by its position in the result. A workload is reported as soon as it is applied: a sync may wait for its health.
+
+https://github.com/argoproj/argo-cd/blob/v3.4.7/docs/operator-manual/notifications/services/webhook.md
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from sightline_core import yaml_writer
+from sightline_datadog import deployments
+from sightline_eks.model.argocd import name_fleet
+from sightline_eks.model.component import HEADER, Json
+from sightline_eks.model.versions import DATA
+
+if TYPE_CHECKING:
+    from sightline_eks.model.fleet import Fleet
+
+MAX_WORKLOADS = 16
+API_KEY_FIELD = "sightline-dd-api-key"
+"""The field of the controller's Secret that has Datadog's API key."""
+_WORKLOAD_KINDS = ["CronJob", "DaemonSet", "Deployment", "Rollout", "StatefulSet"]
+_OPERATION = "app.status?.operationState"
+_RESOURCES = f"{_OPERATION}?.syncResult?.resources ?? []"
+_WORKLOADS = f"filter({_RESOURCES}, #.kind in {_WORKLOAD_KINDS} and #.status == 'Synced' and #.images != nil)"
+# A sync that is retried keeps its start, but may take a newer commit.
+_SYNC = f"{_OPERATION}.startedAt + string({_OPERATION}.syncResult.revisions)"
+_MAX_RETRIES = 6
+"""The controller does not repeat a notification that has `oncePer`, so the request's own retries are all there are."""
+
+
+def build_settings(fleet: Fleet) -> dict[str, str]:
+    """Return the entries of the controller's ConfigMap, without the subscription."""
+    name = name_fleet(fleet)
+    headers = {"DD-API-KEY": f"${API_KEY_FIELD}", "Content-Type": "application/json"}
+    service = {
+        "url": f"https://api.{fleet.shared.datadog_site}",
+        "headers": [{"name": header, "value": value} for header, value in headers.items()],
+        "retryMax": _MAX_RETRIES,
+    }
+    body = (DATA / "sync-report.tmpl").read_text("utf-8").replace("WORKLOAD_KINDS", " ".join(_WORKLOAD_KINDS))
+    settings: Json = {
+        f"service.webhook.{name}": service,
+        f"template.{name}": {"webhook": {name: {"method": "POST", "path": deployments.PATH, "body": body}}},
+        f"trigger.{name}": _list_conditions(fleet),
+    }
+    # The templates of one condition share their variables.
+    for index in range(MAX_WORKLOADS):
+        settings[f"template.{name}-{index}"] = {"message": f'{{{{ $_ := set . "workload" {index} }}}}'}
+    return {key: yaml_writer.dump(value) for key, value in settings.items()}
+
+
+def format_subscription(fleet: Fleet) -> str:
+    """Return the ConfigMap's entry `subscriptions`, for the Applications of all environments."""
+    name = name_fleet(fleet)
+    return yaml_writer.dump([{"recipients": [name], "triggers": [name], "selector": "sightline.dev/environment"}])
+
+
+def format_patch(fleet: Fleet) -> str:
+    """Return a merge patch for the ConfigMap of an Argo CD elsewhere. It replaces none of the owner's entries."""
+    lines = ["Merge this into the ConfigMap argocd-notifications-cm, and append to its entry `subscriptions`:"]
+    lines += format_subscription(fleet).splitlines()
+    return HEADER + "".join(f"# {line}\n" for line in lines) + yaml_writer.dump({"data": build_settings(fleet)})
+
+
+def _list_conditions(fleet: Fleet) -> list[Json]:
+    name = name_fleet(fleet)
+    is_wanted = f"{_OPERATION}?.operation?.sync?.dryRun != true"
+    if fleet.external:
+        # That Argo CD may serve another company, too.
+        is_wanted += f" and app.metadata.name startsWith '{name}-'"
+    conditions: list[Json] = [
+        {
+            "when": f"{is_wanted} and len({_WORKLOADS}) > {index}",
+            "oncePer": f"{_SYNC} + {_WORKLOADS}[{index}].name",
+            "send": [f"{name}-{index}", name],
+        }
+        for index in range(MAX_WORKLOADS)
+    ]
+    has_changed = f"any({_RESOURCES}, #.status in ['Synced', 'Pruned'])"
+    without_workloads = f"{is_wanted} and {_OPERATION}?.phase != 'Running' and {has_changed} and len({_WORKLOADS}) == 0"
+    return [*conditions, {"when": without_workloads, "oncePer": _SYNC, "send": [name]}]
