@@ -1,7 +1,8 @@
 """Say that some activity is expected, list such feedback, or revoke it.
 
-Feedback lowers the score of certain actions of one actor until it expires, but not from a new network. It is written to
-a journal in the state folder, and applies to all events that are read from then on, also by a running `watch`.
+Feedback lowers the score of certain actions of one actor until it expires. Only for a federated workload in AWS does it
+hold in a new network. It is written to a journal in the state folder, and applies to all events that are read from then
+on, also by a running `watch`.
 """
 
 from __future__ import annotations
@@ -77,7 +78,7 @@ def add(
 
     from sightline_core.suggestions import suggestion
     from sightline_secops.knowledge.marks import MARKS
-    from sightline_secops.runtime.name_lookup import check_scope, refuse_wildcards
+    from sightline_secops.runtime.name_lookup import check_network, check_scope, load_detector, refuse_wildcards
     from sightline_secops.runtime.state import open_state
 
     if (incident is None) == (actor is None) or (actor is not None and not actions):
@@ -88,10 +89,11 @@ def add(
     journal, now = _open_journal(folder), time.time()
     refuse_wildcards([*places, *addresses])
     warnings = []
-    if incident is None:
-        with open_state(folder) as state:
-            warnings = check_scope(state, actor or "", actions)
-    else:
+    with open_state(folder) as state:
+        detector = load_detector(state)
+        if incident is None:
+            warnings = check_scope(state, detector, actor or "", actions)
+    if incident is not None:
         stored = _read_incident(folder, incident)
         incident, actor, steps = stored.id, stored.actor, _choose_steps(stored, actions)
         actions = _unique(step.action for step in steps)
@@ -100,8 +102,9 @@ def add(
         addresses = addresses or _unique(step.address for step in steps if step.address)
     name = f"feedback-{secrets.token_hex(4)}"
     scope = (actor or "", actions, places, marks)
-    journal.add(Feedback(name, *scope, now, now + for_s, author, reason, incident or "", addresses), now)
-    for warning in warnings:
+    feedback = Feedback(name, *scope, now, now + for_s, author, reason, incident or "", addresses)
+    journal.add(feedback, now)
+    for warning in warnings + check_network(detector, feedback):
         Console.detect().warn(warning)
     return _print([journal.read()[name]], as_json=as_json)
 

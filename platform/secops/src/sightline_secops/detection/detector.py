@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 import numpy as np
 
-from sightline_secops.detection.actor_descriptions import describe_actor
+from sightline_secops.detection.actor_descriptions import describe_actor, list_usual
 from sightline_secops.detection.cases import ROLL_OUT_SPAN, ROLL_OUT_WAIT, Case, Entry, excuse_changes, is_change
 from sightline_secops.detection.clock import DAY, MINUTE, measure_maturity
 from sightline_secops.detection.console_pages import fold_page
@@ -17,6 +17,7 @@ from sightline_secops.detection.incident_budget import FLOOR
 from sightline_secops.detection.incident_builder import write_incident
 from sightline_secops.detection.inheritance import inherit
 from sightline_secops.detection.password_spraying import count_crowd, count_wave, is_usual_network
+from sightline_secops.detection.profiles import NETWORK
 from sightline_secops.detection.recent_commands import find_command, note_command
 from sightline_secops.detection.score_model import NOTABLE, Evidence, make_grave, score_event, score_evidence
 from sightline_secops.detection.signals import Assessment, Signals
@@ -25,7 +26,7 @@ from sightline_secops.detection.volume import NO_EXCESS, Excess
 from sightline_secops.knowledge.actions import FINISH
 from sightline_secops.knowledge.controllers import may_concern_command
 from sightline_secops.knowledge.grave_actions import list_grave
-from sightline_secops.model.events import split_actor
+from sightline_secops.model.events import is_federated, split_actor
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Sequence
@@ -93,7 +94,7 @@ class Detector:
         """The estimate that is compared with `Settings.max_profile_bytes`."""
         return self._state.memory.size
 
-    def observe(self, events: Sequence[Event], feedback: Sequence[Feedback] = ()) -> Observed:  # noqa: C901 - a call for each event costs speed
+    def observe(self, events: Sequence[Event], feedback: Sequence[Feedback] = ()) -> Observed:  # noqa: C901, PLR0912 - a call for each event costs speed
         """Score events, in the order given. Those that feedback covers score 0."""
         clock, crowds, assess = self._state.clock, self._state.crowds, self._signals.assess
         memory, learning, scores = self._state.memory, self._settings.learning, []
@@ -114,6 +115,8 @@ class Detector:
             ):
                 scores.append(0.0)
                 continue
+            if event.resources:
+                event = self._state.resources.follow(event)
             if event.console or event.session:
                 event = fold_page(event, memory.actors.get(event.actor))
             cover = self._find_feedback(given, event, logged) if given else ""
@@ -160,6 +163,11 @@ class Detector:
         profile = self._state.memory.actors.get(actor)
         return describe_actor(profile, self._state.clock) if profile else ()
 
+    def lacks_usual_network(self, actor: str) -> bool:
+        """Return whether an actor has come from networks, none of which has become usual."""
+        profile = self._state.memory.actors.get(actor)
+        return profile is not None and bool(profile.list_edges(NETWORK)) and not list_usual(profile, NETWORK)
+
     def list_actors(self) -> list[str]:
         """Return the actors that have a profile."""
         return list(self._state.memory.actors)
@@ -173,10 +181,14 @@ class Detector:
         return self._state.budget.list_granted(time)
 
     def _find_feedback(self, given: dict[str, list[Feedback]], event: Event, logged: Event) -> str:
-        """Return the ID of feedback that covers an event or its page. Stolen credentials are used from elsewhere."""
+        """Return the ID of feedback that covers an event, as it is scored or as it was logged.
+
+        Stolen credentials are used from elsewhere. But so are those of a federated workload on hosted runners.
+        """
         for entry in given.get(event.actor, []) + given.get(split_actor(event)[1], []):
             if (entry.covers(event) or entry.covers(logged)) and (
-                self._state.memory.knows_network(event, self._state.clock)
+                is_federated(event)
+                or self._state.memory.knows_network(event, self._state.clock)
                 or find_network(event.address) in map(find_network, entry.addresses)
             ):
                 return entry.id

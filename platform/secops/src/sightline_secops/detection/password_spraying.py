@@ -62,7 +62,7 @@ def restore_event(values: Event) -> Event:
     A snapshot of an earlier release lacks the fields that were added since; they get their defaults.
     """
     event = Event(*values)
-    return event._replace(marks=tuple(event.marks), via=tuple(event.via))
+    return event._replace(marks=tuple(event.marks), via=tuple(event.via), resources=tuple(event.resources))
 
 
 def count_crowd(crowds: dict[str, Crowd], event: Event, memory: ProfileStore, now: float) -> tuple[Excess, list[Event]]:

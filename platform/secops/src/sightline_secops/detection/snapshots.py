@@ -21,10 +21,12 @@ from sightline_secops.detection.password_spraying import Crowd, Wave
 from sightline_secops.detection.profile_store import ProfileStore
 from sightline_secops.detection.profiles import Edge, Habit, Meter, Moves, Profile
 from sightline_secops.detection.recent_commands import Command
+from sightline_secops.detection.resource_history import Ownership, ResourceHistory, Trail
 
 _HEADER = b"sightline/secops-detector/v1\n"
 _CLASSES: dict[str, Any] = {
-    cls.__name__: cls for cls in (Case, Clock, Command, Crowd, Day, Edge, Entry, Habit, Meter, Moves, Profile, Wave)
+    cls.__name__: cls
+    for cls in (Case, Clock, Command, Crowd, Day, Edge, Entry, Habit, Meter, Moves, Ownership, Profile, Trail, Wave)
 }
 _GETTERS = {cls: attrgetter(*(part.name for part in fields(cls))) for cls in _CLASSES.values()}
 _HELP = "restore state.db, or move only that file away and replay the logs; feedback.jsonl stays valid"
@@ -41,6 +43,7 @@ class State:
     crowds: dict[str, Crowd] = field(default_factory=dict)
     waves: dict[str, Wave] = field(default_factory=dict)
     commands: dict[str, Command] = field(default_factory=dict)
+    resources: ResourceHistory = field(default_factory=ResourceHistory)
 
     def list_tables(self) -> tuple[dict[str, Any], ...]:
         """Return the large parts, in the order in which they are stored."""
@@ -56,6 +59,8 @@ class State:
             self.waves,
             memory.named,
             self.commands,
+            self.resources.owners,
+            self.resources.trails,
         )
 
 

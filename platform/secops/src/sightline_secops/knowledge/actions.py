@@ -25,6 +25,11 @@ CONSOLE_PAGE = ":ConsolePage"
 """After a service, the action that stands for the reads of its pages in AWS's console."""
 FINISH = "finish command"
 """The action that stands for all that Kubernetes' controllers did on an actor's commands."""
+OWN = "/own"
+"""After a removal in AWS: a federated workload removes only what it has just created."""
+NO_LESS = "/no-less"
+"""After a change of a trail: it logs at least as much as before."""
+_HARMLESS = {OWN: "removes what it has recently created", NO_LESS: "changes a trail without logging less"}
 _MAX_PAGE_RISK = 0.25
 _CONTENT = re.compile(
     r"Credential|Token|Password(?!Policy)|Object(?!Lock)|Item|Records|Results|Content|Image$|Download"
@@ -67,6 +72,9 @@ def describe_action(source: Source, action: str, writes: bool) -> Meaning:  # no
         return known
     if key.endswith(CONSOLE_PAGE):
         return replace(load_table("unknown")["other list"], does=f"views {key.partition(':')[0]} in AWS's console")
+    for suffix, does in _HARMLESS.items():
+        if source == "cloudtrail" and key.endswith(suffix):
+            return replace(load_table("unknown")["other change"], does=does)
     if key == FINISH:
         return replace(load_table("unknown")["other use"], does="has controllers finish its command")
     subject, verb, thing = _split(source, key)

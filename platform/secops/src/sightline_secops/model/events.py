@@ -48,6 +48,8 @@ class Event(NamedTuple):
         cluster: The cluster whose log has it, if that is known. CloudTrail's events have none.
         console: Whether it is a management call with the credentials of a session in AWS's console.
         session: Of a management call with temporary credentials in AWS, when their session began.
+        resources: Those in AWS whose history decides whether an action is grave; see `knowledge.cloudtrail_resources`.
+        settings: What the request sets in a trail, as JSON. It may be longer than `MAX_TEXT`.
     """
 
     time: float
@@ -70,6 +72,18 @@ class Event(NamedTuple):
     cluster: str = ""
     console: bool = False
     session: str = ""
+    resources: tuple[str, ...] = ()
+    settings: str = ""
+
+
+def is_federated(event: Event) -> bool:
+    """Whether a workload calls AWS under a name from an identity provider, such as `repo:acme/infra`."""
+    return event.kind == "workload" and event.source == "cloudtrail" and is_federated_name(event.actor)
+
+
+def is_federated_name(actor: str) -> bool:
+    """Whether an actor in AWS has the name of a token's subject, and not that of a role, an account or a person."""
+    return ":" in actor and not actor.startswith(("arn:", "aws:", "anonymous:"))
 
 
 def split_actor(event: Event) -> tuple[str, str]:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from sightline_secops.model.events import Event, remove_cluster
+from sightline_secops.model.events import Event, is_federated_name, remove_cluster
 
 MAX_DAYS = 90
 
@@ -40,6 +40,12 @@ class Feedback:
     reason: str
     incident: str = ""
     addresses: tuple[str, ...] = ()
+
+    @property
+    def actions_from_anywhere(self) -> tuple[str, ...]:
+        """The actions that are expected from any network: a federated workload's calls to AWS."""
+        in_aws = (action for action in self.actions if ":" in action and " " not in action)
+        return tuple(in_aws) if is_federated_name(self.actor) else ()
 
     def covers(self, event: Event) -> bool:
         """Whether the event is expected, if its network is; only the detector knows that."""

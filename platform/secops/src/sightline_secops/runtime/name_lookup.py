@@ -15,6 +15,7 @@ from sightline_secops.runtime.finding_store import list_actors, list_ids
 if TYPE_CHECKING:
     from collections.abc import Collection, Sequence
 
+    from sightline_secops.model.feedback import Feedback
     from sightline_secops.runtime.state import State
 
 _ACTION = re.compile(r"sign-in|[^\s:*?]+:[^\s:*?]+|[^\s*?]+ [^\s*?]+(?:/\*(?:/[^\s*?]+)?)*")
@@ -58,13 +59,13 @@ def complete_name(state: State, detector: Detector, word: str) -> str:
     raise SightlineError(f"no incident or actor `{word}`", where=str(state.folder), help=help_text)
 
 
-def check_scope(state: State, actor: str, actions: Sequence[str]) -> list[str]:
+def check_scope(state: State, detector: Detector, actor: str, actions: Sequence[str]) -> list[str]:
     """Return a warning for an actor and for each action that is unknown; it may still appear later.
 
     Raises:
         SightlineError: No event can have one of them.
     """
-    detector, warnings = load_detector(state), []
+    warnings = []
     actors = {*detector.list_actors(), *list_actors(state)}
     if actor not in actors:
         refuse_wildcards([actor])
@@ -78,6 +79,15 @@ def check_scope(state: State, actor: str, actions: Sequence[str]) -> list[str]:
         advice = f"{_NO_WILDCARDS}; {_FORMS}" if "*" in action else _advise(action, known, _FORMS)
         warnings.append(f"the action `{action}` was never seen, so this feedback may not cover it; {advice}")
     return warnings
+
+
+def check_network(detector: Detector, feedback: Feedback) -> list[str]:
+    """Return a warning if feedback is tied to networks, and the actor has no usual one."""
+    actor = feedback.actor
+    if feedback.actions_from_anywhere == feedback.actions or not detector.lacks_usual_network(actor):
+        return []
+    advice = "name each network with --address; the feedback of a pipeline that signs in to AWS by OIDC holds in any"
+    return [f"the actor `{actor}` has no usual network, and this feedback does not hold in a new one; {advice}"]
 
 
 def refuse_wildcards(names: Sequence[str]) -> None:

@@ -64,6 +64,10 @@ def describe_feedback(entry: Entry, now: float) -> list[str]:
     places = f"in {', '.join(place or '(no place)' for place in given.places)}" if given.places else "anywhere"
     marks = f", also if marked {', '.join(given.marks)}" if given.marks else ""
     networks = "from its usual networks" + (f" and those of {', '.join(given.addresses)}" if given.addresses else "")
+    if given.actions_from_anywhere == given.actions:
+        networks = "from any network"
+    elif given.actions_from_anywhere:
+        networks += ", and in AWS from any network"
     lines = [
         (
             f"{given.id}  {status}  {given.actor}, "

@@ -107,6 +107,8 @@ def parse(record: Mapping[str, Any], origin: str) -> ParseResult:
         "",
         False,
         "",
+        (),
+        "",
     )
     # A client can choose the ID with the header Audit-ID, so the ID alone must not make a request a copy.
     return ParseResult(make_event(fields), f"{event_id} {received} {action}", _PARTS.get(call.stage, WHOLE), uses)

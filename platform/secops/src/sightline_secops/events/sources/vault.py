@@ -109,6 +109,8 @@ def parse(record: Mapping[str, Any], origin: str) -> ParseResult | None:
         "",
         False,
         "",
+        (),
+        "",
     )
     # An audit device does not log the response to the request that disables it.
     part = WHOLE if entry.type == "response" else STARTED if action == "delete sys/audit/*" else PARTIAL

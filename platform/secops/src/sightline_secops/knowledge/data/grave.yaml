@@ -1,6 +1,7 @@
 # What notifies whatever the budget. A row is an action, a mark, or `ACTION (MARK)`; `|` separates alternatives.
 # The numbers are those of the CIS AWS Foundations Benchmark 1.4:
 # https://docs.aws.amazon.com/securityhub/latest/userguide/cloudwatch-controls.html
+# A call that provably loses nothing matches no row: detection/resource_history.py adds `/own` or `/no-less` to its action.
 cloudtrail:
   - root-user  # 4.3
   - sts:AssumeRoot

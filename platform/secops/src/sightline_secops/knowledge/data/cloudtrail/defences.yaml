@@ -4,8 +4,6 @@
   rows:
     cloudtrail:StopLogging: 0.95 stops a trail
     cloudtrail:DeleteTrail: 0.9 deletes a trail
-    cloudtrail:UpdateTrail: 0.55 changes where and what a trail logs
-    cloudtrail:PutEventSelectors: 0.6 changes which events a trail logs
     cloudtrail:PutInsightSelectors: 0.35 changes which insights a trail reports
     cloudtrail:DeleteEventDataStore|cloudtrail:StopEventDataStoreIngestion: 0.85 stops an event data store
     cloudtrail:UpdateEventDataStore: 0.5 changes an event data store
@@ -24,6 +22,11 @@
     logs:PutRetentionPolicy: 0.1 sets how long logs are kept
     firehose:DeleteDeliveryStream|firehose:UpdateDestination: 0.28 deletes or redirects a delivery stream
     securitylake:DeleteDataLake|securitylake:DeleteAwsLogSource|securitylake:DeleteSubscriber: 0.75 stops a flow of logs in Security Lake
+- technique: T1562.008
+  next: Compare the trail's settings with the former ones. If it logs less or to another place, undo the change.
+  rows:
+    cloudtrail:UpdateTrail: 0.55 changes where and what a trail logs
+    cloudtrail:PutEventSelectors: 0.6 changes which events a trail logs
 - technique: T1070
   next: Check what the logs were of, and whether a copy exists elsewhere.
   rows:
