@@ -125,7 +125,7 @@ shop.allow_from: [shop, [10.20.0.0/24], in place]
 shop.certificate: [shop, "arn:aws:acm:eu-central-1:444455556666:certificate/00000000-0000-0000-0000-00000000000b", in place]
 
 applications.name: [existing, invoices, needs an order, {addons.own.reaches: [], addons.own.reached_by: []}]
-applications.path: [existing, apps/invoices, restarts pods]
+applications.path: [existing, apps/invoices, needs an order]  # Its folder is not read here.
 applications.revision: [existing, v1.0.0, needs an order]
 applications.repository: [existing, "https://git.acme.com/billing.git", needs an order]
 applications.vault: [existing, true, needs an order]

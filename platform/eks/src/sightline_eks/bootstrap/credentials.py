@@ -6,9 +6,10 @@
 from __future__ import annotations
 
 import base64
+import hashlib
 import json
 import secrets
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 
@@ -42,15 +43,21 @@ class IssuedCertificates:
     expires: str
 
 
-def read_repository_credentials(file: Path, url: str) -> Data:
-    """Return the Secret's data for a file with the keys of an Argo CD repository.
+def read_repository_credentials(file: Path, url: str, *others: str) -> Data:
+    """Return the Secret's data for a file with the keys of an Argo CD repository: `url`, unless it names another.
 
     Raises:
         SightlineError: The keys do not suit the URL. The error quotes nothing from the file.
     """
-    forms = _HTTPS if url.startswith("https://") else _SSH
     documents, findings = load_all(read_text(file), str(file))
     fields = documents[0].value if len(documents) == 1 and not findings else None
+    known = (url, *others)
+    if isinstance(fields, dict):
+        url = fields.pop("url", url)
+    if url not in known:
+        fix = f"use one of {', '.join(known)}"
+        raise SightlineError("`url` is not a repository of this environment", where=str(file), help=fix)
+    forms = _HTTPS if url.startswith("https://") else _SSH
     if (
         not isinstance(fields, dict)
         or set(fields) not in forms
@@ -62,12 +69,18 @@ def read_repository_credentials(file: Path, url: str) -> Data:
     return encode(fields | {"type": "git", "url": url})
 
 
-def write_repository(cluster: Cluster, given: Data | None, hub: Cluster | None) -> None:
-    """Write the given credentials. Without any, a spoke that has none gets the hub's."""
-    if given is None and hub and not read_secret(cluster, REPOSITORY):
-        given = read_secret(hub, REPOSITORY)
-    if given:
-        _write_secret(cluster, REPOSITORY, given, {"argocd.argoproj.io/secret-type": "repository"})
+def write_repositories(cluster: Cluster, urls: Sequence[str], given: Data | None, hub: Cluster | None) -> None:
+    """Write the given credentials. For its other repositories, a spoke that has none gets the hub's.
+
+    The first of `urls` is that of the specs.
+    """
+    for url in urls:
+        name = REPOSITORY if url == urls[0] else f"{REPOSITORY}-{hashlib.sha256(url.encode()).hexdigest()[:12]}"
+        data = given if given and decode(given["url"]) == url else None
+        if data is None and hub and not read_secret(cluster, name):
+            data = read_secret(hub, name)
+        if data:
+            _write_secret(cluster, name, data, {"argocd.argoproj.io/secret-type": "repository"})
 
 
 def generate_password(cluster: Cluster, name: str, key: str) -> None:

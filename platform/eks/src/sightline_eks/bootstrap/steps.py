@@ -26,6 +26,7 @@ from sightline_eks.component_registry import components_of
 from sightline_eks.model import argocd
 from sightline_eks.model.component import Component
 from sightline_eks.model.fleet import Environment
+from sightline_eks.model.own_sources import list_repositories
 from sightline_eks.model.reader import CA
 
 
@@ -97,7 +98,7 @@ def _list_steps(env: Environment) -> Iterator[Step]:
     yield install("network-policies", "before any pod")
     yield install(argocd.CERT_MANAGER, "with the CA" if env.spec.is_hub else "for webhooks' certificates", wait=True)
     yield _write("Argo CD's passwords", "only those that are missing", lambda inputs: _generate_passwords(env, inputs))
-    yield _write("the credentials for Git", "if there are any", _write_repository)
+    yield _write("the credentials for Git", "if there are any", lambda inputs: _write_repositories(env, inputs))
     if not env.spec.is_hub:
         origin = "from the owner of Argo CD" if env.fleet.external else "from the hub"
         yield _write("the certificates", origin, lambda inputs: _copy_certificates(env, inputs))
@@ -122,8 +123,9 @@ def _generate_passwords(env: Environment, inputs: Inputs) -> None:
         credentials.generate_password(inputs.cluster, "argocd-secret", "server.secretkey")
 
 
-def _write_repository(inputs: Inputs) -> None:
-    credentials.write_repository(inputs.cluster, inputs.repository, inputs.hub.cluster if inputs.hub else None)
+def _write_repositories(env: Environment, inputs: Inputs) -> None:
+    hub = inputs.hub.cluster if inputs.hub else None
+    credentials.write_repositories(inputs.cluster, list_repositories(env), inputs.repository, hub)
 
 
 def _copy_certificates(spoke: Environment, inputs: Inputs) -> None:
@@ -171,7 +173,7 @@ def prepare(env: Environment, settings: Settings, now: dt.datetime) -> tuple[Pla
         SightlineError: A precondition fails, or an input cannot be read.
     """
     file = settings.repository_credentials
-    repository = read_repository_credentials(file, env.fleet.shared.repository) if file else None
+    repository = read_repository_credentials(file, *list_repositories(env)) if file else None
     require_program("kubectl")
     require_program("helm")
     cluster = Cluster(settings.context or env.name)

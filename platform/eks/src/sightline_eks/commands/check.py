@@ -65,10 +65,12 @@ def command(
     """Check the files and print the report."""
     import datetime as dt
     import os
+    from functools import partial
 
     from sightline_core.diagnostics import Severity, has_errors, ordered
     from sightline_core.formats import answering, emit
     from sightline_core.formats.report import Case, Report
+    from sightline_eks.checks.applications.reader import read_applications
     from sightline_eks.checks.applications.runner import check_applications
     from sightline_eks.checks.input_folders import select
     from sightline_eks.checks.runner import Options, check_environments
@@ -89,7 +91,8 @@ def command(
         gate = GateResult(lines=["changes: not compared, which needs a folder of valid specs"])
         if chosen.specs:
             options = GateOptions(names, base, allowed, os.environ)
-            gate = compare_with_base(chosen.specs[0].fleet, folder / RENDERED, options)
+            read = partial(read_applications, rendered=folder / RENDERED)
+            gate = compare_with_base(chosen.specs[0].fleet, folder / RENDERED, options, read)
         elif base and not chosen.findings:
             raise click.UsageError("--base needs the folder of the specs")
     findings = ordered([*chosen.findings, *result.findings, *applications.findings, *gate.findings])

@@ -6,6 +6,7 @@ To see what a pull request changes, give --rendered the folder of its base branc
 
 from __future__ import annotations
 
+from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -44,6 +45,7 @@ def command(
 ) -> int:
     """Print the differences."""
     from sightline_core.plan.changes import Action
+    from sightline_eks.checks.applications.reader import read_applications
     from sightline_eks.operations.changes.effects.analysis import compare_with_folder, list_findings
     from sightline_eks.operations.changes.effects.printer import format_effects, summarise_effects
     from sightline_eks.operations.changes.file_diff import compare_environments
@@ -65,7 +67,10 @@ def command(
         everything = {path: text for file in files.values() for path, text in file.items()}
         plans, labels = _compare_folder(rendered or folder / RENDERED, everything, names), CHANGES
         if plans:
-            effects = compare_with_folder(specs.fleet, names, everything, folder / RENDERED, rendered)
+            read = partial(read_applications, rendered=folder / RENDERED)
+            effects = compare_with_folder(
+                specs.fleet, names, everything, folder / RENDERED, rendered, read_applications=read
+            )
     findings = list_findings(effects, specs.fleet)
     if as_json:
         parts = [{"name": name, **summarise(plans[name])} for name in plans]

@@ -65,14 +65,17 @@ def _warn_of_effects(
 ) -> list[Diagnostic]:
     """Print the effects, as `diff` shows none once the files are written. Return the refusals as warnings."""
     from dataclasses import replace
+    from functools import partial
 
     from sightline_core.diagnostics import Severity
     from sightline_core.errors import SightlineError
+    from sightline_eks.checks.applications.reader import read_applications
     from sightline_eks.operations.changes.effects.analysis import compare_with_folder, list_findings
     from sightline_eks.operations.changes.effects.printer import format_effects
 
+    read = partial(read_applications, rendered=folders[0])
     try:
-        effects = compare_with_folder(specs.fleet, names, files, *folders)
+        effects = compare_with_folder(specs.fleet, names, files, *folders, read_applications=read)
     except SightlineError as error:
         # Rendering is what repairs a broken folder.
         console.warn(f"the effects of the change are not known: {error.message} in {error.where}")

@@ -1,11 +1,12 @@
-"""Reads a folder as Argo CD 3.4 does (`reposerver/repository/repository.go`), but downloads nothing."""
+"""Reads a folder as Argo CD 3.4 does (`reposerver/repository/repository.go`), but downloads no base or chart."""
 
 from __future__ import annotations
 
 import os
 import re
 import tarfile
-from collections.abc import Iterator
+import tempfile
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
@@ -16,6 +17,7 @@ from sightline_core.files import YAML_AND_JSON, read_text
 from sightline_core.outputs import shell
 from sightline_core.yaml_document import Located, load_all
 from sightline_eks.access.api_resources import is_built_in
+from sightline_eks.checks.applications.checkouts import RevisionError, Tree, check_out
 from sightline_eks.checks.programs import ToolError, describe_missing, find_tool, make_workspace, run_tool
 from sightline_eks.checks.readers.overlays import Sources, place_object
 from sightline_eks.checks.readers.yaml_node import Node
@@ -47,11 +49,16 @@ _REMOTE_SCHEMA = re.compile(r'"\$ref"\s*:\s*"[^#]')
 _HELM_HOOKS = re.compile(r"(pre|post)-(install|upgrade|delete)|crd-install")
 """The hooks that Argo CD runs. It ignores objects with others, such as a chart's tests."""
 _MAX_ERROR_LENGTH = 400
+_GIVE_ACCESS = "check the revision, and that `git ls-remote` reads this repository without asking"
 
 
 @dataclass(slots=True)
 class Contents:
-    """What was read: objects, their syntax errors, texts by file name, what was left out, and the `fix` for that."""
+    """What was read: objects, their syntax errors, texts by file name, what was left out, and the `fix` for that.
+
+    `folder` is only set in the working tree. Elsewhere, `origin` names the commit, or `is_out_of_reach` is set.
+    `lacks_objects` says that some were read, but that Argo CD would apply more. For `fingerprint`, see `Tree`.
+    """
 
     objects: list[Manifest] = field(default_factory=list)
     findings: list[Diagnostic] = field(default_factory=list)
@@ -59,6 +66,10 @@ class Contents:
     omissions: list[str] = field(default_factory=list)
     folder: Path | None = None
     fix: str = ""
+    origin: str = ""
+    is_out_of_reach: bool = False
+    lacks_objects: bool = False
+    fingerprint: str = ""
 
 
 def list_api_versions(group: str) -> tuple[str, ...]:
@@ -67,13 +78,45 @@ def list_api_versions(group: str) -> tuple[str, ...]:
 
 
 def read_application(env: Environment, app: Application | OwnAddon, rendered: Path) -> Contents:
-    """Return the objects that Argo CD would apply, from the repository around `rendered`. A failure is an omission."""
+    """Return the objects that Argo CD would apply. A failure is an omission.
+
+    An application with its own revision or repository is read from Git, and others from the files around `rendered`.
+    """
+    if isinstance(app, Application):
+        return read_applications(env, [app], rendered)[app]
+    return _read(env, app, rendered, None)
+
+
+def read_applications(env: Environment, apps: Sequence[Application], rendered: Path) -> dict[Application, Contents]:
+    """Return `read_application` of each, with one checkout for each revision."""
+    clone = next(path for path in rendered.resolve().parents if path.is_dir())
+    revisions: dict[tuple[str | None, str | None], list[Application]] = {}
+    for app in apps:
+        repository = None if app.repository == env.fleet.shared.repository else app.repository
+        revisions.setdefault((repository, app.revision), []).append(app)
+    found: dict[Application, Contents] = {}
+    for (repository, revision), members in revisions.items():
+        with tempfile.TemporaryDirectory(prefix="sightline-eks-revision-") as folder:
+            try:
+                tree = None
+                if repository or revision:
+                    tree = check_out(clone, repository, revision or "HEAD", Path(folder).resolve())
+                found |= {app: _read(env, app, rendered, tree) for app in members}
+            except RevisionError as error:
+                fix = "create the tag or run `git fetch --tags`" if repository is None else _GIVE_ACCESS
+                found |= {app: Contents(omissions=[str(error)], fix=fix, is_out_of_reach=True) for app in members}
+    return found
+
+
+def _read(env: Environment, app: Application | OwnAddon, rendered: Path, commit: Tree | None) -> Contents:
     contents = Contents()
     try:
         if app.path:
-            repository = _find_repository(env, rendered)
-            contents.folder = _require_local(repository / app.path, repository)
-            contents = replace(_read_folder(env, app, contents.folder, repository), folder=contents.folder)
+            tree = commit or Tree(_find_repository(env, rendered))
+            folder = _require_local(tree.root / app.path, tree)
+            contents = Contents(folder=None if commit else folder, fingerprint=tree.fingerprint(folder))
+            read = _read_folder(env, app, folder, tree)
+            contents = replace(read, folder=contents.folder, fingerprint=contents.fingerprint)
         else:
             contents = _read_download(env, app, rendered.parent / CHARTS)
     except (ToolError, OSError, EOFError, tarfile.TarError) as error:
@@ -89,6 +132,9 @@ def read_application(env: Environment, app: Application | OwnAddon, rendered: Pa
             contents.omissions.append(f"the pods of {manifest}, whose kind is unknown")
     if not contents.objects and not contents.omissions:
         contents.omissions.append(f"{app.path or 'the chart'} has no object")
+    if commit:
+        contents.origin = f"{commit.label} (commit {commit.commit[:12]})"
+        contents.omissions = list(map(commit.rename, contents.omissions))
     return contents
 
 
@@ -102,17 +148,17 @@ def _find_repository(env: Environment, rendered: Path) -> Path:
     return Path(os.path.relpath(roots[0]))
 
 
-def _read_folder(env: Environment, app: Application | OwnAddon, folder: Path, repository: Path) -> Contents:
+def _read_folder(env: Environment, app: Application | OwnAddon, folder: Path, tree: Tree) -> Contents:
     if not folder.is_dir():
         raise ToolError(f"{folder} is not a folder")
     for name in (".argocd-source.yaml", f".argocd-source-{name_application(env, app.name)}.yaml"):
         if (folder / name).exists():
             raise ToolError(f"{name} changes how Argo CD reads it")
     if _find_kustomization(folder):
-        return _read_kustomization(folder, repository)
+        return _read_kustomization(folder, tree)
     if (folder / "Chart.yaml").is_file():
-        return _read_chart(env, app, folder, name_application(env, app.name))
-    return _read_manifests(folder, repository)
+        return _read_chart(env, app, folder, name_application(env, app.name), origin=tree.label)
+    return _read_manifests(folder, tree)
 
 
 def _read_download(env: Environment, addon: Application | OwnAddon, folder: Path) -> Contents:
@@ -141,15 +187,15 @@ def _is_applied(manifest: Manifest) -> bool:
     return hook is None or bool(_HELM_HOOKS.search(hook))
 
 
-def _require_local(path: Path, repository: Path) -> Path:
+def _require_local(path: Path, tree: Tree) -> Path:
     if not path.exists():
         raise ToolError(f"{path} does not exist")
-    if not path.resolve().is_relative_to(repository.resolve()):
+    if not path.resolve().is_relative_to(tree.root.resolve()):
         raise ToolError(f"{path} is outside the repository")
     return Path(os.path.normpath(path))
 
 
-def _read_manifests(folder: Path, repository: Path) -> Contents:
+def _read_manifests(folder: Path, tree: Tree) -> Contents:
     contents = Contents()
     for file in sorted(folder.iterdir()):
         if file.is_dir():
@@ -157,21 +203,28 @@ def _read_manifests(folder: Path, repository: Path) -> Contents:
                 contents.omissions.append(f"Argo CD does not read the subfolder {file.name} without a kustomization")
         elif file.suffix == ".jsonnet":
             contents.omissions.append(f"{file.name} is Jsonnet")
+            contents.lacks_objects = True
         elif file.suffix in YAML_AND_JSON:
-            text = read_text(_require_local(file, repository))
+            text = read_text(_require_local(file, tree))
             if "+argocd:skip-file-rendering" in text:
                 continue
-            bundle, findings = read_bundle({str(file): text})
+            bundle, findings = read_bundle({tree.rename(file): text})
             # Argo CD ignores other YAML, such as Helm values, but no JSON.
             if bundle.manifests or file.suffix == ".json" or re.search(r"(?m)^(apiVersion|kind):", text):
-                contents.texts[str(file)] = text
+                contents.texts[tree.rename(file)] = text
                 contents.objects += bundle.manifests
                 contents.findings += findings
     return contents
 
 
 def _read_chart(
-    env: Environment, app: Application | OwnAddon, folder: Path, release: str, values: Json | None = None
+    env: Environment,
+    app: Application | OwnAddon,
+    folder: Path,
+    release: str,
+    values: Json | None = None,
+    *,
+    origin: str = "",
 ) -> Contents:
     arguments = ["template", str(folder.resolve()), f"--name-template={release}", "--values=values.yaml"]
     arguments += [f"--namespace={app.home}", f"--kube-version={env.spec.cluster.version}.0", "--include-crds"]
@@ -179,7 +232,7 @@ def _read_chart(
         arguments += (f"--api-versions={version}/{kind}" for version in list_api_versions(group))
     if _may_have_remote_schema(folder):
         arguments.append("--skip-schema-validation")
-    name = HELM_OUTPUT if app.path else f"<helm template of {env.name}/{app.name}>"
+    name = HELM_OUTPUT if app.path and not origin else f"<helm template of {env.name}/{app.name}>"
     texts = {name: _run("helm", *arguments, values=values)}
     bundle, findings = read_bundle(texts)
     return Contents(list(bundle.manifests), findings, texts)
@@ -201,9 +254,9 @@ def _find_kustomization(folder: Path) -> Path | None:
     return next((folder / name for name in _KUSTOMIZATIONS if (folder / name).is_file()), None)
 
 
-def _read_kustomization(folder: Path, repository: Path) -> Contents:
+def _read_kustomization(folder: Path, tree: Tree) -> Contents:
     sources = Sources()
-    _collect_sources(folder, repository, sources)
+    _collect_sources(folder, tree, sources)
     bundle, _ = read_bundle({"<kustomize>": _run("kubectl", "kustomize", str(folder.resolve()))})
     objects = []
     for built in bundle.manifests:
@@ -225,16 +278,17 @@ def _list_namespace_origins(built: Manifest, sources: Sources) -> Iterator[Manif
             yield replace(built, document=Located(patch, namespace.span, {(): namespace.span}, {}, {}), root=())
 
 
-def _collect_sources(path: Path, repository: Path, sources: Sources) -> None:
+def _collect_sources(path: Path, tree: Tree, sources: Sources) -> None:
     """Add a file or a kustomization with all that it includes, and refuse whatever Kustomize would download."""
     file = _find_kustomization(path) or path
-    if str(file) in sources.texts or file.is_dir():
+    name = tree.rename(file)
+    if name in sources.texts or file.is_dir():
         return
-    text = sources.texts[str(file)] = read_text(file)
-    documents, findings = load_all(text, str(file))
+    text = sources.texts[name] = read_text(file)
+    documents, findings = load_all(text, name)
     if findings and not documents:
         raise ToolError(f"{findings[0].span}: {findings[0].message}")
-    sources.objects += read_bundle({str(file): text})[0].manifests
+    sources.objects += read_bundle({name: text})[0].manifests
     for root in (Node.of("the kustomization", document) for document in documents):
         if file != path or root["apiVersion"].text == "builtin":
             for node in root.walk():
@@ -244,7 +298,7 @@ def _collect_sources(path: Path, repository: Path, sources: Sources) -> None:
             for node in _list_includes(root):
                 if "://" in node.text or not os.path.exists(path / node.text):  # noqa: PTH110 - takes any text
                     raise ToolError(f"{node.span} names a remote or missing file")
-                _collect_sources(_require_local(path / node.text, repository), repository, sources)
+                _collect_sources(_require_local(path / node.text, tree), tree, sources)
             sources.kustomizations.append(root)
 
 

@@ -49,9 +49,7 @@ def check_projects(env: Rendered) -> Iterator[Finding]:
         if not own and name not in {ROOT, PROJECTS}:
             yield from require(spec, dict.fromkeys(_LISTS, EMPTY))
             continue
-        for repo in spec["sourceRepos"]:
-            if repo.text != summary.find_repository(own):
-                yield from expect(repo, Want("a declared repository", lambda node: node.text in charts))
+        yield from _check_repositories(spec, {summary.find_repository(own), *charts})
         part = summary.components.get(own, Part())
         permits = part.permits or Permits()
         namespaces = {part.namespace if part.addon else own or NAMESPACE, *permits.namespaces}
@@ -66,6 +64,11 @@ def check_projects(env: Rendered) -> Iterator[Finding]:
         windows = [window for window in spec["syncWindows"] if window["applications"] and window["duration"]]
         if own and len(windows) != summary.sync_windows:
             yield flag(spec["syncWindows"], f"has {len(windows)} of the spec's {summary.sync_windows}", "restore them")
+
+
+def _check_repositories(spec: Node, declared: set[str]) -> Iterator[Finding]:
+    for repo in spec["sourceRepos"]:
+        yield from expect(repo, Want("a declared repository", lambda node: node.text in declared))
 
 
 def _name_environment(summary: Summary) -> str:
@@ -113,9 +116,9 @@ def check_sources(env: Rendered) -> Iterator[Finding]:
     summary = env.summary
     if summary.production and not summary.is_hub and not summary.is_pinned:
         yield flag(env.declared["revision"], "is a branch, but this is production", "pin a tag or a commit")
-    for source in env.declared["own_sources"].child(summary.name).entries():
-        if summary.production and not PINNED.fullmatch(source["targetRevision"].text):
-            yield flag(source["targetRevision"], "is a branch, but this is production", "pin a tag or a commit")
+    for own in env.declared["own_sources"].child(summary.name).entries():
+        if summary.production and not PINNED.fullmatch(own["targetRevision"].text):
+            yield flag(own["targetRevision"], "is a branch, but this is production", "pin a tag or a commit")
     for manifest in env.of("Application"):
         name, spec = manifest["metadata.name"].text, manifest["spec"]
         target, component = (summary.hub, ROOT) if name == ROOT else (name.removesuffix(f"-{PROJECTS}"), PROJECTS)

@@ -10,6 +10,12 @@ from sightline_core.typed_values import dig, items, mapping, pick, pick_text
 from sightline_eks.infrastructure.names import CLUSTER
 from sightline_eks.model.amis import judge_alias
 from sightline_eks.operations.changes.effects import facts
+from sightline_eks.operations.changes.effects.applications import (
+    list_application_effects,
+    list_folders,
+    list_others,
+    read_own_sources,
+)
 from sightline_eks.operations.changes.effects.comparison import Comparison, read_pin
 from sightline_eks.operations.changes.effects.components import NODES, list_component_effects
 from sightline_eks.operations.changes.effects.history import History
@@ -26,6 +32,7 @@ if TYPE_CHECKING:
 
     from sightline_eks.model.component import Json
     from sightline_eks.model.fleet import Environment, Fleet
+    from sightline_eks.operations.changes.effects.comparison import ApplicationReader
 
 
 def list_effects(fleet: Fleet, names: Sequence[str], comparison: Comparison, outputs: Path) -> dict[str, list[Effect]]:
@@ -49,7 +56,13 @@ def list_effects(fleet: Fleet, names: Sequence[str], comparison: Comparison, out
 
 
 def compare_with_folder(
-    fleet: Fleet, names: Sequence[str], files: Mapping[str, str], rendered: Path, other: Path | None = None
+    fleet: Fleet,
+    names: Sequence[str],
+    files: Mapping[str, str],
+    rendered: Path,
+    other: Path | None = None,
+    *,
+    read_applications: ApplicationReader | None = None,
 ) -> dict[str, list[Effect]]:
     """Return the effects of newly rendered files on the rendered folder, or on `other`; see `list_effects`.
 
@@ -60,7 +73,8 @@ def compare_with_folder(
     # The environments that were not rendered stay as they are.
     after = {path: text for path, text in before.items() if names and path.partition("/")[0] not in names}
     after |= {path: text for path, text in files.items() if path.endswith(READ_SUFFIXES)}
-    return list_effects(fleet, names, Comparison(before, after, History(rendered).read), rendered.parent / "outputs")
+    comparison = Comparison(before, after, History(rendered).read, read_applications)
+    return list_effects(fleet, names, comparison, rendered.parent / "outputs")
 
 
 def list_deployment_effects(env: Environment, before: Json, after: Json, rendered: Path) -> list[Effect]:
@@ -91,9 +105,11 @@ def list_findings(effects: Mapping[str, Sequence[Effect]], fleet: Fleet) -> list
 
 
 def _rank(effects: Iterable[Effect]) -> list[Effect]:
-    """Return the effects, the gravest first. What changes in place is left out unless that is all."""
+    """Return the effects, the gravest first. Beside a graver one, only applications are named as changed in place."""
     ranked = sorted(dict.fromkeys(effects), key=lambda effect: -list(Impact).index(effect.impact))
-    return [effect for effect in ranked if effect.impact is not Impact.IN_PLACE] or ranked
+    if all(effect.impact is Impact.IN_PLACE for effect in ranked):
+        return ranked
+    return [effect for effect in ranked if effect.impact is not Impact.IN_PLACE or effect.application]
 
 
 def _check_environment(env: Environment, comparison: Comparison) -> Iterator[Effect]:
@@ -111,6 +127,7 @@ def _check_environment(env: Environment, comparison: Comparison) -> Iterator[Eff
     if not old:
         yield facts.ENVIRONMENT_ADDED.apply()
         return
+    yield from list_application_effects(env, comparison)
     yield from _check_components(comparison, before, after)
     yield from _check_ami(env, comparison, pick_text(old, "kubernetes"))
     yield from list_hub_effects(env, comparison)
@@ -120,13 +137,13 @@ def _check_components(comparison: Comparison, before: Rendering, after: Renderin
     """Yield what a promotion does now, and what the rendered files of a pinned environment will do with the next."""
     old_pin, new_pin = read_pin(before), read_pin(after)
     if new_pin:
-        for effect in list_component_effects(before, after):
+        for effect in list_component_effects(before, after, read_own_sources(after)):
             yield replace(effect, text=f"with a later promotion: {effect.text}")
     if new_pin and old_pin == new_pin:
         return
     old, new = comparison.find_running(before), comparison.find_running(after)
     if old and new:
-        yield from list_component_effects(old, new)
+        yield from list_component_effects(old, new, list_folders(new) - list_others(old))
     else:
         missing = " and ".join(pin for pin, side in ((old_pin, old), (new_pin, new)) if side is None)
         yield facts.PROMOTION_UNKNOWN.apply(old=old_pin or "a branch", new=new_pin or "a branch", missing=missing)

@@ -11,7 +11,13 @@ from sightline_eks.operations.rendered_files import Rendering
 from sightline_eks.render.files import SUMMARY
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
+    from collections.abc import Callable, Mapping, Sequence
+
+    from sightline_eks.checks.applications.reader import Contents
+    from sightline_eks.model.fleet import Environment
+    from sightline_eks.model.spec import Application
+
+    ApplicationReader = Callable[[Environment, Sequence[Application]], Mapping[Application, Contents]]
 
 
 @dataclass(frozen=True, slots=True)
@@ -22,11 +28,13 @@ class Comparison:
         before: the old files by their paths.
         after: the new ones.
         read_revision: returns the files at a revision of Git; None if they are not known.
+        read_applications: reads applications at their revisions; without it, their contents are not compared.
     """
 
     before: Mapping[str, str]
     after: Mapping[str, str]
     read_revision: Callable[[str], Mapping[str, str] | None]
+    read_applications: ApplicationReader | None = None
 
     def select(self, name: str) -> tuple[Rendering, Rendering]:
         """Return an environment's old and new files."""

@@ -13,7 +13,7 @@ from sightline_eks.operations.rendered_files import read_numbers
 from sightline_eks.render.files import SUMMARY
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
+    from collections.abc import Collection, Iterator
 
     from sightline_eks.operations.changes.effects.model import Effect
     from sightline_eks.operations.changes.template_diff import ObjectChange
@@ -26,13 +26,13 @@ _POD_FIELDS |= {"DatadogAgent": "spec"}
 """The part of each kind from which its pods are made."""
 
 
-def list_component_effects(before: Rendering, after: Rendering) -> Iterator[Effect]:
-    """Yield the effects of syncing a cluster from one rendering to another."""
+def list_component_effects(before: Rendering, after: Rendering, released: Collection[str] = ()) -> Iterator[Effect]:
+    """Yield the effects of syncing a cluster from one rendering to another, apart from the `released` applications."""
     old, new = _group_files(before), _group_files(after)
     restarted, charts, updated = [], [], []
     kept = [f"the component {name}" for name in old if name not in new]
     for name, files in new.items():
-        if files == old.get(name):
+        if files == old.get(name) or name in released:
             continue
         changes = compare_files(old[name], files).pending if name in old else ()
         if any(map(_restarts_pods, changes)):

@@ -183,6 +183,20 @@ SOURCE_MOVED = Fact(
     ("Put the new files at both places, with each pinned `revision`.", "Remove the old place once all have synced."),
 )
 
+# Applications
+APPLICATION_ADDED = Fact(Impact.IN_PLACE, _GITOPS, "adds the application {name} at {new}")
+APPLICATION_CHANGED = Fact(Impact.IN_PLACE, _ROLLOUT, "changes the application {name} from {old} to {new}")
+APPLICATION_REMOVED = Fact(
+    Impact.IN_PLACE, _GITOPS, "removes the application {name} from Argo CD; its pods keep running"
+)
+APPLICATION_WAITS = Fact(
+    Impact.NEEDS_ORDER,
+    _GITOPS,
+    "Argo CD neither syncs nor heals the application {name} until a promotion: {reason}",
+    ("Promote the environment to a commit whose spec has the application, with its present `repository`.",),
+)
+NOT_COMPARED_STEPS = ("Before you merge, make it readable and run this again, or review its images and Jobs yourself.",)
+
 # The hub
 _AGENTS_FIRST = (
     f"Hold `images.argocd-principal` at the old version in versions.yaml, as {_GITOPS} shows. Lock, render and merge.",

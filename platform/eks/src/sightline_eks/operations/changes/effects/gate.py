@@ -20,6 +20,7 @@ if TYPE_CHECKING:
     from pathlib import Path
 
     from sightline_eks.model.fleet import Fleet
+    from sightline_eks.operations.changes.effects.comparison import ApplicationReader
     from sightline_eks.operations.changes.effects.model import Effect
 
 NOT_COMPARED = Code(
@@ -53,7 +54,9 @@ class GateResult:
     lines: Sequence[str] = ()
 
 
-def compare_with_base(fleet: Fleet, rendered: Path, options: GateOptions) -> GateResult:
+def compare_with_base(
+    fleet: Fleet, rendered: Path, options: GateOptions, read_applications: ApplicationReader | None = None
+) -> GateResult:
     """Return what the change since the merge base does. An environment is deployed while its outputs are saved.
 
     Raises:
@@ -73,7 +76,8 @@ def compare_with_base(fleet: Fleet, rendered: Path, options: GateOptions) -> Gat
             return _skip(f"{base[:12]} has no rendered files here", _ALONE, options)
         return _skip(f"no merge base with {target or 'a default branch'}", _FETCH, options)
     try:
-        effects = list_effects(fleet, options.names, Comparison(before, read_folder(rendered), history.read), outputs)
+        comparison = Comparison(before, read_folder(rendered), history.read, read_applications)
+        effects = list_effects(fleet, options.names, comparison, outputs)
     except SightlineError as error:
         # An error would also fail the pull request that repairs the base.
         return _skip(f"{error.message} {error.where}, here or in the history", _ALONE, options)

@@ -11,6 +11,7 @@ from sightline_core.diagnostics import Diagnostic
 
 if TYPE_CHECKING:
     from sightline_core.typed_values import Path as Place
+    from sightline_eks.operations.changes.effects.application_objects import ChangedObject
 
 UNDEPLOYABLE = Code(
     "EKS072",
@@ -34,6 +35,27 @@ class Impact(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
+class Source:
+    """Where Argo CD reads an application."""
+
+    repository: str
+    path: str
+    revision: str
+
+
+@dataclass(frozen=True, slots=True)
+class ApplicationChange:
+    """An application that is `added`, `changed`, `removed` or `waiting`, and the reasons for what was not compared."""
+
+    name: str
+    change: str
+    old: Source | None
+    new: Source | None
+    objects: tuple[ChangedObject, ...] = ()
+    not_compared: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True, slots=True)
 class Effect:
     """One thing that a change does.
 
@@ -44,6 +66,7 @@ class Effect:
         source: where the fact is documented.
         field: the field of the environment's spec that is the likely cause; empty if several could be.
         finding: what reports it, if that is not `UNDEPLOYABLE`.
+        application: the details, if it is about an application.
     """
 
     impact: Impact
@@ -52,6 +75,7 @@ class Effect:
     source: str = ""
     field: Place = ()
     finding: Diagnostic | None = None
+    application: ApplicationChange | None = None
 
 
 @dataclass(frozen=True, slots=True)
