@@ -14,11 +14,11 @@ def build_fleet(form, folder):
 
 
 def _write_two_clusters(folder):
-    """Write specs with a hub elsewhere, an existing VPC, and an application with a host and connections."""
+    """Write specs with a hub elsewhere, an existing VPC, and an application with a host, connections and a canary."""
     connections = yaml.safe_load(CONNECTIONS.replace("10.1.252.0/24", PRIVATE[0]["cidr"]))
     billing = {"name": "billing", "path": "apps/billing", "vault": True, **connections}
     internal = billing | {"host": "billing.test.acme.com"}
-    public = billing | {"host": "billing.acme.com", "public": True, "certificate": CERTIFICATE}
+    public = billing | {"host": "billing.acme.com", "public": True, "certificate": CERTIFICATE, "canary": True}
     small = SMALL | {"prefix_delegation": False, "dns_zone": "test.acme.com", "dns_zone_id": "Z123"}
     return change_specs(
         write_specs(folder, small, LARGE),

@@ -19,6 +19,7 @@ _PHASE = "kubernetes_state.pod.status_phase"
 _WAITING = "kubernetes_state.container.status_report.count.waiting"
 _WEBHOOK = "kube_apiserver.apiserver_admission_webhook_request_total.count"
 _APPLICATION = "argocd.app_controller.app.info"
+_DELIVERIES = "argocd.notifications_controller.notifications.deliveries.count"
 _AGENT = "kube_namespace:datadog pod_name:datadog-agent-x kube_container_name:agent"
 
 SCENARIOS = {
@@ -60,6 +61,7 @@ SCENARIOS = {
         series(_APPLICATION, "application:prod-shop health_status:healthy", 1, "_"),
         series(_APPLICATION, "application:prod-shop health_status:degraded", "_", 1),
     ],
+    "sync-reports": [count(_DELIVERIES, "succeeded:true", 1), count(_DELIVERIES, "succeeded:false", "_", 1)],
     "certificates": [series("cert_manager.certificate.renewal_overdue", "namespace:a certificate:b", -86400, 7200)],
     "copied-certificates": [series("tls.days_left", "kube_namespace:argocd", 200, 59)],
     "backups": [

@@ -71,7 +71,7 @@ def test_each_metric_of_a_monitor_has_its_check(name):
     prefixes = {"openmetrics": "awscni", "kube_apiserver_metrics": "kube_apiserver"}
     options = {prefixes.get(check, check): json.dumps(config["instances"]) for check, config in checks.items()}
     known = {"argocd.app_controller.app.info", "kube_apiserver.apiserver_admission_webhook_request_total.count"}
-    known |= {"tls.days_left"}
+    known |= {"tls.days_left", "argocd.notifications_controller.notifications.deliveries.count"}
     metrics = {each for monitor in list_monitors(env) for each in re.findall(r":([\w.]+)\{", monitor.body["query"])}
     assert len(metrics) > 10
     for metric in (each for each in metrics if not each.startswith(OWN_METRICS)):

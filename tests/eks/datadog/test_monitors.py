@@ -35,9 +35,13 @@ def send_from(name, scenario):
     return [each | {"tags": [*each["tags"], f"kube_cluster_name:{name}", f"env:{name}"]} for each in scenario]
 
 
+def find_owner(key):
+    return "hub" if key == "sync-reports" else "prod"
+
+
 def run(tmp_path, key, series, **expected):
-    """Evaluate a monitor of prod, with the SLO that it refers to."""
-    files = {name: json.loads(text) for name, text in list_files(environment("prod")).items()}
+    """Evaluate a monitor, with the SLO that it refers to."""
+    files = {name: json.loads(text) for name, text in list_files(environment(find_owner(key))).items()}
     slo = key.removesuffix("-page-fast")
     test = {"name": key, "lasts": f"{END}m", "series": series, "expect": [{"monitor": key, **expected}]}
     slos = {slo: files[f"slo.{slo}.json"]} if slo != key else {}
@@ -67,9 +71,9 @@ def test_a_monitor_triggers_and_recovers(tmp_path, key):
     trouble = "NO DATA" if key == "cluster-silent" else "ALERT"
     states = {f"{BEFORE + 70}m..{BEFORE + DURING}m": trouble, f"{BEFORE + DURING + 70}m..{END}m": "OK"}
     first = {"at": f"{BEFORE + 1}m..{BEFORE + 70}m", "state": trouble, "contains": "/docs/runbooks/eks/"}
-    body = json.loads(list_files(environment("prod"))[f"monitor.{key}.json"])
+    body = json.loads(list_files(environment(find_owner(key)))[f"monitor.{key}.json"])
     repeats = {} if "renotify_interval" in body["options"] else {"notifications": [first, {"state": "OK"}]}
-    run(tmp_path, key, send_from("prod", SCENARIOS[key]), states=states, **repeats)
+    run(tmp_path, key, send_from(find_owner(key), SCENARIOS[key]), states=states, **repeats)
 
 
 @pytest.mark.slow

@@ -22,14 +22,14 @@ def write_charts(folder, versions):
         pod = {"metadata": {"labels": labels}, "spec": {"containers": [{"name": "main", "image": "none"}]}}
         spec = {"selector": {"matchLabels": labels}, "template": pod}
         objects = [{"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": deployment}, "spec": spec}]
-        objects += (_define(group, kind) for kind in kinds)
+        objects += (define_kind(group, kind) for kind in kinds)
         (folder / name / "templates").mkdir(parents=True)
         (folder / name / "templates/all.yaml").write_text(yaml_writer.dump(*objects))
         (folder / name / "Chart.yaml").write_text(f"apiVersion: v2\nname: {chart.chart}\nversion: {chart.version}\n")
     return folder
 
 
-def _define(group, kind):
+def define_kind(group, kind):
     plural, schema = f"{kind.lower()}s", {"type": "object", "x-kubernetes-preserve-unknown-fields": True}
     version = {"name": "v1alpha1" if group == "argoproj.io" else "v1", "served": True, "storage": True}
     spec = {

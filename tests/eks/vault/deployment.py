@@ -75,19 +75,19 @@ class Deployment:
     def log_in(self, env, role, jwt):
         return self.vault.nodes[0].ask("POST", f"auth/kubernetes/{env}/login", {"role": role, "jwt": jwt})
 
-    def read_detector_key(self, root):
-        """Run the detector's init container with `root` for its file system, and return what it writes."""
-        pod = self.read_objects("secops")[1]["spec"]["template"]["spec"]
+    def read_keys(self, component, root):
+        """Run a component's init container with `root` for its file system, and return the files that it writes."""
+        pod = self.read_objects(component)[1]["spec"]["template"]["spec"]
         (container,) = pod["initContainers"]
         for mount in container["volumeMounts"]:
             Path(f"{root}{mount['mountPath']}").mkdir(parents=True)
-        (root / "run/vault/token").write_text(self.kube.token_of("secops", pod["serviceAccountName"], ["vault"], 600))
+        (root / "run/vault/token").write_text(self.kube.token_of(component, pod["serviceAccountName"], ["vault"], 600))
         variables = {variable["name"]: variable["value"] for variable in container["env"]}
         path = os.pathsep.join([str(Path(need("vault")).parent), os.defpath])
         variables |= {"VAULT_ADDR": self.address, "PATH": path, "HOME": str(root)}
         command = [word.replace("/run/", f"{root}/run/") for word in container["command"]]
         _expect(subprocess.run(command, env=variables, capture_output=True, text=True, timeout=60, check=False))
-        return (root / "run/datadog/api-key").read_text()
+        return {file.name: file.read_text() for file in (root / "run/datadog").iterdir()}
 
     def make_agent(self, pod, root, *, init=False, variables=None):
         """Return the agent of a pod, with `root` for its file system. It reads secrets each second, not each minute."""
@@ -111,7 +111,9 @@ def deploy(folder, moto):
     """Follow the guide. Prod has the same API server and reviewer, so that only its issuer tells its tokens apart."""
     with audit_socket() as address, kube_apiserver.kube_apiserver(folder / "kube") as kube:
         audit = [{"name": "stdout", "kind": "stdout"}, {"name": "socket", "kind": "socket", "address": address}]
-        specs = write_test_lock(copy_specs(folder / "specs", vault={"audit": audit}, hub={"secops": None}))
+        judged = {"applications": [{"name": "billing", "path": "apps/billing", "canary": True}]}
+        specs = copy_specs(folder / "specs", vault={"audit": audit}, hub={"secops": None}, nonprod=judged)
+        write_test_lock(specs)
         for name, issuer in (("hub", ""), (ENV, kube_apiserver.ISSUER), (OTHER, "")):
             write_outputs(specs, name, endpoint=kube.url, issuer=issuer, ca=kube.ca.read_text())
         spec, findings = read_spec(read_cluster_text(fleet_of(specs)), "cluster.yaml")

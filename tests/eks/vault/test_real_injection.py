@@ -181,4 +181,12 @@ def test_each_role_reads_its_own_secrets_and_no_others(deployment, pods):
 
 def test_the_detector_reads_its_key_without_the_injector(deployment, tmp_path):
     deployment.create(deployment.read_objects("secops"))
-    assert deployment.read_detector_key(tmp_path) == deployment.read_secret("datadog")["api_key"]
+    assert deployment.read_keys("secops", tmp_path) == {"api-key": deployment.read_secret("datadog")["api_key"]}
+
+
+def test_the_judge_reads_both_keys_without_the_injector(deployment, tmp_path):
+    deployment.create(deployment.read_objects("sightline-canary")[:1])
+    assert deployment.read_keys("sightline-canary", tmp_path) == {
+        "DD_API_KEY": deployment.read_secret("datadog")["api_key"],
+        "DD_APP_KEY": deployment.read_secret("sightline-canary")["app_key"],
+    }

@@ -37,12 +37,13 @@ class Cluster:
         self.stack = stack
         config = api.kubeconfig(folder / "kubeconfig")
         self.kubectl = commands.kubectl(folder, config)
-        program = need("rollouts-controller")
-        for definition in (Path(program).parent / "manifests/crds").glob("*-crd.yaml"):
+        for definition in (Path(need("rollouts-controller")).parent / "manifests/crds").glob("*-crd.yaml"):
             self.apply(definition.read_text())
-        api.namespace("argo-rollouts")
+
+    def start_controller(self, token=""):
+        config = self.api.kubeconfig(self.folder / "controller-kubeconfig", token)
         metrics, health = ports.free(2)
-        command = [program, f"--kubeconfig={config}", "--leader-elect=false"]
+        command = [need("rollouts-controller"), f"--kubeconfig={config}", "--leader-elect=false"]
         self.controller = self.start("controller", [*command, f"--metricsPort={metrics}", f"--healthzPort={health}"])
 
     def start(self, name, command, **environment):
@@ -105,7 +106,10 @@ def cluster(tmp_path_factory):
     require("etcd", "kube-apiserver", "kubectl", "rollouts-controller")
     folder = tmp_path_factory.mktemp("rollouts")
     with kube_apiserver(folder / "kube") as api, ExitStack() as stack:
-        yield Cluster(api, folder, stack)
+        made = Cluster(api, folder, stack)
+        api.namespace("argo-rollouts")
+        made.start_controller()
+        yield made
 
 
 def list_verdicts(analysis):

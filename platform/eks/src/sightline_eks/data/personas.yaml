@@ -94,7 +94,7 @@ with_rollouts:
   developer:
     why: Aborts, retries and promotes a Rollout. Its pods cannot be changed by its status.
     namespaced:
-      - {verbs: [patch], resources: [rollouts.argoproj.io/status]}
+      - {verbs: [get, patch], resources: [rollouts.argoproj.io/status]}
 
   viewer:
     why: Reads Rollouts and their analyses.

@@ -37,11 +37,8 @@ _GIVEN = """\
 Put each value into the file after `@`, without a line break at its end (`printf %s "$VALUE" > FILE`), and delete the
 files afterwards."""
 _SYNC_REPORTS = """\
-Argo CD reads Datadog's API key from a Secret. Write it as break-glass, and again whenever the key changes."""
-_COPY_KEY = (
-    f"kubectl -n {NAMESPACE} create secret generic {NOTIFICATIONS} --from-file={API_KEY_FIELD}=datadog.api_key "
-    "--dry-run=client -o yaml | kubectl apply --server-side -f -"
-)
+Argo CD reads Datadog's API key from a Secret. Write it as break-glass from the same file, and again whenever
+the key changes."""
 
 
 def format_secrets(env: Environment, parts: Sequence[Component]) -> str:
@@ -60,7 +57,7 @@ def format_secrets(env: Environment, parts: Sequence[Component]) -> str:
     if random := [_format_random(env, secret) for secret in secrets if secret.random]:
         paragraphs += ["## Random values", markdown.fenced(random, "console")]
     if env.spec.is_hub:
-        paragraphs += ["## The reports of syncs", _SYNC_REPORTS, markdown.fenced([_COPY_KEY], "console")]
+        paragraphs += ["## The reports of syncs", _SYNC_REPORTS, markdown.fenced([_format_copy(env)], "console")]
     return "\n\n".join([*paragraphs, *_describe_applications(env)]) + "\n"
 
 
@@ -100,6 +97,12 @@ def _list_pending(env: Environment) -> Iterator[str]:
         yield f"First, Vault's owner runs `sh {script_path(env)} apply` in the rendered folder."
     elif not env.fleet.ca:
         yield "**Pending:** no pod trusts Vault's certificate until `outputs/ca.crt` is saved."
+
+
+def _format_copy(hub: Environment) -> str:
+    kubectl = f"kubectl --context {hub.name} -n {NAMESPACE}"
+    create = f"{kubectl} create secret generic {NOTIFICATIONS} --from-file={API_KEY_FIELD}=datadog.api_key"
+    return f"{create} --dry-run=client -o yaml | {kubectl} apply --server-side -f -"
 
 
 def _format_given(env: Environment, secret: Secret) -> str:

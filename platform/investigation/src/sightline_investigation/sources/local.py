@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 from contextlib import closing
 from dataclasses import replace
 from urllib.parse import urlencode
@@ -9,7 +10,7 @@ from urllib.parse import urlencode
 import msgspec
 
 from sightline_core.errors import SightlineError
-from sightline_core.http_client import HttpClient
+from sightline_core.http_client import HttpClient, secret_variable
 from sightline_investigation.model import Question, Report
 
 TIMEOUT_S = 120
@@ -29,8 +30,9 @@ def investigate(question: Question, *, monitor: int | None, slo: str, address: s
     asked = {"monitor": monitor, "slo": slo, "service": question.services, "env": question.env}
     given = [pair for pair in (*asked.items(), ("from", question.start), ("to", question.end)) if pair[1]]
     url = f"{address}/api/local/v1/investigation?{urlencode(given, doseq=True, errors='replace')}"
+    key = secret_variable(os.environ, "SIGHTLINE_API_KEY")
     with closing(HttpClient("the local backend", help=_HELP, timeout_s=TIMEOUT_S, environment_proxy=True)) as client:
-        response = client.request("GET", url)
+        response = client.request("GET", url, headers={"DD-API-KEY": key} if key else {})
     try:
         if not response.ok:
             raise SightlineError("; ".join(msgspec.json.decode(response.data, type=_ErrorBody).errors), where=url)
