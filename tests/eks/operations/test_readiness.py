@@ -10,6 +10,7 @@ from sightline_core.cli import run
 from sightline_core.yaml_document import load_all
 from sightline_eks.checks.applications.reader import read_application
 from sightline_eks.model.spec import Application, NodeGroup
+from sightline_eks.model.versions import Ami, Versions
 from sightline_eks.operations.readiness import manifest_checks, versions
 from sightline_eks.operations.readiness.model import VersionChange
 from sightline_kube.reader import read_bundle
@@ -75,6 +76,29 @@ def test_skew_of_node_groups(nodes, current, target, status):
     assert statuses(versions.check_nodes(step(current, target, node_groups=groups))) == [status]
 
 
+@pytest.mark.parametrize(
+    ("ami", "today", "old"),
+    [
+        ("al2023@v20260301", dt.date(2026, 5, 30), []),
+        ("al2023@v20260301", dt.date(2026, 5, 31), ["al2023@v20260301 is 91 days old"]),
+        ("bottlerocket@v1.50.0", dt.date(2026, 5, 31), []),
+        ("al2023@v20261399", dt.date(2026, 5, 31), []),
+        ("al2023@latest", dt.date(2026, 7, 31), ["1.36.2-20260501 is 91 days old"]),
+        ("", dt.date(2026, 7, 31), ["al2023@v20260401 is 121 days old", "1.36.2-20260501 is 91 days old"]),
+    ],
+)
+def test_an_old_ami_gets_a_warning(ami, today, old):
+    """90 days are allowed. Only the pins that nodes get count, and only if they have a date."""
+    env = environment("prod")
+    pins = {"al2023": "v20260401", "node-groups-1.36": "1.36.2-20260501", "node-groups-1.35": "1.35.1-20250101"}
+    table = env.fleet.versions.updated(Versions(amis={name: Ami(pin, "made up") for name, pin in pins.items()}))
+    spec = replace(env.spec, karpenter=replace(env.spec.karpenter, ami=ami))
+    env = replace(env, spec=spec, fleet=replace(env.fleet, versions=table))
+    reasons = list(versions.check_ami_ages(VersionChange(env, "1.36", "1.36", today)))
+    assert statuses(reasons) == ["warning"] * len(old)
+    assert all(text in reason.text for text, reason in zip(old, reasons, strict=True))
+
+
 def test_a_version_that_nothing_is_known_to_support():
     """Charts with a stated range block it; add-ons without a pin and charts without a range are unknown."""
     assert statuses(versions.check_addons(step(target="1.99"))) == ["unknown"]
@@ -122,7 +146,9 @@ def test_the_command_reads_the_rendered_folder_and_the_applications(tmp_path, ca
     folder = copy_specs(tmp_path / "platform/eks", nonprod={"applications": applications})
     arguments = ["eks", "readiness", str(folder), "--env", "nonprod", "--today", str(TODAY)]
     assert run(arguments) == 0
-    assert "aws eks list-insights --region eu-central-1 --cluster-name nonprod" in capsys.readouterr().out
+    output = capsys.readouterr().out
+    assert "aws eks list-insights --region eu-central-1 --cluster-name nonprod" in output
+    assert output.count("days old") == 2
     budget = "apiVersion: policy/v1\nkind: PodDisruptionBudget\nmetadata: {name: a}\nspec: {maxUnavailable: 0}\n"
     for name, text in (
         ("apps/billing/a.yaml", budget),

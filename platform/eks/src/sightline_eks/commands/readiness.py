@@ -34,7 +34,7 @@ def _check_minor(_context: click.Context, _parameter: click.Parameter, value: st
 @folder_argument
 @env_option
 @click.option("--to", "target", metavar="MINOR", callback=_check_minor, help="The version to upgrade to.")
-@click.option("--today", type=click.DateTime(["%Y-%m-%d"]), help="Count the days of support from this day.")
+@click.option("--today", type=click.DateTime(["%Y-%m-%d"]), help="Count support and the AMIs' age from this day.")
 @json_option
 def command(
     folder: Path, names: tuple[str, ...], target: str | None, today: dt.datetime | None, *, as_json: bool

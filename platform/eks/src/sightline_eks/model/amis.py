@@ -6,6 +6,7 @@ https://github.com/awslabs/amazon-eks-ami/blob/v20260724/CHANGELOG.md
 
 from __future__ import annotations
 
+import datetime as dt
 import re
 from typing import TYPE_CHECKING, Literal
 
@@ -29,6 +30,14 @@ def find_alias(spec: EnvironmentSpec, versions: Versions) -> str:
 def name_group_pin(minor: str) -> str:
     """Return the entry of `amis` for the managed node groups of a minor."""
     return f"node-groups-{minor}"
+
+
+def find_date(pin: str) -> dt.date | None:
+    """Return the day of an alias or a release; None if its name ends with no date, as `al2023@latest`."""
+    try:
+        return dt.date.fromisoformat(re.split("@v|-", pin)[-1])
+    except ValueError:
+        return None
 
 
 def judge_alias(alias: str, minor: str, versions: Versions) -> Judgment:

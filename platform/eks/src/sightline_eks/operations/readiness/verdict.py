@@ -67,7 +67,7 @@ def check_readiness(
     Args:
         env: the environment.
         target: a minor version; None for that of the spec.
-        today: the day from which support is counted.
+        today: the day from which support and the age of AMIs are counted.
         saved: its files in the rendered folder. They are checked beside what the spec renders, as Argo CD applies
             them, and they tell the version before a change of the spec.
         applications: what was read of the spec's applications, by name.
@@ -93,6 +93,7 @@ def check_readiness(
         *versions.check_nodes(step),
         *versions.check_addons(step),
         *versions.check_amis(step),
+        *versions.check_ami_ages(step),
         *versions.check_charts(step),
         *manifest_checks.check_apis(step, bundles),
         *manifest_checks.check_drain(

@@ -15,6 +15,7 @@ from sightline_eks.operations.readiness.model import Reason, VersionChange, numb
 SUPPORT = "support"
 MIN_SUPPORT_DAYS = 60
 """The time that an upgrade of all environments needs."""
+MAX_AMI_AGE_DAYS = 90
 _ADDRESSES_FOR_UPGRADE, _INTERFACES = 5, 4
 
 
@@ -117,6 +118,19 @@ def check_amis(step: VersionChange) -> Iterator[Reason]:
     if step.upgrades and spec.is_pinned:
         text = f"Karpenter has the AMI of the revision {spec.revision}, which was not read"
         yield Reason("images", "unknown", text, f"promote {alias} before you deploy the stack")
+
+
+def check_ami_ages(step: VersionChange) -> Iterator[Reason]:
+    """Warn of each old AMI that nodes get, since they are patched in no other way."""
+    spec, table = step.env.spec, step.env.fleet.versions
+    field = "`karpenter.ami` in the spec" if spec.karpenter.ami else f"`amis.{amis.FAMILY}` in versions.yaml"
+    pins = [("Karpenter's AMI", amis.find_alias(spec, table), field)]
+    keys = sorted({amis.name_group_pin(group.version or step.target) for group in spec.node_groups} & {*table.amis})
+    pins += (("the node groups' release", table.amis[key].version, f"`amis.{key}` in versions.yaml") for key in keys)
+    for subject, pin, place in pins:
+        if (day := amis.find_date(pin)) and (age := (step.today - day).days) > MAX_AMI_AGE_DAYS:
+            fix = f"set {place} to a newer release: see docs/runbooks/eks/node-rotation.md"
+            yield Reason("images", "warning", f"{subject} {pin} is {age} days old, and lacks the patches since", fix)
 
 
 def check_charts(step: VersionChange) -> Iterator[Reason]:
