@@ -9,7 +9,7 @@ from sightline_core.diagnostic_printer import render
 from sightline_eks.model.reader import read_fleet
 from sightline_eks.validation.applications import validate_applications
 from tests.eks.applications.examples import check_files
-from tests.eks.fleets import SPECS, copy_specs
+from tests.eks.fleets import SPECS, copy_specs, environment
 from tests.support.check_pages import EXAMPLES, examples, good, hold_answer, run_example
 
 
@@ -26,13 +26,15 @@ def test_the_examples_of_specs(name, tmp_path, monkeypatch):
     run_example(name, check)
 
 
-@pytest.mark.parametrize("name", examples("EKS", 250, 261))
+@pytest.mark.parametrize("name", [*examples("EKS", 250, 261), *examples("EKS", 270, 275)])
 def test_the_examples_of_folders(name, tmp_path):
     """They are fragments, so other codes are left out."""
     code = Path(name).stem
 
     def check(text):
-        findings = check_files(tmp_path, {name: text}, host=None, vault=code == "EKS259").findings
+        env = environment("prod" if code == "EKS272" else "nonprod")
+        fields = {"host": None, "vault": code == "EKS259", "canary": code in {"EKS273", "EKS275"}}
+        findings = check_files(tmp_path, {name: text}, env, **fields).findings
         return [replace(finding, span=None) for finding in findings if finding.code == code]
 
     hold_answer(code, render(check((EXAMPLES / name).read_text()), {}))

@@ -91,7 +91,7 @@ def test_the_command_reads_the_folders_only_with_the_specs(tmp_path, monkeypatch
     specs = copy_specs(tmp_path / "platform/eks", nonprod=yaml.safe_load(SPEC))
     write_files(tmp_path / "apps/billing", {"all.yaml": MANIFESTS, "role.yaml": ROLE})
     assert run(["eks", "render", str(specs), "--env", "nonprod"]) == 0
-    for folder, codes, exit_code in ((specs, {"EKS251", "KUBE010"}, 1), (specs / "rendered", {"EKS250"}, 0)):
+    for folder, codes, exit_code in ((specs, {"EKS251"}, 1), (specs / "rendered", {"EKS250"}, 0)):
         capsys.readouterr()
         assert run(["eks", "check", str(folder), "--env", "nonprod", "--json"]) == exit_code
         answer = json.loads(capsys.readouterr().out)

@@ -94,7 +94,7 @@ def test_a_public_ingress_in_an_existing_vpc_has_its_own_class(tmp_path):
     assert [finding.help for finding in findings] == ["it must be `alb-public`", "it must be `internet-facing`"]
 
 
-@pytest.mark.parametrize(("cpu", "codes"), [("32000m", []), ("32001m", ["EKS252"])])
+@pytest.mark.parametrize(("cpu", "codes"), [("16000m", []), ("16001m", ["EKS252"])])
 def test_the_quota_may_be_filled(cpu, codes, tmp_path):
     assert list_codes(check_files(tmp_path, {"all.yaml": MANIFESTS.replace("100m", cpu)})) == codes
 

@@ -53,7 +53,8 @@ def test_an_error_is_what_the_api_server_refuses(tmp_path):
         assert cluster.complaints == []
         wait_until(lambda: is_refused(client, MANIFESTS.replace("100m", "99")), "the quota")
         for old, new, refused in CHANGES:
-            text = f"{MANIFESTS}---\n{POLICY}".replace(old, new)
+            # The server sees one pod.
+            text = f"{MANIFESTS}---\n{POLICY}".replace("replicas: 2", "replicas: 1").replace(old, new)
             has_error = any(finding.is_error for finding in check_files(tmp_path, {"all.yaml": text}).findings)
             assert (has_error, is_refused(client, text)) == (refused, refused), (old, new)
 

@@ -203,9 +203,12 @@ def test_the_pods_of_custom_kinds_are_checked_or_named(tmp_path):
     (code,) = list_codes(check_objects(tmp_path, deployment))
     rollout = build("argoproj.io/v1alpha1", "Rollout", spec=deployment["spec"])
     job = build("keda.sh/v1alpha1", "ScaledJob", spec={"jobTargetRef": {"template": template}})
-    by_reference = build("argoproj.io/v1alpha1", "Rollout", spec={"workloadRef": {"name": "billing"}})
+    by_reference = build(
+        "argoproj.io/v1alpha1", "Rollout", spec={"workloadRef": {"kind": "Deployment", "name": "billing"}}
+    )
     unknown = build("serving.knative.dev/v1", "Configuration", spec={"template": template})
-    for manifest, codes in ((rollout, [code]), (job, [code]), (by_reference, []), (unknown, ["EKS250"])):
+    cases = ((rollout, ["EKS273", code]), (job, [code]), (by_reference, ["EKS273"]), (unknown, ["EKS250"]))
+    for manifest, codes in cases:
         assert list_codes(check_objects(tmp_path, manifest)) == codes
 
 

@@ -9,11 +9,14 @@ from sightline_core.rules import Finding, rule
 from sightline_core.typed_values import items
 from sightline_kube.label_selectors import PodIndex
 from sightline_kube.pods import PodTemplate, templates
+from sightline_kube.replicas import count_replicas
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
     from sightline_kube.manifests import Bundle, Manifest
+
+_REPLICATED = {"Deployment", "StatefulSet", "Rollout"}
 
 
 @rule(
@@ -26,7 +29,7 @@ def check_budget_allows(bundle: Bundle) -> Iterator[Finding]:
     """Report budgets that never allow an eviction."""
     pods = PodIndex(templates(bundle))
     for budget in bundle.of("PodDisruptionBudget"):
-        count = replicas(pods, budget)
+        count = replicas(bundle, pods, budget)
         least, most = budget.get("spec", "minAvailable"), budget.get("spec", "maxUnavailable")
         # Kubernetes rounds both percentages up: 1 % of 3 pods is one pod.
         if most is not None and count_pods(most, count or 1) == 0:
@@ -35,13 +38,13 @@ def check_budget_allows(bundle: Bundle) -> Iterator[Finding]:
             yield _finding(budget, "minAvailable", f"requires all {count} pods and allows no disruption")
 
 
-def replicas(pods: PodIndex[PodTemplate], budget: Manifest) -> int:
+def replicas(bundle: Bundle, pods: PodIndex[PodTemplate], budget: Manifest) -> int:
     """Return the number of pods that a budget selects; 0 if it is unknown."""
     total = 0
     for pod in pods.select(budget.effective_namespace, budget.get("spec", "selector")):
-        if pod.owner.kind in {"Deployment", "StatefulSet"}:
+        if pod.owner.kind in _REPLICATED:
             count = pod.owner.get("spec", "replicas")
-            total += count if isinstance(count, int) else 1
+            total += count if isinstance(count, int) else count_replicas(bundle, pod.owner)
     return total
 
 
@@ -76,7 +79,7 @@ def check_spread(bundle: Bundle) -> Iterator[Finding]:
     """Report workloads with several replicas but without a spread or anti-affinity."""
     for pod in templates(bundle):
         count = pod.owner.get("spec", "replicas")
-        if pod.owner.kind not in {"Deployment", "StatefulSet"} or not isinstance(count, int) or count < 2:
+        if pod.owner.kind not in _REPLICATED or not isinstance(count, int) or count < 2:
             continue
         if not items(pod.get("spec", "topologySpreadConstraints")) and not pod.get(
             "spec", "affinity", "podAntiAffinity"

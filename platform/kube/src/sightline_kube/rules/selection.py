@@ -57,7 +57,7 @@ def check_selects_nothing(bundle: Bundle) -> Iterator[Finding]:
         )
 
 
-KINDS = frozenset({"Deployment", "StatefulSet", "DaemonSet", "ReplicaSet", "ReplicationController"})
+KINDS = frozenset({"Deployment", "StatefulSet", "DaemonSet", "ReplicaSet", "ReplicationController", "Rollout"})
 
 
 @rule(

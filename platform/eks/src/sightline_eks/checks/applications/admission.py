@@ -9,6 +9,7 @@ from sightline_core.rules import Finding, rule
 from sightline_eks.access.api_resources import is_built_in
 from sightline_eks.checks.applications.folder import Folder
 from sightline_eks.checks.applications.reader import list_api_versions
+from sightline_eks.checks.applications.workloads import find_workload
 from sightline_eks.checks.expectations import expect, flag, one_of
 from sightline_eks.checks.readers.yaml_node import Node
 from sightline_eks.gitops.argocd_projects import APPLICATION_KINDS
@@ -16,6 +17,7 @@ from sightline_eks.network.namespace_policies import DEFAULT_CPU_REQUEST
 from sightline_eks.validation.own_addons import explain_refusal
 from sightline_kube.pods import PodTemplate, templates
 from sightline_kube.quantities import parse_quantity
+from sightline_kube.replicas import count_replicas
 
 
 def _suggest_declaration(folder: Folder, kind: str) -> str:
@@ -40,7 +42,7 @@ def check_project(folder: Folder) -> Iterator[Finding]:
     for manifest in folder.bundle.manifests:
         node = Node.of_object(manifest)
         kind = f"{manifest.group}/{manifest.kind}"
-        if kind not in {*APPLICATION_KINDS, *folder.app.kinds}:
+        if kind not in {*APPLICATION_KINDS, *folder.app.further_kinds}:
             message = f"the project of `{name}` does not allow {manifest} of {manifest.api_version}"
             yield Finding(message, manifest.at("kind"), help=_suggest_declaration(folder, kind))
             continue
@@ -65,7 +67,8 @@ def check_quota(folder: Folder) -> Iterator[Finding]:
     for service in folder.of("Service"):
         if (kind := service["spec.type"]).text in {"LoadBalancer", "NodePort"}:
             yield flag(kind, f"is {kind.text}, which the quota forbids", "use ClusterIP and an Ingress")
-    requests = [(pod, _count_replicas(folder, pod) * _count_millicpus(pod)) for pod in templates(folder.bundle)]
+    counts = ((pod, count_replicas(folder.bundle, find_workload(folder, pod))) for pod in templates(folder.bundle))
+    requests = [(pod, count * _count_millicpus(pod)) for pod, count in counts]
     jobs = [amount for pod, amount in requests if pod.owner.kind.endswith("Job")]
     total = sum(amount for _, amount in requests) - sum(jobs) + max(jobs, default=0)
     limit = folder.env.spec.karpenter.cpu_limit
@@ -89,15 +92,6 @@ def check_service_accounts(folder: Folder) -> Iterator[Finding]:
         if name != "default" and folder.bundle.find("ServiceAccount", pod.namespace, name) is None:
             message = f"the folder has no ServiceAccount `{name}`, without which no pod of {pod.owner} is created"
             yield Finding(message, pod.at("spec", "serviceAccountName"), help="add it to the folder")
-
-
-def _count_replicas(folder: Folder, pod: PodTemplate) -> int:
-    for scaler in folder.of("HorizontalPodAutoscaler"):
-        target = scaler["spec.scaleTargetRef"]
-        if (target["kind"].text, target["name"].text) == (pod.owner.kind, pod.owner.name):
-            return scaler["spec.minReplicas"].number or 1
-    replicas = Node.of_object(pod.owner)["spec.replicas"].number
-    return 1 if replicas is None else replicas
 
 
 def _count_millicpus(pod: PodTemplate) -> int:

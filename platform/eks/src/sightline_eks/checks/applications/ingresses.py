@@ -7,14 +7,13 @@ from collections.abc import Iterator
 
 from sightline_core.diagnostics import Severity
 from sightline_core.rules import Finding, rule
+from sightline_eks.checks.applications.backends import Backend, list_backends, list_servers
 from sightline_eks.checks.applications.folder import Folder, locate_field
 from sightline_eks.checks.expectations import EMPTY, expect, flag, one_of
 from sightline_eks.checks.manifests.workloads import resolve_port
 from sightline_eks.checks.readers.yaml_node import Node
 from sightline_eks.model.frontends import ALB_ANNOTATION, Frontend
 from sightline_eks.model.network_spec import INGRESS_CLASS
-from sightline_kube.label_selectors import PodIndex
-from sightline_kube.pods import templates
 
 
 @rule(
@@ -99,24 +98,16 @@ def _check_exposure(folder: Folder, ingress: Node) -> Iterator[Finding]:
             yield flag(setting, "has no effect here", "use `allow_from` in the spec, or attach a web ACL in AWS")
 
 
-def list_backends(folder: Folder) -> list[Node]:
-    """Return the `service` of each backend, except those that stand for an action of the controller."""
-    nodes = (node for ingress in folder.of("Ingress") for node in ingress["spec"].walk())
-    return [node for node in nodes if node.key == "service" and node["port.name"].text != "use-annotation"]
-
-
-def _check_backend(folder: Folder, backend: Node) -> Iterator[Finding]:
+def _check_backend(folder: Folder, backend: Backend) -> Iterator[Finding]:
     app = folder.app
-    service = next((service for service in folder.bundle.of("Service") if service.name == backend["name"].text), None)
-    if service is None:
-        yield flag(backend["name"], "is no Service of the folder", "add the Service, or correct the name")
+    if backend.service is None:
+        yield flag(backend.name, "is no Service of the folder", "add the Service, or correct the name")
         return
-    key, wanted = ("name", backend["port.name"]) if backend["port.name"] else ("port", backend["port.number"])
-    port = next((port for port in Node.of_object(service)["spec.ports"] if port[key].text == wanted.text), None)
+    port = backend.find_port(backend.port)
     if port is None:
-        yield flag(wanted, f"is no port of {service}", "use the name or the number of one of its ports")
+        yield flag(backend.port, f"is no port of {backend.service}", "use the name or the number of one of its ports")
         return
-    for pod in PodIndex(templates(folder.bundle)).select_behind(service):
+    for pod in list_servers(folder, backend.service):
         if (number := resolve_port(port, pod)) != app.port:
             fix = f"set `port: {number}` for `{app.name}` in the spec" if number else "name the port in the container"
             yield flag(port["targetPort"] or port["port"], f"is not {app.port}, which the load balancer may reach", fix)

@@ -29,8 +29,9 @@ NOT_CHECKED = Code(
     "EKS250",
     "application was not checked",
     "The folder or chart of an application or own add-on, or a part of it, is missing, empty, or cannot be rendered "
-    "offline. Argo CD may fail on it, too. Two notices never fail the check, even with `--strict`: that no folder is "
-    "read without the specs, and that an add-on's images and rights are not judged.",
+    "offline. Argo CD may fail on it, too. Some notices never fail the check, even with `--strict`: that no folder is "
+    "read without the specs, that an add-on's images and rights are not judged, and that an application was read at "
+    "its own revision, or that Git cannot get that revision here.",
     fix="Correct `path` or the folder, and keep remote bases and subcharts in the repository.",
 )
 _NO_POLICY = "KUBE023"
@@ -69,7 +70,9 @@ def check_applications(
             results.checked[f"{env.name}/{app.name}"] = not contents.omissions
             for reason in contents.omissions:
                 message = f"not checked in `{app.name}`: {reason}"
-                results.findings.append(report(NOT_CHECKED, message, span, contents.fix, Severity.WARNING))
+                severity = Severity.INFO if contents.is_out_of_reach else Severity.WARNING
+                results.findings.append(report(NOT_CHECKED, message, span, contents.fix, severity))
+            results.findings += _note_origin(app.name, contents, span)
     for summary in () if specs else (environment.summary for environment in environments):
         for name in (
             f"{summary.name}/{name}" for name, part in summary.components.items() if part.source or part.addon
@@ -78,6 +81,12 @@ def check_applications(
             message, fix = f"the application {name} was not checked", "run `check` on a folder of valid specs"
             results.findings.append(report(NOT_CHECKED, message, None, fix, Severity.INFO))
     return results
+
+
+def _note_origin(name: str, contents: Contents, span: Span) -> Iterator[Diagnostic]:
+    if contents.origin:
+        message = f"`{name}` was read at {contents.origin}, and not in the working tree"
+        yield report(NOT_CHECKED, message, span, "a change is checked once `revision` has it", Severity.INFO)
 
 
 def _check_addon(subject: Installation, contents: Contents, span: Span) -> Iterator[Diagnostic]:
@@ -89,13 +98,16 @@ def _check_addon(subject: Installation, contents: Contents, span: Span) -> Itera
 
 
 def _check_folder(folder: Folder, today: dt.date) -> Iterator[Diagnostic]:
-    for rule in rules_in(__name__.rpartition(".")[0]):
-        yield from map(rule.report, rule.check(folder))
+    rules = rules_in(__name__.rpartition(".")[0])
+    # Only a finding with a subject can be suppressed. Several backends may lead to the same one.
+    found = {rule.report(finding): finding.subject for rule in rules for finding in rule.check(folder)}
+    yield from (finding for finding, subject in found.items() if subject is None)
+    suppressible = [(subject, finding) for finding, subject in found.items() if subject]
     for policy in folder.bundle.of("NetworkPolicy"):
         yield from read_policy(policy)[1]
     # Apart from the linter, because an annotation that suppresses a finding does not get a pod admitted.
     yield from (finding for _, finding in podsecurity.diagnostics(folder.bundle, Profile.RESTRICTED))
-    for finding in check_bundle(folder.bundle, today, profile=Profile.PRIVILEGED):
+    for finding in check_bundle(folder.bundle, today, profile=Profile.PRIVILEGED, found=suppressible):
         if finding.is_error and finding.code not in _REFUSED:
             yield replace(finding, severity=Severity.WARNING)
         elif finding.code != _NO_POLICY:

@@ -8,8 +8,8 @@ from dataclasses import replace
 
 from sightline_core.diagnostics import Severity, Span
 from sightline_core.rules import Finding, rule
+from sightline_eks.checks.applications.backends import list_backends
 from sightline_eks.checks.applications.folder import Folder
-from sightline_eks.checks.applications.ingresses import list_backends
 from sightline_eks.checks.expectations import flag
 from sightline_eks.checks.manifests.workloads import resolve_port
 from sightline_eks.checks.readers.yaml_node import Node
@@ -68,7 +68,9 @@ def _check_egress(folder: Folder, graph: Graph, pods: list[Pod]) -> Iterator[Fin
 
 
 def _check_services(folder: Folder, graph: Graph, pods: list[Pod]) -> Iterator[Finding]:
-    index, backends = PodIndex(templates(folder.bundle)), {backend["name"].text for backend in list_backends(folder)}
+    index = PodIndex(templates(folder.bundle))
+    backends = {backend.name.text for backend in list_backends(folder)}
+    backends |= {one["spec.strategy.canary.trafficRouting.alb.rootService"].text for one in folder.of("Rollout")}
     for service in folder.bundle.in_namespace("Service", folder.app.name):
         for template in () if service.name in backends else index.select_behind(service):
             ports = Ports.of(
