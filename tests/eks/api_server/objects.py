@@ -57,10 +57,10 @@ def read_objects(env, repository, helm, kubectl):
     for file in sorted((folder / owner_files.FOLDER).rglob("*.yaml")):
         found += [(each, "") for each in load(file.read_text())]
     sets = [each for each, _ in found if each["kind"] == "ApplicationSet"]
-    return found + [(one, each["metadata"]["namespace"]) for each in sets for one in _generate(each, repository, helm)]
+    return found + [(one, each["metadata"]["namespace"]) for each in sets for one in generate(each, repository, helm)]
 
 
-def _generate(application_set, repository, helm):
+def generate(application_set, repository, helm):
     """Yield the Applications of a Git generator for files. Helm lends its Go templates, which have Sprig, too."""
     spec, chart = application_set["spec"], repository / "generator"
     (generator,) = spec["generators"]

@@ -6,7 +6,7 @@ import json
 import pytest
 
 from sightline_core.errors import SightlineError
-from sightline_eks.bootstrap.credentials import read_repository_credentials
+from sightline_eks.bootstrap.credentials import read_repository_credentials, write_repositories
 from sightline_eks.bootstrap.installer import Installer
 from sightline_eks.bootstrap.preconditions import find_obstacles
 from sightline_eks.bootstrap.steps import plan_steps
@@ -108,6 +108,29 @@ def test_a_key_for_ssh_is_kept_as_it_is(tmp_path):
     (tmp_path / "git.yaml").write_text("sshPrivateKey: |\n  one\n  two\n")
     data = read_repository_credentials(tmp_path / "git.yaml", "git@git.example.com:a.git")
     assert base64.b64decode(data["sshPrivateKey"]) == b"one\ntwo\n"
+
+
+class Secrets(dict):
+    """A cluster that has only Secrets."""
+
+    def get(self, _kind, _namespace, name):
+        return super().get(name)
+
+    def apply(self, text, _manager):
+        self[json.loads(text)["metadata"]["name"]] = json.loads(text)
+
+
+def test_each_repository_has_its_own_credentials_and_a_spoke_gets_only_those_it_needs(tmp_path):
+    urls, file = ["https://git.example.com/a", "git@git.example.com:b", "https://git.example.com/c"], tmp_path / "git"
+    hub, spoke, password = Secrets(), Secrets(), "username: me\npassword: hunter2"
+    for text in (password, f"url: {urls[1]}\nsshPrivateKey: key", f"url: {urls[2]}\n{password}"):
+        file.write_text(text)
+        write_repositories(hub, urls, read_repository_credentials(file, *urls), None)
+    write_repositories(spoke, urls[:2], None, hub)
+    assert [base64.b64decode(each["data"]["url"]).decode() for each in hub.values()] == urls
+    assert list(spoke.items()) == list(hub.items())[:2]
+    with pytest.raises(SightlineError, match="`url` is not a repository of this environment"):
+        read_repository_credentials(file, *urls[:2])
 
 
 @pytest.mark.parametrize(

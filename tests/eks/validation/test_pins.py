@@ -9,9 +9,11 @@ import pytest
 from sightline_core.cli import run
 from sightline_core.yaml_document import load_all
 from sightline_eks.model.revisions import is_range
+from sightline_eks.model.spec import Application
 from sightline_eks.validation.pins import check_pin
 from tests.eks.fleets import copy_specs
 from tests.eks.infrastructure.stacks import vary
+from tests.support.tables import table
 
 
 def check(folder, revision, name="prod"):
@@ -38,6 +40,28 @@ def test_a_name_that_git_does_not_know_may_be_a_branch(revision, tmp_path):
     (finding,) = check(tmp_path, revision)
     assert finding.startswith(f"warning: `{revision}` may be a branch")
     assert check(tmp_path, f"refs/tags/{revision}") == []
+
+
+OTHER = "https://git.example.com/billing.git"
+APPLICATIONS = {
+    "tag": ("prod", OTHER, "v1.2.0", ""),
+    "commit": ("prod", None, "a" * 40, ""),
+    "follows": ("prod", None, None, ""),
+    "branch": ("prod", None, "main", "error: an application in production must not follow `main`"),
+    "range": ("prod", OTHER, "v1.2.x", "error: `v1.2.x` is a range"),
+    "head": ("prod", OTHER, "refs/heads/v1.2.0", "error: `refs/heads/v1.2.0` is not a tag"),
+    "uncertain": ("prod", OTHER, "release/1.2", "warning: `release/1.2` may be a branch"),
+    "no revision": ("prod", OTHER, None, "error: `billing` needs its own `revision`"),
+    "branch outside production": ("nonprod", OTHER, "main", ""),
+    "no revision on a branch": ("nonprod", OTHER, None, ""),
+}
+
+
+@table(("name", "repository", "revision", "start"), APPLICATIONS)
+def test_the_revision_of_an_application(name, repository, revision, start):
+    env = vary(name, applications=(Application("billing", "deploy", repository=repository, revision=revision),))
+    found = [f"{finding.severity}: {finding.message}"[: len(start)] for finding in check_pin(env)]
+    assert found == ([start] if start else [])
 
 
 @pytest.mark.slow

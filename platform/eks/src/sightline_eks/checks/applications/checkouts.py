@@ -46,11 +46,13 @@ class Tree:
     def fingerprint(self, folder: Path) -> str:
         """Return a text that two folders share only if they render alike, even where they cannot be rendered here."""
         digest = hashlib.sha256()
-        for file in sorted(path for path in folder.rglob("*") if path.is_symlink() or path.is_file()):
-            if file.is_symlink() or _PARENT.search(content := file.read_bytes()):
-                # It may use any other file of the commit.
+        for path in (folder, *sorted(folder.rglob("*"))):
+            content = path.read_bytes() if path.is_file() and not path.is_symlink() else b""
+            # In a checkout, an empty folder is a submodule.
+            if path.is_symlink() or _PARENT.search(content) or (path.is_dir() and not any(path.iterdir())):
+                # Any other part of the commit may count.
                 return self.commit and f"{self.commit}:{folder.relative_to(self.root)}"
-            digest.update(bytes(file.relative_to(folder)) + b"\0" + hashlib.sha256(content).digest())
+            digest.update(bytes(path.relative_to(folder)) + b"\0" + hashlib.sha256(content).digest())
         return digest.hexdigest()
 
 
@@ -64,7 +66,7 @@ def check_out(clone: Path, repository: str | None, revision: str, folder: Path) 
         # This also applies an `insteadOf` from the clone's own settings.
         url, wanted = query_git(clone, "ls-remote", "--get-url", "--", repository) or repository, revision
     else:
-        url, wanted = query_git(clone, "rev-parse", "--show-toplevel"), _resolve(clone, revision)
+        url, wanted = query_git(clone, "rev-parse", "--absolute-git-dir"), _resolve(clone, revision)
     try:
         _run_git(folder, "init", "--quiet", "--template=")
         _run_git(folder, "fetch", "--quiet", "--depth=1", "--no-tags", "--", url, wanted)
