@@ -5,6 +5,8 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
+Right = tuple[str, str]
+"""A resource and a verb."""
 READ, WRITE, REMOVE = ("get", "list", "watch"), ("create", "update", "patch"), ("delete", "deletecollection")
 VERBS = (*READ, *WRITE, *REMOVE, "bind", "escalate", "impersonate", "approve", "sign", "attest")
 

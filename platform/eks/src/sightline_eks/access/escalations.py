@@ -14,7 +14,7 @@ from sightline_eks.access.api_resources import KNOWN, REMOVE, VERBS, WRITE, spli
 if TYPE_CHECKING:
     from collections.abc import Iterable
 
-    from sightline_eks.access.personas import Right
+    from sightline_eks.access.api_resources import Right
 
 
 @dataclass(frozen=True, slots=True)

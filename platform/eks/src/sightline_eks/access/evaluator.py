@@ -16,7 +16,7 @@ from sightline_eks.access.api_resources import KNOWN, VERBS, join, split
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Mapping, Sequence
 
-    from sightline_eks.access.personas import Right
+    from sightline_eks.access.api_resources import Right
 
 RBAC = "rbac.authorization.k8s.io"
 ADMIN_ROLE = "cluster-admin"

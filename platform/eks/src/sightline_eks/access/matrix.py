@@ -13,7 +13,7 @@ from sightline_eks.access.evaluator import ADMIN_ROLE, Evaluator
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence
 
-    from sightline_eks.access.personas import Right
+    from sightline_eks.access.api_resources import Right
     from sightline_eks.model.spec import Waiver
 
 Verbs = dict[str, tuple[str, ...]]

@@ -8,14 +8,12 @@ from functools import cache
 from typing import Literal
 
 from sightline_core.spec import Codes, read_spec_text, spec_class
-from sightline_eks.access.api_resources import READ, name_plural
+from sightline_eks.access.api_resources import READ, Right, name_plural
 from sightline_eks.access.escalations import find_escalations
 from sightline_eks.model.spec import ROLLOUT, Permission, Persona
 from sightline_eks.model.versions import DATA, INVALID
 
 Personas = Mapping[str, Persona]
-Right = tuple[str, str]
-"""A resource and a verb."""
 
 
 @spec_class

@@ -6,10 +6,10 @@ from collections import defaultdict
 from typing import TYPE_CHECKING
 
 from sightline_core import yaml_writer
-from sightline_eks.access.api_resources import VERBS, split
+from sightline_eks.access.api_resources import VERBS, Right, split
 from sightline_eks.access.entries import BREAK_GLASS, PREFIX, name_groups
 from sightline_eks.access.evaluator import ADMIN_ROLE, RBAC
-from sightline_eks.access.personas import Right, collect_further_rights, collect_rights, merge_personas
+from sightline_eks.access.personas import collect_further_rights, collect_rights, merge_personas
 from sightline_kube import suppressions
 from sightline_kube.builders import build_object
 from sightline_kube.reader import read_bundle

@@ -6,9 +6,10 @@ from typing import TYPE_CHECKING
 
 from sightline_core.diagnostics import Severity, Span
 from sightline_core.rules import Finding, rule
+from sightline_eks.access.api_resources import Right
 from sightline_eks.access.entries import BREAK_GLASS
 from sightline_eks.access.escalations import ESCALATIONS, find_escalations
-from sightline_eks.access.personas import Personas, Right, collect_rights, merge_personas
+from sightline_eks.access.personas import Personas, collect_rights, merge_personas
 
 if TYPE_CHECKING:
     import datetime as dt

@@ -6,10 +6,10 @@ from collections.abc import Collection, Iterator
 
 from sightline_core.diagnostics import Related
 from sightline_core.rules import Finding, rule
+from sightline_eks.access.api_resources import Right
 from sightline_eks.access.entries import PREFIX, find_persona, name_groups
 from sightline_eks.access.escalations import ESCALATIONS, find_escalations
 from sightline_eks.access.evaluator import ADMIN_ROLE, RBAC, Binding, Evaluator
-from sightline_eks.access.personas import Right
 from sightline_eks.access.rbac_objects import build_objects
 from sightline_eks.access.rules.rule_input import ADMINISTRATORS, AccessInput
 from sightline_eks.access.waivers import list_waived

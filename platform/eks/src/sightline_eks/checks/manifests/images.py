@@ -12,6 +12,7 @@ from sightline_core.rules import Finding, rule
 from sightline_eks.checks.codes import report
 from sightline_eks.checks.expectations import flag
 from sightline_eks.checks.readers.environment_json import UNRESOLVED
+from sightline_eks.components.canary import ROLLOUTS
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -70,7 +71,7 @@ def check_locked(env: Rendered) -> Iterator[Finding]:
                 use.node, "has another digest than the lock file" if use.digest else "has no digest", "restore it"
             )
     for node in env.settings:
-        if node.key in _OTHER_REGISTRY and node.text:
+        if node.key in _OTHER_REGISTRY and node.text and not _has_split_name(env, node):
             yield flag(node, "changes the registry of images", "change the table of versions instead")
     for name in sorted(locked.keys() - used):
         place = env.declared.document.key_span(("images", name))
@@ -86,8 +87,16 @@ def _list_uses(env: Rendered) -> Iterator[Use]:
             continue
         if node.text:
             yield _parse(node.text, "", "", node)
+        elif _has_split_name(env, node["registry"]):
+            yield _parse(f"{node['registry'].text}/{node['repository'].text}", node["tag"].text, "", node)
         elif any(node[key] for key in ("repository", "name", "tag", "digest")):
             yield _parse((node["repository"] or node["name"]).text, node["tag"].text, node["digest"].text, node)
+
+
+def _has_split_name(env: Rendered, registry: Node) -> bool:
+    """Whether a value is the registry of Argo Rollouts' image, without which its chart makes no valid name."""
+    values = env.values.get(ROLLOUTS)
+    return values is not None and (registry.owner, registry.path) == (values.owner, ("controller", "image", "registry"))
 
 
 def _parse(reference: str, tag: str, digest: str, node: Node) -> Use:
