@@ -138,7 +138,7 @@ class RunningCluster:
         manifests = [item for text in texts if "\nkind: ApplicationSet" in text for item in objects.load(text)]
         for manifest in manifests:
             if manifest["kind"] == "ApplicationSet" and manifest["metadata"]["name"].endswith(self.env.name):
-                yield from (_place(item, "argocd") for item in objects._generate(manifest, repository, helm))
+                yield from (_place(item, "argocd") for item in objects.generate(manifest, repository, helm))
 
     def _list_foreign(self, helm):
         for name in NODES:
