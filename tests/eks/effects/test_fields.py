@@ -17,11 +17,12 @@ from tests.support import fast_yaml as yaml
 TABLE = yaml.safe_load(Path(__file__).with_name("fields.yaml").read_text())
 MILD = {"none", "in place", "restarts pods", "needs an order"}
 REACHED = {
-    "existing: restarts pods": ("restarts the pods of aws-efs-csi-driver", "restarts pods of datadog", "may restart"),
+    "existing: restarts pods": ("restarts the pods of aws-efs-csi-driver", "may restart"),
     "existing: needs an order": (
         *("EKS may refuse to downgrade", "get an IAM role", "the pinned revision may still need", "promotes from"),
         *("removes the component keda", "adds a webhook on port 7443", "owner of Argo CD", "owner of Vault"),
         *("is to read clusters/rendered", "to reach vault at", "to reach argocd-agent at", "other paths of Vault"),
+        "restarts pods of datadog",
     ),
     "shop: in place": ("resources of the stack", "changes image-policies, shop", "changes monitors or SLOs"),
     "hub: needs an order": ("Vault's servers keep their old settings", "changes Vault's configuration"),

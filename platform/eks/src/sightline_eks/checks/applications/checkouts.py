@@ -10,6 +10,7 @@ from pathlib import Path
 
 from sightline_core.errors import SightlineError
 from sightline_core.git import query_git
+from sightline_core.outputs.urls import mask_logins
 from sightline_core.programs import run_program
 
 FETCH_TIMEOUT_S = 60
@@ -92,5 +93,5 @@ def _run_git(folder: Path, *arguments: str) -> str:
     if result.returncode:
         lines = [line for line in result.stderr.splitlines() if line.strip() and not line.startswith(("hint", "Warn"))]
         # An `insteadOf` may have put a token into the URL.
-        raise SightlineError(re.sub(r"//[^/\s]*@", "//", next(iter(lines), "git failed").removeprefix("fatal: ")))
+        raise SightlineError(mask_logins(next(iter(lines), "git failed").removeprefix("fatal: ")))
     return result.text.strip()
