@@ -176,7 +176,7 @@ elsewhere.repository: [existing, "https://git.acme.com/other.git", needs an orde
 elsewhere.path: [existing, clusters/rendered, needs an order]
 elsewhere.registry: [shop, registry.acme.com/other, restarts pods]
 elsewhere.release: [shop, 0.2.0, restarts pods]
-elsewhere.datadog_site: [existing, datadoghq.com, needs an order]  # The owner's reports go there, too.
+elsewhere.datadog_site: [existing, datadoghq.com, needs an order, {}]  # The owner's reports go there, too.
 elsewhere.team: [existing, sre, replaces nodes]
 elsewhere.notify: [existing, ["@pagerduty-sre"], in place]
 elsewhere.vault.address: [existing, "https://secrets.acme.com:8243", needs an order]

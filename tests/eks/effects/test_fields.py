@@ -22,8 +22,8 @@ REACHED = {
         *("EKS may refuse to downgrade", "get an IAM role", "the pinned revision may still need", "promotes from"),
         *("removes the component keda", "adds a webhook on port 7443", "owner of Argo CD", "owner of Vault"),
         *("is to read clusters/rendered", "to reach vault at", "to reach argocd-agent at", "other paths of Vault"),
-        "restarts pods of datadog",
     ),
+    "elsewhere.datadog_site": ("restarts pods of datadog", "owner of Argo CD"),
     "shop: in place": ("resources of the stack", "changes image-policies, shop", "changes monitors or SLOs"),
     "hub: needs an order": ("Vault's servers keep their old settings", "changes Vault's configuration"),
 }

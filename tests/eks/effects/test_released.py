@@ -1,6 +1,6 @@
-"""Upgrading Sightline leaves a fleet that the release d3369c5d deployed as it is.
+"""Upgrading Sightline leaves a fleet that an earlier release deployed as it is.
 
-The archive has that commit's `platform/eks` by path, without its code, pages and monitors. Never write it again.
+Each archive has its commit's `platform/eks` by path, without its code, pages and monitors. Never write it again.
 """
 
 import json
@@ -18,8 +18,9 @@ from tests.eks.fleets import fleet_of
 
 
 @pytest.mark.slow
-def test_the_released_specs_replace_no_node_and_no_resource(tmp_path):
-    released = json.loads(lzma.decompress(Path(__file__).with_name("eks-d3369c5d.json.xz").read_bytes()))
+@pytest.mark.parametrize("commit", ["d3369c5d", "23fcf26c"])
+def test_the_released_specs_replace_no_node_and_no_resource(tmp_path, commit):
+    released = json.loads(lzma.decompress(Path(__file__).with_name(f"eks-{commit}.json.xz").read_bytes()))
     for path, text in released.items():
         (tmp_path / path).parent.mkdir(parents=True, exist_ok=True)
         (tmp_path / path).write_text(text)
