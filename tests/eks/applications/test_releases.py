@@ -72,8 +72,8 @@ def build_application(kind="Deployment", *changes):
     if kind == "workloadRef":
         spec = objects["workload"]["spec"]
         pods = {key: spec.pop(key) for key in ("selector", "template")}
-        objects["pods"] = build("apps/v1", "Deployment", "pods", replicas=0, **pods)
-        spec["workloadRef"] = {"apiVersion": "apps/v1", "kind": "Deployment", "name": "pods"}
+        objects["pods"] = build("apps/v1", "Deployment", replicas=0, **pods)
+        spec["workloadRef"] = {"apiVersion": "apps/v1", "kind": "Deployment", "name": "billing"}
     return objects
 
 
@@ -103,6 +103,8 @@ CHANGES = {
     "path of the liveness probe": ({PATH: "/up", f"{SERVER} livenessProbe httpGet": {"path": "up", "port": 8080}}, []),
     "page of the same group": ({PATH: "/health/live", f"{PROBE} httpGet path": "/health/ready"}, []),
     "page of the same folder": ({PATH: "/api/health", f"{PROBE} httpGet path": "/api/healthz"}, ["EKS270"]),
+    "probe with a host": ({f"{PROBE} httpGet httpHeaders": [{"name": "Host", "value": "billing"}]}, ["EKS270"]),
+    "probe with another header": ({f"{PROBE} httpGet httpHeaders": [{"name": "Accept", "value": "*/*"}]}, []),
     "probe with a query": ({f"{PROBE} httpGet path": "/healthz?full=1"}, []),
     "the Service corrects": ({PATH: "/", f"{OF_SERVICE}healthcheck-path": "/healthz"}, []),
     "the Service spoils": ({f"{OF_SERVICE}healthcheck-path": "/"}, ["EKS270"]),
@@ -260,6 +262,7 @@ JUDGED = {
     "workload metadata labels": {SERVICE: "billing", VERSION: "1.0.0"},
     LABELS: {"app": "billing", SERVICE: "billing", VERSION: "1.0.0"},
     f"{CANARY} steps": [{"analysis": JUDGMENT}],
+    "workload spec rollbackWindow": {"revisions": 3},
 }
 
 
@@ -283,6 +286,13 @@ JUDGED = {
             {f"{ANALYSIS} args 1": read_field("version", f"spec.template.metadata.labels['{VERSION}']")},
             "the pods' version",
         ),
+        "own environment": ({f"{LABELS} tags.datadoghq.com/env": "prod"}, None),
+        "another environment": ({f"{LABELS} tags.datadoghq.com/env": "production"}, "hides the pods' requests"),
+        "another service": (
+            {f"{LABELS} {SERVICE}": "pay", f"workload metadata labels {SERVICE}": "pay"},
+            "is not `billing`, under which releases are reported",
+        ),
+        "no window": ({"workload spec rollbackWindow": None}, "a rollback pauses"),
         "new image": ({f"{SERVER} image": "registry.example.com/billing:1.1.0"}, "is not the tag"),
     },
 )

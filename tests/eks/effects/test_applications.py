@@ -301,6 +301,32 @@ def test_applications_come_and_go_with_a_promotion(tmp_path):
     }
 
 
+def test_a_kind_that_the_running_project_lacks_waits_for_a_promotion(tmp_path):
+    company = Company(tmp_path, OWN_HUB, [LEDGER | {"revision": "v1.0.0"}])
+    rollout = workload("ledger:2", "Rollout").replace("apps/v1", "argoproj.io/v1alpha1")
+    commit(company.root, "ledger-v2.0.0", {"apps/ledger/all.yaml": rollout})
+    effects = company.plan(applications=[LEDGER | {"revision": "ledger-v2.0.0", "canary": True}])
+    assert effects["ledger"].text.endswith("does not permit argoproj.io/Rollout")
+    company.merge("v1.1.0")
+    assert list_images(company.plan(revision="v1.1.0")["ledger"]) == [(None, "ledger:2")]
+    company.merge("promoted")
+    assert company.plan(revision="v1.0.0")["ledger"].application.change == "waiting"
+
+
+def test_a_job_that_kubernetes_cannot_update_needs_an_order(tmp_path, other):
+    company = Company(tmp_path, OWN_HUB, [MOVED])
+    commit(other, "v3.0.0", {"deploy/all.yaml": workload("ledger:3") + workload("migration:3", "Job")})
+    assert company.plan(applications=[MOVED | {"revision": "v3.0.0"}])["ledger"].impact == "needs an order"
+    assert "make it a hook" in company.text
+
+
+@pytest.mark.parametrize("revision", ["v9.0.0", "1" * 40])
+@pytest.mark.parametrize("application", [LEDGER, MOVED], ids=["this repository", "another"])
+def test_a_revision_that_does_not_exist_is_a_warning(tmp_path, application, revision):
+    findings = Company(tmp_path, OTHER_HUB, [application | {"revision": revision}]).check().findings
+    assert [finding.severity for finding in findings if "not checked in `ledger`" in finding.message] == ["warning"]
+
+
 def test_an_environment_on_a_branch_gets_the_working_tree_and_the_other_default_branch(tmp_path):
     files = change(OTHER_HUB, {"production": False, "revision": "main"})
     company = Company(tmp_path, files, [BILLING, LEDGER])

@@ -2,14 +2,16 @@
 
 import pytest
 
+from sightline_core.rendered_folder import write
 from sightline_eks.access.api_resources import name_plural
 from sightline_eks.access.component import evaluate
 from sightline_eks.component_registry import components_of
 from sightline_eks.loader import load
 from sightline_eks.model.component import Pods
 from sightline_eks.network.flows import list_flows
-from sightline_eks.render.files import render_kubernetes
-from tests.eks.fleets import change_specs, component, copy_external_specs, copy_specs, environment
+from sightline_eks.operations.changes.effects.analysis import compare_with_folder
+from sightline_eks.render.files import MANIFEST, render_kubernetes
+from tests.eks.fleets import change_specs, component, copy_external_specs, copy_specs, environment, fleet_of
 from tests.eks.releases.examples import BILLING, build_production, list_objects
 from tests.support.tables import table
 
@@ -138,3 +140,16 @@ def test_the_reports_need_no_secret_of_another_component():
     (role,) = (manifest for manifest in objects if manifest["kind"].endswith("Role"))
     rules = [rule for rule in role["rules"] if "secrets" in rule["resources"]]
     assert (role["kind"], [rule["resourceNames"] for rule in rules]) == ("Role", [["argocd-notifications"]])
+
+
+def test_a_release_has_no_effect_on_another_environment(tmp_path):
+    specs = copy_external_specs(tmp_path / "specs")
+
+    def render(revision):
+        fleet = fleet_of(change_specs(specs, prod={"applications": [LEDGER | {"revision": revision}]}))
+        return fleet, {path: text for env in fleet.environments for path, text in render_kubernetes(env).items()}
+
+    write(tmp_path / "rendered", render("v1.0.0")[1], MANIFEST)
+    fleet, files = render("v1.1.0")
+    effects = compare_with_folder(fleet, (), files, tmp_path / "rendered")
+    assert [name for name, found in effects.items() if any("owner" in effect.text for effect in found)] == ["prod"]

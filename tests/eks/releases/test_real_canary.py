@@ -6,6 +6,7 @@ judge, and its interval by a second. With SIGHTLINE_CHARTS, the controller has o
 
 import json
 import os
+import time
 from contextlib import ExitStack, closing
 from pathlib import Path
 
@@ -47,8 +48,8 @@ def act_as(kubectl, persona, *arguments):
     return kubectl.run("--as=someone", f"--as-group=sightline:{persona}", "--namespace=billing", *arguments)
 
 
-def abort(kubectl, persona, name):
-    return act_as(kubectl, persona, "patch", "rollout", name, "--subresource=status", "--type=merge", "-p", ABORT)
+def patch_status(kubectl, persona, name, patch):
+    return act_as(kubectl, persona, "patch", "rollout", name, "--subresource=status", "--type=merge", "-p", patch)
 
 
 def test_the_personas_see_and_abort_a_rollout(production, tmp_path):
@@ -66,7 +67,7 @@ def test_the_personas_see_and_abort_a_rollout(production, tmp_path):
         def list_rights(persona):
             results = {
                 "see": act_as(kubectl, persona, "get", "rollouts,analysisruns"),
-                "abort": abort(kubectl, persona, "billing"),
+                "abort": patch_status(kubectl, persona, "billing", ABORT),
                 "change": act_as(kubectl, persona, "patch", "rollout", "billing", "--type=merge", "-p", '{"spec":{}}'),
             }
             assert all("Forbidden" in done.stderr for done in results.values() if done.returncode)
@@ -123,20 +124,21 @@ def cluster(production, releases, tmp_path_factory):
         yield made
 
 
+def deploy(cluster, service, version):
+    rollout = json.loads(json.dumps(load(MANIFESTS)[1]).replace("billing", service).replace("1.0.0", version))
+    rollout["metadata"]["namespace"] = "billing"
+    cluster.apply(json.dumps(rollout))
+
+
 def release(cluster, backend, service):
     """Deploy 1.0, then begin to release 1.1; return the ReplicaSet of 1.0."""
-
-    def apply(version):
-        text = json.dumps(load(MANIFESTS)[1]).replace("billing", service).replace("1.0.0", version)
-        rollout = json.loads(text)
-        rollout["metadata"]["namespace"] = "billing"
-        cluster.apply(json.dumps(rollout))
-
-    apply("1.0")
+    deploy(cluster, service, "1.0")
     first = cluster.wait_for("billing", service, lambda status: status.get("phase") == "Healthy")
     # The version must have had requests lately, however long the cluster took to start.
     send_spans(backend, service, [new(1, first=1), stable(1, 0, first=1)])
-    apply("1.1")
+    # Argo Rollouts orders ReplicaSets by the second of their creation.
+    time.sleep(1)
+    deploy(cluster, service, "1.1")
     return first["stableRS"]
 
 
@@ -149,12 +151,30 @@ def test_the_judge_decides(cluster, releases, service, phase):
     verdicts = act_as(cluster.kubectl, "developer", "get", "analysisruns", "--output=json").stdout
     assert ("no_worse" if phase == "Healthy" else '\\"worse\\"') in verdicts
 
+    # A rollback is not judged.
+    runs = cluster.api.ask("GET", f"{ARGO}/billing/analysisruns").expect()["items"]
+    deploy(cluster, service, "1.0")
+    status = cluster.wait_for("billing", service, lambda status: status["phase"] in {"Healthy", "Paused"})
+    assert (status["phase"], status["stableRS"]) == ("Healthy", old)
+    assert len(cluster.api.ask("GET", f"{ARGO}/billing/analysisruns").expect()["items"]) == len(runs)
+
 
 @pytest.mark.built_server
 def test_a_developer_aborts_an_undecided_release(cluster, releases):
     old = release(cluster, releases, "quiet")
     status = cluster.wait_for("billing", "quiet", lambda status: "currentStepAnalysisRunStatus" in status["canary"])
     assert status["updatedReplicas"] == 1
-    assert abort(cluster.kubectl, "developer", "quiet").stderr == ""
+    assert patch_status(cluster.kubectl, "developer", "quiet", ABORT).stderr == ""
     status = cluster.wait_for("billing", "quiet", lambda status: not status.get("updatedReplicas"))
     assert (status["phase"], status["stableRS"], status["replicas"]) == ("Degraded", old, 5)
+
+
+@pytest.mark.built_server
+def test_a_developer_promotes_an_aborted_release_as_in_the_runbook(cluster, releases):
+    old = release(cluster, releases, "staged")
+    cluster.wait_for("billing", "staged", lambda status: "currentStepAnalysisRunStatus" in status["canary"])
+    assert patch_status(cluster.kubectl, "developer", "staged", ABORT).stderr == ""
+    cluster.wait_for("billing", "staged", lambda status: status["phase"] == "Degraded")
+    promotion = '{"status":{"abort":false,"promoteFull":true}}'
+    assert patch_status(cluster.kubectl, "developer", "staged", promotion).stderr == ""
+    assert cluster.wait_for("billing", "staged", lambda status: status["phase"] == "Healthy")["stableRS"] != old

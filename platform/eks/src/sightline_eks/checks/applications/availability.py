@@ -55,7 +55,7 @@ def check_replicas(folder: Folder) -> Iterator[Finding]:
     published = {backend.name.text for backend in list_backends(folder)}
     for service in folder.bundle.of("Service") if folder.env.spec.production else ():
         pods = [pod for pod in list_servers(folder, service) if service.name in published or not _has_state(pod)]
-        workloads = (find_workload(folder, pod) for pod in pods)
+        workloads = (find_workload(folder, pod) for pod in pods if pod.owner.kind != "DaemonSet")
         running = [workload for workload in workloads if count_replicas(folder.bundle, workload)]
         if len(running) == 1 and (finding := _check_workload(folder, running[0])):
             yield replace(finding, subject=running[0])

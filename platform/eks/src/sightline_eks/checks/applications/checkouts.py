@@ -22,14 +22,20 @@ _NO_PROMPTS = {
     "SSH_ASKPASS": "false",
     "SSH_ASKPASS_REQUIRE": "force",
     "GIT_LFS_SKIP_SMUDGE": "1",
+    "LC_ALL": "C",
 }
 _OF_THE_CLONE = ("GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE", "GIT_COMMON_DIR", "GIT_OBJECT_DIRECTORY")
 """Git sets these for a hook. With them, the checkout would overwrite the user's files."""
+_UNKNOWN_REVISION = re.compile("couldn't find remote ref|not our ref")
 _PARENT = re.compile(rb"(?<!\.)\.\.(?!\.)")
 
 
 class RevisionError(Exception):
-    """A revision cannot be had here. Argo CD may still be able to read it."""
+    """A revision cannot be had here."""
+
+
+class UnreachableError(RevisionError):
+    """Another repository does not answer, or refuses. Argo CD may still be able to read it."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -74,7 +80,10 @@ def check_out(clone: Path, repository: str | None, revision: str, folder: Path) 
         _run_git(folder, "checkout", "--quiet", "--no-recurse-submodules", "--detach", "FETCH_HEAD")
         commit = _run_git(folder, "rev-parse", "HEAD")
     except SightlineError as error:
-        raise RevisionError(f"cannot fetch {revision} of {repository or 'this clone'}: {error.message}") from error
+        message = f"cannot fetch {revision} of {repository or 'this clone'}: {error.message}"
+        if repository and not _UNKNOWN_REVISION.search(message):
+            raise UnreachableError(message) from error
+        raise RevisionError(message) from error
     return Tree(folder, f"{repository}@{revision}" if repository else revision, commit)
 
 

@@ -68,6 +68,9 @@ def _check_request(backend: Backend, pod: PodTemplate, port: int) -> Finding | N
     if any(_shows_page(probe, asked) for probe in own):
         if not any(_accepts(codes.text or "200", status) for status in _PASSES_A_PROBE):
             return flag(codes, f"accepts no answer that passes the probe of {pod.owner}", "remove it")
+        hosts = [header for header in own[0]["httpHeaders"] if header["name"].text.lower() == "host"]
+        if hosts and not _accepts(codes.text, 400):
+            return flag(hosts[0], "is a header that the load balancer does not send", "answer this page for any host")
     # A path that the team has chosen is trusted, unless a probe speaks against it.
     elif not _accepts(codes.text, 404) and (own or not path or asked in pages):
         page = f"`{_find_page(own[0]['path'])}`" if own else f"a page that answers 200 on port {port}"

@@ -17,7 +17,7 @@ from sightline_core.files import YAML_AND_JSON, read_text
 from sightline_core.outputs import shell
 from sightline_core.yaml_document import Located, load_all
 from sightline_eks.access.api_resources import is_built_in
-from sightline_eks.checks.applications.checkouts import RevisionError, Tree, check_out
+from sightline_eks.checks.applications.checkouts import RevisionError, Tree, UnreachableError, check_out
 from sightline_eks.checks.programs import ToolError, describe_missing, find_tool, make_workspace, run_tool
 from sightline_eks.checks.readers.overlays import Sources, place_object
 from sightline_eks.checks.readers.yaml_node import Node
@@ -102,9 +102,14 @@ def read_applications(env: Environment, apps: Sequence[Application], rendered: P
                 if repository or revision:
                     tree = check_out(clone, repository, revision or "HEAD", Path(folder).resolve())
                 found |= {app: _read(env, app, rendered, tree) for app in members}
+            except UnreachableError as error:
+                contents = Contents(omissions=[str(error)], fix=_GIVE_ACCESS, is_out_of_reach=True)
+                found |= dict.fromkeys(members, contents)
             except RevisionError as error:
-                fix = "create the tag or run `git fetch --tags`" if repository is None else _GIVE_ACCESS
-                found |= {app: Contents(omissions=[str(error)], fix=fix, is_out_of_reach=True) for app in members}
+                fix = (
+                    "correct it, or push the tag" if repository else "create the tag or run `git fetch --tags`"
+                )
+                found |= dict.fromkeys(members, Contents(omissions=[str(error)], fix=fix))
     return found
 
 

@@ -15,6 +15,7 @@ from sightline_eks.checks.manifests.workloads import find_pod
 from sightline_eks.checks.readers.yaml_node import Node
 from sightline_eks.components.canary import JUDGE
 from sightline_eks.model.addon_spec import OwnAddon
+from sightline_eks.model.argocd import name_application
 from sightline_eks.model.flow_peers import HTTPS
 from sightline_kube.pods import PodTemplate, templates
 
@@ -71,8 +72,10 @@ def check_providers(folder: Folder) -> Iterator[Finding]:
     "EKS275",
     "release is not judged",
     "With `canary`, a step of a Rollout must use `sightline-canary`. Its arguments must equal the pods' labels "
-    "`tags.datadoghq.com/service` and `/version`, or it finds no requests. The version must also be the image's tag, "
-    "under which the release is reported. A background analysis passes if it is still undecided at the last step.",
+    "`tags.datadoghq.com/service` and `/version`, and `/env` the environment, or it finds no requests. The service "
+    "and the version must also be the workload's name and the first image's tag, under which the release is reported. "
+    "A background analysis passes if it is still undecided at the last step. Without `rollbackWindow`, a rollback "
+    "pauses.",
     fix="Start from the Rollout in `docs/eks/releases.md`.",
     severity=Severity.WARNING,
 )
@@ -87,6 +90,8 @@ def check_canary(folder: Folder) -> Iterator[Finding]:
             if analysis.path == ("spec", "strategy", "canary", "analysis"):
                 yield flag(analysis, "runs in the background, so it passes undecided", "make it a step")
             yield from _check_labels(workload, analysis, pod)
+        if _list_judgments(workload):
+            yield from _check_judged(folder, workload, pod)
 
 
 def _suggest_canary(folder: Folder) -> str:
@@ -160,6 +165,21 @@ def _may_reach(folder: Folder, own: OwnAddon, provider: Node) -> bool:
     return int(port or (HTTPS if scheme == "https" else 80)) in {connection.port for connection in connections}
 
 
+def _check_judged(folder: Folder, rollout: Node, pod: PodTemplate) -> Iterator[Finding]:
+    labels = find_pod(pod)["metadata.labels"]
+    service = labels.child(_LABELS["service"])
+    reported = pod.owner.name.removeprefix(name_application(folder.env, ""))
+    if service and service.text != reported:
+        yield flag(service, f"is not `{reported}`, under which releases are reported", "name the workload like it")
+    env = labels.child("tags.datadoghq.com/env")
+    if env and env.text != folder.env.name:
+        yield flag(env, "hides the pods' requests from the judge", f"it must be `{folder.env.name}`")
+    window = rollout["spec.rollbackWindow.revisions"]
+    if not window.number:
+        fix = "add `rollbackWindow: {revisions: 3}`"
+        yield flag(window, "is not set, so a rollback pauses at the canary: its version ran before", fix)
+
+
 def _check_labels(rollout: Node, analysis: Node, pod: PodTemplate) -> Iterator[Finding]:
     labels = find_pod(pod)["metadata.labels"]
     for name, key in _LABELS.items():
@@ -171,7 +191,7 @@ def _check_labels(rollout: Node, analysis: Node, pod: PodTemplate) -> Iterator[F
             if source.text != label.text:
                 yield flag(source, f"does not give the analysis the pods' {name}", f"it must be `{label.text}`")
     version = labels.child(_LABELS["version"])
-    images = (container["image"].text.partition("@")[0] for container in list_containers(pod))
+    images = (container["image"].text.partition("@")[0] for container in list_containers(pod)[:1])
     if version and version.text not in (image.rpartition("/")[2].partition(":")[2] for image in images):
         yield flag(version, "is not the tag of the pod's image", "change both in each release")
 

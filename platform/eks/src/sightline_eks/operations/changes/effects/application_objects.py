@@ -21,6 +21,7 @@ _HOOK_OF_A_SYNC = re.compile(r"Sync\b|install|upgrade")
 _NOTES = {
     ("Job", "adds"): ", which runs once",
     ("Job", "changes"): ", which runs again only if it is replaced; Kubernetes refuses a new template for it",
+    ("PersistentVolumeClaim", "removes"): ", which Argo CD may not delete: it is out of sync until break-glass does",
 }
 
 

@@ -5,7 +5,8 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 
-from sightline_core.typed_values import dig, mapping, pick, pick_text
+from sightline_core.typed_values import dig, mapping, pick, pick_list, pick_text
+from sightline_eks.gitops.argocd_projects import APPLICATION_KINDS
 from sightline_eks.gitops.sources import DESCRIPTION, NO_REVISION
 from sightline_eks.model.spec import Application
 from sightline_eks.operations.changes.effects import facts
@@ -28,11 +29,15 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class Release:
-    """What Argo CD is told to deploy of an application, how to read that here, and why Argo CD cannot, if so."""
+    """What Argo CD is told to deploy of an application, how to read that here, and why Argo CD cannot, if so.
+
+    `kinds` are those that its project permits, if the project may be older than the application's own revision.
+    """
 
     source: Source
     folder: Application
     obstacle: str = ""
+    kinds: frozenset[str] | None = None
 
 
 def read_own_sources(rendering: Rendering) -> Mapping[str, object]:
@@ -70,7 +75,9 @@ def _list_releases(rendering: Rendering, running: Rendering, *, has_own_hub: boo
             obstacle = f"its project at the environment's revision {revision} does not permit {source.repository}"
         repository = None if source.repository in local else source.repository
         folder = Application(name, source.path, repository=repository, revision=source.revision)
-        releases[name] = Release(source, folder, obstacle)
+        declared = pick_list(running.read_json(SUMMARY), "components", name, "permits", "kinds")
+        kinds = APPLICATION_KINDS.union(declared) if has_own_hub and name in own else None
+        releases[name] = Release(source, folder, obstacle, kinds)
     return releases
 
 
@@ -79,12 +86,23 @@ def list_application_effects(env: Environment, comparison: Comparison) -> Iterat
     pairs = _pair_releases(env, comparison)
     wanted = [side.folder for pair in pairs.values() for side in pair if side and not side.obstacle]
     contents = comparison.read_applications(env, wanted) if comparison.read_applications else {}
-    for name, (old, new) in pairs.items():
+    for name, pair in pairs.items():
+        old, new = (side and _check_kinds(side, contents.get(side.folder)) for side in pair)
         if new and new.obstacle:
             waiting = ApplicationChange(name, "waiting", old.source if old else None, None)
             yield replace(facts.APPLICATION_WAITS.apply(name=name, reason=new.obstacle), application=waiting)
         elif change := _compare(name, old, new, contents):
             yield _describe(change)
+
+
+def _check_kinds(release: Release, contents: Contents | None) -> Release:
+    """Return the release, with an obstacle if its project refuses an object. That fails the whole sync."""
+    if release.obstacle or release.kinds is None or contents is None:
+        return release
+    refused = sorted({f"{item.group}/{item.kind}" for item in contents.objects} - release.kinds)
+    if not refused:
+        return release
+    return replace(release, obstacle=f"its project at the environment's revision does not permit {', '.join(refused)}")
 
 
 def _pair_releases(env: Environment, comparison: Comparison) -> dict[str, tuple[Release | None, Release | None]]:
@@ -140,6 +158,8 @@ def _describe(change: ApplicationChange) -> Effect:
         effect = facts.APPLICATION_CHANGED.apply(name=name, old=_label(old, new), new=_label(new, old))
     if change.not_compared:
         effect = replace(effect, impact=Impact.NEEDS_ORDER, steps=facts.NOT_COMPARED_STEPS)
+    elif any((item.kind, item.action, item.hook) == ("Job", "changes", "") for item in change.objects):
+        effect = replace(effect, impact=Impact.NEEDS_ORDER, steps=facts.CHANGED_JOB_STEPS)
     elif any(item.restarts_pods for item in change.objects):
         effect = replace(effect, impact=Impact.RESTARTS_PODS)
     return replace(effect, application=change)

@@ -193,8 +193,9 @@ APPLICATION_WAITS = Fact(
     Impact.NEEDS_ORDER,
     _GITOPS,
     "Argo CD neither syncs nor heals the application {name} until a promotion: {reason}",
-    ("Promote the environment to a commit whose spec has the application, with its present `repository`.",),
+    ("Promote the environment to a commit whose spec has the application as it is now.",),
 )
+CHANGED_JOB_STEPS = ("A Job with a new template fails the sync: make it a hook, or give it a new name.",)
 NOT_COMPARED_STEPS = ("Before you merge, make it readable and run this again, or review its images and Jobs yourself.",)
 
 # The hub

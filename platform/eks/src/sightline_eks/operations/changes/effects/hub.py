@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from sightline_core.typed_values import dig, mapping, pick
+from sightline_eks.gitops.owner_files import GITOPS
 from sightline_eks.model.external_hub import OWNERS_FOLDER
 from sightline_eks.operations.changes.effects import facts
 from sightline_eks.operations.changes.effects.comparison import read_pin
@@ -13,7 +14,7 @@ from sightline_eks.operations.rendered_files import Rendering
 from sightline_eks.render.files import SUMMARY
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
+    from collections.abc import Collection, Iterator
 
     from sightline_eks.model.component import Json
     from sightline_eks.model.fleet import Environment, Fleet
@@ -38,7 +39,7 @@ def list_hub_effects(env: Environment, comparison: Comparison) -> Iterator[Effec
         yield from _check_agent(env, comparison)
     if env.fleet.external:
         yield from _check_principal(env, comparison)
-        yield from _check_owners_files(comparison)
+        yield from _check_owners_files(env, comparison)
     if _differs(comparison, f"{env.name}/{VAULT_SPEC}"):
         yield facts.VAULT_CONFIGURED.apply(file=f"{env.name}/{VAULT_SPEC}")
     old_source, new_source = (f"{side.get('path')} in {side.get('repository')}" for side in (old, new))
@@ -60,9 +61,10 @@ def _check_addresses(env: Environment, old: Json, new: Json) -> Iterator[Effect]
         yield facts.SECRETS_MOVED.apply()
 
 
-def _check_owners_files(comparison: Comparison) -> Iterator[Effect]:
+def _check_owners_files(env: Environment, comparison: Comparison) -> Iterator[Effect]:
+    of_others = {f"{GITOPS}/{other.name}.yaml" for other in env.fleet.environments if other.name != env.name}
     for service, folder in (("Argo CD", f"{OWNERS_FOLDER}/argocd/"), ("Vault", f"{OWNERS_FOLDER}/vault/")):
-        if _differs(comparison, folder):
+        if _differs(comparison, folder, of_others):
             yield facts.OWNERS_APPLY.apply(service=service, folder=folder)
 
 
@@ -70,8 +72,8 @@ def _format_address(summary: object, service: str) -> str:
     return ":".join(str(part) for key in ("hosts", "ports") if (part := pick(summary, key, service)))
 
 
-def _differs(comparison: Comparison, prefix: str) -> bool:
-    paths = (path for path in {*comparison.before, *comparison.after} if path.startswith(prefix))
+def _differs(comparison: Comparison, prefix: str, ignored: Collection[str] = ()) -> bool:
+    paths = (path for path in {*comparison.before, *comparison.after}.difference(ignored) if path.startswith(prefix))
     return any(comparison.before.get(path) != comparison.after.get(path) for path in paths)
 
 
