@@ -106,9 +106,7 @@ def read_applications(env: Environment, apps: Sequence[Application], rendered: P
                 contents = Contents(omissions=[str(error)], fix=_GIVE_ACCESS, is_out_of_reach=True)
                 found |= dict.fromkeys(members, contents)
             except RevisionError as error:
-                fix = (
-                    "correct it, or push the tag" if repository else "create the tag or run `git fetch --tags`"
-                )
+                fix = "correct it, or push the tag" if repository else "create the tag or run `git fetch --tags`"
                 found |= dict.fromkeys(members, Contents(omissions=[str(error)], fix=fix))
     return found
 
