@@ -53,7 +53,7 @@ class ResourceHistory:
             if all(self._is_own(resource, event) for resource in event.resources):
                 event = event._replace(action=event.action + OWN)
         # AWS's services use a key for whatever is encrypted with it, such as a preview's own log group.
-        elif event.outcome == "ok" and (event.kind != "service" or event.action in CREATIONS):
+        elif event.outcome == "ok" and (not _is_by_aws(event) or event.action in CREATIONS):
             for resource in event.resources:
                 self._note_owner(resource, event)
         return event._replace(resources=(), settings="")
@@ -92,6 +92,11 @@ class ResourceHistory:
             self.trails[name] = Trail(json.dumps(known if new else {}), max(event.time, last.changed))
             _trim(self.trails, MAX_TRAILS)
         return is_harmless
+
+
+def _is_by_aws(event: Event) -> bool:
+    # EC2 attaches an encrypted volume with this role. No role of IAM can have a colon in its name.
+    return event.kind == "service" or "role/aws:ec2-infrastructure" in event.actor
 
 
 def _name_owner(event: Event) -> str:

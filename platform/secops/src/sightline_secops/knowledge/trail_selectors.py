@@ -75,7 +75,9 @@ def _read_basic(basic: _Basic) -> Iterator[Selector]:
         data = access | {"eventCategory": {"equals": ["Data"]}, "resources.type": {"equals": [resources.type]}}
         for arn in resources.values:
             operator = "startsWith" if _PREFIX.fullmatch(arn) else "equals"
-            yield data | {"resources.ARN": {operator: [arn.removesuffix(":::")]}}
+            # Both `arn:aws:s3` and `arn:aws:s3:::` mean all buckets.
+            value = arn.removesuffix(":::") if arn.split(":")[2:] == ["s3", "", "", ""] else arn
+            yield data | {"resources.ARN": {operator: [value]}}
 
 
 def _read_advanced(advanced: _Advanced) -> Selector:

@@ -83,7 +83,11 @@ def is_federated(event: Event) -> bool:
 
 def is_federated_name(actor: str) -> bool:
     """Whether an actor in AWS has the name of a token's subject, and not that of a role, an account or a person."""
-    return ":" in actor and not actor.startswith(("arn:", "aws:", "anonymous:"))
+    prefix, _, subject = actor.partition(":")
+    if "." in prefix:
+        # The subject of a pipeline names its project. An opaque one may be a person's, as are all of Cognito.
+        return not prefix.startswith("cognito-") and (":" in subject or "/" in subject)
+    return bool(prefix and subject) and prefix not in {"arn", "aws", "anonymous"}
 
 
 def split_actor(event: Event) -> tuple[str, str]:
