@@ -23,8 +23,7 @@ from tests.support.servers.kube_apiserver import kube_apiserver
 pytestmark = [pytest.mark.real_servers, pytest.mark.outside_data, pytest.mark.timeout(600)]
 
 NAMES = [addon["name"] for addon in CHARTS["own"]]
-DEPLOYMENT, _ = load(WORKLOAD)
-DEPLOYMENT["spec"]["template"]["spec"]["containers"][0]["image"] += f"@sha256:{'a' * 64}"
+DEPLOYMENT = load(WORKLOAD)[0]
 ROLLOUT = DEPLOYMENT | {"apiVersion": "argoproj.io/v1alpha1", "kind": "Rollout"}
 SCALER = {
     "apiVersion": "keda.sh/v1alpha1",
