@@ -164,4 +164,4 @@ def test_an_application_only_reads_its_own_folder(company):
 
 
 def test_the_detector_reads_its_key(company, tmp_path):
-    assert company[0].read_detector_key(tmp_path) == "value-of-datadog.api_key"
+    assert company[0].read_keys("secops", tmp_path) == {"api-key": "value-of-datadog.api_key"}
