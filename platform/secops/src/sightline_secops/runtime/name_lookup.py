@@ -86,7 +86,7 @@ def check_network(detector: Detector, feedback: Feedback) -> list[str]:
     actor = feedback.actor
     if feedback.actions_from_anywhere == feedback.actions or not detector.lacks_usual_network(actor):
         return []
-    advice = "name each network with --address; the feedback of a pipeline that signs in to AWS by OIDC holds in any"
+    advice = "name each network with --address, or let the pipeline sign in to AWS by OIDC"
     return [f"the actor `{actor}` has no usual network, and this feedback does not hold in a new one; {advice}"]
 
 

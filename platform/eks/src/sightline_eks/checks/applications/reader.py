@@ -49,7 +49,7 @@ _REMOTE_SCHEMA = re.compile(r'"\$ref"\s*:\s*"[^#]')
 _HELM_HOOKS = re.compile(r"(pre|post)-(install|upgrade|delete)|crd-install")
 """The hooks that Argo CD runs. It ignores objects with others, such as a chart's tests."""
 _MAX_ERROR_LENGTH = 400
-_GIVE_ACCESS = "check the revision, and that `git ls-remote` reads this repository without asking"
+_GIVE_ACCESS = "check that `git ls-remote` can read this repository without a prompt"
 
 
 @dataclass(slots=True)

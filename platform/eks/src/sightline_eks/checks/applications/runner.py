@@ -31,7 +31,7 @@ NOT_CHECKED = Code(
     "The folder or chart of an application or own add-on, or a part of it, is missing, empty, or cannot be rendered "
     "offline. Argo CD may fail on it, too. Some notices never fail the check, even with `--strict`: that no folder is "
     "read without the specs, that an add-on's images and rights are not judged, and that an application was read at "
-    "its own revision, or that Git cannot get that revision here.",
+    "its own revision, or that Git cannot reach its repository.",
     fix="Correct `path` or the folder, and keep remote bases and subcharts in the repository.",
 )
 _NO_POLICY = "KUBE023"
