@@ -8,6 +8,11 @@ import zlib
 
 import pytest
 
+from sightline_datadog.settings import Target
+from sightline_secops.kafka.options import KafkaOptions
+from sightline_secops.kafka.worker import Worker
+from sightline_secops.runtime.delivery import Destinations
+from sightline_secops.runtime.pipeline import RunOptions
 from tests.secops.kafka.kit import Group, replay_scopes, wait_for, write_company
 from tests.secops.runtime.grave import list_grave_records
 from tests.secops.runtime.kit import ATTACK, START, attack, routine, secops
@@ -66,6 +71,41 @@ def test_incidents_are_those_of_replay_after_a_kill_a_rebalance_and_a_repeated_b
         wait_for(group.start(*group.scopes), "watching")
         worker.stop(60)
     group.finish(expected)
+
+
+def test_a_worker_that_stops_while_another_joins_hands_over_what_it_has_sent(group):
+    from confluent_kafka import ConsumerGroupState
+
+    from sightline_secops.kafka.supervisor import run_worker
+
+    def answer(request):
+        if request.path.endswith("/events"):
+            events.append(request.path)
+        return json_response({})
+
+    def is_rebalancing():
+        description = group.admin.describe_consumer_groups([group.name])[group.name].result()
+        return description.state == ConsumerGroupState.PREPARING_REBALANCING
+
+    def stop_during_a_rebalance(incident, _scope):
+        if incident.status == "raised":
+            successor = group.start("--datadog", environment={"DD_HOST": server.url, "DD_API_KEY": "local"})
+            successor.until(lambda: events and is_rebalancing(), 50, "join")
+            time.sleep(2)  # the next heartbeat tells of the rebalance
+            signal.raise_signal(signal.SIGTERM)
+
+    events = []
+    attacked_at = int(time.time()) - 7200
+    group.send(as_messages(routine(500, attacked_at - 5 * 86400) + attack(attacked_at)))
+    options = KafkaOptions(group.broker.address, group.name, {"*": "default"}, 6, {"heartbeat.interval.ms": "500"})
+    run = RunOptions(list(group.topics.values()))
+    with MockServer(answer) as server:
+        destinations = Destinations(Target(server.url, "local", "local"))
+        run_worker(Worker(options, run, group.folder / "first", destinations, stop_during_a_rebalance))
+        (successor,) = group.workers
+        wait_for(successor, "scoring the scope")
+        successor.stop(60)
+    assert (len(events), successor.code) == (1, 0)
 
 
 def test_a_worker_that_hung_commits_nothing_over_its_successor(group, company):

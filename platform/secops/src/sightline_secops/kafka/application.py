@@ -103,9 +103,7 @@ class Member(Application):  # type: ignore[misc]
     def _on_revoke(self, consumer: Any, partitions: list[Any]) -> None:
         with self._keep_error():
             if not self._failed:
-                self._flush()
-                self._resources.close()
-                self._fence()
+                self._hand_over()
             super()._on_revoke(consumer, partitions)
         self._stores, self._runners, self._routers = {}, {}, {}
         self._shared.clear()
@@ -115,6 +113,20 @@ class Member(Application):  # type: ignore[misc]
         # Quix would keep the open transaction, and commit it over the work of the new owner.
         with self._keep_error():
             raise KafkaException("this worker was out of touch for too long, and has lost its partitions")
+
+    def _run_dataframe(self, sink: Any = None) -> None:
+        super()._run_dataframe(sink)
+        # A consumer that closes during a rebalance leaves its group before `_on_revoke`, which then cannot commit.
+        if not self._failed:
+            self._hand_over()
+            self._context.commit_checkpoint(force=True)
+
+    def _hand_over(self) -> None:
+        """End the scopes, and put what their next owner needs into the open transaction."""
+        self._flush()
+        self._resources.close()
+        self._fence()
+        self._runners = {}
 
     def _flush(self) -> None:
         """Send what was read, and store its offsets. It must precede every commit."""
