@@ -14,6 +14,8 @@ from pathlib import Path
 import pytest
 import yaml
 
+pytest.importorskip("trustme", reason="trustme comes with the development dependencies")
+
 from tests.slo.canary.builders import new, stable
 from tests.slo.canary.conftest import RELEASES, send_spans
 from tests.support.paths import SIGHTLINE
