@@ -26,6 +26,18 @@ CASES = [
 ]
 
 
+def wait_for_held_job(url):
+    """Wait until Celery's main process knows that all jobs have begun, and that only the held one still runs.
+
+    If SIGTERM overtakes a message of a child, Celery can take 30 seconds more to stop, and 5.6 can hang for ever.
+    """
+    celery = pytest.importorskip("celery")  # the environment of the extra `demo` also collects this file
+    with celery.Celery(broker=url.replace("unix:", "redis+socket:"), set_as_current=False) as app:
+        inspect = app.control.inspect(timeout=30, limit=1)
+        wait_for(lambda: [stats["total"] for stats in inspect.stats().values()] == [{"job_app.work": len(ACTIONS)}])
+        wait_for(lambda: [len(jobs) for jobs in inspect.active().values()] == [1])
+
+
 def run_jobs(commands, mode, launcher, folder):
     with redis_server() as (url, _), receiver() as state, ExitStack() as stack:
         client, *workers = (
@@ -34,6 +46,8 @@ def run_jobs(commands, mode, launcher, folder):
         )
         assert client.wait(60) == 0
         wait_for(lambda: len(read_log(folder, message="note")) == len(ACTIONS) + 1, 60)
+        if commands[0].startswith(CELERY):
+            wait_for_held_job(url)
         stop(folder, *workers)
     return state
 
