@@ -91,6 +91,12 @@ def _no_project():
 
 
 @pytest.fixture(autouse=True, scope="session")
+def _no_links():
+    """Nor must the `origin` of this checkout, to which reports would link."""
+    os.environ["SIGHTLINE_NO_LINKS"] = "1"
+
+
+@pytest.fixture(autouse=True, scope="session")
 def _children_get_signals():
     """`nohup make test-all &` ignores these signals. A child inherits that, but not a handler that does nothing."""
     for number in (signal.SIGINT, signal.SIGHUP):

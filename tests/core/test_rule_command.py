@@ -29,7 +29,7 @@ def test_json_holds_each_code_with_its_page() -> None:
     """The codes are in the order of the arguments."""
     rows = json.loads(run("VLT131", "CORE002", "--json").output)["data"]
     assert [row["code"] for row in rows] == ["VLT131", "CORE002"]
-    assert rows[1]["url"].endswith("/docs/checks/core.md#core002")
+    assert rows[1]["url"] == "sightline rule CORE002"
     assert all(row["title"] and row["explanation"] and row["fix"] for row in rows)
 
 

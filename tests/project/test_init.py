@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from sightline_core import installation
+from sightline_core.origin import Origin
 from sightline_slo.compiler import Options, compile_specs
 from tests.project.files import (
     write,
@@ -15,6 +15,12 @@ from tests.project.files import (
 from tests.support import fast_yaml as yaml
 from tests.support.servers.program import need
 from tests.support.service import wait_for
+
+
+@pytest.fixture(autouse=True)
+def _unknown_origin(monkeypatch):
+    """What `init` says must not depend on the `origin` of this checkout."""
+    monkeypatch.setattr("sightline_project.commands.init.find_origin", Origin)
 
 
 def read_files():
@@ -56,7 +62,7 @@ def test_pages_and_tickets_get_their_handles_only_in_production(cli, options, pa
 def test_it_says_what_it_wrote_before_the_caveats(cli):
     write("monitors/README.md", "theirs")
     lines = cli("init --service billing --notify @ops").text.splitlines()
-    assert [line.split()[0] for line in lines] == [*["wrote"] * 4, "tickets", "before", "monitors/", "next:"]
+    assert [line.split()[0] for line in lines] == [*["wrote"] * 4, "tickets", "before", "in", "monitors/", "next:"]
 
 
 def test_existing_files_are_neither_changed_nor_taken_in(cli):
@@ -95,14 +101,12 @@ def test_an_invalid_name_writes_nothing(cli, options):
     assert read_files() == {}
 
 
-def test_the_workflow_is_at_the_root_and_has_no_credentials(cli, monkeypatch):
+def test_the_workflow_is_at_the_root(cli, monkeypatch):
     subprocess.run(["git", "init", "-q"], check=True)
     Path("team").mkdir()
     monkeypatch.chdir("team")
-    monkeypatch.setattr(installation, "_source", lambda: " @ git+https://me:secret@example.com/sightline@v1")
     cli("init")
     workflow = yaml.safe_load(Path("../.github/workflows/sightline-repo-team.yml").read_text())
-    assert workflow["env"]["SIGHTLINE"] == "sightline-toolkit[datadog] @ git+https://example.com/sightline@v1"
     assert workflow["defaults"]["run"]["working-directory"] == "team"
 
 

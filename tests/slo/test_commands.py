@@ -60,7 +60,7 @@ def test_json_holds_the_findings(command: str, folder: Path, capsys: pytest.Capt
     ((finding,)) = envelope["diagnostics"]
     assert finding["code"] == "SLO010"
     assert finding["span"]["line"] == 5
-    assert finding["url"].endswith("/docs/checks/slo.md#slo010")
+    assert finding["url"] == "sightline rule SLO010"
 
 
 @pytest.mark.parametrize("command", ["validate", "compile", "plan", "push"])

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from functools import lru_cache
 from textwrap import wrap
 
-from sightline_core.diagnostics import Diagnostic, Severity, Span, ordered, split_lines
+from sightline_core.diagnostics import Diagnostic, Severity, Span, ordered, page, split_lines
 from sightline_core.outputs import log
 from sightline_core.outputs.log import visible
 from sightline_core.quantities import count_of
@@ -63,7 +63,7 @@ def _draw(item: Diagnostic, sources: Mapping[str, str], *, color: bool, width: i
         for number, text in _excerpt(span, label, mark, sources, width - gutter - 3):
             shown = str(number or "").rjust(gutter)
             lines.append(paint(f"{shown} |", _FRAME) + (f" {text}" if text else ""))
-    see = f"sightline rule {item.code}" if item.url else ""
+    see = page(item.code) if item.url else ""
     for word, text in (("help", item.help), ("note", item.note), ("see", see)):
         if text:
             first = f"{pad} = {word}: "

@@ -61,7 +61,7 @@ class Diagnostic:
     """A finding.
 
     `message` says what is wrong, `label` is printed at the position and says why, `help` says how to fix it, `note` has
-    background, and `url` explains the code.
+    background, and `url` says where the code is explained.
     """
 
     code: str
@@ -76,12 +76,12 @@ class Diagnostic:
 
     @staticmethod
     def error(code: str, message: str, span: Span | None = None, fix: str = "", *, note: str = "") -> Diagnostic:
-        """Return an error that links to the page of its code."""
+        """Return an error that names the explanation of its code."""
         return Diagnostic(code, Severity.ERROR, message, span, help=fix, note=note, url=page(code))
 
     @staticmethod
     def warning(code: str, message: str, span: Span | None = None, fix: str = "", *, note: str = "") -> Diagnostic:
-        """Return a warning that links to the page of its code."""
+        """Return a warning that names the explanation of its code."""
         return Diagnostic(code, Severity.WARNING, message, span, help=fix, note=note, url=page(code))
 
     @property
@@ -90,12 +90,9 @@ class Diagnostic:
         return self.severity is Severity.ERROR
 
 
-ADDRESS = "https://git.example.com/sightline"
-
-
 def page(code: str) -> str:
-    """Return the URL of the page that explains a code."""
-    return f"{ADDRESS}/blob/main/docs/checks/{code.rstrip('0123456789').lower()}.md#{code.lower()}"
+    """Return the command that explains a code. Reports replace it by a link if they can: see `origin.link_code`."""
+    return f"sightline rule {code}"
 
 
 _RANK = {severity: rank for rank, severity in enumerate(Severity)}

@@ -7,10 +7,9 @@ import shlex
 import sys
 from importlib.util import find_spec
 from pathlib import Path
+from typing import Any
 
-from sightline_core.diagnostics import ADDRESS
 from sightline_core.errors import SightlineError
-from sightline_core.outputs.urls import remove_login
 
 DISTRIBUTION = "sightline-toolkit"
 
@@ -96,22 +95,22 @@ def install_command(extra: str) -> str:
     return f"{python} -m pip install {requirement}" if find_spec("pip") else f"uv pip install -p {python} {requirement}"
 
 
-def portable_requirement(extra: str) -> str:
-    """Return a requirement for another machine: from this installation's URL without credentials, else from ours."""
-    url = _source().removeprefix(" @ ")
-    if not url.startswith("git+https://"):
-        url = f"git+{ADDRESS}"
-    return f"{DISTRIBUTION}[{extra}] @ {remove_login(url)}" if extra else f"{DISTRIBUTION} @ {remove_login(url)}"
+def read_direct_url() -> dict[str, Any]:
+    """Return what the installer recorded about the source; empty if that was an index.
+
+    https://packaging.python.org/specifications/direct-url-data-structure/
+    """
+    from importlib.metadata import PackageNotFoundError, distribution
+
+    try:
+        return dict(json.loads(distribution(DISTRIBUTION).read_text("direct_url.json") or "{}"))
+    except (PackageNotFoundError, ValueError):
+        return {}
 
 
 def _source() -> str:
     """Return ` @ URL` if the distribution was installed from a URL or a file; empty if from an index."""
-    from importlib.metadata import PackageNotFoundError, distribution
-
-    try:
-        recorded = json.loads(distribution(DISTRIBUTION).read_text("direct_url.json") or "{}")
-    except (PackageNotFoundError, ValueError):
-        return ""
+    recorded = read_direct_url()
     if "url" not in recorded:
         return ""
     control = recorded.get("vcs_info", {})

@@ -8,6 +8,7 @@ from collections.abc import Iterable
 from typing import Any
 
 from sightline_core.diagnostics import Diagnostic, Related, Severity, Span
+from sightline_core.origin import link_code
 from sightline_core.outputs import log
 
 VERSION = 1
@@ -24,7 +25,7 @@ def envelope(data: Any, diagnostics: Iterable[Diagnostic] = ()) -> dict[str, Any
 
 def as_json(diagnostic: Diagnostic) -> dict[str, Any]:
     """Return a finding as a JSON object without empty fields; `span` is null if it has no position."""
-    plain = dataclasses.asdict(diagnostic)
+    plain = dataclasses.asdict(diagnostic) | {"url": link_code(diagnostic.code, diagnostic.url)}
     kept = {key: value for key, value in plain.items() if value not in ("", ())}
     return {**kept, "span": plain["span"], "severity": str(diagnostic.severity)}
 

@@ -20,6 +20,7 @@ def main(codes: tuple[str, ...], *, every: bool, as_json: bool) -> int:
     from sightline_core.codes import find
     from sightline_core.diagnostics import page
     from sightline_core.json_output import dumps, envelope
+    from sightline_core.origin import link_code
     from sightline_core.suggestions import did_you_mean
 
     if not codes and not every:
@@ -33,7 +34,8 @@ def main(codes: tuple[str, ...], *, every: bool, as_json: bool) -> int:
     console = Console.detect()
     if as_json:
         rows = [
-            {"code": code, "title": code.summary, "explanation": code.explanation, "fix": code.fix, "url": page(code)}
+            {"code": code, "title": code.summary, "explanation": code.explanation, "fix": code.fix}
+            | {"url": link_code(code, page(code))}
             for code in chosen
         ]
         console.out(dumps(envelope(rows)), end="")

@@ -12,7 +12,8 @@ import yaml
 
 from sightline_core.errors import SightlineError
 from sightline_core.git import name_repository, query_git
-from sightline_core.installation import portable_requirement
+from sightline_core.installation import DISTRIBUTION
+from sightline_core.origin import Origin
 from sightline_core.project.model import Part, Project
 from sightline_core.project.reader import read_project
 from sightline_core.project.spec import NAME
@@ -173,7 +174,7 @@ def name_dashboard(dashboards: Part, service: Service) -> Path:
     return dashboards.path / f"{service.name.replace('-', '_')}_overview.py"
 
 
-def build_workflow(project: Project) -> tuple[Path, str]:
+def build_workflow(project: Project, origin: Origin) -> tuple[Path, str]:
     """Return the workflow of a project in the working directory; GitHub only reads it at the repository's root."""
     here = Path()
     folder = query_git(here, "rev-parse", "--show-prefix").rstrip("/")
@@ -183,12 +184,14 @@ def build_workflow(project: Project) -> tuple[Path, str]:
         branch = query_git(here, "branch", "--list", "--format=%(refname:short)", "main", "master").partition("\n")[0]
     name = f"sightline-{project.name}" if folder else "sightline"
     prometheus = project.environments[0].prometheus is not None
+    # With `browser`, the workflow goes on working when journeys or probes are added.
+    extras = "browser" if prometheus else "browser,datadog"
     text = render_workflow(
         name,
         [env.name for env in project.environments],
         branch=branch or "main",
         folder=folder or ".",
-        requirement=portable_requirement("" if prometheus else "datadog"),
+        requirement=f"{DISTRIBUTION}[{extras}] @ git+{origin.address or 'ADDRESS'}@{origin.commit or 'COMMIT'}",
         prometheus=prometheus,
     )
     return Path(query_git(here, "rev-parse", "--show-cdup"), ".github/workflows", f"{name}.yml"), text

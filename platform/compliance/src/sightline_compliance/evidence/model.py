@@ -11,12 +11,12 @@ from typing import Any
 
 from sightline_compliance.checking import AcceptedRisk
 from sightline_compliance.project.time_values import parse_time
-from sightline_core.diagnostics import ADDRESS
+from sightline_core.identifiers import IDENTIFIER_BASE
 from sightline_core.outputs.times import format_timestamp
 from sightline_signing.intoto import Statement, Subject
 
-OBSERVATION = f"{ADDRESS}/compliance/observation/v1"
-RUN = f"{ADDRESS}/compliance/run/v1"
+OBSERVATION = f"{IDENTIFIER_BASE}/compliance/observation/v1"
+RUN = f"{IDENTIFIER_BASE}/compliance/run/v1"
 _JUSTIFICATIONS = ("exclusions", "inclusions", "switched_off")
 
 

@@ -10,6 +10,7 @@ from typing import Any
 from urllib.parse import quote
 
 from sightline_core.diagnostics import Diagnostic, Span
+from sightline_core.origin import link_code
 from sightline_core.outputs.log import visible
 
 
@@ -61,5 +62,6 @@ class Report:
 
 def words(finding: Diagnostic) -> str:
     """Return the texts of a finding, one on each line, without its position."""
-    named = {"here": finding.label, "help": finding.help, "note": finding.note, "see": finding.url}
+    see = link_code(finding.code, finding.url)
+    named = {"here": finding.label, "help": finding.help, "note": finding.note, "see": see}
     return "\n".join([visible(finding.message), *(f"{name}: {visible(text)}" for name, text in named.items() if text)])

@@ -12,6 +12,7 @@ from sightline_core.diagnostics import Diagnostic, Severity, Span, split_lines
 from sightline_core.formats.report import Report, words
 from sightline_core.installation import version
 from sightline_core.json_output import dumps
+from sightline_core.origin import link_code
 
 NAME = "sarif"
 QUIET = True
@@ -44,10 +45,10 @@ def render(report: Report) -> str:
 
 def _rule(code: str, report: Report) -> dict[str, Any]:
     first = next(finding for finding in report.findings if finding.code == code)
-    # Without `helpUri`, because the repository may be at another address: the text has the URL.
+    # Without `helpUri`, because there may be no link.
     return {
         "id": code,
-        "help": {"text": f"see {first.url}" if first.url else code},
+        "help": {"text": f"see {link_code(code, first.url)}" if first.url else code},
         "defaultConfiguration": {"level": _LEVELS[first.severity]},
     }
 

@@ -6,7 +6,6 @@ from dataclasses import dataclass
 from functools import cache
 from typing import TYPE_CHECKING, Any
 
-from sightline_core.diagnostics import ADDRESS
 from sightline_datadog.evaluate.formula import compute_on_sums
 from sightline_datadog.evaluate.metric_slo import MetricSlo
 from sightline_datadog.evaluate.slos import read_slo
@@ -29,8 +28,8 @@ if TYPE_CHECKING:
 DELAY_S = 15
 """From an event until a monitor has seen it: the export of metrics, and the next evaluation."""
 _CHART_S = 900
-_REPOSITORY = f"{ADDRESS}/blob/main/"
-"""The demo needs no network, so the page names a runbook by its path in the clone."""
+_REPOSITORY = "https://git.example.com/sightline/blob/main/"
+"""The sample address in the shop's specs. The page names a runbook by its path in the clone instead."""
 
 
 @dataclass(frozen=True, slots=True)

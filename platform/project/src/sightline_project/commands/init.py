@@ -23,6 +23,7 @@ from sightline_core.console import Console
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 from sightline_core.json_output import dumps, envelope
+from sightline_core.origin import Origin, find_origin
 from sightline_core.project.model import Project
 from sightline_project.loader import find_file, load_project
 from sightline_project.scaffold import (
@@ -109,9 +110,11 @@ def command(name: str | None, prometheus: str, *, discover: bool, as_json: bool,
             is_named = len(services) == 1 and (discover or answers["service"])
             name = name or (services[0].name if is_named else name_project())
             project = start_project(name, environments, prometheus)
-            files = dict([(project.file, project.text), build_workflow(project)])
-            needed = "the address" if for_prometheus else "the keys and the address"
-            caveats.append(f"before you commit the workflow, set {needed} that its comments name")
+            origin = find_origin()
+            workflow, text = build_workflow(project, origin)
+            files = {project.file: project.text, workflow: text}
+            if not os.path.lexists(workflow):
+                caveats += _explain_workflow(origin, for_prometheus=for_prometheus)
             existing = filter(os.path.isdir, ("slos", "monitors", "dashboards", "journeys"))
             caveats += [f"{path}/ is not checked or pushed until you name it in {project.file}" for path in existing]
         if session:
@@ -123,6 +126,20 @@ def command(name: str | None, prometheus: str, *, discover: bool, as_json: bool,
     if services:
         _explain_next(caveats, console, for_prometheus=for_prometheus)
     return code
+
+
+def _explain_workflow(origin: Origin, *, for_prometheus: bool) -> Iterator[str]:
+    if not for_prometheus:
+        yield "before you commit the workflow, set the keys that its comments name"
+    if origin.address:
+        yield f"the workflow installs Sightline from {origin.address}; CI must be able to read commit {origin.commit}"
+        if not origin.is_pushed:
+            yield "that commit is on no branch of the clone's `origin`: push it, or name another one in the workflow"
+        return
+    missing = "ADDRESS by the HTTPS address of Sightline's repository"
+    if not origin.commit:
+        missing += ", and COMMIT by one of its commits"
+    yield f"in the workflow, replace {missing}; CI must be able to read the commit there"
 
 
 def _explain_next(caveats: Sequence[str], console: Console, *, for_prometheus: bool) -> None:

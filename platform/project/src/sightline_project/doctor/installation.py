@@ -56,5 +56,6 @@ def _check_browser() -> Verdict:
         return Verdict.of("program", error)
     except Error:
         fix = "install Chromium, or run `playwright install --only-shell chromium`"
-        return Verdict("failed", "program", "Chromium is not installed, for journeys", fix)
+        # No failure: a CI job that only pushes the monitors needs no browser, and neither do probes.
+        return Verdict("warning", "program", "Chromium is not installed, so journeys cannot run here", fix)
     return Verdict("ok", "program", "Chromium")

@@ -9,9 +9,9 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import urlsplit
 
-from sightline_core.diagnostics import ADDRESS
 from sightline_core.errors import SightlineError
 from sightline_core.git import query_git, run_git
+from sightline_core.identifiers import IDENTIFIER_BASE
 from sightline_core.programs import require_program
 
 _SCP = re.compile(r"(?:[^/]*@)?([\w.-]{2,}):(?!//)/?([^@\\]+)")
@@ -19,7 +19,7 @@ _SCP = re.compile(r"(?:[^/]*@)?([\w.-]{2,}):(?!//)/?([^@\\]+)")
 
 GITHUB_BUILD = "https://actions.github.io/buildtypes/workflow/v1"
 GITLAB_BUILD = "https://gitlab.com/gitlab-org/gitlab-runner/-/blob/v{}/PROVENANCE.md"
-OTHER_BUILD = f"{ADDRESS}/blob/main/docs/slsa.md#other-builds"
+OTHER_BUILD = f"{IDENTIFIER_BASE}/blob/main/docs/slsa.md#other-builds"
 UNNAMED_BUILDER = "urn:sightline:builder:unnamed"
 
 

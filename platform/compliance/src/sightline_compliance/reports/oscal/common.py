@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 
 from trestle.oscal import OSCAL_VERSION
 
-from sightline_core.diagnostics import ADDRESS
+from sightline_core.identifiers import IDENTIFIER_BASE
 from sightline_core.outputs.log import visible
 from sightline_core.outputs.times import format_timestamp
 
@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     from sightline_compliance.assessment.model import Assessment
 
 Json = dict[str, Any]
-NAMESPACE = f"{ADDRESS}/ns/oscal"
+NAMESPACE = f"{IDENTIFIER_BASE}/ns/oscal"
 PROFILE = "profiles/sightline/profile.json"
 SECURITY_PLAN = "system-security-plans/sightline/system-security-plan.json"
 PLAN = "assessment-plans/sightline/assessment-plan.json"
