@@ -6,6 +6,8 @@ import pytest
 
 from sightline_core.errors import SightlineError
 from sightline_slo.canary.analysis import select_indicators
+from sightline_slo.canary.environments import is_same_env, names_other_stage
+from sightline_slo.canary.indicators import OtherEnvironmentError
 from sightline_slo.canary.model import Counts, Endpoint, Question, Verdict
 from sightline_slo.canary.text import format_markdown, format_text
 from sightline_slo.canary.waiting import wait_for_verdict
@@ -191,6 +193,32 @@ def test_several_environments_are_refused():
         select_indicators(slos, Question("biling", "1.1", NOW))
     with pytest.raises(SightlineError, match="no SLO `latency`"):
         select_indicators(slos, Question("cart", "1.1", NOW, slos=("latency",)))
+
+
+@pytest.mark.parametrize(("bad", "verdict"), [(0, "too_little_data"), (30, "worse")])
+def test_an_slo_with_only_another_environment_prevents_a_pass_but_hides_no_failure(bad, verdict):
+    def read(*_arguments, **_options):
+        raise OtherEnvironmentError(["staging"], "prod")
+
+    foreign = indicator(key="billing-latency")
+    foreign.source.read = read
+    assert look(indicator(stable(), new(bad=bad)), foreign).verdict == verdict
+
+
+@pytest.mark.parametrize(
+    ("name", "env", "is_same", "is_other_stage"),
+    [
+        ("Production-EU", "prod_eu", True, False),
+        ("prod-us", "prod-eu", False, False),
+        ("pre-production", "prod", False, True),
+        ("shop-staging2", "prod", False, True),
+        ("shop-prod", "stg", False, True),
+        ("shop-prod", "eu", False, False),
+        ("devices", "prod", False, False),
+    ],
+)
+def test_names_of_environments(name, env, is_same, is_other_stage):
+    assert (is_same_env(name, env), names_other_stage(name, env)) == (is_same, is_other_stage)
 
 
 def test_without_an_slo_there_is_too_little_data():

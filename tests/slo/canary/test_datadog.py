@@ -106,6 +106,13 @@ def test_an_slo_is_found_by_the_environment_of_its_tag_or_its_queries(canary, re
     assert [canary("spelled", "--env", env)[0] for env in ("prod", "production", "staging")] == [1, 1, 3]
 
 
+def test_a_tag_does_not_make_the_queries_of_staging_count_for_production(canary, releases):
+    send_spans(releases, "copied", [Traffic("1.0", 30, 1, 20, env="staging"), Traffic("1.1", 15, 1, 20, env="staging")])
+    hits = "sum:trace.flask.request.hits{service:copied,env:staging}.as_count()"
+    add_slo(releases, "copied", f"{hits} - {hits.replace('hits', 'errors')}", hits, "env:prod")
+    assert [canary("copied", "--env", env)[0] for env in ("staging", "prod")] == [0, 3]
+
+
 def test_a_version_that_has_long_run_alone_needs_the_start_of_its_rollout(canary, releases):
     send_spans(releases, "settled", [Traffic("1.0", 60, 41, 20), Traffic("1.1", 40, 1, 20)])
     hits = "sum:trace.flask.request.hits{service:settled,env:prod}.as_count()"

@@ -25,6 +25,24 @@ RELEASES = {
     "namespaced": [stable(env='namespace="prod"'), new(env='namespace="staging"')],
     "half-labelled": [stable(), new(env='env="staging"')],
 }
+ONLY_STAGING = {
+    f"only-staging-{number}": label
+    for number, label in enumerate(
+        (
+            'deployment_environment_name="staging"',
+            'deployment_environment="staging"',
+            'env="staging",namespace="prod"',
+            'env="prod",exported_env="staging"',
+            'environment="blue"',
+            'Environment="Staging"',
+            'namespace="shop-staging"',
+            'kubernetes_namespace="stg"',
+        )
+    )
+}
+ONLY_PROD = {"spelled": 'env="Production"', "in-a-namespace": 'namespace="shop"', "in-prod": 'namespace="shop-prod"'}
+RELEASES |= {job: [stable(env=label), new(env=label)] for job, label in (ONLY_STAGING | ONLY_PROD).items()}
+RELEASES["selected"] = [stable(env='env="prod-eu"'), new(env='env="prod-eu"')]
 OTEL = "version: sightline/v1\nservice: {}\nslos: [{{name: availability, objective: 99.5, sli: {{otel: {{}}}}}}]\n"
 SLOTH = """\
 version: prometheus/v1
@@ -112,8 +130,32 @@ def test_staging_does_not_pass_production(server, capsys, service):
     assert (code, "sent nothing" in data["summary"]) == (3, True)
 
 
+@pytest.mark.usefixtures("folder")
+def test_a_server_with_only_another_environment_passes_nothing(server, capsys):
+    options = ("--prometheus", server.url, "--specs", "slos", "--env", "prod")
+    answers = {service: judge(capsys, service, *options) for service in ONLY_STAGING}
+    found = {service: (code, "none is in prod" in data["summary"]) for service, (code, data) in answers.items()}
+    assert found == dict.fromkeys(ONLY_STAGING, (3, True))
+
+
+@pytest.mark.usefixtures("folder")
+def test_production_passes_without_a_label_or_in_another_spelling(server, capsys):
+    options = ("--prometheus", server.url, "--specs", "slos", "--env", "prod")
+    services = ["good", *ONLY_PROD]
+    assert {service: judge(capsys, service, *options)[0] for service in services} == dict.fromkeys(services, 0)
+
+
+@pytest.mark.parametrize(("env", "code"), [("prod", 0), ("staging", 3)])
+def test_an_slo_may_select_its_environment_by_another_name(server, folder, capsys, env, code):
+    (folder / "own.yaml").write_text(
+        OTEL.format("selected").replace("otel: {}", "otel: {env: prod-eu, env_label: env}")
+    )
+    assert judge(capsys, "selected", "--prometheus", server.url, "--specs", "own.yaml", "--env", env)[0] == code
+
+
 def write_project(folder, url):
     project = {"version": "sightline/project/v1", "name": "shop", "prometheus": {"url": url}}
+    project["environments"] = {"prod": {}}
     project["slos"] = {"path": "slos", "backend": "prometheus", "exclude": ["draft"]}
     (folder / "slos/draft.yaml").write_text(OTEL.format("failing"))
     (folder / "sightline.yaml").write_text(yaml.safe_dump(project))
@@ -130,7 +172,8 @@ def test_a_project_needs_no_options_and_its_server_needs_no_project(server, fold
         (folder / "specs" / name).write_text(text)
     monkeypatch.chdir(folder / "specs")
     _listen, *options = objects["Deployment"]["spec"]["template"]["spec"]["containers"][0]["args"]
-    assert judge(capsys, "failing", *(option.replace("=/specs/", "=") for option in options))[0] == 1
+    options = [option.replace("=/specs/", "=") for option in options]
+    assert [judge(capsys, service, *options)[0] for service in ("failing", "only-staging-0")] == [1, 3]
 
 
 @table(

@@ -11,7 +11,7 @@ from sightline_core.quantities import count_of, join_names
 from sightline_core.suggestions import did_you_mean, suggestion
 from sightline_datadog.names import normalize_tag_value
 from sightline_slo.canary.evidence import add_evidence, choose_range
-from sightline_slo.canary.indicators import Indicator, UnsplittableError, read_events
+from sightline_slo.canary.indicators import Indicator, OtherEnvironmentError, UnsplittableError, read_events
 from sightline_slo.canary.judge import find_baseline, judge
 from sightline_slo.canary.model import HOUR_S, Question, Report, SloResult, Verdict, Versions
 from sightline_slo.canary.rollout import NoRolloutError, Rollout, find_rollout, name_version
@@ -75,6 +75,8 @@ def analyse(indicators: Sequence[Indicator], question: Question, now: int, *, is
             versions = read_events(indicator, question.version, times).get("", {})
             _require_one_counter(versions)
             events[number] = versions
+        except OtherEnvironmentError as error:
+            skipped.append(SloResult(indicator.key, Verdict.TOO_LITTLE_DATA, str(error)))
         except UnsplittableError as error:
             skipped.append(SloResult(indicator.key, Verdict.NOT_JUDGED, str(error)))
     for number in _find_foreign(indicators, events, question.version):
@@ -82,7 +84,8 @@ def analyse(indicators: Sequence[Indicator], question: Question, now: int, *, is
         skipped.append(SloResult(indicators[number].key, Verdict.NOT_JUDGED, "it counts the events of another service"))
     if not events:
         is_final = all(indicator.problem for indicator in indicators)
-        return _make_undecided(question, "no SLO can be split by version", skipped, is_final=is_final)
+        reasons = (result.reason for result in skipped if result.verdict is Verdict.TOO_LITTLE_DATA)
+        return _make_undecided(question, next(reasons, "no SLO can be split by version"), skipped, is_final=is_final)
     try:
         rollout = find_rollout(events.values(), question, end, times.step)
     except NoRolloutError as error:

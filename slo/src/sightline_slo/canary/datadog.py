@@ -18,7 +18,17 @@ from sightline_datadog.series import Data, Failed, read_series, require_counts, 
 from sightline_datadog.sync.listing import list_entries
 from sightline_datadog.sync.metric_tags import is_trace_metric
 from sightline_datadog.sync.responses import extract
-from sightline_slo.canary.indicators import JOURNEYS, Indicator, Line, Range, Terms, UnsplittableError, add_terms
+from sightline_slo.canary.environments import names_other_stage
+from sightline_slo.canary.indicators import (
+    JOURNEYS,
+    Indicator,
+    Line,
+    OtherEnvironmentError,
+    Range,
+    Terms,
+    UnsplittableError,
+    add_terms,
+)
 from sightline_slo.canary.model import NO_VERSION, Question, Trace
 from sightline_slo.status.model import SloStatus, State, find_env, tag_value
 
@@ -67,6 +77,10 @@ class DatadogSource:
 
     def read(self, queries: Sequence[tree.MetricQuery], times: Range, *, by_endpoint: bool) -> list[Line]:
         """See `Source.read`."""
+        # The SLO may have been found by its tag, which its queries contradict.
+        selected = [env for query in queries for env in _list_fixed(query, "env")]
+        if self.env and (others := [env for env in selected if names_other_stage(env, self.env)]):
+            raise OtherEnvironmentError(others, self.env)
         lines = self._read(queries, times, by_endpoint=by_endpoint, by_env=True)
         if not any(line.version for line in lines) and not all(map(_selects_env, queries)):
             # The metrics may have a version, but no environment.

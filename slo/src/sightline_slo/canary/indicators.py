@@ -20,6 +20,14 @@ class UnsplittableError(Exception):
     """Says why the events of an SLO cannot be divided among versions."""
 
 
+class OtherEnvironmentError(UnsplittableError):
+    """An SLO has only events of other environments. Unlike other SLOs that cannot be split, it prevents a pass."""
+
+    def __init__(self, found: Iterable[str], env: str) -> None:
+        fix = "if that is the same environment, give its name as the variable `env`"
+        super().__init__(f"its events are in {join_names(sorted(set(found)))}, and none is in {env}; {fix}")
+
+
 @dataclass(frozen=True, slots=True)
 class Range:
     """The time from `start` up to `end` in Unix seconds, which are multiples of `step`."""
@@ -54,7 +62,7 @@ class Source(Protocol):
 
         Raises:
             SightlineError: the server did not answer, or a query failed.
-            UnsplittableError: the server does not keep a tag that is needed.
+            UnsplittableError: the server does not keep a tag that is needed, or has only other environments.
         """
 
     def find_trace(self, indicator: Indicator, question: Question, times: Range, endpoint: str) -> Trace | None:

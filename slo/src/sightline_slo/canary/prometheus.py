@@ -5,7 +5,17 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any
 
-from sightline_slo.canary.indicators import JOURNEYS, Indicator, Line, Range, Terms, UnsplittableError, add_terms
+from sightline_slo.canary.environments import is_same_env, names_other_stage
+from sightline_slo.canary.indicators import (
+    JOURNEYS,
+    Indicator,
+    Line,
+    OtherEnvironmentError,
+    Range,
+    Terms,
+    UnsplittableError,
+    add_terms,
+)
 from sightline_slo.model import Backend, Events, Query, Slo
 from sightline_slo.promql import escape_pattern
 from sightline_slo.promql.counters import list_counters
@@ -28,9 +38,15 @@ _ENDPOINT_LABELS = (
     "path",
 )  # fmt: skip
 _ENV_LABELS = (
-    "deployment_environment_name", "deployment.environment.name", "deployment_environment", "env", "environment",
-    "namespace", "k8s_namespace_name",
+    "deployment_environment_name", "deployment.environment.name", "deployment_environment", "deployment.environment",
+    "exported_env", "exported_environment", "env", "environment", "Env", "Environment", "ENV", "ENVIRONMENT",
+    "sightline_env", "tags_datadoghq_com_env",
 )  # fmt: skip
+_PLACE_LABELS = (
+    "namespace", "k8s_namespace_name", "k8s.namespace.name", "kubernetes_namespace", "service_namespace",
+    "service.namespace", "stage",
+)  # fmt: skip
+"""These stand for the environment if a series has none, but may have any other name, such as that of a team."""
 _LOOKBACK = "15m"
 """A series that comes back within this time continues its count."""
 
@@ -79,17 +95,27 @@ class PrometheusSource:
     def read(self, queries: Sequence[Selector], times: Range, *, by_endpoint: bool) -> list[Line]:
         """See `Source.read`."""
         lines = []
+        possible = []
         for selector in queries:
+            selected = {value for _, operator, value in selector.matchers if operator == "="}
             query = _build_query(selector, times.step, by_endpoint=by_endpoint)
             for labels, values in self.api.matrix(query, times.start + times.step, times.end, times.step):
                 version = _pick_label(labels, VERSION_LABELS)
                 endpoint = _pick_label(labels, _ENDPOINT_LABELS)
+                stated = _pick_label(labels, _ENV_LABELS)
                 # The job of OTLP metrics is `namespace/name`.
-                env = _pick_label(labels, _ENV_LABELS) or labels.get("job", "").rpartition("/")[0]
+                env = stated or _pick_label(labels, _PLACE_LABELS) or labels.get("job", "").rpartition("/")[0]
                 if points := {second - times.step: value for second, value in values if value > 0}:
                     lines.append(Line(selector, version, endpoint, env, points))
-        # The server of an environment may spell its name in another way than the project does.
-        return [line for line in lines if self.env and line.env in {"", self.env}] or lines
+                    # A namespace, or an environment that the SLO asks for, need not have the name of `self.env`.
+                    if (not stated or stated in selected) and not names_other_stage(env, self.env):
+                        possible.append(lines[-1])
+        if not self.env or not lines:
+            return lines
+        own = [line for line in lines if not line.env or is_same_env(line.env, self.env)] or possible
+        if not own:
+            raise OtherEnvironmentError((line.env for line in lines), self.env)
+        return own
 
     def find_trace(self, indicator: Indicator, question: Question, times: Range, endpoint: str) -> Trace | None:
         """Return None, because Prometheus has no traces."""
@@ -123,7 +149,7 @@ def _build_query(selector: Selector, step: int, *, by_endpoint: bool) -> str:
     series = format_selector(selector.metric, selector.matchers)
     now = f"last_over_time({series}[{_LOOKBACK}])"
     before = f"last_over_time({series}[{_LOOKBACK}] offset {step}s)"
-    labels = ["job", *VERSION_LABELS, *_ENV_LABELS, *(_ENDPOINT_LABELS if by_endpoint else ())]
+    labels = ["job", *VERSION_LABELS, *_ENV_LABELS, *_PLACE_LABELS, *(_ENDPOINT_LABELS if by_endpoint else ())]
     # Prometheus 2 refuses names with dots.
     names = [format_name(name) for name in labels if "." in selector.metric or "." not in name]
     return f"sum by ({', '.join(names)}) (({now} - {before}) >= 0 or {now})"

@@ -1,0 +1,34 @@
+"""Tells another spelling of an environment's name from the name of another environment."""
+
+from __future__ import annotations
+
+import re
+
+_SPELLINGS = {
+    "prod": ("prod", "production", "prd", "live"),
+    "staging": ("staging", "stage", "stg"),
+    "dev": ("dev", "development"),
+    "test": ("test", "testing"),
+    **{name: (name,) for name in ("qa", "uat", "preprod", "nonprod", "preview", "sandbox")},
+}
+_STAGES = {spelling: stage for stage, spellings in _SPELLINGS.items() for spelling in spellings}
+
+
+def is_same_env(name: str, env: str) -> bool:
+    """Whether two names differ only in spelling, as `Production-EU` and `prod_eu` do."""
+    return _list_words(name) == _list_words(env)
+
+
+def names_other_stage(name: str, env: str) -> bool:
+    """Whether a name such as `shop-staging` has a stage that `env` lacks. An `env` without one may be production."""
+    own = _find_stages(env) or {"prod"}
+    return not _find_stages(name) <= own
+
+
+def _list_words(name: str) -> list[str]:
+    joined = re.sub(r"(pre|non)[\W_]?prod(uction)?", r"\1prod", name.lower())
+    return [_STAGES.get(word, word) for word in re.findall(r"[^\W\d_]+|\d+", joined)]
+
+
+def _find_stages(name: str) -> set[str]:
+    return _SPELLINGS.keys() & _list_words(name)
