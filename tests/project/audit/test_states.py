@@ -5,7 +5,7 @@ import pytest
 from sightline_core.outputs.times import format_timestamp
 from sightline_project.audit.checkpoint import Checkpoint
 from sightline_project.audit.runner import Audit, Request
-from sightline_project.audit.text import describe_replays, list_details
+from sightline_project.audit.text import describe_replays, format_lines, list_details
 from tests.datadog.sync.builders import Api
 from tests.project.doctor.builders import NOW, QUERY, answer_queries
 from tests.support.tables import table
@@ -139,6 +139,44 @@ def test_the_verdict(fields, answers, expected):
 )
 def test_old_points_are_only_late_with_evidence(fields, value, expected):
     assert_verdict(audit(fields, value=value), expected)
+
+
+NO_DATA = {"*": {"status": "No Data", "last_nodata_ts": NOW - 10 * DAY}}
+ONE_OF_TWO = {"host:a": {"status": "OK"}, "host:b": {"status": "Alert", "last_triggered_ts": NOW - 10 * DAY}}
+ALERTING = "not checked: it has alerted for 10 days; "
+
+
+@table(
+    ("fields", "expected"),
+    {
+        "an alert": (triggered(10 * DAY, "Alert"), f"{ALERTING}avg:a{{*}} has had no data"),
+        "edited since": (triggered(10 * DAY, "Alert") | {"modified": format_timestamp(NOW - HOUR)}, ALERTING),
+        "a warning": (triggered(10 * DAY, "Warn"), ALERTING),
+        "one group": ({"state": {"groups": ONE_OF_TWO}}, ALERTING),
+        "No Data that notifies": ({"state": {"groups": NO_DATA}, "options": {"notify_no_data": True}}, ALERTING),
+        "No Data that does not": ({"state": {"groups": NO_DATA}}, "cannot fire"),
+        "no groups": ({"overall_state": "Alert"}, "noisy: it has alerted for 90 days"),
+        "no time": ({"overall_state": "Alert", "overall_state_modified": None}, "not checked: it is alerting now"),
+        "an SLO alert": ({"type": "slo alert", "query": BURN_RATE} | triggered(10 * DAY, "Alert"), ALERTING),
+        "a composite": ({"type": "composite", "query": "7 && 8"} | triggered(10 * DAY, "Alert"), ALERTING),
+        "muted": (triggered(10 * DAY, "Alert") | {"matching_downtimes": [{"scope": ["*"]}]}, "reaches nobody"),
+        "recovered": (triggered(10 * DAY), "cannot fire"),
+    },
+)
+def test_a_monitor_that_is_alerting_can_fire(fields, expected):
+    """Its metric is silent, which may be what it reports. The terminal shows it without `--all`."""
+    report = audit(fields, value=lambda *_: None)
+    assert_verdict(report, expected)
+    printed = "\n".join(format_lines(report, lambda words, _style: words, show_all=False))
+    assert "fix: " in printed
+    assert "delete" not in printed
+
+
+@pytest.mark.parametrize(("status", "verdict"), [("Alert", "not checked"), ("OK", "cannot fire")])
+def test_a_composite_can_fire_if_its_part_is_alerting(status, verdict):
+    monitors = [MONITOR | triggered(10 * DAY, status), MONITOR | {"id": 2, "type": "composite", "query": "1 && 1"}]
+    report = audit({}, {"GET /api/v1/monitor": monitors}, value=lambda *_: None)
+    assert [entry.health for entry in report.entries] == [verdict, verdict]
 
 
 @pytest.mark.parametrize(

@@ -11,6 +11,7 @@ from typing import Any
 
 from sightline_core import atomic_files
 from sightline_core.errors import SightlineError
+from sightline_core.state_folders import create_state_folder
 from sightline_datadog.documents import Document
 from sightline_datadog.throttling import Usage
 from sightline_project.doctor.findings import Chart, Finding, Health
@@ -48,7 +49,7 @@ class Checkpoint:
             return False
         content = {"began": self.began, "usage": self.usage, "findings": self.findings, "replays": self.replays}
         try:
-            self.path.parent.mkdir(parents=True, exist_ok=True, mode=0o700)
+            create_state_folder(self.path.parent, 0o700)
             atomic_files.write_text(self.path, json.dumps({"version": VERSION, **content}, default=_list_fields))
         except (OSError, SightlineError):
             return False

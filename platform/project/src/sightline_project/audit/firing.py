@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from dataclasses import replace
 
-from sightline_core.outputs.times import format_date
+from sightline_core.outputs.times import format_date, format_elapsed
 from sightline_datadog.document_fields import monitor_query
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.late_metrics import RECOMMENDED_DELAY_S, get_lateness_s
@@ -15,7 +15,7 @@ from sightline_datadog.query import canonical, tree
 from sightline_datadog.series import Data, Line
 from sightline_project.audit.organisation import Organisation, list_parts
 from sightline_project.doctor import inspection
-from sightline_project.doctor.findings import Chart, Finding, Health
+from sightline_project.doctor.findings import ALERTING, Chart, Finding, Health
 from sightline_project.doctor.late_data import Wait, describe_delay, find_late, list_waits
 from sightline_project.doctor.missing_data import list_queries
 from sightline_project.doctor.reader import DAY, DAY_S, HOUR_S, History, Reader, UnreadError
@@ -119,19 +119,27 @@ def _check_type(monitor: Document) -> Iterator[Finding]:
         yield Finding(Health.NOT_CHECKED, "type", f"the data of the type `{kind}` is not read")
 
 
-def weigh(finding: Finding, monitor: Document, now: int) -> Finding:
-    """Withdraw "cannot fire" if Datadog says that the monitor, as it is now, has fired despite the fault."""
+def weigh_alerting(finding: Finding, monitor: Document, now: int) -> Finding:
+    """Withdraw "cannot fire" while a group alerts, warns or notifies of missing data. It may report just this fault."""
     if finding.health is not Health.CANNOT_FIRE or monitor.kind is not Kind.MONITOR:
         return finding
-    since = max(now - WEEK_S, inspection.read_time(monitor.body.get("modified")))
-    if finding.check in {"threshold", "full window", "delay"}:
-        fired_at = max(list_last_triggers(monitor.body), default=0)
-    elif finding.fix.startswith("did you mean"):
+    changed_at = inspection.read_time(monitor.body.get("overall_state_modified"))
+    states = [state for state in list_states(monitor.body) if state.firing or state.status == "Warn"]
+    if not states:
         return finding
-    else:
-        # It may be reporting just this silence.
-        fired_at = max((state.fired_at for state in list_states(monitor.body) if state.firing), default=0)
-    if fired_at <= since:
+    evidence = f"it is alerting now; {finding.evidence}"
+    if since := min(state.fired_at or changed_at for state in states):
+        evidence = f"it has alerted for {format_elapsed(max(now - since, 0))}; {finding.evidence}"
+    return replace(finding, health=Health.NOT_CHECKED, check=ALERTING, evidence=evidence, chart=None)
+
+
+def weigh(finding: Finding, monitor: Document, now: int) -> Finding:
+    """Withdraw "cannot fire" if Datadog says that the monitor, as it is now, has fired despite its settings."""
+    is_setting = finding.check in {"threshold", "full window", "delay"}
+    if not is_setting or finding.health is not Health.CANNOT_FIRE or monitor.kind is not Kind.MONITOR:
+        return finding
+    fired_at = max(list_last_triggers(monitor.body), default=0)
+    if fired_at <= max(now - WEEK_S, inspection.read_time(monitor.body.get("modified"))):
         return finding
     evidence = f"{finding.evidence}; but Datadog says that it triggered on {format_date(fired_at)}"
     return replace(finding, health=Health.NOT_CHECKED, evidence=evidence, chart=None)

@@ -10,6 +10,7 @@ from sightline_datadog.documents import Document, Kind
 from sightline_datadog.evaluate.metric_slo import read_targets
 from sightline_datadog.query import alert_nodes, tree
 from sightline_datadog.references import Address
+from sightline_project.audit.firing import weigh_alerting
 from sightline_project.audit.organisation import Organisation, list_parts
 from sightline_project.doctor.findings import FAILED_REQUEST, Finding, Health, report_unread
 from sightline_project.doctor.ranges import Range, check_threshold
@@ -18,7 +19,9 @@ Findings = Mapping[Address, Sequence[Finding]]
 _MAX_DEPTH = 3  # a composite, an SLO alert, its SLO, and that SLO's monitors
 
 
-def check_parts(document: Document, organisation: Organisation, own: Findings, depth: int = 0) -> Iterator[Finding]:
+def check_parts(
+    document: Document, organisation: Organisation, own: Findings, now: int, depth: int = 0
+) -> Iterator[Finding]:
     """Yield what follows from the parts; `own` has the findings on the queries of each document."""
     inherited: dict[str, Finding] = {}
     addresses = list_parts(document) if depth < _MAX_DEPTH else []
@@ -28,11 +31,12 @@ def check_parts(document: Document, organisation: Organisation, own: Findings, d
         if part is None and kind in organisation.unread:
             yield report_unread(organisation.unread[kind])
         elif part is None:
-            fix = f"replace {key[1:]} with one that exists, or delete {_name_kind(document.kind)} {document.id}"
+            fix = f"in {_name_kind(document.kind)} {document.id}: replace {key[1:]} with one that exists"
             yield Finding(Health.CANNOT_FIRE, "part", f"{label} does not exist", fix)
         else:
             yield from _check_burn_rate(document, part)
-            findings = [*own[part.address], *check_parts(part, organisation, own, depth + 1)]
+            findings = [*own[part.address], *check_parts(part, organisation, own, now, depth + 1)]
+            findings = [weigh_alerting(finding, part, now) for finding in findings]
             worst = min(findings, key=lambda finding: finding.health.rank, default=None)
             if worst and worst.check == FAILED_REQUEST:
                 inherited[part.id] = worst

@@ -29,7 +29,7 @@ def check_mutes(monitor: Document, now: int) -> Iterator[Finding]:
     It reads the monitor's own `matching_downtimes`, because listing downtimes needs the scope that also writes them.
     """
     if stopped := describe_stop(monitor.body):
-        yield Finding(Health.REACHES_NOBODY, "mute", f"it is {stopped}", "publish it, or delete it")
+        yield Finding(Health.REACHES_NOBODY, "mute", f"it is {stopped}", "publish it")
     mutes = [mute for mute in read_mutes(monitor.body) if mute.end > now]
     if not mutes:
         return
@@ -42,7 +42,7 @@ def check_mutes(monitor: Document, now: int) -> Iterator[Finding]:
     for mute in mutes:
         covered = groups.match(mute.scope)
         if mute in endless and (covered or mutes_known):
-            fix = "cancel the downtime or give it an end, or delete the monitor"
+            fix = "cancel the downtime or give it an end"
             yield Finding(Health.REACHES_NOBODY, "mute", _describe_mute(mute), fix)
         elif mute in endless and not known and (covered is None or not groups.possible):
             yield Finding(Health.NOT_CHECKED, "mute", f"{_describe_mute(mute)}, which may be all of its alerts")

@@ -20,7 +20,7 @@ from sightline_datadog.query import canonical, tree
 from sightline_datadog.references import Address
 from sightline_datadog.transport_protocol import Transport
 from sightline_project.audit.checkpoint import Checkpoint, fingerprint
-from sightline_project.audit.firing import LATE_OR_STOPPED, FiringCheck, list_metric_queries, weigh
+from sightline_project.audit.firing import LATE_OR_STOPPED, FiringCheck, list_metric_queries, weigh, weigh_alerting
 from sightline_project.audit.model import Entry, Report, Service
 from sightline_project.audit.noise import check_noise
 from sightline_project.audit.organisation import list_parts, read_organisation
@@ -250,8 +250,9 @@ class Audit:
         return is_paging({**document.body, "message": " ".join(handle.text for handle in handles)})
 
     def _list_findings(self, document: Document) -> list[Finding]:
-        firing = collect(self._firing[document.address], check_parts(document, self._organisation, self._firing))
-        weighed = [weigh(finding, document, self._reader.now) for finding in firing]
+        now = self._reader.now
+        firing = collect(self._firing[document.address], check_parts(document, self._organisation, self._firing, now))
+        weighed = [weigh(weigh_alerting(finding, document, now), document, now) for finding in firing]
         findings = self._add_charts(document, collect(weighed, self._notifying[document.address]))
         return sorted(findings, key=lambda finding: finding.health.rank)
 

@@ -15,7 +15,7 @@ from sightline_core.outputs.times import format_time, format_timestamp
 from sightline_core.quantities import count_of
 from sightline_project.audit.model import Entry, Report, count_by_health
 from sightline_project.audit.reach import UNCONFIRMED
-from sightline_project.doctor.findings import Finding, Health
+from sightline_project.doctor.findings import ALERTING, Finding, Health
 from sightline_project.doctor.replay import Agreement
 from sightline_slo.report.text import NO_TEAM
 
@@ -103,7 +103,7 @@ def format_lines(report: Report, paint: Callable[[str, str], str], *, show_all: 
     for team, entries in report.by_team().items():
         yield f"{paint(visible(f'Team {team}' if team else NO_TEAM), 'bold')}: {count_verdicts(entries)}"
         for entry in entries:
-            if show_all or entry.health.is_fault:
+            if show_all or entry.health.is_fault or any(finding.check == ALERTING for finding in entry.findings):
                 verdict = paint(entry.health, _COLOURS.get(entry.health, "yellow"))
                 yield f"  {verdict}: {visible(f'{entry.name} ({describe_entry(entry)})')}"
                 yield from (f"      {visible(line)}" for line in list_details(entry))

@@ -8,6 +8,8 @@ from enum import StrEnum
 
 FAILED_REQUEST = "request"
 """The check of a finding that only says what could not be read."""
+ALERTING = "alerting"
+"""The check of a finding that would be "cannot fire" if its monitor were not alerting."""
 CHART_STEPS = 120
 
 

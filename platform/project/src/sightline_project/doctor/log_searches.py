@@ -152,7 +152,7 @@ def _describe(history: History) -> str:
 
 
 def _accuse(history: History, evidence: str, near: str) -> Finding:
-    fix = f"did you mean `{near}`?" if near else "correct the search, or delete the monitor"
+    fix = f"did you mean `{near}`?" if near else "send the logs again, or correct the search"
     return Finding(Health.CANNOT_FIRE, "logs", f"{_describe(history)}; {evidence}", fix, history.draw())
 
 

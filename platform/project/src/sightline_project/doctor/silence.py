@@ -36,7 +36,7 @@ MAX_CANDIDATES = 4
 _WEEK_AND_DAY_S = 8 * DAY_S
 _MIN_POINTS = 3
 _ORIGINS = ("service:", "env:", "host:")
-_RESTORE = "send the data again, point the query at what replaced it, or delete the monitor"
+_RESTORE = "send the data again, or point the query at what replaced it"
 
 
 @dataclass(frozen=True, slots=True)
