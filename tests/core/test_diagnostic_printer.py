@@ -52,7 +52,7 @@ def test_related_places_notes_and_wrapping() -> None:
         Span("f.yaml", 12, 1, 12, 2),
         "again here",
         note="a mapping with two equal keys keeps only one of them and nobody can tell which one it was",
-        url="https://git.example.com/sightline/blob/main/docs/checks/core.md#core002",
+        url="sightline rule CORE002",
         related=(Related(Span("f.yaml", 1, 1, 1, 2), "first here"),),
     )
     text = "\n".join(["a: 1", *[f"k{n}: 1" for n in range(10)], "a: 2"])

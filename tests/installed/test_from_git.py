@@ -17,7 +17,7 @@ import yaml
 from tests.installed.versions import check_version
 
 ROOT = Path(__file__).resolve().parents[2]
-ADDRESS = "https://git.example.com/sightline"
+ADDRESS = "ADDRESS"
 SPEC = (ROOT / "slo/specs/shop/payments.yaml").read_text()
 COMMANDS = re.findall(
     rf"^(?:uv|pip|uvx) [^\[\n]*{ADDRESS}.*$", (ROOT / "docs/start/install.md").read_text(), re.MULTILINE

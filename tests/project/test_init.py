@@ -15,6 +15,10 @@ from tests.project.files import (
 from tests.support import fast_yaml as yaml
 from tests.support.servers.program import need
 from tests.support.service import wait_for
+from tests.support.tables import table
+
+ADDRESS = "https://github.com/acme/sightline.git"
+PROMETHEUS = "--prometheus http://localhost:9090"
 
 
 @pytest.fixture(autouse=True)
@@ -108,6 +112,61 @@ def test_the_workflow_is_at_the_root(cli, monkeypatch):
     cli("init")
     workflow = yaml.safe_load(Path("../.github/workflows/sightline-repo-team.yml").read_text())
     assert workflow["defaults"]["run"]["working-directory"] == "team"
+
+
+def install_from(monkeypatch, origin):
+    monkeypatch.delenv("SIGHTLINE_NO_LINKS", raising=False)
+    monkeypatch.setattr("sightline_project.commands.init.find_origin", lambda: origin)
+    monkeypatch.setattr("sightline_core.origin.find_origin", lambda: origin)
+
+
+@table(
+    ("origin", "options", "requirement", "note"),
+    {
+        "Datadog": (Origin(ADDRESS, "c0"), "", f"[browser,datadog] @ git+{ADDRESS}@c0", "able to read commit c0\nnext"),
+        "Prometheus": (Origin(ADDRESS, "c0"), PROMETHEUS, f"[browser] @ git+{ADDRESS}@c0", "able to read commit c0"),
+        "not pushed": (Origin(ADDRESS, "c0", is_pushed=False), PROMETHEUS, f"[browser] @ git+{ADDRESS}@c0", "push it"),
+        "no address": (Origin("", "c0"), PROMETHEUS, "[browser] @ git+ADDRESS@c0", "Sightline's repository; CI must"),
+        "no commit": (Origin(), PROMETHEUS, "[browser] @ git+ADDRESS@COMMIT", "repository, and COMMIT by"),
+    },
+)
+def test_the_workflow_installs_this_installation(cli, monkeypatch, *, origin, options, requirement, note):
+    install_from(monkeypatch, origin)
+    assert note in cli(f"init {options}").text
+    workflow = yaml.safe_load(Path(".github/workflows/sightline.yml").read_text())
+    assert workflow["env"]["SIGHTLINE"] == f"sightline-toolkit{requirement}"
+
+
+def test_nothing_is_said_about_the_contents_of_a_workflow_that_is_kept(cli):
+    write(".github/workflows/sightline.yml", "theirs")
+    assert "the workflow" not in cli("init").text
+
+
+@pytest.mark.slow
+@pytest.mark.usefixtures("api")
+def test_what_is_pushed_does_not_depend_on_the_installation(cli, monkeypatch):
+    install_from(monkeypatch, Origin(ADDRESS, "c0"))
+    cli("init --service billing --notify @ops")
+    write("journeys/probes.yaml", "version: sightline/v1\nprobes: [{name: health, http: {url: /healthz}}]\n")
+    write("sightline.yaml", Path("sightline.yaml").read_text().replace("# journeys:", "journeys:"))
+    assert "created monitor journeys-health" in cli("push --yes").text
+    install_from(monkeypatch, Origin())
+    assert "0 to create, 0 to update, 0 to delete" in cli("plan").text
+
+
+@pytest.mark.slow
+def test_only_the_workflow_depends_on_the_installation(cli, monkeypatch, tmp_path):
+    """Neither the other files of `init` do, nor those of `render`."""
+    results = []
+    for name, origin in {"known": Origin(ADDRESS, "c0"), "unknown": Origin()}.items():
+        (tmp_path / name).mkdir()
+        monkeypatch.chdir(tmp_path / name)
+        install_from(monkeypatch, origin)
+        cli(f"init {PROMETHEUS} --service billing")
+        cli("render --out rules")
+        results.append(read_files())
+    known, unknown = results
+    assert [Path(file).name for file in known if known[file] != unknown[file]] == ["sightline.yml"]
 
 
 @pytest.mark.real_servers

@@ -1,5 +1,8 @@
 """Whether the keys are valid and may read and write, and whether extras and programs are installed."""
 
+import subprocess
+import sys
+
 import pytest
 
 from sightline_datadog.documents import Kind
@@ -109,3 +112,12 @@ def test_installation(monkeypatch, *, areas, missing, verdicts):
     monkeypatch.setattr(installation, "find_tool", lambda name: name != missing)
     monkeypatch.setattr("sightline_synthetics.journeys.browser.find_executable", lambda _environ: "chromium")
     assert_verdicts(installation.check_installation(areas), verdicts)
+
+
+@pytest.mark.slow
+def test_a_missing_browser_is_only_a_warning(tmp_path):
+    """The workflow's daily job has none. In a process of its own, because a thread can start only one Playwright."""
+    code = f"import {installation.__name__} as checks; print(*checks.check_installation(['journeys']), sep='\\n')"
+    variables = {"PATH": str(tmp_path), "PLAYWRIGHT_BROWSERS_PATH": str(tmp_path)}
+    output = subprocess.check_output([sys.executable, "-c", code], env=variables, text=True)
+    assert "state='warning', subject='program', message='Chromium is not installed" in output

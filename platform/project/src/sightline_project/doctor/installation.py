@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 import os
+import sys
 from collections.abc import Collection, Iterator
 from importlib.util import find_spec
 
 from sightline_core.errors import SightlineError
 from sightline_core.installation import EXTRAS, install_command
+from sightline_core.outputs import shell
 from sightline_eks.checks.programs import describe_missing, find_tool
 from sightline_project.doctor.verdicts import Verdict
 
@@ -55,7 +57,8 @@ def _check_browser() -> Verdict:
     except SightlineError as error:
         return Verdict.of("program", error)
     except Error:
-        fix = "install Chromium, or run `playwright install --only-shell chromium`"
+        install = shell.command(sys.executable, "-m", "playwright", "install", "--only-shell", "chromium")
+        fix = f"install Chromium, or run: {install}"
         # No failure: a CI job that only pushes the monitors needs no browser, and neither do probes.
         return Verdict("warning", "program", "Chromium is not installed, so journeys cannot run here", fix)
     return Verdict("ok", "program", "Chromium")
