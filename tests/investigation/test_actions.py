@@ -27,8 +27,11 @@ def tagged(*keys, service="x"):
         ),
         "looking does no harm": (["cpu"], {"confidence": "possible"}, "Check what uses the CPU of x"),
         "a version before a pod": (["errors"], tagged("k8s.pod.name", "version"), "Roll back version 7 of x."),
-        "the version of another service": (["errors"], tagged("version", service="web"), "Look at the requests"),
-        "a host": (["errors", "version"], tagged("host", service=""), "Take 7 out of service"),
+        "the version of another service": (["errors"], tagged("version", service="web"), "Read the example trace"),
+        "a host": (["errors", "version"], tagged("host"), "Take 7 out of service"),
+        "a caller's pod": (["network"], tagged("pod_name", service="web"), "Check the network"),
+        "a pod without an owner": (["errors"], tagged("pod_name", service=""), "Read the example trace"),
+        "no answer from any pod": (["no_answer"], tagged("pod_name", "version"), "Check whether x is running"),
         "a release that is no trigger": (["errors", "version"], {}, "Read the example trace"),
         "a trigger before a client": (
             ["latency"], {"kind": "database", "client": "jobs", "trigger": FLAG}, "Undo the change of the flag f"
@@ -36,7 +39,7 @@ def tagged(*keys, service="x"):
         "perhaps a trigger": (
             ["errors"], {"trigger": FLAG, "confidence": "possible"}, "If the evidence convinces you, undo"
         ),
-        "another tag": (["errors"], tagged("resource_name", "plan"), "Look at the requests of x with plan=7."),
+        "another tag": (["errors"], tagged("resource_name", "plan"), "Read the example trace"),
         "nothing else": (["errors"], tagged("resource_name"), "Read the example trace"),
     },
 )  # fmt: skip

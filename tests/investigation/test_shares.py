@@ -339,6 +339,25 @@ def test_one_pod_whose_calls_fail_is_the_fault_of_its_service():
     assert {tag.service for tag in cause.tags} == {"web"}
 
 
+def test_the_pod_of_a_dead_services_caller_is_not_blamed():
+    """Two callers differ in their pods, which says nothing about the service that both call."""
+
+    def visit(number, dead):
+        def ask_mail(caller):
+            return call(caller, "mail", error="connection refused") if dead else ask(caller, "mail")
+
+        failed = FAILED if dead else {}
+        if number % 5 == 0:
+            return web(ask_mail("web"), route="GET /news", tags={"k8s.pod.name": "web-1"}, **failed)
+        if number % 5 == 1:
+            return web(route="GET /", tags={"k8s.pod.name": "web-1"})
+        bank = node("bank", "GET /", 5, ask_mail("bank"), tags={"k8s.pod.name": "bank-1"}, **failed)
+        return web(call("web", "bank", bank), tags={"k8s.pod.name": "web-1"}, **failed)
+
+    cause = investigate(lambda n: visit(n, dead=False), lambda n: visit(n, dead=True)).causes[0]
+    assert (cause.action, cause.tags) == ("Check whether mail is running and can be reached.", ())
+
+
 def test_a_tenant_that_floods_a_service_is_the_cause():
     def visit(tenant, ms):
         return web(ask("web", "search", ms=ms), tags={"tenant.id": tenant})

@@ -77,12 +77,12 @@ def _undo(trigger: ChangeEvent) -> str:
 
 def _choose_for_service(cause: Cause) -> str:
     name = cause.service
-    tags = [tag for tag in cause.tags if tag.service in {name, ""}]
+    signal = cause.changes[0].signal
+    # A caller's tags name its own, healthy instances. A service that does not answer has no spans, and so no tags.
+    tags = [tag for tag in cause.tags if tag.service == name and signal != "no_answer"]
     if version := next((tag.value for tag in tags if tag.key == "version"), None):
         return f"Roll back version {version} of {name}."
     if instance := next((tag.value for tag in tags if _INSTANCE.fullmatch(tag.key)), None):
         return f"Take {instance} out of service; the other instances of {name} are less affected."
-    if tag := next((tag for tag in cause.tags if tag.key != "resource_name"), None):
-        return f"Look at the requests of {name} with {tag.key}={tag.value}."
     default = "Read the example trace and the logs of {}."
-    return _BY_SIGNAL.get(cause.changes[0].signal, default).format(name)
+    return _BY_SIGNAL.get(signal, default).format(name)

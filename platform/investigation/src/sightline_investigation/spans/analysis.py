@@ -181,7 +181,7 @@ def _illustrate(comparison: Comparison, cause: Cause, findings: Iterable[Finding
             title=_choose_title(cause, own.values()),
             trace=span or _find_effect(comparison, name) or find_request(sample, name),
             log=find_log(sample, name, list(own.values()), span),
-            tags=find_tags(comparison.source, sample, alike, released)
+            tags=find_tags(comparison.source, sample, name, alike, released)
             if kind not in {"node", "zone", "tenant"}
             else (),
             charts=tuple(chart for item in listed[:_MAX_CHARTS] for chart in chart_finding(comparison, item.finding)),

@@ -90,15 +90,18 @@ def find_log(sample: Database, service: str, listed: Sequence[Evidence], span: E
 
 
 def find_tags(
-    source: Database, sample: Database, listed: Sequence[Evidence], released: Collection[str]
+    source: Database, sample: Database, cause: str, listed: Sequence[Evidence], released: Collection[str]
 ) -> tuple[TagValue, ...]:
     """Return what sets the bad requests apart, by their own tags and those of the first request of their trace.
 
     The route is compared with the other requests of the service, the version of a `released` one also with the
-    baseline, and all other tags within the same routes: many only repeat the route.
+    baseline, and all other tags within the same routes: many only repeat the route. All requests are those of one
+    service, since two differ in every tag: the `cause`, or else the caller with the most bad spans.
     """
     rows = sample.rows(
-        f"WITH bad AS (SELECT request, service, operation, id FROM spans WHERE id IN {_IDS}), "
+        f"WITH listed AS (SELECT request, service, operation FROM spans WHERE id IN {_IDS}), "
+        "bad AS (FROM listed WHERE service = (SELECT service FROM listed GROUP BY service "
+        "ORDER BY service = $cause DESC, count(*) DESC, service LIMIT 1)), "
         "roots AS (SELECT trace, arg_min(span_id, id) AS root FROM spans WHERE entry GROUP BY ALL), "
         "compared AS (SELECT *, unnest(CASE WHEN id IN (SELECT request FROM bad) THEN ['bad'] "
         "WHEN NOT counted THEN [] WHEN NOT during THEN ['all'] "
@@ -107,6 +110,7 @@ def find_tags(
         "SELECT part, operation, version, service, trace_lo, span_id, root FROM compared JOIN roots USING (trace) "
         f"QUALIFY row_number() OVER (PARTITION BY part ORDER BY hash(id), id) <= {_MAX_REQUESTS} ORDER BY id",
         ids=json.dumps([span for evidence in listed for span in evidence.spans]),
+        cause=cause,
     )
     wanted = [row[4:] for row in rows if row[0] in {"bad", "route"}]
     stored = _read_tags(source, wanted) if any(row[0] == "route" for row in rows) else {}
@@ -115,8 +119,7 @@ def find_tags(
         inherited = {key: value for key, value in stored.get((trace, root), {}).items() if not _LOCAL.search(key)}
         tags = inherited | stored.get((trace, span), {})
         parts[part].append(tags | {"resource_name": operation} | ({"version": version} if version else {}))
-    owners = {row[3] for row in rows if row[0] == "bad"}
-    owner = owners.pop() if len(owners) == 1 else ""
+    owner = rows[0][3] if rows else ""
     versions = parts["all" if owner in released else "window"]
     candidates = [
         *(tag for tag in _compare_tags(parts["bad"], versions) if tag.key == "version"),
