@@ -1,4 +1,4 @@
-"""The settings of a load test, its overall thresholds, and what the command refuses."""
+"""The settings of a load test, and what the command refuses."""
 
 from __future__ import annotations
 
@@ -9,32 +9,11 @@ import pytest
 
 from sightline_core import cli
 from sightline_core.errors import SightlineError
-from sightline_core.exit_codes import ExitCode
 from sightline_synthetics.load.launcher import build_environment
 from sightline_synthetics.load.settings import LoadSettings
-from sightline_synthetics.load.thresholds import RequestsResult, Thresholds, check_thresholds
 
 if TYPE_CHECKING:
     from pathlib import Path
-
-GOOD = RequestsResult(requests=1000, failures=5, p50_ms=20, p95_ms=80, p99_ms=200)
-
-
-def test_values_at_the_thresholds_pass() -> None:
-    """The exit code is 0."""
-    assert check_thresholds(GOOD, Thresholds(0.005, 80)) == (ExitCode.OK, [])
-
-
-def test_each_exceeded_threshold_is_named() -> None:
-    """Each reason has the measured value and the limit."""
-    code, reasons = check_thresholds(GOOD, Thresholds(0.001, 79))
-    assert code is ExitCode.FAILED
-    assert reasons == ["0.50% of the requests failed, limit 0.10%", "p95 80 ms, limit 79 ms"]
-
-
-def test_a_run_without_requests_fails() -> None:
-    """The exit code is 3."""
-    assert check_thresholds(RequestsResult(0, 0, 0, 0, 0), Thresholds())[0] is ExitCode.NOTHING
 
 
 def test_settings_are_passed_by_the_environment() -> None:

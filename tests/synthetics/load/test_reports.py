@@ -35,8 +35,8 @@ def test_the_report_has_revenue_by_currency_and_all_reasons() -> None:
     run = Run(LoadSettings(ledger="/book", max_p95_ms=79), tally, bought=totals)
     text, data = as_text(run, evaluate(run)), as_json(run, evaluate(run))
     assert "2 orders (19.99 EUR), 1 declined, 0 failed, 0 unknown" in text
-    assert "threshold  p95 80 ms, limit 79 ms" in text
-    assert (data["held"], data["reasons"]) == (False, ["p95 80 ms, limit 79 ms"])
+    assert "failed     all requests: p95 80 ms, limit 79 ms, set by --max-p95" in text
+    assert (data["held"], data["reasons"]) == (False, ["all requests: p95 80 ms, limit 79 ms, set by --max-p95"])
     assert (data["seed"], data["traffic"], data["ledger"]) == (1, "customer", "/book")
     assert data["bought"]["revenue"] == {"EUR": 1999}
     released = {"requests": 1000, "failures": 5, "p50_ms": 80, "p95_ms": 80, "p99_ms": 80, "fail_ratio": 0.005}
@@ -62,7 +62,10 @@ def test_odd_text_stays_text_in_each_report(tmp_path: Path) -> None:
     assert {log.visible(ODD), "12.50", "failed"} <= set(texts)
     [row] = csv.DictReader((tmp_path / "endpoints.csv").read_text().splitlines())
     assert (row["name"], row["p95_ms"]) == ("'" + log.visible(ODD), "12.5")
-    assert (tmp_path / "timeline.csv").read_text().split()[1:] == ["0,3.0,1.0,0,0,,,0", "1,3.0,0.0,1,1,12.5,12.5,0"]
+    assert (tmp_path / "timeline.csv").read_text().split()[1:] == [
+        "0,3.0,1.0,0,0,,,0,",
+        "1,3.0,0.0,1,1,12.5,12.5,0,12.5",
+    ]
     assert json.loads((tmp_path / "report.json").read_text())["data"]["endpoints"][0]["name"] == ODD
     text = as_text(run, evaluate(run))
     assert not log.has_commands(text)

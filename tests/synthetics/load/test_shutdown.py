@@ -131,4 +131,5 @@ def test_a_run_whose_users_have_all_stopped_ends_and_fails(desk: Desk) -> None:
     with Target() as target:
         run = desk.run("-f", file, "--target", target.url, "--users=2", "--rate=10", "--for=10m")
         run.wait(1)
-    assert "2 of 6000 visits started; a process had no users left" in run.data["reasons"][0]
+    assert "2 of 6000 visits started" in run.data["reasons"][0]
+    assert "a process had no users left" in run.data["reasons"][0]

@@ -55,12 +55,29 @@ def test_an_slo_applies_to_its_requests(tmp_path: Path, sli: str, measured: list
 
 def test_each_slo_is_checked_or_named(tmp_path: Path) -> None:
     verdict = check(tmp_path, "{http: {}}", MONITOR, "{http: {service: db}}", "{http: {route: /b}}", service="desk")
-    assert verdict.reasons == ("all requests: fail_ratio 25.00%, limit 0.10% (SLO desk-s0)",)
+    assert verdict.reasons == ("all requests: fail_ratio 25.00%, limit 0.10% (SLO desk-s0), set by --slo",)
     assert verdict.notes == (
         "SLO desk-s1: no threshold: an SLI of the kind `monitor` names no requests",
         "SLO desk-s2: no threshold: it is about the service db",
         "SLO desk-s3: not checked: no endpoint matches `* /b`",
     )
+
+
+def test_an_slo_with_exclusions_is_not_said_to_be_about_all_requests(tmp_path: Path) -> None:
+    verdict = check(tmp_path, f"{{apm: {{{APM}, exclude_resources: [GET /health]}}}}")
+    assert verdict.reasons[0].startswith("all but GET /health: p99.9 400 ms")
+
+
+def test_an_slo_replaces_no_default(tmp_path: Path) -> None:
+    (tmp_path / "slo.yaml").write_text(
+        "version: sightline/v1\nservice: desk\nslos:\n- {name: up, objective: 90, sli: {http: {}}}\n"
+    )
+    settings = LoadSettings(slos=(str(tmp_path),))
+    tally = Tally()
+    for number in range(100):
+        tally.add_request(0, "GET", "/", 1, error="500" * (number < 3))
+    verdict = evaluate(Run(settings, tally, objectives=read_objectives(settings)))
+    assert verdict.reasons == ("all requests: fail_ratio 3.00%, limit 1.00%, set by the default of --max-fail-ratio",)
 
 
 def test_a_run_does_not_pass_with_no_slo_checked(tmp_path: Path) -> None:

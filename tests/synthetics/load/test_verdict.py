@@ -30,7 +30,10 @@ def test_1549_ms_are_not_within_1500() -> None:
     for _ in range(100):
         tally.add_request(0, "GET", "/", 1549)
     verdict = evaluate(Run(LoadSettings(max_p95_ms=1500), tally))
-    assert (verdict.code, verdict.reasons) == (ExitCode.FAILED, ("p95 1549 ms, limit 1500 ms",))
+    assert (verdict.code, verdict.reasons) == (
+        ExitCode.FAILED,
+        ("all requests: p95 1549 ms, limit 1500 ms, set by --max-p95",),
+    )
 
 
 @pytest.mark.parametrize(
@@ -49,7 +52,8 @@ def test_1549_ms_are_not_within_1500() -> None:
 )
 def test_a_threshold_applies_to_its_endpoint(threshold: str, reason: str) -> None:
     verdict = evaluate(measure(threshold))
-    assert (verdict.code, verdict.reasons) == ((ExitCode.FAILED, (reason,)) if reason else (ExitCode.OK, ()))
+    reasons = tuple(text.removesuffix(", set by --threshold") for text in verdict.reasons)
+    assert (verdict.code, reasons) == ((ExitCode.FAILED, (reason,)) if reason else (ExitCode.OK, ()))
 
 
 @pytest.mark.parametrize(
@@ -89,7 +93,9 @@ def test_a_missed_rate_fails_with_its_cause(visits: Visits, worker: Worker, advi
     verdict = evaluate(run)
     assert verdict.code is ExitCode.FAILED
     assert f"the rate of 50 per second was not reached: {visits.started} of 600 visits" in verdict.reasons[0]
+    assert "only 1% may be missed (--max-missed-ratio)" in verdict.reasons[0]
     assert advice in verdict.reasons[0]
+    assert verdict.reasons[0] in verdict.exceeded
 
 
 def test_one_percent_of_the_visits_may_be_missed() -> None:

@@ -63,14 +63,14 @@ class Baseline:
             if measure == FAIL_RATIO:
                 # One more, because a baseline without failures does not show that there never are any.
                 value = _add_noise((old.failures + 1) / old.requests * (1 + tolerance), sizes, z)
-                limit = Limit.of(measure, round(value, 8), f"baseline {old.fail_ratio:.2%}")
+                limit = Limit.of(measure, round(value, 8), "--baseline", f"baseline {old.fail_ratio:.2%}")
             else:
                 percent, before = (50, old.p50_ms) if measure == "p50" else (95, old.p95_ms)
                 if measure == "p95":
                     sizes = [min(size, max(min(seconds, self.seconds), 1) * _TAIL_SAMPLES_PER_S) for size in sizes]
                 noise = new.percentile(percent) - new.percentile(100 - 100 * _add_noise(1 - percent / 100, sizes, z))
                 value = before + max(before * tolerance, _MIN_TOLERANCE_MS) + noise
-                limit = Limit.of(measure, round(value, 2), f"baseline {format_ms(before)}")
+                limit = Limit.of(measure, round(value, 2), "--baseline", f"baseline {format_ms(before)}")
             checks.append(limit.apply(name, new))
         return [check for check in checks if check], notes
 

@@ -19,7 +19,7 @@ from sightline_core.project.discovery import find_project
 from sightline_core.quantities import count_of
 from sightline_synthetics.load import launcher
 from sightline_synthetics.load.launcher import LOCUSTFILE, Launch
-from sightline_synthetics.load.settings import LoadSettings
+from sightline_synthetics.load.settings import DEFAULT_MAX_FAIL_RATIO, DEFAULT_MAX_P95_MS, LoadSettings
 from sightline_synthetics.load.shapes import SHAPES
 from sightline_synthetics.load.supervisor import supervise
 from sightline_synthetics.load.visit_ledger import read_totals
@@ -97,11 +97,12 @@ def load() -> None:
     "thresholds",
     multiple=True,
     metavar="RULE",
-    help="Such as 'GET /cart: p99 <= 300ms' or '*: fail_ratio <= 1%'. Repeatable.",
+    help="Such as 'GET /cart: p99 <= 300ms' or '*: fail_ratio <= 1%'. Repeatable. One without an endpoint replaces"
+    " the default of --max-p95 or --max-fail-ratio, if it has that measure.",
 )
 @click.option(
     "--max-fail-ratio",
-    default=_DEFAULT.max_fail_ratio,
+    default=DEFAULT_MAX_FAIL_RATIO,
     show_default=True,
     type=FiniteRange(0, 1),
     help="Maximum share of failed requests, 0 to 1.",
@@ -109,7 +110,7 @@ def load() -> None:
 @click.option(
     "--max-p95",
     "max_p95_ms",
-    default=_DEFAULT.max_p95_ms,
+    default=DEFAULT_MAX_P95_MS,
     show_default=True,
     type=FiniteRange(0),
     metavar="MS",

@@ -5,7 +5,8 @@ from __future__ import annotations
 import math
 from collections import Counter
 from collections.abc import Iterable
-from dataclasses import astuple, dataclass, field
+from copy import deepcopy
+from dataclasses import astuple, dataclass, field, replace
 from fractions import Fraction
 from typing import Any
 
@@ -51,10 +52,7 @@ class Timings:
 
     def add_time(self, ms: float, count: int, trace: str = "") -> None:
         """Count a time, but no request."""
-        # Rounded to nanoseconds first, because 1.1 * 1000 is more than 1100.
-        microseconds = math.ceil(round(ms * 1000, 3))
-        step = 10 if microseconds < 10_000 else 100 if microseconds < 1_000_000 else 1000
-        self.counts[-(-microseconds // step) * step] += count
+        self.counts[_round_up(ms)] += count
         self.sum_ms += ms * count
         if ms > self.max_ms:
             self.max_ms, self.slowest_trace = ms, trace
@@ -204,7 +202,7 @@ class Tally:
     ) -> None:
         """Count a request, which failed if it has an `error`. A time that is negative or not finite is left out.
 
-        With a `phase`, it is only in the timeline, the errors and `left_out`.
+        With a `phase`, it is only in the timeline's totals, the errors and `left_out`.
         """
         ms = float(ms) if ms is not None and math.isfinite(ms) and ms >= 0 else None
         tally = self._find_phase(phase) if phase else self
@@ -212,6 +210,8 @@ class Tally:
         timings.add(ms, failed=bool(error), trace=trace)
         timings.diverted += diverted
         self.timeline.add(at_s, Interval(0, 1, int(bool(error)), ms or 0.0, ms or 0.0))
+        if ms is not None:
+            tally.timeline.add(at_s, _build_judged(ms, 1))
         if error:
             self.failures.add(f"{method} {name}", error, trace=trace)
 
@@ -221,9 +221,17 @@ class Tally:
         self.visits.merge(Visits(1, late=late, late_by_generator=late if stalled else 0, max_delay_s=delay_s))
         self.timeline.add(at_s, Interval(visits=1, late=late))
 
-    def add_missed(self, method: str, name: str, ms: float, count: int) -> None:
+    def add_missed(self, at_s: float, method: str, name: str, ms: float, count: int) -> None:
         """Count the wait of missed visits among the times of an endpoint."""
         self.find(_clean(method), _clean(name)).add_time(ms, count)
+        self.timeline.add(at_s, _build_judged(ms, count))
+
+    def judge_setup(self) -> Tally:
+        """Return a tally in which the requests of `SETUP` count, in place of those of the tasks."""
+        setup = self.left_out[SETUP]
+        timeline = deepcopy(self.timeline)
+        timeline.merge_packed(setup.timeline.pack())
+        return replace(self, endpoints=setup.endpoints, timeline=timeline, left_out={})
 
     def sum_all(self) -> Timings:
         """Return the requests of all endpoints together."""
@@ -274,6 +282,18 @@ class Tally:
                 key = ("", OTHER)
             self.endpoints.setdefault(key, Timings())
         return self.endpoints[key]
+
+
+def _round_up(ms: float) -> int:
+    """Return the microseconds at which a time is counted."""
+    # Rounded to nanoseconds first, because 1.1 * 1000 is more than 1100.
+    microseconds = math.ceil(round(ms * 1000, 3))
+    step = 10 if microseconds < 10_000 else 100 if microseconds < 1_000_000 else 1000
+    return -(-microseconds // step) * step
+
+
+def _build_judged(ms: float, count: int) -> Interval:
+    return Interval(judged={_round_up(ms): count}, judged_max_ms=ms)
 
 
 def _clean(text: str) -> str:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from dataclasses import asdict
 from datetime import UTC, datetime
 from typing import TYPE_CHECKING, Any
@@ -10,12 +11,13 @@ from sightline_core.json_output import dumps, envelope
 from sightline_core.outputs import log
 from sightline_core.outputs.tables import format_table
 from sightline_core.quantities import count_of
+from sightline_synthetics.load.measurements import Timings
 from sightline_synthetics.load.redirects import ARROW
 from sightline_synthetics.load.thresholds import RequestsResult, format_ms
+from sightline_synthetics.load.verdict import check_overall
 from sightline_telemetry import load_runs
 
 if TYPE_CHECKING:
-    from sightline_synthetics.load.measurements import Timings
     from sightline_synthetics.load.verdict import Run, Verdict
     from sightline_synthetics.load.visit_ledger import Totals
 
@@ -89,12 +91,16 @@ def as_json(run: Run, verdict: Verdict) -> dict[str, Any]:
 
 
 def list_intervals(run: Run) -> list[dict[str, Any]]:
-    """Return the course of a run; rates are per second, and `asked_rate` is None without a rate."""
+    """Return the course of a run; rates are per second, and `asked_rate` is None without a rate.
+
+    Only `p95_ms` is of the times that thresholds judge; the other figures include set-up and warm-up.
+    """
     schedule, rows = run.settings.schedule, []
     intervals = run.tally.timeline.list_intervals(run.seconds)
     step = run.tally.timeline.step_s
     for start, counted in intervals:
         due = [schedule.count_visits(min(at, run.seconds)) for at in (start, start + step)] if schedule else None
+        judged = Timings(max_ms=counted.judged_max_ms, counts=Counter(counted.judged))
         rows.append(
             {
                 "second": start,
@@ -105,21 +111,23 @@ def list_intervals(run: Run) -> list[dict[str, Any]]:
                 "failures": counted.failures,
                 "mean_ms": round(counted.sum_ms / counted.requests, 2) if counted.requests else None,
                 "max_ms": round(counted.max_ms, 2) if counted.requests else None,
+                "p95_ms": round(judged.percentile(95), 3) if judged.counts else None,
             }
         )
     return rows
 
 
 def list_checks(run: Run, verdict: Verdict) -> list[dict[str, str]]:
-    """Return the result of each threshold in words, also of the two that every run has."""
+    """Return the result of each threshold in words, also of `--max-fail-ratio` and `--max-p95`."""
     return [
         {
             "threshold": check.limit.text,
             "endpoint": check.endpoint or "all requests",
             "measured": "nothing" if check.measured is None else check.limit.format_value(check.measured),
+            "set_by": check.limit.set_by,
             "result": "failed" if check.reason else "held",
         }
-        for check in (*run.settings.overall.check(run.tally.sum_all()), *verdict.checks)
+        for check in (*check_overall(run), *verdict.checks)
     ]
 
 
@@ -153,7 +161,7 @@ def as_text(run: Run, verdict: Verdict) -> str:
         *([f"reports    {settings.report}"] if settings.report else []),
         *_label("held", ["{threshold}: {measured} for {endpoint}".format_map(row) for row in held]),
         *_label("note", list(verdict.notes)),
-        *(f"{'threshold' if reason in verdict.exceeded else 'problem':<11}{reason}" for reason in verdict.reasons),
+        *(f"{'failed' if reason in verdict.exceeded else 'problem':<11}{reason}" for reason in verdict.reasons),
         f"result     {name_result(verdict)}",
     ]
     return "\n".join(log.line(log.visible(line)) for line in lines)

@@ -6,6 +6,7 @@ import csv
 import io
 import os
 from html import escape
+from itertools import groupby
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -15,12 +16,15 @@ from sightline_core.json_output import dumps, envelope
 from sightline_core.outputs import log
 from sightline_synthetics.load import report
 from sightline_synthetics.load.report import describe_load, list_checks, name_result
+from sightline_synthetics.load.thresholds import P95, find_strictest, format_ms
+from sightline_synthetics.load.verdict import check_overall
 from sightline_telemetry import load_runs
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence
 
     from sightline_synthetics.load.settings import LoadSettings
+    from sightline_synthetics.load.thresholds import Limit
     from sightline_synthetics.load.verdict import Run, Verdict
 
 FILES = ("report.html", "report.json", "endpoints.csv", "timeline.csv")
@@ -28,7 +32,7 @@ _ENDPOINT = (
     "method", "name", "requests", "failures", "fail_ratio", "p50_ms", "p95_ms", "p99_ms", "mean_ms", "max_ms",
     "slowest_trace_id",
 )  # fmt: skip
-_INTERVAL = ("second", "asked_rate", "visit_rate", "requests", "failures", "mean_ms", "max_ms", "late_visits")
+_INTERVAL = ("second", "asked_rate", "visit_rate", "requests", "failures", "mean_ms", "max_ms", "late_visits", "p95_ms")
 
 _STYLE = """
 :root { color-scheme: light dark; --line: #8884; --good: #1a7f37; --bad: #cf222e; --first: #0969da; --second: #6e7781 }
@@ -42,8 +46,16 @@ th, td { text-align: left; padding: .3rem .6rem; border-bottom: 1px solid var(--
 svg { width: 100% } svg text { fill: currentColor; font-size: 12px } svg line { stroke: var(--line) }
 polyline { fill: none; stroke-width: 2 } .first { color: var(--first); stroke: var(--first) }
 .second { color: var(--second); stroke: var(--second); stroke-dasharray: 5 4 }
+circle { fill: currentColor } polyline.bad { stroke: var(--bad); stroke-dasharray: 5 4 }
 """
 _LEFT, _WIDTH, _TOP, _HEIGHT = 60, 920, 10, 150
+_CHECKS = {
+    "threshold": "Threshold",
+    "endpoint": "Endpoint",
+    "set_by": "Set by",
+    "measured": "Measured",
+    "result": "Result",
+}
 _TIMES = {"p50_ms": "p50, ms", "p95_ms": "p95, ms", "p99_ms": "p99, ms", "max_ms": "Max, ms"}
 
 
@@ -111,6 +123,7 @@ def _as_html(run: Run, verdict: Verdict, data: dict[str, Any]) -> str:
     checks = list_checks(run, verdict)
     endpoints = [*data["endpoints"], {"method": "", "name": "all requests", **data["requests"]}]
     counts = {"method": "Method", "name": "Name", "requests": "Requests", "failures": "Failed"}
+    with_left_out = f", including {' and '.join(sorted(run.tally.left_out))}" if run.tally.left_out else ""
     parts = [
         '<!doctype html>\n<html lang="en"><head><meta charset="utf-8">',
         '<meta name="viewport" content="width=device-width, initial-scale=1">',
@@ -119,14 +132,13 @@ def _as_html(run: Run, verdict: Verdict, data: dict[str, Any]) -> str:
         f'<h1>Load test {run_id}: <span class="{"bad" if verdict.code else "good"}">{name_result(verdict)}</span></h1>',
         f"<p>{_show(run.target)}, {data['started_at']}<br>{_show(describe_load(run))}</p>",
         f"<ul>{''.join(f'<li>{_show(reason)}</li>' for reason in verdict.reasons)}</ul>" if verdict.reasons else "",
-        _draw_table(
-            "Thresholds", checks, {name: name.title() for name in ("threshold", "endpoint", "measured", "result")}
-        ),
+        _draw_table("Thresholds", checks, _CHECKS),
         _draw_table("Notes", [{"note": note} for note in verdict.notes], {"note": "Delays, and what was left out"}),
         _draw_table("Endpoints", endpoints, {**counts, **_TIMES, "slowest_trace_id": "Slowest trace"}),
+        _draw_p95(run, verdict, timeline),
         _draw_chart("Visits per second", timeline, {"visit_rate": "started", "asked_rate": "asked for"}),
         _draw_chart("Late visits", timeline, {"late_visits": "per interval"}) if run.tally.visits.late else "",
-        _draw_chart("Response time, ms", timeline, {"mean_ms": "mean", "max_ms": "maximum"}),
+        _draw_chart(f"Response time{with_left_out}, ms", timeline, {"mean_ms": "mean", "max_ms": "maximum"}),
         _draw_chart("Failed requests", timeline, {"failures": "per interval"}) if verdict.outcome.failures else "",
         _draw_table(
             "Errors", data["errors"], {"endpoint": "Endpoint", "error": "Error", "count": "Count", "trace_id": "Trace"}
@@ -157,9 +169,24 @@ def _draw_table(title: str, rows: Sequence[Mapping[str, object]], columns: Mappi
     return f"<h2>{title}</h2><div><table><thead><tr>{head}</tr></thead><tbody>\n{body}</tbody></table></div>"
 
 
-def _draw_chart(title: str, rows: Sequence[Mapping[str, Any]], series: Mapping[str, str]) -> str:
-    values = {key: [(row["second"], row[key]) for row in rows if row[key] is not None] for key in series}
-    top = max((value for points in values.values() for _, value in points), default=0) or 1
+def _draw_p95(run: Run, verdict: Verdict, timeline: Sequence[Mapping[str, Any]]) -> str:
+    """Return the chart of the p95 with the strictest of its limits for all requests; nothing without times."""
+    if all(row["p95_ms"] is None for row in timeline):
+        return ""
+    checks = (*check_overall(run), *verdict.checks)
+    limit = find_strictest((check.limit for check in checks if not check.endpoint), P95)
+    series = {"p95_ms": f"p95 of each {run.tally.timeline.step_s} s"}
+    return _draw_chart("p95 of the requests in the table, ms", timeline, series, limit) + (
+        f"<p>The limit applies to the p95 of all these requests together, which is {format_ms(verdict.outcome.p95_ms)}."
+        " A single interval may exceed it.</p>"
+    )
+
+
+def _draw_chart(
+    title: str, rows: Sequence[Mapping[str, Any]], series: Mapping[str, str], limit: Limit | None = None
+) -> str:
+    values = {key: [row[key] for row in rows if row[key] is not None] for key in series}
+    top = max([limit.value if limit else 0, *(value for key in series for value in values[key])]) or 1
     end = rows[-1]["second"] or 1
     marks, legend = [], []
     for share in (0, 0.5, 1):
@@ -168,11 +195,23 @@ def _draw_chart(title: str, rows: Sequence[Mapping[str, Any]], series: Mapping[s
         marks.append(f'<text x="{_LEFT - 8}" y="{y + 4}" text-anchor="end">{round(top * share, 1):g}</text>')
         marks.append(f'<text x="{x}" y="{_TOP + _HEIGHT + 18}" text-anchor="middle">{end * share:g} s</text>')
     for (key, label), kind, dash in zip(series.items(), ("first", "second"), ("━", "┅"), strict=False):
+        points = [(row["second"], row[key]) for row in rows]
+        # A line across intervals without a value would hide that nothing was answered.
+        for is_gap, stretch in groupby(points, key=lambda point: point[1] is None):
+            if not is_gap:
+                marks.append(_draw_line(kind, [(at / end, value / top) for at, value in stretch]))
         if values[key]:
-            points = (
-                f"{_LEFT + _WIDTH * at / end:.1f},{_TOP + _HEIGHT * (1 - value / top):.1f}" for at, value in values[key]
-            )
-            marks.append(f'<polyline class="{kind}" points="{" ".join(points)}"/>')
             legend.append(f'<span class="{kind}">{dash} {label}</span>')
+    if limit:
+        marks.append(_draw_line("bad", [(0, limit.value / top), (1, limit.value / top)]))
+        legend.append(f'<span class="bad">┅ limit: {_show(limit.text)}, set by {_show(limit.set_by)}</span>')
     image = f'<svg viewBox="0 0 1020 185" role="img" aria-label="{title}">{"".join(marks)}</svg>'
     return f"<h2>{title}</h2><p>{' &nbsp; '.join(legend)}</p>{image}"
+
+
+def _draw_line(kind: str, shares: Sequence[tuple[float, float]]) -> str:
+    """Return a line through points that are shares of the chart's width and height; for a single point, a dot."""
+    points = [(f"{_LEFT + _WIDTH * x:.1f}", f"{_TOP + _HEIGHT * (1 - y):.1f}") for x, y in shares]
+    if len(points) == 1:
+        return f'<circle class="{kind}" cx="{points[0][0]}" cy="{points[0][1]}" r="2"/>'
+    return f'<polyline class="{kind}" points="{" ".join(map(",".join, points))}"/>'

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import math
-from dataclasses import dataclass, fields, replace
+from dataclasses import dataclass, field, fields, replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -12,7 +12,7 @@ from sightline_core.errors import SightlineError
 from sightline_core.suggestions import suggestion
 from sightline_synthetics.load.redirects import ARROW
 from sightline_synthetics.load.shapes import SHAPES, Shape
-from sightline_synthetics.load.thresholds import Limit, Thresholds, parse_limit
+from sightline_synthetics.load.thresholds import FAIL_RATIO, P95, Limit, parse_limit
 from sightline_synthetics.load.visits import Mix
 
 if TYPE_CHECKING:
@@ -22,12 +22,20 @@ if TYPE_CHECKING:
 
 PREFIX = "SIGHTLINE_LOAD_"
 MAX_RUN_ID = 100
+DEFAULT_MAX_FAIL_RATIO = 0.01
+DEFAULT_MAX_P95_MS = 1500.0
 _MAX_NUMBER = 10**9
 _DURATION = Form("hms", r"[0-9]{1,9}(?:\.[0-9]*)?", several=True, bare=True)
 _SHARES = frozenset({"declined", "browse", "leave", "empty", "max_fail_ratio", "max_missed_ratio", "tolerance"})
 # Not imported, because the telemetry would add 20 MB to the process that only waits for locust.
 _TRAFFIC: tuple[TrafficKind, ...] = ("customer", "synthetic", "load")
 _CHOICES: dict[str, Collection[str]] = {"shape": SHAPES, "traffic": _TRAFFIC}
+_LIMIT_OPTIONS = {
+    "max_fail_ratio": "--max-fail-ratio",
+    "max_p95_ms": "--max-p95",
+    "max_missed_ratio": "--max-missed-ratio",
+    "thresholds": "--threshold",
+}
 
 
 @dataclass(frozen=True, slots=True)
@@ -43,7 +51,7 @@ class LoadSettings:
         user_classes: the names of the user classes that run; empty = all.
         run_id: names the run in traces, and is the prefix of idempotency keys; empty = random.
         traffic: customer (without a token), load or synthetic.
-        max_fail_ratio, max_p95_ms: see `Thresholds`.
+        max_fail_ratio, max_p95_ms: limits for all requests; None = not given, see `overall`.
         max_missed_ratio: the share of the due visits that may be missed.
         thresholds: see `parse_limit`.
         report: the directory for the reports; empty = none.
@@ -58,6 +66,7 @@ class LoadSettings:
         warm_up: the seconds at the start whose visits count in no threshold or baseline.
         count_setup: whether the requests of `on_start` and `on_stop` count like those of tasks.
         allowed_redirects: the expected redirects, as `ENDPOINT -> DESTINATION`.
+        places: no setting, but where each was changed last; a threshold is listed by its text.
     """
 
     rate: float = 0.0
@@ -68,8 +77,8 @@ class LoadSettings:
     user_classes: tuple[str, ...] = ()
     run_id: str = ""
     traffic: str = "customer"
-    max_fail_ratio: float = 0.01
-    max_p95_ms: float = 1500.0
+    max_fail_ratio: float | None = None
+    max_p95_ms: float | None = None
     max_missed_ratio: float = 0.01
     thresholds: tuple[str, ...] = ()
     report: str = ""
@@ -91,6 +100,7 @@ class LoadSettings:
     warm_up: float = 0.0
     count_setup: bool = False
     allowed_redirects: tuple[str, ...] = ()
+    places: Mapping[str, str] = field(default_factory=dict, compare=False)
 
     @property
     def ledger_path(self) -> Path:
@@ -103,37 +113,56 @@ class LoadSettings:
         return Mix(self.browse, self.leave, self.empty, self.declined)
 
     @property
-    def overall(self) -> Thresholds:
-        """The thresholds that every run has."""
-        return Thresholds(self.max_fail_ratio, self.max_p95_ms)
+    def overall(self) -> list[Limit]:
+        """The limits of `max_fail_ratio` and `max_p95_ms`. A threshold for all requests replaces only a default."""
+        replaced = {limit.measure for limit in self.limits if not limit.endpoint}
+        limits = []
+        for name, measure, default in (
+            ("max_fail_ratio", FAIL_RATIO, DEFAULT_MAX_FAIL_RATIO),
+            ("max_p95_ms", P95, DEFAULT_MAX_P95_MS),
+        ):
+            if (given := getattr(self, name)) is not None:
+                limits.append(Limit.of(measure, given, self.locate(name)))
+            elif measure not in replaced:
+                limits.append(Limit.of(measure, default, f"the default of {_LIMIT_OPTIONS[name]}"))
+        return limits
 
     @property
     def limits(self) -> list[Limit]:
-        """The other thresholds."""
-        return [parse_limit(text) for text in self.thresholds]
+        """The limits of `thresholds`."""
+        return [parse_limit(text, self.places.get(text, _LIMIT_OPTIONS["thresholds"])) for text in self.thresholds]
 
     @property
     def schedule(self) -> Shape | None:
         """When visits are due; None without a rate."""
         return Shape.of(self.shape, self.rate, self.duration) if self.rate else None
 
+    def locate(self, name: str) -> str:
+        """Return what set one of the limits `max_*`; its option if nothing did."""
+        return self.places.get(name, _LIMIT_OPTIONS[name])
+
     def as_env(self, names: Collection[str] | None = None) -> dict[str, str]:
-        """Return all settings, or those named, as environment variables."""
-        chosen = [item.name for item in fields(self) if names is None or item.name in names]
-        return {PREFIX + name.upper(): _write(getattr(self, name)) for name in chosen}
+        """Return all settings that have a value, or those named, as environment variables."""
+        values = {name: getattr(self, name) for name in _KINDS if names is None or name in names}
+        return {PREFIX + name.upper(): _write(value) for name, value in values.items() if value is not None}
 
     @classmethod
-    def from_env(cls, environ: Mapping[str, str], defaults: LoadSettings | None = None) -> LoadSettings:
+    def from_env(
+        cls, environ: Mapping[str, str], defaults: LoadSettings | None = None, *, from_options: bool = False
+    ) -> LoadSettings:
         """Read the settings from environment variables; missing ones are those of `defaults`.
+
+        `from_options` says that the command has made the variables of its options, which messages then name.
 
         Raises:
             SightlineError: a variable has an invalid value.
         """
         settings = defaults or cls()
-        for item in fields(cls):
-            variable = PREFIX + item.name.upper()
+        for name in _KINDS:
+            variable = PREFIX + name.upper()
             if variable in environ:
-                settings = settings.change(item.name, environ[variable], where=variable)
+                where = _LIMIT_OPTIONS.get(name, variable) if from_options else variable
+                settings = settings.change(name, environ[variable], where=where)
         return settings
 
     def change(self, name: str, value: object, *, where: str) -> LoadSettings:
@@ -142,21 +171,25 @@ class LoadSettings:
         Raises:
             SightlineError: there is no such setting, or the value is invalid; `where` is its place.
         """
-        kinds = {item.name: str(item.type) for item in fields(self)}
-        if name not in kinds:
+        if name not in _KINDS:
             raise SightlineError(
-                "unknown setting", where=where, help=suggestion(name, kinds, "see docs/synthetics/load-reference.md")
+                "unknown setting", where=where, help=suggestion(name, _KINDS, "see docs/synthetics/load-reference.md")
             )
         text = _write(value)
         try:
-            read = _read(name, kinds[name], text)
+            read = _read(name, _KINDS[name], text)
         except ValueError as error:
             raise SightlineError(
                 "invalid setting", where=where, why=f"{text[:60]!r} is not allowed", help=f"use {error}"
             ) from None
+        changed = [name]
         if name == "thresholds":
-            read = tuple(dict.fromkeys((*self.thresholds, *(parse_limit(rule).text for rule in read))))
-        return replace(self, **{name: read})
+            changed = [parse_limit(rule).text for rule in read]
+            read = tuple(dict.fromkeys((*self.thresholds, *changed)))
+        return replace(self, places={**self.places, **dict.fromkeys(changed, where)}, **{name: read})
+
+
+_KINDS = {item.name: str(item.type) for item in fields(LoadSettings) if item.name != "places"}
 
 
 def _write(value: object) -> str:

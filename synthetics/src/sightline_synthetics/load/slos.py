@@ -34,14 +34,16 @@ class Objectives:
         checks, notes = [], list(self.skipped)
         for slo, requests in self.usable:
             goal = (f"p{slo.objective:.12g}", round((requests.within_s or 0) * 1000, 6))
-            limit = Limit.of(*((FAIL_RATIO, slo.budget) if requests.within_s is None else goal), f"SLO {slo.key}")
+            measure, value = (FAIL_RATIO, slo.budget) if requests.within_s is None else goal
+            limit = Limit.of(measure, value, "--slo", f"SLO {slo.key}")
             scope, groups = ", ".join(requests.included), dict[str, Timings]()
+            together = f"all but {', '.join(requests.excluded)}" if requests.excluded and not scope else scope
             for key, timings in sorted(tally.endpoints.items()):
                 name = " ".join(key).strip()
                 if name == OTHER and (scope or requests.excluded):
                     notes.append(f"SLO {slo.key}: not checked for the endpoints in {OTHER}; group URLs with `name=`")
                 elif _matches(name, requests.included or ("*",)) and not _matches(name, requests.excluded):
-                    groups.setdefault(name if _BY_ENDPOINT & set(slo.by) else scope, Timings()).merge(timings)
+                    groups.setdefault(name if _BY_ENDPOINT & set(slo.by) else together, Timings()).merge(timings)
             results = [check for name, timings in groups.items() if (check := limit.apply(name, timings))]
             checks += results
             if not results:

@@ -1,4 +1,4 @@
-"""The thresholds of a load test: two for all requests, and any number such as `GET /cart: p95 <= 300ms`."""
+"""The thresholds of a load test: limits such as `fail_ratio <= 1%` or `GET /cart: p95 <= 300ms`."""
 
 from __future__ import annotations
 
@@ -9,34 +9,21 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_core.durations import Form, parse_duration
 from sightline_core.errors import SightlineError
-from sightline_core.exit_codes import ExitCode
 from sightline_core.suggestions import KnownNames, suggestion
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Iterable, Sequence
 
     from sightline_synthetics.load.measurements import Tally, Timings
 
 EACH = "*"
 """As the endpoint of a threshold: each endpoint by itself."""
 FAIL_RATIO = "fail_ratio"
+P95 = "p95"
 _MIN_REQUESTS_FOR_MEAN = 100
 _NUMBER = r"[0-9]{1,9}(?:\.[0-9]{1,9})?"
 _TIME = Form(("ms", "s", "m"), _NUMBER)
 _CONDITION = re.compile(r"([^\s<]+)\s*(<=?)\s*(.+)")
-
-
-@dataclass(frozen=True, slots=True)
-class Thresholds:
-    """The maximum share of failed requests, and the maximum 95th percentile in milliseconds."""
-
-    max_fail_ratio: float = 0.01
-    max_p95_ms: float = 1500.0
-
-    def check(self, timings: Timings) -> list[Check]:
-        """Apply both to all requests."""
-        limits = (Limit.of(FAIL_RATIO, self.max_fail_ratio), Limit.of("p95", self.max_p95_ms))
-        return [check for limit in limits if (check := limit.apply("", timings))]
 
 
 @dataclass(frozen=True, slots=True)
@@ -68,18 +55,6 @@ class RequestsResult:
         return self.failures / self.requests if self.requests else 0.0
 
 
-def check_thresholds(outcome: RequestsResult, limits: Thresholds) -> tuple[ExitCode, list[str]]:
-    """Return the exit code and the exceeded thresholds."""
-    if not outcome.requests:
-        return ExitCode.NOTHING, ["no requests sent"]
-    reasons = []
-    if outcome.fail_ratio > limits.max_fail_ratio:
-        reasons.append(f"{outcome.fail_ratio:.2%} of the requests failed, limit {limits.max_fail_ratio:.2%}")
-    if outcome.p95_ms > limits.max_p95_ms:
-        reasons.append(f"p95 {format_ms(outcome.p95_ms)}, limit {format_ms(limits.max_p95_ms)}")
-    return (ExitCode.FAILED if reasons else ExitCode.OK), reasons
-
-
 def format_ms(ms: float) -> str:
     """Return a time with its unit and up to two decimals."""
     return f"{ms:.2f}".rstrip("0").rstrip(".") + " ms"
@@ -96,6 +71,7 @@ class Limit:
         value: milliseconds, or a share from 0 to 1.
         strict: whether the value itself is too much.
         origin: where a threshold that the user did not write comes from, in brackets after a space.
+        set_by: the option, the variable or the line of a locustfile that set it.
     """
 
     text: str
@@ -104,15 +80,16 @@ class Limit:
     value: float
     strict: bool
     origin: str = ""
+    set_by: str = ""
 
     @classmethod
-    def of(cls, measure: str, value: float, origin: str = "") -> Limit:
+    def of(cls, measure: str, value: float, set_by: str, origin: str = "") -> Limit:
         """Return a threshold that the user did not write."""
         written, origin = (
             f"{value * 100:.4g}%" if measure == FAIL_RATIO else format_ms(value),
             origin and f" ({origin})",
         )
-        return cls(f"{measure} <= {written}{origin}", "", measure, value, strict=False, origin=origin)
+        return cls(f"{measure} <= {written}{origin}", "", measure, value, strict=False, origin=origin, set_by=set_by)
 
     def apply(self, endpoint: str, timings: Timings) -> Check | None:
         """Return the result for an endpoint; None if nothing was measured."""
@@ -121,7 +98,8 @@ class Limit:
         if measured < self.value or (measured == self.value and not self.strict):
             return Check(self, endpoint, measured, "")
         figures = f"{self.measure} {self.format_value(measured)}, limit {self.format_value(self.value)}{self.origin}"
-        return Check(self, endpoint, measured, f"{endpoint or 'all requests'}: {figures}", self._is_clear(timings))
+        reason = f"{endpoint or 'all requests'}: {figures}, set by {self.set_by}"
+        return Check(self, endpoint, measured, reason, self._is_clear(timings))
 
     def _is_clear(self, timings: Timings) -> bool:
         if self.measure == FAIL_RATIO:
@@ -163,7 +141,13 @@ def is_beyond_chance(bad: int, allowed: float) -> bool:
     return bad >= allowed + max(10, 3 * math.sqrt(allowed))
 
 
-def parse_limit(text: str) -> Limit:
+def find_strictest(limits: Iterable[Limit], measure: str) -> Limit:
+    """Return the limit of a measure that is exceeded first. There must be one."""
+    candidates = [limit for limit in limits if limit.measure == measure]
+    return min(candidates, key=lambda limit: (limit.value, not limit.strict))
+
+
+def parse_limit(text: str, set_by: str = "") -> Limit:
     """Read `[ENDPOINT:] MEASURE <= VALUE`.
 
     Raises:
@@ -187,7 +171,9 @@ def parse_limit(text: str) -> Limit:
     else:
         known = "use a percentile such as p95 or p99.9, mean, max or fail_ratio"
         raise _refuse(text, f"`{measure}` is not a measure", suggestion(measure, ("mean", "max", FAIL_RATIO), known))
-    return Limit(text.strip(), endpoint.strip(), measure, value, strict=operator == "<")
+    if measure.startswith("p"):
+        measure = f"p{float(measure[1:]):.12g}"  # p95.0 is the same measure as p95
+    return Limit(text.strip(), endpoint.strip(), measure, value, strict=operator == "<", set_by=set_by)
 
 
 def check_limits(limits: Sequence[Limit], tally: Tally) -> list[Check]:

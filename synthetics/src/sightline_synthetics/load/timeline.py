@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import astuple, dataclass, field
+from dataclasses import dataclass, field
 from typing import Any
 
 MAX_INTERVALS = 240
@@ -10,7 +10,12 @@ MAX_INTERVALS = 240
 
 @dataclass(slots=True)
 class Interval:
-    """The visits that started and the requests that ended in an interval."""
+    """The visits that started and the requests that ended in an interval.
+
+    Attributes:
+        judged: the number of times that count in thresholds, by their value as in `Timings.counts`.
+        judged_max_ms: the longest of these times.
+    """
 
     visits: int = 0
     requests: int = 0
@@ -18,6 +23,8 @@ class Interval:
     sum_ms: float = 0.0
     max_ms: float = 0.0
     late: int = 0
+    judged: dict[int, int] = field(default_factory=dict)
+    judged_max_ms: float = 0.0
 
     def merge(self, other: Interval) -> None:
         """Count what `other` counted, too."""
@@ -27,6 +34,20 @@ class Interval:
         self.failures += other.failures
         self.sum_ms += other.sum_ms
         self.max_ms = max(self.max_ms, other.max_ms)
+        self.judged_max_ms = max(self.judged_max_ms, other.judged_max_ms)
+        for microseconds, count in other.judged.items():
+            self.judged[microseconds] = self.judged.get(microseconds, 0) + count
+
+    def pack(self) -> list[Any]:
+        """Return the values as lists, for a message, whose keys cannot be numbers."""
+        totals = [self.visits, self.requests, self.failures, self.sum_ms, self.max_ms, self.late]
+        return [*totals, list(self.judged.items()), self.judged_max_ms]
+
+    @classmethod
+    def unpack(cls, packed: list[Any]) -> Interval:
+        """Read what `pack` returned."""
+        visits, requests, failures, sum_ms, max_ms, late, judged, judged_max_ms = packed
+        return cls(visits, requests, failures, sum_ms, max_ms, late, dict(judged), judged_max_ms)
 
 
 @dataclass(slots=True)
@@ -51,12 +72,12 @@ class Timeline:
 
     def pack(self) -> list[Any]:
         """Return the values as lists, for a message."""
-        return [[start, *astuple(interval)] for start, interval in self.intervals.items()]
+        return [[start, *interval.pack()] for start, interval in self.intervals.items()]
 
     def merge_packed(self, packed: list[Any]) -> None:
         """Count what `pack` of another timeline returned."""
         for start, *values in packed:
-            self.add(start, Interval(*values))
+            self.add(start, Interval.unpack(values))
 
     def _double_step(self) -> None:
         self.step_s *= 2

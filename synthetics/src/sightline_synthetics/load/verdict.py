@@ -14,10 +14,11 @@ from sightline_synthetics.load.redirects import ARROW
 from sightline_synthetics.load.slos import Objectives
 from sightline_synthetics.load.thresholds import (
     EACH,
+    FAIL_RATIO,
     Check,
     RequestsResult,
     check_limits,
-    check_thresholds,
+    find_strictest,
     format_ms,
     is_beyond_chance,
 )
@@ -85,7 +86,7 @@ class Run:
 
 @dataclass(frozen=True, slots=True)
 class Verdict:
-    """The exit code, all reasons against the run, those of them that are thresholds, and the results behind them."""
+    """The exit code, all reasons against the run, those that are broken limits, and the results behind them."""
 
     code: ExitCode
     reasons: tuple[str, ...]
@@ -101,10 +102,15 @@ def evaluate(run: Run) -> Verdict:
     """Evaluate a run. By precedence: an interruption, an error of the test, a failure of the target."""
     tally, visits = run.tally, run.tally.visits
     outcome = RequestsResult.of(tally.sum_all())
-    code, exceeded = check_thresholds(outcome, run.settings.overall)
     checks, notes, unchecked = _check(run)
     reached = not visits.missed or visits.missed / visits.judged <= run.settings.max_missed_ratio
-    failures = [] if reached else [_explain_shortfall(run)]
+    exceeded = []
+    failures = []
+    if outcome.requests:
+        exceeded += [check.reason for check in (*check_overall(run), *checks) if check.reason]
+    if not reached:
+        exceeded.append(_explain_shortfall(run))
+    exceeded += _check_setup(run)
     if visits.unfinished:
         failures.append(
             f"{count_of(visits.unfinished, 'visit')} had to be cut off at the end: the target did not answer, or a "
@@ -117,33 +123,39 @@ def evaluate(run: Run) -> Verdict:
     faults = [*run.faults, *(f"worker {worker.name} was lost: {worker.lost}" for worker in run.workers if worker.lost)]
     if WARM_UP in tally.left_out and not outcome.requests:
         faults.append("the run ended within its warm-up, so nothing was checked")
-    failures += _check_setup(run)
     failures += _list_unreached(tally)
-    if outcome.requests:
-        exceeded += [check.reason for check in checks if check.reason]
-    elif visits.unfinished:
-        exceeded = ["no request was answered"]
     failures += [*raised, *run.objections, *filter(None, [run.aborted])]
+    code = ExitCode.OK
+    silence = []
+    if not outcome.requests:
+        code = ExitCode.NOTHING
+        silence.append("no request was answered" if visits.unfinished else "no requests sent")
     if run.interrupted:
         code, faults = ExitCode.INTERRUPTED, ["interrupted before the planned end", *faults]
     elif faults or (raised and not outcome.requests):
         code = ExitCode.ERROR
-    elif failures or (exceeded and outcome.requests):
+    elif failures or exceeded:
         code = ExitCode.FAILED
     elif unchecked and outcome.requests:
         code = ExitCode.ERROR
     reasons, notes = (
-        (*faults, *exceeded, *failures, *unchecked),
+        (*faults, *silence, *exceeded, *failures, *unchecked),
         [*_explain_delays(run), *_explain_left_out(run), *notes],
     )
     return Verdict(code, reasons, frozenset(exceeded), outcome, tuple(checks), reached, tuple(notes))
+
+
+def check_overall(run: Run) -> list[Check]:
+    """Apply `LoadSettings.overall` to all requests. A measure of which nothing was measured has no result."""
+    timings = run.tally.sum_all()
+    return [check for limit in run.settings.overall if (check := limit.apply("", timings))]
 
 
 def find_clear_failure(run: Run) -> str:
     """Return a threshold that a run in progress exceeds by more than chance; empty if there is none."""
     settings, tally = run.settings, run.tally
     checks = _check_limits(run) + run.objectives.check(tally)[0]
-    for check in checks + settings.overall.check(tally.sum_all()):
+    for check in checks + check_overall(run):
         if check.clear:
             return check.reason
     # A target that hangs gives no times and no failures.
@@ -183,12 +195,14 @@ def _check_setup(run: Run) -> list[str]:
     if SETUP not in run.tally.left_out:
         return []
     setup = run.tally.left_out[SETUP].sum_all()
-    tasks = run.tally.sum_all()
-    allowed = run.settings.max_fail_ratio * (setup.requests + tasks.requests)
-    if not setup.failures or setup.failures + tasks.failures <= allowed:
+    together = run.tally.sum_all()
+    together.merge(setup)
+    limits = [limit for limit in run.settings.overall if limit.measure == FAIL_RATIO]
+    replacements = [limit for limit in run.settings.limits if not limit.endpoint]
+    check = find_strictest(limits or replacements, FAIL_RATIO).apply("with those of the tasks", together)
+    if not setup.failures or check is None or not check.reason:
         return []
-    failed = f"{setup.failures} of {count_of(setup.requests, 'request')} of {SETUP} failed"
-    return [f"{failed}; all requests together are over --max-fail-ratio"]
+    return [f"{setup.failures} of {count_of(setup.requests, 'request')} of {SETUP} failed; {check.reason}"]
 
 
 def _list_unreached(tally: Tally) -> list[str]:
@@ -230,7 +244,9 @@ def _explain_delays(run: Run) -> list[str]:
 def _explain_shortfall(run: Run) -> str:
     visits = run.tally.visits
     what = f"the rate of {run.settings.rate:g} per second" if run.settings.rate else "the number of visits"
-    return f"{what} was not reached: {visits.started} of {count_of(visits.asked, 'visit')} started; {_find_cause(run)}"
+    started = f"{visits.started} of {count_of(visits.asked, 'visit')} started"
+    limit = f"{run.settings.max_missed_ratio * 100:.4g}% may be missed ({run.settings.locate('max_missed_ratio')})"
+    return f"{what} was not reached: {started}, and only {limit}; {_find_cause(run)}"
 
 
 def _find_cause(run: Run) -> str:

@@ -138,7 +138,7 @@ class Controller:
         tally = self._tally
         if self.ended and not tally.endpoints and tally.left_out.keys() == {SETUP}:
             # Its tasks send nothing, so the set-up is what it tests.
-            tally = replace(tally, endpoints=tally.left_out[SETUP].endpoints, left_out={})
+            tally = tally.judge_setup()
         run = Run(self.settings, tally, target, self._users, self._started_at, self._seconds, workers)
         return replace(run, aborted=self._aborted, objectives=self._objectives, baseline=self._baseline)
 

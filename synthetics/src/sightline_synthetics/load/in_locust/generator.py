@@ -212,7 +212,7 @@ class Generator:
             if self._openings:
                 self._openings.rotate()
                 method, name, ms = self._openings[0]
-                self.tally.add_missed(method, name, max(ms, (self.now() - due) * 1000), count)
+                self.tally.add_missed(self.now(), method, name, max(ms, (self.now() - due) * 1000), count)
 
     def _wait_for_visit(self) -> None:
         # Only the first in the queue waits for the clock, so no visit is promised to a user that may be gone by then.

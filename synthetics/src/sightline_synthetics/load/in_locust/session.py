@@ -62,7 +62,7 @@ class Session(ProcessState):
     @property
     def settings(self) -> LoadSettings:
         """The settings of the locustfile and the environment; a worker uses the master's instead."""
-        return LoadSettings.from_env(os.environ, self.defaults)
+        return LoadSettings.from_env(os.environ, self.defaults, from_options=self.channel.descriptor is not None)
 
     def listen(self) -> None:
         """Add the listeners; with a locust that lacks one of the names they need, end the process with an error."""
