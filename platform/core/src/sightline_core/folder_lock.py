@@ -9,6 +9,7 @@ from contextlib import contextmanager
 from pathlib import Path
 
 from sightline_core.errors import SightlineError
+from sightline_core.state_folders import create_state_folder
 
 
 @contextmanager
@@ -19,7 +20,7 @@ def lock_folder(folder: Path) -> Iterator[None]:
         SightlineError: It cannot be created, or is in use.
     """
     try:
-        folder.mkdir(mode=0o700, parents=True, exist_ok=True)
+        create_state_folder(folder, 0o700)
         held = os.open(folder, os.O_RDONLY | os.O_DIRECTORY)
     except OSError as error:
         raise SightlineError("cannot open the state folder", where=str(folder), why=str(error.strerror)) from error

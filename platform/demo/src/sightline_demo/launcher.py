@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
 from sightline_core.installation import EXTRAS, require_extra
+from sightline_core.state_folders import create_state_folder
 from sightline_demo import ports, stack
 from sightline_demo.context import RunContext
 from sightline_demo.environment import build_environment
@@ -83,7 +84,7 @@ def create_run_folder(given: Path | None, stamp: str) -> Path:
 def _create(where: Path) -> bool:
     """Create the directory; return False if another run has used it. `logs` is created by only one of two runs."""
     try:
-        where.mkdir(parents=True, exist_ok=True)
+        create_state_folder(where)
         (where / LOGS).mkdir()
     except FileExistsError:
         if where.is_dir():

@@ -5,7 +5,6 @@ from __future__ import annotations
 import json
 import re
 import shutil
-from contextlib import suppress
 from pathlib import Path
 from typing import Any
 from urllib.parse import urlencode
@@ -21,6 +20,7 @@ from sightline_core.json_output import dumps, envelope
 from sightline_core.option_types import DurationOption
 from sightline_core.outputs.tables import format_table
 from sightline_core.quantities import count_of, join_names
+from sightline_core.state_folders import list_contents, remove_if_empty
 from sightline_local.terminal import commands
 from sightline_local.terminal.client import URL_OPTION, fetch
 
@@ -245,10 +245,9 @@ def reset(data: Path, *, yes: bool) -> int:
     Store.open(data).close()  # fails if another process uses the directory
     for path in [path for pattern in _OWN_FILES for path in data.glob(pattern)]:
         shutil.rmtree(path) if path.is_dir() and not path.is_symlink() else path.unlink()
-    if kept := sorted(path.name for path in data.iterdir()):
+    if kept := [path.name for path in list_contents(data)]:
         console.note(f"deleted the backend's data in {data}, and kept {join_names(kept)}")
         return ExitCode.OK
-    with suppress(OSError):
-        data.rmdir()  # a symbolic link or a mount point cannot be removed
+    remove_if_empty(data)
     console.note(f"deleted {data}")
     return ExitCode.OK

@@ -14,6 +14,7 @@ from sqlalchemy.exc import TimeoutError as PoolTimeoutError
 from sqlalchemy.pool import QueuePool
 
 from sightline_core.errors import SightlineError
+from sightline_core.state_folders import create_state_folder
 from sightline_service import forks
 from sightline_telemetry import _uwsgi, get_logger, suppress_tracing
 
@@ -46,7 +47,7 @@ class Database:
         self.sqlite = parsed.get_backend_name() == "sqlite"
         self._in_memory = self.sqlite and parsed.database in {None, "", ":memory:"}
         if self.sqlite and parsed.database:
-            Path(parsed.database).parent.mkdir(parents=True, exist_ok=True)
+            create_state_folder(Path(parsed.database).parent)
         options: dict[str, Any] = {"poolclass": QueuePool, "pool_size": pool, "max_overflow": 2, "pool_timeout": 10}
         if not self.sqlite:
             options |= {"pool_pre_ping": True, "connect_args": {"connect_timeout": 5, "client_encoding": "utf8"}}

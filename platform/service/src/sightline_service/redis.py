@@ -11,6 +11,7 @@ from pathlib import Path
 from sightline_core.errors import SightlineError
 from sightline_core.installation import install_command
 from sightline_core.programs import find_program, require_program
+from sightline_core.state_folders import create_state_folder
 
 
 def executable() -> str:
@@ -47,7 +48,7 @@ def main() -> None:
     parser.add_argument("--data", type=Path, required=True, help="directory of the data")
     parser.add_argument("--socket", type=Path, help="path of the socket; default: redis.sock beside the data")
     given = parser.parse_args()
-    given.data.mkdir(parents=True, exist_ok=True)
+    create_state_folder(given.data)
     argv = arguments(given.data.absolute(), (given.socket or given.data.parent / "redis.sock").absolute())
     os.execv(argv[0], argv)  # noqa: S606 - fixed arguments, no shell
 

@@ -14,6 +14,7 @@ from gunicorn.app.base import BaseApplication
 from gunicorn.arbiter import Arbiter
 
 from sightline_core.errors import SightlineError
+from sightline_core.state_folders import create_state_folder
 from sightline_service.settings import ServiceSettings, from_env
 
 if TYPE_CHECKING:
@@ -80,7 +81,7 @@ def _find_module(package: str) -> str:
 
 def _create_data_directory(settings: ServiceSettings) -> None:
     try:
-        settings.data.mkdir(parents=True, exist_ok=True)
+        create_state_folder(settings.data)
     except OSError as error:
         raise SightlineError(
             "cannot create the data directory",

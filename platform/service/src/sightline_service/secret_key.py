@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING
 
 from sightline_core import atomic_files
 from sightline_core.errors import SightlineError
+from sightline_core.state_folders import create_state_folder
 from sightline_telemetry import get_logger
 
 if TYPE_CHECKING:
@@ -70,7 +71,7 @@ def _load_from_file(path: Path) -> str:
 
 
 def _create_file(path: Path) -> None:
-    path.parent.mkdir(parents=True, exist_ok=True)
+    create_state_folder(path.parent)
     folder = os.open(path.parent, os.O_RDONLY)
     try:
         # Without the lock, a worker could replace the key that another one already uses.

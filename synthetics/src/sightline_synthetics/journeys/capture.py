@@ -6,6 +6,7 @@ import json
 from contextlib import contextmanager
 from typing import TYPE_CHECKING
 
+from sightline_core.state_folders import create_state_folder
 from sightline_synthetics.journeys.failures import OverBudgetError, summarise
 from sightline_synthetics.journeys.playwright_traces import Trace
 
@@ -60,6 +61,7 @@ def capture_evidence(
     contents["console.log"] = "".join(f"{redactor.text(line)}\n" for line in network.console).encode("utf-8", "replace")
     paths = {}
     try:
+        create_state_folder(directory.parents[2])
         directory.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
         directory.mkdir(exist_ok=True)
         for name, content in contents.items():

@@ -14,6 +14,7 @@ from playwright.sync_api import expect, sync_playwright
 
 from sightline_core.atomic_files import write_bytes
 from sightline_core.errors import SightlineError
+from sightline_core.state_folders import keep_out_of_git
 from sightline_synthetics.journeys.attempt import FROZEN, Attempt
 from sightline_synthetics.journeys.browser import require_device
 from sightline_synthetics.journeys.discovery import IMPORT_TIMEOUT_S, JourneyFiles
@@ -60,6 +61,7 @@ class _KeptLogin:
         self.forget()  # a file with the same content would keep its old time
         with suppress(OSError, SightlineError):
             self.file.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
+            keep_out_of_git(self.file.parent)
             write_bytes(self.file, json.dumps(state).encode(), mode=0o600)
 
     def forget(self) -> None:

@@ -16,6 +16,7 @@ from sightline_core.quantities import count_of
 from sightline_core.shutdown import handle_signals
 from sightline_synthetics.delivery import Outbox
 from sightline_synthetics.journey_files import Watcher
+from sightline_synthetics.journeys.model import Journey
 from sightline_synthetics.runner import Runner
 from sightline_synthetics.schedule.database import Storage, parse_url
 from sightline_synthetics.schedule.health_server import listening
@@ -23,7 +24,7 @@ from sightline_synthetics.schedule.heartbeats import StoredHeartbeats
 from sightline_synthetics.schedule.reporter import Reporter, describe_error
 from sightline_synthetics.schedule.scheduler import Scheduler
 from sightline_synthetics.schedule.slot_table import Ledger
-from sightline_synthetics.schedule.state_folder import EVIDENCE, LOGINS, SPOOL, own_state
+from sightline_synthetics.schedule.state_folder import EVIDENCE, LOGINS, SPOOL, explain_exposure, own_state
 from sightline_synthetics.schedule.threads import Service
 from sightline_synthetics.telemetry import recording
 
@@ -105,7 +106,7 @@ def serve(settings: ServeSettings, console: Console) -> ExitCode:
         if settings.listen is not None:
             console.note(f"listening on {stack.enter_context(listening(settings.listen, service))}")
         console.note(f"serving {_summarise(plan)} at `{run.location}` as {name}; slots in {storage.name}")
-        _warn_if_not_listening(plan, settings, console)
+        _warn_of_setup(plan, settings, console)
         stack.callback(service.stop, settings.grace_s)
         service.start()
         for _ in _wait(signals):
@@ -134,7 +135,7 @@ def _reload(previous: Plan, settings: ServeSettings, runner: Runner, console: Co
         console.error(f"{describe_error(error)}; keeping {_summarise(previous)}")
         return previous
     console.note(f"reloaded: {_summarise(plan)}")
-    _warn_if_not_listening(plan, settings, console)
+    _warn_of_setup(plan, settings, console)
     return plan
 
 
@@ -144,9 +145,13 @@ def _summarise(plan: Plan) -> str:
     return ", ".join(count_of(count, noun) for noun, count in counts.items() if count) or "nothing"
 
 
-def _warn_if_not_listening(plan: Plan, settings: ServeSettings, console: Console) -> None:
+def _warn_of_setup(plan: Plan, settings: ServeSettings, console: Console) -> None:
     if settings.listen is None and not settings.database and any(check.kind == "heartbeat" for check in plan.checks):
         console.warn("heartbeat probes cannot receive beats, and will fail: use --listen HOST:PORT")
+    # A pytest suite may log in by itself.
+    logs_in = any(isinstance(check, Journey) and (check.login or check.test) for check in plan.checks)
+    if exposure := explain_exposure(settings.state, logs_in=logs_in):
+        console.warn(exposure)
 
 
 @contextmanager

@@ -12,6 +12,9 @@ from pathlib import Path
 
 from sightline_core import atomic_files
 from sightline_core.errors import SightlineError
+from sightline_core.git import query_git
+from sightline_core.outputs import shell
+from sightline_core.state_folders import create_state_folder, is_exposed_to_git, keep_out_of_git
 
 SPOOL = "spool.db"
 EVIDENCE = "evidence"
@@ -28,7 +31,7 @@ def own_state(directory: Path) -> Iterator[str]:
         SightlineError: it cannot be created, or another runner has it.
     """
     try:
-        directory.mkdir(mode=0o700, parents=True, exist_ok=True)
+        create_state_folder(directory, 0o700)
         descriptor = os.open(directory, os.O_RDONLY)
     except OSError as error:
         raise SightlineError(
@@ -40,10 +43,21 @@ def own_state(directory: Path) -> Iterator[str]:
         except BlockingIOError:
             fix = "give each runner its own --state; they share a schedule by --database"
             raise SightlineError("another runner uses the state directory", where=str(directory), help=fix) from None
+        keep_out_of_git(directory / LOGINS)  # earlier releases did not
         # With the host's name, because a disk may be cloned.
         yield f"{socket.gethostname()}-{_read_token(directory / 'runner')}"
     finally:
         os.close(descriptor)
+
+
+def explain_exposure(directory: Path, *, logs_in: bool) -> str:
+    """Return a warning if Git has logins of this directory, or would stage what a journey that `logs_in` leaves."""
+    if query_git(directory, "ls-files", "--", f"{LOGINS}/*.json"):
+        remove = shell.command("git", "rm", "-r", "--cached", str(directory / LOGINS))
+        return f"Git tracks stored logins: run `{remove}`, and end those sessions on your site"
+    if logs_in and is_exposed_to_git(directory):
+        return f"Git does not ignore {directory}, which holds logins and pages seen after them: add it to .gitignore"
+    return ""
 
 
 def _read_token(file: Path) -> str:

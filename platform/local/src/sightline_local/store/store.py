@@ -13,6 +13,7 @@ from typing import Any
 import duckdb
 
 from sightline_core.errors import SightlineError
+from sightline_core.state_folders import create_state_folder
 from sightline_local.store import maintenance, schema
 from sightline_local.store.arrow_batches import LogColumns, SpanColumns
 from sightline_local.store.events import StoreEvents
@@ -116,7 +117,7 @@ class Store:
             SightlineError: another process uses the directory, or the database cannot be opened.
         """
         try:
-            directory.mkdir(parents=True, exist_ok=True)
+            create_state_folder(directory)
             lock = DirectoryLock(directory)
         except OSError as error:
             raise SightlineError(
