@@ -18,8 +18,9 @@ import pytest
 
 from sightline_core.errors import SightlineError
 from sightline_synthetics.journeys.browser import find_executable
-from sightline_synthetics.recorder.codegen import check_device, find_browser
+from sightline_synthetics.recorder.codegen import check_device, find_browser, shortening_tmpdir
 from tests.support.paths import SIGHTLINE
+from tests.synthetics.journeys.test_browser_start import SOCKET_LIMIT
 from tests.synthetics.probes.servers import closed_port, serve_http
 
 if TYPE_CHECKING:
@@ -79,7 +80,7 @@ def environ(tmp_path: Path) -> dict[str, str]:
     if chromium is None:
         pytest.skip("no Chromium on PATH or in SIGHTLINE_CHROMIUM")
     wrapper = tmp_path / "chromium"
-    wrapper.write_text(f'#!/bin/sh\nexec {shlex.quote(chromium)} --remote-debugging-port=0 "$@"\n')
+    wrapper.write_text(f'#!/bin/sh\n{SOCKET_LIMIT}\nexec {shlex.quote(chromium)} --remote-debugging-port=0 "$@"\n')
     wrapper.chmod(0o755)
     (tmp_path / "tmp").mkdir()
     return {
@@ -140,9 +141,11 @@ def test_ctrl_c_saves_a_journey_that_runs_at_another_target(tmp_path: Path, envi
 
 def test_a_file_for_pytest_is_converted(tmp_path: Path, environ: dict[str, str]) -> None:
     options = ["--target=python-pytest", "--output=script.py", "--device=Desktop Chrome", "--lang=de-DE"]
+    codegen = [sys.executable, "-m", "playwright", "codegen", *options]
     with (
         serve_http(PAGES) as site,
-        start([sys.executable, "-m", "playwright", "codegen", *options, f"{site.url}/login"], environ) as process,
+        shortening_tmpdir(environ) as short,
+        start(["env", f"TMPDIR={short}", *codegen, f"{site.url}/login"], environ) as process,
     ):
         log_in(site, environ, "close")
         process.communicate(timeout=60)
@@ -163,6 +166,14 @@ def test_a_target_that_refuses_saves_nothing(tmp_path: Path, environ: dict[str, 
         output = process.communicate(timeout=60)[0]
     assert (process.returncode, list(tmp_path.glob("synthetics/journeys/*"))) == (2, [])
     assert "ERR_CONNECTION_REFUSED" in output
+
+
+def test_a_browser_that_cannot_start_is_quoted(environ: dict[str, str]) -> None:
+    Path(environ["SIGHTLINE_CHROMIUM"]).write_text("#!/bin/sh\necho 'the profile is locked' >&2; exit 1\n")
+    with start([SIGHTLINE, "journeys", "record", "it", "--target", "http://127.0.0.1:9"], environ) as process:
+        output = process.communicate(timeout=60)[0]
+    assert process.returncode == 2
+    assert "Chromium cannot start: the profile is locked" in output
 
 
 def test_the_headless_shell_and_an_unknown_device_are_refused() -> None:

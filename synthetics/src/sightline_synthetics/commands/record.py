@@ -63,7 +63,9 @@ def _record(target: str, executable: str, device: str, save: Callable[[str, Path
     written = script.read_text(encoding="utf-8", errors="replace")
     if result.error and "page.goto(" not in written:
         shutil.rmtree(script.parent)
-        raise SightlineError("the recorder failed", why=result.error, help="check that the target answers")
+        raise SightlineError(
+            "the recorder failed", why=result.error, help="check that the browser starts and the target answers"
+        )
     try:
         code = save(written, script) if written else _report_nothing()
     except BaseException:

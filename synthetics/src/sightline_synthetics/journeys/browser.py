@@ -1,4 +1,4 @@
-"""Finds the browser, chooses its options, and kills it."""
+"""Finds the browser, chooses its options and its folder, and kills it."""
 
 from __future__ import annotations
 
@@ -12,6 +12,7 @@ import signal
 import socket
 import ssl
 import sys
+import tempfile
 import time
 from collections.abc import Callable, Collection, Mapping, Sequence
 from contextlib import suppress
@@ -39,6 +40,11 @@ _LAST_BLOCKED_PORT = 10_080
 _HANDSHAKE_TIMEOUT_S = 5.0
 _NO_LIBRARIES = re.compile("Host system is missing dependencies|error while loading shared libraries: [^:]+")
 """The messages of Playwright and of the system's loader."""
+_ERROR_LINE = re.compile(r"\[pid=\d+\]\[err\] (?:\[[^\]]*:([A-Z]+):[^\]]*\] )?(.*\S)")
+"""A line of the browser's standard error in Playwright's log, with its level if Chromium's logger wrote it."""
+_MIN_SCRATCH_BYTES = 64 * 2**20
+_MAX_PLACE_BYTES = 28
+"""The path of a socket has at most 103 bytes on macOS. A full Chromium adds 46 to its TMPDIR, and we add up to 29."""
 
 
 class BrowserMissingError(SightlineError):
@@ -75,6 +81,32 @@ def require_libraries(launch_error: str) -> None:
     if match := _NO_LIBRARIES.search(launch_error):
         install = f"{shlex.quote(sys.executable)} -m playwright install-deps chromium"
         raise BrowserMissingError("Chromium lacks system libraries", why=match[0], help=f"as root, run: {install}")
+
+
+def find_last_error(log: str) -> str:
+    """Return what a browser that did not start has said last, from Playwright's message; empty if it was silent.
+
+    A fatal error is preferred, because the crash reporter and the helper processes complain after it.
+    """
+    lines = _ERROR_LINE.findall(log)
+    fatal = [text for level, text in lines if level == "FATAL"]
+    texts: list[str] = fatal or [text for _, text in lines]
+    return texts[-1] if texts else ""
+
+
+def make_scratch(environ: Mapping[str, str]) -> Path:
+    """Create the browser's TMPDIR, for its profile and traces.
+
+    It is in the user's TMPDIR unless that is too long for Chromium's socket, and in memory if the disk is full or not
+    writable.
+    """
+    places = [environ.get("TMPDIR") or "/tmp", "/tmp", "/dev/shm", "/var/tmp"]  # noqa: S108 - for `mkdtemp`
+    places.sort(key=lambda place: len(os.fsencode(Path(place).absolute())) > _MAX_PLACE_BYTES)
+    for place in places:
+        with suppress(OSError):
+            if os.access(place, os.W_OK) and shutil.disk_usage(place).free >= _MIN_SCRATCH_BYTES:
+                return Path(tempfile.mkdtemp(prefix="sightline-browser-", dir=place))
+    return Path(tempfile.mkdtemp(prefix="sightline-browser-"))
 
 
 def require_device(device: str, devices: Collection[str]) -> None:

@@ -17,6 +17,7 @@ from sightline_synthetics.journeys.browser import (
     CHROMIUM_VARIABLE,
     build_arguments,
     find_executable,
+    find_last_error,
     pin_keys,
     require_browser,
     require_libraries,
@@ -135,6 +136,8 @@ class Session:
             opened = launch(kind, *args, **options)
         except Error as error:
             require_libraries(error.message)
+            if last_error := find_last_error(error.message):
+                raise Error(f"Chromium cannot start: {last_error}") from error
             raise
         browser = opened if isinstance(opened, Browser) else opened.browser
         devtools = browser.new_browser_cdp_session()

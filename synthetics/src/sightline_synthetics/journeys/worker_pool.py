@@ -2,13 +2,11 @@
 
 from __future__ import annotations
 
-import os
 import shutil
 import signal
 import socket
 import subprocess
 import sys
-import tempfile
 import threading
 import time
 from collections.abc import Callable, Iterator, Mapping
@@ -19,7 +17,7 @@ from pathlib import Path
 
 import psutil
 
-from sightline_synthetics.journeys.browser import kill_processes
+from sightline_synthetics.journeys.browser import kill_processes, make_scratch
 from sightline_synthetics.journeys.model import Suite
 from sightline_synthetics.journeys.worker_messages import Done, Launched
 from sightline_synthetics.results import STOPPED
@@ -31,7 +29,6 @@ TEARDOWN_S = 20
 SILENCE_S = 10
 """A worker reports every second. If it does not for this long, it is frozen."""
 START_SILENCE_S = 60
-_MIN_SCRATCH_BYTES = 64 * 2**20
 
 
 class WorkerLostError(Exception):
@@ -61,7 +58,7 @@ class WorkerProcess:
             raise WorkerLostError(f"cannot start a process for the browser: {error}") from error
 
     def _start(self, environ: Mapping[str, str], ca_file: Path | None) -> None:
-        self._scratch = _make_scratch(environ)
+        self._scratch = make_scratch(environ)
         ours, theirs = socket.socketpair()
         # The driver makes the requests of `page.request`, and those with client certificates.
         trust = {"NODE_EXTRA_CA_CERTS": str(ca_file)} if ca_file else {}
@@ -208,13 +205,3 @@ class WorkerPool:
             worker = WorkerProcess(self._environ, setup, self._clock() + MAX_AGE_S)
             self._busy.add(worker)
             return worker
-
-
-def _make_scratch(environ: Mapping[str, str]) -> Path:
-    """Create a directory for the browser's profile and traces; in memory if the disk is full or not writable."""
-    places = [environ.get("TMPDIR") or "/tmp", "/tmp", "/dev/shm", "/var/tmp"]  # noqa: S108 - for `mkdtemp`
-    for place in places:
-        with suppress(OSError):
-            if os.access(place, os.W_OK) and shutil.disk_usage(place).free >= _MIN_SCRATCH_BYTES:
-                return Path(tempfile.mkdtemp(prefix="sightline-browser-", dir=place))
-    return Path(tempfile.mkdtemp(prefix="sightline-browser-"))

@@ -7,9 +7,10 @@ import shutil
 import signal
 import subprocess
 import sys
+import tempfile
 import time
 from collections.abc import Callable, Iterator, Mapping
-from contextlib import suppress
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -64,11 +65,15 @@ def run_recorder(url: str, output: Path, *, executable: str, device: str, enviro
     options = [f"--output={output}", "--target=python", *([f"--device={device}"] if device else [])]
     log = output.with_suffix(".log")
     signals: list[int] = []
-    with handle_signals((signal.SIGINT, signal.SIGTERM, signal.SIGHUP), signals.append), log.open("wb") as errors:
+    with (
+        handle_signals((signal.SIGINT, signal.SIGTERM, signal.SIGHUP), signals.append),
+        log.open("wb") as errors,
+        shortening_tmpdir(environ) as tmpdir,
+    ):
         process = subprocess.Popen(  # noqa: S603 - no shell
             [sys.executable, "-m", "playwright", "codegen", *options, "--", url],
             # `codegen` has no option for the path of the browser.
-            env={**environ, "PWTEST_CLI_EXECUTABLE_PATH": executable},
+            env={**environ, "PWTEST_CLI_EXECUTABLE_PATH": executable, "TMPDIR": str(tmpdir)},
             stdin=subprocess.DEVNULL,
             stdout=errors,
             stderr=errors,
@@ -82,8 +87,23 @@ def run_recorder(url: str, output: Path, *, executable: str, device: str, enviro
             _stop(process)
     if signals or not process.returncode:
         return RecorderResult(bool(signals), "")
-    lines = log.read_text(encoding="utf-8", errors="replace").strip().splitlines()
+    text = log.read_text(encoding="utf-8", errors="replace")
+    if last_error := browser.find_last_error(text):
+        return RecorderResult(interrupted=False, error=f"Chromium cannot start: {last_error}")
+    lines = text.strip().splitlines()
     return RecorderResult(interrupted=False, error="\n".join(lines[:8]) or f"exit code {process.returncode}")
+
+
+@contextmanager
+def shortening_tmpdir(environ: Mapping[str, str]) -> Iterator[Path]:
+    """Yield a short link to TMPDIR, so that the profile with the typed passwords stays where the user wants it."""
+    scratch = browser.make_scratch(environ)
+    try:
+        link = scratch / "t"
+        link.symlink_to(Path(environ.get("TMPDIR") or tempfile.gettempdir()).absolute())
+        yield link
+    finally:
+        shutil.rmtree(scratch, ignore_errors=True)
 
 
 def check_device(device: str) -> None:
