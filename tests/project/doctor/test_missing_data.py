@@ -15,6 +15,7 @@ SERIES = [
     ("trace.flask.request.duration", BILLING),
     ("trace.rpc.hits", {"env:prod", "service:rpc", "resource_name:list"}),
     ("cache.hits", BILLING),
+    ("sightline.journey.runs", {"env:prod", "journey:pay", "location:eu", "outcome:passed"}),
     ("http.server.requests", BILLING),
     ("http.server.requests", {"service:java", "outcome:server_error"}),
 ]
@@ -50,6 +51,12 @@ def check(*documents, answers=None, period_s=3600):
         "data": ("avg:queue.depth{env:prod} by {Service}", "ok: 1 of 1 metric queries have data"),
         "no errors in APM": ("sum:trace.flask.request.errors{env:prod}", "ok: no request has failed"),
         "no bad requests": ("sum:http.server.requests{env:prod,outcome:bad}", "ok: no request has failed"),
+        "no flaky run": ("sum:sightline.journey.flaky{env:prod,journey:pay} by {location}", "ok: no such trouble"),
+        "no late run": ("sum:sightline.journey.queued{journey:pay,location:eu}", "ok: no such trouble"),
+        "no maintenance": ("sum:sightline.journey.skipped{journey:pay AND state:maintenance}", "ok: no such trouble"),
+        "no broken run": ("sum:sightline.journey.unanswered{cause:script_error}", "ok: no such trouble"),
+        "a journey that never ran": ("sum:sightline.journey.flaky{journey:buy}", "failed: no tag `journey:buy`"),
+        "a location without runs": ("sum:sightline.journey.queued{location:us}", "failed: no tag `location:us`"),
         "nor good ones": ("sum:http.server.requests{outcome:bad,env:prd}", "failed: did you mean `env:prod`"),
         "another library's requests": (
             "sum:http.server.requests{service:java,outcome:bad}",

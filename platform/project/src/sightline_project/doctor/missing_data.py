@@ -17,9 +17,11 @@ from sightline_datadog.document_fields import monitor_query
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.query import canonical, parse_metric_query, tree
 from sightline_datadog.query.filter_tags import list_selected_tags
+from sightline_datadog.query.filters import join_filters, split_filter
 from sightline_datadog.series import Data, Failed, read_separately, split_batches
 from sightline_datadog.sync.responses import extract
 from sightline_project.doctor.verdicts import Verdict
+from sightline_telemetry import signals
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
@@ -31,6 +33,9 @@ MAX_EXPLAINED = 25
 """Each explanation may list metrics or tags, and the hourly limit for that is shared by the whole organisation."""
 _MIN_TAG_WINDOW_S = 4 * 3600
 _FAILED = tree.Term("outcome:bad")
+_TROUBLE_COUNTERS = (signals.JOURNEY_FLAKY, signals.JOURNEY_QUEUED, signals.JOURNEY_SKIPPED, signals.JOURNEY_UNANSWERED)
+_JOURNEY_TROUBLES = frozenset(counter.name for counter in _TROUBLE_COUNTERS)
+"""A runner only sends these if a run was retried, late or without an answer."""
 
 _FIELDS = ("query", "q", "numerator", "denominator")
 _METRIC_QUERY = re.compile(r"[\w.]\{")
@@ -117,7 +122,12 @@ class DataCheck:
     def _check_empty(self, query: tree.MetricQuery, text: str) -> Verdict:
         traffic = find_traffic(query)
         if traffic and self._results[_as_text(traffic)] is True:
-            return Verdict("ok", "data", f"{text} has no data, because no request has failed")
+            why = (
+                "the runs that arrive had no such trouble"
+                if query.metric in _JOURNEY_TROUBLES
+                else "no request has failed"
+            )
+            return Verdict("ok", "data", f"{text} has no data, because {why}")
         finding = self._histories.get(query)
         if query in self._histories and finding is None:
             return Verdict("warning", "data", f"no data for {text}, but it is rare or only counts failures")
@@ -211,14 +221,22 @@ def explain_tags(query: tree.MetricQuery, tags: Sequence[str]) -> str:
 
 
 def find_traffic(query: tree.MetricQuery) -> tree.MetricQuery | None:
-    """For a query of failed requests, of APM or Sightline's telemetry, return one that has data without failures."""
+    """For a query of failed requests or troubled journeys, return one that has data while all is well."""
+    if query.metric in _JOURNEY_TROUBLES:
+        parts = [part for part in split_filter(query.where) if not _names_trouble(part)]
+        return replace(query, metric=signals.JOURNEY_RUNS.name, where=join_filters(parts))
     if query.metric.startswith("trace.") and query.metric.endswith(".errors"):
         return replace(query, metric=query.metric.removesuffix("errors") + "hits")
     if query.metric == "http.server.requests" and _FAILED in query.where.parts:
         # Other libraries have a metric of this name, whose outcome is never `bad`.
-        parts = tuple(tree.Term("outcome:good") if part == _FAILED else part for part in query.where.parts)
-        return replace(query, where=replace(query.where, parts=parts))
+        good = tuple(tree.Term("outcome:good") if part == _FAILED else part for part in query.where.parts)
+        return replace(query, where=replace(query.where, parts=good))
     return None
+
+
+def _names_trouble(part: tree.Filter) -> bool:
+    """Whether a part of a filter is on a tag that the counter of runs lacks."""
+    return isinstance(part, tree.Term) and part.key in {"state", "cause"}
 
 
 def _as_text(query: tree.MetricQuery) -> str:
