@@ -138,7 +138,7 @@ def _compile_journeys(part: Part, spec: JourneysSpec) -> CompiledPart:
     from sightline_synthetics.alerting.policy import HANDLE, Policy
     from sightline_synthetics.catalog import load_catalog
     from sightline_synthetics.check_model import NAME, NAME_HELP
-    from sightline_synthetics.commands.monitors import read_env
+    from sightline_synthetics.runner_env import normalize_env
     from sightline_synthetics.schedule.maintenance import load_maintenance
 
     notify = tuple(filter(None, spec.notify))
@@ -157,7 +157,7 @@ def _compile_journeys(part: Part, spec: JourneysSpec) -> CompiledPart:
             ],
         )
     policy = Policy(
-        env=read_env(spec.env),
+        env=normalize_env(spec.env),
         locations=spec.locations,
         min_locations=spec.min_locations_failed,
         notify=notify,

@@ -25,6 +25,7 @@ CALLER_TIMEOUT_S = 4.0
 
 Mode = Literal["none", "otel", "ddtrace"]
 MODES: tuple[Mode, ...] = get_args(Mode)
+DEFAULT_ENV = "demo"
 
 
 @dataclass(frozen=True, slots=True)
@@ -136,7 +137,7 @@ class Settings:
 
     service: str
     version: str = "0.0.0"
-    env: str = "demo"
+    env: str = DEFAULT_ENV
     mode: Mode = "none"
     agent_url: str = "http://127.0.0.1:8126"
     otlp_url: str = "http://127.0.0.1:4318"
@@ -181,6 +182,11 @@ def parse_mode(text: str) -> Mode:
     )
 
 
+def read_env_variables(environ: Mapping[str, str]) -> str:
+    """Return the tag `env` of SIGHTLINE_ENV, else of the DD_* and OTEL_* variables; empty if none has it."""
+    return environ.get("SIGHTLINE_ENV") or _read_standard_settings(environ).env
+
+
 def from_env(service: str = "", environ: Mapping[str, str] | None = None) -> Settings:
     """Read the settings of `service` from the SIGHTLINE_* variables; their defaults are the DD_* and OTEL_* variables.
 
@@ -200,7 +206,7 @@ def from_env(service: str = "", environ: Mapping[str, str] | None = None) -> Set
             help='name it in the code, `configure_from_env("orders")`, or set `DD_SERVICE` or `OTEL_SERVICE_NAME`',
         )
     default = Settings(service)  # a class with slots has no class attributes for its defaults
-    name = env.get("SIGHTLINE_ENV") or standard.env or default.env
+    name = read_env_variables(env) or default.env
     own_otlp = env.get("SIGHTLINE_OTLP_URL", "").rstrip("/")
     caller_timeout = env.get("SIGHTLINE_CALLER_TIMEOUT") or str(CALLER_TIMEOUT_S)
     return Settings(

@@ -124,6 +124,7 @@ def kubernetes(
         console.note(f"nothing to schedule at the location `{location}` in {directory}")
         return ExitCode.NOTHING
     _check_target(target or environment.get("SIGHTLINE_TARGET", ""), checks, console)
+    environment |= _choose_env(environment, directory, location, console)
     chosen = [*(f"--tag={tag}" for tag in tags), *([f"--target={target}"] if target else []), *names]
     deployment = Deployment(
         name=name,
@@ -156,6 +157,21 @@ def _read_variables(variables: Sequence[str]) -> dict[str, str]:
             fix = "put it into a Secret, and use --secret or --database-secret"
             raise SightlineError("refused to write a secret into a manifest", where=f"--env {name}", help=fix)
     return environment
+
+
+def _choose_env(variables: Mapping[str, str], directory: Path, location: str, console: Console) -> dict[str, str]:
+    """Return the variable with the project's environment, since a pod has no project to read it from."""
+    from sightline_synthetics.runner_env import ENV_VARIABLE, RunnerTags
+    from sightline_telemetry.settings import read_env_variables
+
+    tags = RunnerTags.find(directory, location, console)
+    if tags.project is None:
+        return {}
+    chosen = tags.choose("", variables)
+    tags.announce(chosen, console, f"--env {ENV_VARIABLE}=NAME")
+    if read_env_variables(variables) or not chosen.value:
+        return {}
+    return {ENV_VARIABLE: chosen.value}
 
 
 def _check_target(target: str, checks: Sequence[Check], console: Console) -> None:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import os
-import re
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -20,8 +19,6 @@ from sightline_synthetics.commands import options
 
 if TYPE_CHECKING:
     from sightline_synthetics.alerting.compiler import Alerts
-
-_ENV = re.compile(r"[a-z0-9]([a-z0-9_./-]{0,98}[a-z0-9])?")
 
 
 @click.command("monitors")
@@ -41,7 +38,7 @@ _ENV = re.compile(r"[a-z0-9]([a-z0-9_./-]{0,98}[a-z0-9])?")
     show_default=True,
     help="Page if this many locations fail, or all of fewer.",
 )
-@click.option("--env", metavar="NAME", help="Tag `env` of the runners. Default: SIGHTLINE_ENV, DD_ENV, demo.")
+@click.option("--env", metavar="NAME", help="Tag `env` of the runners. Default: the one that `serve` chooses.")
 @click.option(
     "--notify",
     multiple=True,
@@ -107,8 +104,9 @@ def _compile(flags: dict[str, Any], console: Console) -> Alerts:
 
     if flags["combine_as"] and not NAME.fullmatch(flags["combine_as"]):
         raise SightlineError("invalid name of a site", where=f"--combine-as {flags['combine_as']}", help=NAME_HELP)
+    catalog = options.read_catalog(flags["directory"])
     policy = Policy(
-        env=read_env(flags["env"]),
+        env=_choose_env(flags["env"], flags["directory"], console),
         locations=flags["locations"],
         min_locations=flags["min_locations_failed"],
         notify=flags["notify"],
@@ -116,24 +114,22 @@ def _compile(flags: dict[str, Any], console: Console) -> Alerts:
         combine_as=flags["combine_as"],
         notify_tickets=flags["notify_tickets"],
     )
-    alerts = compile_alerts(options.read_catalog(flags["directory"]), policy)
+    alerts = compile_alerts(catalog, policy)
     if unheard := [check.name for check in alerts.checks if not policy.list_handles(check)]:
         names = ", ".join(unheard[:5]) + (", …" if len(unheard) > 5 else "")
         console.warn(f"the monitors of {names} notify nobody: use --notify, or an owner such as @slack-web")
     return alerts
 
 
-def read_env(given: str | None) -> str:
-    """Return the value of the tag `env` as the intake stores it."""
-    from sightline_datadog.names import normalize_tag
-    from sightline_telemetry.settings import from_env
+def _choose_env(given: str | None, directory: Path | None, console: Console) -> str:
+    """Return the value of `--env`, else the tag that a runner would choose."""
+    from sightline_synthetics.catalog import find_directory
+    from sightline_synthetics.runner_env import RunnerTags, normalize_env
+    from sightline_telemetry.settings import DEFAULT_ENV
 
-    name = from_env("journeys", os.environ).env if given is None else given
-    stored = normalize_tag(f"env:{name}").partition(":")[2]
-    if not _ENV.fullmatch(stored):
-        raise SightlineError(
-            "invalid name of an environment",
-            where=f"--env {name}",
-            help="use at most 100 letters, digits and _ . / -, as in the runners' SIGHTLINE_ENV",
-        )
-    return stored
+    if given is not None:
+        return normalize_env(given)
+    chosen = RunnerTags.find(find_directory(os.environ, directory), "", console).choose("", os.environ)
+    if chosen.possible:
+        console.warn(f"{chosen.describe_doubt()}; without --env, the monitors read env:{DEFAULT_ENV}")
+    return normalize_env(chosen.value or DEFAULT_ENV)

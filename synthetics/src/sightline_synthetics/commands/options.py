@@ -24,6 +24,12 @@ target_option = click.option(
     "--target", default="", metavar="URL", help="URL to test. Default: the journey's own, else SIGHTLINE_TARGET."
 )
 location_option = click.option("--location", default="local", show_default=True, help="Location tag of the results.")
+env_option = click.option(
+    "--env",
+    default="",
+    metavar="NAME",
+    help="Environment of the results. Default: SIGHTLINE_ENV, DD_ENV, the one that the project's monitors read, demo.",
+)
 keep_option = click.option(
     "--keep-evidence",
     "keep_evidence_s",

@@ -28,7 +28,7 @@ from sightline_synthetics.results import RunResult, Verdict
 from sightline_synthetics.settings import RunSettings
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Sequence
+    from collections.abc import Callable, Iterator, Mapping, Sequence
 
     from sightline_synthetics.check_model import Check
     from sightline_synthetics.runner import Runner
@@ -44,6 +44,7 @@ if TYPE_CHECKING:
 @click.option("--browsers", type=click.IntRange(1, 64), default=1, help="Run this many at once.")
 @click.option("--evidence", type=click.Path(path_type=Path), help="Directory for the evidence of failures.")
 @options.keep_option
+@options.env_option
 @options.location_option
 @click.option("--send", is_flag=True, help="Send the results to Datadog or the local backend, as `serve` does.")
 @click.option("--junit", type=click.Path(dir_okay=False, path_type=Path), help="Write JUnit XML to this file.")
@@ -59,6 +60,7 @@ def run(
     browsers: int,
     evidence: Path | None,
     keep_evidence_s: float,
+    env: str = "",
     location: str,
     send: bool,
     junit: Path | None,
@@ -71,21 +73,31 @@ def run(
     if not (names or everything or tags):
         raise click.UsageError("name a journey, or use --all or --tag")
     catalog = options.read_catalog(directory, target)
-    from sightline_synthetics.catalog import select_checks
+    from sightline_synthetics.catalog import find_directory, select_checks
     from sightline_synthetics.runner import Runner
-    from sightline_synthetics.telemetry import recording
+    from sightline_synthetics.runner_env import tag_runs
+    from sightline_synthetics.telemetry import SERVICE, recording
+    from sightline_telemetry.settings import from_env
 
     checks = select_checks(catalog, () if everything else names, tags)
     console = Console.detect(quiet=as_json)
     console.findings(catalog.findings, catalog.sources)
+    environ = dict(os.environ)
+    if send or from_env(SERVICE, environ).mode != "none":
+        environ = tag_runs(env, find_directory(environ, directory), location, console)
     settings = RunSettings(
-        target=target, location=location, evidence=evidence, keep_evidence_s=keep_evidence_s, browsers=browsers
+        environ=environ,
+        target=target,
+        location=location,
+        evidence=evidence,
+        keep_evidence_s=keep_evidence_s,
+        browsers=browsers,
     )
-    with recording(os.environ) as recorder, Runner(settings, recorder) as runner, ExitStack() as stack:
+    with recording(environ) as recorder, Runner(settings, recorder) as runner, ExitStack() as stack:
         checks = [check for check in checks if check.name in names or runner.can_run(check)]
         for check in checks:
             runner.find_target(check)
-        deliver = stack.enter_context(_sending()) if send else lambda _, result: recorder.record_run(result)
+        deliver = stack.enter_context(_sending(environ)) if send else lambda _, result: recorder.record_run(result)
         runs = _run_checks(runner, checks * repeat, deliver, console, as_json=as_json)
     results = [result for _, result in runs]
     # A journey that was named runs whatever is wrong with other files; in a selection, theirs may be missing.
@@ -132,11 +144,11 @@ def _run_checks(
 
 
 @contextmanager
-def _sending() -> Iterator[Callable[[Check, RunResult], None]]:
+def _sending(environ: Mapping[str, str]) -> Iterator[Callable[[Check, RunResult], None]]:
     """Send results through a spool that lasts as long as the command."""
     from sightline_synthetics.delivery import Outbox
 
-    with tempfile.TemporaryDirectory() as folder, Outbox.open(Path(folder) / "spool.db", os.environ) as outbox:
+    with tempfile.TemporaryDirectory() as folder, Outbox.open(Path(folder) / "spool.db", environ) as outbox:
         try:
             yield outbox.add
         finally:

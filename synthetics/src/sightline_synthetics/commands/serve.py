@@ -18,6 +18,7 @@ from sightline_synthetics.commands import options
 @options.directory_option
 @options.tag_option
 @options.target_option
+@options.env_option
 @options.location_option
 @options.state_option
 @options.database_option
@@ -54,6 +55,7 @@ def serve(
     directory: Path | None,
     tags: tuple[str, ...],
     target: str,
+    env: str = "",
     location: str,
     state: Path,
     database: str,
@@ -71,15 +73,21 @@ def serve(
     """
     require_extra("browser", "playwright", "apscheduler", "sqlalchemy", what="a schedule")
     from sightline_synthetics.catalog import find_directory
+    from sightline_synthetics.runner_env import tag_runs
     from sightline_synthetics.schedule import main_loop
     from sightline_synthetics.schedule.check_loader import Selection
     from sightline_synthetics.schedule.health_server import parse_address
     from sightline_synthetics.settings import RunSettings
 
     options.check_location(location)
+    console = Console.detect()
+    directory = find_directory(os.environ, directory)
+    environ = tag_runs(env, directory, location, console)
     settings = main_loop.ServeSettings(
-        selection=Selection(find_directory(os.environ, directory), names, tags),
-        run=RunSettings(target=target, location=location, keep_evidence_s=keep_evidence_s, browsers=browsers),
+        selection=Selection(directory, names, tags),
+        run=RunSettings(
+            environ=environ, target=target, location=location, keep_evidence_s=keep_evidence_s, browsers=browsers
+        ),
         state=state.absolute(),
         database=database,
         listen=parse_address(listen) if listen else None,
@@ -88,4 +96,4 @@ def serve(
         keep_slots_s=keep_slots_s,
         as_json=as_json,
     )
-    return main_loop.serve(settings, Console.detect())
+    return main_loop.serve(settings, console)

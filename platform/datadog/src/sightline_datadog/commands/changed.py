@@ -16,7 +16,7 @@ from sightline_core.console import Console
 from sightline_core.exit_codes import ExitCode
 from sightline_core.json_output import dumps, envelope
 from sightline_core.outputs.urls import without_credentials
-from sightline_datadog.commands.deployed import Time
+from sightline_datadog.commands.deployed import Time, choose_reported_env, env_option
 from sightline_datadog.options import json_option
 
 
@@ -24,7 +24,7 @@ from sightline_datadog.options import json_option
 @click.option("--flag", default="", metavar="NAME", help="The feature flag that was changed.")
 @click.option("--configuration", default="", metavar="NAME", help="The setting or file that was changed.")
 @click.option("--service", "services", multiple=True, help="A service that it affects. Repeatable.")
-@click.option("--env", default="", help="Environment, such as production.")
+@env_option
 @click.option("--value", default="", help="The flag's new value, such as on or 50%.")
 @click.option("--previous", default="", help="The flag's previous value.")
 @click.option("--author", default="", help="Who changed it.")
@@ -37,6 +37,7 @@ def command(
     flag: str,
     configuration: str,
     services: tuple[str, ...],
+    env: str,
     author: str,
     link: str,
     at: dt.datetime | None,
@@ -51,11 +52,13 @@ def command(
 
     if bool(flag) == bool(configuration):
         raise click.UsageError("give either --flag or --configuration")
+    console = Console.detect()
     change = change_events.Change(
         kind="feature_flag" if flag else "configuration",
         name=flag or configuration,
         at=at or utc_now(),
         services=services,
+        env=choose_reported_env(env, console),
         author=author or deployments.detect_author(os.environ),
         link=without_credentials(link or deployments.detect_run(os.environ)),
         tags=tags,
@@ -63,7 +66,6 @@ def command(
     )
     if problems := change.find_problems(utc_now()):
         raise click.UsageError("; ".join(problems))
-    console = Console.detect()
     api = settings.resolve(os.environ, both_keys=False)
     intake = replace(api, host=change_events.find_intake(api.host))
     console.note(f"target: {intake.describe()}")

@@ -34,9 +34,27 @@ class Time(click.ParamType):  # type: ignore[type-arg]  # not generic in older v
             return self.fail(f"`{value}`: {error}; write 2026-05-04T03:02:01Z, or Unix seconds", param, ctx)
 
 
+env_option = click.option("--env", default="", help="Environment, such as production. Default: the project's only one.")
+
+
+def choose_reported_env(option: str, console: Console) -> str:
+    """Print and return the tag `env` of a report; empty if neither the option nor the project decides.
+
+    DD_ENV is not read, because in a pipeline it names the pipeline's own environment.
+    """
+    from sightline_core.project.discovery import find_valid_project
+    from sightline_datadog.sent_env import announce_env, choose_env, list_environment_tags
+
+    tags = list_environment_tags(find_valid_project(console.warn))
+    chosen = choose_env(tags, option=option)
+    if tags:
+        announce_env(chosen, tags, console, reader="environment", fix="--env")
+    return chosen.value
+
+
 @click.command("deployed", help=__doc__)
 @click.option("--service", required=True, help="Name of the service.")
-@click.option("--env", default="", help="Environment, such as production.")
+@env_option
 @click.option("--version", default="", help="Deployed version, as in traces and metrics.")
 @click.option("--team", default="", help="Team. Default: the service catalog's.")
 @click.option(
@@ -51,6 +69,7 @@ class Time(click.ParamType):  # type: ignore[type-arg]  # not generic in older v
 @json_option
 def command(
     *,
+    env: str,
     started: dt.datetime | None,
     finished: dt.datetime | None,
     commit: str,
@@ -75,6 +94,7 @@ def command(
     deployment = deployments.Deployment(
         started=started or end,
         finished=end,
+        env=choose_reported_env(env, console),
         commit=commit,
         repository=remove_login(repository),
         id=identity,

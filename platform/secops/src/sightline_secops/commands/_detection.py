@@ -8,18 +8,21 @@ from collections import Counter
 from contextlib import closing, contextmanager
 from typing import TYPE_CHECKING
 
+from sightline_core.console import Console
 from sightline_core.errors import SightlineError
 from sightline_core.http_client import is_http_url, require_encryption, secret_variable
 from sightline_core.installation import require_extra
+from sightline_core.project.discovery import find_valid_project
 from sightline_core.quantities import count_of
+from sightline_datadog.sent_env import announce_env, choose_env, list_monitored_tags
 from sightline_datadog.settings import resolve
 from sightline_secops.runtime.delivery import Destinations
+from sightline_secops.runtime.health import SERVICE
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
     from pathlib import Path
 
-    from sightline_core.console import Console
     from sightline_secops.events.counts import Counts
     from sightline_secops.sigma.matcher import Matcher
     from sightline_secops.sigma.rules import Rule, Skipped
@@ -44,8 +47,19 @@ def choose_destinations(console_url: str | None, *, datadog: bool) -> Destinatio
         require_encryption(console_url, "incidents", where="--console")
     target = resolve(os.environ, both_keys=False) if datadog else None
     key = secret_variable(os.environ, "SIGHTLINE_API_KEY") if console_url else ""
-    env = os.environ.get("DD_ENV", "").strip() or "none"
-    return Destinations(target, (console_url or "").rstrip("/"), env, console_key=key or "local")
+    env = os.environ.get("DD_ENV", "").strip()
+    if datadog:
+        env = _choose_env(env, Console.detect())
+    return Destinations(target, (console_url or "").rstrip("/"), env or "none", console_key=key or "local")
+
+
+def _choose_env(variable: str, console: Console) -> str:
+    """Return the value of DD_ENV, else the only tag that the project's monitors of the detector read, else nothing."""
+    tags = list_monitored_tags(find_valid_project(console.warn), SERVICE)
+    chosen = choose_env(tags, variable=variable)
+    if tags:
+        announce_env(chosen, tags, console, reader="monitor", fix="DD_ENV")
+    return chosen.value
 
 
 def find_start(since_s: float | None) -> float | None:
