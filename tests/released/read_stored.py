@@ -9,6 +9,7 @@ from collections.abc import Mapping
 from contextlib import chdir, closing, contextmanager
 from importlib import import_module
 from pathlib import Path
+from types import SimpleNamespace
 from unittest import mock
 
 import msgspec
@@ -20,6 +21,7 @@ from sightline_compliance.project.loading import load_configuration
 from sightline_compliance.project.model import Project
 from sightline_compliance.project.values import parse_time
 from sightline_core.project.reader import read_project
+from sightline_core.time_options import MAX_TIME_MS
 from sightline_drills.spec import read_drills
 from sightline_eks.assembly import components_of
 from sightline_eks.loading import load
@@ -31,6 +33,7 @@ from sightline_local.config.objects import Objects
 from sightline_local.reads.runs import find_run
 from sightline_local.security.incident_queue import IncidentQueue
 from sightline_local.store import Store
+from sightline_local.web.reported_changes import find_reported_changes
 from sightline_secops.detection.snapshots import read_state
 from sightline_secops.running.findings import list_ids, read_finding
 from sightline_secops.running.journal import Journal
@@ -133,6 +136,8 @@ def _read_project():
             "removed": project.removed,
             "repository": project.repository,
         }
+        found[f"{name} servers"] = [env.prometheus for env in project.environments]
+        found[f"{name} tests"] = {"coverage": project.coverage, "cardinality": project.cardinality}
     drills, findings = read_drills(Path("drills.yaml").read_text(), "drills.yaml")
     assert drills, findings
     return found | {"drills": drills.value}
@@ -142,6 +147,12 @@ def _read_external_hub():
     fleet = load(Path("eks-external")).fleet
     hub = fleet.external
     return {"hub": [fleet.shared, hub.vault, hub.argocd], "eks": [env.spec for env in fleet.environments]}
+
+
+def _read_applications():
+    spec = Path("eks/prod.yaml")
+    spec.write_text(spec.read_text() + Path("eks-applications.yaml").read_text())
+    return {"applications": load(Path("eks")).fleet.select(["prod"])[0].spec.applications}
 
 
 def _read_baseline():
@@ -161,6 +172,9 @@ def _read_backend():
             "states": states.every(),
             "transitions": [states.transitions(monitor) for monitor in sorted(states.every())],
             "events": states.events(),
+            "changes": find_reported_changes(
+                SimpleNamespace(store=store, objects=objects, group_states=states), 0, MAX_TIME_MS
+            ),
             "incidents": queue.list_incidents(),
             "feedback": queue.list_feedback(),
         }
@@ -225,6 +239,7 @@ READERS = {
     "detector": _read_detector,
     "project": _read_project,
     "external-hub": _read_external_hub,
+    "applications": _read_applications,
     "baseline": _read_baseline,
     "scope": read_scope,
     "watcher": _read_watcher,

@@ -2,6 +2,7 @@
 
 A transcript has `$ COMMAND`, and below it `PLACE: FACT ...`: the exit code, the environment variables that were read,
 and the keys of each JSON object with their types. In a command, `$last_id` is the last value of a key `id`.
+The JSON of `run --report FILE` is that file.
 """
 
 import gc
@@ -66,6 +67,8 @@ def _describe(command, returned):
     with redirect_stdout(io.StringIO()) as out, mock.patch.object(type(os.environ), "__getitem__", spy):
         code = run(arguments)
     text = out.getvalue().strip() if "--json" in arguments else ""
+    if arguments[:2] == ["run", "--report"]:
+        text = Path(arguments[2]).read_text()
     if code == 2 or '"data": null' in text:
         sys.stderr.write(f"{command}: {text}\n")
     while text:

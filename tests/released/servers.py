@@ -1,12 +1,14 @@
 """What the commands of each transcript need besides the stored data. All servers are the test's own."""
 
+import sys
 import time
+from contextlib import chdir, redirect_stdout
 from dataclasses import replace
 from unittest import mock
 
 from sightline_compliance.commands import _options
 from sightline_compliance.project.time_values import parse_time
-from sightline_local.store.arrow_batches import SpanColumns
+from sightline_local.store.arrow_batches import LogColumns, SpanColumns
 from sightline_vault.render.yaml_format import spec_text
 from tests.datadog.github_server import GitHubServer
 from tests.eks.fleets import copy_specs
@@ -15,12 +17,19 @@ from tests.eks.live.running_cluster import serve_cluster
 from tests.investigation.test_command import write_requests
 from tests.local import kit
 from tests.released.read_stored import AT, NOW
+from tests.released.series import serve_series
+from tests.slo.canary.conftest import RELEASES, SPEC, send_spans
 from tests.support.servers.moto import moto
 from tests.support.servers.program import need, variable
 from tests.support.servers.registry import registry
 from tests.vault.snapshots.estates import estate
 
-PROGRAMS = {"vault": ("vault",), "signing": ("cosign", "crane"), "cluster": ("etcd", "kube-apiserver", "kubectl")}
+PROGRAMS = {
+    "vault": ("vault",),
+    "signing": ("cosign", "crane"),
+    "cluster": ("etcd", "kube-apiserver", "kubectl"),
+    "prometheus": ("prometheus-2", "promtool-2"),
+}
 """The real programs of a transcript."""
 PROGRAM_VARIABLES = [variable(name) for names in PROGRAMS.values() for name in names]
 
@@ -32,6 +41,8 @@ def start(transcript, folder, stack):
         "cluster": _start_cluster,
         "incidents": _start_incidents,
         "project": _start_project,
+        "prometheus": _start_prometheus,
+        "releases": _start_releases,
         "signing": _start_signing,
         "vault": _start_vault,
     }
@@ -82,6 +93,25 @@ def _start_incidents(folder, stack):
     drills = folder / "drills.yaml"
     drills.write_text(drills.read_text().replace("MINUTE_AGO", str(now - 60)))
     return {"DD_HOST": backend.addresses["api"], "SLOW_SINCE": str(now - 120), "NOW": str(now)}
+
+
+def _start_releases(folder, stack):
+    """A backend with a log, and the spans of a release that fails."""
+    backend = stack.enter_context(kit.running(folder / "live"))
+    (folder / "canary.yaml").write_text(SPEC.format(service="failing"))
+    logs = LogColumns()
+    kit.add_log(logs, at=time.time() - 60)
+    assert backend.store.offer_logs(logs)
+    send_spans(backend, "failing", RELEASES["failing"])
+    return {"DD_HOST": backend.addresses["api"], "PYTHON": sys.executable}
+
+
+def _start_prometheus(folder, stack):
+    # The rules are written by a command, which would print into the transcript.
+    with redirect_stdout(sys.stderr):
+        server = stack.enter_context(serve_series(folder / "prometheus", NOW, with_counters=True))
+    stack.enter_context(chdir(folder / "prometheus"))
+    return {"DD_HOST": server.url}
 
 
 def _start_account(folder, stack):

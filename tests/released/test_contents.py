@@ -3,6 +3,7 @@
 The readers import all areas, so only the tests that run them import them.
 """
 
+import gzip
 import json
 import shutil
 from contextlib import contextmanager
@@ -11,6 +12,8 @@ import pytest
 
 from tests.released.comparing import list_differences
 from tests.released.releases import FOLDERS, HERE, find_file
+from tests.support.servers.fixtures import require
+from tests.support.servers.prometheus import PROGRAMS
 
 pytestmark = pytest.mark.slow
 each_release = pytest.mark.parametrize("release", FOLDERS[1:], ids=lambda folder: folder.name)
@@ -100,3 +103,48 @@ def test_a_relay_counts_each_stored_kpi_on_postgresql_once(file, postgres_url, m
         assert sum(store.totals().values()) == 1
         store.add(CARTS, 1000)
         assert count(store) == 1111
+
+
+@pytest.mark.real_servers
+@each_stored("prometheus/series.txt.gz")
+def test_each_environment_keeps_its_budget_in_the_stored_series(file):
+    """The server has no counters, so the budget can only come from what the release's rules recorded."""
+    from tests.project.prometheus.projects import call
+    from tests.released.read_stored import NOW, unpacked
+    from tests.released.series import OUTAGES, serve_series
+
+    def read_budget(file):
+        (slo,) = json.loads(file.read_text())["data"]["slos"]
+        return slo["budget_remaining"]
+
+    require(*PROGRAMS[2])
+    with unpacked(file.parents[2]) as folder, serve_series(folder / "prometheus", NOW):
+        project = folder / "prometheus"
+        for env in OUTAGES:
+            assert call(project, f"slo status --env {env} --json -o today.json") == 0
+            stored = read_budget(project / f"status.{env}.json")
+            assert read_budget(project / "today.json") == pytest.approx(stored, rel=0.05)
+
+
+@each_stored("audit.json.gz")
+def test_the_stored_report_of_an_audit_fits_todays_report(file):
+    """No command reads a report yet. Written again, it has all that it had."""
+    from sightline_project.audit.model import Entry, Report, Service
+    from sightline_project.audit.text import format_json
+    from sightline_project.doctor.findings import Finding, Health
+    from sightline_project.doctor.inspection import read_time
+    from sightline_project.doctor.replay import Agreement, Replay
+
+    def parse_entry(verdict, findings, replay, **fields):
+        findings = tuple(Finding(Health(row["verdict"]), row["check"], row["evidence"], row["fix"]) for row in findings)
+        replay = replay and Replay(**replay | {"agreement": Agreement(replay["agreement"])})
+        entry = Entry(**fields, findings=findings, replay=replay)
+        assert entry.health == verdict
+        return entry
+
+    stored = json.loads(gzip.decompress(file.read_bytes()))
+    data = stored["data"]
+    entries = [parse_entry(**entry) for entry in data["entries"]]
+    services = [Service(**service) for service in data["unwatched_services"]]
+    report = Report(data["source"], read_time(data["at"]), entries, services, data["left_out"], data["complete"])
+    assert list(list_differences(stored, json.loads(format_json(report)))) == []

@@ -11,6 +11,7 @@ from tests.support.servers.fixtures import require
 TIERS = {
     "benchmarks": pytest.mark.long,
     "cluster": pytest.mark.real_servers,
+    "prometheus": pytest.mark.real_servers,
     "signing": pytest.mark.real_servers,
     "vault": pytest.mark.real_servers,
 }

@@ -6,6 +6,7 @@ import gzip
 import json
 import os
 import shutil
+import socket
 import sqlite3
 import subprocess
 import tempfile
@@ -57,10 +58,14 @@ from tests.investigation.watch.test_command import watching
 from tests.local import examples, kit, run_records
 from tests.local.world import filled, ids_of, routes
 from tests.orders.shop import open_shop
+from tests.project.audit.organisation import fill
+from tests.project.prometheus.projects import call
 from tests.released.read_stored import AT, NOW, RUN, unpacked
 from tests.released.scopes import write_scope
+from tests.released.series import record_series, serve_series
 from tests.service.kpi_kit import CARTS, open_team
 from tests.service.kpi_kit import count as count_kpis
+from tests.slo.backend import Backend
 from tests.slo.native.texts import FULL
 from tests.support.mock_server import MockServer
 from tests.support.postgres import fresh_database, postgres_server
@@ -130,6 +135,7 @@ def write_local(out: Path, folder: Path) -> None:
         local.api("POST", f"/api/v2/deployment_gates/{ids['/api/v2/deployment_gates/']}/rules", examples.gate_rule())
         local.api("POST", "/api/v2/logs", [run_records.record("buy", time.time(), "failed", run_id=RUN)])
         local.store.evidence.save(RUN, "try-1/console.log", b"error: no such cart\n")
+        report_changes(local, "cart", int(time.time()) - 60)
         backend, store = local.backend, local.store
         logs = LogColumns()
         kit.add_log(logs, at=time.time())
@@ -148,6 +154,14 @@ def write_local(out: Path, folder: Path) -> None:
     (out / "backend.json").write_text(json.dumps({"tables": tables, "kinds": kinds, "paths": paths}, indent=1) + "\n")
     shutil.copytree(folder / "evidence", out / "evidence")
     keep(out, folder / "telemetry.duckdb", folder / "config.sqlite")
+
+
+def report_changes(backend: kit.Running, service: str, at: int) -> None:
+    """Report a flag and a setting of a service, as a pipeline does."""
+    common = f"datadog changed --service {service} --env prod --author ada --link https://flags.example/1"
+    with mock.patch.dict(os.environ, DD_HOST=backend.addresses["api"]):
+        assert run(f"{common} --flag new-prices --value on --previous off --at {at}".split()) == 0
+        assert run(f"{common} --configuration pool --at {at - 600}".split()) == 0
 
 
 def write_services(out: Path, folder: Path) -> None:
@@ -235,7 +249,10 @@ def write_detector(out: Path, folder: Path) -> None:
 
 
 def write_watcher(out: Path, folder: Path) -> None:
-    """The watcher's state: an incident from each source, messages that a chat lacks, and an alert that still waits."""
+    """The watcher's state: an incident from each source, messages that chats lack, and an alert that still waits.
+
+    One incident has a trigger and a business loss. One chat refuses the messages, and the other does not answer.
+    """
     state = folder / "state"
 
     def count(field: str) -> int:
@@ -245,14 +262,22 @@ def write_watcher(out: Path, folder: Path) -> None:
     with (
         kit.running(folder / "backend", evaluate_every_s=1) as backend,
         MockServer(lambda _: Response("", 503)) as chat,
+        socket.create_server(("127.0.0.1", 0)) as silent,
     ):
         watch = partial(watching, folder, f"--state={state}", f"--notify={chat.url}", DD_HOST=backend.addresses["api"])
-        store_faults(backend.store, int(time.time()) // 30 * 30 - 180)
-        add_monitor(backend, "web", "web", "severity:page")
+        watch = partial(watch, f"--notify=http://127.0.0.1:{silent.getsockname()[1]}")
+        onset = int(time.time()) // 30 * 30 - 180
+        store_faults(backend.store, onset)
+        report_changes(backend, "bank", onset - 5)
+        points = [[second, 20] for second in range(onset - 900, onset, 10)]
+        orders = {"metric": "web.orders", "type": "count", "tags": ["env:prod"], "points": points}
+        backend.api("POST", "/api/v1/series", {"series": [orders]})
+        add_monitor(backend, "web", "web", "severity:page", "sightline_kpi:web.orders")
         add_monitor(backend, "bank", "bank", "severity:page")
         wait_for_alerts(backend)
         with watch("--source=local"):
             kit.until(lambda: count("outbox") == 1, 120)
+            kit.until(lambda: json.loads((state / "incidents.json").read_text())["outbox"][0]["unanswered"], 120)
         # Only this source searches spans, and it lets an alert wait for 90 seconds.
         with watch("--source=datadog"):
             add_monitor(backend, "search", "search", "severity:page")
@@ -260,6 +285,29 @@ def write_watcher(out: Path, folder: Path) -> None:
             add_monitor(backend, "search again", "search", "severity:page")
             kit.until(lambda: count("pending") == 1, 60)
     shutil.copytree(state, out, ignore=shutil.ignore_patterns("*lock", ".*"))
+
+
+def write_audit(out: Path, folder: Path) -> None:
+    """The audit's report on an organisation with every verdict but `noisy`."""
+    folder.mkdir()
+    backend = Backend.start(folder, "--retention", "30d", evaluate_every="1h")
+    try:
+        fill(backend)
+        with mock.patch.dict(os.environ, DD_HOST=backend.address, XDG_CACHE_HOME=str(folder)):
+            assert run(["audit", "--output", str(folder / "audit.json")]) == 1
+    finally:
+        backend.stop()
+    keep(out, folder / "audit.json")
+
+
+def write_series(out: Path, project: Path) -> None:
+    """The series that the rules of two environments recorded, and the budgets that `slo status` found in them."""
+    (project / "series.txt").write_text(record_series(project, NOW))
+    keep(out, project / "series.txt")
+    with serve_series(project, NOW):
+        for env in ("prod", "staging"):
+            assert call(project, f"slo status --env {env} --json -o status.{env}.json") == 0
+            shutil.copy(project / f"status.{env}.json", out)
 
 
 def write_kpis(out: Path) -> None:
@@ -355,5 +403,7 @@ def write_all(out: Path) -> None:
         write_signed(out / "signed", folder / "signed")
         write_external_hub(out / "eks-external")
         write_baseline(out, folder)
+        write_series(out / "prometheus", folder / "prometheus")
+        write_audit(out, folder / "audit")
         write_watcher(out / "watch", folder / "watch")
     write_kpis(out)
