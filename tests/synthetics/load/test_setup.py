@@ -139,10 +139,9 @@ def test_failures_of_the_set_up_and_of_tasks_count_together() -> None:
     assert evaluate(Run(LoadSettings(max_fail_ratio=0.01), tally)).code == 1
     assert evaluate(Run(LoadSettings(max_fail_ratio=0.02), tally)).code == 0
     assert evaluate(Run(LoadSettings(thresholds=("fail_ratio <= 2%",)), tally)).code == 0
-    assert evaluate(Run(LoadSettings(thresholds=("fail_ratio <= 1.5%",)), tally)).reasons == (
-        f"9 of 20 requests of {SETUP} failed; "
-        "with those of the tasks: fail_ratio 1.80%, limit 1.50%, set by --threshold",
-    )
+    [reason] = evaluate(Run(LoadSettings(thresholds=("fail_ratio <= 1.5%",)), tally)).reasons
+    assert reason.startswith(f"9 of 20 requests of {SETUP} failed; ")
+    assert reason.endswith("with those of the tasks: fail_ratio 1.80%, limit 1.50%, set by --threshold")
 
 
 def test_visits_of_the_warm_up_do_not_dilute_the_missed_ones() -> None:

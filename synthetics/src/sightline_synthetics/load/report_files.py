@@ -123,7 +123,7 @@ def _as_html(run: Run, verdict: Verdict, data: dict[str, Any]) -> str:
     checks = list_checks(run, verdict)
     endpoints = [*data["endpoints"], {"method": "", "name": "all requests", **data["requests"]}]
     counts = {"method": "Method", "name": "Name", "requests": "Requests", "failures": "Failed"}
-    with_left_out = f", including {' and '.join(sorted(run.tally.left_out))}" if run.tally.left_out else ""
+    with_left_out = " with the requests that were left out" if run.tally.left_out else ""
     parts = [
         '<!doctype html>\n<html lang="en"><head><meta charset="utf-8">',
         '<meta name="viewport" content="width=device-width, initial-scale=1">',

@@ -83,4 +83,7 @@ class Timeline:
         self.step_s *= 2
         finer, self.intervals = self.intervals, {}
         for start, interval in finer.items():
-            self.intervals.setdefault(start - start % self.step_s, Interval()).merge(interval)
+            # The first of a pair is not copied, because the visits of this process wait meanwhile.
+            first = self.intervals.setdefault(start - start % self.step_s, interval)
+            if first is not interval:
+                first.merge(interval)
