@@ -24,7 +24,7 @@ help: # list the main targets: those whose comment starts with a double hash
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-10s %s\n", $$1, $$2}' Makefile
 
 demo: install browser ## run the shop, break it, and show the alert and its cause (ARGS="--no-quick", "--telemetry otel", …)
-	@$(BROWSER) $(CLEAN) .venv/bin/sightline demo --quick $(ARGS)
+	@$(BROWSER) $(CLEAN) .venv/bin/sightline demo $(ARGS)
 
 test: install ## the quick tests of every area (ARGS=tests/slo)
 	@$(CLEAN) $(if $(ARGS),$(QUICK) $(PARALLEL) $(ARGS),.make/test $(QUICK))

@@ -18,7 +18,7 @@ def measure(telemetry: str, options: list[str]) -> bool:
     """Print one row, and return whether it meets the target."""
     started = time.monotonic()
     with tempfile.TemporaryDirectory() as folder:
-        demo = command("demo", "--quick", "--free-ports", "--json", "--telemetry", telemetry, *options)
+        demo = command("demo", "--free-ports", "--json", "--telemetry", telemetry, *options)
         done = subprocess.run(demo, cwd=folder, capture_output=True, text=True, check=False)
     if done.returncode:
         sys.exit(done.stderr)

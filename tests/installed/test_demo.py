@@ -14,4 +14,4 @@ def test_the_demo_runs_from_a_wheel(tmp_path):
     """The shop, its SLOs, its customers and a browser are part of the wheel."""
     from tests.support.demo import check_demo
 
-    check_demo(tmp_path, "--quick")
+    check_demo(tmp_path)

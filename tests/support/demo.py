@@ -77,12 +77,13 @@ def foreign(root: int) -> set[str]:
     }
 
 
-def check_demo(tmp_path, length, *arguments):
+def check_demo(tmp_path, *arguments):
     """The page fires within three minutes and recovers; the planted accounts receive nothing."""
     folder = tmp_path / "run"
+    is_quick = "--no-quick" not in arguments
     beyond: set[str] = set()
     with traps() as trapped:
-        process = demo(folder, "--json", length, *arguments, **trapped.environment)
+        process = demo(folder, "--json", *arguments, **trapped.environment)
         try:
             deadline = time.monotonic() + RUN_WITHIN_S
             while process.poll() is None and time.monotonic() < deadline:
@@ -98,7 +99,7 @@ def check_demo(tmp_path, length, *arguments):
     assert [step["step"] for step in result["steps"] if not step["skipped"]] == [1, 2, 3, 4, 5, 6]
     facts = {name: value for step in result["steps"] for name, value in step["facts"].items()}
     assert facts["paged_after_s"] <= 180
-    assert facts["recovery_forecast" if length == "--quick" else "recovered_after_s"] is not None
+    assert facts["recovery_forecast" if is_quick else "recovered_after_s"] is not None
     assert {"browse", "search", "checkout", "declined-card", "account"} < {run["journey"] for run in facts["journeys"]}
     log = (folder / "logs/demo.out").read_text()
     assert "passed: the journey that pays fails, and no other" in log
@@ -110,7 +111,7 @@ def check_demo(tmp_path, length, *arguments):
     assert len({page["slo_id"] for page in facts["pages"]}) == len(facts["pages"])
     of_payments = [item for item in facts["messages"] if (item["cause"] or {}).get("service") == "payments"]
     assert of_payments[0]["title"] in narrated(folder)
-    assert any(item["kind"] == "recovered" for item in facts["messages"]) or length == "--quick"
+    assert any(item["kind"] == "recovered" for item in facts["messages"]) or is_quick
     assert "Datadog's recommendation" in log
     assert len(narrated(folder).splitlines()) <= 30
     assert beyond == set()

@@ -93,7 +93,7 @@ class Visitor:
         page = self.panel("The page").get_by_role("link").first.inner_text()
         assert fault.slo in page
         expect(self.page.locator("main a[href^='http']")).to_have_count(0)
-        message = self.panel("The message").locator("strong")
+        message = self.panel("The message").locator("strong").first
         message.wait_for(timeout=WAIT_MS)
         title = message.inner_text()
         during()
@@ -119,6 +119,7 @@ class Visitor:
 
         self.go_back_to_the_switches()
         switch.click()
-        expect(switch).not_to_be_checked(timeout=60_000)
+        expect(switch).not_to_be_checked()
+        expect(switch).to_have_attribute("aria-busy", "false", timeout=60_000)
         recovery = self.panel("The recovery").locator("p").inner_text()
         return Outcome(expected_wait, paged_after_s, page, title, cause, loss, recovery)

@@ -23,8 +23,8 @@ from sightline_demo.step_result import StepResult
 
 
 @click.command()
-@click.option("--quick/--no-quick",
-              help="End when requests succeed again, after about 2 minutes. Without --quick, the demo also waits for"
+@click.option("--quick/--no-quick", default=True, show_default=True,
+              help="End when requests succeed again, after about 2 minutes. With --no-quick, the demo also waits for"
                    " the alert to resolve, and takes 15 to 35 minutes.")  # fmt: skip
 @click.option("--for", "at_least", default="0", metavar="DURATION", type=DurationOption(),
               help="Minimum duration of the traffic, such as 10m.")  # fmt: skip
@@ -42,7 +42,7 @@ from sightline_demo.step_result import StepResult
 @click.option("--free-ports", is_flag=True, help="Use free ports instead of the default ones.")
 @click.option("--dir", "folder", type=click.Path(path_type=Path), help="Working directory. Default: .run/<time>.")
 @click.option("--warm-up", metavar="DURATION", type=DurationOption(),
-              show_default=f"{WARM_UP_S:g}s; with --quick, {QUICK_WARM_UP_S:g}s",
+              show_default=f"{QUICK_WARM_UP_S:g}s; with --no-quick, {WARM_UP_S:g}s",
               help="Duration of the traffic before the first check.")  # fmt: skip
 @click.option("--json", "as_json", is_flag=True, help="Print JSON.")
 def main(
@@ -56,9 +56,9 @@ def main(
     folder: Path | None,
     warm_up: float | None,
     as_json: bool,
-    quick: bool = False,
+    quick: bool = True,
 ) -> int:
-    """Run the shop, break it, and show the alert and the recovery.
+    """Run the shop, break it, and show the alert and its cause.
 
     At a terminal, it then keeps running until Ctrl-C, unless --for or --json is given. While it runs, you can start
     each of the shop's faults in the browser.

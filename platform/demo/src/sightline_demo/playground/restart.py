@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.names import normalize_tag
 from sightline_demo.playground.history import GAP_S
-from sightline_demo.playground.story import list_firing, list_messages, list_monitors
+from sightline_demo.playground.story import list_firing, list_messages, list_monitors, list_open_incidents
 from sightline_demo.playground.switches import PROJECT_TAG, list_periods
 from sightline_local.store.metric_buffer import SLICE_S, floor_to_slice
 
@@ -43,17 +43,11 @@ def start_again(backend: Backend, shop: Shop, sleep: Callable[[float], None] = t
     backend.store.write(lambda cursor: _delete_records(cursor, shop.env, now - GAP_S, keep_from))
     # The alerts end by themselves now. The watcher must see that, or it would take the next page for the old incident.
     for _ in range(int(_RECOVERY_S / _POLL_S)):
-        if not list_firing(backend) and not _has_open_incident(backend, shop.env):
+        if not list_firing(backend) and not list_open_incidents(list_messages(backend, shop.env)):
             break
         sleep(_POLL_S)
     backend.store.write(lambda cursor: _delete_events(cursor, shop.env))
     backend.group_states.delete_history([monitor["id"] for monitor in list_monitors(backend)], PROJECT_TAG)
-
-
-def _has_open_incident(backend: Backend, env: str) -> bool:
-    messages = list_messages(backend, env)
-    ended = {message.incident for message in messages if message.is_last}
-    return any(message.incident not in ended for message in messages)
 
 
 def _delete_records(cursor: Any, env: str, start: int, end: int) -> None:

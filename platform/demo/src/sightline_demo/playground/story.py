@@ -64,6 +64,16 @@ def list_messages(backend: Backend, env: str) -> list[Message]:
     return [read_message(event) for event in events if {"source:sightline", f"env:{env}"} <= set(event["tags"])]
 
 
+def list_open_incidents(messages: Sequence[Message]) -> list[Message]:
+    """Return the latest message of each incident that has not ended. Both lists have the newest first."""
+    ended = {message.incident for message in messages if message.is_last}
+    latest: dict[str, Message] = {}
+    for message in messages:
+        if message.incident not in ended:
+            latest.setdefault(message.incident, message)
+    return list(latest.values())
+
+
 def read_message(event: Mapping[str, Any]) -> Message:
     """Return the lines before the links of an event of `sightline investigate --watch --event`, and those links."""
     tags = dict(tag.partition(":")[::2] for tag in event["tags"])
@@ -102,6 +112,7 @@ class Story:
             "faults": [self._describe_fault(fault) for fault in FAULTS],
             "pages": self._list_pages(),
             "message": next((message for message in messages if not message.is_last), None),
+            "open_incidents": list_open_incidents(messages),
             "last_message": messages[0] if messages and messages[0].is_last else None,
             "kpi": self._describe_kpi(),
             "recovery_s": max(map(self._find_recovery_s, self._firing), default=None),

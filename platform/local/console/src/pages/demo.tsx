@@ -1,10 +1,10 @@
 // The demo's page: the shop's fault switches and releases, and what follows them.
-import { useSignal } from "@preact/signals";
 import type { ComponentChildren, JSX } from "preact";
+import { useEffect } from "preact/hooks";
 import { Note } from "../board/note.tsx";
-import { ask, LOCAL } from "../data/api.ts";
 import { ago, count, exact } from "../data/format.ts";
 import { useLive } from "../data/live.ts";
+import { answered, DEMO, failures, findPress, forgetPresses, press } from "../data/presses.ts";
 import { link } from "../data/router.ts";
 import { Chart, onGrid } from "../ui/chart.tsx";
 import { Badge, Loaded, Panel, Time } from "../ui/parts.tsx";
@@ -22,6 +22,7 @@ interface Fault {
 }
 
 interface Message {
+  incident: string;
   at: number;
   title: string;
   lines: string[];
@@ -42,6 +43,7 @@ interface Story {
   faults: Fault[];
   pages: { monitor_id: string; at: number; title: string; text: string; is_firing: boolean }[];
   message: Message | null;
+  open_incidents: Message[];
   last_message: Message | null;
   kpi: Kpi;
   recovery_s: number | null;
@@ -49,7 +51,6 @@ interface Story {
   is_restarting: boolean;
 }
 
-const PATH = `${LOCAL}/demo`;
 const REFRESH_MS = 3000;
 const RELEASES = [
   { kind: "bad", title: "Bad release", description: "Each request takes 0.4 seconds longer." },
@@ -61,38 +62,23 @@ const RELEASES = [
 ];
 
 export function DemoPage(): JSX.Element {
-  const sent = useSignal(0);
-  const busy = useSignal("");
-  const problem = useSignal("");
-  const live = useLive<Story>(`demo ${sent.value}`, () => PATH, REFRESH_MS);
-  const restarting = busy.value === "restart" || !!live.data?.is_restarting;
-  async function post(path: string, body: object): Promise<void> {
-    if (busy.value || restarting) return;
-    busy.value = path;
-    problem.value = "";
-    await ask(`${PATH}/${path}`, undefined, body).catch((error: Error) => (problem.value = error.message));
-    busy.value = "";
-    sent.value += 1;
-  }
-  function drawSwitch(id: string, path: string, on: boolean): JSX.Element {
-    const toggle = (): void => void post(path, { on: !on });
-    return <button type="button" role="switch" id={id} aria-checked={on} aria-disabled={restarting} onClick={toggle} />;
-  }
+  const shown = answered.value;
+  const live = useLive<Story>(`demo ${shown}`, () => DEMO, REFRESH_MS);
+  const restarting = !!findPress("restart") || !!live.data?.is_restarting;
+  useEffect(() => {
+    if (!live.stale) forgetPresses(shown);
+  }, [live.stale, shown]);
   return (
     <>
       <Heading title="Break the shop">
         <span role="status">{restarting && "Clearing recent data, alerts and incidents; up to a minute…"}</span>
         {live.data && (
-          <button type="button" aria-disabled={restarting} onClick={() => void post("restart", {})}>
+          <button type="button" aria-disabled={restarting} onClick={() => restarting || press("restart", {})}>
             Start again
           </button>
         )}
       </Heading>
-      {problem.value && (
-        <p class="failed" role="alert">
-          {problem.value}
-        </p>
-      )}
+      <Failure path="restart" />
       <Loaded live={{ ...live, stale: false }}>
         {(story) => (
           <div class="demo">
@@ -100,10 +86,11 @@ export function DemoPage(): JSX.Element {
               <ul>
                 {story.faults.map((fault) => (
                   <li key={fault.name}>
-                    {drawSwitch(fault.name, `faults/${fault.name}`, !!fault.since)}
+                    <Switch id={fault.name} path={`faults/${fault.name}`} on={!!fault.since} />
                     <div>
                       <label for={fault.name}>{fault.title}</label> <small>{describeWait(fault)}</small>
                       <p class="muted">{fault.description}</p>
+                      <Failure path={`faults/${fault.name}`} />
                     </div>
                   </li>
                 ))}
@@ -117,10 +104,15 @@ export function DemoPage(): JSX.Element {
                   <ul>
                     {RELEASES.map(({ kind, title, description }) => (
                       <li key={kind}>
-                        {drawSwitch(kind, `releases/${kind}`, story.release?.kind === kind && story.release.is_running)}
+                        <Switch
+                          id={kind}
+                          path={`releases/${kind}`}
+                          on={story.release?.kind === kind && story.release.is_running}
+                        />
                         <div>
                           <label for={kind}>{title}</label>
                           <p class="muted">{description}</p>
+                          <Failure path={`releases/${kind}`} />
                         </div>
                       </li>
                     ))}
@@ -133,6 +125,25 @@ export function DemoPage(): JSX.Element {
         )}
       </Loaded>
     </>
+  );
+}
+
+/** It shows its last press at once, so that a second press undoes the first instead of repeating it. */
+function Switch({ id, path, on }: { id: string; path: string; on: boolean }): JSX.Element {
+  const isOn = (): boolean => findPress(path)?.body.on ?? on;
+  const toggle = (): void => press(path, { on: !isOn() });
+  return (
+    <button type="button" role="switch" id={id} aria-checked={isOn()} aria-busy={!!findPress(path)} onClick={toggle} />
+  );
+}
+
+function Failure({ path }: { path: string }): JSX.Element | null {
+  const failure = failures.value[path];
+  if (!failure) return null;
+  return (
+    <p class="failed" role="alert">
+      {failure}
+    </p>
   );
 }
 
@@ -151,6 +162,8 @@ function about(seconds: number): string {
 
 function Chain({ story }: { story: Story }): JSX.Element {
   const { pages, message, kpi } = story;
+  // After the last recovery, its cause stays.
+  const messages = message && !story.open_incidents.length ? [message] : story.open_incidents;
   const broken = story.faults.some((fault) => fault.since);
   const [page, ...others] = pages;
   const { seconds, values } = onGrid(kpi.from / 1000, kpi.to / 1000, 10, kpi.points);
@@ -167,10 +180,10 @@ function Chain({ story }: { story: Story }): JSX.Element {
           <PageTitle key={other.monitor_id} {...other} />
         ))}
       </Step>
-      <Step title="2. The message with the cause" at={message?.at}>
+      <Step title="2. The message with the cause" at={messages[0]?.at}>
         {!message && <p>{page ? "The watcher is looking for the cause…" : "It follows the page."}</p>}
-        {message && (
-          <>
+        {messages.map((message) => (
+          <article key={message.incident}>
             <strong>{message.title}</strong>
             {message.lines.map((line) => (
               <p key={line}>{line}</p>
@@ -182,8 +195,8 @@ function Chain({ story }: { story: Story }): JSX.Element {
                 </a>
               ))}
             </p>
-          </>
-        )}
+          </article>
+        ))}
       </Step>
       <Step title="3. The orders lost">
         <p>
