@@ -2,8 +2,9 @@
 
 import pytest
 
+from sightline_investigation.failure_origins import find_origin
 from sightline_local import reads
-from sightline_local.reads.failure_origins import find_origin, load_children
+from sightline_local.reads.failure_origins import load_children
 from sightline_local.store.arrow_batches import SpanColumns
 from tests.local.kit import NOW, add_span
 

@@ -6,6 +6,7 @@ import json
 import re
 import time
 from typing import TYPE_CHECKING
+from urllib.parse import parse_qsl
 
 import pytest
 
@@ -109,6 +110,8 @@ def test_a_page_says_what_users_suffer_and_what_to_do() -> None:
         documents = compile_alerts(catalog, Policy(env="prod", combine_as=combine_as)).documents
         (message,) = [document.body["message"] for document in documents if document.key == key]
         assert all(text in message for text in (impact, BUY.runbook, "`sightline investigate --env prod`", BUY.owner))
+        own = "" if key.startswith("site") else "journey%3Abuy%20"
+        assert f"](/logs?query=service%3Ajourneys%20env%3Aprod%20{own}cause%3Afailed)" in message
 
 
 @pytest.mark.slow
@@ -202,6 +205,14 @@ def test_the_local_backend_pages_and_recovers(
             (27, "[Recovered] Monitoring is blind: buy has no results from local in staging"),
         ]
         assert all("https://wiki.example/buy" in page.text and page.handles == ("@slack-web",) for page in pages)
+        for page, expected in (
+            (pages[0], ["buy at local: failed"] * 3),
+            (pages[2], ["buy at local: runner_fault"] * 6),
+        ):
+            link = dict(parse_qsl(re.search(r"\]\(/logs\?([^)]*)\)", page.text)[1]))
+            where = {"query": link["query"], "from": link["from_ts"], "to": link["to_ts"]}
+            found = local.api("POST", "/api/v2/logs/events/search", {"filter": where})["data"]
+            assert [": ".join(log["attributes"]["message"].split(": ")[:2]) for log in found] == expected
         slo = json.loads((folder.parent / "out" / "slo.journeys-buy.json").read_text())
         queries = [query["query"] for query in slo["sli_specification"]["count"]["queries"]]
         assert [total(local.store, query) for query in queries] == [13, 16]

@@ -18,7 +18,8 @@ class Symptom:
     """The requests that an alert is about. Journeys fail in whichever service they use, so they have no service.
 
     `unread` says why the monitor's SLO or parts could not be read. The other fields may then be incomplete.
-    `kpis` are the values of their tag `sightline_kpi`. They do not make two symptoms differ.
+    `kpis` are the values of their tag `sightline_kpi`, and `journeys` those whose failures the alert is about.
+    These two do not make symptoms differ.
     """
 
     env: str
@@ -30,6 +31,7 @@ class Symptom:
     slow_ms: float | None = None
     unread: str = ""
     kpis: tuple[str, ...] = field(default=(), compare=False)
+    journeys: tuple[str, ...] = field(default=(), compare=False)
 
 
 @dataclass(frozen=True, slots=True)
@@ -87,6 +89,7 @@ def ask_about(alerts: Sequence[Alert], env: str) -> Question:
         events=tuple(Event(at, "alert", name, service) for at, name, service in events),
         percentile=max((symptom.percentile for symptom in symptoms if symptom.percentile), default=None),
         slow_ms=min((symptom.slow_ms for symptom in symptoms if symptom.slow_ms), default=None),
+        journeys=tuple(sorted({name for alert in alerts for name in alert.symptom.journeys})),
     )
 
 

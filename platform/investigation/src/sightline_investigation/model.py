@@ -96,6 +96,7 @@ class Question:
         slow_ms: the duration from which the alerts count a request as slow.
         kpis: the business KPIs that the alerts name, as values of the tag `sightline_kpi`.
         reported_changes: what pipelines and other systems have reported to the source; None if it has no such reports.
+        journeys: the journeys and probes whose failures the alerts are about.
     """
 
     services: tuple[str, ...] = ()
@@ -109,6 +110,7 @@ class Question:
     slow_ms: float | None = None
     kpis: tuple[str, ...] = ()
     reported_changes: tuple[ChangeEvent, ...] | None = None
+    journeys: tuple[str, ...] = ()
 
     @property
     def is_alerting(self) -> bool:
@@ -190,12 +192,36 @@ class ExampleLog:
 
 
 @dataclass(frozen=True, slots=True)
+class FailedRun:
+    """A run of a journey or a probe. It has only `journey` if an alert fires, but no record of a run was found.
+
+    Attributes:
+        step: the one that failed; empty if the run failed outside of its steps.
+        reason: how the target failed, such as `status` or `slowness`; empty if that is not known.
+        traced: whether spans of the target were found in its trace.
+        in_step: false if `deepest_error` may belong to another step or try.
+    """
+
+    journey: str
+    run_id: str = ""
+    at: int | None = None
+    step: str = ""
+    error: str = ""
+    reason: str = ""
+    status: int | None = None
+    traced: bool = False
+    deepest_error: ExampleSpan | None = None
+    in_step: bool = True
+    link: str = ""
+
+
+@dataclass(frozen=True, slots=True)
 class Cause:
     """A service, dependency or place with its changes, the most telling first.
 
     Attributes:
         service: the name of a service, the address of a dependency, or the node, zone or tenant; `kind` says which.
-        score: orders the causes, and is no probability.
+        score: orders the causes, and is no probability. It is 0 if only the trace of a failed run shows the cause.
         path: leads from the service with the symptom to it.
         share: the part of the additional failures or time that arises here; `measure` says of which. It is None if
             no symptom rose, or none could be divided.
@@ -300,6 +326,7 @@ class Report:
         other_changes: those that explain no symptom, such as a release that only logs more.
         nearby_changes: what was done shortly before or in the window, and is no cause's trigger.
         searched: where triggers were looked for, such as "deployments".
+        failed_run: the newest of the journeys in question.
     """
 
     verdict: Verdict
@@ -318,6 +345,7 @@ class Report:
     nearby_changes: tuple[ChangeEvent, ...] = ()
     searched: tuple[str, ...] = ()
     losses: tuple[Loss, ...] = ()
+    failed_run: FailedRun | None = None
 
 
 @dataclass(frozen=True, slots=True)

@@ -8,11 +8,13 @@ from __future__ import annotations
 
 import math
 from typing import TYPE_CHECKING, Any
+from urllib.parse import quote
 
 from sightline_core.outputs import shell
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.monitors import build_monitor
 from sightline_datadog.names import normalize_tag
+from sightline_datadog.search_requests import escape_value
 from sightline_slo.windows import notation
 from sightline_synthetics.alerting.policy import HANDLE, Policy, escape_text, escape_url
 from sightline_synthetics.run_metrics import BLIND_AFTER, FAILURES, OUT_OF, find_max_silence
@@ -29,6 +31,7 @@ _GAUGE_WINDOW = f"max(last_{notation.format_datadog_window(GAUGE_WINDOW_S)})"
 _MIN_SILENCE_S = 120
 _FLAKY_RUNS, _FLAKY_OUT_OF = 5, 30
 _MAX_WINDOW_S = 7 * 86_400
+_LINK_MARGIN_S = 900  # longer than a page can be delayed
 
 
 def build_monitors(check: Check, policy: Policy) -> Iterator[Document]:
@@ -66,7 +69,7 @@ def describe_failure(check: Check, policy: Policy, where: str, recovery: str) ->
         f"{check.name} failed in {FAILURES} of its last {OUT_OF} runs{where}. {impact} "
         "Faults of the runner and errors in the script are not counted.",
         f"{point_to_cause(policy)}\n"
-        f"The runs, with step, error and trace: {_point_to_runs(check, policy, 'cause:failed')}",
+        f"The failed runs, with step, error and trace: {link_runs([check], policy, 'cause:failed')}",
         recovery,
     )
 
@@ -85,7 +88,7 @@ def _watch_answers(check: Check, policy: Policy, locations: Sequence[str]) -> di
         policy,
         f"The last {BLIND_AFTER} runs of {check.name} at {{{{location.name}}}} ended with `runner_fault` or "
         "`script_error`. This says nothing about the target, but an outage would not be seen from there.",
-        f"The runs, with their errors: {_point_to_runs(check, policy, 'status:warn')}",
+        f"The runs, with their errors: {link_runs([check], policy, 'status:warn')}",
         f"{check.name} has answers again at {{{{location.name}}}}.",
     )
     return build_monitor(name, query, message, **_describe(check, policy, "blind", new_group_delay=0))
@@ -126,7 +129,7 @@ def _watch_retries(check: Check, policy: Policy, locations: Sequence[str]) -> di
         policy,
         f"{needed} or more of the last {window_s // check.every_s} runs of {check.name} at {{{{location.name}}}} "
         "passed only in their second try. Some users may get errors, as with one bad server of several.",
-        f"The runs, with the errors of their first tries: {_point_to_runs(check, policy, 'cause:flaky')}",
+        f"The runs, with the errors of their first tries: {link_runs([check], policy, 'cause:flaky')}",
         f"{check.name} passes in its first try again at {{{{location.name}}}}.",
     )
     return build_monitor(
@@ -152,9 +155,20 @@ def _watch_silence(check: Check, policy: Policy, location: str) -> dict[str, Any
     return build_monitor(name, query, message, **_describe(check, policy, "blind"))
 
 
-def _point_to_runs(check: Check, policy: Policy, term: str) -> str:
-    search = f"service:journeys env:{policy.env} journey:{check.name} {term}"
-    return f"search the logs for `{search}`, or open Journeys in Sightline's console."
+def link_runs(checks: Sequence[Check], policy: Policy, term: str) -> str:
+    """Return links to the runs that match a term: to those around the alert, and to the latest ones.
+
+    They are relative, because the documents are the same for every site. Several checks are not named, since their
+    names would outgrow a message.
+    """
+    tags = [f"env:{policy.env}", *(f"journey:{check.name}" for check in checks if len(checks) == 1)]
+    pairs = (normalize_tag(tag).partition(":") for tag in tags)
+    search = " ".join(["service:journeys", *(f"{key}:{escape_value(value)}" for key, _, value in pairs), term])
+    address = f"/logs?query={quote(search, safe='')}"
+    before_ms = round(BLIND_AFTER * max(check.every_s for check in checks) + _LINK_MARGIN_S) * 1000
+    start = f'{{{{eval "last_triggered_at_epoch-{before_ms}"}}}}'
+    end = f'{{{{eval "last_triggered_at_epoch+{_LINK_MARGIN_S * 1000}"}}}}'
+    return f"[around the alert]({address}&from_ts={start}&to_ts={end}&live=false), or [the latest]({address})."
 
 
 def _write_message(check: Check, policy: Policy, alert: str, where_to_look: str, recovery: str) -> str:

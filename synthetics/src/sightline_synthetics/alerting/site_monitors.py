@@ -116,7 +116,7 @@ def _watch_failures(checks: Sequence[Check], policy: Policy, locations: Sequence
     runbooks = sorted({escape_url(check.runbook) for check in checks if check.runbook})
     advice = [
         monitors.point_to_cause(policy),
-        f"For the checks that fail, search the logs for `service:journeys env:{policy.env} cause:failed`.",
+        f"The failed runs, with step, error and trace: {monitors.link_runs(checks, policy, 'cause:failed')}",
         *(f"runbook: {runbook}" for runbook in runbooks[:_MAX_RUNBOOKS]),
     ]
     handles = _join_handles(checks, policy)
@@ -199,8 +199,8 @@ def _watch_retries(checks: Sequence[Check], policy: Policy, locations: Sequence[
         series = f"sum:{signals.JOURNEY_FLAKY.name}{{{policy.write_scope(alike, locations)}}} by {{journey,location}}"
         text = (
             f"Some users of {policy.combine_as} may get errors, as with one bad server of several: within {window}, "
-            f"{needed} or more runs of a check passed only in their second try. Search the logs for "
-            f"`service:journeys env:{policy.env} cause:flaky`."
+            f"{needed} or more runs of a check passed only in their second try. The runs: "
+            + monitors.link_runs(alike, policy, "cause:flaky")
         )
         bodies[f"flaky.{window}.{needed}"] = _build(
             f"{policy.combine_as} often needs a second try within {window} in {policy.env}",

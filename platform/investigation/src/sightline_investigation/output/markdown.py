@@ -43,6 +43,8 @@ def format_markdown(report: Report, source: str) -> str:
         "Missing": [code(f"{gap.signal}: {gap.reason}", _MAX_LENGTH) for gap in report.missing],
     }
     scope = f"{phrases.describe_times(report)}. Source: {code(source)}{env}{_link('details', report.link)}."
+    if (run := report.failed_run) and run.run_id:
+        scope += f" Failed run: {code(run.run_id)}{_link('open', run.link)}."
     lines = [f"## {verdict}", ""]
     if summary := summarize(report):
         lines += [*(f"- **{label}:** {code(text, len(text))}" for label, text in summary.parts), ""]

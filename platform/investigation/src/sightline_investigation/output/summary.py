@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from sightline_core.outputs.markdown import flat
 from sightline_core.quantities import join_names
 from sightline_investigation.losses import describe_loss
-from sightline_investigation.model import Cause, Impact, Loss, Report, Summary, Symptom
+from sightline_investigation.model import Cause, FailedRun, Impact, Loss, Report, Summary, Symptom
 from sightline_investigation.output import phrases
 from sightline_investigation.output.changes import describe_change_event, name_subject
 from sightline_investigation.ranking import HIGH_ERROR_RATIO
@@ -51,10 +51,30 @@ def split_losses(report: Report) -> tuple[list[Loss], list[Loss]]:
 
 
 def _describe_impact(report: Report, alerts: Sequence[str]) -> Iterator[str]:
-    yield from map(_describe_symptom, report.symptoms[:_MAX_ITEMS])
-    if not report.symptoms:
+    symptoms = report.symptoms
+    if run := report.failed_run:
+        yield from _describe_run(run, report.window.end)
+        symptoms = tuple(row for row in symptoms if row.measure == "errors" or run.reason == "slowness")
+    yield from map(_describe_symptom, symptoms[:_MAX_ITEMS])
+    if not symptoms and not run:
         yield next(filter(None, map(_describe_drop, report.impact)), "") or _describe_no_symptom(report, alerts)
     yield from (f"{flat(describe_loss(loss), _MAX_LENGTH)}." for loss in split_losses(report)[0])
+
+
+def _describe_run(run: FailedRun, now: int) -> Iterator[str]:
+    if run.at is None:
+        yield f"The alert of {flat(run.journey)} fires, but no record of a failed run was found."
+        return
+    step = f' in the step "{flat(run.step)}"' if run.step else ""
+    error = f": {flat(run.error, _MAX_LENGTH).rstrip('.')}" if run.error else ""
+    yield f"{flat(run.journey)} failed{step} at {phrases.format_time(run.at, beside=now)} UTC{error}."
+    if span := run.deepest_error:
+        place = flat(span.service) if run.in_step else f"{flat(span.service)}, perhaps of another step"
+        yield f"Deepest error, in {place}: {flat(span.error or f'{span.resource} failed', _MAX_LENGTH).rstrip('.')}."
+    elif run.traced:
+        yield "No error was found in its trace."
+    else:
+        yield "No spans of the target were found in its trace."
 
 
 def _describe_drop(impact: Impact) -> str:
@@ -92,6 +112,9 @@ def _describe_cause(cause: Cause, report: Report) -> str:
     title = f"{flat(cause.title, _MAX_LENGTH)} ({cause.confidence})."
     if cause.trigger:
         return f"{title} {describe_change_event(cause.trigger, beside=report.window.end)}."
+    if not cause.score and report.failed_run:
+        nearest = [describe_change_event(row, beside=report.window.end) for row in report.nearby_changes[:1]]
+        return " ".join([title, "Only the trace of this run shows it.", *(f"Nearby: {text}." for text in nearest)])
     # Some faults show only a while after their change, so the reader must hear of one in the same service.
     earlier = [row for row in report.nearby_changes if row.service == cause.service and row.at < report.window.start]
     if earlier:
@@ -110,6 +133,8 @@ def _describe_search(report: Report) -> str:
 
 
 def _advise_without_cause(report: Report) -> str:
+    if report.failed_run and report.failed_run.step and not report.nearby_changes:
+        return "Open the failed run, and try its step by hand."
     if report.nearby_changes:
         return f"Check whether {name_subject(report.nearby_changes[0])}, the nearest change, is related."
     if report.symptoms:

@@ -68,6 +68,8 @@ def _describe_change(change: Change, room: int) -> str:
 
 
 def _describe_question(report: Report, source: str, room: int) -> Iterator[tuple[str, str]]:
+    if report.failed_run and report.failed_run.run_id:
+        yield "Run", visible(report.failed_run.link or report.failed_run.run_id)
     yield "Source", visible(source) + (f", env {flat(report.env, 40)}" if report.env else "")
     yield "Window", phrases.describe_times(report)
     if report.onset is not None:

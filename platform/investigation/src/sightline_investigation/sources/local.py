@@ -59,4 +59,8 @@ def resolve_links(report: Report, address: str) -> Report:
         )
         for cause in report.causes
     )
-    return replace(report, link=resolve(report.link), causes=tuple(causes))
+    run = report.failed_run
+    if run:
+        span = run.deepest_error and replace(run.deepest_error, link=resolve(run.deepest_error.link))
+        run = replace(run, link=resolve(run.link), deepest_error=span)
+    return replace(report, link=resolve(report.link), causes=tuple(causes), failed_run=run)

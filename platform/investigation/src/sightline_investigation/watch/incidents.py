@@ -187,6 +187,8 @@ class Tracker:
             related = [incident for incident in self._list_recent(tracked.alert) if _concerns(incident, tracked.alert)]
             if related:
                 self._join(related[-1], [tracked])
+            elif tracked.alert.symptom.journeys and report.failed_run:
+                by_subject[""].append(tracked)  # the report has one run, which a second message would repeat
             else:
                 by_subject[tracked.alert.symptom.service or tracked.alert.monitor].append(tracked)
         groups = list(by_subject.values())

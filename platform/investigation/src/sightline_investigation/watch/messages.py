@@ -36,6 +36,8 @@ def describe_incident(incident: Incident, now: int, monitor_link: str) -> Messag
     lines += [*evidence[:_FIRST_EVIDENCE], *_list_doubts(report), *_list_alerts(incident.alerts, now)]
     lines += [*evidence[_FIRST_EVIDENCE:], *_describe_comparison(report, has_cause=cause is not None)]
     links = [*(_list_links(cause) if cause else []), Link("Details", report.link), Link("Monitor", monitor_link)]
+    if report.failed_run:
+        links.insert(0, Link("Failed run", report.failed_run.link))
     title = write_headline(report) if cause else f"No cause found for {_name_subject(incident)}"
     if incident.messages:
         message = _build(incident, "changed", now, f"{_name_news(incident)} {title}", lines, links)

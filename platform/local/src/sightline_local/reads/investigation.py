@@ -60,11 +60,15 @@ def add_links(report: Report, services: Sequence[str]) -> Report:
     shared = {"from": report.window.start, "to": report.window.end} | ({"env": report.env} if report.env else {})
     causes = []
     for cause in report.causes:
-        span = cause.trace and replace(cause.trace, link=f"#/traces/{cause.trace.trace_id}?span={cause.trace.span_id}")
         page = f"#/services/{quote(cause.service, safe='')}?{urlencode(shared)}" if cause.kind == "service" else ""
-        causes.append(replace(cause, trace=span, link=page))
+        causes.append(replace(cause, trace=_link_span(cause.trace), link=page))
     own = shared | ({"service": services[0]} if len(services) == 1 else {})
-    return replace(report, causes=tuple(causes), link=f"#/investigation?{urlencode(own)}")
+    run = report.failed_run and replace(report.failed_run, deepest_error=_link_span(report.failed_run.deepest_error))
+    return replace(report, causes=tuple(causes), failed_run=run, link=f"#/investigation?{urlencode(own)}")
+
+
+def _link_span(span: ExampleSpan | None) -> ExampleSpan | None:
+    return span and replace(span, link=f"#/traces/{span.trace_id}?span={span.span_id}")
 
 
 def describe_cause(store: Store, comparison: Comparison, report: Report) -> dict[str, Any]:

@@ -91,7 +91,11 @@ def find_run(store: Store, run_id: str) -> dict[str, Any] | None:
         "check": read_check(definition),
         "details": details,
         "files": [_describe_file(store, run_id, *file) for file in store.evidence.list_files(run_id).items()],
-        **(find_run_cause(store, {**run, **details}) if details else {"origin": None, "traced": False}),
+        **(
+            find_run_cause(store, {**run, **details, "journey": journey})
+            if details
+            else {"origin": None, "traced": False}
+        ),
     }
 
 

@@ -11,11 +11,15 @@ from typing import TYPE_CHECKING, Any
 
 import duckdb
 
+from sightline_datadog.query import canonical
 from sightline_investigation import alert_groups
 from sightline_investigation.alert_groups import Group, Symptom, ask_about, explain_alerts, group_by_cause, list_kpis
-from sightline_investigation.model import Question, Report
-from sightline_investigation.spans.analysis import find_first_cause, write_report
+from sightline_investigation.journeys.questions import add_failed_run, name_journeys, reorder_causes
+from sightline_investigation.model import FailedRun, Question, Report
+from sightline_investigation.spans.analysis import write_report
+from sightline_investigation.spans.explanation import explain
 from sightline_local.api.responses import ApiError
+from sightline_local.reads.failed_runs import find_failed_run
 from sightline_local.reads.investigation import add_links, compare_stored, describe_cause
 from sightline_local.web.kpis import add_stored_losses
 from sightline_local.web.reported_changes import find_reported_changes
@@ -27,6 +31,7 @@ if TYPE_CHECKING:
     from sightline_datadog.query.tree import MetricQuery
     from sightline_investigation.spans.comparison import Comparison
     from sightline_local.backend import Backend
+    from sightline_local.store import Store
     from sightline_local.web.monitor_explanation import Explanation
 
 MAX_ENVIRONMENTS = 5
@@ -112,18 +117,31 @@ def list_alerts(groups: Iterable[Explanation], now: int) -> list[Alert]:
 def read_symptom(group: Explanation, now: int) -> Symptom:
     """Return what a group of a monitor is about, whether or not it fires."""
     kpis = find_kpis([*group.body["tags"], *(group.slo["tags"] if group.slo else ())])
-    return replace(build_symptom(group.find_trace_filter(now), group.list_queries()), kpis=kpis)
+    symptom = replace(build_symptom(group.find_trace_filter(now), group.list_queries()), kpis=kpis)
+    return add_journeys(symptom, group.body["tags"], group.list_queries())
+
+
+def add_journeys(symptom: Symptom, tags: Sequence[str], queries: Sequence[MetricQuery]) -> Symptom:
+    """Return a symptom with the journeys whose failures it is about. They fail in whichever service they use."""
+    journeys = name_journeys(tags, map(canonical, queries))
+    return replace(symptom, service="", has_requests=True, journeys=journeys) if journeys else symptom
 
 
 @dataclass(frozen=True, slots=True)
 class _SpanAnalysis:
+    store: Store
     comparison: Comparison
 
     def find_first_cause(self, question: Question) -> str | None:
-        return find_first_cause(self.comparison, question) if self.comparison.evidence else None
+        causes = explain(self.comparison, question).ranking.causes if self.comparison.evidence else ()
+        return next((cause.service for cause in reorder_causes(causes, self._find_run(question), question)), None)
 
     def write_report(self, question: Question) -> Report:
-        return add_links(write_report(self.comparison, question), question.services)
+        report = add_failed_run(write_report(self.comparison, question), self._find_run(question), question)
+        return add_links(report, question.services)
+
+    def _find_run(self, question: Question) -> FailedRun | None:
+        return find_failed_run(self.store, question, self.comparison.env, self.comparison.periods.window.end)
 
 
 class Investigator:
@@ -154,7 +172,7 @@ class Investigator:
         def run() -> Report:
             asked = self._complete(question)
             with compare_stored(self._backend.store, asked) as comparison:
-                return add_links(write_report(comparison, asked), asked.services)
+                return _SpanAnalysis(self._backend.store, comparison).write_report(asked)
 
         report: Report = self._reuse(question, run)
         return report
@@ -164,7 +182,8 @@ class Investigator:
 
         def run() -> list[Group]:
             with compare_stored(self._backend.store, self._complete(ask_about(alerts, env))) as comparison:
-                return explain_alerts(alerts, env, comparison.periods.onset, _SpanAnalysis(comparison))
+                analysis = _SpanAnalysis(self._backend.store, comparison)
+                return explain_alerts(alerts, env, comparison.periods.onset, analysis)
 
         groups: list[Group] = self._reuse((env, *alerts), run)
         return groups
@@ -218,7 +237,7 @@ class Investigator:
     def _explain(self, alerts: Sequence[Alert], env: str) -> Iterator[Incident]:
         """Yield an incident for each service that is the best cause of an alert."""
         with compare_stored(self._backend.store, self._complete(ask_about(alerts, env))) as comparison:
-            analysis = _SpanAnalysis(comparison)
+            analysis = _SpanAnalysis(self._backend.store, comparison)
             for own, question in group_by_cause(alerts, env, comparison.periods.onset, analysis.find_first_cause):
                 report = analysis.write_report(question)
                 service = report.causes[0].service

@@ -18,7 +18,7 @@ from sightline_investigation.model import MAX_TIME_MS, Gap, Report
 from sightline_investigation.slo_lookup import find_slo
 from sightline_local.api.responses import ApiError, invalid_parameter, read_shape, respond
 from sightline_local.web import slo_figures
-from sightline_local.web.alert_groups import Alert, Investigator, build_symptom
+from sightline_local.web.alert_groups import Alert, Incident, Investigator, add_journeys, build_symptom
 from sightline_local.web.kpis import add_stored_losses
 from sightline_local.web.parameters import read_ms
 from sightline_slo.kpi_tags import find_kpis
@@ -57,6 +57,8 @@ def answer_request(
             incidents = [
                 incident for incident in investigator.find_incidents(firing) if not env or incident.env in {env, ""}
             ]
+            # The page of a journey recommends this question, and its incident may be the one without a cause.
+            incidents.sort(key=_lacks_paging_journey)
             chosen = next(
                 (incident for incident in incidents if query.get("incident") in {incident.id, "", None}), None
             )
@@ -78,7 +80,8 @@ def answer_request(
             question = replace(question, percentile=subject.percentile, slow_ms=subject.slow_ms)
         elif subject is None and (start or end):
             question = replace(question, services=(), route="", symptom="", percentile=None, slow_ms=None)
-        report = investigator.investigate(replace(question, start=start, end=end))
+        journeys = subject.journeys if subject else question.journeys
+        report = investigator.investigate(replace(question, start=start, end=end, journeys=journeys))
     except SightlineError as error:
         raise ApiError(404, f"{error.message}; {error.help}") from error
     kpis = list_kpis(filter(None, (subject, *(alert.symptom for alert in alerts))))
@@ -115,6 +118,7 @@ def _read_subject(
             queries = slo_figures.list_queries(slo)
             evidence |= slo_figures.find_trace_filter(read_slo(slo), 0, 0)
         symptom = replace(build_symptom(evidence, queries), kpis=find_kpis(slo["tags"]))
+        symptom = add_journeys(symptom, slo["tags"], queries)
         return symptom, [alert for alert in firing if _is_alert_of(alert, slo)]
     named = re.fullmatch(r"service:([^@]+)(?:@(.*))?", query.get("incident", ""))
     if named and (query.get("from") or query.get("to")):
@@ -122,6 +126,10 @@ def _read_subject(
     if service := query.get("service"):
         return build_symptom({"service": service}), [alert for alert in firing if alert.symptom.service == service]
     return None, list(firing)
+
+
+def _lacks_paging_journey(incident: Incident) -> bool:
+    return not any(alert.symptom.journeys and "alert:failing" in alert.row["tags"] for alert in incident.alerts)
 
 
 def _is_alert_of(alert: Alert, slo: Mapping[str, Any]) -> bool:

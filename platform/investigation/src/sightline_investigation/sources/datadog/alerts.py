@@ -22,6 +22,7 @@ from sightline_datadog.query.search import parse_search
 from sightline_datadog.sync.endpoints import ENDPOINTS, Call, Page
 from sightline_datadog.sync.listing import walk_pages
 from sightline_investigation.alert_groups import Symptom
+from sightline_investigation.journeys.questions import name_journeys
 from sightline_investigation.metrics.analysis import abridge
 from sightline_investigation.model import Event, Question
 from sightline_investigation.slo_lookup import find_slo
@@ -57,6 +58,7 @@ class _Subject:
     slow_ms: float | None
     alert: Event | None = None
     kpis: tuple[str, ...] = ()
+    journeys: tuple[str, ...] = ()
 
 
 def resolve_alerts(api: Api, question: Question, monitor: int | None, slo: str | None) -> Question:
@@ -84,7 +86,8 @@ def resolve_alerts(api: Api, question: Question, monitor: int | None, slo: str |
         subjects = [subject for subject in firing if _concerns(subject, question)]
         if not question.services and (question.start or question.end):
             subjects = [
-                _Subject((), subject.envs, "", "", None, None, subject.alert, subject.kpis) for subject in subjects
+                replace(subject, services=(), symptom="", route="", percentile=None, slow_ms=None)
+                for subject in subjects
             ]
     envs = sorted({env for subject in subjects for env in subject.envs})
     latest = {env: _time(subject) for subject in sorted(subjects, key=_time) for env in subject.envs}
@@ -111,6 +114,7 @@ def resolve_alerts(api: Api, question: Question, monitor: int | None, slo: str |
         percentile=question.percentile or next(filter(None, (subject.percentile for subject in recent)), None),
         slow_ms=question.slow_ms or next(filter(None, (subject.slow_ms for subject in recent)), None),
         kpis=tuple(dict.fromkeys(kpi for subject in (*quiet, *recent) for kpi in subject.kpis)),
+        journeys=tuple(sorted({name for subject in recent for name in subject.journeys})),
     )
 
 
@@ -133,11 +137,12 @@ def read_symptoms(
             service=services[0] if len(services) == 1 else "",
             route=subject.route,
             kind=subject.symptom or "errors",
-            has_requests=bool(subject.services) or (_JOURNEYS in tags and _BLIND not in tags),
+            has_requests=bool(subject.services or subject.journeys) or (_JOURNEYS in tags and _BLIND not in tags),
             percentile=subject.percentile,
             slow_ms=subject.slow_ms,
             unread=api.gaps[-1].reason if is_incomplete else "",
             kpis=subject.kpis,
+            journeys=subject.journeys,
         )
 
 
@@ -247,7 +252,9 @@ def _describe(parts: Sequence[Body], group: Sequence[str] = ()) -> _Subject:
     tags = [tag for part in parts for tag in part.get("tags") or ()]
     slow, failing = (any(map(pattern.search, queries)) for pattern in (_LATENCY, _ERRORS))
     services, envs = (find_values(key, group, queries, tags) for key in ("service", "env"))
-    if _JOURNEYS in tags:
+    journeys = name_journeys(tags, queries)
+    failing = failing or bool(journeys)
+    if journeys or _JOURNEYS in tags:
         services = ()  # a journey fails in whichever service it uses
     routes = find_values("resource_name", group, queries, (), patterns=True) or find_values(
         "http.route", group, queries, ()
@@ -257,7 +264,7 @@ def _describe(parts: Sequence[Body], group: Sequence[str] = ()) -> _Subject:
     slow_ms = max((float(found) * 1000 for found, _ in _THRESHOLD.findall(text)), default=None)
     route = routes[0] if len(routes) == 1 else ""
     symptom: Literal["errors", "latency", ""] = "" if slow == failing else "latency" if slow else "errors"
-    return _Subject(services, envs, symptom, route, percentile, slow_ms, kpis=find_kpis(tags))
+    return _Subject(services, envs, symptom, route, percentile, slow_ms, kpis=find_kpis(tags), journeys=journeys)
 
 
 def _list_queries(body: object, key: str = "") -> Iterator[str]:

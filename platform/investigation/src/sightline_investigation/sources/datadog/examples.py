@@ -12,13 +12,15 @@ from urllib.parse import quote, urlencode
 from sightline_datadog.names import normalize_tag
 from sightline_datadog.search_requests import SPANS_PATH, build_request, escape_value
 from sightline_datadog.sites import find_app as find_app  # noqa: PLC0414 - a released name
-from sightline_investigation.model import Cause, ExampleLog, ExampleSpan, Report, Window
+from sightline_investigation.journeys.runs import SERVICE
+from sightline_investigation.model import Cause, ExampleLog, ExampleSpan, FailedRun, Report, Window
 from sightline_investigation.sources.datadog.api import Api, Endpoint
 
 SPANS = Endpoint(SPANS_PATH, "example spans", "apm_read")
-_LOGS = Endpoint("/api/v2/logs/events/search", "example logs", "logs_read_data")
+LOGS = Endpoint("/api/v2/logs/events/search", "example logs", "logs_read_data")
 _CANDIDATES = 50  # enough to find the most frequent message, in one small page
 _MAX_TEXT = 500  # a stack trace would fill the screen
+_AROUND_MS = 60_000
 _NEARLY = 0.9  # of the mean: if all spans take equally long, rounding must not leave them out
 
 
@@ -54,7 +56,7 @@ def add_examples(api: Api, app: str, report: Report, cause: Cause, callers: Sequ
     slow = f" @duration:>={int(change.after * _NEARLY * 1e6)}" if change.unit == "ms" else ""
     query = scope + {"errors": " status:error", "no_answer": " status:error", "latency": slow}.get(change.signal, "")
     search = {"type": "search_request", "attributes": build_search(query, report.window, _CANDIDATES)}
-    spans = api.read(SPANS, lambda body: [_parse_span(span, app) for span in body["data"]], body={"data": search})
+    spans = api.read(SPANS, lambda body: [parse_span(span, app) for span in body["data"]], body={"data": search})
     if spans == []:
         api.report(SPANS.signal, f"none that shows the change of {cause.service} is indexed")
     traces = {span.trace_id for span in spans or () if normalize_tag(f"r:{span.resource}")[2:] == change.operation}
@@ -63,13 +65,14 @@ def add_examples(api: Api, app: str, report: Report, cause: Cause, callers: Sequ
     search = build_search(
         f"{scope} status:(emergency OR alert OR critical OR error OR warn)", report.window, _CANDIDATES
     )
-    logs = api.read(_LOGS, lambda body: list(map(_parse_log, body["data"])), body=search) or []
+    logs = api.read(LOGS, lambda body: list(map(_parse_log, body["data"])), body=search) or []
     counts = Counter(log.message for log in logs)
     log = max(logs, key=lambda log: (not log.level.startswith("warn"), counts[log.message]), default=None)
     return replace(cause, trace=span, log=log, link=link_traces(app, query, report.window))
 
 
-def _parse_span(item: Any, app: str) -> ExampleSpan:
+def parse_span(item: Any, app: str) -> ExampleSpan:
+    """Return a span of a search's answer."""
     span = item["attributes"]
     custom, start = span.get("custom") or {}, parse_time(span["start_timestamp"])
     error = custom.get("error") or span.get("error")
@@ -86,6 +89,18 @@ def _parse_span(item: Any, app: str) -> ExampleSpan:
         ": ".join(parts)[:_MAX_TEXT],
         app and f"{app}/apm/trace/{quote(trace_id)}?spanID={span_id}",
     )
+
+
+def link_run(app: str, run: FailedRun) -> FailedRun:
+    """Return a run with the addresses of its record and of its deepest error."""
+    if not app or run.at is None:
+        return run
+    query = f"service:{SERVICE} @run.run_id:{escape_value(run.run_id)}"
+    parameters = {"query": query, "from_ts": run.at - _AROUND_MS, "to_ts": run.at + _AROUND_MS, "live": "false"}
+    span = run.deepest_error
+    if span:
+        span = replace(span, link=f"{app}/apm/trace/{quote(span.trace_id)}?spanID={int(span.span_id, 16)}")
+    return replace(run, link=f"{app}/logs?{urlencode(parameters, quote_via=quote)}", deepest_error=span)
 
 
 def _parse_log(item: Any) -> ExampleLog:

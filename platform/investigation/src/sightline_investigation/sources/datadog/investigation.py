@@ -13,6 +13,7 @@ from sightline_datadog.sites import find_app
 from sightline_datadog.transport import ClientTransport
 from sightline_investigation.alert_groups import Alert, Group, ask_about, explain_alerts
 from sightline_investigation.change_events import LOOK_BACK_MS
+from sightline_investigation.journeys.questions import add_failed_run, choose_period
 from sightline_investigation.metrics.analysis import BASELINE_MS, abridge, analyse
 from sightline_investigation.metrics.series import Metrics
 from sightline_investigation.model import ChangeEvent, Question, Report, Window
@@ -21,6 +22,7 @@ from sightline_investigation.sources.datadog import examples
 from sightline_investigation.sources.datadog.alerts import resolve_alerts
 from sightline_investigation.sources.datadog.api import RETRY, TIMEOUT_S, Api, Endpoint
 from sightline_investigation.sources.datadog.deployments import read_changes
+from sightline_investigation.sources.datadog.journey_runs import find_failed_run
 from sightline_investigation.sources.datadog.kpis import read_losses
 from sightline_investigation.sources.datadog.trace_metrics import (
     MAX_LISTED,
@@ -65,18 +67,19 @@ def investigate(
     grid = _choose_grid(api, question, now_ms)
     names = list_metrics(api, grid.start)
     hits = count_hits(api, grid, names)
-    _check_names(api, given, hits)
+    if not question.journeys:  # their site need not be traced
+        _check_names(api, given, hits)
     question = replace(question, env=question.env or _choose_env(api, question.services, hits))
+    app = find_app(target.host, environ.get("DD_SITE") or environ.get("DATADOG_SITE", ""))
     if question.env in hits:
         # Otherwise alerts only add to the question: they choose neither its environment nor its time.
         question = question if about_alerts else resolve_alerts(api, question, None, None)
         roles = {service: assign_roles(service, counts) for service, counts in hits[question.env].items()}
         question = replace(question, reported_changes=_read_changes(api, question.env, grid))
         metrics = _read_metrics(Reader(api, grid, question.env, roles), question, names)
-        app = find_app(target.host, environ.get("DD_SITE") or environ.get("DATADOG_SITE", ""))
-        report = add_context(api, app, analyse(metrics, question), metrics)
+        report = add_context(api, app, _analyse_with_run(api, metrics, question, now_ms), metrics)
     else:
-        report = analyse(grid, question)
+        report = _link_run(app, _analyse_with_run(api, grid, question, now_ms))
     return read_losses(api.transport, _add_gaps(api, report), question.kpis, now_ms - _DELAY_MS)
 
 
@@ -95,7 +98,7 @@ def explain(api: Api, alerts: Sequence[Alert], env: str, now_ms: int) -> list[Gr
     reader = Reader(api, grid, env, roles)
     changes = _read_changes(api, env, grid) if roles else None
     metrics = _read_metrics(reader, replace(question, env=env, reported_changes=changes), names) if roles else grid
-    groups = explain_alerts(alerts, env, None, _MetricAnalysis(reader, metrics, changes))
+    groups = explain_alerts(alerts, env, None, _MetricAnalysis(reader, metrics, changes, now_ms))
     return [replace(group, report=_add_gaps(api, group.report)) for group in groups]
 
 
@@ -104,6 +107,7 @@ class _MetricAnalysis:
     reader: Reader
     metrics: Metrics
     changes: tuple[ChangeEvent, ...] | None
+    now_ms: int
     _reports: dict[Question, Report] = field(default_factory=dict)
 
     def find_first_cause(self, question: Question) -> str | None:
@@ -112,10 +116,23 @@ class _MetricAnalysis:
     def write_report(self, question: Question) -> Report:
         if question not in self._reports:
             series = (*self.metrics.series, *self.reader.read_symptom(question))
-            self._reports[question] = analyse(
-                replace(self.metrics, series=series), replace(question, reported_changes=self.changes)
-            )
+            metrics = replace(self.metrics, series=series)
+            asked = replace(question, reported_changes=self.changes)
+            self._reports[question] = _analyse_with_run(self.reader.api, metrics, asked, self.now_ms)
         return self._reports[question]
+
+
+def _analyse_with_run(api: Api, metrics: Metrics, question: Question, now_ms: int) -> Report:
+    run = find_failed_run(api, question.env, question.journeys, choose_period(question, question.end or now_ms))
+    return add_failed_run(analyse(metrics, question), run, question)
+
+
+def _link_run(app: str, report: Report) -> Report:
+    if report.failed_run is None:
+        return report
+    run = examples.link_run(app, report.failed_run)
+    causes = (replace(cause, trace=run.deepest_error) if cause.trace else cause for cause in report.causes)
+    return replace(report, failed_run=run, causes=tuple(causes))
 
 
 def _read_changes(api: Api, env: str, grid: Metrics) -> tuple[ChangeEvent, ...]:
@@ -214,10 +231,14 @@ def _read_metrics(reader: Reader, question: Question, names: Collection[str]) ->
 
 def add_context(api: Api, app: str, report: Report, metrics: Metrics | None = None) -> Report:
     """Return a report with examples and links. Each of its causes takes one span search."""
+    report = _link_run(app, report)
     causes = []
     for cause in report.causes:
         callers = metrics.list_callers(cause.service)[:MAX_LISTED] if metrics else []
-        causes.append(examples.add_examples(api, app, report, cause, callers or cause.path[-2:-1]))
+        # Metrics have no spans, so only a cause that a failed run has shown has its example already.
+        causes.append(
+            cause if cause.trace else examples.add_examples(api, app, report, cause, callers or cause.path[-2:-1])
+        )
     shown = [impact.service for impact in report.impact]
     link = examples.link_traces(app, examples.select_services(report.env, shown), report.window)
     return _add_gaps(api, replace(report, causes=tuple(causes), link=link))

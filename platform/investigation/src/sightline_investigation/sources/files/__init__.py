@@ -8,10 +8,12 @@ from pathlib import Path
 import duckdb
 
 from sightline_core.errors import SightlineError
+from sightline_investigation.journeys.questions import add_failed_run, choose_period
 from sightline_investigation.model import Question, Report
 from sightline_investigation.sources.files.loader import load
 from sightline_investigation.spans import analysis
-from sightline_investigation.spans.duckdb_tables import open_scratch
+from sightline_investigation.spans.duckdb_tables import Database, open_scratch
+from sightline_investigation.spans.journey_runs import find_failed_run
 
 _MARK_ENTRIES = """
 UPDATE input_spans s SET entry = true FROM input_spans p
@@ -32,6 +34,9 @@ def investigate(question: Question, files: Path, baseline_files: Path | None = N
             skipped = load(connection, files, baseline_files)
             connection.execute(_MARK_ENTRIES)
             report = analysis.investigate(connection, question)
+            if not question.services:
+                period = choose_period(question, report.window.end)
+                report = add_failed_run(report, find_failed_run(Database(connection), report.env, period), question)
         except (duckdb.OutOfMemoryException, duckdb.IOException) as error:
             raise SightlineError(
                 "the files need more memory or temporary space",

@@ -1,0 +1,1 @@
+"""The failed run with which the investigation of a journey begins."""
