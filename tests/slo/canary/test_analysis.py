@@ -6,8 +6,7 @@ import pytest
 
 from sightline_core.errors import SightlineError
 from sightline_slo.canary.analysis import select_indicators
-from sightline_slo.canary.environments import is_same_env, names_other_stage
-from sightline_slo.canary.indicators import OtherEnvironmentError
+from sightline_slo.canary.environments import OtherEnvironmentError, is_same_env, names_other_stage
 from sightline_slo.canary.model import Counts, Endpoint, Question, Verdict
 from sightline_slo.canary.text import format_markdown, format_text
 from sightline_slo.canary.waiting import wait_for_verdict

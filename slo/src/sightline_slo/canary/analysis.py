@@ -10,8 +10,9 @@ from sightline_core.lookup_indexes import group_by
 from sightline_core.quantities import count_of, join_names
 from sightline_core.suggestions import did_you_mean, suggestion
 from sightline_datadog.names import normalize_tag_value
+from sightline_slo.canary.environments import OtherEnvironmentError
 from sightline_slo.canary.evidence import add_evidence, choose_range
-from sightline_slo.canary.indicators import Indicator, OtherEnvironmentError, UnsplittableError, read_events
+from sightline_slo.canary.indicators import Indicator, UnsplittableError, read_events
 from sightline_slo.canary.judge import find_baseline, judge
 from sightline_slo.canary.model import HOUR_S, Question, Report, SloResult, Verdict, Versions
 from sightline_slo.canary.rollout import NoRolloutError, Rollout, find_rollout, name_version

@@ -18,17 +18,8 @@ from sightline_datadog.series import Data, Failed, read_series, require_counts, 
 from sightline_datadog.sync.listing import list_entries
 from sightline_datadog.sync.metric_tags import is_trace_metric
 from sightline_datadog.sync.responses import extract
-from sightline_slo.canary.environments import names_other_stage
-from sightline_slo.canary.indicators import (
-    JOURNEYS,
-    Indicator,
-    Line,
-    OtherEnvironmentError,
-    Range,
-    Terms,
-    UnsplittableError,
-    add_terms,
-)
+from sightline_slo.canary.environments import OtherEnvironmentError, names_other_stage
+from sightline_slo.canary.indicators import JOURNEYS, Indicator, Line, Range, Terms, UnsplittableError, add_terms
 from sightline_slo.canary.model import NO_VERSION, Question, Trace
 from sightline_slo.status.model import SloStatus, State, find_env, tag_value
 

@@ -3,6 +3,10 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable
+
+from sightline_core.quantities import join_names
+from sightline_slo.canary.indicators import UnsplittableError
 
 _SPELLINGS = {
     "prod": ("prod", "production", "prd", "live"),
@@ -12,6 +16,14 @@ _SPELLINGS = {
     **{name: (name,) for name in ("qa", "uat", "preprod", "nonprod", "preview", "sandbox")},
 }
 _STAGES = {spelling: stage for stage, spellings in _SPELLINGS.items() for spelling in spellings}
+
+
+class OtherEnvironmentError(UnsplittableError):
+    """An SLO has only events of other environments. Unlike other SLOs that cannot be split, it prevents a pass."""
+
+    def __init__(self, found: Iterable[str], env: str) -> None:
+        fix = "if that is the same environment, give its name as the variable `env`"
+        super().__init__(f"its events are in {join_names(sorted(set(found)))}, and none is in {env}; {fix}")
 
 
 def is_same_env(name: str, env: str) -> bool:

@@ -20,14 +20,6 @@ class UnsplittableError(Exception):
     """Says why the events of an SLO cannot be divided among versions."""
 
 
-class OtherEnvironmentError(UnsplittableError):
-    """An SLO has only events of other environments. Unlike other SLOs that cannot be split, it prevents a pass."""
-
-    def __init__(self, found: Iterable[str], env: str) -> None:
-        fix = "if that is the same environment, give its name as the variable `env`"
-        super().__init__(f"its events are in {join_names(sorted(set(found)))}, and none is in {env}; {fix}")
-
-
 @dataclass(frozen=True, slots=True)
 class Range:
     """The time from `start` up to `end` in Unix seconds, which are multiples of `step`."""

@@ -5,17 +5,8 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any
 
-from sightline_slo.canary.environments import is_same_env, names_other_stage
-from sightline_slo.canary.indicators import (
-    JOURNEYS,
-    Indicator,
-    Line,
-    OtherEnvironmentError,
-    Range,
-    Terms,
-    UnsplittableError,
-    add_terms,
-)
+from sightline_slo.canary.environments import OtherEnvironmentError, is_same_env, names_other_stage
+from sightline_slo.canary.indicators import JOURNEYS, Indicator, Line, Range, Terms, UnsplittableError, add_terms
 from sightline_slo.model import Backend, Events, Query, Slo
 from sightline_slo.promql import escape_pattern
 from sightline_slo.promql.counters import list_counters
