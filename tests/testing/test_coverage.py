@@ -33,6 +33,7 @@ def store(tmp_path_factory):
     spans, logs = SpanColumns(), LogColumns()
     add_span(spans, tags=json.dumps({"plan": "free"}))
     add_span(spans, service="worker", name="celery.run", error=True)
+    add_log(logs, service="mailer", level="info")
     add_log(logs, at=0, level="error", attributes=json.dumps({"reason": "timeout", "wait": 3}))
     opened.offer_spans(spans)
     opened.offer_logs(logs)
@@ -126,6 +127,15 @@ CASES = [
     (monitor("123 && 123", "composite"), NOT_CHECKED, "`123` is not in the project"),
     (widget(requests=[{"q": "sum:orders.placed{$env,region:$region.value} by {$group}"}]), COVERED, ""),
     (widget(requests=[{"q": "sum:orders.placed{*}"}, DEPLOYMENTS], events=[{"q": "deployed"}]), COVERED, ""),
+    (widget(requests=[{"q": "sum:trace.flask.request.errors{service:web} by {resource_name}"}]), COVERED, ""),
+    (widget(requests=[{"q": "sum:trace.flask.request.errors{service:webs}"}]), NOT_COVERED, "`service:web`?"),
+    (widget(requests=[{"q": "sum:trace.flask.request.errors{*} by {plans}"}]), NOT_COVERED, "no tag `plans`"),
+    (widget(requests=[{"q": "sum:trace.sqlite.query.errors{*}"}]), NOT_COVERED, "was not sent"),
+    (stream("logs_stream", "service:mailer status:(error OR critical)"), COVERED, ""),
+    (stream("logs_stream", "service:mailers status:error"), NOT_COVERED, "mailer"),
+    (stream("logs_stream", "service:mailer status:error @reason:timeout"), NOT_COVERED, "service:mailer"),
+    (stream("trace_stream", "service:web status:error"), COVERED, ""),
+    (search("logs", "service:mailer status:error"), NOT_COVERED, "service:mailer"),
     (widget(requests=[{"q": "orders"}]), NOT_CHECKED, "no known query in a `timeseries` widget"),
     (widget(requests=[{"log_query": {"search": {"query": "status:warn"}}}]), NOT_COVERED, "status:warn"),
     (widget(requests=[{"apm_query": {"compute": {"aggregation": "avg", "facet": "@plans"}}}]), NOT_COVERED, "@plan"),
@@ -169,6 +179,14 @@ def test_alerts_and_widgets_follow_what_they_refer_to(store):
         'dashboard d, widget "T"': ["d", "d/T", "orders", "orders.gone"],
     }
     assert [result.user for result in results if result.state == NOT_CHECKED] == ["monitor circle"]
+
+
+def test_an_slo_needs_a_failure_even_if_a_widget_shows_it(store):
+    errors = "sum:trace.flask.request.errors{service:web}"
+    queries = {"numerator": f"sum:trace.flask.request.hits{{*}} - {errors}", "denominator": "sum:orders.placed{*}"}
+    slo = Document(Kind.SLO, "web", {"type": "metric", "query": queries})
+    results = results_of(store, slo, widget("slo", slo_id="${slo:web}"))
+    assert [result.query for result in results if result.state == NOT_COVERED] == [errors, errors]
 
 
 @pytest.mark.slow

@@ -54,7 +54,7 @@ class Cardinality:
     def explain_failure(self) -> str:
         """Say why the check fails; empty if it passes."""
         if not self.metrics:
-            return "no custom metric arrived, so none was checked"
+            return "no custom metric arrived, so none was checked; if the service has none, leave this check out"
         if named := sum(1 for metric in self.metrics if metric.problems):
             fix = "remove the tags, or set limits in `cardinality.metrics` of sightline.yaml"
             return f"{count_of(named, 'metric')} with too many series or unbounded tags; {fix}"

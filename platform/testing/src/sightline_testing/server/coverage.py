@@ -8,6 +8,7 @@ from itertools import chain
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.errors import SightlineError
+from sightline_core.log_status import ERROR_STATUSES
 from sightline_core.quantities import join_names
 from sightline_core.suggestions import suggestion
 from sightline_datadog.evaluate.errors import NotEvaluatedError
@@ -42,9 +43,12 @@ def measure(store: Store, declared: Declared) -> list[dict[str, Any]]:
     """Return a `Result` as JSON for each query of each monitor, SLO and widget, in the same order in every process."""
     check = cache(_SentData(store).check)
     results = []
-    for user, keys, query in chain.from_iterable(map(list_uses, declared.scopes.values())):
+    for user, keys, query, is_only_shown in chain.from_iterable(map(list_uses, declared.scopes.values())):
         names = [*keys, query.metric] if isinstance(query, tree.MetricQuery) else keys
-        results.append(Result(user, names, _as_text(query), *check(query)))
+        state, closeness, detail = check(query)
+        if is_only_shown and state == State.NOT_COVERED and (traffic := _find_successes(query)):
+            state, closeness, detail = check(traffic)
+        results.append(Result(user, names, _as_text(query), state, closeness, detail))
     for skipped in declared.skipped:
         user = f"{skipped.subject} ({skipped.finding.span})"
         results.append(Result(user, [skipped.subject], "", State.NOT_CHECKED, 0, skipped.reason))
@@ -118,6 +122,22 @@ class _SentData:
     def _list_values(self, kind: str, key: str) -> list[str]:
         records = Records(self._store.rows).find_candidates(_ALWAYS, kind, _EVERYTHING)
         return sorted({str(record.get(key)) for record in records})
+
+
+def _find_successes(query: Query) -> Query | None:
+    """For a query of failed requests or of error logs, return one that has data without failures."""
+    if isinstance(query, tree.MetricQuery):
+        return find_traffic(query)
+    if not isinstance(query, Search) or query.source not in _TABLES:
+        return None
+    others = tuple(part for part in query.where.parts if not _selects_errors(part))
+    return replace(query, where=tree.All(others, ("",) * (len(others) - 1)) if others else _EVERYTHING)
+
+
+def _selects_errors(part: tree.Filter) -> bool:
+    if isinstance(part, tree.Membership):
+        return not part.negated and part.key == "status" and set(part.values) <= set(ERROR_STATUSES)
+    return isinstance(part, tree.Term) and not part.negated and part.key == "status" and part.value in ERROR_STATUSES
 
 
 def _is_number(value: object) -> bool:

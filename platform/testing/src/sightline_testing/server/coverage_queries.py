@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from sightline_core.lookup_indexes import group_by
 from sightline_core.typed_values import pick
@@ -62,8 +62,17 @@ Query = tree.MetricQuery | Search | alert_nodes.ServiceCheck | str
 """A text is the reason why something is not checked."""
 
 
-def list_uses(documents: Sequence[Document]) -> Iterator[tuple[str, list[str], Query]]:
-    """Yield each query of each object: the object and its place, the keys that lead to the query, and the query."""
+class Use(NamedTuple):
+    """A query of an object. `keys` lead to it. It `is_only_shown` if it is a widget's own, and so feeds no alert."""
+
+    user: str
+    keys: list[str]
+    query: Query
+    is_only_shown: bool
+
+
+def list_uses(documents: Sequence[Document]) -> Iterator[Use]:
+    """Yield each query of each object, which is named with its place."""
     by_address = group_by(documents, lambda document: document.address)
 
     def follow(query: Query | _Reference, keys: list[str], seen: frozenset[str]) -> Iterator[tuple[list[str], Query]]:
@@ -81,8 +90,9 @@ def list_uses(documents: Sequence[Document]) -> Iterator[tuple[str, list[str], Q
     for document in documents:
         for name, span, keys, queries in _list_objects(document):
             for query in dict.fromkeys(queries):
+                is_only_shown = document.kind in {Kind.DASHBOARD, Kind.POWERPACK} and not isinstance(query, _Reference)
                 for path, found in follow(query, keys, frozenset()):
-                    yield f"{name} ({span})" if span else name, path, found
+                    yield Use(f"{name} ({span})" if span else name, path, found, is_only_shown)
 
 
 def _list_keys(document: Document) -> list[str]:

@@ -123,7 +123,7 @@ def _match(monitors: Sequence[Monitor], pattern: str) -> set[str]:
 
 def list_sources(monitor: Monitor) -> list[tuple[str, str]]:
     """Return the result of `find_source` for each query that a monitor depends on."""
-    return [find_source(query) for _, _, query in list_uses(monitor.documents) if not isinstance(query, str)]
+    return [find_source(use.query) for use in list_uses(monitor.documents) if not isinstance(use.query, str)]
 
 
 def find_source(query: Query) -> tuple[str, str]:

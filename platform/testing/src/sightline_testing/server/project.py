@@ -121,7 +121,7 @@ class TestedProject:
         """Return the distributions whose percentiles the project enables or reads."""
         documents = self.declared.documents
         enabled = {one.key for one in documents if one.kind is Kind.METRIC and one.body.get("include_percentiles")}
-        queries = [query for _, _, query in list_uses(documents) if isinstance(query, tree.MetricQuery)]
+        queries = [use.query for use in list_uses(documents) if isinstance(use.query, tree.MetricQuery)]
         return enabled | {query.metric for query in queries if query.condition or read_percentile(query)}
 
     def compile(self, *areas: str) -> Declared:
