@@ -35,6 +35,11 @@ def test_plain_opentelemetry(tmp_path):
     assert (run.code, run.errors, run.leaked) == (0, "", [])
 
 
+def test_gauges_that_an_earlier_test_has_left_are_no_telemetry(tmp_path):
+    run = run_plain(tmp_path, *PLUGIN, "-pno:ddtrace", "test_idle.py", operation="http.server.request")
+    assert (run.code, run.leaked) == (0, []), run.output
+
+
 def test_silence_is_no_answer_unless_the_signal_is_connected(tmp_path):
     run = run_plain(tmp_path, *PLUGIN, "-pno:ddtrace", "-osightline_export_delay=0.1", "test_signals.py")
     assert (run.code, run.leaked) == (0, []), run.output

@@ -111,6 +111,13 @@ def test_silence_with_a_gauge_that_stays(sightline):
     assert "few-requests" in sightline.alerts()
 
 
+def test_a_gauge_alone_is_telemetry_also_with_its_earlier_value(sightline):
+    statsd.gauge("checkout.queue", 5)
+    sightline.clear()
+    statsd.gauge("checkout.queue", 5)
+    assert "errors" not in sightline.alerts()
+
+
 def test_silence_and_recovery(sightline):
     serve_ten(broken=True)
     sightline.baseline(rate=RATE)

@@ -19,6 +19,7 @@ from sightline_testing.coverage_results import State
 from sightline_testing.server import coverage, searches
 from sightline_testing.server.coverage_metrics import explain_metric
 from sightline_testing.server.envs import list_envs
+from sightline_testing.server.idle_tests import is_idle, withhold_quiet
 from sightline_testing.server.losses import count_losses, describe_losses
 from sightline_testing.server.monitors import (
     Monitor,
@@ -53,12 +54,14 @@ class Requests:
         self._scenarios: dict[int, Scenario] = {}
         self._last_scenario = 0
         self._earlier_losses: Counter[str] = Counter()
+        self._earlier_otlp_points = 0
 
     def clear(self, *, archive: bool, begin_test: bool, now_ns: int | None = None) -> None:
         """Remove the current telemetry; for a new test, also the baseline and the scenarios."""
         self._relay.drain()
         self._store.clear(archive=archive, now_ns=now_ns)
         self._earlier_losses = count_losses(self._backend, self._relay)
+        self._earlier_otlp_points = self._count_otlp_points()
         if begin_test:
             self._store.marks.clear()
             self._relay.probes.clear()
@@ -115,7 +118,7 @@ class Requests:
     def set_baseline(self, rate: str, requests: int | None) -> None:
         """Take the current telemetry for the past."""
         self._flush()
-        baseline = read_traffic(self._store, rate, requests)
+        baseline = self._read_traffic(rate, requests)
         if not baseline.per_second:
             raise SightlineError("the test has sent no telemetry", help="make healthy requests before `baseline()`")
         self._baseline = baseline
@@ -123,7 +126,7 @@ class Requests:
     def simulate(self, after: str, rate: str, requests: int | None) -> tuple[int, str]:
         """Return the number of a new scenario of the current telemetry, and its assumption."""
         self._flush()
-        scenario = Scenario(self._store, read_traffic(self._store, rate, requests), self._baseline, after)
+        scenario = Scenario(self._store, self._read_traffic(rate, requests), self._baseline, after)
         self._last_scenario += 1
         self._scenarios[self._last_scenario] = scenario
         return self._last_scenario, scenario.assumption
@@ -137,7 +140,10 @@ class Requests:
             raise SightlineError("these alerts belong to an earlier test", help="call `alerts()` in this test")
         known = self._monitors
         monitors = select_monitors(known, select, ignore) if key is None else [find_monitor(known, key)]
-        results = self._scenarios[number].evaluate(monitors)
+        scenario = self._scenarios[number]
+        results = scenario.evaluate(monitors)
+        if is_idle(scenario.traffics, known):
+            results = [withhold_quiet(*pair, scenario.traffics) for pair in zip(results, monitors, strict=True)]
         quiet = [monitor for monitor, result in zip(monitors, results, strict=True) if result.after_s is None]
         keys = {source: monitor.names[0] for monitor in quiet for source in list_sources(monitor)}
         return list(map(asdict, results)), [(quiet_key, *source) for source, quiet_key in keys.items()]
@@ -162,6 +168,14 @@ class Requests:
     @cached_property
     def _monitors(self) -> list[Monitor]:
         return list_monitors(self._require_project().monitors, self._store.env_rule.env)
+
+    def _read_traffic(self, rate: str, requests: int | None) -> Traffic:
+        # DogStatsD repeats nothing, so there even an unchanged value is the test's own.
+        may_repeat = self._count_otlp_points() > self._earlier_otlp_points
+        return read_traffic(self._store, rate, requests, self._store.earlier_gauges if may_repeat else {})
+
+    def _count_otlp_points(self) -> int:
+        return self._backend.intake.counters()["otlp.metrics"]["stored"]
 
     def _require_project(self) -> TestedProject:
         if self._project is None:

@@ -46,15 +46,23 @@ _RATE = re.compile(r"([0-9]{1,9}(?:\.[0-9]+)?)/(s|m|h|d)")
 
 @dataclass(frozen=True, slots=True)
 class Traffic:
-    """The telemetry of some requests, and their rate as it was given."""
+    """The telemetry of some requests, and their rate as it was given.
+
+    Without requests, it names its `gauges`, and those of them whose value the test has changed.
+    """
 
     sample: Sample
     per_second: float
     description: str
+    has_requests: bool = False
+    gauges: frozenset[str] = frozenset()
+    changed_gauges: frozenset[str] = frozenset()
 
 
-def read_traffic(store: Store, rate: str, requests: int | None) -> Traffic:
+def read_traffic(store: Store, rate: str, requests: int | None, left_gauges: Mapping[int, float]) -> Traffic:
     """Return the current telemetry, to be repeated at a rate of requests.
+
+    `left_gauges` has the values that were there before the test, by series.
 
     Raises:
         SightlineError: an argument is invalid, or the number of requests is not known.
@@ -68,13 +76,17 @@ def read_traffic(store: Store, rate: str, requests: int | None) -> Traffic:
     if sample == Sample([], [], [], [], [], []):
         return Traffic(sample, 0, "no traffic")
     if not (sample.counts or sample.samples or sample.logs or sample.spans):
-        return Traffic(sample, 1, "no traffic but gauges")
+        names = {row.id: name for name in store.index.names() for row in store.index.find(name)}
+        gauges = frozenset(names[series] for series, _ in sample.gauges)
+        changed = frozenset(names[series] for series, last in sample.gauges if last != left_gauges.get(series))
+        return Traffic(sample, 1, "no traffic but gauges", gauges=gauges, changed_gauges=changed)
     count = requests or count_requests(store)
     if not count:
         fix = "say how many requests or jobs the test has made, such as `requests=20`"
         raise SightlineError("cannot count the test's requests", why="the test sent no spans", help=fix)
     per_second = float(match[1]) / (parse_seconds(f"1{match[2]}") or 1) / count
-    return Traffic(sample, per_second, f"the telemetry of {count_of(count, 'request')}, repeated at {rate}")
+    description = f"the telemetry of {count_of(count, 'request')}, repeated at {rate}"
+    return Traffic(sample, per_second, description, has_requests=True)
 
 
 def count_requests(store: Store) -> int:
@@ -100,6 +112,7 @@ class Scenario:
 
     Attributes:
         assumption: the same in words.
+        traffics: the traffic, and the baseline if there is one.
     """
 
     def __init__(self, store: Store, traffic: Traffic, baseline: Traffic | None, after: str) -> None:
@@ -110,6 +123,7 @@ class Scenario:
         if baseline is None and not traffic.per_second:
             fix = "make requests first; to test that silence alerts, make requests and then call `baseline()`"
             raise SightlineError("the test has sent no telemetry", help=fix)
+        self.traffics = [traffic] if baseline is None else [traffic, baseline]
         self._end = START + duration_s
         self._has_baseline = baseline is not None
         phases = [Phase(traffic.sample, traffic.per_second, START)]

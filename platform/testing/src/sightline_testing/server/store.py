@@ -21,6 +21,7 @@ if TYPE_CHECKING:
 CURRENT = (86_400, 2**32 - 1)
 """The Unix seconds of the current test's data, whatever its clock says. Other data is moved to the second 0."""
 _SECOND_NS = 10**9
+_LAST_GAUGES = "SELECT series, arg_max(value, (ts, seq)) FROM gauges WHERE ts > 0 GROUP BY series"
 
 
 class ClearableStore(RunStore):
@@ -28,11 +29,13 @@ class ClearableStore(RunStore):
 
     Attributes:
         marks: what has arrived, as `signals` explains.
+        earlier_gauges: the value that each series of a gauge had at the last `clear`.
         started_ns: when pytest started. An earlier time is that of a clock that a test has set back.
     """
 
     def __init__(self, directory: Path, lock: Any, connection: Any, _clock: object, retention: Any) -> None:
         self.marks: set[str] = set()
+        self.earlier_gauges: dict[int, float] = {}
         self._cleared_ns = time.time_ns()
         self.started_ns = self._cleared_ns
         self._late_until_ns = 0
@@ -54,6 +57,7 @@ class ClearableStore(RunStore):
 
         def remove(cursor: Any) -> None:
             self._slices.forget()
+            self.earlier_gauges = dict(cursor.execute(_LAST_GAUGES).fetchall())
             for table, column in TIME_COLUMNS.items():
                 moved = f"UPDATE {table} SET {column} = 0 WHERE {column} > 0"  # noqa: S608 - only constants
                 cursor.execute(moved if archive else f"DELETE FROM {table}")  # noqa: S608 - as above
