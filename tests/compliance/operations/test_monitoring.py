@@ -61,6 +61,54 @@ def test_silence_is_a_problem(root, name, key, body, problem):
     assert problem in run(name, root).problems[0]
 
 
+@pytest.mark.parametrize("kind", ["time_slice", "metric"])
+@pytest.mark.parametrize(
+    ("hours_ago", "doubt"),
+    [
+        (range(720), ""),
+        ([hour for hour in range(720) if hour // 24 % 7 < 5], ""),
+        (range(2), "has data on only 3 % of the days"),
+        (range(240, 720), "may be out of date"),
+    ],
+    ids=["always", "weekdays", "a sliver", "stopped"],
+)
+def test_an_slo_is_proof_only_for_a_period_with_data(root, kind, hours_ago, doubt):
+    measure_billing(root, kind, hours_ago)
+    result = run("slos-met", root)
+    assert (result.problems, [doubt in text for text in result.declared]) == ([], [True] * bool(doubt))
+
+
+def test_time_slices_without_data_are_not_met(root):
+    """Datadog reports 100 % for them."""
+    measure_billing(root, "time_slice", ())
+    assert run("slos-met", root).problems == ["billing-availability: no data"]
+
+
+def test_an_slo_of_blind_monitors_is_no_proof(root):
+    add_monitors(root, QUIET | {"overall_state": "No Data"})
+    change_billing(root, slo_type="monitor", monitor_ids=[QUIET["id"]])
+    assert "monitors that have no data" in run("slos-met", root).declared[0]
+
+
+def change_billing(root, **attributes):
+    def change(answers):
+        (slo,) = [slo["data"] for slo in answers[SLOS]["data"]["attributes"]["slos"] if slo["data"]["id"] == "billing"]
+        slo["attributes"].update(attributes)
+        slo["attributes"]["overall_status"][0].update(status=100, error_budget_remaining=100)
+
+    change_answers(root, change)
+
+
+def measure_billing(root, kind, hours_ago):
+    """Let Datadog report 100 % for an SLO whose metric has points at these times."""
+    query = "sum:billing.requests{*}"
+    asked = {"queries": [{"name": "q", "query": query}], "formulas": [{"formula": "q"}]}
+    specification = {"time_slice": {"query": asked, "comparator": "<", "threshold": 9}}
+    answer(root, "GET /api/v1/slo", {"data": [{"id": "billing", "sli_specification": specification}]})
+    change_billing(root, slo_type=kind, query={"denominator": query} if kind == "metric" else None)
+    answer(root, "billing.requests", {int(NOW.timestamp()) - 60 - 3600 * hour: 1 for hour in hours_ago})
+
+
 def test_a_remote_address_needs_keys(root):
     """No request is made without them."""
     change_section(root, lambda section: section["datadog"].update(address="https://datadog.invalid"))

@@ -24,13 +24,18 @@ if TYPE_CHECKING:
 
 MAX_AGE_S = 3600
 """Well above the delay of cloud metrics, and the nine minutes by which Datadog's search lags in a recording."""
+MIN_DAYS_PERCENT = 50
+"""A service that is idle at weekends has data on 71 % of the days."""
 _DAY_S = 86400
 
 
-def with_ages(statuses: Mapping[str, SloStatus], transport: Transport, now: int) -> dict[str, SloStatus]:
+def with_ages(
+    statuses: Mapping[str, SloStatus], transport: Transport, now: int, *, reads_period: bool = False
+) -> dict[str, SloStatus]:
     """Return the statuses with a warning where the newest data or the budget is old, or where that is unknown.
 
     A time-slice SLO without a point in its period loses its figures, because Datadog counts empty slices as up.
+    If it `reads_period`, which takes a request for each SLO, it also warns where most days have no data.
 
     Raises:
         SightlineError: there was no answer, or the SLOs cannot be listed.
@@ -41,7 +46,10 @@ def with_ages(statuses: Mapping[str, SloStatus], transport: Transport, now: int)
     measured = {slo_id: _find_measured(status, bodies.get(slo_id, {})) for slo_id, status in statuses.items()}
     terms = [term for expression in measured.values() if expression for term in _list_terms(expression)]
     day = _read(transport, terms, now - _DAY_S, now)
-    return {slo_id: _check(status, measured[slo_id], day, transport, now) for slo_id, status in statuses.items()}
+    checked = {slo_id: _check(status, measured[slo_id], day, transport, now) for slo_id, status in statuses.items()}
+    if reads_period:
+        return {slo_id: _check_days(status, measured[slo_id], transport, now) for slo_id, status in checked.items()}
+    return checked
 
 
 def _check(
@@ -70,6 +78,21 @@ def _check(
     elif is_slice and status.budget_remaining is not None:
         warnings.append("the age of its data is unknown, because its query cannot be read")
     return replace(status, warnings=tuple(warnings))
+
+
+def _check_days(status: SloStatus, measured: tree.Expression | None, transport: Transport, now: int) -> SloStatus:
+    """Return the status with a warning if only a small part of its period has data."""
+    if measured is None or status.budget_remaining is None or not status.period_s:
+        return status
+    totals = _read(transport, _list_totals(measured), now - status.period_s, now).values()
+    days = {(now - second) // _DAY_S for total in totals if isinstance(total, Data) for second in total.sum_groups()}
+    percent = 100 * len(days) * _DAY_S / status.period_s
+    if percent >= MIN_DAYS_PERCENT:
+        return status
+    warning = f"it has data on only {percent:.0f} % of the days of its period"
+    if failed := [total for total in totals if isinstance(total, Failed)]:
+        warning = f"it is not known how much of its period has data, because a query failed: {failed[0].reason}"
+    return replace(status, warnings=(*status.warnings, warning))
 
 
 def _read(transport: Transport, terms: Iterable[str], start: int, end: int) -> dict[str, Result]:

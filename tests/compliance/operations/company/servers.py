@@ -27,10 +27,17 @@ def _respond(request):
     answers, query = _ANSWERS[int(number)], request.args
     body = answers.get(f"{'LIST' if 'list' in query else request.method} /{path}")
     if path == "api/v1/query" and body is None:
-        body = {"series": answers.get(re.search(r":([\w.]+)\{", query["query"])[1], [])}
+        body = {"series": _select_series(answers.get(re.search(r":([\w.]+)\{", query["query"])[1], []), query)}
     if path == "api/v1/monitor" and isinstance(body, list) and query.get("with_downtimes") != "true":
         body = [monitor | {"matching_downtimes": []} for monitor in body]
     return json_response({"errors": []}, 404) if body is None else json_response(body)
+
+
+def _select_series(answer, query):
+    """A metric's answer is its series, or its values by Unix seconds, of which those in the range are returned."""
+    if isinstance(answer, list):
+        return answer
+    return [{"pointlist": [[1000 * at, value] for at, value in answer.items() if at >= int(query["from"])]}]
 
 
 @cache

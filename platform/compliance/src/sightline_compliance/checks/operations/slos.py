@@ -49,22 +49,29 @@ def check_tested(project: Project) -> Result:
     max_age="2d",
 )
 def check_met(project: Project) -> Result:
-    """Read the status of the SLOs. One without data is not met."""
+    """Read the status of the SLOs. One without data is not met, and one with old or little data is no proof."""
     require(project.operations.slos, "operations.slos")
     services, transport = list_critical(project), connect(project)
 
     from sightline_slo.gate.policy import Match
-    from sightline_slo.status import datadog
+    from sightline_slo.status import datadog, datadog_ages
     from sightline_slo.status.model import State, worst_first
 
-    deployed = [slo for slo in datadog.read(transport, None).values() if is_in_scope(project, slo.tags)]
     # The inventory names a service as its spec does, and the tag as APM does.
     matches = [Match(service=name) for name in services]
-    statuses = worst_first([slo for slo in deployed if any(match.matches(slo) for match in matches)])
+    critical = {
+        slo_id: slo
+        for slo_id, slo in datadog.read(transport, None).items()
+        if is_in_scope(project, slo.tags) and any(match.matches(slo) for match in matches)
+    }
+    checked = datadog_ages.with_ages(critical, transport, int(project.now.timestamp()), reads_period=True)
+    statuses = worst_first(list(checked.values()))
     problems = [f"{match.service} has no SLO there" for match in matches if not any(map(match.matches, statuses))]
     problems += [f"{slo.key}: {slo.state}" for slo in statuses if slo.state in {State.BREACHED, State.NO_DATA}]
     facts = {status.key: {"objective": status.objective, "reached": status.sli} for status in statuses}
-    return Result(f"{count_of(len(statuses), 'SLO')} of {count_of(len(services), 'critical service')}", problems, facts)
+    doubts = [f"{slo.key}: {warning}" for slo in statuses for warning in slo.warnings]
+    summary = f"{count_of(len(statuses), 'SLO')} of {count_of(len(services), 'critical service')}"
+    return Result(summary, problems, facts, declared=doubts)
 
 
 @lru_cache(maxsize=4)
