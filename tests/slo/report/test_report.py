@@ -58,12 +58,13 @@ def count(metric):
     return {"type": "metric", "query": query}
 
 
-def slices(metric):
+def slices(*metrics, threshold=100):
+    named = dict(zip("ab", metrics, strict=False))
     query = {
-        "formulas": [{"formula": "a"}],
-        "queries": [{"data_source": "metrics", "name": "a", "query": f"avg:{metric}{{*}}"}],
+        "formulas": [{"formula": " + ".join(named)}],
+        "queries": [{"data_source": "metrics", "name": name, "query": f"avg:{named[name]}{{*}}"} for name in named],
     }
-    specification = {"time_slice": {"comparator": "<", "threshold": 100, "query": query}}
+    specification = {"time_slice": {"comparator": "<", "threshold": threshold, "query": query}}
     return {"type": "time_slice", "sli_specification": specification}
 
 
@@ -152,6 +153,32 @@ def test_missing_data_is_never_good(report):
         assert "was created on" in slos[key]["month"]["notes"][0]
     assert slos["queue-short"]["month"]["attainment"] == pytest.approx(100 - 100 * 600 / (MONTH.end - MONTH.start))
     assert slos["queue-short"]["month"]["worst_periods"][1]["start"] == CORRECTION[1] - 1800
+
+
+def test_a_term_that_has_stopped_is_a_gap_and_rare_failures_are_not(report, planted):
+    """The other term has data for the whole month."""
+    stop = MONTH.start + 10 * DAY
+    plant(planted, "eu.all", dict.fromkeys(range(MONTH.before.start, stop, HOUR), 200))
+    plant(planted, "rare.failed", dict.fromkeys(range(MONTH.before.start, stop, HOUR), 1))
+    good = "sum:pay.all{*}.as_count()"
+    both = f"{good} + sum:eu.all{{*}}.as_count()"
+    with_failures = f"{good} + sum:rare.failed{{*}}.as_count()"
+    ids = [
+        create(planted, "both", [], type="metric", query={"numerator": both, "denominator": both}),
+        create(planted, "rare", [], type="metric", query={"numerator": good, "denominator": with_failures}),
+        create(planted, "sliced", [], **slices("pay.all", "eu.all", threshold=9999)),
+    ]
+    try:
+        slos = report("--json").slos
+        markdown = report().out
+    finally:
+        for slo_id in ids:
+            planted.call("DELETE", f"/api/v1/slo/{slo_id}")
+    for key in ("both", "sliced"):
+        assert (slos[key]["month"]["verdict"], slos[key]["month"]["gaps"]) == ("met with gaps", [[stop, MONTH.end]])
+        assert slos[key]["month_before"]["verdict"] == "met"
+    assert (slos["rare"]["month"]["verdict"], slos["rare"]["month"]["stopped_terms"]) == ("met", [])
+    assert "- `sum:eu.all{*}.as_count()` has no data for " in markdown
 
 
 def test_a_month_in_progress_says_so(report, planted):

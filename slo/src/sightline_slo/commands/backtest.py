@@ -193,6 +193,8 @@ def _list_doubts(slo: Slo, history: History, backends: Sequence[Backend]) -> Ite
     yield from list_warnings(slo, history, backends)
     for gap in describe_gaps(history):
         yield f"{slo.key}: {gap}; failures in that time are not replayed"
+    for stopped in history.stopped_terms:
+        yield f"{slo.key}: {stopped.describe(stopped.term)}; only a part of the events is replayed"
     if history.total.any() and (history.bad == history.total).all():
         yield f"{slo.key}: no event is good; check that the good events have data"
 

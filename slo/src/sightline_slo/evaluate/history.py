@@ -8,9 +8,11 @@ from typing import TYPE_CHECKING
 import numpy as np
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
+    from collections.abc import Iterable, Sequence
 
     from numpy.typing import NDArray
+
+    from sightline_slo.stopped_terms import StoppedTerm
 
 
 STEP_S = 60
@@ -32,6 +34,7 @@ class History:
         of_good: whether the query counts good events, so that bad events are the difference to the total.
         sampled: whether Prometheus averages samples, as for time slices, instead of computing rates of counters.
         resolution_s: the interval of the source's rows, if they were spread over several steps; else 0.
+        stopped_terms: the terms that `total` lacks for a time, if the source can tell.
     """
 
     start: int
@@ -42,6 +45,7 @@ class History:
     of_good: bool = False
     sampled: bool = False
     resolution_s: int = 0
+    stopped_terms: Sequence[StoppedTerm] = ()
 
     def __post_init__(self) -> None:
         """Check the lengths and the start."""

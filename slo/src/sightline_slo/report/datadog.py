@@ -23,8 +23,18 @@ from sightline_datadog.query import canonical, tree
 from sightline_datadog.series import read_series, require_counts
 from sightline_datadog.sync.remote import read_remote
 from sightline_datadog.sync.responses import extract
-from sightline_slo.report.model import HOUR_S, Hours, Month, MonthResult, SloReport, Verdict, summarize
+from sightline_slo.report.model import (
+    HOUR_S,
+    Hours,
+    Month,
+    MonthResult,
+    SloReport,
+    Verdict,
+    add_stopped_terms,
+    summarize,
+)
 from sightline_slo.status.datadog_history import parse_sli
+from sightline_slo.stopped_terms import find_stopped_terms
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
@@ -90,10 +100,11 @@ class _Reader:
 
     def read_months(self, month: Month) -> list[MonthResult]:
         """Return the month and the month before, which may fail by itself."""
-        hours = self._read_hours(month.before.start, month.until)
-        result = self._read_month(month, hours)
+        hours, terms = self._read_hours(month.before.start, month.until)
+        stopped = find_stopped_terms(terms)
+        result = add_stopped_terms(self._read_month(month, hours), month, stopped)
         try:
-            return [result, self._read_month(month.before, hours)]
+            return [result, add_stopped_terms(self._read_month(month.before, hours), month.before, stopped)]
         except SightlineError as error:
             return [result, _fail(error)]
 
@@ -121,17 +132,22 @@ class _Reader:
             notes.append("Datadog is still computing the uptime.")
         return replace(result, notes=notes)
 
-    def _read_hours(self, start: int, end: int) -> Hours | None:
-        """Return the events of each hour; of time slices only which hours have data, and of monitors None."""
+    def _read_hours(self, start: int, end: int) -> tuple[Hours | None, dict[str, dict[int, float]]]:
+        """Return the events of each hour, and those of each term of the total.
+
+        Of time slices, the first only says which hours have data. Of monitors, it is None.
+        """
         if self.body.get("type") == "monitor":
-            return None
+            return None, {}
         if self.body.get("type") == "time_slice":
             # Without a method, because percentiles have none.
             series = self._query(tuple(tree.queries(read_time_slice(self.body).expression)), (), start, end)
-            return {hour: (0, 0) for points in series.values() for hour in points}
+            terms = {canonical(query): _as_events(query, points) for query, points in series.items()}
+            return {hour: (0, 0) for points in series.values() for hour in points}, terms
         slo = parse_slo(self.body)
-        counts = count_intervals(slo, self._query(slo.queries, ("sum",), start, end))
-        return {hour: (min(bad, total), total) for hour, bad, total in counts if total > 0}
+        series = self._query(slo.queries, ("sum",), start, end)
+        hours = {hour: (min(bad, total), total) for hour, bad, total in count_intervals(slo, series) if total > 0}
+        return hours, {canonical(query): series[query] for query in tree.queries(slo.total)}
 
     def _query(
         self, queries: Sequence[tree.MetricQuery], method: tuple[str, ...], start: int, end: int
@@ -142,6 +158,12 @@ class _Reader:
         return {
             query: require_counts(result, "read the metrics") for query, result in zip(queries, results, strict=True)
         }
+
+
+def _as_events(query: tree.MetricQuery, points: dict[int, float]) -> dict[int, float]:
+    """Return the points of a time slice's query. The value of a gauge does not say how often it is sent."""
+    is_count = query.aggregator in {"count", "sum"} or query.has("as_count") or query.has("as_rate")
+    return points if is_count else dict.fromkeys(points, HOUR_S)
 
 
 def _by_hour(query: tree.MetricQuery, method: tuple[str, ...]) -> tree.MetricQuery:

@@ -4,13 +4,14 @@ from __future__ import annotations
 
 import itertools
 from collections.abc import Mapping, Sequence
-from dataclasses import asdict, dataclass
+from dataclasses import asdict, dataclass, replace
 from datetime import UTC, datetime
 from enum import StrEnum
 from typing import Any
 
 from sightline_datadog.evaluate.intervals import Interval, clip, merge, subtract, total_length
 from sightline_slo.status.model import SloStatus, State, state_of, tag_value
+from sightline_slo.stopped_terms import StoppedTerm
 
 HOUR_S = 3600
 MAX_PERIODS = 3
@@ -82,6 +83,7 @@ class MonthResult:
         used_beside_corrections: the part of `budget_used` in hours that a correction partly covers; an estimate.
         history: the budget that was left at the end of each hour with data.
         notes: why something is missing or uncertain.
+        stopped_terms: the terms that the total lacks for a time, which is among the `gaps`.
     """
 
     verdict: Verdict
@@ -94,6 +96,7 @@ class MonthResult:
     used_beside_corrections: float = 0.0
     history: Sequence[tuple[int, float]] = ()
     notes: Sequence[str] = ()
+    stopped_terms: Sequence[StoppedTerm] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -156,6 +159,23 @@ def summarize(
     )
     beside = used_by_event * sum(bad for hour, (bad, _) in corrected.items() if shares[hour] < 1)
     return MonthResult(verdict, attainment, used, coverage, gaps, corrections, periods, beside, history)
+
+
+def add_stopped_terms(result: MonthResult, month: Month, terms: Sequence[StoppedTerm]) -> MonthResult:
+    """Return the result with the times in which the total lacks a term as further gaps."""
+    counted = subtract([(month.start, month.until)], result.corrections)
+    inside = [
+        replace(stopped, times=times)
+        for stopped in terms
+        if (times := subtract(clip(stopped.times, (month.start, month.until)), result.corrections))
+    ]
+    if not inside or result.attainment is None:
+        return result
+    gaps = merge([*result.gaps, *(time for stopped in inside for time in stopped.times)])
+    coverage = 100 - 100 * total_length(gaps) / total_length(counted)
+    if result.verdict is Verdict.MET and coverage < MIN_COVERAGE_PERCENT:
+        result = replace(result, verdict=Verdict.GAPS)
+    return replace(result, coverage=coverage, gaps=gaps, stopped_terms=inside)
 
 
 def _apply_corrections(hours: Hours, shares: Mapping[int, float], attainment: float) -> Hours:

@@ -9,11 +9,21 @@ from typing import TYPE_CHECKING
 
 from sightline_datadog.series import Data
 from sightline_slo.backends.prometheus import expressions as promql
-from sightline_slo.report.model import HOUR_S, Hours, Month, MonthResult, SloReport, Verdict, summarize
+from sightline_slo.report.model import (
+    HOUR_S,
+    Hours,
+    Month,
+    MonthResult,
+    SloReport,
+    Verdict,
+    add_stopped_terms,
+    summarize,
+)
 from sightline_slo.status.prometheus import INFINITE, describe
 from sightline_slo.status.prometheus_batches import Results, ask_each, find_failure
 from sightline_slo.status.prometheus_budget import Measurement, add_up_recorded, measure
 from sightline_slo.status.prometheus_counters import find_counted_group, find_counters, list_maintenance
+from sightline_slo.status.prometheus_terms import query_terms, read_stopped_terms
 
 if TYPE_CHECKING:
     from sightline_slo.status.prometheus_api import PrometheusApi
@@ -22,8 +32,19 @@ if TYPE_CHECKING:
 
 def read_reports(api: PrometheusApi, slos: Sequence[RecordedSlo], month: Month) -> list[SloReport]:
     """Return the report of each SLO. A month that cannot be read has that verdict, and the reason."""
-    months = zip(slos, _read_month(api, slos, month), _read_month(api, slos, month.before), strict=True)
-    return [SloReport(describe(slo), *results) for slo, *results in months]
+    results = _read_month(api, slos, month)
+    earlier = _read_month(api, slos, month.before)
+    terms = ask_each(api, (query_terms(slo.spec) for slo in slos), month.until, month.before.start + HOUR_S, HOUR_S)
+    return [
+        SloReport(describe(slo), _check_terms(result, month, found), _check_terms(before, month.before, found))
+        for slo, result, before, found in zip(slos, results, earlier, terms, strict=True)
+    ]
+
+
+def _check_terms(result: MonthResult, month: Month, terms: Results) -> MonthResult:
+    if failure := find_failure(terms):
+        return MonthResult(Verdict.NOT_READ, notes=[failure])
+    return add_stopped_terms(result, month, read_stopped_terms(terms))
 
 
 def _read_month(api: PrometheusApi, slos: Sequence[RecordedSlo], month: Month) -> list[MonthResult]:

@@ -94,9 +94,13 @@ def list_notes(report: SloReport, quote: Callable[[str], str] = str) -> list[str
     """Return the notes on the month, and why a month was not read; `quote` is applied to the server's words."""
     if report.month.verdict is Verdict.NOT_READ:
         return [f"Not read: {quote(report.month.notes[0])}"]
+    notes = [
+        f"{stopped.describe(quote(stopped.term))}. That time counts as a gap." for stopped in report.month.stopped_terms
+    ]
+    notes += report.month.notes
     if report.month_before.verdict is Verdict.NOT_READ:
-        return [*report.month.notes, f"The month before was not read: {quote(report.month_before.notes[0])}"]
-    return list(report.month.notes)
+        notes.append(f"The month before was not read: {quote(report.month_before.notes[0])}")
+    return notes
 
 
 def _round_down(percent: float | None, decimals: int) -> str:

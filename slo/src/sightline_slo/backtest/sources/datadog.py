@@ -23,9 +23,10 @@ from sightline_datadog.series import read_series, require_counts
 from sightline_slo.backtest.resolution import spread_rows
 from sightline_slo.evaluate.history import STEP_S, History
 from sightline_slo.model import Backend, Events, Query, Slo
+from sightline_slo.stopped_terms import find_stopped_terms
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
+    from collections.abc import Callable, Mapping, Sequence
     from pathlib import Path
 
     from numpy.typing import NDArray
@@ -69,26 +70,29 @@ class Datadog:
         sli = slo.sli.get(Backend.DATADOG)
         if not isinstance(sli, Events):
             return None
-        total = self._read(sli.total)
+        total, terms = self._read(sli.total)
         if sli.bad is not None:
-            bad = self._read(sli.bad)
+            bad, _ = self._read(sli.bad)
         else:
             assert sli.good is not None  # noqa: S101 - `Events` has one of the two
-            bad = np.maximum(total - self._read(sli.good), 0)
+            good, _ = self._read(sli.good)
+            bad = np.maximum(total - good, 0)
         if not total.any():
             return None
-        history = History(self.start, np.minimum(bad, total), total)
+        history = History(self.start, np.minimum(bad, total), total, stopped_terms=find_stopped_terms(terms))
         if ".rollup(" in sli.total.text:  # the query's own interval may be longer than a step
             return spread_rows(history, self.start + STEP_S * np.flatnonzero(total).astype(np.float64))
         return history
 
-    def _read(self, query: Query) -> NDArray[np.float64]:
+    def _read(self, query: Query) -> tuple[NDArray[np.float64], dict[str, dict[int, float]]]:
+        """Return the events of each minute, and the points of each term if there are several."""
         expression, problems = parse_metric_query(query.text)
         if expression is None:
             raise SightlineError("invalid query", where=str(query.span), why=problems[0].message)
-        series = {part: self._points(part) for part in dict.fromkeys(tree.queries(expression))}
+        terms = {part: self._points(part) for part in dict.fromkeys(tree.queries(expression))}
+        series = {part: self._add_by_minute(points) for part, points in terms.items()}
         if isinstance(expression, tree.MetricQuery):
-            return series[expression]
+            return series[expression], {}
         size = (self.end - self.start) // STEP_S
         try:
             values = [
@@ -97,19 +101,25 @@ class Datadog:
             ]
         except NotEvaluatedError as error:
             raise SightlineError("unsupported query", where=str(query.span), why=str(error)) from error
-        return np.array([value or 0.0 for value in values])
+        return np.array([value or 0.0 for value in values]), {canonical(part): terms[part] for part in terms}
 
-    def _points(self, query: tree.MetricQuery) -> NDArray[np.float64]:
+    def _points(self, query: tree.MetricQuery) -> dict[int, float]:
         # Without a rollup, Datadog chooses an interval that depends on the time range.
         text = canonical(query)
         if not query.has("rollup"):
             text += f".rollup(sum, {STEP_S})"
-        values = np.zeros((self.end - self.start) // STEP_S)
+        points: dict[int, float] = {}
         for begin in range(self.start, self.end, self.span_s):
             for second, value in self._span(text, begin, min(begin + self.span_s, self.end)):
-                at = (second - self.start) // STEP_S
-                if 0 <= at < len(values):
-                    values[at] += value
+                points[second] = points.get(second, 0.0) + value
+        return points
+
+    def _add_by_minute(self, points: Mapping[int, float]) -> NDArray[np.float64]:
+        values = np.zeros((self.end - self.start) // STEP_S)
+        for second, value in points.items():
+            at = (second - self.start) // STEP_S
+            if 0 <= at < len(values):
+                values[at] += value
         return values
 
     def _span(self, text: str, begin: int, end: int) -> list[tuple[int, float]]:

@@ -20,12 +20,15 @@ from sightline_core.lookup_indexes import TermIndex
 from sightline_slo.backtest.resolution import spread_rows
 from sightline_slo.evaluate.history import STEP_S, History, from_rows
 from sightline_slo.model import Backend, Events, Slo
+from sightline_slo.status import prometheus_terms
 from sightline_slo.status.prometheus_api import PrometheusApi, require_complete
+from sightline_slo.status.prometheus_batches import ask, find_failure
 
 if TYPE_CHECKING:
     from numpy.typing import NDArray
 
     from sightline_core.project.model import PrometheusServer
+    from sightline_slo.stopped_terms import StoppedTerm
 
 MAX_POINTS = 10_000
 """Points per request; Prometheus allows at most 11,000 per series."""
@@ -52,7 +55,21 @@ class Prometheus:
         else:
             assert sli.good is not None  # noqa: S101 - `Events` has one of the two
             bad = np.maximum(total - self._events(sli.good.text), 0)
-        return History(self.start, np.minimum(bad, total), total) if total.any() else None
+        if not total.any():
+            return None
+        return History(self.start, np.minimum(bad, total), total, stopped_terms=self._find_stopped_terms(slo))
+
+    @property
+    def _api(self) -> PrometheusApi:
+        return PrometheusApi(self.server, "--history, or `prometheus` in sightline.yaml", TIMEOUT_S)
+
+    def _find_stopped_terms(self, slo: Slo) -> list[StoppedTerm]:
+        step_s = prometheus_terms.STEP_S
+        first = self.start - self.start % step_s + step_s
+        results = ask(self._api, prometheus_terms.query_terms(slo), max(self.end, first), first, step_s)
+        if failure := find_failure(results):
+            raise SightlineError("cannot read the terms of the total", where=slo.key, why=failure)
+        return prometheus_terms.read_stopped_terms(results)
 
     def _events(self, text: str) -> NDArray[np.float64]:
         """Return the number of events in each minute: the rate at its end, times 60.
@@ -62,7 +79,7 @@ class Prometheus:
         query = text.replace("{{.window}}", "2m").replace("{{ .window }}", "2m")
         size = (self.end - self.start) // STEP_S
         values = np.zeros(size)
-        api = PrometheusApi(self.server, "--history, or `prometheus` in sightline.yaml", TIMEOUT_S)
+        api = self._api
         for first in range(0, size, MAX_POINTS):
             last = min(first + MAX_POINTS, size)
             begin, end = self.start + (first + 1) * STEP_S, self.start + last * STEP_S
