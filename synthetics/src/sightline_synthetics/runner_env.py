@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import re
+from collections import ChainMap
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
@@ -20,7 +21,7 @@ from sightline_datadog.sent_env import (
     list_monitored_tags,
 )
 from sightline_synthetics.telemetry import SERVICE
-from sightline_telemetry.settings import DEFAULT_ENV, read_env_variables
+from sightline_telemetry.settings import from_env, read_env_variables
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -63,7 +64,7 @@ class RunnerTags:
         chosen = choose_env(tags, option=option, variable=read_env_variables(environ))
         if chosen.value or chosen.possible:
             return chosen
-        return SentEnv(DEFAULT_ENV, "the default")
+        return SentEnv(from_env(SERVICE, environ).env, "the default")
 
     def announce(self, chosen: SentEnv, console: Console, fix: str) -> None:
         """Print the choice, and warn if no monitor of the project would see the runs."""
@@ -87,7 +88,7 @@ def list_journey_tags(project: Project, directory: Path, location: str) -> list[
     return located or [tag for tag, _, _ in parts]
 
 
-def tag_runs(option: str, directory: Path, location: str, console: Console) -> dict[str, str]:
+def tag_runs(option: str, directory: Path, location: str, console: Console) -> Mapping[str, str]:
     """Print the environment of a runner, and return the process's variables with it.
 
     Raises:
@@ -103,7 +104,7 @@ def tag_runs(option: str, directory: Path, location: str, console: Console) -> d
             help="choose one: " + " or ".join(f"--env {value}" for value in chosen.possible),
         )
     tags.announce(chosen, console, "--env")
-    return {**os.environ, ENV_VARIABLE: chosen.value}
+    return ChainMap({ENV_VARIABLE: chosen.value}, os.environ)
 
 
 def normalize_env(name: str) -> str:

@@ -82,7 +82,7 @@ def run(
     checks = select_checks(catalog, () if everything else names, tags)
     console = Console.detect(quiet=as_json)
     console.findings(catalog.findings, catalog.sources)
-    environ = dict(os.environ)
+    environ: Mapping[str, str] = os.environ
     if send or from_env(SERVICE, environ).mode != "none":
         environ = tag_runs(env, find_directory(environ, directory), location, console)
     settings = RunSettings(
