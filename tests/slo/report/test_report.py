@@ -179,6 +179,7 @@ def test_a_term_that_has_stopped_is_a_gap_and_rare_failures_are_not(report, plan
         assert slos[key]["month_before"]["verdict"] == "met"
     assert (slos["rare"]["month"]["verdict"], slos["rare"]["month"]["stopped_terms"]) == ("met", [])
     assert "- `sum:eu.all{*}.as_count()` has no data for " in markdown
+    assert "There is no data" not in markdown.partition("`both`:")[2].split("\n\n")[1]
 
 
 def test_a_month_in_progress_says_so(report, planted):

@@ -98,6 +98,11 @@ class MonthResult:
     notes: Sequence[str] = ()
     stopped_terms: Sequence[StoppedTerm] = ()
 
+    @property
+    def empty_times(self) -> list[Interval]:
+        """The gaps in which no term has data."""
+        return subtract(self.gaps, (time for stopped in self.stopped_terms for time in stopped.times))
+
 
 @dataclass(frozen=True, slots=True)
 class SloReport:

@@ -67,7 +67,7 @@ def _format_card(report: SloReport, anchor: str, month: Month) -> str:
         figures = f"{result.budget_used:.1f} % of the budget used"
     parts = [f'<h3 id="{anchor}">{escape(report.slo.label)}</h3><p>{_format_verdict(report)} · {figures}</p>']
     if result.history:
-        shaded = {"corrected": result.corrections, "gap": result.gaps}
+        shaded = {"corrected": result.corrections, "gap": result.empty_times}
         history = [(month.start, 100.0), *result.history]
         parts.append(
             draw_budget(history, (month.start, month.end - 1), f"c-{anchor}", f"{report.slo.label}: {figures}", shaded)

@@ -76,10 +76,11 @@ def describe_period(period: Period) -> str:
 def describe_time(result: MonthResult) -> list[str]:
     """Return sentences about the time that has no data or does not count."""
     sentences = []
-    if result.gaps and result.verdict is not Verdict.NO_DATA:
-        start, end = max(result.gaps, key=lambda gap: gap[1] - gap[0])
-        longest = f"; the longest gap is {abbreviate_elapsed(end - start)}" if len(result.gaps) > 1 else ""
-        missing = abbreviate_elapsed(total_length(result.gaps))
+    gaps = result.empty_times
+    if gaps and result.verdict is not Verdict.NO_DATA:
+        start, end = max(gaps, key=lambda gap: gap[1] - gap[0])
+        longest = f"; the longest gap is {abbreviate_elapsed(end - start)}" if len(gaps) > 1 else ""
+        missing = abbreviate_elapsed(total_length(gaps))
         sentences.append(f"There is no data for {missing}{longest} from {format_time(start)}.")
     if result.corrections:
         sentences.append(f"Corrections cover {abbreviate_elapsed(total_length(result.corrections))}.")
