@@ -45,6 +45,7 @@ def main() -> None:
     gevent.get_hub().print_exception = _log_exception
     start_thread(_end_with_parent)
     sys.argv[0] = "locust"
+    sys.dont_write_bytecode = True  # beside the locustfile, in the user's repository
     try:
         run_locust()
     except SightlineError as error:
