@@ -165,7 +165,7 @@ def test_a_login_is_kept_until_it_expires(run, runner, site):
     runs = [run(code, "login=log_in") for _ in range(2)]
     assert [[step.name for step in result.steps] for result in runs] == [["log in"], []]
     assert len(site.find_headers("/login")) == 1
-    (kept,) = runner.settings.logins.iterdir()
+    (kept,) = runner.settings.logins.glob("*.json")
     assert stat.S_IMODE(kept.stat().st_mode) == 0o600
 
     site.faults["/home"] = once(answering(401))
