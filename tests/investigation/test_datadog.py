@@ -119,9 +119,11 @@ def backend(tmp_path_factory):
             ("budget", "slo alert", 'error_budget("%(slo)s").over("30d") > 5'),
             ("p99", "query alert", f"percentile(last_15m):p99.5:trace.flask.request{{{QUOTES}}} > 1"),
             ("balancer", "query alert", "sum(last_15m):sum:balancer.5xx{env:calm,service:till}.as_count() > 5"),
+            ("guard", "query alert", "sum(last_15m):sum:trace.flask.request.errors{env:prod}.as_count() > 0"),
             ("both", "composite", "%(grouped)s && %(budget)s"),
         ):
             body = {"name": name, "type": kind, "query": query % found.ids}
+            body["tags"] = ["part:failures"] if name == "guard" else []
             found.ids[name] = found.api("POST", "/api/v1/monitor", body)["id"]
         until(lambda: {each["overall_state"] for each in found.api("GET", "/api/v1/monitor")} == {"Alert"}, 60)
         yield found
@@ -166,6 +168,11 @@ def test_alerts_give_service_and_environment(backend, monitor, slo, alert):
     assert (report.env, report.impact[0].service, report.causes[0].service) == ("prod", "web", BANK)
     assert f"Alert: {alert}" in str(report.timeline)
     assert "env:qa" not in str(report.timeline)
+
+
+def test_a_silent_condition_is_an_alert_only_if_it_is_asked_about(backend):
+    assert "Alert: guard" not in str(ask(backend, Question()).timeline)
+    assert "Alert: guard" in str(ask(backend, Question(), monitor=backend.ids["guard"]).timeline)
 
 
 @pytest.mark.parametrize(

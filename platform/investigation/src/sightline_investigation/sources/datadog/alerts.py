@@ -176,7 +176,9 @@ class _Objects:
     def list_firing(self) -> list[Body]:
         bodies = self._list(Kind.MONITOR, self.endpoint, _STATES)
         self.monitors.update(bodies)
-        return [body for body in bodies.values() if any(_list_firing_groups(body))]
+        # A condition of an alert, such as a guard, may hold while all is well.
+        alerts = (body for body in bodies.values() if not ParsedMonitor(body).is_part)
+        return [body for body in alerts if any(_list_firing_groups(body))]
 
     def describe_slo(self, wanted: str) -> list[_Subject]:
         slos = self._list_slos()
