@@ -16,6 +16,10 @@ pytestmark = pytest.mark.usefixtures("cli")
 ONE = "environments: {staging: {}}\n"
 TWO = "environments: {staging: {}, live: {vars: {env: prod}}}\n"
 ALL = "journeys: journeys\n"
+LOCATED = f"""{TWO}journeys:
+  - {{path: journeys, environments: [staging]}}
+  - {{path: journeys, environments: [live], locations: [eu, us]}}
+"""
 PROBES = "{version: sightline/v1, probes: [{name: home, every: 30s, http: {url: /healthz}}]}"
 UNREAD = "warning: no monitor of the project reads"
 
@@ -55,6 +59,13 @@ def choose(option="", directory="journeys"):
             ONE + "journeys: [{path: a, env: a, locations: [eu]}, {path: b, env: b, locations: [local]}]",
             "", {}, "b", "",
         ),
+        "a name, at a location that it lacks": (LOCATED, "live", {}, "prod", f"{UNREAD} this location"),
+        "a tag, at a location that it lacks": (LOCATED, "prod", {}, "prod", f"{UNREAD} this location"),
+        "the only one with this location": (LOCATED, "", {}, "staging", ""),
+        "no part with this location": (
+            ONE + "journeys: {path: journeys, locations: [eu]}", "", {}, "staging", f"{UNREAD} this location"
+        ),
+        "several environments without journeys": (TWO, "", {}, "demo", f"{UNREAD} these runs"),
         "an environment's name": (TWO + ALL, "live", {}, "prod", ""),
         "an environment's tag": (TWO + ALL, "prod", {}, "prod", ""),
         "the option before variables": (TWO + ALL, "prod", {"SIGHTLINE_ENV": "staging"}, "prod", ""),
@@ -111,18 +122,26 @@ def test_monitors_that_were_written_to_files_keep_their_runner(write_project, cl
     assert choose() == "demo"
 
 
-@table(("project", "tag"), {"one": (ONE, "env:staging"), "several": (TWO, "env:demo"), "none": (None, "env:demo")})
+@table(
+    ("project", "tag"), {"one": (ONE, "env:staging"), "several": (TWO + ALL, "env:demo"), "none": (None, "env:demo")}
+)
 def test_printed_monitors_read_what_a_runner_sends(write_project, cli, project, tag):
     write_project(project)
     printed = cli("journeys monitors --dir journeys --no-slo --json")
     assert all(tag in monitor["body"]["tags"] for monitor in printed.data)
-    assert ("several environments" in printed.text) == (project == TWO)
+    assert ("several environments" in printed.text) == (project == TWO + ALL)
+
+
+def test_printed_monitors_warn_of_a_name_that_a_runner_would_translate(write_project, cli):
+    write_project(TWO + ALL)
+    assert "sends another tag" in cli("journeys monitors --env live").text
+    assert "sends another tag" not in cli("journeys monitors --env prod").text
 
 
 @table(
     ("project", "option", "expected", "said"),
     {
-        "the project's": (ONE + ALL, "", {"SIGHTLINE_ENV": "staging"}, "environment: staging"),
+        "the project's": (ONE + ALL, "", {"DD_ENV": "staging"}, "environment: staging"),
         "a given one": (ONE + ALL, "--env DD_ENV=qa", {"DD_ENV": "qa"}, f"{UNREAD} env:qa"),
         "several": (TWO + ALL, "", {}, "choose one with --env SIGHTLINE_ENV=NAME"),
     },

@@ -36,33 +36,46 @@ _VALID_ENV = re.compile(r"[a-z0-9]([a-z0-9_./-]{0,98}[a-z0-9])?")
 
 @dataclass(frozen=True, slots=True)
 class RunnerTags:
-    """The project of a runner, and the tags that the monitors of its checks read."""
+    """The project of a runner, the tags that the monitors of its checks read, and those that count its location."""
 
     project: Project | None
     monitored: list[ProjectTag]
+    located: list[ProjectTag]
 
     @classmethod
     def find(cls, directory: Path, location: str, console: Console) -> RunnerTags:
-        """Read the project around the directory of the checks, else that around the working directory."""
+        """Read the project around the directory of the checks, else that around the working directory.
+
+        An empty `location` stands for any.
+        """
         if any(map(is_project_file, list_candidates(directory))):
             project = find_valid_project(console.warn, directory)
         else:
             project = find_valid_project(console.warn)
         if project is None:
-            return cls(None, [])
-        return cls(project, list_journey_tags(project, directory, location) or list_monitored_tags(project, SERVICE))
+            return cls(None, [], [])
+        parts = _list_parts(project, directory)
+        if not parts:
+            written = list_monitored_tags(project, SERVICE)
+            return cls(project, written, written)
+        located = [tag for tag, spec in parts if not location or not spec.locations or location in spec.locations]
+        return cls(project, [tag for tag, _ in parts], located)
 
     def choose(self, option: str, environ: Mapping[str, str]) -> SentEnv:
-        """Return the choice of `--env`, the variables, the monitors, the project's environments, or the default.
+        """Return the choice of `--env`, the variables, the monitors, the project's only environment, or the default.
+
+        It is only left open among the tags of monitors.
 
         Raises:
             SightlineError: `option` cannot be a tag.
         """
         tags = self.monitored or list_environment_tags(self.project)
-        if option and not any(tag.environment == option for tag in tags):
+        if not option:
+            tags = self.located or tags
+        elif not any(tag.environment == option for tag in tags):
             option = normalize_env(option)
         chosen = choose_env(tags, option=option, variable=read_env_variables(environ))
-        if chosen.value or chosen.possible:
+        if chosen.value or (chosen.possible and self.monitored):
             return chosen
         return SentEnv(from_env(SERVICE, environ).env, "the default")
 
@@ -72,20 +85,21 @@ class RunnerTags:
         if self.project and not self.monitored:
             file = self.project.file
             console.warn(f"no monitor of the project reads these runs: add `journeys:` to {file}, and push it")
+        elif chosen.is_among(self.monitored) and not chosen.is_among(self.located):
+            console.warn("no monitor of the project reads this location: give --location one of its `locations`")
 
 
-def list_journey_tags(project: Project, directory: Path, location: str) -> list[ProjectTag]:
-    """Return the tags of the project's `journeys`; of several, those that have this directory, then this location."""
-    parts = [
-        (ProjectTag(env.name, part.spec.env), part.path, part.spec.locations)
-        for env in project.environments
-        for part in env.parts
-        if isinstance(part.spec, JourneysSpec)
-    ]
-    here = os.path.realpath(directory)
-    parts = [(tag, path, locations) for tag, path, locations in parts if os.path.realpath(path) == here] or parts
-    located = [tag for tag, _, locations in parts if not locations or location in locations]
-    return located or [tag for tag, _, _ in parts]
+def _list_parts(project: Project, directory: Path) -> list[tuple[ProjectTag, JourneysSpec]]:
+    """Return the tag and the options of the project's `journeys` that have this directory, else of all."""
+    everywhere = []
+    here = []
+    for env in project.environments:
+        for part in env.parts:
+            if isinstance(part.spec, JourneysSpec):
+                everywhere.append((ProjectTag(env.name, part.spec.env), part.spec))
+                if os.path.realpath(part.path) == os.path.realpath(directory):
+                    here.append(everywhere[-1])
+    return here or everywhere
 
 
 def tag_runs(option: str, directory: Path, location: str, console: Console) -> Mapping[str, str]:

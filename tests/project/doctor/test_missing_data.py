@@ -1,7 +1,7 @@
 """Which queries of a project have no data, and what is suggested for them."""
 
-from sightline_datadog.query import canonical
-from sightline_project.doctor.missing_data import DataCheck, list_queries
+from sightline_datadog.query import canonical, parse_metric_query
+from sightline_project.doctor.missing_data import DataCheck, explain_tags, list_queries
 from tests.datadog.sync.builders import Api, alert, declared
 from tests.project.doctor.builders import NOW, QUERY, answer_queries, assert_verdicts
 from tests.support.tables import table
@@ -179,3 +179,10 @@ def test_tags_are_listed_for_at_least_four_hours():
 )
 def test_the_queries_of_a_document(document, queries):
     assert [query if isinstance(query, str) else canonical(query) for query in list_queries(document)] == queries
+
+
+def test_failures_are_not_suggested_in_place_of_successes():
+    query, _ = parse_metric_query("sum:sightline.journey.runs{journey:pay,outcome:passed}")
+    said = explain_tags(query, ["journey:pay", "outcome:failed"])
+    assert "nothing has succeeded" in said
+    assert "did you mean" not in said

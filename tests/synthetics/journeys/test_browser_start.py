@@ -17,6 +17,7 @@ NOISE = "[0104/145256.806410:ERROR:third_party/crashpad/util/file/file_io_posix.
 SOCKET_LIMIT = f"[ ${{#TMPDIR}} -le 57 ] || {{ echo '{FATAL}' >&2; exit 1; }}"
 """A line of a shell that refuses what a full Chromium does, so that the headless shell is no kinder."""
 JOURNEY = 'from sightline_synthetics.journeys import journey\n@journey("home")\ndef home(page):\n    page.goto("/")\n'
+FILES = {"home.py": JOURNEY, "test_site.py": 'def test_home(page):\n    page.goto("/")\n'}
 
 
 @table(
@@ -37,8 +38,8 @@ def test_the_last_error_of_a_launch(lines, expected):
 def run_with(tmp_path, recorder, site):
     """Return a function that runs a journey with a long TMPDIR, and with this script as its browser."""
 
-    def run_journey(script):
-        (tmp_path / "home.py").write_text(JOURNEY)
+    def run_journey(script, file="home.py"):
+        (tmp_path / file).write_text(FILES[file])
         wrapper = tmp_path / "chromium"
         wrapper.write_text(f"#!/bin/sh\n{script}\n")
         wrapper.chmod(0o755)
@@ -61,7 +62,8 @@ def test_a_long_tmpdir_does_not_stop_the_browser(run_with):
 
 
 @pytest.mark.browser
-def test_a_browser_that_cannot_start_is_quoted_and_is_the_runner_s_fault(run_with):
-    result = run_with(f"echo '{FATAL}' >&2; echo '{NOISE}' >&2; exit 1")
+@pytest.mark.parametrize("file", FILES)
+def test_a_browser_that_cannot_start_is_quoted_and_is_the_runner_s_fault(run_with, file):
+    result = run_with(f"echo '{FATAL}' >&2; echo '{NOISE}' >&2; exit 1", file)
     assert result.cause is Cause.RUNNER_FAULT
     assert "Chromium cannot start: Socket path too long" in result.error

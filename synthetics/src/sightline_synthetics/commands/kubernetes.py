@@ -160,18 +160,23 @@ def _read_variables(variables: Sequence[str]) -> dict[str, str]:
 
 
 def _choose_env(variables: Mapping[str, str], directory: Path, location: str, console: Console) -> dict[str, str]:
-    """Return the variable with the project's environment, since a pod has no project to read it from."""
+    """Return the variable with the project's environment, since a pod has no project to read it from.
+
+    It is DD_ENV, so that a Secret's SIGHTLINE_ENV still comes first.
+    """
     from sightline_synthetics.runner_env import ENV_VARIABLE, RunnerTags
-    from sightline_telemetry.settings import read_env_variables
+    from sightline_telemetry.settings import DEFAULT_ENV, read_env_variables
 
     tags = RunnerTags.find(directory, location, console)
     if tags.project is None:
         return {}
     chosen = tags.choose("", variables)
     tags.announce(chosen, console, f"--env {ENV_VARIABLE}=NAME")
-    if read_env_variables(variables) or not chosen.value:
+    if chosen.possible:
+        console.warn(f"unless a Secret has {ENV_VARIABLE}, the pods send env:{DEFAULT_ENV}, and an outage pages nobody")
+    if read_env_variables(variables) or chosen.value in {"", DEFAULT_ENV}:
         return {}
-    return {ENV_VARIABLE: chosen.value}
+    return {"DD_ENV": chosen.value}
 
 
 def _check_target(target: str, checks: Sequence[Check], console: Console) -> None:

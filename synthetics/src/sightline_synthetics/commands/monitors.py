@@ -127,9 +127,13 @@ def _choose_env(given: str | None, directory: Path | None, console: Console) -> 
     from sightline_synthetics.runner_env import RunnerTags, normalize_env
     from sightline_telemetry.settings import DEFAULT_ENV
 
+    tags = RunnerTags.find(find_directory(os.environ, directory), "", console)
+    chosen = tags.choose(given or "", os.environ)
     if given is not None:
-        return normalize_env(given)
-    chosen = RunnerTags.find(find_directory(os.environ, directory), "", console).choose("", os.environ)
+        stored = normalize_env(given)
+        if chosen.value not in {stored, given}:
+            console.warn(f"the monitors read env:{stored}, but a runner with `--env {given}` sends another tag")
+        return stored
     if chosen.possible:
         console.warn(f"{chosen.describe_doubt()}; without --env, the monitors read env:{DEFAULT_ENV}")
     return normalize_env(chosen.value or DEFAULT_ENV)

@@ -137,7 +137,8 @@ class Session:
         except Error as error:
             require_libraries(error.message)
             if last_error := find_last_error(error.message):
-                raise Error(f"Chromium cannot start: {last_error}") from error
+                # By the traceback, `failures.classify` knows that it is the runner's fault.
+                raise Error(f"Chromium cannot start: {last_error}").with_traceback(error.__traceback__) from None
             raise
         browser = opened if isinstance(opened, Browser) else opened.browser
         devtools = browser.new_browser_cdp_session()

@@ -21,7 +21,6 @@ from sightline_datadog.query.filters import join_filters, split_filter
 from sightline_datadog.series import Data, Failed, read_separately, split_batches
 from sightline_datadog.sync.responses import extract
 from sightline_project.doctor.verdicts import Verdict
-from sightline_telemetry import signals
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
@@ -33,8 +32,9 @@ MAX_EXPLAINED = 25
 """Each explanation may list metrics or tags, and the hourly limit for that is shared by the whole organisation."""
 _MIN_TAG_WINDOW_S = 4 * 3600
 _FAILED = tree.Term("outcome:bad")
-_TROUBLE_COUNTERS = (signals.JOURNEY_FLAKY, signals.JOURNEY_QUEUED, signals.JOURNEY_SKIPPED, signals.JOURNEY_UNANSWERED)
-_JOURNEY_TROUBLES = frozenset(counter.name for counter in _TROUBLE_COUNTERS)
+_OPPOSITES = {"outcome:good": "outcome:bad", "outcome:passed": "outcome:failed"}
+"""Suggesting one for the other would turn an SLO upside down."""
+_JOURNEY_TROUBLES = frozenset(f"sightline.journey.{name}" for name in ("flaky", "queued", "skipped", "unanswered"))
 """A runner only sends these if a run was retried, late or without an answer."""
 
 _FIELDS = ("query", "q", "numerator", "denominator")
@@ -213,6 +213,8 @@ def explain_tags(query: tree.MetricQuery, tags: Sequence[str]) -> str:
             key = tag.partition(":")[0]
             near = [known for known in tags if known.startswith(f"{key}:")] or tags
             listed = f"it has {join_names(near)}"
+            if _OPPOSITES.get(tag) in near:
+                return f"the metric has no tag `{tag}`, only `{_OPPOSITES[tag]}`: nothing has succeeded in this time"
             fix = suggestion(tag, near, listed)
             if key == "resource_name" and len(near) > 1 and fix != listed:
                 fix += f" That may be another route: {listed}"
@@ -224,7 +226,7 @@ def find_traffic(query: tree.MetricQuery) -> tree.MetricQuery | None:
     """For a query of failed requests or troubled journeys, return one that has data while all is well."""
     if query.metric in _JOURNEY_TROUBLES:
         parts = [part for part in split_filter(query.where) if not _names_trouble(part)]
-        return replace(query, metric=signals.JOURNEY_RUNS.name, where=join_filters(parts))
+        return replace(query, metric="sightline.journey.runs", where=join_filters(parts))
     if query.metric.startswith("trace.") and query.metric.endswith(".errors"):
         return replace(query, metric=query.metric.removesuffix("errors") + "hits")
     if query.metric == "http.server.requests" and _FAILED in query.where.parts:
