@@ -242,7 +242,7 @@ def test_the_first_week(team):
     assert "open the loans" in beginning
     assert "no such column: title" in beginning
     change_database(team, "alter table loans rename column name to title")
-    wait_for(lambda: find_pages(pages, "[Recovered] loans is failing in staging"), WITHIN_S)
+    wait_for(lambda: re.search(r"loans +passed", runner.read_text().rpartition(" failed ")[2]), WITHIN_S)
 
     # A load test.
     team.write("locustfile.py", LOCUSTFILE)

@@ -5,12 +5,14 @@ from __future__ import annotations
 from contextlib import suppress
 from pathlib import Path
 
+from sightline_core.atomic_files import write_new
+from sightline_core.errors import SightlineError
 from sightline_core.git import run_git
 from sightline_core.programs import find_program
 
 _DEFAULT_PARENT = ".run"
 _IGNORE_FILE = ".gitignore"
-_IGNORE_ALL = b"# Created by Sightline. This folder holds state, which may include secrets.\n*\n"
+_IGNORE_ALL = "# Created by Sightline. This folder holds state, which may include secrets.\n*\n"
 
 
 def create_state_folder(folder: Path, mode: int = 0o777) -> None:
@@ -31,8 +33,9 @@ def create_state_folder(folder: Path, mode: int = 0o777) -> None:
 
 def keep_out_of_git(folder: Path) -> None:
     """Make Git ignore a folder of Sightline's own, unless it is missing, cannot be written, or has a `.gitignore`."""
-    with suppress(OSError), (folder / _IGNORE_FILE).open("xb") as file:
-        file.write(_IGNORE_ALL)
+    with suppress(OSError, SightlineError):
+        if folder.is_dir():
+            write_new(folder / _IGNORE_FILE, _IGNORE_ALL)
 
 
 def list_contents(folder: Path) -> list[Path]:
@@ -41,8 +44,8 @@ def list_contents(folder: Path) -> list[Path]:
 
 
 def remove_if_empty(folder: Path) -> None:
-    """Delete a state folder without contents. A symbolic link or a mount point stays, and so does its `.gitignore`."""
-    if list_contents(folder) or folder.is_symlink() or folder.is_mount():
+    """Delete a state folder without contents. A symbolic link or a mount point is only emptied."""
+    if list_contents(folder):
         return
     with suppress(OSError):
         (folder / _IGNORE_FILE).unlink(missing_ok=True)
@@ -58,4 +61,4 @@ def is_exposed_to_git(folder: Path) -> bool:
 
 
 def _is_own_ignore_file(path: Path) -> bool:
-    return path.name == _IGNORE_FILE and path.is_file() and path.read_bytes() == _IGNORE_ALL
+    return path.name == _IGNORE_FILE and path.is_file() and path.read_bytes() == _IGNORE_ALL.encode()
