@@ -82,13 +82,20 @@ def _clean_address(url: str) -> str:
     return address if _PLAIN_ADDRESS.fullmatch(address) else ""
 
 
-def link_code(code: str, url: str) -> str:
-    """Return a finding's `url` for a report: the code's page at the installed commit, if its address is known."""
-    if url != page(code) or os.environ.get(NO_LINKS_VARIABLE):
-        return url
+def link_file(path: str) -> str:
+    """Return the page of a file of the repository at the installed commit; empty if no such page is known."""
+    if os.environ.get(NO_LINKS_VARIABLE):
+        return ""
     origin = find_origin()
     files = _FILE_PAGES.get(urlsplit(origin.address).netloc.lower())
     if files is None or not origin.is_pushed:
+        return ""
+    return f"{origin.address.removesuffix('.git')}/{files}/{origin.commit}/{path}"
+
+
+def link_code(code: str, url: str) -> str:
+    """Return a finding's `url` for a report: the code's page at the installed commit, if its address is known."""
+    if url != page(code):
         return url
     family = code.rstrip("0123456789").lower()
-    return f"{origin.address.removesuffix('.git')}/{files}/{origin.commit}/docs/checks/{family}.md#{code.lower()}"
+    return link_file(f"docs/checks/{family}.md#{code.lower()}") or url
