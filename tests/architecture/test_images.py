@@ -97,7 +97,7 @@ def registry(tmp_path: Path) -> Iterator[str]:
     server = Server("registry", [program, "serve", "registry.yml"], tmp_path)
     try:
         server.start()
-        server.until(lambda: ask("GET", f"http://{address}/v2/").ok, 20)
+        server.until(lambda: ask("GET", f"http://{address}/v2/").ok)
         yield address
     finally:
         server.close()

@@ -20,6 +20,7 @@ from sightline_datadog.documents import Kind
 from tests.dashboards.test_commands import SHOWN
 from tests.datadog.organisation import Organisation
 from tests.datadog.test_sync import monitor, push, slo
+from tests.support.waiting import DEADLINE_S
 from tests.vault.observability.events import HUB, events
 
 if TYPE_CHECKING:
@@ -155,7 +156,7 @@ def test_a_pipe_is_written_to_and_a_link_followed(option: str, inputs: Path) -> 
     reader.start()
     written(pipe)
     assert stat.S_ISFIFO(pipe.lstat().st_mode)
-    reader.join(10)
+    reader.join(DEADLINE_S)
     written(link)
     assert link.is_symlink()
     assert len(read[0]) == len(file.read_bytes()) > 10

@@ -15,7 +15,8 @@ from sightline_cart.store import Store
 from sightline_service.database import Database
 from sightline_telemetry import traffic_tokens
 from tests.cart.conftest import PRICES, Carts, answer_as_catalog
-from tests.support.service import BAD_BODIES, BAD_TEXTS, TRAFFIC_KEY, require_problem, wait_for
+from tests.support.service import BAD_BODIES, BAD_TEXTS, TRAFFIC_KEY, require_problem
+from tests.support.waiting import wait_until
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -75,7 +76,7 @@ def test_an_order_closes_its_cart(carts: Carts) -> None:
     before = carts.service.kpis()["shop.carts.abandoned", "explicit"]
     for _ in range(2):
         carts.redis.xadd("orders.placed", {"order_id": f"o-{cart_id}", "cart_id": cart_id, "lines": "[]"})
-    wait_for(lambda: carts.state(cart_id) == "ordered")
+    wait_until(lambda: carts.state(cart_id) == "ordered")
     assert carts.service.client.delete(f"/carts/{cart_id}").status_code == 204
     assert carts.state(cart_id) == "ordered"
     assert carts.service.kpis()["shop.carts.abandoned", "explicit"] == before

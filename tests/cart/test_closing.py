@@ -8,7 +8,8 @@ import pytest
 
 from sightline_cart.app import create
 from tests.cart.conftest import Carts, answer_as_catalog
-from tests.support.service import peer, require_problem, running, wait_for
+from tests.support.service import peer, require_problem, running
+from tests.support.waiting import wait_until
 
 
 def count_items(carts: Carts, cart_id: str) -> list[dict[str, int]]:
@@ -28,7 +29,7 @@ def test_the_message_moves_what_was_not_ordered(carts: Carts) -> None:
     carts.add(cart_id, "mug", 3)
     carts.add(cart_id, "pot")
     carts.redis.xadd("orders.placed", {"order_id": cart_id, "cart_id": cart_id, "lines": '[["mug", 2], ["leaf", 1]]'})
-    wait_for(lambda: carts.state(cart_id) == "ordered")
+    wait_until(lambda: carts.state(cart_id) == "ordered")
     assert carts.state(close(carts, cart_id, {"mug": 1}).json["next_cart_id"]) == "open"
     assert count_items(carts, cart_id) == [{"mug": 2}, {"mug": 1, "pot": 1}]
 

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-import time
 from concurrent.futures import ThreadPoolExecutor
+from types import SimpleNamespace
 from typing import TYPE_CHECKING
 
 import pytest
@@ -18,6 +18,7 @@ from tests.support.service import Service, require_problem, running
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
+    from pathlib import Path
 
 
 @pytest.fixture(scope="module")
@@ -93,14 +94,18 @@ def test_an_invalid_method_or_url_is_refused(catalog: Service, method: str, path
     require_problem(catalog.client.open(path, method=method), status)
 
 
-def test_a_slow_query_takes_its_time_in_the_database(catalog: Service) -> None:
+def test_a_slow_query_takes_its_time_in_the_database(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """While the switch is on, the database takes the time, and the request's line names the fault; then no more."""
-    catalog.fault("slow_query", delay_ms=120)
-    before = time.perf_counter()
-    assert catalog.client.get("/products/assam").status_code == 200
-    assert time.perf_counter() - before >= 0.12
-    catalog.mend("slow_query")
-    catalog.client.get("/products/sencha")
+    slept: list[float] = []
+    # A service of its own, because a connection keeps the function that it got when it was opened.
+    monkeypatch.setattr("sightline_service.database.time", SimpleNamespace(sleep=slept.append))
+    with running("catalog", create, tmp_path) as catalog:
+        catalog.fault("slow_query", delay_ms=120)
+        assert catalog.client.get("/products/assam").status_code == 200
+        assert slept == [0.12]
+        catalog.mend("slow_query")
+        catalog.client.get("/products/sencha")
+        assert slept == [0.12]
     looked = [line for line in catalog.lines() if line["message"] == "request" and line["status"] == 200]
     assert [line.get("faults") for line in looked if line["path"] == "/products/assam"][-1] == ["slow_query"]
     assert "faults" not in looked[-1]

@@ -15,6 +15,7 @@ import pytest
 
 from sightline_core import atomic_files
 from sightline_core.atomic_files import write_bytes, write_text
+from tests.support.waiting import DEADLINE_S
 
 
 def test_creates_directories_and_returns_whether_it_changed(tmp_path: Path) -> None:
@@ -64,7 +65,7 @@ class Pipe:
     def received(self) -> bytes:
         """Return what was written, after the writer closed it; it must still be a pipe."""
         assert stat.S_ISFIFO(self.path.lstat().st_mode)
-        self._reader.join(10)
+        self._reader.join(DEADLINE_S)
         return self._read[0]
 
 

@@ -13,6 +13,7 @@ from sightline_core.progress import EveryNow, Progress
 from sightline_datadog.documents import Kind
 from sightline_datadog.settings import Target
 from sightline_datadog.sync.cache import Cache, open_cache
+from tests.support.waiting import DEADLINE_S
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -119,7 +120,7 @@ def test_parallel_results_keep_their_order() -> None:
     gate = threading.Barrier(4)
 
     def work(number: int) -> int:
-        gate.wait(5)
+        gate.wait(DEADLINE_S)
         return number * number
 
     assert list(ordered(work, [3, 1, 2, 0], 4)) == [9, 1, 4, 0]

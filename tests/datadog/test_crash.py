@@ -19,6 +19,7 @@ from sightline_datadog.sync.plan import Plan, plan
 from sightline_datadog.sync.remote import read_remote
 from tests.datadog import mixed
 from tests.datadog.organisation import Killed, Organisation
+from tests.support.waiting import DEADLINE_S
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -155,7 +156,7 @@ def test_a_parallel_apply_that_was_killed_is_completed_by_the_next() -> None:
             applied(crashed, mixed.documents(), workers=8)
         # A real kill also ends the threads, whose requests would otherwise arrive during the next apply.
         for thread in set(threading.enumerate()) - running:
-            thread.join(10)
+            thread.join(DEADLINE_S)
         crashed.restart()
         applied(crashed, mixed.documents(), workers=8)
         holds_what_is_wanted(crashed)

@@ -11,7 +11,6 @@ from sightline_core.errors import SightlineError
 from sightline_demo import orphan_cleanup, ports, stack
 from sightline_demo.context import RunContext
 from sightline_demo.environment import build_environment
-from sightline_demo.interrupt import Interrupt
 from sightline_demo.options import Options
 from sightline_demo.playground import releases as module
 from sightline_demo.playground.releases import Release, Releases, read_result
@@ -19,14 +18,11 @@ from sightline_demo.supervisor import Completed, Supervisor
 from tests.demo.test_playground import DEMO, playground
 from tests.support.mock_server import MockServer, json_response
 from tests.support.tables import table
+from tests.support.waiting import wait_until
 
 SLOW = ("PUT", "/admin/faults/slow_query", {"delay_ms": 400})
 ROUTED = ("PUT", "/admin/faults/catalog_canary", {"ratio": 0.2})
 UNROUTED = ("DELETE", "/admin/faults/catalog_canary", None)
-
-
-def wait_until(condition):
-    assert Interrupt().wait_until(condition, timeout=30, every=0.01)
 
 
 def list_specs(folder, chosen, run_id, *, playground):

@@ -19,31 +19,26 @@ from sightline_demo import orphan_cleanup
 from sightline_demo.environment import RUN_MARK
 from sightline_demo.interrupt import DemoInterruptedError, Interrupt
 from sightline_demo.supervisor import ProcessSpec, Supervisor, tail
+from tests.support.waiting import DEADLINE_S, wait_until
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
 
-SLEEPER = "import time; print('up', flush=True); time.sleep(60)"
-STUBBORN = "import signal, time; signal.signal(signal.SIGTERM, signal.SIG_IGN); print('up', flush=True); time.sleep(60)"
+# They sleep for longer than any wait, so that none passes a test by ending on its own.
+SLEEPER = "import time; print('up', flush=True); time.sleep(600)"
+STUBBORN = (
+    "import signal, time; signal.signal(signal.SIGTERM, signal.SIG_IGN); print('up', flush=True); time.sleep(600)"
+)
 PARENT = (
     "import subprocess, sys, time;"
-    "child = subprocess.Popen([sys.executable, '-c', 'import time; time.sleep(60)']);"
-    "print(child.pid, flush=True); time.sleep(60)"
+    "child = subprocess.Popen([sys.executable, '-c', 'import time; time.sleep(600)']);"
+    "print(child.pid, flush=True); time.sleep(600)"
 )
 RUN_AWAY = (
     "import subprocess, sys, time;"
-    "child = subprocess.Popen([sys.executable, '-c', 'import time; time.sleep(60)'], start_new_session=True);"
-    "print(child.pid, flush=True); time.sleep(60)"
+    "child = subprocess.Popen([sys.executable, '-c', 'import time; time.sleep(600)'], start_new_session=True);"
+    "print(child.pid, flush=True); time.sleep(600)"
 )
-
-
-def eventually(condition: Callable[[], bool], timeout: float = 10.0) -> bool:
-    deadline = time.monotonic() + timeout
-    while time.monotonic() < deadline:
-        if condition():
-            return True
-        time.sleep(0.02)
-    return condition()
 
 
 def lives(pid: int) -> bool:
@@ -67,7 +62,7 @@ def spec(
 
 
 def printed(path: Path) -> int:
-    assert eventually(lambda: tail(path).strip().isdigit())
+    wait_until(lambda: tail(path).strip().isdigit())
     return int(tail(path))
 
 
@@ -75,7 +70,7 @@ def printed(path: Path) -> int:
 def test_a_process_that_ignores_sigterm_is_killed(supervisor: Supervisor, tmp_path: Path) -> None:
     """SIGKILL follows SIGTERM, so stopping never hangs."""
     running = supervisor.start(spec(supervisor, tmp_path, STUBBORN))
-    assert eventually(lambda: "up" in running.tail())
+    wait_until(lambda: "up" in running.tail())
     assert supervisor.stop(running) == -signal.SIGKILL
     assert supervisor.running == ()
 
@@ -85,7 +80,7 @@ def test_children_end_with_their_parent(supervisor: Supervisor, tmp_path: Path) 
     running = supervisor.start(spec(supervisor, tmp_path, PARENT))
     child = printed(running.spec.log)
     supervisor.stop(running)
-    assert eventually(lambda: not lives(child))
+    wait_until(lambda: not lives(child))
 
 
 @pytest.mark.slow
@@ -95,7 +90,7 @@ def test_a_child_with_a_session_of_its_own_ends_too(supervisor: Supervisor, tmp_
     running = supervisor.start(spec(supervisor, tmp_path, RUN_AWAY))
     child = printed(running.spec.log)
     supervisor.stop_all()
-    assert eventually(lambda: not lives(child))
+    wait_until(lambda: not lives(child))
 
 
 @pytest.mark.slow
@@ -103,17 +98,16 @@ def test_the_output_of_a_dead_process_is_in_the_error(supervisor: Supervisor, tm
     """A process that dies while others are waited for fails the wait at once, with its output."""
     supervisor.start(spec(supervisor, tmp_path, SLEEPER, healthy=lambda: False, name="slow"))
     supervisor.start(spec(supervisor, tmp_path, "raise SystemExit('no such table')", name="broken"))
-    started = time.monotonic()
     with pytest.raises(SightlineError, match="broken exited unexpectedly") as caught:
-        supervisor.wait_healthy(30)
+        # Longer than the test may take, so it fails unless the wait ends early.
+        supervisor.wait_healthy(600)
     assert "no such table" in caught.value.why
-    assert time.monotonic() - started < 10
 
 
 def test_a_process_that_never_turns_healthy_is_named(supervisor: Supervisor, tmp_path: Path) -> None:
     """The error names the process and shows its output."""
     running = supervisor.start(spec(supervisor, tmp_path, SLEEPER, healthy=lambda: False, name="late"))
-    assert eventually(lambda: "up" in running.tail())
+    wait_until(lambda: "up" in running.tail())
     with pytest.raises(SightlineError, match="not healthy after 0 s: late") as caught:
         supervisor.wait_healthy(0.1)
     assert "up" in caught.value.why
@@ -124,7 +118,7 @@ def test_each_healthy_process_is_reported_once(supervisor: Supervisor, tmp_path:
     healthy_names: list[str] = []
     for name in ("one", "two"):
         supervisor.start(spec(supervisor, tmp_path, SLEEPER, healthy=lambda: True, name=name))
-    supervisor.wait_healthy(5, on_healthy=lambda item: healthy_names.append(item.name))
+    supervisor.wait_healthy(DEADLINE_S, on_healthy=lambda item: healthy_names.append(item.name))
     assert healthy_names == ["one", "two"]
     assert all(item.healthy_after_s is not None for item in supervisor.running)
 
@@ -135,16 +129,19 @@ def test_an_interrupt_ends_a_command(supervisor: Supervisor, tmp_path: Path) -> 
     threading.Timer(0.3, supervisor.interrupt.set).start()
     with pytest.raises(DemoInterruptedError):
         supervisor.run(
-            [sys.executable, "-c", PARENT], {**os.environ, RUN_MARK: supervisor.run_id}, scratch=tmp_path, timeout=30
+            [sys.executable, "-c", PARENT],
+            {**os.environ, RUN_MARK: supervisor.run_id},
+            scratch=tmp_path,
+            timeout=DEADLINE_S,
         )
     child = (tmp_path / "stdout").read_text().strip()
-    assert not child or eventually(lambda: not lives(int(child)))
+    wait_until(lambda: not child or not lives(int(child)))
 
 
 @pytest.mark.slow
 def test_a_command_that_takes_too_long_is_an_error_with_its_output(supervisor: Supervisor, tmp_path: Path) -> None:
     """A hung command does not hang the demo."""
-    code = "import sys, time; print('waiting for nothing', file=sys.stderr, flush=True); time.sleep(60)"
+    code = "import sys, time; print('waiting for nothing', file=sys.stderr, flush=True); time.sleep(600)"
     with pytest.raises(SightlineError, match="timed out") as caught:
         supervisor.run([sys.executable, "-c", code], dict(os.environ), scratch=tmp_path, timeout=1.0)
     assert "waiting for nothing" in caught.value.why
@@ -153,7 +150,7 @@ def test_a_command_that_takes_too_long_is_an_error_with_its_output(supervisor: S
 def test_a_command_gives_its_code_and_both_streams(supervisor: Supervisor, tmp_path: Path) -> None:
     """The result of a command has its exit code and its output."""
     code = "import sys; print('out'); print('err', file=sys.stderr); sys.exit(3)"
-    done = supervisor.run([sys.executable, "-c", code], dict(os.environ), scratch=tmp_path, timeout=20)
+    done = supervisor.run([sys.executable, "-c", code], dict(os.environ), scratch=tmp_path, timeout=DEADLINE_S)
     assert (done.code, done.stdout, done.stderr) == (3, "out\n", "err\n")
 
 
@@ -192,6 +189,6 @@ def test_no_process_outlives_a_signalled_demo(tmp_path: Path, number: signal.Sig
     family = [demo.pid, child, *(each.pid for each in psutil.Process(demo.pid).children(recursive=True))]
     assert len(family) >= 4, "the demo, its guardian, its process and that one's child"
     demo.send_signal(number)
-    assert demo.wait(15) == (-signal.SIGKILL if number is signal.SIGKILL else 130)
-    assert eventually(lambda: not any(map(lives, family))), [pid for pid in family if lives(pid)]
+    assert demo.wait(DEADLINE_S) == (-signal.SIGKILL if number is signal.SIGKILL else 130)
+    wait_until(lambda: not any(map(lives, family)), lambda: [pid for pid in family if lives(pid)])
     assert orphan_cleanup.find_run_processes(run_id) == []

@@ -15,6 +15,7 @@ from tests.console.backend import running
 from tests.investigation.test_command import write_requests
 from tests.project.conftest import api, cli  # noqa: F401 - fixtures
 from tests.slo.backend import Backend
+from tests.support.waiting import wait_until
 
 
 @pytest.fixture(scope="package")
@@ -73,10 +74,11 @@ class Team:
 
     def wait_for(self, condition, name=""):
         """Wait for a condition on the states of the monitors whose name contains `name`."""
-        deadline = time.monotonic() + 60
-        while not condition({found["overall_state"] for found in self.backend.monitors() if name in found["name"]}):
-            assert time.monotonic() < deadline
-            time.sleep(0.05)
+
+        def read_states():
+            return {found["overall_state"] for found in self.backend.monitors() if name in found["name"]}
+
+        wait_until(lambda: condition(read_states()), lambda: f"other states than {read_states()}")
 
     def write(self, *changes):
         drill = {

@@ -5,7 +5,6 @@ import os
 import pty
 import signal
 import subprocess
-import time
 from pathlib import Path
 from xml.etree import ElementTree as ET
 
@@ -15,17 +14,11 @@ from sightline_drills import runner
 from tests.slo.backend import Said
 from tests.support.mock_server import MockServer, json_response
 from tests.support.paths import SIGHTLINE
+from tests.support.waiting import wait_until
 
 pytestmark = pytest.mark.slow
 NEVER = {"start": {"command": "touch started active"}}
 STARTED, ACTIVE = Path("started"), Path("active")
-
-
-def wait_for(path):
-    deadline = time.monotonic() + 60
-    while not path.exists():
-        assert time.monotonic() < deadline
-        time.sleep(0.02)
 
 
 def test_it_reports_the_time_to_detect_and_only_reads_from_datadog(cli, team, api):
@@ -156,7 +149,7 @@ def test_an_error_ends_a_lasting_start_before_stop(cli, team, api):
 def test_stop_runs_before_and_after_the_late_answer_to_a_request_of_start(cli, team, api, monkeypatch):
     def start_late(_request):
         STARTED.touch()
-        wait_for(Path("stopped"))
+        wait_until(Path("stopped").exists)
         ACTIVE.touch()
         return json_response({})
 
@@ -177,7 +170,7 @@ def test_the_fault_ends_after_a_signal_and_a_second_one_does_not_prevent_it(team
     command = [SIGHTLINE, "drill", "run", "--yes", "--json"]
     with subprocess.Popen(command, stdout=subprocess.PIPE, start_new_session=True) as process:
         for path in (ACTIVE, Path("stopping")):
-            wait_for(path)
+            wait_until(path.exists)
             os.killpg(process.pid, number)
         Path("go").touch()
         (drill,) = json.load(process.stdout)["data"]["drills"]

@@ -19,6 +19,7 @@ from sightline_demo.interrupt import Interrupt
 from sightline_demo.json_client import Api
 from sightline_demo.options import Options
 from sightline_demo.supervisor import ProcessSpec, Supervisor
+from tests.support.waiting import DEADLINE_S, wait_until
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
@@ -74,11 +75,13 @@ class Shop:
             )
         )  # fmt: skip
 
-    def wait_for(self, running: RunningProcess, timeout: float) -> int:
+    def wait_for(self, running: RunningProcess, timeout: float = DEADLINE_S) -> int:
         """Wait until a process ends by itself; return its exit status."""
-        assert self.context.interrupt.wait_until(
-            lambda: running.process.poll() is not None, timeout=timeout, every=0.2
-        ), f"{running.name} still runs after {timeout:.0f} s:\n{running.tail()}"
+        wait_until(
+            lambda: running.process.poll() is not None,
+            lambda: f"the end of {running.name}:\n{running.tail()}",
+            deadline_s=timeout,
+        )
         return self.context.supervisor.stop(running)
 
     def stop_services(self) -> None:

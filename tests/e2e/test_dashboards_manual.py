@@ -10,7 +10,8 @@ import pytest
 
 from sightline_core.cli import run
 from sightline_dashboards.widgets import value
-from tests.console.backend import ROOT, Backend, running, until
+from tests.console.backend import ROOT, Backend, running
+from tests.support.waiting import wait_until
 
 pytestmark = pytest.mark.slow
 PAGE = (ROOT / "docs/dashboards/README.md").read_text()
@@ -49,11 +50,11 @@ def test_the_first_dashboard(backend: Backend, tmp_path: Path, monkeypatch: pyte
     )
     (listed,) = backend.ask("/api/v1/dashboard")["dashboards"]
     group = backend.ask(f"/api/v1/dashboard/{listed['id']}")["widgets"][0]["definition"]
-    until(lambda: read_value(backend, group["widgets"][0]["definition"]) == [6])
+    wait_until(lambda: read_value(backend, group["widgets"][0]["definition"]) == [6])
 
 
 def test_a_steady_gauge_shows_its_level(backend: Backend) -> None:
     """Three points of 7 are 7, not 21."""
     points = [{"timestamp": int(time.time()) - ago, "value": 7} for ago in (100, 400, 700)]
     backend.ask("/api/v2/series", {"series": [{"metric": "vans.parked", "type": 3, "points": points}]})
-    until(lambda: read_value(backend, value("Parked", {"a": "sum:vans.parked{*}"}, "a").definition) == [7])
+    wait_until(lambda: read_value(backend, value("Parked", {"a": "sum:vans.parked{*}"}, "a").definition) == [7])

@@ -9,7 +9,6 @@ import re
 import select
 import signal
 import subprocess
-import time
 from typing import TYPE_CHECKING
 
 import click
@@ -18,22 +17,12 @@ import pytest
 from sightline_demo.json_client import Api
 from sightline_demo.summary import REOPEN
 from tests.support.demo import ROOT, check_demo, demo, left, narrated
+from tests.support.waiting import DEADLINE_S, wait_until
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
     from pathlib import Path
 
 pytestmark = pytest.mark.e2e
-
-
-def eventually(condition: Callable[[], bool], timeout: float) -> bool:
-    """Wait until it holds."""
-    deadline = time.monotonic() + timeout
-    while not condition():
-        if time.monotonic() > deadline:
-            return False
-        time.sleep(0.2)
-    return True
 
 
 @pytest.mark.timeout(2700)
@@ -115,10 +104,10 @@ def test_at_a_terminal_it_stays_up_until_ctrl_c(tmp_path: Path) -> None:
         with pytest.raises(subprocess.TimeoutExpired):
             process.wait(3)
         shop, console = re.findall(r"http://[\d.:]+", story.partition("6. summary")[2])
-        assert eventually(lambda: Api(console).responds("/api/local/v1/demo") and Api(shop).responds("/"), 30)
+        wait_until(lambda: Api(console).responds("/api/local/v1/demo") and Api(shop).responds("/"))
         os.write(terminal, b"\x03")
         ending = read_until(terminal, "all processes have ended")
-        assert process.wait(40) == 0, story
+        assert process.wait(DEADLINE_S) == 0, story
     finally:
         process.kill()
         process.wait()
@@ -135,7 +124,7 @@ def test_whatever_ends_the_demo_ends_all_of_it(number: signal.Signals, tmp_path:
     folder = tmp_path / "run"
     process = demo(folder, "--warm-up", "60s")
     try:
-        assert eventually(lambda: "3. customers shop" in narrated(folder), 60), narrated(folder)
+        wait_until(lambda: "3. customers shop" in narrated(folder), lambda: narrated(folder))
         assert len(left(folder)) >= 8
         process.send_signal(number)
         code = process.wait(40)
@@ -143,4 +132,4 @@ def test_whatever_ends_the_demo_ends_all_of_it(number: signal.Signals, tmp_path:
         process.kill()
         process.communicate()
     assert code == (-signal.SIGKILL if number is signal.SIGKILL else 130)
-    assert eventually(lambda: left(folder) == [], 20), left(folder)
+    wait_until(lambda: left(folder) == [], lambda: left(folder))

@@ -16,7 +16,7 @@ import yaml
 from tests.support.intakes import LocalBackend
 from tests.support.mock_server import MockServer, json_response
 from tests.support.servers import ports
-from tests.support.service import wait_for
+from tests.support.waiting import wait_until
 
 pytestmark = [pytest.mark.slow, pytest.mark.browser, pytest.mark.timeout(1200)]
 
@@ -173,7 +173,7 @@ def start_backend(team):
     free_ports = " ".join(f"--{name}-port 0" for name in ("api", "agent", "otlp", "otlp-grpc", "dogstatsd"))
     options = f"{free_ports} --evaluate-every 2s --webhook {chat.url} --webhook-only-addressed"
     log = team.start("backend", f"sightline local serve {options}")
-    wait_for(lambda: re.search(r'^\{.*"api".*\}$', log.read_text(), re.MULTILINE), WITHIN_S)
+    wait_until(lambda: re.search(r'^\{.*"api".*\}$', log.read_text(), re.MULTILINE), deadline_s=WITHIN_S)
     addresses = json.loads(next(line for line in log.read_text().splitlines() if line.startswith("{")))
     team.environ["DD_HOST"] = addresses["api"]
     return addresses, pages
@@ -193,12 +193,15 @@ def start_site(team, addresses):
     }
     line = f"{Path(sys.executable).parent}/ddtrace-run {sys.executable} -m flask run --port {port}"
     log = team.start("site", line, cwd=team.folder, **variables)
-    wait_for(lambda: "Running on" in log.read_text(), WITHIN_S)
+    wait_until(lambda: "Running on" in log.read_text(), deadline_s=WITHIN_S)
     url = f"http://127.0.0.1:{port}"
     for _ in range(60):
         urlopen(url, timeout=WITHIN_S).close()
     backend = LocalBackend(*(addresses[name] for name in ("api", "agent", "otlp", "dogstatsd")))
-    wait_for(lambda: backend.sum_points("sum:trace.flask.request.hits{service:library}.as_count()") == 60, WITHIN_S)
+    wait_until(
+        lambda: backend.sum_points("sum:trace.flask.request.hits{service:library}.as_count()") == 60,
+        deadline_s=WITHIN_S,
+    )
     return url
 
 
@@ -224,7 +227,7 @@ def test_the_first_week(team):
     team.write("journeys/loans.py", JOURNEY)
     team.write("sightline.yaml", (team.repository / "sightline.yaml").read_text().replace("# journeys:", "journeys:"))
     runner = team.start("runner", f"sightline journeys serve --target {url}")
-    wait_for(lambda: len(re.findall(r"loans +passed", runner.read_text())) >= 2, WITHIN_S)
+    wait_until(lambda: len(re.findall(r"loans +passed", runner.read_text())) >= 2, deadline_s=WITHIN_S)
     assert runner.read_text().startswith("environment: staging")
     assert "warning" not in runner.read_text()
     for job in ("check", "plan", "push"):
@@ -234,7 +237,7 @@ def test_the_first_week(team):
 
     # An outage, whose page leads to its error.
     change_database(team, "alter table loans rename column title to name")
-    wait_for(lambda: find_pages(pages, "[Triggered] loans is failing in staging"), WITHIN_S)
+    wait_until(lambda: find_pages(pages, "[Triggered] loans is failing in staging"), deadline_s=WITHIN_S)
     (page,) = find_pages(pages, "[Triggered] loans is failing in staging")
     assert f"{addresses['api']}/logs?query=" in page["body"]
     (command,) = re.findall(r"`(sightline investigate[^`]*)`", page["body"])
@@ -242,7 +245,7 @@ def test_the_first_week(team):
     assert "open the loans" in beginning
     assert "no such column: title" in beginning
     change_database(team, "alter table loans rename column name to title")
-    wait_for(lambda: re.search(r"loans +passed", runner.read_text().rpartition(" failed ")[2]), WITHIN_S)
+    wait_until(lambda: re.search(r"loans +passed", runner.read_text().rpartition(" failed ")[2]), deadline_s=WITHIN_S)
 
     # A load test.
     team.write("locustfile.py", LOCUSTFILE)

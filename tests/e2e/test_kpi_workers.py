@@ -21,7 +21,7 @@ from sightline_local.store import Store
 from tests.local.kit import total
 from tests.local.test_process import process
 from tests.support.servers import ports
-from tests.support.service import wait_for
+from tests.support.waiting import DEADLINE_S, wait_until
 
 if TYPE_CHECKING:
     from sightline_demo.options import Mode
@@ -58,7 +58,7 @@ KILLS = 2
 
 def held(folder: Path, query: str) -> int:
     """Ask the service's database behind its back."""
-    connection = sqlite3.connect(folder / "outbox.db", timeout=10)
+    connection = sqlite3.connect(folder / "outbox.db", timeout=DEADLINE_S)
     try:
         return int(connection.execute(query).fetchone()[0] or 0)
     finally:
@@ -99,19 +99,19 @@ def test_the_backend_counts_what_the_database_holds(mode: Mode, preference: str,
         }
         server = serve(tmp_path, workers, port, environ)
         try:
-            wait_for(lambda: buy(0), 40)
+            wait_until(lambda: buy(0))
             with ThreadPoolExecutor(4) as buyers:
                 for _ in range(KILLS):
                     answers = buyers.map(buy, range(CARTS // KILLS))
                     time.sleep(chance.uniform(0.1, 0.6))
                     chance.choice(psutil.Process(server.pid).children()).kill()
                     assert sum(answers)
-                    wait_for(lambda: buy(0), 40)
+                    wait_until(lambda: buy(0))
             newest = "SELECT max(id) FROM kpi_outbox"
-            wait_for(lambda: held(tmp_path, "SELECT cursor FROM kpi_cursor") == held(tmp_path, newest), 30)
+            wait_until(lambda: held(tmp_path, "SELECT cursor FROM kpi_cursor") == held(tmp_path, newest))
         finally:
             server.terminate()
-            server.wait(30)
+            server.wait(DEADLINE_S)
     expected = held(tmp_path, "SELECT sum(value) FROM kpi_outbox")
     assert held(tmp_path, "SELECT sum(total) FROM kpi_total") == expected
     store = Store.open(tmp_path / "backend")

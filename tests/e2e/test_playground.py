@@ -13,6 +13,7 @@ from sightline_demo.steps import s2_push
 from tests.console.desk import DESKTOP, PHONE
 from tests.e2e.shop import shop
 from tests.support.visitor import WAIT_MS, Visitor
+from tests.support.waiting import wait_until
 
 pytestmark = [pytest.mark.e2e, pytest.mark.browser]
 BASELINE_SLICES = 3  # the first and the last are incomplete
@@ -30,7 +31,7 @@ def context(tmp_path_factory):
         def has_baseline():
             return sum(count > 0 for _, count in context.query_backend("/demo")["kpi"]["points"]) >= BASELINE_SLICES
 
-        assert context.interrupt.wait_until(has_baseline, timeout=120, every=2)
+        wait_until(has_baseline, deadline_s=120)
         yield context
 
 

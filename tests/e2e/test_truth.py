@@ -20,6 +20,7 @@ from sightline_demo.supervisor import Supervisor
 from sightline_local.store import Store
 from tests.e2e import correlation, truth
 from tests.e2e.shop import Shop, log_lines, shop
+from tests.support.waiting import wait_until
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -91,16 +92,12 @@ def _just_before(line: Mapping[str, Any], moment: float) -> bool:
 
 
 def _wait_for_orders(running: Shop, count: int) -> None:
-    assert running.context.interrupt.wait_until(
-        lambda: traffic.totals(running.context)["orders"] >= count, timeout=RUN_WITHIN_S, every=2.0
-    )
+    wait_until(lambda: traffic.totals(running.context)["orders"] >= count, deadline_s=RUN_WITHIN_S)
 
 
 def _wait_for_shipments(running: Shop, count: int) -> None:
     """What the killed worker held is delivered again after a while."""
-    assert running.context.interrupt.wait_until(
-        lambda: truth.from_databases(running.folder / "data").fulfilled >= count, timeout=60, every=0.5
-    )
+    wait_until(lambda: truth.from_databases(running.folder / "data").fulfilled >= count)
 
 
 @pytest.mark.e2e
@@ -111,7 +108,7 @@ def test_the_demos_first_declined_card_is_counted_everywhere(tmp_path: Path) -> 
         load = running.start_load(20)
         # Another supervisor, because this load test may end by itself meanwhile.
         traffic.add_rare_visits(replace(running.context, supervisor=Supervisor("", running.context.interrupt)))
-        assert running.wait_for(load, 60) == 0
+        assert running.wait_for(load) == 0
         totals = traffic.totals(running.context)
         ledger = truth.from_ledger(totals)
         _wait_for_shipments(running, ledger.orders)

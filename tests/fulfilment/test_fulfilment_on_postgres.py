@@ -9,7 +9,8 @@ import pytest
 from sightline_fulfilment.app import create
 from tests.fulfilment.conftest import Worker
 from tests.support.redis import redis_server
-from tests.support.service import running, wait_for
+from tests.support.service import running
+from tests.support.waiting import wait_until
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -23,7 +24,7 @@ def test_a_redelivered_message_is_shipped_once(tmp_path: Path, postgres_url: str
                 worker = Worker(service, client)
                 for number in range(30):
                     worker.send(f"o{number}")
-                wait_for(worker.done, 20)
+                wait_until(worker.done)
         with running("fulfilment", create, tmp_path, redis_url=redis_url, database_url=postgres_url) as service:
             assert len(service.rows("SELECT * FROM shipment")) == 30
             assert service.kpis()["shop.orders.fulfilled",] == 30

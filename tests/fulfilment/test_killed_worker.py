@@ -11,7 +11,7 @@ import pytest
 
 from tests.support.process import process
 from tests.support.redis import redis_server
-from tests.support.service import wait_for
+from tests.support.waiting import DEADLINE_S, wait_until
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -22,7 +22,7 @@ ORDERS = 400
 
 
 def count(folder: Path, query: str) -> int:
-    connection = sqlite3.connect(folder / "fulfilment.db", timeout=10)
+    connection = sqlite3.connect(folder / "fulfilment.db", timeout=DEADLINE_S)
     try:
         return int(connection.execute(query).fetchone()[0])
     finally:
@@ -50,18 +50,18 @@ def test_a_kill_in_the_middle_ships_every_order_once(tmp_path: Path) -> None:
             for number in range(ORDERS):
                 pipe.xadd("orders.placed", {"order_id": f"o{number}", "cart_id": "c", "lines": "[]"})
             pipe.execute()
-            wait_for(lambda: count(tmp_path, "SELECT count(*) FROM shipment") > 20)
-            wait_for(lambda: frozen_in_the_middle(worker, client))
+            wait_until(lambda: count(tmp_path, "SELECT count(*) FROM shipment") > 20)
+            wait_until(lambda: frozen_in_the_middle(worker, client))
             worker.kill()
         shipped = count(tmp_path, "SELECT count(*) FROM shipment")
         assert 20 < shipped < ORDERS
         assert client.xpending("orders.placed", "fulfilment")["pending"] > 0
         with process("fulfilment", tmp_path, environ) as worker:
-            wait_for(lambda: count(tmp_path, "SELECT count(*) FROM shipment") > shipped + 20)
+            wait_until(lambda: count(tmp_path, "SELECT count(*) FROM shipment") > shipped + 20)
             worker.kill()
         with process("fulfilment", tmp_path, environ):
-            wait_for(lambda: count(tmp_path, "SELECT count(*) FROM shipment") == ORDERS, 30)
-            wait_for(lambda: client.xpending("orders.placed", "fulfilment")["pending"] == 0, 30)
+            wait_until(lambda: count(tmp_path, "SELECT count(*) FROM shipment") == ORDERS)
+            wait_until(lambda: client.xpending("orders.placed", "fulfilment")["pending"] == 0)
         assert count(tmp_path, "SELECT count(*) FROM shipment") == ORDERS
         assert count(tmp_path, "SELECT sum(value) FROM kpi_outbox WHERE name = 'shop.orders.fulfilled'") == ORDERS
         # What was sent on is what was counted: the relay drained the outbox before the process ended.

@@ -18,7 +18,8 @@ from sightline_telemetry.broker import Broker
 from sightline_telemetry.metric_checks import Checker
 from sightline_telemetry.metrics import Metrics
 from tests.support.redis import redis_server
-from tests.support.service import running, wait_for
+from tests.support.service import running
+from tests.support.waiting import wait_until
 
 
 def measure(peek):
@@ -61,7 +62,7 @@ def test_orders_wait_while_redis_is_dead_and_ship_when_it_returns_empty(tmp_path
     def empty_redis():
         with subprocess.Popen(arguments(tmp_path_factory.mktemp("redis"), socket_folder / "sock")) as server:
             try:
-                wait_for(lambda: is_available(broker))
+                wait_until(lambda: is_available(broker))
                 yield
             finally:
                 server.kill()
@@ -74,7 +75,7 @@ def test_orders_wait_while_redis_is_dead_and_ship_when_it_returns_empty(tmp_path
             assert measure(lambda: broker.peek(STREAM, GROUP)) == []
             with empty_redis():
                 assert relay.step() == 1
-                wait_for(lambda order=order: service.client.get(f"/shipments/{order}").status_code == 200)
+                wait_until(lambda order=order: service.client.get(f"/shipments/{order}").status_code == 200)
             assert measure(lambda: peek_outbox(database)) == [0]
         assert "background work failed" not in {line["message"] for line in service.lines()}
     database.dispose()

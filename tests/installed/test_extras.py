@@ -18,6 +18,7 @@ from sightline_core.installation import EXTRAS
 from sightline_core.shop_files import shop_path
 from tests.installed.versions import check_version
 from tests.support.paths import SIGHTLINE
+from tests.support.waiting import DEADLINE_S
 from tests.testing.billing_project import copy_billing
 
 pytestmark = pytest.mark.isolated
@@ -136,7 +137,7 @@ def test_the_console_comes_with_the_backend(tmp_path: Path) -> None:
     with subprocess.Popen(command, cwd=tmp_path, stdout=subprocess.PIPE, text=True) as backend:
         assert backend.stdout is not None
         address = json.loads(backend.stdout.readline())["api"]
-        with urllib.request.urlopen(f"{address}/console.js", timeout=10) as answer:  # noqa: S310 - our own address
+        with urllib.request.urlopen(f"{address}/console.js", timeout=DEADLINE_S) as answer:  # noqa: S310 - our own address
             assert len(answer.read()) > 10_000
         backend.terminate()
 

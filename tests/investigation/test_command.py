@@ -9,8 +9,9 @@ import pytest
 from sightline_core.cli import run
 from sightline_core.http_client import HttpClient
 from sightline_datadog import settings
-from tests.console.backend import running, until
+from tests.console.backend import running
 from tests.investigation.otlp_json import attributes, message, span
+from tests.support.waiting import wait_until
 
 pytestmark = pytest.mark.slow
 
@@ -43,7 +44,7 @@ def backend(tmp_path_factory):
         for body in write_requests(int(time.time()), 120, has_flag=True):
             headers = {"content-type": "application/json"}
             assert client.request("POST", f"{started.otlp}/v1/traces", body=body, headers=headers).ok
-        until(lambda: started.ask("/api/local/v1/traces?service=stock")["traces"])
+        wait_until(lambda: started.ask("/api/local/v1/traces?service=stock")["traces"])
         yield started
 
 

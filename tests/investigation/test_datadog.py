@@ -6,6 +6,8 @@ from datetime import UTC, datetime
 
 import pytest
 
+from tests.support.waiting import wait_until
+
 pytest.importorskip("starlette", reason="the extra `local` is not in this environment")
 
 from sightline_core.cli import run
@@ -15,7 +17,7 @@ from sightline_investigation.sources.datadog.alerts import find_values
 from sightline_investigation.sources.datadog.examples import find_app
 from sightline_investigation.sources.datadog.peers import choose_naming
 from sightline_local.store.arrow_batches import LogColumns, SpanColumns
-from tests.local.kit import add_log, add_span, running, until
+from tests.local.kit import add_log, add_span, running
 from tests.slo.backend import Proxy, Said
 
 pytestmark = pytest.mark.slow
@@ -125,7 +127,7 @@ def backend(tmp_path_factory):
             body = {"name": name, "type": kind, "query": query % found.ids}
             body["tags"] = ["part:failures"] if name == "guard" else []
             found.ids[name] = found.api("POST", "/api/v1/monitor", body)["id"]
-        until(lambda: {each["overall_state"] for each in found.api("GET", "/api/v1/monitor")} == {"Alert"}, 60)
+        wait_until(lambda: {each["overall_state"] for each in found.api("GET", "/api/v1/monitor")} == {"Alert"})
         yield found
 
 

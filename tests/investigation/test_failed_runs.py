@@ -6,6 +6,8 @@ from dataclasses import replace
 
 import pytest
 
+from tests.support.waiting import wait_until
+
 pytest.importorskip("starlette", reason="the extra `local` is not in this environment")
 
 from sightline_investigation.journeys.questions import add_failed_run, choose_period, name_journeys
@@ -25,7 +27,7 @@ from sightline_investigation.sources import datadog, files, local
 from sightline_investigation.watch.watcher import connect
 from sightline_local.store.arrow_batches import SpanColumns
 from tests.investigation import otlp_json
-from tests.local.kit import add_span, running, until
+from tests.local.kit import add_span, running
 from tests.local.run_records import record, step
 from tests.slo.backend import Proxy, Said
 from tests.support.tables import table
@@ -137,7 +139,7 @@ def backend(tmp_path_factory):
             body = {"name": name, "type": "query alert", "query": query, "tags": [*tags, *PAGE, "severity:page"]}
             found.ids[name] = found.api("POST", "/api/v1/monitor", body)["id"]
         found.store.flush()
-        until(lambda: {row["overall_state"] for row in found.api("GET", "/api/v1/monitor")} == {"Alert"}, 60)
+        wait_until(lambda: {row["overall_state"] for row in found.api("GET", "/api/v1/monitor")} == {"Alert"})
         yield found
 
 

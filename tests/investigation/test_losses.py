@@ -15,6 +15,7 @@ from sightline_investigation.losses import add_losses, describe_loss
 from sightline_investigation.model import Gap, Loss, Report, Window
 from sightline_investigation.sources.datadog import kpis as datadog
 from tests.support.tables import table
+from tests.support.waiting import DEADLINE_S
 
 REPORT = Report("cause", "prod", Window(600_000, 780_000), Window(0, 600_000), missing=(Gap("logs", "none"),))
 USUAL = [21] * 60
@@ -125,7 +126,7 @@ def test_a_server_that_hangs_does_not_hold_up_the_answer(monkeypatch):
     released = threading.Event()
 
     def request(*_, **__):
-        released.wait(30)
+        released.wait(DEADLINE_S)
         raise SightlineError("late")
 
     monkeypatch.setattr(datadog, "MAX_WAIT_S", 0.01)

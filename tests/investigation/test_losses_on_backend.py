@@ -5,12 +5,14 @@ import time
 
 import pytest
 
+from tests.support.waiting import wait_until
+
 pytest.importorskip("starlette", reason="the extra `local` is not in this environment")
 
 from sightline_core.cli import run
 from sightline_investigation.watch.watcher import connect
 from sightline_local.store.arrow_batches import SpanColumns
-from tests.local.kit import add_span, running, until
+from tests.local.kit import add_span, running
 
 pytestmark = pytest.mark.slow
 SPEC = """\
@@ -55,7 +57,7 @@ def backend(tmp_path_factory):
         store_outage(found.store, int(time.time()) // 30 * 30 - 270)
         patch.setenv("DD_HOST", found.addresses["api"])
         assert run(["slo", "push", str(folder / "web.yaml"), "--project", "shop", "--yes"]) == 0
-        until(lambda: {each["overall_state"] for each in found.api("GET", "/api/v1/monitor")} == {"Alert"}, 60)
+        wait_until(lambda: {each["overall_state"] for each in found.api("GET", "/api/v1/monitor")} == {"Alert"})
         yield found
 
 

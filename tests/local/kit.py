@@ -6,7 +6,6 @@ import asyncio
 import contextlib
 import queue
 import threading
-import time
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
@@ -16,6 +15,7 @@ import urllib3
 from sightline_datadog.evaluate.source import SumRequest
 from sightline_datadog.query import parse_metric_query, tree
 from sightline_local.server import Settings, serve
+from tests.support.waiting import DEADLINE_S
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
@@ -100,14 +100,6 @@ def add_log(columns: LogColumns, **values: Any) -> None:
         getattr(columns, name).append(value)
 
 
-def until(true: Callable[[], object], timeout_s: float = 10.0) -> None:
-    """Wait until something holds."""
-    end = time.monotonic() + timeout_s
-    while not true():
-        assert time.monotonic() < end, "it never came true"
-        time.sleep(0.01)
-
-
 class Running:
     """The whole backend, as `sightline local serve` assembles it, on free ports."""
 
@@ -126,7 +118,13 @@ class Running:
         """Send a request to one of `api`, `agent`, `otlp`; header names have underscores for dashes."""
         named = {key.replace("_", "-"): value for key, value in headers.items()}
         return self._pool.request(
-            method, self.addresses[app] + path, body=body, headers=named, retries=False, redirect=False, timeout=30
+            method,
+            self.addresses[app] + path,
+            body=body,
+            headers=named,
+            retries=False,
+            redirect=False,
+            timeout=DEADLINE_S,
         )
 
     def api(self, method: str, path: str, body: Any = None) -> Any:
@@ -170,7 +168,7 @@ def running(directory: Path, **options: Any) -> Iterator[Running]:
 
     thread = threading.Thread(target=run)
     thread.start()
-    answer = told.get(timeout=20)
+    answer = told.get(timeout=DEADLINE_S)
     if isinstance(answer, BaseException):
         raise answer
     found = Running(*answer)
@@ -179,6 +177,6 @@ def running(directory: Path, **options: Any) -> Iterator[Running]:
     finally:
         found.close()
         stop[0]()
-        thread.join(20)
+        thread.join(DEADLINE_S)
         assert not thread.is_alive()
         assert told.empty(), told.get()

@@ -14,6 +14,8 @@ from types import SimpleNamespace
 import pytest
 from opentelemetry.proto.collector.metrics.v1.metrics_service_pb2 import ExportMetricsServiceRequest as Request
 
+from tests.support.waiting import wait_until
+
 pytest.importorskip("structlog", reason="the extra `telemetry` is not installed")
 from werkzeug import Response
 
@@ -26,7 +28,7 @@ from sightline_telemetry.kpi_otlp import OtlpKpiTransport
 from sightline_telemetry.meters.dogstatsd import DogstatsdMeter
 from sightline_telemetry.meters.otel import OtelMeter
 from sightline_telemetry.settings import Settings
-from tests.local.kit import Clock, query, total, until
+from tests.local.kit import Clock, query, total
 from tests.support.mock_server import MockServer
 
 ANSWERS = Path(__file__).parent / "agent_translator" / "answers.json"
@@ -201,4 +203,4 @@ def test_gauge(backend, name, monkeypatch, meter_type, preference):
     meter = OtelMeter(settings, "one") if meter_type is OtelMeter else DogstatsdMeter(settings)
     meter.emit(signals.INSTRUMENTS["shop.orders.queue.age"], 12.5, {})
     meter.shutdown(5)
-    until(lambda: total(backend.store, f"min:shop.orders.queue.age{{service:{name}}}") == 12.5)
+    wait_until(lambda: total(backend.store, f"min:shop.orders.queue.age{{service:{name}}}") == 12.5)

@@ -5,8 +5,9 @@ import time
 import pytest
 
 from sightline_local.web.alert_groups import Investigator
-from tests.local.kit import running, until
+from tests.local.kit import running
 from tests.local.test_reads import MS, write
+from tests.support.waiting import wait_until
 
 pytestmark = pytest.mark.slow
 API = "/api/local/v1"
@@ -30,7 +31,7 @@ def backend(tmp_path_factory):
         for name, query in MONITORS.items():
             tags = ["sightline_project:web", f"slo:{name}"]
             found.api("POST", "/api/v1/monitor", {"name": name, "type": "query alert", "query": query, "tags": tags})
-        until(lambda: {row["state"] for row in found.api("GET", f"{API}/monitors")["monitors"]} == {"ALERT"})
+        wait_until(lambda: {row["state"] for row in found.api("GET", f"{API}/monitors")["monitors"]} == {"ALERT"})
         yield found
 
 
@@ -51,7 +52,7 @@ def test_a_firing_monitor_is_never_unchanged(backend, questions):
     """Also if it is on another metric, and if it began before or after the range."""
     tail, balancer = sorted(backend.api("GET", f"{API}/monitors")["monitors"], key=lambda row: row["id"])
     since = max(tail["since"], balancer["since"])
-    until(lambda: time.time() * 1000 > since + 2000)
+    wait_until(lambda: time.time() * 1000 > since + 2000)
     earlier = f"from={since - 90_000}&to={since - 30_000}"
     assert backend.api("GET", f"{API}/investigation?service=web&{earlier}")["verdict"] == "unchanged"
     for query in (f"monitor={balancer['id']}&{earlier}", f"from={since + 1}", f"monitor={tail['id']}&from={since + 1}"):

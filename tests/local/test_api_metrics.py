@@ -10,7 +10,8 @@ import pytest
 from sightline_local.metric_metadata import guess_unit
 from sightline_local.store.arrow_batches import SpanColumns
 from tests.local.datadog_client import Client
-from tests.local.kit import add_span, running, until
+from tests.local.kit import add_span, running
+from tests.support.waiting import wait_until
 
 COUNT, GAUGE = 1, 3
 
@@ -134,7 +135,7 @@ def test_a_monitor_has_its_groups_history_and_incident(backend):
     query = "sum(last_10m):sum:invoices.sent{*} by {service}.as_count() > 50"
     created = backend.api("POST", "/api/v1/monitor", {"name": "Many", "type": "query alert", "query": query})
     path = f"/api/local/v1/monitors/{created['id']}"
-    until(lambda: backend.api("GET", path)["state"] == "ALERT")
+    wait_until(lambda: backend.api("GET", path)["state"] == "ALERT")
     groups = backend.api("GET", path)["groups"]
     assert [(group["evidence"]["service"], group["measurement"]["value"]) for group in groups] == [
         ("portal", 90),
@@ -157,7 +158,7 @@ def test_several_queries_in_one_request_and_top(backend):
 def test_a_guarded_alert_is_an_incident_and_its_parts_are_not(backend):
     def create(**body):
         created = backend.api("POST", "/api/v1/monitor", {"name": "Guarded", **body})["id"]
-        until(lambda: backend.api("GET", f"/api/local/v1/monitors/{created}")["state"] == "ALERT")
+        wait_until(lambda: backend.api("GET", f"/api/local/v1/monitors/{created}")["state"] == "ALERT")
         return created
 
     def list_alerts():
@@ -179,6 +180,6 @@ def test_an_slo_lists_its_alert_on_traffic_but_not_that_of_another_project(backe
     for name, own in {"Own": tags, "Part": [*tags, "part:events"], "Other": [tags[0], "sightline_project:dev"]}.items():
         body = {"name": name, "type": "query alert", "query": f"sum(last_10m):{count} < 1000000", "tags": own}
         path = f"/api/local/v1/monitors/{backend.api('POST', '/api/v1/monitor', body)['id']}"
-        until(lambda path=path: backend.api("GET", path)["state"] == "ALERT")
+        wait_until(lambda path=path: backend.api("GET", path)["state"] == "ALERT")
     for query in ("", f"?id={created['id']}"):
         assert [row["alerting"] for row in backend.api("GET", f"/api/local/v1/slos{query}")["slos"]] == [["Own"]]

@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 import subprocess
 import threading
+import time
 from collections import Counter
 from functools import partial
 from typing import TYPE_CHECKING
@@ -21,8 +22,9 @@ from sightline_datadog.sync.plan import plan
 from sightline_datadog.sync.remote import read_remote
 from sightline_datadog.transport import ClientTransport
 from tests.datadog import mixed
-from tests.local.kit import Running, running, until
+from tests.local.kit import Running, running
 from tests.support.paths import SIGHTLINE
+from tests.support.waiting import wait_until
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
@@ -134,7 +136,7 @@ def test_a_process_that_dies_at_any_request_is_completed_by_the_next(backend: Ru
         with pytest.raises(Killed):
             applied(mortal)
         # What a dead process had sent already still arrives; nobody starts the next one faster than that.
-        until(mortal.silent)
+        wait_until(mortal.silent)
         assert not any(each.error for each in applied(CrashingTransport(backend.addresses["api"])))
         holds_each_once(backend)
 
@@ -188,7 +190,8 @@ def test_a_repeatedly_killed_apply_completes(tmp_path: Path) -> None:
         for count in range(12, 48, 6):
             backend.api("PUT", "/api/local/v1/faults", {"faults": [COUNTED], "latency": "recorded"})
             process = subprocess.Popen(command, env=environ, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
-            until(partial(_has_asked, backend, count, process))
+            # Short pauses, so that the kill comes right after that request.
+            wait_until(partial(_has_asked, backend, count, process), pause=lambda _: time.sleep(0.01))
             process.kill()
             process.wait()
         backend.api("PUT", "/api/local/v1/faults", {"faults": []})

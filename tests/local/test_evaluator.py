@@ -17,8 +17,9 @@ from sightline_local.evaluator.webhook import Webhook
 from sightline_local.evaluator.webhook_payload import Notification
 from tests.core.http_server import refusing
 from tests.local import examples
-from tests.local.kit import NOW, until
+from tests.local.kit import NOW
 from tests.support.socket_server import RawHandler, serve_handler
+from tests.support.waiting import wait_until
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -313,7 +314,7 @@ def test_webhooks_are_sent_in_order_and_retried(world: World) -> None:
         webhook = Webhook(url, world.group_states, pause=lambda _: None)
         for number in (1, 2):
             webhook(told(number))
-        until(lambda: len(received) == 4)
+        wait_until(lambda: len(received) == 4)
         webhook.stop()
     assert [each["alert_id"] for each in received] == ["1", "1", "1", "2"]
     assert received[-1] | {"date": 0} == {

@@ -8,8 +8,9 @@ from sightline_investigation.model import Gap, Question
 from sightline_investigation.spans import comparison
 from sightline_local.reads.investigation import compare_stored
 from sightline_local.store.arrow_batches import SpanColumns
-from tests.local.kit import NOW, add_span, running, until
+from tests.local.kit import NOW, add_span, running
 from tests.local.test_reads import MS, chain, write
+from tests.support.waiting import wait_until
 
 pytestmark = pytest.mark.slow
 API = "/api/local/v1"
@@ -41,7 +42,7 @@ def backend(tmp_path_factory):
         found.store.flush()
         query = "sum(last_10m):sum:failed{service:web} by {env,http.route}.as_count() > 1"
         found.api("POST", "/api/v1/monitor", {"name": "Failing", "type": "query alert", "query": query})
-        until(lambda: found.api("GET", f"{API}/monitors")["monitors"][0]["state"] == "ALERT")
+        wait_until(lambda: found.api("GET", f"{API}/monitors")["monitors"][0]["state"] == "ALERT")
         yield found
 
 

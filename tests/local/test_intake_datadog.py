@@ -17,7 +17,8 @@ import pytest
 import zstandard
 from datadog.dogstatsd import DogStatsd
 
-from tests.local.kit import running, total, until
+from tests.local.kit import running, total
+from tests.support.waiting import wait_until
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -75,7 +76,7 @@ def test_datadogs_client_is_understood(both: Running, kind: str) -> None:
             sender.set("users", user, tags=tags)
         sender.event(f"Deployed {kind}", "version 2", alert_type="warning", tags=tags)
         sender.service_check("db", 2, tags=tags, message="gone")
-    until(lambda: both.counters[counter]["received"] == before["received"] + 19)
+    wait_until(lambda: both.counters[counter]["received"] == before["received"] + 19)
     assert both.counters[counter]["stored"] == before["stored"] + 19
     assert total(both.store, f"sum:carts{{by:{kind}}}.as_count()") == 20
     assert total(both.store, f"sum:lasted{{by:{kind}}}") == pytest.approx(0.6)
@@ -90,7 +91,7 @@ def test_a_count_with_its_own_time_replaces(both: Running) -> None:
     with client(both, "uds") as sender:
         for value in (3, 3, 5):
             sender.count_with_timestamp("paid", value, at, tags=["env:demo"])
-    until(lambda: both.counters["dogstatsd.uds"]["received"] == before + 3)
+    wait_until(lambda: both.counters["dogstatsd.uds"]["received"] == before + 3)
     assert total(both.store, "sum:paid{*}.as_count()") == 5
 
 
@@ -114,7 +115,7 @@ def test_garbage_on_a_socket_is_counted_and_the_next_line_is_read(both: Running,
         for data in GARBAGE:
             sender.sendto(data, where)
         sender.sendto(f"alive.{kind}:1|c".encode(), where)
-    until(lambda: total(both.store, f"sum:alive.{kind}{{*}}") == 1)
+    wait_until(lambda: total(both.store, f"sum:alive.{kind}{{*}}") == 1)
     after = both.counters[counter]
     assert after["rejected"] - before["rejected"] >= len(GARBAGE) - 3
     assert after["received"] == after["stored"] + after["dropped"] + after["rejected"]
@@ -133,11 +134,11 @@ def test_a_datagram_that_breaks_the_parser_does_not_end_the_reading(
     with monkeypatch.context() as patch, client(both, kind) as sender:
         patch.setattr("sightline_local.intake.dogstatsd.Dogstatsd._metric", broken)
         sender.increment("carts")
-        until(lambda: both.counters[f"dogstatsd.{kind}"]["rejected"] == before + 1)
+        wait_until(lambda: both.counters[f"dogstatsd.{kind}"]["rejected"] == before + 1)
     assert "nobody foresaw it" in caplog.text
     with client(both, kind) as sender:
         sender.increment(f"after.{kind}")
-    until(lambda: total(both.store, f"sum:after.{kind}{{*}}") == 1)
+    wait_until(lambda: total(both.store, f"sum:after.{kind}{{*}}") == 1)
 
 
 def test_garbage_in_a_followed_file_is_a_message(both: Running) -> None:
@@ -153,7 +154,7 @@ def test_garbage_in_a_followed_file_is_a_message(both: Running) -> None:
         b'{"message":"last"}',
     ]
     path.write_bytes(b"\n".join(lines) + b"\n")
-    until(lambda: both.count("logs", "service = 'shop' AND message = 'last'") == 1)
+    wait_until(lambda: both.count("logs", "service = 'shop' AND message = 'last'") == 1)
     assert both.count("logs", "service = 'shop'") == 5
     assert both.counters["tail.logs"]["rejected"] >= 1
 

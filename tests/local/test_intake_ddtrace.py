@@ -15,8 +15,9 @@ import orjson
 import pytest
 
 from tests.local import examples
-from tests.local.kit import total, until
+from tests.local.kit import total
 from tests.support.versions import is_older
+from tests.support.waiting import wait_until
 
 if TYPE_CHECKING:
     from tests.local.kit import Running
@@ -70,7 +71,7 @@ def test_ddtrace_sends_unchanged(backend: Running, version: str) -> None:
 @pytest.mark.slow
 def test_client_statistics_are_not_counted_twice(backend: Running) -> None:
     shop(backend, "counted", DD_TRACE_STATS_COMPUTATION_ENABLED="true")
-    until(lambda: total(backend.store, "sum:trace.flask.request.hits{service:counted}"))
+    wait_until(lambda: total(backend.store, "sum:trace.flask.request.hits{service:counted}"))
     assert total(backend.store, "sum:trace.flask.request.hits{service:counted}") == 5
     assert total(backend.store, "count:trace.flask.request{service:counted}") == pytest.approx(5)
 

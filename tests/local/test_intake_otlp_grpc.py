@@ -26,6 +26,7 @@ from sightline_local.store.writer import Writer
 from tests.local.kit import running, total
 from tests.support.servers import ports
 from tests.support.versions import is_older
+from tests.support.waiting import DEADLINE_S
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -70,7 +71,7 @@ def call(backend: Running, body: bytes) -> grpc.StatusCode:
     """Send a request of bytes and return its status."""
     with grpc.insecure_channel(backend.addresses["otlp_grpc"].removeprefix("http://")) as channel:
         try:
-            channel.unary_unary(EXPORT)(body, timeout=10)
+            channel.unary_unary(EXPORT)(body, timeout=DEADLINE_S)
         except grpc.RpcError as error:
             return error.code()
     return grpc.StatusCode.OK

@@ -9,8 +9,9 @@ from sightline_datadog.evaluate.states import GroupState, Notification, Occasion
 from sightline_local.evaluator.webhook_payload import render_notification
 from sightline_local.web.links import find_page
 from tests.local import examples
-from tests.local.kit import running, until
+from tests.local.kit import running
 from tests.support.socket_server import RawHandler, serve_handler
+from tests.support.waiting import wait_until
 
 TRACE = "6b39" * 8
 PAGES = {
@@ -93,7 +94,7 @@ def test_only_addressed_notifications_arrive_and_their_links_open_with_the_cooki
         backend.store.flush()
         for name, message in (("nobody", "Only a state."), ("routed", "A page."), ("handle", "A page. @here")):
             send("POST", "/api/v1/monitor", examples.monitor(name=name, message=message, tags=[f"team:{name}"]))
-        until(lambda: any(post["title"].endswith("handle") for post in received))
+        wait_until(lambda: any(post["title"].endswith("handle") for post in received))
         assert [post["recipients"] for post in received] == [["@slack-a"], ["@here"]]
         path = received[0]["link"].removeprefix(backend.addresses["api"])
         assert send("GET", path).headers["location"] == f"/#/monitors/{received[0]['alert_id']}"

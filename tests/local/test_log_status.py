@@ -14,7 +14,7 @@ from sightline_local.intake.log_files import Tail
 from sightline_local.reads.logs import LogFilter, find_logs
 from sightline_local.store.arrow_batches import LogColumns
 from sightline_local.store.hidden_levels import MAX_KINDS, HiddenLevel, HiddenLevels
-from tests.local.kit import until
+from tests.support.waiting import wait_until
 
 
 @pytest.fixture
@@ -84,7 +84,7 @@ def test_tags_do_not_change_the_status_of_events(backend, service):
     backend.api("POST", "/api/v1/events", {"title": "a", "text": "b", "alert_type": "error", "tags": tags})
     with socket.socket(type=socket.SOCK_DGRAM) as sender:
         sender.sendto(f"_e{{1,1}}:a|b|t:error|#{','.join(tags)}".encode(), ("127.0.0.1", backend.port("dogstatsd")))
-    until(lambda: backend.count("logs", f"service = '{service}'") == 2)
+    wait_until(lambda: backend.count("logs", f"service = '{service}'") == 2)
     assert read_stored(backend, service) == (["error", "error"], [])
 
 

@@ -16,8 +16,8 @@ import pytest
 import urllib3
 
 from tests.local import examples
-from tests.local.kit import until
 from tests.support.paths import SIGHTLINE
+from tests.support.waiting import DEADLINE_S, wait_until
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -34,7 +34,6 @@ class Process:
     """`sightline local serve`."""
 
     def __init__(self, data: Path, **options: Any) -> None:
-        begun = time.monotonic()
         self.process = subprocess.Popen(
             command(data), stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True, **options
         )
@@ -42,17 +41,16 @@ class Process:
         line = self.process.stdout.readline()
         assert line, self.ended()
         self.addresses: dict[str, Any] = json.loads(line)
-        self.start_s = time.monotonic() - begun
         self.pool = urllib3.PoolManager(maxsize=4)
 
     def send(self, app: str, method: str, path: str, body: bytes = b"") -> urllib3.BaseHTTPResponse:
-        return self.pool.request(method, self.addresses[app] + path, body=body, retries=False, timeout=30)
+        return self.pool.request(method, self.addresses[app] + path, body=body, retries=False, timeout=DEADLINE_S)
 
     def get(self, path: str) -> Any:
         return json.loads(self.send("api", "GET", path).data)
 
     def ended(self) -> str:
-        _, errors = self.process.communicate(timeout=30)
+        _, errors = self.process.communicate(timeout=DEADLINE_S)
         return str(errors)
 
 
@@ -86,16 +84,16 @@ def test_a_kill_loses_nothing_that_was_flushed_and_reopening_is_quick(tmp_path: 
         senders = [threading.Thread(target=fill, args=(range(at, 400, 2),)) for at in (1, 2)]
         for sender in senders:
             sender.start()
-        until(lambda: len(acknowledged) > 60)
+        wait_until(lambda: len(acknowledged) > 60)
         # What a reader sees is committed; every trace that was acknowledged by now is, a little later.
         flushed = list(acknowledged)
-        until(
+        wait_until(
             lambda: all(first.send("api", "GET", f"/api/local/v1/traces/{each}").status == 200 for each in flushed[-4:])
         )
         first.process.send_signal(signal.SIGKILL)
         for sender in senders:
             sender.join()
-        assert first.process.wait(10) == -signal.SIGKILL
+        assert first.process.wait(DEADLINE_S) == -signal.SIGKILL
     with process(tmp_path) as second:
         for number in flushed:
             assert len(second.get(f"/api/local/v1/traces/{number}")["spans"]) == 200
@@ -107,7 +105,7 @@ def test_a_kill_loses_nothing_that_was_flushed_and_reopening_is_quick(tmp_path: 
 def test_a_second_process_names_the_lock_holder(tmp_path: Path) -> None:
     """It exits with 2, and the first keeps running."""
     with process(tmp_path) as first:
-        done = subprocess.run(command(tmp_path), check=False, capture_output=True, text=True, timeout=30)
+        done = subprocess.run(command(tmp_path), check=False, capture_output=True, text=True, timeout=DEADLINE_S)
         assert done.returncode == 2
         assert f"process {first.process.pid}" in done.stderr
         assert "--data" in done.stderr
@@ -119,7 +117,7 @@ def test_a_second_process_names_the_lock_holder(tmp_path: Path) -> None:
 def test_a_corrupt_file_fails_the_start_with_advice(tmp_path: Path, name: str) -> None:
     """Path, reason and advice instead of a traceback."""
     (tmp_path / name).write_bytes(b"this is no database" * 1000)
-    done = subprocess.run(command(tmp_path), check=False, capture_output=True, text=True, timeout=30)
+    done = subprocess.run(command(tmp_path), check=False, capture_output=True, text=True, timeout=DEADLINE_S)
     assert (done.returncode, done.stdout) == (2, "")
     assert name in done.stderr
     assert "help" in done.stderr
@@ -148,7 +146,7 @@ def test_a_full_disk_is_reported_and_loses_nothing(tmp_path: Path) -> None:
         assert (health.status, b"File too large" in health.data) == (503, True)
         assert found.get("/api/local/v1/traces")["traces"] is not None
         resource.prlimit(found.process.pid, resource.RLIMIT_FSIZE, (resource.RLIM_INFINITY, resource.RLIM_INFINITY))
-        until(lambda: found.send("api", "GET", "/healthz").status == 200)
+        wait_until(lambda: found.send("api", "GET", "/healthz").status == 200)
         counter = found.get("/api/local/v1/counters")["protocols"]["ddtrace.v0.4"]
         assert (counter["stored"], counter["dropped"]) == (acknowledged * 5000, refused * 5000)
 
@@ -157,7 +155,7 @@ def test_a_full_disk_is_reported_and_loses_nothing(tmp_path: Path) -> None:
             asked = f"/api/v1/query?query=sum:trace.flask.request.hits{{*}}.as_count()&from={now - 3600}&to={now + 60}"
             return int(sum(value for each in found.get(asked)["series"] for _, value in each["pointlist"]))
 
-        until(lambda: stored() == acknowledged * 5000)
+        wait_until(lambda: stored() == acknowledged * 5000)
 
 
 @pytest.mark.slow
@@ -166,7 +164,7 @@ def test_sigterm_writes_what_is_left_and_ends_with_success(tmp_path: Path) -> No
     with process(tmp_path) as first:
         assert first.send("agent", "PUT", "/v0.4/traces", examples.v04(examples.v04_span(trace_id=31))).status == 200
         first.process.terminate()
-        assert first.process.wait(20) == 0
+        assert first.process.wait(DEADLINE_S) == 0
     with process(tmp_path) as second:
         assert len(second.get("/api/local/v1/traces/31")["spans"]) == 1
 
@@ -175,7 +173,9 @@ def test_sigterm_writes_what_is_left_and_ends_with_success(tmp_path: Path) -> No
 def test_an_unusable_directory_is_an_error_with_advice(tmp_path: Path) -> None:
     """A file has the directory's name."""
     (tmp_path / "file").write_text("")
-    done = subprocess.run(command(tmp_path / "file" / "data"), check=False, capture_output=True, text=True, timeout=30)
+    done = subprocess.run(
+        command(tmp_path / "file" / "data"), check=False, capture_output=True, text=True, timeout=DEADLINE_S
+    )
     assert done.returncode == 2
     assert "cannot use the data directory" in done.stderr
     assert "Traceback" not in done.stderr

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import time
+from types import SimpleNamespace
 from typing import TYPE_CHECKING, Any
 
 import pytest
@@ -24,6 +25,18 @@ MONITORS = "/api/v1/monitor"
 def api(backend: Running) -> Iterator[Running]:
     yield backend
     ask(backend)
+
+
+@pytest.fixture
+def delays(monkeypatch: pytest.MonkeyPatch) -> list[float]:
+    """The seconds for which the API holds responses back; they do not pass."""
+    asked: list[float] = []
+
+    async def sleep(seconds: float) -> None:
+        asked.append(seconds)
+
+    monkeypatch.setattr("sightline_local.api.rate_limits.asyncio", SimpleNamespace(sleep=sleep))
+    return asked
 
 
 def ask(backend: Running, *faults: dict[str, Any]) -> None:
@@ -51,13 +64,14 @@ def test_429_has_a_relative_or_absolute_reset(api: Running) -> None:
         {"kind": "429", "path": MONITORS, "seconds": 0.5},
         {"kind": "429-epoch", "path": MONITORS, "seconds": 2},
     )
+    before = time.time()
     first, second, third = (api.send("api", "GET", MONITORS) for _ in range(3))
     assert [first.status, second.status, third.status] == [429, 429, 200]
     assert first.headers["X-RateLimit-Reset"] == "0.5"
-    assert 0 < int(second.headers["X-RateLimit-Reset"]) - time.time() <= 4
+    assert before < int(second.headers["X-RateLimit-Reset"]) <= time.time() + 4
     ask(api, {"kind": "429-epoch", "path": MONITORS, "seconds": 20.5})
     # The header is written in whole milliseconds, rounded.
-    assert 0 < float(api.send("api", "GET", MONITORS).headers["X-RateLimit-Reset"]) - time.time() <= 20.501
+    assert before + 20 < float(api.send("api", "GET", MONITORS).headers["X-RateLimit-Reset"]) <= time.time() + 20.501
 
 
 def test_502_before_or_after_processing(api: Running) -> None:
@@ -71,7 +85,7 @@ def test_502_before_or_after_processing(api: Running) -> None:
     assert (len(named(api, "passed")), len(named(api, "lost"))) == (1, 0)
 
 
-def test_overload_slowness_and_a_cut_connection(api: Running) -> None:
+def test_overload_slowness_and_a_cut_connection(api: Running, delays: list[float]) -> None:
     """512 is answered at once, a slow answer comes late, a cut one not at all."""
     ask(
         api,
@@ -80,9 +94,8 @@ def test_overload_slowness_and_a_cut_connection(api: Running) -> None:
         {"kind": "cut", "path": MONITORS},
     )
     assert api.send("api", "GET", MONITORS).status == 512
-    start = time.monotonic()
     assert api.send("api", "GET", MONITORS).status == 200
-    assert time.monotonic() - start >= 0.3
+    assert delays == [0.3]
     with pytest.raises(urllib3.exceptions.HTTPError):
         api.send("api", "GET", MONITORS)
 
@@ -116,12 +129,12 @@ def test_a_pattern_takes_the_whole_path(api: Running) -> None:
     assert api.api("GET", "/api/local/v1/faults")["faults"][1]["times"] == 0
 
 
-def test_responses_are_delayed_by_the_recorded_latency(api: Running) -> None:
+def test_responses_are_delayed_by_the_recorded_latency(api: Running, delays: list[float]) -> None:
     put = {"faults": [], "latency": "recorded"}
     assert api.api("PUT", "/api/local/v1/faults", put) == put
-    start = time.monotonic()
     api.api("GET", MONITORS)
-    assert time.monotonic() - start >= recorded_s("GET", MONITORS) > 0.1
+    assert delays == [recorded_s("GET", MONITORS)]
+    assert delays[0] > 0.1
     assert recorded_s("POST", f"{MONITORS}/1/validate") < recorded_s("POST", MONITORS)
     assert recorded_s("GET", "/api/v1/slo/abc") != recorded_s("GET", "/api/v1/slo/correction/abc")
 

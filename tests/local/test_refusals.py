@@ -13,6 +13,7 @@ from sightline_datadog.documents import Kind
 from sightline_datadog.sync.endpoints import ENDPOINTS
 from tests.datadog.refusals import GROUPED, REFUSALS, SIZE, dashboard, monitor, slo
 from tests.local.kit import running
+from tests.support.waiting import wait_until
 
 MONITORS = "/api/v1/monitor"
 
@@ -120,10 +121,7 @@ def test_a_stored_monitor_outlives_a_new_rule(tmp_path, change):
         backend.api(
             "POST", "/api/v1/check_run", [{"check": "queue.up", "status": 2, "timestamp": points[0][0], **sent}]
         )
-        deadline = time.monotonic() + 30
-        while backend.api("GET", own)["overall_state"] != "Alert":
-            assert time.monotonic() < deadline
-            time.sleep(0.05)
+        wait_until(lambda: backend.api("GET", own)["overall_state"] == "Alert")
         muted = backend.api("PUT", own, {"options": stored["options"] | {"silenced": {"*": None}}})
         assert (muted["options"]["silenced"], muted["query"]) == ({"*": None}, stored["query"])
         backend.api("POST", "/api/v1/downtime", {"scope": ["*"], "monitor_id": int(number)})

@@ -20,6 +20,7 @@ from sightline_local.store.arrow_batches import LogColumns, SpanColumns
 from sightline_local.store.metric_writer import SliceWriter
 from sightline_local.store.writer import QUEUE_ROWS
 from tests.local.kit import NOW, Clock, add_log, add_span, total
+from tests.support.waiting import DEADLINE_S
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -134,10 +135,10 @@ def test_a_full_store_refuses_and_keeps_what_it_took(store: Store) -> None:
 
     def stuck(_: Any) -> None:
         writing.set()
-        go_on.wait(10)
+        go_on.wait(DEADLINE_S)
 
     store._writer.run_job(stuck)
-    assert writing.wait(5)
+    assert writing.wait(DEADLINE_S)
     half = spans(QUEUE_ROWS // 2)
     assert [store.offer_spans(half) for _ in range(3)] == [True, True, False]
     assert not store.has_room(1)

@@ -12,7 +12,8 @@ from sightline_dashboards.widgets import value
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_local.api.query_series import SCALAR_GRID, compute_formula
 from sightline_local.web.markdown import render_markdown
-from tests.console.backend import running, until
+from tests.console.backend import running
+from tests.support.waiting import wait_until
 
 
 def test_markdown_has_only_harmless_tags():
@@ -62,7 +63,7 @@ def test_lists_are_searched_and_sorted_before_their_limit(server):
 
     server.logs([{"ddsource": "nginx", "hostname": "a", "status": "warn", "ms": ms} for ms in [None, *range(60)]])
     server.ask("/api/v1/events", {"title": "Deploy", "text": "v2", "source_type_name": "jenkins"})
-    until(lambda: find(source="event_stream")["total"])
+    wait_until(lambda: find(source="event_stream")["total"])
     for order, first in [("asc", 0), ("desc", 59)]:
         found = find(query="source:nginx status:warn", sort="@ms", order=order, column=["host", "@ms"])
         assert (found["total"], len(found["rows"]), found["rows"][0]) == (61, 50, ["a", first])
@@ -78,11 +79,11 @@ def test_percentiles_cover_the_whole_window(server):
     """The average of the two minutes' percentiles would be 5, and their maximum 9."""
     now = int(time.time())
     server.distribution("latency", [], [(now - 200, [1] * 999), (now - 100, [9])])
-    until(lambda: server.ask("/api/v1/query?query=max:latency{*}")["series"])
+    wait_until(lambda: server.ask("/api/v1/query?query=max:latency{*}")["series"])
     (request,) = value("Latency", {"slowest": "p99.9:latency{*}"}, "slowest").definition["requests"]
     attributes = {"from": (now - 300) * 1000, "to": now * 1000, "queries": request["queries"]}
     found = server.ask("/api/v2/query/scalar", {"data": {"type": "scalar_request", "attributes": attributes}})
     assert found["data"]["attributes"]["columns"][0]["values"] == [1]
     body = {"name": "fast", "type": "query alert", "query": "percentile(last_5m):p99.9:latency{*} < 2"}
     monitor = server.ask("/api/v1/monitor", body)
-    until(lambda: server.ask(f"/api/v1/monitor/{monitor['id']}")["overall_state"] == "Alert")
+    wait_until(lambda: server.ask(f"/api/v1/monitor/{monitor['id']}")["overall_state"] == "Alert")

@@ -10,7 +10,8 @@ import pytest
 
 from tests.orders.shop import Shop, open_shop
 from tests.support.redis import redis_server
-from tests.support.service import require_problem, wait_for
+from tests.support.service import require_problem
+from tests.support.waiting import wait_until
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -25,7 +26,7 @@ def shop(tmp_path: Path, postgres_url: str) -> Iterator[Shop]:
         open_shop(tmp_path, redis_url, postgres_url) as opened,
     ):
         yield opened
-        wait_for(lambda: opened.orders.rows("SELECT count(*) AS n FROM outbox")[0]["n"] == 0)
+        wait_until(lambda: opened.orders.rows("SELECT count(*) AS n FROM outbox")[0]["n"] == 0)
         accepted = opened.orders.kpis()["shop.orders.placed", "accepted"]
         assert client.xlen("orders.placed") == accepted
 
@@ -77,7 +78,7 @@ def test_the_cursor_skips_no_kpi_of_concurrent_orders(shop: Shop) -> None:
         rows = shop.orders.rows("SELECT total FROM kpi_total WHERE name = 'shop.orders.revenue'")
         return rows == [{"total": 40 * 1980}]
 
-    wait_for(relayed)
+    wait_until(relayed)
 
 
 @pytest.mark.slow

@@ -7,6 +7,7 @@ from pathlib import Path
 import pytest
 
 from tests.slo.backend import Backend, Said
+from tests.support.waiting import wait_until
 
 pytestmark = pytest.mark.slow
 
@@ -45,13 +46,6 @@ def backend(tmp_path_factory):
     started.stop()
 
 
-def until(condition):
-    deadline = time.monotonic() + 60
-    while not condition():
-        assert time.monotonic() < deadline
-        time.sleep(0.05)
-
-
 def send(backend, metric, values_by_env, kind=1):
     """Send each environment's values by their age in seconds, and wait until they are stored."""
     now = int(time.time())
@@ -62,7 +56,7 @@ def send(backend, metric, values_by_env, kind=1):
     ]
     backend.call("POST", "/api/v2/series", {"series": series})
     query = f"/api/v1/query?query=sum:{metric}%7B*%7D&from={now - 86400}&to={now}"
-    until(lambda: backend.call("GET", query)["series"])
+    wait_until(lambda: backend.call("GET", query)["series"])
 
 
 def write_policy(when, match="{}"):
@@ -193,7 +187,7 @@ def test_the_burn_rate_is_that_of_the_fast_monitor(cli, api, backend, metric):
     send(backend, f"{metric}.failed", {"dev": {age: 2 * (age < 3600) for age in ages}})
     cli("push --env dev --yes")
     (fast,) = (monitor["id"] for monitor in backend.monitors() if '.long_window("1h")' in monitor["query"])
-    until(lambda: backend.call("GET", f"/api/v1/monitor/{fast}")["overall_state"] == "Alert")
+    wait_until(lambda: backend.call("GET", f"/api/v1/monitor/{fast}")["overall_state"] == "Alert")
     values = backend.call("GET", f"/api/local/v1/monitors/{fast}")["evaluation"]["values"]
 
     def read_status():
@@ -212,7 +206,7 @@ def test_the_burn_rate_is_that_of_the_fast_monitor(cli, api, backend, metric):
     (slo,) = backend.slos()
     now = int(time.time())
     send(backend, f"{metric}.failed", {"dev": {3000: 90}})
-    until(lambda: read_status()["burn_rate"] > 90)
+    wait_until(lambda: read_status()["burn_rate"] > 90)
     for end, expected in ((now - 1800, 20), (now + 600, 0)):
         attributes = {"slo_id": slo["id"], "category": "Deployment", "start": now - 7200, "end": end}
         backend.call("POST", "/api/v1/slo/correction", {"data": {"type": "correction", "attributes": attributes}})

@@ -11,7 +11,7 @@ import pytest
 from sightline_dashboards._discovery import survey
 from sightline_project import discovered_dashboards
 from tests.slo.backend import Said
-from tests.support.service import wait_for
+from tests.support.waiting import wait_until
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("telemetry")]
 INIT = "init --discover --env site --service cms --notify @ops --json"
@@ -53,8 +53,8 @@ def _sent(backend):
     backend.call("POST", "/api/v2/metrics/cms.render.time/tags", configuration)
     backend.call("POST", "/api/v2/logs", [{"service": "cms", "ddtags": "env:site", "status": "error", "message": "no"}])
     search = {"filter": {"query": "env:site", "to": "now-1s"}}
-    wait_for(lambda: backend.call("POST", "/api/v2/logs/events/search", search)["data"])
-    wait_for(lambda: backend.call("GET", "/api/v1/query?query=max:cms.render.time{*}")["series"])
+    wait_until(lambda: backend.call("POST", "/api/v2/logs/events/search", search)["data"])
+    wait_until(lambda: backend.call("GET", "/api/v1/query?query=max:cms.render.time{*}")["series"])
 
 
 @pytest.fixture

@@ -11,7 +11,7 @@ from tests.project.files import (
     write_project,
 )
 from tests.slo.backend import Said
-from tests.support.service import wait_for
+from tests.support.waiting import wait_until
 
 pytestmark = pytest.mark.usefixtures("api", "metrics")
 FORBIDDEN = Said(403, {"errors": ["Forbidden"]}, {})
@@ -22,7 +22,7 @@ def metrics(backend):
     point = {"points": [[int(time.time()) - 120, 3]], "tags": ["env:prod", "service:billing"]}
     names = ("trace.flask.request.hits", "queue.depth")
     backend.call("POST", "/api/v1/series", {"series": [{"metric": name, **point} for name in names]})
-    wait_for(lambda: "queue.depth" in backend.call("GET", "/api/v1/metrics?from=0")["metrics"])
+    wait_until(lambda: "queue.depth" in backend.call("GET", "/api/v1/metrics?from=0")["metrics"])
 
 
 @pytest.mark.parametrize(

@@ -10,7 +10,7 @@ import sightline_investigation
 from sightline_project.doctor.endpoints import list_probes
 from tests.project.files import SLO, write, write_project
 from tests.slo.backend import Said
-from tests.support.service import wait_for
+from tests.support.waiting import wait_until
 
 pytestmark = pytest.mark.slow
 GUARDED = SLO.replace("    alerting:", "    guard: {min_failures: 10}\n    alerting:")
@@ -86,7 +86,7 @@ def test_each_form_of_query_is_tried(cli, api, backend):
     points = [[int(time.time()) - 60 * minute, 5] for minute in range(1, 9)]
     series = {"metric": "trace.aiohttp.request.hits", "type": "count", "points": points, "tags": ["service:forms"]}
     backend.call("POST", "/api/v1/series", {"series": [series]})
-    wait_for(lambda: series["metric"] in backend.call("GET", "/api/v1/metrics?from=0")["metrics"])
+    wait_until(lambda: series["metric"] in backend.call("GET", "/api/v1/metrics?from=0")["metrics"])
     api.before = lambda _, __, path: Said(400, {"errors": ["no"]}, {}) if "%3C%3D3600" in path else None
     output = cli("doctor", None).out
     assert "ok   assumption: a rollup by the minute works; the newest point is" in output

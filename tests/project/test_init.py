@@ -14,8 +14,8 @@ from tests.project.files import (
 )
 from tests.support import fast_yaml as yaml
 from tests.support.servers.program import need
-from tests.support.service import wait_for
 from tests.support.tables import table
+from tests.support.waiting import wait_until
 
 ADDRESS = "https://github.com/acme/sightline.git"
 PROMETHEUS = "--prometheus http://localhost:9090"
@@ -193,7 +193,7 @@ def test_a_discovered_service_is_checked_and_pushed(cli, backend):
     tags = ["service:library", "env:qa", "resource_name:get_/books"]
     series = {"metric": "trace.django.request.hits", "type": "count", "points": points, "tags": tags}
     backend.call("POST", "/api/v1/series", {"series": [series]})
-    wait_for(lambda: cli("init --discover --env qa --notify @ops --json", None).data["written"])
+    wait_until(lambda: cli("init --discover --env qa --notify @ops --json", None).data["written"])
     cli("check --strict")
     assert cli("push --json").data["project"] == "library-qa"
     assert "trace.django.request.errors{env:qa,service:library,!span.kind:client," in str(backend.slos())

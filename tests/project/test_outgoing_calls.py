@@ -8,7 +8,7 @@ import pytest
 from sightline_datadog.settings import Target
 from sightline_datadog.transport import ClientTransport
 from sightline_slo.suggestions.api import Api
-from tests.support.service import wait_for
+from tests.support.waiting import wait_until
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("api")]
 FIELD = "exclude_outgoing: true"
@@ -33,7 +33,7 @@ def count(backend):
         api = Api(ClientTransport(Target(backend.address, "a", "b")), now)
         return api.read_counts([query], now // 60 * 60 - 3600, 60).sum()
 
-    wait_for(lambda: read("sum:trace.http.request.hits{env:go}.as_count()") == 1000)
+    wait_until(lambda: read("sum:trace.http.request.hits{env:go}.as_count()") == 1000)
     return read
 
 

@@ -22,6 +22,7 @@ from tests.slo.canary.conftest import RELEASES, SPEC, send_spans
 from tests.support.servers.moto import moto
 from tests.support.servers.program import need, variable
 from tests.support.servers.registry import registry
+from tests.support.waiting import wait_until
 from tests.vault.snapshots.estates import estate
 
 PROGRAMS = {
@@ -88,7 +89,7 @@ def _start_incidents(folder, stack):
         }
         backend.api("POST", "/api/v1/monitor", monitor)
     backend.store.flush()
-    kit.until(lambda: all(monitor["overall_state"] == "OK" for monitor in backend.api("GET", "/api/v1/monitor")))
+    wait_until(lambda: all(monitor["overall_state"] == "OK" for monitor in backend.api("GET", "/api/v1/monitor")))
     # A variable would make the time a string.
     drills = folder / "drills.yaml"
     drills.write_text(drills.read_text().replace("MINUTE_AGO", str(now - 60)))

@@ -14,6 +14,7 @@ from tests.released.comparing import list_differences
 from tests.released.releases import FOLDERS, HERE, find_file
 from tests.support.servers.fixtures import require
 from tests.support.servers.prometheus import PROGRAMS
+from tests.support.waiting import wait_until
 
 pytestmark = pytest.mark.slow
 each_release = pytest.mark.parametrize("release", FOLDERS[1:], ids=lambda folder: folder.name)
@@ -74,7 +75,7 @@ def test_a_watcher_resumes_the_stored_incidents_and_sends_the_waiting_messages(f
     from werkzeug import Response
 
     from tests.investigation.watch.test_command import watching
-    from tests.local.kit import running, until
+    from tests.local.kit import running
     from tests.support.mock_server import MockServer
 
     stored = json.loads(file.read_text())
@@ -84,7 +85,7 @@ def test_a_watcher_resumes_the_stored_incidents_and_sends_the_waiting_messages(f
         host = backend.addresses["api"]
         (state / file.name).write_text(json.dumps(stored | {"host": host}))
         with watching(tmp_path, f"--state={state}", f"--notify={chat.url}", "--source=local", DD_HOST=host):
-            until(lambda: len(chat.requests) >= len(messages), 60)
+            wait_until(lambda: len(chat.requests) >= len(messages))
     received = [json.loads(request.get_data()) for request in chat.requests[: len(messages)]]
     for field in ("id", "kind", "at", "title", "links"):
         assert [message[field] for message in received] == [message[field] for message in messages]

@@ -12,6 +12,7 @@ from tests.support.redis import redis_server
 from tests.support.releases import extract_release
 from tests.support.servers import ports
 from tests.support.servers.process import Server
+from tests.support.waiting import DEADLINE_S
 
 SERVICES = ("cart", "catalog", "fulfilment", "orders", "payments", "storefront")
 WITHIN_S = 120
@@ -41,7 +42,11 @@ def test_the_services_are_ready_and_ship_an_order(commit, tmp_path):
     extract_release(commit, tmp_path, "services")
     port_of = dict(zip(SERVICES, ports.free(len(SERVICES)), strict=True))
     urls = {name: f"http://127.0.0.1:{port}" for name, port in port_of.items()}
-    with redis_server() as (redis_url, _), ExitStack() as stack, urllib3.PoolManager(retries=False, timeout=30) as http:
+    with (
+        redis_server() as (redis_url, _),
+        ExitStack() as stack,
+        urllib3.PoolManager(retries=False, timeout=DEADLINE_S) as http,
+    ):
         shared = {f"SIGHTLINE_{name.upper()}_URL": url for name, url in urls.items()}
         shared |= {"SIGHTLINE_REDIS_URL": redis_url, "SIGHTLINE_TELEMETRY": "none", "SIGHTLINE_TRAFFIC_KEY": "key"}
         servers = {}

@@ -71,7 +71,8 @@ from tests.support.mock_server import MockServer
 from tests.support.postgres import fresh_database, postgres_server
 from tests.support.redis import redis_server
 from tests.support.servers.program import need
-from tests.support.service import peer, running, wait_for
+from tests.support.service import peer, running
+from tests.support.waiting import wait_until
 from tests.synthetics.delivery.kit import BUY, Clock, make_result, serve_intake
 from tests.vault.configuration.canned import hub
 from tests.vault.configuration.test_plan import as_wanted
@@ -183,7 +184,7 @@ def write_services(out: Path, folder: Path) -> None:
         with running("fulfilment", sightline_fulfilment.app.create, folder, redis_url=url) as service:
             worker = Worker(service, client)
             worker.send("o1")
-            wait_for(lambda: worker.shipped("o1"))
+            wait_until(lambda: worker.shipped("o1"))
     with open_shop(folder) as shop:
         shop.fill()
         order = shop.buy().json["id"]
@@ -276,14 +277,16 @@ def write_watcher(out: Path, folder: Path) -> None:
         add_monitor(backend, "bank", "bank", "severity:page")
         wait_for_alerts(backend)
         with watch("--source=local"):
-            kit.until(lambda: count("outbox") == 1, 120)
-            kit.until(lambda: json.loads((state / "incidents.json").read_text())["outbox"][0]["unanswered"], 120)
+            wait_until(lambda: count("outbox") == 1, deadline_s=120)
+            wait_until(
+                lambda: json.loads((state / "incidents.json").read_text())["outbox"][0]["unanswered"], deadline_s=120
+            )
         # Only this source searches spans, and it lets an alert wait for 90 seconds.
         with watch("--source=datadog"):
             add_monitor(backend, "search", "search", "severity:page")
-            kit.until(lambda: count("outbox") == 2, 300)
+            wait_until(lambda: count("outbox") == 2, deadline_s=300)
             add_monitor(backend, "search again", "search", "severity:page")
-            kit.until(lambda: count("pending") == 1, 60)
+            wait_until(lambda: count("pending") == 1)
     shutil.copytree(state, out, ignore=shutil.ignore_patterns("*lock", ".*"))
 
 

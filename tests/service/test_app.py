@@ -19,7 +19,8 @@ from sightline_service.database import OUTAGES
 from sightline_service.faults import Faults
 from sightline_service.problems import Problem
 from sightline_telemetry import HttpClientError
-from tests.support.service import BAD_BODIES, TOKEN, Service, require_problem, running, wait_for
+from tests.support.service import BAD_BODIES, TOKEN, Service, require_problem, running
+from tests.support.waiting import wait_until
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -259,7 +260,7 @@ def test_failed_background_work_is_restarted_until_the_stop(tmp_path: Path, monk
         background = found.app.extensions["background"]
         background.every("work", 0.01, work)
         background.at_end(lambda: rounds.append(-1))
-        wait_for(lambda: len(rounds) > 4)
+        wait_until(lambda: len(rounds) > 4)
         background.stop()
         count = len(rounds)
         background.stop()

@@ -5,6 +5,7 @@ from __future__ import annotations
 import time
 from concurrent.futures import ThreadPoolExecutor
 from importlib import import_module
+from types import SimpleNamespace
 from typing import TYPE_CHECKING
 
 import pytest
@@ -12,7 +13,8 @@ from sqlalchemy import NullPool, create_engine, event, insert, make_url, select,
 
 from sightline_service.database import Database
 from tests.service.kit import FACT, METADATA, SHARED_TABLES, made, roll_back_after
-from tests.support.service import running, wait_for
+from tests.support.service import running
+from tests.support.waiting import wait_until
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -74,12 +76,16 @@ def test_untraced_queries_bypass_the_instrumented_engine(database: Database) -> 
     assert said == ["SELECT 3"]
 
 
-def test_a_slow_query_is_slow_in_the_database(database: Database) -> None:
+def test_a_slow_query_is_slow_in_the_database(database: Database, monkeypatch: pytest.MonkeyPatch) -> None:
     """The statement itself takes the time."""
-    before = time.perf_counter()
+    slept: list[float] = []
+    monkeypatch.setattr("sightline_service.database.time", SimpleNamespace(sleep=slept.append))
+    database.dispose()  # a connection keeps the function that it got when it was opened
+    statement = database.sleep_statement(0.05)
+    assert slept == []
     with database.read() as connection:
-        connection.execute(text(database.sleep_statement(0.05)))
-    assert time.perf_counter() - before >= 0.05
+        connection.execute(text(statement))
+    assert slept == [0.05]
 
 
 def test_an_unreachable_database_is_not_available() -> None:
@@ -101,4 +107,6 @@ def test_a_sample_service_starts_while_its_database_is_down(name, postgres_url, 
             assert service.client.get("/readyz").get_json(force=True)["checks"]["database"] is False
             admin.exec_driver_sql(f"{allow} true")
             assert service.client.get("/readyz").get_json(force=True)["checks"]["database"] is True
-            wait_for(lambda: service.rows("SELECT * FROM product" if name == "catalog" else "SELECT * FROM kpi_cursor"))
+            wait_until(
+                lambda: service.rows("SELECT * FROM product" if name == "catalog" else "SELECT * FROM kpi_cursor")
+            )

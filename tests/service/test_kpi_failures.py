@@ -17,7 +17,7 @@ from sightline_service.kpis import RETENTION_S
 from sightline_telemetry.kpi import KpiRelay, KpiStore, NoKpiTransport
 from tests.service.kit import METADATA, SHARED_TABLES, Clock, made
 from tests.service.kpi_kit import CARTS, count
-from tests.support.service import wait_for
+from tests.support.waiting import wait_until
 
 TABLES = ["kpi_cursor", "kpi_lease", "kpi_outbox", "kpi_total"]
 
@@ -126,7 +126,7 @@ def test_a_service_starts_without_its_database_and_catches_up(postgres_team, mon
         for _ in range(4):
             store.add(CARTS)
         admin.exec_driver_sql(f"ALTER DATABASE {url.database} ALLOW_CONNECTIONS true")
-    wait_for(lambda: postgres_team.sql("SELECT to_regclass('kpi_total')") and sum(store.totals().values()) == 3, 60)
+    wait_until(lambda: postgres_team.sql("SELECT to_regclass('kpi_total')") and sum(store.totals().values()) == 3)
     assert postgres_team.losses() == [1]
 
 

@@ -7,6 +7,8 @@ import socket
 import psycopg
 import pytest
 
+from tests.support.waiting import DEADLINE_S
+
 pytest.importorskip("datadog", reason="the extra `ddtrace` is not in this environment")
 pytest.importorskip("opentelemetry.proto", reason="the extra `otel` is not in this environment")
 
@@ -135,7 +137,7 @@ def test_a_busy_relay_sends_whole_buckets_and_stops_writing_when_idle(team):
     team.stack.callback(store.close)
     with socket.socket(type=socket.SOCK_DGRAM) as agent:
         agent.bind(("127.0.0.1", 0))
-        agent.settimeout(30)
+        agent.settimeout(DEADLINE_S)
         transport = DogstatsdKpiTransport(Settings("shop", dogstatsd=f"udp://127.0.0.1:{agent.getsockname()[1]}"))
         team.stack.callback(transport.close)
         relay = KpiRelay(store, transport, clock=Clock())
@@ -309,7 +311,7 @@ def relay_a_late_commit(team, clock, transport):
 def test_a_late_commit_corrects_its_own_bucket(postgres_team):
     with socket.socket(type=socket.SOCK_DGRAM) as agent:
         agent.bind(("127.0.0.1", 0))
-        agent.settimeout(30)
+        agent.settimeout(DEADLINE_S)
         settings = Settings("shop", dogstatsd=f"udp://127.0.0.1:{agent.getsockname()[1]}")
         relay_a_late_commit(postgres_team, Clock(1000), DogstatsdKpiTransport(settings))
         lines = [agent.recv(2000).decode().split("|") for _ in range(3)]

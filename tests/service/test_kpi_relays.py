@@ -8,7 +8,6 @@ import subprocess
 import sys
 import tempfile
 import threading
-import time
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from functools import partial
@@ -25,6 +24,7 @@ from sightline_telemetry import process_names
 from sightline_telemetry.kpi import LEASE_S, KpiRelay, KpiRow, KpiStore, Series
 from sightline_telemetry.process_names import is_gone, process_name
 from tests.service.kit import Clock, made
+from tests.support.waiting import wait_until
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
@@ -152,8 +152,7 @@ def test_the_lease_of_a_dead_process_is_taken_over(tmp_path: Path) -> None:
         other.send_signal(signal.SIGSTOP)
         assert not kpis.lease("another", LEASE_S)
         other.kill()
-        while not is_gone(name):
-            time.sleep(0.01)
+        wait_until(lambda: is_gone(name))
         assert kpis.lease("another", LEASE_S)
     machine, pid, started = process_name().split("/")
     assert not is_gone(process_name())

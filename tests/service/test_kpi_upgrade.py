@@ -11,7 +11,7 @@ import pytest
 from sightline_core.loopback import without_vendor_env
 from tests.service.kpi_kit import CARTS, count
 from tests.support.releases import extract_release
-from tests.support.service import wait_for
+from tests.support.waiting import wait_until
 
 pytestmark = pytest.mark.slow
 ROOT = Path(__file__).parents[2]
@@ -86,8 +86,8 @@ def test_upgrade_kill_and_rollback(postgres_team, old_path, local_backend, mode)
 
     def expect(total):
         assert team.facts() == total
-        wait_for(lambda: team.sql("SELECT total FROM kpi_total") == total, 60)
-        wait_for(lambda: local_backend.sum_points(f"sum:{CARTS}{{*}}.as_count()") == total, 60)
+        wait_until(lambda: team.sql("SELECT total FROM kpi_total") == total)
+        wait_until(lambda: local_backend.sum_points(f"sum:{CARTS}{{*}}.as_count()") == total)
 
     old = start_replica(team, old_path, **variables)
     tell("commit_40()", old)

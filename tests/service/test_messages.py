@@ -19,7 +19,7 @@ from sightline_service.outbox import OutboxRelay
 from sightline_telemetry.broker import Broker, Message
 from tests.service.kit import FACT, SHARED_TABLES, made, roll_back_after
 from tests.support.redis import redis_server
-from tests.support.service import wait_for
+from tests.support.waiting import wait_until
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -129,7 +129,7 @@ def test_a_crash_after_publishing_publishes_again_and_counts_once(
     assert broker.redis.xlen(stream) == 2
     with Running(database, broker, stream):
         # The numbers first: there is no group to ask about before the consumer has begun.
-        wait_for(lambda: numbers(database) and broker.redis.xpending(stream, "g")["pending"] == 0)
+        wait_until(lambda: numbers(database) and broker.redis.xpending(stream, "g")["pending"] == 0)
     assert numbers(database) == [7]
 
 
@@ -157,8 +157,8 @@ def test_a_message_that_fails_comes_again(database: Database, broker: Broker, st
 
     broker.publish(stream, {"number": "5"})
     with Running(database, broker, stream, handle):
-        wait_for(lambda: len(tries) == 3)
-        wait_for(lambda: numbers(database) == [5])
+        wait_until(lambda: len(tries) == 3)
+        wait_until(lambda: numbers(database) == [5])
     assert tries == [1, 2, 3]
 
 
@@ -168,7 +168,7 @@ def test_a_poison_message_becomes_a_dead_letter_and_blocks_no_other(
     broker.publish(stream, {"poison": "yes"})
     broker.publish(stream, {"number": "6"})
     with Running(database, broker, stream):
-        wait_for(lambda: broker.redis.xlen(f"{stream}.dead") == 1)
+        wait_until(lambda: broker.redis.xlen(f"{stream}.dead") == 1)
     assert numbers(database) == [6]
     [(_, grave)] = broker.redis.xrange(f"{stream}.dead")
     assert b"KeyError" in grave[b"dead.reason"]
@@ -184,7 +184,7 @@ def test_a_database_outage_causes_no_dead_letters(database: Database, broker: Br
 
     broker.publish(stream, {"number": "9"})
     with Running(database, broker, stream, handle):
-        wait_for(lambda: numbers(database) == [9])
+        wait_until(lambda: numbers(database) == [9])
     assert broker.redis.xlen(f"{stream}.dead") == 0
 
 

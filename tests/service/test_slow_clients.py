@@ -6,13 +6,13 @@ import os
 import socket
 import subprocess
 import sys
-import time
 import urllib.request
 from typing import TYPE_CHECKING
 
 import pytest
 
 from tests.support.servers import ports
+from tests.support.waiting import DEADLINE_S, wait_until
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -64,20 +64,21 @@ def _port(tmp_path_factory: pytest.TempPathFactory) -> Iterator[int]:
         "SIGHTLINE_LOG_FILE": os.devnull,
     }
     service = subprocess.Popen([sys.executable, "-c", RUN], env=env, start_new_session=True)
+
+    def answers() -> bool:
+        assert service.poll() is None
+        try:
+            _get(port, "/healthz")
+        except OSError:
+            return False
+        return True
+
     try:
-        deadline = time.monotonic() + 20
-        while True:
-            try:
-                _get(port, "/healthz")
-                break
-            except OSError:
-                assert service.poll() is None
-                assert time.monotonic() < deadline
-                time.sleep(0.05)
+        wait_until(answers)
         yield port
     finally:
         service.terminate()
-        service.wait(15)
+        service.wait(DEADLINE_S)
 
 
 @pytest.mark.slow

@@ -64,7 +64,7 @@ def find_receiver(server, alert):
 
 def wait_for_inhibition(server, alert):
     """Alertmanager takes alerts in order, so it then knows all that were sent before the inhibiting one."""
-    server.until(lambda: find_receiver(server, alert) is None, 60, "inhibit an alert")
+    server.until(lambda: find_receiver(server, alert) is None, what="inhibit an alert")
 
 
 def summarize(notification):

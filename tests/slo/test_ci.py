@@ -6,7 +6,6 @@ The local backend is a process of its own, the official client speaks to it, and
 from __future__ import annotations
 
 import json
-import time
 import xml.etree.ElementTree as ET
 from typing import TYPE_CHECKING, Any
 from urllib.parse import quote
@@ -22,6 +21,7 @@ from datadog_api_client.v2.model.dora_list_deployments_request_data_type import 
 from sightline_core.cli import run
 from tests.datadog.github_server import GitHubServer
 from tests.slo.specs import spec
+from tests.support.waiting import wait_until
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -129,12 +129,13 @@ def test_a_deploy_is_gated_and_recorded(job: Job) -> None:
     asked: dict[str, Any] = {"data": {"type": "deployment_gates_evaluation_request"}}
     asked["data"]["attributes"] = {"service": "billing", "env": "prod"}
     started = job.backend.call("POST", "/api/v2/deployments/gates/evaluation", asked)["data"]["id"]
-    until, result = time.monotonic() + 10, ""
-    while time.monotonic() < until and result != "pass":
+
+    def find_pass():
         said = job.backend.call("GET", f"/api/v2/deployments/gates/evaluation/{started}")["data"]["attributes"]
-        result = said["gate_status"]
-        assert result in {"in_progress", "pass"}
-        time.sleep(0.2)
+        assert said["gate_status"] in {"in_progress", "pass"}
+        return said if said["gate_status"] == "pass" else None
+
+    said = wait_until(find_pass)
     assert [each["name"].partition(" sightline:")[0] for each in said["rules"]] == [
         "billing-b does not burn its budget"
     ]

@@ -14,6 +14,7 @@ import pytest
 from tests.slo.backend import Backend, Proxy
 from tests.slo.specs import SHOP, spec
 from tests.support.paths import SIGHTLINE
+from tests.support.waiting import DEADLINE_S
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -127,12 +128,12 @@ def test_ctrl_c_in_the_middle_is_healed_by_the_next_push(backend: Backend, calle
     def interrupt(number: int) -> None:
         if number == at:
             process.send_signal(signal.SIGINT)
-            released.wait(20)
+            released.wait(DEADLINE_S)
 
     with Proxy(backend.address, after=interrupt) as proxy:
         environ = {**os.environ, "DD_HOST": proxy.address}
         process = subprocess.Popen(command, env=environ, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
-        out, err = process.communicate(timeout=30)
+        out, err = process.communicate(timeout=DEADLINE_S)
         released.set()
     assert process.returncode == 130
     assert "interrupted" in err

@@ -30,7 +30,8 @@ from sightline_slo.model import Backend, Severity
 from sightline_slo.suggestions.measurements import choose_silence
 from sightline_slo.testing import promtool, runner
 from tests.slo.specs import SHOP
-from tests.slo.status.prometheus import program
+from tests.slo.status.prometheus import find_promtool
+from tests.support.waiting import wait_until
 
 WINDOWS = [{"name": "fast", "severity": "page", "long": "1h", "short": "5m", "burn_rate": 14}]
 MAINTENANCE = [{"start": "1970-01-01T00:10", "duration": "10m"}]
@@ -67,7 +68,7 @@ def list_alerting(compiled, **routes):
 def check_rules(folder, slo, series, checks):
     inputs = [{"series": name, "values": values} for name, values in series.items()]
     promtool.write(folder, slo, [{"interval": "1m", "input_series": inputs, "promql_expr_test": checks}])
-    assert promtool.check(program("promtool"), folder) is None
+    assert promtool.check(find_promtool(), folder) is None
 
 
 @pytest.mark.parametrize("silence", [None, 0])
@@ -113,7 +114,7 @@ def test_promtool_agrees_on_a_scenario(tmp_path, page, passes):
     (slo,) = build(tests=[test]).slos
     assert (not runner.run(slo, slo.tests, Backend.PROMETHEUS)[0].problems) is passes
     (folder,) = promtool.export([slo], tmp_path).folders
-    assert (promtool.check(program("promtool"), folder) is None) is passes
+    assert (promtool.check(find_promtool(), folder) is None) is passes
 
 
 @pytest.mark.real_servers
@@ -199,7 +200,6 @@ def test_suggested_windows_outlast_the_gaps(counts, continuous, expected):
 @pytest.mark.slow
 def test_status_shows_the_pages_of_a_shop_that_is_silent_and_ships_nothing(tmp_path, monkeypatch, capsys):
     pytest.importorskip("starlette", reason="the extra `local` is not in this environment")
-    from tests.local.kit import until
     from tests.slo.backend import Backend as Process
 
     def send(metric, count, *tags):
@@ -219,7 +219,7 @@ def test_status_shows_the_pages_of_a_shop_that_is_silent_and_ships_nothing(tmp_p
         send("http.server.requests", 0, "service:payments")
         send("http.server.requests", 9, "service:cart")
         send("shop.orders.placed", 99, "service:orders", "outcome:accepted")
-        until(lambda: len(list_pages()) > 1)
+        wait_until(lambda: len(list_pages()) > 1)
         assert list_pages() == {"PaymentsNoTraffic", "OrdersShipLate"}
     finally:
         backend.stop()

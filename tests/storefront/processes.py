@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Any
 from tests.support.process import Process, process
 from tests.support.servers.ports import free
 from tests.support.service import TOKEN
+from tests.support.waiting import DEADLINE_S
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -40,7 +41,7 @@ class Shop:
         }
         request = urllib.request.Request(f"http://127.0.0.1:{self.ports[name]}/{path}", data, sent, method=method)
         try:
-            with urllib.request.urlopen(request, timeout=20) as answer:  # noqa: S310 - our own address
+            with urllib.request.urlopen(request, timeout=DEADLINE_S) as answer:  # noqa: S310 - our own address
                 return answer.status, json.loads(answer.read() or b"null")
         except urllib.error.HTTPError as error:
             with error:
@@ -64,7 +65,7 @@ class Shop:
 
     def ask(self, name: str, query: str, *values: str) -> Any:
         """Ask a service's database for one value."""
-        connection = sqlite3.connect(self.folder / f"{name}.db", timeout=10)
+        connection = sqlite3.connect(self.folder / f"{name}.db", timeout=DEADLINE_S)
         try:
             return connection.execute(query, values).fetchone()[0]
         finally:

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 
 from tests.storefront.processes import GOOD
-from tests.support.service import wait_for
+from tests.support.waiting import wait_until
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -54,7 +54,7 @@ class CheckoutTab:
 
     def start_payment(self) -> None:
         self.click()
-        wait_for(self.count_attempts)
+        wait_until(self.count_attempts)
 
     def count_attempts(self) -> float:
         return self.shop.ask("orders", "SELECT total(attempts) FROM shop_order WHERE cart_id = ?", self.cart_id)

@@ -15,6 +15,7 @@ from sightline_storefront.app import create
 from sightline_storefront.sign_in import COOKIE, LIFETIME_S, MAX_CONCURRENT_ATTEMPTS, SignIn, load_accounts
 from tests.storefront.conftest import HASH, PASSWORD, Browser, Front
 from tests.support.service import running
+from tests.support.waiting import DEADLINE_S
 
 OTHER_HASH = generate_password_hash("another", "pbkdf2:sha256:10")
 
@@ -98,12 +99,12 @@ def test_attempts_cannot_take_all_threads(store, monkeypatch):
     entered, go_on = threading.Semaphore(0), threading.Event()
     monkeypatch.setattr(
         "sightline_storefront.sign_in.check_password_hash",
-        lambda *given: entered.release() or (go_on.wait(20) and check_password_hash(*given)),
+        lambda *given: entered.release() or (go_on.wait(DEADLINE_S) and check_password_hash(*given)),
     )
     with ThreadPoolExecutor() as pool:
         for _ in range(MAX_CONCURRENT_ATTEMPTS):
             pool.submit(sign_in, store, "user-17", "wrong")
-            assert entered.acquire(timeout=20)
+            assert entered.acquire(timeout=DEADLINE_S)
         refused = sign_in(store, "user-17", PASSWORD)[1]
         go_on.set()
     assert refused.status_code == 429

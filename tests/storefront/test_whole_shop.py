@@ -11,7 +11,8 @@ from urllib.parse import urlsplit
 import pytest
 
 from tests.storefront.processes import GOOD
-from tests.support.service import TOKEN, wait_for
+from tests.support.service import TOKEN
+from tests.support.waiting import DEADLINE_S, wait_until
 
 if TYPE_CHECKING:
     from tests.storefront.processes import Shop
@@ -32,8 +33,8 @@ def test_a_purchase_goes_through_every_service_in_one_trace(shop: Shop, key: str
     body = {"cart_id": cart, "card": GOOD}
     status, order = shop.call("POST", "storefront/api/checkout", body, Idempotency_Key=key, traceparent=traceparent)
     assert (status, order["total"]) == (201, 1980)
-    wait_for(lambda: shop.call("GET", f"fulfilment/shipments/{order['id']}")[0] == 200)
-    wait_for(lambda: shop.call("GET", f"storefront/api/carts/{cart}")[1]["state"] == "ordered")
+    wait_until(lambda: shop.call("GET", f"fulfilment/shipments/{order['id']}")[0] == 200)
+    wait_until(lambda: shop.call("GET", f"storefront/api/carts/{cart}")[1]["state"] == "ordered")
     for name in ("storefront", "cart", "orders", "payments", "fulfilment"):
         assert any(line.get("trace_id") == trace_id for line in shop.lines(name)), name
     assert all(line["trace_id"] == trace_id for line in shop.lines("fulfilment") if line.get("order") == order["id"])
@@ -49,7 +50,9 @@ def test_a_slow_payment_is_a_504_without_a_charge(shop: Shop, key: str) -> None:
     assert (status, problem["type"], problem["reason"]) == (504, "/problems/payment-failed", "timeout")
     order = shop.ask("orders", "SELECT id FROM shop_order WHERE key = ?", key)
     assert shop.call("GET", f"payments/payments/{order}-1")[1]["status"] == "cancelled"
-    wait_for(lambda: shop.ask("payments", "SELECT count(*) FROM kpi_outbox WHERE attributes LIKE '%\"timeout\"%'") == 1)
+    wait_until(
+        lambda: shop.ask("payments", "SELECT count(*) FROM kpi_outbox WHERE attributes LIKE '%\"timeout\"%'") == 1
+    )
     assert shop.buy(cart, key)[0] == 201
 
 
@@ -70,7 +73,7 @@ TORN = {
 def test_malformed_http_never_gets_a_5xx(shop: Shop, name: str) -> None:
     start = b"POST /api/checkout HTTP/1.1\r\nHost: shop\r\nIdempotency-Key: k\r\nContent-Type: application/json\r\n"
     where = urlsplit(shop.running["storefront"].url)
-    connection = HTTPConnection(str(where.hostname), where.port, timeout=10)
+    connection = HTTPConnection(str(where.hostname), where.port, timeout=DEADLINE_S)
     try:
         connection.connect()
         assert connection.sock is not None
@@ -94,9 +97,9 @@ def test_payments_killed_under_a_purchase_lose_and_double_nothing(shop: Shop) ->
         assert (status, problem["type"]) == (503, "/problems/payment-unknown")
     with shop.start("payments"):
         for cart, each in keys[:3]:
-            wait_for(lambda cart=cart, each=each: shop.buy(cart, each)[0] == 201)  # type: ignore[misc]  # of the round
+            wait_until(lambda cart=cart, each=each: shop.buy(cart, each)[0] == 201)  # type: ignore[misc]  # of the round
         how = "SELECT state FROM shop_order WHERE key = ?"
-        wait_for(lambda: all(shop.ask("orders", how, each) == "failed" for _, each in keys[3:]), 30)
+        wait_until(lambda: all(shop.ask("orders", how, each) == "failed" for _, each in keys[3:]))
         charged = "SELECT count(*) FROM payment WHERE status = 'authorised'"
         assert shop.ask("payments", charged) == shop.ask(
             "orders", "SELECT count(*) FROM shop_order WHERE state = 'accepted'"

@@ -15,6 +15,8 @@ from urllib.parse import urlsplit
 
 import pytest
 
+from tests.support.waiting import wait_until
+
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
     from contextlib import AbstractContextManager
@@ -22,7 +24,6 @@ if TYPE_CHECKING:
 T = TypeVar("T")
 ROOT = Path(__file__).parents[2]
 MODE_VARIABLE = "SIGHTLINE_TEST_CONTAINERS"
-START_WITHIN_S = 30
 IMAGES = {
     **dict(re.findall(r"image: \$\{(\w+)_IMAGE:-(\S+)\}", (ROOT / "docker-compose.yml").read_text())),
     # The Agent itself needs an account, and does not show what it has received.
@@ -138,15 +139,20 @@ def _connect() -> Any:
 
 
 def _wait_until_ready(container: Any, port: int, is_ready: Callable[[int], bool]) -> int:
-    deadline = time.monotonic() + START_WITHIN_S
-    while container.status != "exited" and time.monotonic() < deadline:
+    def describe() -> str:
+        return f"an answer of the container: {container.logs(tail=10).decode(errors='replace')}"
+
+    def find_port() -> int | None:
+        if container.status == "exited":
+            raise RuntimeError(f"the container does not answer: {container.logs(tail=10).decode(errors='replace')}")
         container.reload()
         on_host = container.attrs["HostConfig"]["NetworkMode"] == "host"
         bindings = [{"HostPort": port}] if on_host else container.ports.get(f"{port}/tcp")
         if bindings and is_ready(host_port := int(bindings[0]["HostPort"])):
             return host_port
-        time.sleep(0.05)
-    raise RuntimeError(f"the container does not answer: {container.logs(tail=10).decode(errors='replace')}")
+        return None
+
+    return wait_until(find_port, describe)
 
 
 ENGINE = Engine()

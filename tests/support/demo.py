@@ -15,6 +15,7 @@ import psutil
 
 from tests.support.paths import SIGHTLINE
 from tests.support.traps import KEY, traps
+from tests.support.waiting import DEADLINE_S, wait_until
 
 ROOT = Path(__file__).resolve().parents[2]
 RUN_WITHIN_S = 2400.0
@@ -84,12 +85,17 @@ def check_demo(tmp_path, *arguments):
     beyond: set[str] = set()
     with traps() as trapped:
         process = demo(folder, "--json", *arguments, **trapped.environment)
+
+        def has_ended():
+            if process.poll() is not None:
+                return True
+            beyond.update(foreign(process.pid))
+            return False
+
         try:
-            deadline = time.monotonic() + RUN_WITHIN_S
-            while process.poll() is None and time.monotonic() < deadline:
-                beyond |= foreign(process.pid)
-                time.sleep(0.5)
-            output, _ = process.communicate(timeout=5)
+            # An even pause, because each look is a sample of its connections.
+            wait_until(has_ended, "the end of the demo", deadline_s=RUN_WITHIN_S, pause=lambda _: time.sleep(0.5))
+            output, _ = process.communicate(timeout=DEADLINE_S)
         finally:
             process.kill()
             process.wait()

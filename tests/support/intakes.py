@@ -21,6 +21,7 @@ import yaml
 from tests.support.containers import ENGINE, ROOT
 from tests.support.paths import SIGHTLINE
 from tests.support.servers import ports
+from tests.support.waiting import DEADLINE_S
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -114,5 +115,5 @@ def _is_listening(port: int) -> bool:
 
 
 def _get_json(url: str) -> Any:
-    with urlopen(url, timeout=30) as response:  # noqa: S310 - our own address
+    with urlopen(url, timeout=DEADLINE_S) as response:  # noqa: S310 - our own address
         return json.load(response)

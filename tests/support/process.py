@@ -13,7 +13,8 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from tests.support.servers import ports
-from tests.support.service import TOKEN, TRAFFIC_KEY, wait_for
+from tests.support.service import TOKEN, TRAFFIC_KEY
+from tests.support.waiting import DEADLINE_S, wait_until
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
@@ -48,7 +49,7 @@ class Process:
     def kill(self, number: int = signal.SIGKILL) -> None:
         """End the whole group: gunicorn's master and its worker."""
         os.killpg(self.popen.pid, number)
-        self.popen.wait(timeout=15)
+        self.popen.wait(timeout=DEADLINE_S)
 
 
 @contextmanager
@@ -76,7 +77,7 @@ def process(name: str, folder: Path, environ: Mapping[str, str], port: int = 0, 
         )
     made = Process(name, f"http://127.0.0.1:{where}", popen, out)
     try:
-        wait_for(made.ready, 40)
+        wait_until(made.ready)
         yield made
     finally:
         if popen.poll() is None:

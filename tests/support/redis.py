@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any
 import redis
 
 from tests.support.containers import ENGINE
-from tests.support.service import wait_for
+from tests.support.waiting import DEADLINE_S, wait_until
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -42,11 +42,11 @@ def _run_embedded() -> Iterator[str]:
         server = subprocess.Popen(command, stdout=subprocess.DEVNULL)
         url = f"unix://{socket}"
         try:
-            wait_for(lambda: _answers(url), 20)
+            wait_until(lambda: _answers(url))
             yield url
         finally:
             server.terminate()
-            server.wait(timeout=20)
+            server.wait(timeout=DEADLINE_S)
 
 
 def _answers(url: str) -> bool:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 import sys
-import threading
 from collections import Counter
 from contextlib import contextmanager
 from dataclasses import dataclass, field
@@ -16,6 +15,7 @@ from sqlalchemy import create_engine, text
 
 from sightline_service.settings import ServiceSettings
 from tests.support.socket_server import RawHandler, serve_handler
+from tests.support.waiting import wait_until
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping
@@ -234,11 +234,5 @@ def require_problem(answer: Any, *statuses: int) -> dict[str, Any]:
     return problem
 
 
-def wait_for(look: Callable[[], object], seconds: float = 10.0) -> None:
-    """Wait until `look` finds something true, or fail."""
-    done = threading.Event()
-    for _ in range(int(seconds / 0.02)):
-        if look():
-            return
-        done.wait(0.02)
-    raise AssertionError(f"nothing came within {seconds} s")
+wait_for = wait_until
+"""Only for benchmarks/uwsgi_starts.py; tests import `wait_until`."""

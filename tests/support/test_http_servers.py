@@ -7,10 +7,11 @@ import pytest
 
 from tests.support.mock_server import MockServer, json_response, raw_path
 from tests.support.socket_server import RawHandler, serve_handler
+from tests.support.waiting import DEADLINE_S
 
 
 def get(url, path):
-    with closing(HTTPConnection(url.removeprefix("http://"), timeout=30)) as connection:
+    with closing(HTTPConnection(url.removeprefix("http://"), timeout=DEADLINE_S)) as connection:
         connection.request("GET", path)
         return connection.getresponse().read()
 

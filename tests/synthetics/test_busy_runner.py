@@ -12,6 +12,7 @@ from contextlib import ExitStack
 
 import pytest
 
+from tests.support.waiting import wait_until
 from tests.synthetics.journeys.faults import BURNER, JOURNEY
 from tests.synthetics.journeys.faulty_site import answering, faulty_site
 
@@ -60,9 +61,14 @@ def test_eight_burners(local_backend, tmp_path):
         assert causes["passed"] + causes["flaky"] >= 20, causes
 
         site.faults["*"] = answering(503)
-        began, paged = time.monotonic(), {}
-        while len(paged) < 4 and time.monotonic() - began < PAGE_WITHIN_S:
-            paged = dict.fromkeys(list_alerts(), round(time.monotonic() - began)) | paged
-            time.sleep(1)
+        began = time.monotonic()
+        paged = {}
+
+        def have_all_paged():
+            for alert in list_alerts():
+                paged.setdefault(alert, round(time.monotonic() - began))
+            return len(paged) >= 4
+
+        wait_until(have_all_paged, lambda: f"four pages, not {paged}", deadline_s=PAGE_WITHIN_S)
     sys.stdout.write(f"\nhealthy: {dict(causes)}; paged after {sorted(paged.values())} s\n")
     assert len(paged) == 4

@@ -18,8 +18,8 @@ from opentelemetry.proto.metrics.v1.metrics_pb2 import AGGREGATION_TEMPORALITY_D
 from sightline_telemetry import traffic_tokens
 from tests.support.servers.fixtures import require
 from tests.support.servers.program import need
-from tests.support.service import wait_for
 from tests.support.versions import is_older
+from tests.support.waiting import DEADLINE_S, wait_until
 from tests.telemetry.receivers import receiver
 from tests.telemetry.scripts import environment
 
@@ -90,7 +90,7 @@ def serving(command, folder, mode, **variables):
             return get(port, "/healthz?")
 
     with receiver() as state, running(command.format(port=port), folder, state, mode, **variables) as process:
-        wait_for(answers, 60)
+        wait_until(answers)
         yield state, process, port
 
 
@@ -107,7 +107,7 @@ def stop(folder, *processes):
         process.terminate()
     (folder / "signalled").touch()
     for process in processes:
-        assert process.wait(40) in {0, -signal.SIGTERM, UWSGI_END}
+        assert process.wait(DEADLINE_S) in {0, -signal.SIGTERM, UWSGI_END}
 
 
 def read_log(folder, **fields):

@@ -1,27 +1,41 @@
 """An unreachable or hanging receiver blocks neither requests nor shutdown, and does not flood the log."""
 
+import json
 import logging
 import socket
 import subprocess
 import sys
-import time
 from collections.abc import Iterator
 
 import pytest
 
 from sightline_telemetry.meters.dogstatsd import RateLimitFilter
+from tests.support.waiting import DEADLINE_S
 
 STOP = """
-import sys, time
+import atexit, json, socket, sys, threading
+
+# No request times out, so whatever waits for one without a limit of its own never ends.
+socket.socket.settimeout = lambda *_: None
+limits = []
+atexit.register(lambda: print(json.dumps(limits)))
+
+def record(wait):
+    def recording(self, timeout=None):
+        if timeout is not None and threading.current_thread() is threading.main_thread():
+            limits.append(timeout)
+        return wait(self, timeout)
+    return recording
+
 import sightline_telemetry as st
 url = sys.argv[1]
 telemetry = st.configure("x", mode="otel", otlp_url=url, agent_url=url, log_file="/dev/null", metrics_interval_s=60)
 for _ in range(3000):
     with st.span("s"):
         pass
-started = time.monotonic()
+threading.Thread.join = record(threading.Thread.join)
+threading.Condition.wait = record(threading.Condition.wait)
 telemetry.shutdown(1.0)
-print(time.monotonic() - started)
 """
 
 
@@ -35,11 +49,10 @@ def _mute() -> Iterator[str]:
 @pytest.mark.slow
 def test_a_receiver_that_hangs_does_not_hold_up_the_end(mute: str) -> None:
     """Shutdown keeps its timeout, because a service is killed soon after it is stopped."""
-    started = time.monotonic()
-    done = subprocess.run([sys.executable, "-c", STOP, mute], capture_output=True, text=True, timeout=60, check=True)
-    assert float(done.stdout) < 3.0
+    command = [sys.executable, "-c", STOP, mute]
+    done = subprocess.run(command, capture_output=True, text=True, timeout=DEADLINE_S, check=True)
+    assert 0 < sum(json.loads(done.stdout)) < 3.0
     assert "Traceback" not in done.stderr
-    assert time.monotonic() - started < 30
 
 
 def _record(text: str) -> logging.LogRecord:

@@ -8,7 +8,7 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 
 from sightline_telemetry import _callers
-from tests.support.service import wait_for
+from tests.support.waiting import wait_until
 from tests.telemetry.servers import GUNICORN, UVICORN, count, find_uwsgi, get, read_log, serving, stop
 
 pytestmark = [pytest.mark.slow, pytest.mark.skipif(sys.platform != "linux", reason="needs Linux's TCP_INFO")]
@@ -43,10 +43,10 @@ def test_only_the_caller_that_left_counts_as_bad(command, mode, tmp_path, monkey
         with socket.socket(socket.AF_UNIX if is_unix else socket.AF_INET) as caller:
             caller.connect("app.sock" if is_unix else ("127.0.0.1", port))
             caller.sendall(HOLD)
-            wait_for(lambda: len(read_log(tmp_path, message="note")) == 2, 30)
+            wait_until(lambda: len(read_log(tmp_path, message="note")) == 2)
             time.sleep(2 * _callers.POLL_S)
             assert read_statuses(tmp_path) == []
-        wait_for(lambda: read_statuses(tmp_path) == [504])
+        wait_until(lambda: read_statuses(tmp_path) == [504])
         (tmp_path / "signalled").touch()
         patient.result()
         time.sleep(0.5)  # uWSGI runs no exit handler in a worker that is busy
@@ -63,10 +63,10 @@ def test_the_time_in_the_server_s_queue_counts(timeout, status, tmp_path):
         serving(f"{GUNICORN} forked_app:app", tmp_path, "none", SIGHTLINE_CALLER_TIMEOUT=timeout) as (_, _, port),
     ):
         pool.submit(get, port, "/hold?")
-        wait_for(lambda: read_log(tmp_path, message="note"))
+        wait_until(lambda: read_log(tmp_path, message="note"))
         with socket.create_connection(("127.0.0.1", port)) as caller:
             caller.sendall(HOLD.replace(b"/hold", b"/book"))
             time.sleep(0.6)
         (tmp_path / "signalled").touch()
-        wait_for(lambda: len(read_statuses(tmp_path)) == 2)
+        wait_until(lambda: len(read_statuses(tmp_path)) == 2)
     assert read_statuses(tmp_path) == [200, status]

@@ -4,7 +4,6 @@ import json
 import os
 import re
 import subprocess
-import time
 from pathlib import Path
 
 import pytest
@@ -12,7 +11,7 @@ import pytest
 from sightline_core.loopback import without_vendor_env
 from tests.support.intakes import LocalBackend
 from tests.support.paths import SIGHTLINE
-from tests.support.service import wait_for
+from tests.support.waiting import wait_until
 from tests.telemetry.receivers import receiver
 from tests.telemetry.scripts import environment, run_script, write_examples
 
@@ -38,13 +37,11 @@ def test_the_guide_works(tmp_path: Path, local_backend: LocalBackend) -> None:
     for script in (BOOK, files["worker.py"]):
         run_script(script, tmp_path, make_environment(local_backend))
     wanted = {"bookings.confirmed": 3, "bookings.searches": 1, "invoices.sent": 10}
-    found: dict[str, float] = {}
-    for _ in range(40):
-        found = {name: local_backend.sum_points(f"sum:{name}{{env:dev}}.as_count()") for name in wanted}
-        if found == wanted:
-            break
-        time.sleep(0.25)
-    assert found == wanted
+
+    def read_sums() -> dict[str, float]:
+        return {name: local_backend.sum_points(f"sum:{name}{{env:dev}}.as_count()") for name in wanted}
+
+    wait_until(lambda: read_sums() == wanted, lambda: f"{wanted}, not {read_sums()}")
     for service, count in (("bookings", 4), ("invoices", 10)):
         assert len(local_backend.list_traces(service)) == count
     lines = [json.loads(line) for line in (tmp_path / EXPORTS["SIGHTLINE_LOG_FILE"]).read_text().splitlines()]
@@ -62,13 +59,13 @@ def test_the_slo_and_the_dashboard_have_data(tmp_path: Path, local_backend: Loca
     printed = subprocess.check_output([SIGHTLINE, *command.split()], cwd=tmp_path, env=environ, text=True)
     assert set(shown.splitlines()) - set(printed.splitlines()) == {"…"}
     [slo] = local_backend.get("/api/v1/slo")["data"]
-    wait_for(lambda: local_backend.sum_points(slo["query"]["denominator"]) == 4)
+    wait_until(lambda: local_backend.sum_points(slo["query"]["denominator"]) == 4)
     [board] = local_backend.get("/api/v1/dashboard")["dashboards"]
     [group] = local_backend.get(f"/api/v1/dashboard/{board['id']}")["widgets"]
     number, status, chart = (widget["definition"] for widget in group["definition"]["widgets"])
     assert status["slo_id"] == slo["id"]
     queries = [widget["requests"][0]["queries"][0]["query"] for widget in (number, chart)]
-    wait_for(lambda: [local_backend.sum_points(query) for query in queries] == [3, 3])
+    wait_until(lambda: [local_backend.sum_points(query) for query in queries] == [3, 3])
 
 
 @pytest.mark.slow

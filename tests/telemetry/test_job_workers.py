@@ -5,7 +5,7 @@ from contextlib import ExitStack
 import pytest
 
 from tests.support.redis import redis_server
-from tests.support.service import wait_for
+from tests.support.waiting import DEADLINE_S, wait_until
 from tests.telemetry.receivers import receiver
 from tests.telemetry.servers import LAUNCHERS, count, read_log, running, stop
 
@@ -33,9 +33,9 @@ def wait_for_held_job(url):
     """
     celery = pytest.importorskip("celery")  # the environment of the extra `demo` also collects this file
     with celery.Celery(broker=url.replace("unix:", "redis+socket:"), set_as_current=False) as app:
-        inspect = app.control.inspect(timeout=30, limit=1)
-        wait_for(lambda: [stats["total"] for stats in inspect.stats().values()] == [{"job_app.work": len(ACTIONS)}])
-        wait_for(lambda: [len(jobs) for jobs in inspect.active().values()] == [1])
+        inspect = app.control.inspect(timeout=DEADLINE_S, limit=1)
+        wait_until(lambda: [stats["total"] for stats in inspect.stats().values()] == [{"job_app.work": len(ACTIONS)}])
+        wait_until(lambda: [len(jobs) for jobs in inspect.active().values()] == [1])
 
 
 def run_jobs(commands, mode, launcher, folder):
@@ -45,7 +45,7 @@ def run_jobs(commands, mode, launcher, folder):
             for command in (f"python -m job_app {commands[0].split()[0]} {' '.join(ACTIONS)}", *commands)
         )
         assert client.wait(60) == 0
-        wait_for(lambda: len(read_log(folder, message="note")) == len(ACTIONS) + 1, 60)
+        wait_until(lambda: len(read_log(folder, message="note")) == len(ACTIONS) + 1)
         if commands[0].startswith(CELERY):
             wait_for_held_job(url)
         stop(folder, *workers)

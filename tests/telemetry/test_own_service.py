@@ -7,7 +7,8 @@ import urllib3
 
 from tests.support.intakes import LocalBackend
 from tests.support.process import process
-from tests.support.service import TOKEN, wait_for
+from tests.support.service import TOKEN
+from tests.support.waiting import wait_until
 from tests.telemetry.scripts import write_examples
 
 PAGE = (Path(__file__).parents[2] / "docs/telemetry/services.md").read_text()
@@ -42,8 +43,8 @@ def test_traces_kpis_and_faults_arrive(
         traces = local_backend.list_traces("rentals")
         return [trace["trace_id"] for trace in traces if trace["resource"] == "POST /rentals"]
 
-    wait_for(lambda: local_backend.sum_points("sum:rentals.started{service:rentals,env:test}.as_count()") == 2)
-    wait_for(lambda: len(list_rentals()) == 3)
+    wait_until(lambda: local_backend.sum_points("sum:rentals.started{service:rentals,env:test}.as_count()") == 2)
+    wait_until(lambda: len(list_rentals()) == 3)
     spans = [str(local_backend.get(f"/api/local/v1/traces/{trace_id}")["spans"]) for trace_id in list_rentals()]
     assert sum("INSERT INTO rental" in text for text in spans) == 2
     assert sum("jammed_lock" in text for text in spans) == 1

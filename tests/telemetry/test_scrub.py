@@ -1,7 +1,6 @@
 """What is taken out of text, and what must not be."""
 
 import random
-import time
 
 import pytest
 from hypothesis import given
@@ -168,7 +167,7 @@ def test_cleaning_twice_changes_nothing_more(text: str) -> None:
     ],
 )
 def test_hostile_text_takes_linear_time(hostile: str) -> None:
-    """Work grows with the length of a text, not with its square."""
-    started = time.process_time()
-    scrub.text(hostile)
-    assert time.process_time() - started < 1.0
+    """Work grows with the length of a text, not with its square, which would run into the test's timeout."""
+    # 168 characters hold a whole number of each of the repeated pieces.
+    longer = hostile[:168] * (11 * len(hostile) // 168) + hostile
+    assert scrub.text(longer)

@@ -10,6 +10,7 @@ from pathlib import Path
 
 import pytest
 
+from tests.support.waiting import DEADLINE_S
 from tests.telemetry.receivers import Receiver, receiver
 from tests.telemetry.scripts import environment, run_script
 
@@ -29,7 +30,7 @@ def job(number=0):
 STOPPED = f"""{JOB}
 job()
 print("ready", flush=True)
-time.sleep(60)
+time.sleep(600)
 """
 GRACEFUL = f"""
 import signal
@@ -178,7 +179,7 @@ def stop(code: str, folder: Path, env: dict[str, str]) -> int:
         assert process.stdout
         process.stdout.readline()
         os.kill(process.pid, signal.SIGTERM)
-        return process.wait(30)
+        return process.wait(DEADLINE_S)
 
 
 @pytest.mark.slow

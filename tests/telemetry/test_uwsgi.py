@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.support.service import wait_for
+from tests.support.waiting import wait_until
 from tests.telemetry.servers import LAUNCHERS, count, find_uwsgi, get, read_log, serving, stop
 
 pytestmark = pytest.mark.real_servers
@@ -33,9 +33,9 @@ def test_each_request_is_counted_and_traced(options, mode, tmp_path):
     with serving(f"{find_uwsgi()} {options} --module forked_app:app", tmp_path, mode) as (state, process, port):
         with ThreadPoolExecutor(4) as pool:
             assert set(pool.map(book, range(REQUESTS))) == {(Path(__file__).parent / "apps/forked_app.py").read_bytes()}
-        wait_for(lambda: len(read_log(tmp_path, message="request")) == REQUESTS)
-        wait_for(lambda: read_kpi(state) == REQUESTS + 1, 30)
-        wait_for((tmp_path / "ticked").exists)
+        wait_until(lambda: len(read_log(tmp_path, message="request")) == REQUESTS)
+        wait_until(lambda: read_kpi(state) == REQUESTS + 1)
+        wait_until((tmp_path / "ticked").exists)
         time.sleep(IDLE_S)
         stop(tmp_path, process)
     assert ((tmp_path / "threads").read_text() == "1") == ("--lazy-apps" not in options)
@@ -51,7 +51,7 @@ def test_an_apps_own_hook_runs_after_the_start_of_telemetry(mode, tmp_path):
     """Each worker's main thread has trace IDs of its own before its first request."""
     options = "--master --processes 3 --threads 2 --env OWN_HOOKS=1"
     with serving(f"{find_uwsgi()} {options} --module forked_app:app", tmp_path, mode) as (state, process, _):
-        wait_for(lambda: len(read_log(tmp_path, message="forked")) == 3, 30)
+        wait_until(lambda: len(read_log(tmp_path, message="forked")) == 3)
         time.sleep(IDLE_S)
         stop(tmp_path, process)
     assert len({line["trace_id"][16:] for line in read_log(tmp_path, message="forked")}) == 3
@@ -63,7 +63,7 @@ def test_an_apps_own_exit_hook_does_not_lose_the_last_counts(mode, tmp_path):
     options = "--master --lazy-apps --skip-atexit-teardown --env OWN_HOOKS=1"
     with serving(f"{find_uwsgi()} {options} --module forked_app:app", tmp_path, mode) as (state, process, port):
         get(port, "/book?")
-        wait_for(lambda: read_log(tmp_path, message="request"))
+        wait_until(lambda: read_log(tmp_path, message="request"))
         time.sleep(IDLE_S)
         stop(tmp_path, process)
     assert (tmp_path / "ended").exists()
@@ -75,7 +75,7 @@ def test_an_app_in_a_second_interpreter_is_warned(single, tmp_path):
     (tmp_path / "first.py").write_text("def application(environ, start_response): ...")
     options = "--master --mount /first=first.py --mount =forked_app:app" + " --single-interpreter" * single
     with serving(f"{find_uwsgi()} {options}", tmp_path, "otel"):
-        wait_for((tmp_path / "ticked").exists)
+        wait_until((tmp_path / "ticked").exists)
     advice = [line["help"] for line in read_log(tmp_path, level="warning")]
     assert advice == ([] if single else ["set `single-interpreter`"])
 
@@ -92,5 +92,5 @@ def test_a_request_that_harakiri_ends_is_bad(mode, tmp_path):
     with serving(f"{find_uwsgi()} --master --harakiri 3 --module forked_app:app", tmp_path, mode) as (state, _, port):
         with pytest.raises(ConnectionError):
             get(port, "/hold?")
-        wait_for(lambda: count(state, "http.server.requests"))
+        wait_until(lambda: count(state, "http.server.requests"))
     assert count(state, "http.server.requests", "http.route", "outcome") == {("/hold", "bad"): 1}

@@ -6,8 +6,8 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
-from tests.support.service import wait_for
 from tests.support.versions import is_older
+from tests.support.waiting import wait_until
 from tests.telemetry.servers import GUNICORN, LAUNCHERS, UVICORN, count, get, read_log, serving, stop
 
 SERVERS = {
@@ -45,7 +45,7 @@ def test_each_request_is_counted_traced_and_logged_once(server, mode, launcher, 
         with ThreadPoolExecutor(4) as pool:
             traces = list(pool.map(lambda request: get(port, request[0]), REQUESTS[:-1]))
             held = pool.submit(get, port, REQUESTS[-1][0])
-            wait_for(lambda: read_log(tmp_path, place="hold"), 30)
+            wait_until(lambda: read_log(tmp_path, place="hold"))
             stop(tmp_path, process)
         sent = {trace: request[1:] for trace, request in zip([*traces, held.result()], REQUESTS, strict=True)}
 
@@ -93,7 +93,7 @@ def test_an_aborted_upload_is_no_server_error(app, tmp_path):
     with serving(f"{UVICORN} {app}", tmp_path, "otel") as (state, process, port):
         with socket.create_connection(("127.0.0.1", port)) as client:
             client.sendall(b"POST /upload HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Length: 9\r\n\r\nhalf")
-        wait_for(lambda: read_log(tmp_path, message="request"))
+        wait_until(lambda: read_log(tmp_path, message="request"))
         stop(tmp_path, process)
     assert count(state, "http.server.requests", "http.route", "status_class") == {("/upload", "4xx"): 1}
 

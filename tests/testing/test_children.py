@@ -10,6 +10,7 @@ import pytest
 
 from sightline_testing.children import Children
 from sightline_testing.errors import FixtureError
+from tests.support.waiting import DEADLINE_S
 from tests.testing.plain_runs import PLUGIN, run_plain
 from tests.testing.test_variables import ADDRESSES
 
@@ -99,11 +100,11 @@ import os, pathlib
 from sightline_testing.addresses import Addresses
 from sightline_testing.children import Children
 children = Children(pathlib.Path(), {ADDRESSES!r}, print)
-children.start(["sh", "-c", "trap '' TERM; exec 3>pipe; sleep 100 &"], listens=False).wait()
+children.start(["sh", "-c", "trap '' TERM; exec 3>pipe; sleep 600 &"], listens=False).wait()
 {end}
 """
     with subprocess.Popen([sys.executable, "-c", script], cwd=tmp_path), (tmp_path / "pipe").open() as pipe:
-        assert select.select([pipe], [], [], 30)[0]
+        assert select.select([pipe], [], [], DEADLINE_S)[0]
 
 
 @pytest.mark.slow

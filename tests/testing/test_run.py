@@ -16,7 +16,7 @@ import urllib3
 from sightline_testing.sockets import find_free_port
 from tests.local.clients import services
 from tests.support.servers import program
-from tests.support.service import wait_for
+from tests.support.waiting import wait_until
 from tests.testing.billing_project import copy_billing, replace_text
 
 pytestmark = pytest.mark.slow
@@ -236,9 +236,9 @@ def test_a_server_in_node_is_reported_when_it_is_stopped(tmp_path):
         with subprocess.Popen(command, cwd=tmp_path, env=environ, stderr=subprocess.PIPE, text=True) as process:
             try:
                 console = process.stderr.readline().split()[-1]
-                wait_for(is_listening, 60)
+                wait_until(is_listening)
                 urllib3.request("POST", f"http://127.0.0.1:{port}/pay?fail=1")
-                wait_for(lambda: urllib3.request("GET", f"{console}api/local/v1/spans").json()["spans"], 60)
+                wait_until(lambda: urllib3.request("GET", f"{console}api/local/v1/spans").json()["spans"])
             finally:
                 process.terminate()
                 process.communicate()

@@ -15,9 +15,10 @@ from tests.compliance.operations.company.writing import write
 from tests.compliance.operations.running import change_section, run, write_section
 from tests.support.paths import SIGHTLINE
 from tests.support.servers.fixtures import require
+from tests.support.waiting import wait_until
 from tests.vault.configuration.canned import HUB
 from tests.vault.configuration.test_real_vault import done, planned
-from tests.vault.observability.backend import call, serving, within
+from tests.vault.observability.backend import call, serving
 from tests.vault.one_node import model_for, one_node, root_client
 from tests.vault.snapshots.estates import estate
 from tests.vault.snapshots.test_real_snapshots import program
@@ -93,10 +94,10 @@ def test_the_checks_read_the_local_backend(root):
             except NotConfiguredError as error:  # until the monitors are first evaluated
                 return {"no evidence": error}
 
-        within(90, lambda: not list_all(), list_all)
+        wait_until(lambda: not list_all(), list_all, deadline_s=90)
         assert run("incidents-triaged", root, datetime.now(UTC)).facts["verdicts"] == {"attack": 1}
         send(address, ("billing.logins.failed", 1, 500))
-        within(90, lambda: list(list_all()) == ["alerts-resolved"], list_all)
+        wait_until(lambda: list(list_all()) == ["alerts-resolved"], list_all, deadline_s=90)
 
 
 def test_the_logs_of_real_jobs_are_evidence(tmp_path, moto, monkeypatch, capsys):

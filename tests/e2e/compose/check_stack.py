@@ -13,6 +13,7 @@ from urllib.parse import urlencode
 import pytest
 import urllib3
 from tests.support.visitor import Visitor
+from tests.support.waiting import wait_until
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -21,7 +22,6 @@ SHOP = f"http://127.0.0.1:{os.environ['STOREFRONT_PORT']}"
 CONSOLE = f"http://127.0.0.1:{os.environ['CONSOLE_PORT']}"
 KEY = dict.fromkeys(("DD-API-KEY", "DD-APPLICATION-KEY"), os.environ["SIGHTLINE_API_KEY"])
 HEALTHY_WITHIN_S = 120
-ARRIVES_WITHIN_S = 30
 
 http = urllib3.PoolManager(retries=False, timeout=10.0)
 
@@ -37,23 +37,25 @@ def ask(method: str, url: str, body: object = None, headers: dict[str, str] | No
     return response.status, json.loads(response.data) if response.data else None
 
 
-def eventually(look: Callable[[], Any], within_s: float) -> Any:
-    """Return what `look` finds, once it finds something."""
-    deadline = time.monotonic() + within_s
-    while True:
+def tolerate(look: Callable[[], Any]) -> Callable[[], Any]:
+    """Return a check for which a container that does not answer yet is a no."""
+
+    def check() -> Any:
         try:
-            found = look()
+            return look()
         except (urllib3.exceptions.HTTPError, ValueError):
-            found = None
-        if found or time.monotonic() > deadline:
-            return found
-        time.sleep(0.5)
+            return None
+
+    return check
 
 
 @pytest.fixture(scope="module", autouse=True)
 def _up() -> None:
-    ready = eventually(lambda: http.request("GET", f"{SHOP}/readyz").status == 200, HEALTHY_WITHIN_S)
-    assert ready, "the storefront is not ready"
+    wait_until(
+        tolerate(lambda: http.request("GET", f"{SHOP}/readyz").status == 200),
+        "the storefront",
+        deadline_s=HEALTHY_WITHIN_S,
+    )
 
 
 @pytest.fixture(scope="module")
@@ -83,12 +85,11 @@ def test_the_order_is_one_trace_from_the_shop_to_the_worker(trace_id: str) -> No
         status, found = ask("GET", f"{CONSOLE}/api/local/v1/traces/{trace_id}", headers=KEY)
         return found if status == 200 and everyone <= set(found["services"]) else None
 
-    found = eventually(look, ARRIVES_WITHIN_S)
-    assert found, ask("GET", f"{CONSOLE}/api/local/v1/traces/{trace_id}", headers=KEY)
-    logged = eventually(
-        lambda: everyone <= {log["service"] for log in (look() or {"logs": []})["logs"]}, ARRIVES_WITHIN_S
+    found = wait_until(tolerate(look), lambda: ask("GET", f"{CONSOLE}/api/local/v1/traces/{trace_id}", headers=KEY))
+    wait_until(
+        tolerate(lambda: everyone <= {log["service"] for log in (look() or {"logs": []})["logs"]}),
+        lambda: f"lines of more services than {sorted({log['service'] for log in (look() or found)['logs']})}",
     )
-    assert logged, f"services with lines: {sorted({log['service'] for log in (look() or found)['logs']})}"
 
 
 def query(text: str) -> list[list[float]]:
@@ -103,7 +104,7 @@ def query(text: str) -> list[list[float]]:
 def test_customers_buy_by_themselves() -> None:
     """These tests place only one order."""
     shipped = "sum:shop.orders.fulfilled{traffic:customer}.as_count()"
-    assert eventually(lambda: sum(map(sum, query(shipped))) >= 3, HEALTHY_WITHIN_S)
+    wait_until(tolerate(lambda: sum(map(sum, query(shipped))) >= 3), deadline_s=HEALTHY_WITHIN_S)
 
 
 def test_the_slos_of_every_service_have_data() -> None:
@@ -115,13 +116,17 @@ def test_the_slos_of_every_service_have_data() -> None:
                 missing -= set(slo["tags"])
         return missing
 
-    assert eventually(lambda: not find_services_without_data(), HEALTHY_WITHIN_S), find_services_without_data()
+    wait_until(
+        tolerate(lambda: not find_services_without_data()),
+        find_services_without_data,
+        deadline_s=HEALTHY_WITHIN_S,
+    )
 
 
 def test_the_dashboard_is_pushed_and_both_queues_have_an_age() -> None:
     _, found = ask("GET", f"{CONSOLE}/api/v1/dashboard", headers=KEY)
     assert "Shop: SLOs, business, services" in {board["title"] for board in found["dashboards"]}
-    assert eventually(lambda: len(query("max:shop.orders.queue.age{*} by {queue}")) == 2, ARRIVES_WITHIN_S)
+    wait_until(tolerate(lambda: len(query("max:shop.orders.queue.age{*} by {queue}")) == 2))
 
 
 def test_the_console_requires_the_key() -> None:
@@ -159,7 +164,7 @@ def test_after_a_restart_of_the_backend_the_journeys_go_on_and_the_watcher_expla
         _, found = ask("GET", f"{CONSOLE}/api/local/v1/logs?service=journeys&from={restarted_ms:.0f}", headers=KEY)
         return any("journey_run" in json.dumps(log) for log in found["logs"])
 
-    assert eventually(has_new_run, 420)
+    wait_until(tolerate(has_new_run), deadline_s=420)
     with Visitor(chromium, f"{CONSOLE}/?key={KEY['DD-API-KEY']}", "shop-faults") as visitor:
         visitor.start_again()
         outcome = visitor.follow("failing_payment")

@@ -13,12 +13,13 @@ from sightline_kube.label_selectors import equals, matches
 from sightline_kube.podsecurity import violations
 from sightline_kube.podsecurity.control_model import Profile
 from tests.eks.addons.charts import find_charts, list_unknown_values, render
-from tests.eks.api_server.client import Client, wait_until
+from tests.eks.api_server.client import Client
 from tests.eks.api_server.objects import group_of, make_pod, name_of, read_definitions
 from tests.eks.deployed_forms import FORMS, build_fleet
 from tests.support import fast_yaml as yaml
 from tests.support.servers.fixtures import require
 from tests.support.servers.kube_apiserver import kube_apiserver
+from tests.support.waiting import wait_until
 
 pytestmark = [pytest.mark.outside_data, pytest.mark.real_servers]
 CALLERS = ("MutatingWebhookConfiguration", "ValidatingWebhookConfiguration", "APIService")

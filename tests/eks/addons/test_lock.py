@@ -10,13 +10,13 @@ import pytest
 from sightline_core.cli import run
 from sightline_eks.images import list_images, look_up
 from tests.core.http_server import ScriptedServer, refusing
-from tests.eks.api_server.client import wait_until
 from tests.eks.fleets import SPECS, component, copy_specs, fleet_of, sample, write_test_lock
 from tests.signing.registry.test_client import DIGEST, FOUND, configure
 from tests.support import fast_yaml as yaml
 from tests.support.servers import ports, program
 from tests.support.servers.commands import Command
 from tests.support.servers.process import Server
+from tests.support.waiting import wait_until
 
 OLD = f"sha256:{'0' * 64}"
 

@@ -3,7 +3,6 @@
 import http.client
 import json
 import ssl
-import time
 from dataclasses import dataclass
 from urllib.parse import quote, urlsplit
 
@@ -83,11 +82,3 @@ class Client:
 
 def _find_root(api_version):
     return f"/apis/{api_version}" if "/" in api_version else f"/api/{api_version}"
-
-
-def wait_until(condition, what):
-    """Wait for the API server's caches, which follow a write after a moment."""
-    deadline = time.monotonic() + 60
-    while not condition():
-        assert time.monotonic() < deadline, f"waited in vain for {what}"
-        time.sleep(0.05)

@@ -4,8 +4,9 @@ from dataclasses import dataclass, field
 
 from sightline_eks.access.api_resources import is_built_in
 from sightline_eks.model.fleet import Environment
-from tests.eks.api_server.client import Client, wait_until
+from tests.eks.api_server.client import Client
 from tests.eks.api_server.objects import group_of, name_of, read_definitions
+from tests.support.waiting import wait_until
 
 # No pod would answer these.
 _ONLY_TRIED = ("MutatingWebhookConfiguration", "ValidatingWebhookConfiguration", "APIService")

@@ -23,8 +23,9 @@ from sightline_eks.access.evaluator import Evaluator
 from sightline_eks.component_registry import components_of
 from tests.eks.access.rbac import bind, give, make_role, rule
 from tests.eks.access.specs import DEBUGGER, WAIVER, grant, read_nonprod, render_access
-from tests.eks.api_server.client import Client, wait_until
+from tests.eks.api_server.client import Client
 from tests.eks.api_server.objects import read_definitions
+from tests.support.waiting import wait_until
 
 pytestmark = [pytest.mark.long, pytest.mark.real_servers, pytest.mark.timeout(300)]
 

@@ -5,8 +5,8 @@ import copy
 import pytest
 
 from sightline_eks.component_registry import components_of
-from tests.eks.api_server.client import wait_until
 from tests.eks.api_server.objects import make_pod, name_of
+from tests.support.waiting import wait_until
 
 pytestmark = [pytest.mark.real_servers, pytest.mark.timeout(300)]
 

@@ -5,7 +5,7 @@ from contextlib import closing
 import pytest
 
 from sightline_eks.infrastructure.synthesis import render_template
-from tests.eks.api_server.client import Client, wait_until
+from tests.eks.api_server.client import Client
 from tests.eks.api_server.conftest import Cluster
 from tests.eks.applications.examples import MANIFESTS, POLICY, SPEC, check_files
 from tests.eks.fleets import component, copy_external_specs, copy_specs, fleet_of
@@ -14,6 +14,7 @@ from tests.support import fast_yaml as yaml
 from tests.support.servers.cloudformation import Account, in_process
 from tests.support.servers.fixtures import require
 from tests.support.servers.kube_apiserver import kube_apiserver
+from tests.support.waiting import wait_until
 
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(900)]
 

@@ -18,11 +18,12 @@ from sightline_eks.render.files import render_kubernetes
 from sightline_kube.builders import CONTAINER_SECURITY, build_pod_security
 from tests.eks.addons import charts
 from tests.eks.api_server import objects
-from tests.eks.api_server.client import Client, wait_until
+from tests.eks.api_server.client import Client
 from tests.eks.fleets import change_specs, component, fleet_of
 from tests.eks.vault.injector import inject
 from tests.support.servers import commands
 from tests.support.servers.kube_apiserver import kube_apiserver
+from tests.support.waiting import wait_until
 
 READY = [{"type": "Ready", "status": "True"}]
 NODES = ("system-0", "system-1", "system-2", "worker")

@@ -11,7 +11,7 @@ import pytest
 from sightline_core import yaml_writer
 from sightline_core.diagnostic_printer import render
 from sightline_eks.infrastructure.ports import Port, list_rules
-from tests.eks.api_server.client import Client, wait_until
+from tests.eks.api_server.client import Client
 from tests.eks.api_server.objects import group_of, load, name_of, write_files
 from tests.eks.applications.examples import WORKLOAD
 from tests.eks.fleets import component
@@ -19,6 +19,7 @@ from tests.eks.gitops.helpers import named, objects_of, require_upstream_charts,
 from tests.eks.own_addons.examples import APPLICATIONS, CHARTS, GUIDE, check_sources, load_nonprod
 from tests.support.servers.fixtures import require
 from tests.support.servers.kube_apiserver import kube_apiserver
+from tests.support.waiting import wait_until
 
 pytestmark = [pytest.mark.real_servers, pytest.mark.outside_data, pytest.mark.timeout(600)]
 

@@ -14,7 +14,7 @@ import pytest
 
 from sightline_core import yaml_writer
 from tests.eks.addons.charts import render
-from tests.eks.api_server.client import Client, wait_until
+from tests.eks.api_server.client import Client
 from tests.eks.api_server.objects import load
 from tests.eks.fleets import component
 from tests.eks.gitops.stand_ins import define_kind
@@ -28,6 +28,7 @@ from tests.support.servers.fixtures import require
 from tests.support.servers.json_requests import ask
 from tests.support.servers.kube_apiserver import kube_apiserver
 from tests.support.tables import table
+from tests.support.waiting import wait_until
 
 __all__ = ["releases"]
 pytestmark = pytest.mark.real_servers
@@ -106,7 +107,7 @@ def start_judge(cluster, env, source):
     variables = {variable["name"]: variable["value"] for variable in container["env"]}
     variables |= {"DD_HOST": source, "PATH": f"{Path(SIGHTLINE).parent}{os.pathsep}{os.defpath}"}
     judge = cluster.start("judge", [*command, *container["args"], f"--listen={address}"], **variables)
-    judge.until(lambda: ask("GET", f"http://{address}{container['readinessProbe']['httpGet']['path']}").ok, 60)
+    judge.until(lambda: ask("GET", f"http://{address}{container['readinessProbe']['httpGet']['path']}").ok)
     return address
 
 

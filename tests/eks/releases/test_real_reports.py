@@ -17,7 +17,7 @@ from sightline_core.cli import run
 from sightline_core.outputs.times import format_timestamp
 from sightline_eks.components.argocd.notifications import PATCH
 from sightline_eks.components.argocd.sync_reports import API_KEY_FIELD, MAX_WORKLOADS
-from tests.eks.api_server.client import Client, wait_until
+from tests.eks.api_server.client import Client
 from tests.eks.fleets import component, copy_external_specs, environment, fleet_of
 from tests.eks.gitops.stand_ins import define_kind
 from tests.eks.releases.examples import find_pod, list_objects
@@ -31,6 +31,7 @@ from tests.support.servers.kube_apiserver import kube_apiserver
 from tests.support.servers.process import Server
 from tests.support.servers.program import need
 from tests.support.tables import table
+from tests.support.waiting import wait_until
 
 pytestmark = pytest.mark.real_servers
 NAME = "argocd-notifications"
@@ -88,7 +89,7 @@ class Hub:
         """Wait until all earlier syncs are handled: the controller has one queue."""
         env = f"{prefix}marker-{time.monotonic_ns()}"
         self.sync(env, [applied("marker", "marker:1")])
-        self.controller.until(lambda: self.list_reports(env), 60, "report a sync")
+        self.controller.until(lambda: self.list_reports(env), what="report a sync")
 
     def count_deliveries(self, succeeded):
         lines = urllib3.request("GET", self.metrics).data.decode().splitlines()
@@ -234,7 +235,7 @@ def sync_until(hub, is_in_force):
         wait_until(lambda: "annotations" in hub.client.send("GET", path).body["metadata"], "the controller's note")
         return is_in_force(env)
 
-    hub.controller.until(try_sync, 60, "take over its settings")
+    hub.controller.until(try_sync, what="take over its settings")
 
 
 def test_a_wrong_key_raises_the_counter_that_the_monitor_reads(hub):
@@ -259,6 +260,6 @@ def test_the_patch_for_an_argo_cd_elsewhere_reports_only_its_fleet(hub, tmp_path
         hub.settle("sightline-sightline-")
         return bool(hub.list_reports(env))
 
-    hub.controller.until(lambda: not is_reported(), 60, "ignore another company")
+    hub.controller.until(lambda: not is_reported(), what="ignore another company")
     hub.configure(read_own_settings())
-    hub.controller.until(is_reported, 60, "take its own settings back")
+    hub.controller.until(is_reported, what="take its own settings back")

@@ -18,8 +18,8 @@ from sightline_service.redis import executable
 from tests.eks.shop.rendering import fill, list_templates
 from tests.support.mock_server import MockServer, json_response
 from tests.support.servers import ports
-from tests.support.service import wait_for
 from tests.support.socket_server import run_server
+from tests.support.waiting import DEADLINE_S, wait_until
 
 _LABEL = re.compile(r"metadata\.labels\['(.+)'\]")
 
@@ -64,7 +64,7 @@ class Node:
         if name == "redis":
             return self._ask_redis(action["exec"]["command"])
         if "exec" in action:
-            return self._run(name, container, action["exec"]["command"]).wait(30) == 0
+            return self._run(name, container, action["exec"]["command"]).wait(DEADLINE_S) == 0
         assert action["httpGet"]["port"] == container["ports"][0]["name"]
         try:
             with socket.create_connection(("127.0.0.1", self.ports[name]), 30) as connection:
@@ -75,7 +75,10 @@ class Node:
 
     def wait(self, *names):
         for name in names:
-            wait_for(lambda name=name: self.passes(name, "startupProbe") and self.passes(name, "readinessProbe"), 180)
+            wait_until(
+                lambda name=name: self.passes(name, "startupProbe") and self.passes(name, "readinessProbe"),
+                deadline_s=180,
+            )
 
     def stop(self, *names):
         """Send the stop signals of the pods' images, and return the exit codes."""

@@ -10,12 +10,12 @@ import pytest
 
 from sightline_eks.components import karpenter, shop
 from sightline_eks.model.component import INJECTION
-from tests.eks.api_server.client import wait_until
 from tests.eks.fleets import SPECS, environment
 from tests.eks.infrastructure.stacks import vary
 from tests.support.servers import commands
 from tests.support.servers.fixtures import require
 from tests.support.servers.kube_apiserver import controller_manager, kube_apiserver
+from tests.support.waiting import wait_until
 
 RUNBOOK = SPECS.parents[1] / "docs/runbooks/eks/hub-down.md"
 

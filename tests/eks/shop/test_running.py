@@ -15,7 +15,7 @@ from tests.eks.fleets import environment
 from tests.eks.shop.node import Node, listen_as_agent
 from tests.eks.shop.rendering import invent_secret, kustomize, list_pods
 from tests.support.servers.fixtures import require
-from tests.support.service import wait_for
+from tests.support.waiting import wait_until
 
 pytestmark = [pytest.mark.long, pytest.mark.real_servers]
 
@@ -84,7 +84,7 @@ def test_all_probes_pass(node, probe):
 def test_an_order_is_paid_and_shipped(node, order):
     """With only the URLs of the declared flows, it passes all six services and both stores."""
     assert order["state"] == "accepted"
-    wait_for(lambda: count_shipments(node) == 1, 60)
+    wait_until(lambda: count_shipments(node) == 1)
 
 
 @pytest.mark.usefixtures("order")
@@ -94,10 +94,10 @@ def test_telemetry_arrives_at_the_sockets(agent):
     def find(metric):
         return next((set(each.split("|")[2][1:].split(",")) for each in agent["dsd"] if each.startswith(metric)), None)
 
-    wait_for(lambda: find("shop.orders.placed:") and find("http.server.requests:"), 60)
+    wait_until(lambda: find("shop.orders.placed:") and find("http.server.requests:"))
     assert find("shop.orders.placed:") >= {"env:prod", "service:orders", "host:shop"}
     assert find("http.server.requests:") >= {"env:prod", "version:0.1.0"}
-    wait_for(lambda: any(b"/api/checkout" in body and b"prod" in body for body in agent["apm"]), 60)
+    wait_until(lambda: any(b"/api/checkout" in body and b"prod" in body for body in agent["apm"]))
 
 
 @pytest.mark.parametrize(
@@ -128,7 +128,7 @@ def test_redis_allows_only_streams_and_only_to_services(node):
 @pytest.mark.usefixtures("order")
 def test_new_passwords_apply_after_a_restart_and_the_data_stays(node):
     """All pods end with 0. While the stores are away, a service is not ready, but is not restarted either."""
-    wait_for(lambda: count_shipments(node) == 1, 60)
+    wait_until(lambda: count_shipments(node) == 1)
     assert node.stop("postgres", "redis") == [0, 0]
     assert node.passes("orders", "livenessProbe")
     assert not node.passes("orders", "readinessProbe")

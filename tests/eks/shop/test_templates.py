@@ -44,7 +44,7 @@ def test_the_agent_encodes_each_secret_for_its_file(tmp_path):
     try:
         server.start()
         for path, key in {secret for text in templates.values() for secret in list_secrets(text)}:
-            server.until(lambda path=path, key=key: write(path, key), 60, "take a secret")
+            server.until(lambda path=path, key=key: write(path, key), what="take a secret")
         command = [need("vault"), "agent", f"-config={tmp_path / 'agent.json'}"]
         done = subprocess.run(
             command, env={"HOME": str(tmp_path)}, check=False, capture_output=True, text=True, timeout=60

@@ -139,7 +139,7 @@ def _await_reviewer(made):
         return all(item["status"] for item in made.kube.ask("GET", "/api/v1/resourcequotas").expect()["items"])
 
     with kube_apiserver.controller_manager(made.kube, made.folder / "controllers") as controllers:
-        controllers.until(lambda: read() and has_quotas(), 60, "write the reviewer's token")
+        controllers.until(lambda: read() and has_quotas(), what="write the reviewer's token")
     return read()
 
 

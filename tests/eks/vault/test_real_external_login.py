@@ -94,7 +94,7 @@ def run_agent(deployment, pod, root):
     """Run a pod's init container, and return the text of its files."""
     with closing(deployment.make_agent(pod, root, init=True)) as agent:
         agent.start()
-        assert agent.ended(60) == 0, agent.tail()
+        assert agent.ended() == 0, agent.tail()
     return "".join(file.read_text() for file in (root / "vault/secrets").iterdir())
 
 

@@ -49,7 +49,7 @@ def sample(deployment, pods, tmp_path):
     agent, file = deployment.make_agent(pods[SAMPLE], tmp_path), tmp_path / "vault/secrets/greeting"
     try:
         agent.start()
-        agent.until(file.exists, 30, "render the secret")
+        agent.until(file.exists, what="render the secret")
         yield agent, file
     finally:
         agent.close()
@@ -76,7 +76,7 @@ def test_the_init_container_of_each_workload_renders_all_its_secrets(deployment,
         agent = deployment.make_agent(pod, tmp_path / name, init=True)
         try:
             agent.start()
-            assert agent.ended(30) == 0, name
+            assert agent.ended() == 0, name
         finally:
             agent.close()
         text = "".join(file.read_text() for file in (tmp_path / name / "vault/secrets").iterdir())
@@ -119,14 +119,14 @@ def test_the_sidecar_renews_its_token_and_renders_a_new_version(deployment, samp
 
     before = file.read_text()
     deployment.vault.ask("POST", path, {"data": {"other": "x"}}).expect()
-    agent.until(lambda: "map has no entry for key" in agent.tail(), 30, "miss the key")
+    agent.until(lambda: "map has no entry for key" in agent.tail(), what="miss the key")
     assert file.read_text() == before
 
     value = "hello again"
     version = deployment.vault.ask("POST", path, {"data": {"greeting": value}}).expect()["data"]["version"]
-    agent.until(lambda: file.read_text() == f"version {version}\n{value}\n", 30, "render the new version")
+    agent.until(lambda: file.read_text() == f"version {version}\n{value}\n", what="render the new version")
 
-    agent.until(lambda: time.monotonic() > first_expiry + 1, 10, "outlive its token")
+    agent.until(lambda: time.monotonic() > first_expiry + 1, what="outlive its token")
     assert deployment.vault.ask("GET", path, token=token).ok
     # As the injector's preStop hook does.
     assert deployment.run("vault token revoke -self", token=token).returncode == 0
@@ -138,7 +138,7 @@ def test_an_agent_without_the_hubs_ca_sends_no_token(deployment, pods, tmp_path)
     agent = deployment.make_agent(pods[SAMPLE], tmp_path, init=True, variables={})
     try:
         agent.start()
-        agent.until(lambda: "certificate signed by unknown authority" in agent.tail(), 30, "refuse Vault")
+        agent.until(lambda: "certificate signed by unknown authority" in agent.tail(), what="refuse Vault")
     finally:
         agent.close()
 

@@ -80,7 +80,7 @@ def server(tmp_path_factory, moto):
         vault.ask("POST", "sys/auth/jwt", {"type": "jwt"}).expect()
         vault.ask("POST", "auth/jwt/role/billing", THEIR_ROLE).expect()
         vault.ask("POST", "sys/policies/acl/billing", THEIR_POLICY).expect()
-        vault.nodes[0].server.until(lambda: vault.ask("POST", "secret/data/theirs", {"data": {"a": "b"}}).ok, 30)
+        vault.nodes[0].server.until(lambda: vault.ask("POST", "secret/data/theirs", {"data": {"a": "b"}}).ok)
         yield vault
 
 

@@ -3,10 +3,12 @@ import time
 
 import pytest
 
+from tests.support.waiting import wait_until
+
 pytest.importorskip("starlette", reason="the extra `local` is not in this environment")
 
 from sightline_local.store.arrow_batches import LogColumns, SpanColumns
-from tests.local.kit import add_log, add_span, running, until
+from tests.local.kit import add_log, add_span, running
 
 HOSTILE = "no funds @pagerduty-x <!channel> !here> &lt;!everyone&gt; <at>all</at> [pay](http://x) {{value}} %%%"
 
@@ -35,7 +37,7 @@ def add_monitor(backend, name, service, *tags, **fields):
 
 
 def wait_for_alerts(backend):
-    until(lambda: {body["overall_state"] for body in backend.api("GET", "/api/v1/monitor")} == {"Alert"}, 60)
+    wait_until(lambda: {body["overall_state"] for body in backend.api("GET", "/api/v1/monitor")} == {"Alert"})
 
 
 @pytest.fixture(scope="module")

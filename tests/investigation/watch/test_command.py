@@ -20,9 +20,10 @@ from werkzeug import Response
 from sightline_core.cli import run
 from sightline_local.store.arrow_batches import SpanColumns
 from tests.investigation.watch.conftest import add_monitor, store_faults, wait_for_alerts
-from tests.local.kit import add_span, running, until
+from tests.local.kit import add_span, running
 from tests.slo.backend import Proxy, Said
 from tests.support.mock_server import MockServer
+from tests.support.waiting import DEADLINE_S, wait_until
 
 pytestmark = [pytest.mark.slow, pytest.mark.filterwarnings("ignore:'imghdr' is deprecated")]
 ROOT = Path(__file__).parents[3]
@@ -50,19 +51,18 @@ def test_it_prints_the_incidents_of_its_project_once(backend, tmp_path, monkeypa
     options = ("--source", "local", "--listen", "127.0.0.1:0")
     for starts in (1, 2):
         with watching(tmp_path, *options, DD_HOST=backend.addresses["api"]) as process:
-            until(lambda starts=starts: (tmp_path / "err").read_text().count("watching the paging") == starts, 60)
+            wait_until(lambda starts=starts: (tmp_path / "err").read_text().count("watching the paging") == starts)
             health = (tmp_path / "err").read_text().rpartition("is at ")[2].split()[0]
-            until(
+            wait_until(
                 lambda url=health: (
                     "Details" in (tmp_path / "out").read_text() and urllib3.request("GET", url).status == 200
-                ),
-                60,
+                )
             )
             monkeypatch.chdir(tmp_path)
             assert run(["investigate", "--watch"]) == 2
             assert "the state folder is in use" in capsys.readouterr().err
             process.terminate()
-            assert process.wait(30) == 0
+            assert process.wait(DEADLINE_S) == 0
     assert (tmp_path / "err").read_text().count("resuming 1 open incident") == 1
     lines = (tmp_path / "out").read_text().splitlines()
     assert lines[0].startswith("Likely cause: Errors in bank (prod, incident ")
@@ -131,7 +131,7 @@ def test_200_alerts_with_200_causes_survive_kill_9_and_a_failing_receiver(tmp_pa
             while len(list_alerts()) < 200:
                 with watching(tmp_path, DD_HOST=proxy.address, SIGHTLINE_NOTIFY_URL=f"{server.url}/secret") as process:
                     processes.append(process)
-                    until(lambda: processes[-1].poll() is not None or len(list_alerts()) == 200, 600)
+                    wait_until(lambda: processes[-1].poll() is not None or len(list_alerts()) == 200, deadline_s=600)
                     assert process.poll() in {None, -signal.SIGKILL}, (tmp_path / "err").read_text()
     assert tries["killed"] >= 3
     assert len(received) - len({message["id"] for message in received}) <= tries["killed"]
@@ -167,4 +167,4 @@ def test_the_deployed_commands_explain_a_page_of_a_backend_with_a_key(tmp_path, 
         store_faults(backend.store, int(time.time()) - 180)
         add_monitor(backend, "web", "web", "severity:page", "sightline_project:billing-prod")
         with watching(tmp_path, *options, DD_HOST=backend.addresses["api"], DD_API_KEY="key", DD_APP_KEY="key"):
-            until(lambda: "Likely cause: Errors in bank" in (tmp_path / "out").read_text(), 60)
+            wait_until(lambda: "Likely cause: Errors in bank" in (tmp_path / "out").read_text())

@@ -20,11 +20,11 @@ from sightline_investigation.watch.receivers import Receiver, open_url
 from sightline_investigation.watch.state_folder import STATE, StateFolder
 from sightline_investigation.watch.webhooks import Webhook
 from tests.investigation.watch.builders import message
-from tests.local.kit import until
 from tests.support.mock_server import MockServer, raw_path
 from tests.support.servers.tls import Authority
 from tests.support.socket_server import RawHandler, create_tls, serve_handler
 from tests.support.tables import table
+from tests.support.waiting import DEADLINE_S, wait_until
 
 pytestmark = [pytest.mark.slow, pytest.mark.filterwarnings("ignore:'imghdr' is deprecated")]
 TAKEN, REFUSED, AWAY, UNKNOWN = SendResult
@@ -174,7 +174,7 @@ def test_a_chat_that_never_answers_gets_each_message_twice(client):
         sender = Sender([receiver], list, lambda _: None)
         for now in range(0, 3600, 30):
             sender.finish(outbox, now, bool)
-        until(lambda: len(chat.got) >= 4, 30)
+        wait_until(lambda: len(chat.got) >= 4)
     assert (sorted(chat.got), outbox, sender.failing) == (["a", "a", "b", "b"], [], {"it"})
 
 
@@ -192,13 +192,13 @@ def test_a_slow_chat_holds_up_neither_others_nor_polls_and_its_answer_is_awaited
         thread = threading.Thread(target=loop.run, args=(stop,), daemon=True)
         thread.start()
         try:
-            until(lambda: slow.got and len(healthy.requests) == 2 and len(polls) >= 4, 20)
+            wait_until(lambda: slow.got and len(healthy.requests) == 2 and len(polls) >= 4)
         finally:
             stop.set()
         thread.join(0.6)
         assert thread.is_alive()
         slow.release.set()
-        thread.join(30)
+        thread.join(DEADLINE_S)
     assert slow.got == ["a"]
     assert [(queued.message.title, queued.delivered) for queued in folder.load(STATE, State).outbox] == [
         ("b", {receivers[1].id})

@@ -12,6 +12,7 @@ from sightline_investigation.watch.outbox import Sender
 from sightline_investigation.watch.receivers import Receiver
 from tests.investigation.watch.builders import message
 from tests.support.tables import table
+from tests.support.waiting import DEADLINE_S
 
 TAKEN, REFUSED, AWAY, UNKNOWN = (Answer(outcome, "no luck") for outcome in SendResult)
 LONGEST_PAUSE_AT = 315  # after pauses of 5, 10, 20, 40, 80 and 160 seconds
@@ -97,7 +98,7 @@ def test_an_error_of_a_receiver_reaches_the_caller():
 
 def test_an_answer_that_never_ends_counts_as_a_time_out():
     ended, warnings, outbox = threading.Event(), [], [QueuedMessage(message())]
-    sender = Sender([Receiver("X", "X", lambda _: ended.wait(30))], list, warnings.append)
+    sender = Sender([Receiver("X", "X", lambda _: ended.wait(DEADLINE_S))], list, warnings.append)
     for now, failing in ((0, set()), (299, set()), (300, {"X"})):
         sender.deliver(outbox, now, bool)
         assert sender.failing == failing

@@ -15,7 +15,7 @@ from werkzeug import Response
 
 from tests.support.mock_server import MockServer
 from tests.support.servers import ports, program
-from tests.support.service import wait_for
+from tests.support.waiting import wait_until
 
 HERE = Path(__file__).parent
 START_TIMEOUT_S = 240
@@ -120,7 +120,7 @@ def serve(command, variables, output):
         environment = {**inherited, **OFFLINE, **variables, "PORT": str(port), "PROVIDER_URL": provider.url}
         with subprocess.Popen(command, env=environment, cwd=output.parent, stdout=file) as process:
             try:
-                wait_for(lambda: process.poll() is not None or is_listening(port), START_TIMEOUT_S)
+                wait_until(lambda: process.poll() is not None or is_listening(port), deadline_s=START_TIMEOUT_S)
                 assert process.poll() is None, "the service ended"
                 yield port
             finally:

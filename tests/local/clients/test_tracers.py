@@ -5,11 +5,13 @@ from __future__ import annotations
 import contextlib
 import re
 import time
+from contextlib import suppress
 from dataclasses import dataclass
 
 import pytest
 
 from sightline_local.store.retention import DAY_S, Retention
+from tests.support.waiting import wait_until
 
 pytest.importorskip("flask", reason="the extra `service` is not in this environment")
 
@@ -23,7 +25,6 @@ KEEP_ALL = Retention(spans_s=CENTURY_S, logs_s=CENTURY_S, slices_s=CENTURY_S, fi
 """A recording has the times of the day on which it was made."""
 LIVE = {"requests": 200, "failures": 20}
 RECORDED = {"requests": 3, "failures": 1}
-EXPORT_TIMEOUT_S = 30
 SERVED = "service = 'billing' AND kind = 'server'"
 
 
@@ -60,10 +61,15 @@ class Run:
 
     def wait(self, meanwhile=lambda: None):
         """Wait for all data. If a part never comes, the test of that part says so."""
-        deadline = time.monotonic() + EXPORT_TIMEOUT_S
-        while not self.is_complete() and time.monotonic() < deadline:
+
+        def has_all():
+            if self.is_complete():
+                return True
             meanwhile()
-            time.sleep(0.05)
+            return False
+
+        with suppress(AssertionError):
+            wait_until(has_all)
 
     def send_requests(self, port):
         services.pay(port, self.requests - self.failures)

@@ -3,7 +3,7 @@
 import time
 
 from sightline_datadog.monitors import build_monitor
-from tests.support.service import wait_for
+from tests.support.waiting import wait_until
 
 HOUR, DAY = 3600, 86400
 WEB = "service:web env:prod host:a"
@@ -178,9 +178,9 @@ def fill(backend):
     for service, times, fields in LOGS:
         records = [{"service": service, "message": "done", "timestamp": 1000 * (now - age), **fields} for age in times]
         backend.call("POST", "/api/v2/logs", records)
-    wait_for(lambda: SERIES[-1][0] in backend.call("GET", "/api/v1/metrics?from=0")["metrics"])
+    wait_until(lambda: SERIES[-1][0] in backend.call("GET", "/api/v1/metrics?from=0")["metrics"])
     search = {"filter": {"query": f"service:{LOGS[-1][0]}"}}
-    wait_for(lambda: backend.call("POST", "/api/v2/logs/events/search", search)["data"])
+    wait_until(lambda: backend.call("POST", "/api/v2/logs/events/search", search)["data"])
     _create_objects(backend)
 
 

@@ -11,6 +11,7 @@ from tests.secops.vault_set.server import start_vault
 from tests.support.servers import program
 from tests.support.servers.json_requests import ask
 from tests.support.servers.kube_apiserver import kube_apiserver
+from tests.support.waiting import DEADLINE_S
 
 pytestmark = pytest.mark.real_servers
 NO_KUBERNETES = program.missing("kube-apiserver", "etcd")
@@ -39,7 +40,14 @@ def test_the_log_of_an_api_server(tmp_path):
             (f"{secrets}?watch=1&timeoutSeconds=1", admin),
             (secrets, {"Authorization": "Bearer wrong"}),
         ]:
-            ask("GET", cluster.url + path, None, headers=headers | {"Audit-ID": "chosen"}, ca=cluster.ca, timeout=20)
+            ask(
+                "GET",
+                cluster.url + path,
+                None,
+                headers=headers | {"Audit-ID": "chosen"},
+                ca=cluster.ca,
+                timeout=DEADLINE_S,
+            )
     run = read(log)
     chosen = [event for event in run.events if event.id == "chosen"]
     assert [(each.actor, each.via, each.action, each.outcome) for each in chosen] == [

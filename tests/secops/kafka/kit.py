@@ -11,6 +11,7 @@ import orjson
 
 from sightline_secops.bench.generator import generate
 from tests.support.servers.process import Server
+from tests.support.waiting import wait_until
 
 SIGHTLINE = str(Path(sys.executable).with_name("sightline"))
 ACCOUNT = "111122220000"
@@ -98,10 +99,14 @@ class Group(ExitStack):
 
     def finish(self, expected, within=200):
         """Wait for these incidents, and a little for any others; then stop the workers."""
-        deadline = time.monotonic() + within
-        while self.list_incidents() != expected and time.monotonic() < deadline:
+
+        def has_all():
+            if self.list_incidents() == expected:
+                return True
             assert any(worker.running for worker in self.workers), self.workers[-1].log.read_text()[-2000:]
-            time.sleep(2)
+            return False
+
+        wait_until(has_all, lambda: f"{expected}, not {self.list_incidents()}", deadline_s=within)
         time.sleep(8)
         assert self.list_incidents() == expected
         for worker in self.workers:

@@ -19,6 +19,7 @@ from tests.secops.runtime.kit import ATTACK, START, attack, routine, secops
 from tests.support.mock_server import MockServer, json_response
 from tests.support.servers import ports, program
 from tests.support.servers.kafka import PASSWORD, USER, run_broker
+from tests.support.waiting import wait_until
 
 pytestmark = [
     pytest.mark.real_servers,
@@ -90,7 +91,7 @@ def test_a_worker_that_stops_while_another_joins_hands_over_what_it_has_sent(gro
     def stop_during_a_rebalance(incident, _scope):
         if incident.status == "raised":
             successor = group.start("--datadog", environment={"DD_HOST": server.url, "DD_API_KEY": "local"})
-            successor.until(lambda: events and is_rebalancing(), 50, "join")
+            successor.until(lambda: events and is_rebalancing(), what="join")
             time.sleep(2)  # the next heartbeat tells of the rebalance
             signal.raise_signal(signal.SIGTERM)
 
@@ -186,12 +187,14 @@ def test_mistakes_are_explained_and_create_nothing(group):
     assert "Connection refused" in read_error(f"--kafka=127.0.0.1:{ports.free(1)[0]}")
     assert "no topic of logs" in read_error(f"{group.name}-missing")
     theirs = ConsumerGroupTopicPartitions(f"{group.name}-theirs", [TopicPartition(group.topics["vault"], 0, 0)])
-    # A new broker refuses the commit until it has a coordinator.
-    while (
-        error := group.admin.alter_consumer_group_offsets([theirs])[theirs.group_id].result().topic_partitions[0].error
-    ):
-        assert "COORDINATOR" in error.name()
-        time.sleep(1)
+
+    def commit():
+        """A new broker refuses the commit until it has a coordinator."""
+        error = group.admin.alter_consumer_group_offsets([theirs])[theirs.group_id].result().topic_partitions[0].error
+        assert not error or "COORDINATOR" in error.name()
+        return not error
+
+    wait_until(commit)
     assert "another application's" in read_error(f"--kafka-group={theirs.group_id}")
     assert {name for name in group.admin.list_topics().topics if group.name in name} == set(group.topics.values())
     wait_for(first := group.start("--scope=prod=web"), "no event so far")

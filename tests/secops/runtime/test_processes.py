@@ -16,7 +16,8 @@ from tests.secops.events.kit import lines
 from tests.secops.runtime.grave import list_grave_records
 from tests.secops.runtime.kit import RULES, START, attack, routine, secops, write
 from tests.support.paths import SIGHTLINE
-from tests.vault.observability.backend import call, serving, states, within
+from tests.support.waiting import DEADLINE_S, wait_until
+from tests.vault.observability.backend import call, serving, states
 
 pytestmark = pytest.mark.slow
 
@@ -105,7 +106,7 @@ def test_a_killed_watch_catches_up(capsys, tmp_path, statements):
 
     assert list_incidents() != expected
     with watch(*words):
-        within(60, lambda: list_incidents() == expected, list_incidents)
+        wait_until(lambda: list_incidents() == expected, list_incidents)
 
 
 def test_watch_continues_a_replay_and_pages_once(capsys, tmp_path):
@@ -129,20 +130,18 @@ def test_watch_continues_a_replay_and_pages_once(capsys, tmp_path):
         write(log, attack(now - 3600))
         with watch(*words, **environ) as process:
             found = json.loads(process.stdout.readline())["data"]["incident"]
-            within(60, lambda: states(url)["a grave action was seen"] == "Alert", lambda: states(url))
-            within(60, lambda: states(url)["the detector is silent"] == "OK", lambda: states(url))
-            within(60, lambda: call(url, "/api/local/v1/security/incidents")["incidents"], lambda: "the queue")
+            wait_until(lambda: states(url)["a grave action was seen"] == "Alert", lambda: states(url))
+            wait_until(lambda: states(url)["the detector is silent"] == "OK", lambda: states(url))
+            wait_until(lambda: call(url, "/api/local/v1/security/incidents")["incidents"], "the queue")
         assert states(url)["an incident was raised"] != "Alert"
         assert states(url)["the budget of incidents is exceeded"] != "Alert"
         with watch(*words, **environ) as process:
             triage = {"verdict": "expected", "revision": found["revision"], "author": "analyst-1", "note": "planned"}
             triage |= {"actions": [found["timeline"][0]["action"]], "days": 1}
             call(url, f"/api/local/v1/security/incidents/{found['id']}/triage", triage)
-            within(
-                60, lambda: "planned" in secops(capsys, "feedback", "list", "--state", folder)[1], lambda: "feedback"
-            )
+            wait_until(lambda: "planned" in secops(capsys, "feedback", "list", "--state", folder)[1], "feedback")
             process.terminate()
-            assert process.wait(30) == 0
+            assert process.wait(DEADLINE_S) == 0
         events = call(url, f"/api/v1/events?start={now - 60}&end={now + 600}")["events"]
     assert sum(event["title"].startswith(f"Incident {found['id']}") for event in events) == 1
     assert any(f"secops explain --state secops-state {found['id']}" in event["text"] for event in events)

@@ -82,11 +82,11 @@ def start_vault(folder: Path) -> Iterator[Vault]:
     vault = Vault(port, folder)
     try:
         server.start()
-        server.until(lambda: vault.send("GET", "sys/seal-status").ok, 60)
+        server.until(lambda: vault.send("GET", "sys/seal-status").ok)
         keys = vault.send("PUT", "sys/init", {"secret_shares": 3, "secret_threshold": 2}).expect()
         vault.root, vault.key_shares = keys["root_token"], keys["keys"]
         vault.unseal()
-        server.until(lambda: vault.send("GET", "sys/health").status == http.HTTPStatus.OK, 60, "lead")
+        server.until(lambda: vault.send("GET", "sys/health").status == http.HTTPStatus.OK, what="lead")
         yield vault
     finally:
         vault.close()

@@ -19,6 +19,7 @@ from tests.support.servers.json_requests import ask
 from tests.support.servers.kube_apiserver import KubeApiServer, kube_apiserver
 from tests.support.servers.process import Server
 from tests.support.servers.program import need
+from tests.support.waiting import DEADLINE_S
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -58,7 +59,7 @@ class Cluster:
     def send(self, name: str, agent: str, method: str, path: str, body: object = None) -> None:
         kind = "application/strategic-merge-patch+json" if method == "PATCH" else "application/json"
         headers = {"Authorization": f"Bearer {self.tokens[name]}", "User-Agent": agent, "Content-Type": kind}
-        ask(method, self.api.url + path, body, headers=headers, ca=self.api.ca, timeout=20)
+        ask(method, self.api.url + path, body, headers=headers, ca=self.api.ca, timeout=DEADLINE_S)
 
     def find_pod(self, namespace: str, app: str) -> str:
         pods = self.api.ask("GET", f"/api/v1/namespaces/{namespace}/pods?labelSelector=app={app}").json["items"]

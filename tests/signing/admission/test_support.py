@@ -182,7 +182,7 @@ def measure(stage, namespace, name, case):
         bad = [stage.create_pod(namespace, each) for each in case.bad]
     print(namespace, name, good.status, [each.status for each in bad], good.ok or good.body)  # noqa: T201 - shown on failure
     if good.status == HTTPStatus.INTERNAL_SERVER_ERROR:
-        stage.kyverno.server.ended(20)
+        stage.kyverno.server.ended()
         return "crashes"
     if any(each.ok for each in bad) or (
         good.ok and name == PINS and "@" not in good.json["spec"]["containers"][0]["image"]

@@ -67,7 +67,7 @@ def test_a_namespace_stays_closed_without_the_webhook(stage):
     stage.kyverno.server.kill()
     try:
         stage.cluster.ask("DELETE", VALIDATING_WEBHOOKS).expect()
-        stage.cluster.server.until(lambda: "no params found" in stage.refuse(enforced, bad), 30)
+        stage.cluster.server.until(lambda: "no params found" in stage.refuse(enforced, bad))
         assert not stage.refuse(audited, bad)
     finally:
         stage.kyverno.start()

@@ -139,7 +139,7 @@ def check_restore(operator, entry):
         shutil.rmtree(node.volume(log))
     # A server on an empty volume does not replace the copy, and a restore does not replace a log.
     node.start("rekor-1")
-    node.servers["rekor-1"].until((node.volume("rekor-1") / "checkpoint").exists, 30)
+    node.servers["rekor-1"].until((node.volume("rekor-1") / "checkpoint").exists)
     assert "the copy of another log" in operator.back_up("rekor-1", "lost").stderr
     node.servers["rekor-1"].close()
     operator.shell("kubectl apply -f rendered/instance/1/restore")

@@ -39,7 +39,7 @@ def test_the_glass_is_broken_while_kyverno_is_down_and_restored(tmp_path, sigsto
         assert "failed calling webhook" in stage.refuse(enforced, unsigned)
         assert stage.debug(stage.create_pod(stage.create_namespace(), unsigned).expect(), unsigned).ok
         run_commands(stage, "delete")
-        stage.cluster.server.until(lambda: not stage.refuse(enforced, unsigned), 30)
+        stage.cluster.server.until(lambda: not stage.refuse(enforced, unsigned))
         stage.kyverno.start()
         stage.until(lambda: not stage.refuse(enforced, unsigned))
         assert "revokes" in stage.refuse(enforced, revoked)

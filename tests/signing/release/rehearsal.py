@@ -45,7 +45,7 @@ def rehearse(checkout, port, scratch):
     run(sys.executable, checkout / ".make/release", "sbom")
     try:
         registry.server.start()
-        registry.server.until(lambda: registry.ask("GET", "") is not None, 30)
+        registry.server.until(lambda: registry.ask("GET", "") is not None)
         with sigstore(scratch) as instance:
             shutil.copy(instance.trust_file, out)
             text = (checkout / "platform/signing/signing.yaml").read_text().replace("ghcr.io", host)

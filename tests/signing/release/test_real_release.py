@@ -18,6 +18,7 @@ from tests.support.scripts import run_with_cleanup
 from tests.support.servers import ports
 from tests.support.servers.program import missing, need
 from tests.support.servers.sigstore import PROGRAMS
+from tests.support.waiting import wait_until
 
 pytestmark = pytest.mark.real_servers
 ROOT = Path(__file__).resolve().parents[3]
@@ -41,8 +42,7 @@ def test_what_sign_release_signs_is_verified(sigstore, registry, tmp_path, monke
     assert run(["verify", "release", "out", *release]) == 0
     assert capsys.readouterr().out.endswith(f": 1 file, 1 image\n{image}\n")
     write_policy(tmp_path, rules=[rule | {"max_age": "1s"}], **fields)
-    while (status := run(["verify", "release", "out", *release])) == 0:
-        pass
+    status = wait_until(lambda: run(["verify", "release", "out", *release]), "the signature to be too old")
     assert (status, "SIG110" in capsys.readouterr().err) == (1, True)
 
 

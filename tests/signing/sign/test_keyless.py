@@ -164,7 +164,7 @@ def test_the_first_entry_of_a_log_is_signed_again(user, sigstore, person, tmp_pa
     user.write(TRUST, Path(TRUST).read_text().replace(sigstore.urls["rekor"], f"http://127.0.0.1:{http}"))
     with closing(empty):
         empty.start()
-        empty.until(lambda: socket.create_connection(("127.0.0.1", http), 2).close() is None, 60)
+        empty.until(lambda: socket.create_connection(("127.0.0.1", http), 2).close() is None)
         assert "entry 0 of the log" in user.run("sign", "blob", user.write("a.txt")).err
         assert "entry 0" not in user.run("sign", "blob", user.write("b.txt")).err
     assert (

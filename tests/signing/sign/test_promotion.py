@@ -22,6 +22,7 @@ from tests.support.mock_server import MockServer, raw_path
 from tests.support.servers.fixtures import require
 from tests.support.servers.program import CHECKOUT, need
 from tests.support.servers.registry import Registry, registry
+from tests.support.waiting import DEADLINE_S
 
 pytestmark = [
     pytest.mark.real_servers,
@@ -42,7 +43,7 @@ def add_referrers_api(host):
             return Response(json.dumps(index), content_type=INDEX)
         body = request.get_data()
         headers = {name: value for name, value in request.headers if name != "Transfer-Encoding"}
-        with closing(http.client.HTTPConnection(host, timeout=20)) as connection:
+        with closing(http.client.HTTPConnection(host, timeout=DEADLINE_S)) as connection:
             connection.request(request.method, raw_path(request), body, headers)
             answer = connection.getresponse()
             kept = [header for header in answer.getheaders() if header[0] != "Transfer-Encoding"]

@@ -12,6 +12,7 @@ import pytest
 from sightline_core.cli import run
 from tests.slo.builders import NOON
 from tests.slo.specs import spec
+from tests.support.waiting import DEADLINE_S
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -53,7 +54,7 @@ def test_two_versions_are_compared_on_one_history(
 
     def git(*arguments: str) -> None:
         identity = ["-c", "user.name=x", "-c", "user.email=x@example.com"]
-        subprocess.run(["git", *identity, *arguments], check=True, capture_output=True, timeout=30)
+        subprocess.run(["git", *identity, *arguments], check=True, capture_output=True, timeout=DEADLINE_S)
 
     (repository / "specs" / "pay.yaml").write_text(spec())
     (repository / "specs" / "old.yaml").write_text(spec(name="old"))

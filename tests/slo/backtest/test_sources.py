@@ -25,6 +25,7 @@ from sightline_slo.backtest.sources.prometheus import Prometheus
 from tests.core.http_server import refusing
 from tests.slo.builders import APART, NOON, slo
 from tests.support.mock_server import MockServer, json_response
+from tests.support.waiting import wait_until
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -310,10 +311,12 @@ def test_the_local_backend_is_a_source(backend: Local, monkeypatch: pytest.Monke
     backend.call("POST", "/api/v2/series", {"series": series})
     monkeypatch.setenv("DD_HOST", backend.address)
     source = open_source("local", now - 1800, now)
-    until = time.monotonic() + 20
-    while (found := source.history(slo())) is None or found.total.sum() < 400:
-        assert time.monotonic() < until, found
-        time.sleep(0.2)
+
+    def read_all():
+        history = source.history(slo())
+        return history if history is not None and history.total.sum() >= 400 else None
+
+    found = wait_until(read_all, lambda: f"400 events in {source.history(slo())}")
     assert found.total[10:20].tolist() == [40.0] * 10
     assert found.bad[10:20].tolist() == [2.0] * 10
     assert found.total.sum() == 400

@@ -71,7 +71,7 @@ class Cluster:
         if is_served:
             command = [SIGHTLINE, *container["command"][1:], *container["args"], f"--listen={address}"]
             server = self.start(namespace, command, DD_HOST=source, PATH=os.environ["PATH"])
-            server.until(lambda: ask("GET", f"http://{address}{container['readinessProbe']['httpGet']['path']}").ok, 60)
+            server.until(lambda: ask("GET", f"http://{address}{container['readinessProbe']['httpGet']['path']}").ok)
 
     def wait_for(self, namespace, service, condition):
         """Return the status of a Rollout when it meets a condition."""

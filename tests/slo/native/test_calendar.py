@@ -13,6 +13,7 @@ import pytest
 from sightline_slo.backends.prometheus.maintenance import active_expression, explain_listing, explain_unsupported
 from tests.slo.builders import slo
 from tests.slo.status.prometheus import serving
+from tests.support.waiting import DEADLINE_S
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -49,7 +50,7 @@ def test_listed_occurrences_equal_dateutil(tmp_path: Path) -> None:
 
 def _asked(address: str, query: str, begin: int) -> set[int]:
     fields = {"query": query, "start": begin, "end": begin + STEP_S * POINTS, "step": STEP_S}
-    with urlopen(f"{address}/api/v1/query_range", urlencode(fields).encode(), timeout=30) as response:  # noqa: S310 - our own address
+    with urlopen(f"{address}/api/v1/query_range", urlencode(fields).encode(), timeout=DEADLINE_S) as response:  # noqa: S310 - our own address
         result = json.load(response)["data"]["result"]
     assert {float(value) for each in result for _, value in each["values"]} <= {1.0}
     return {int(second) for each in result for second, _ in each["values"]}

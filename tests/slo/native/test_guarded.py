@@ -12,9 +12,10 @@ import pytest
 from sightline_core.cli import run
 from tests.slo.backend import Backend
 from tests.slo.caller import Caller
+from tests.support.waiting import wait_until
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
+    from collections.abc import Iterator
     from pathlib import Path
 
 SPEC = """\
@@ -61,8 +62,8 @@ def test_a_single_failure_at_low_traffic_does_not_page(
         found = {str(each["id"]): each["overall_state"] for each in evaluating.monitors()}
         return {name: found[marks[f"monitor pay-{name}"]] for name in ("guarded-page-fast", "stock-page-fast")}
 
-    until(lambda: states()["stock-page-fast"] == "Alert", states)
-    until(lambda: states()["guarded-page-fast"] == "OK", states)
+    wait_until(lambda: states()["stock-page-fast"] == "Alert", states)
+    wait_until(lambda: states()["guarded-page-fast"] == "OK", states)
     capsys.readouterr()
     assert run(["slo", "status", "--project", "guarded", "--json"]) == 0
     slos = {slo["key"]: slo for slo in json.loads(capsys.readouterr().out)["data"]["slos"]}
@@ -70,7 +71,7 @@ def test_a_single_failure_at_low_traffic_does_not_page(
 
     for metric in ("pay.tried", "pay.failed"):
         count(evaluating, metric, {minute - 60 * ago: 1 for ago in range(1, 4)})
-    until(lambda: states()["guarded-page-fast"] == "Alert", states)
+    wait_until(lambda: states()["guarded-page-fast"] == "Alert", states)
     capsys.readouterr()
     assert run(["slo", "status", "--project", "guarded", "--json"]) == 0
     slos = {slo["key"]: slo for slo in json.loads(capsys.readouterr().out)["data"]["slos"]}
@@ -81,10 +82,3 @@ def test_a_single_failure_at_low_traffic_does_not_page(
 def count(backend: Backend, metric: str, values: dict[int, float]) -> None:
     points = [{"timestamp": second, "value": value} for second, value in values.items()]
     backend.call("POST", "/api/v2/series", {"series": [{"metric": metric, "type": 1, "points": points, "tags": []}]})
-
-
-def until(holds: Callable[[], bool], said: Callable[[], object]) -> None:
-    deadline = time.monotonic() + 60
-    while not holds():
-        assert time.monotonic() < deadline, said()
-        time.sleep(0.5)

@@ -68,7 +68,7 @@ def start(stack, name, folder, options):
     address = f"127.0.0.1:{ports.free(1)[0]}"
     server = stack.enter_context(closing(Server(name, [need(name), f"-httpListenAddr={address}", *options], folder)))
     server.start()
-    server.until(lambda: ask("GET", f"http://{address}/health").ok, 60)
+    server.until(lambda: ask("GET", f"http://{address}/health").ok)
     return server, f"http://{address}"
 
 
@@ -123,7 +123,7 @@ def test_counters_that_are_younger_than_the_period_count_as_in_prometheus(tmp_pa
         server, url = start(stack, "victoria-metrics", tmp_path, ["-search.latencyOffset=1s", "-search.disableCache"])
         ask("POST", f"{url}/api/v1/import/prometheus", "\n".join([*lines, ""]).encode()).expect()
         ask("GET", f"{url}/internal/force_flush")
-        server.until(lambda: query_by_slo(url, "slo:sli_error:ratio_rate5m"), 60, "store the series")
+        server.until(lambda: query_by_slo(url, "slo:sli_error:ratio_rate5m"), what="store the series")
         assert run(["slo", "status", str(tmp_path / "billing.yaml"), "--prometheus", url, "--json"]) == 0
     (status,) = json.loads(capsys.readouterr().out)["data"]["slos"]
     assert status["budget_remaining"] == pytest.approx(100 - 600 / WEEK * 100, abs=1)

@@ -9,6 +9,7 @@ import pytest
 from sightline_core.cli import run
 from sightline_slo.report.model import Month
 from tests.slo.backend import Backend, Proxy, Said
+from tests.support.waiting import wait_until
 
 pytestmark = pytest.mark.slow
 
@@ -36,10 +37,7 @@ def plant(backend, metric, values, kind=1):
     points = [{"timestamp": second, "value": value} for second, value in values.items() if second < NOW]
     backend.call("POST", "/api/v2/series", {"series": [{"metric": metric, "type": kind, "points": points}]})
     query = f"/api/v1/query?query=sum:{metric}%7B*%7D.rollup(sum,{DAY})&from={MONTH.before.start}&to={NOW}"
-    deadline = time.monotonic() + 20
-    while not backend.call("GET", query)["series"]:
-        assert time.monotonic() < deadline
-        time.sleep(0.05)
+    wait_until(lambda: backend.call("GET", query)["series"], metric)
 
 
 def create(backend, name, tags, target=99.5, **fields):
@@ -184,14 +182,13 @@ def test_a_term_that_has_stopped_is_a_gap_and_rare_failures_are_not(report, plan
 
 def test_a_month_in_progress_says_so(report, planted):
     """The monitor has been evaluated without data, which the backend counts as uptime."""
-    deadline = time.monotonic() + 20
     path = f"/api/v1/slo/{next(slo['id'] for slo in planted.slos() if slo['type'] == 'monitor')}/history"
-    while (
-        planted.call("GET", f"{path}?from_ts={MONTH.end}&to_ts={int(time.time())}")["data"]["overall"]["sli_value"]
-        is None
-    ):
-        assert time.monotonic() < deadline
-        time.sleep(0.1)
+
+    def read_sli():
+        history = planted.call("GET", f"{path}?from_ts={MONTH.end}&to_ts={int(time.time())}")
+        return history["data"]["overall"]["sli_value"]
+
+    wait_until(lambda: read_sli() is not None)
     current = Month.around(NOW, NOW).name
     assert "The month is in progress" in report("--month", current).out
     slos = report("--month", current, "--json").slos

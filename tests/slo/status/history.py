@@ -6,6 +6,7 @@ import time
 from typing import TYPE_CHECKING
 
 from tests.slo.specs import spec
+from tests.support.waiting import wait_until
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -30,14 +31,14 @@ def month(backend: Backend, metric: str, value: Callable[[int], float], *, days:
         backend.call("POST", "/api/v2/series", body)
     # What was taken is written a moment later.
     wanted = sum(float(point["value"]) for point in points)
-    deadline = time.monotonic() + 20
-    while time.monotonic() < deadline:
-        query = f"query=sum:{metric}%7B*%7D.as_count().rollup(sum,{HOUR})&from={now - days * 24 * HOUR}&to={now + 60}"
+    query = f"query=sum:{metric}%7B*%7D.as_count().rollup(sum,{HOUR})&from={now - days * 24 * HOUR}&to={now + 60}"
+
+    def has_arrived() -> bool:
         series = backend.call("GET", f"/api/v1/query?{query}")["series"]
-        if sum(value for each in series for _, value in each["pointlist"]) == wanted:
-            return now
-        time.sleep(0.05)
-    raise AssertionError(f"{metric} never arrived")
+        return bool(sum(value for each in series for _, value in each["pointlist"]) == wanted)
+
+    wait_until(has_arrived, f"all points of {metric}")
+    return now
 
 
 def named(metric: str, name: str = "success", objective: object = 99.5, **more: str) -> str:

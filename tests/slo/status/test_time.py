@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING
 import pytest
 
 from sightline_core.cli import run
+from tests.support.waiting import wait_until
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -40,14 +41,17 @@ def test_slices_of_time_are_measured_and_burn_down(
     backend.call("POST", "/api/v2/series", body)
     assert caller("push", file) == 0
     capsys.readouterr()
-    deadline = time.monotonic() + 20
-    while True:
+
+    def read_slo():
         assert run(["slo", "status", "--project", caller.project, "--history", "--json"]) == 0
         (slo,) = json.loads(capsys.readouterr().out)["data"]["slos"]
-        if slo["sli"] is not None and slo["sli"] < 100:
-            break
-        assert time.monotonic() < deadline, slo
-        time.sleep(0.2)
+        return slo
+
+    def find_downtime():
+        slo = read_slo()
+        return slo if slo["sli"] is not None and slo["sli"] < 100 else None
+
+    slo = wait_until(find_downtime, lambda: f"downtime in {read_slo()}")
     assert (slo["state"], slo["note"]) == ("ok", "")
     left = 100 * (1 - 1800 / (0.01 * 7 * 86400))
     assert slo["budget_remaining"] == pytest.approx(left, abs=0.01)

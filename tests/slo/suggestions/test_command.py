@@ -5,6 +5,8 @@ import time
 
 import pytest
 
+from tests.support.waiting import wait_until
+
 pytest.importorskip("starlette", reason="the extra `local` is not in this environment")
 
 from sightline_core.cli import run
@@ -12,7 +14,7 @@ from sightline_datadog.settings import Target
 from sightline_datadog.transport import ClientTransport
 from sightline_local.store.arrow_batches import SpanColumns
 from sightline_slo.suggestions.services import suggest
-from tests.local.kit import add_span, running, until
+from tests.local.kit import add_span, running
 from tests.slo.backend import Proxy, Said
 from tests.slo.suggestions.histories import check, measure
 
@@ -103,9 +105,9 @@ def test_a_minute_without_errors_or_environment_is_enough_to_page(backend, tmp_p
 
     assert run(["slo", "suggest", "blog", "--out", str(tmp_path), "--notify", "@pagerduty-blog"]) == 0
     assert run(["slo", "push", str(tmp_path), "--project", "blog", "--yes"]) == 0
-    until(lambda: states() == {"OK"}, 60)
+    wait_until(lambda: states() == {"OK"})
     send(backend, "blog", 20, env=None, error=True, duration_ns=2_000_000_000)
-    until(lambda: states() == {"Alert"}, 60)
+    wait_until(lambda: states() == {"Alert"})
 
 
 @pytest.mark.parametrize("seed", range(1000, 1005))

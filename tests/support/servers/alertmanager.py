@@ -19,8 +19,6 @@ if TYPE_CHECKING:
     from collections.abc import Mapping
     from pathlib import Path
 
-TIMEOUT_S = 60
-
 
 class Alertmanager(Server):
     """Serves at `url` within a `with` block.
@@ -52,7 +50,7 @@ class Alertmanager(Server):
             (self.folder / "alertmanager.yml").write_text(json.dumps(self._configuration, indent=2))
             stack.callback(self.close)
             self.start()
-            self.until(lambda: ask("GET", f"{self.url}/-/ready").ok, TIMEOUT_S)
+            self.until(lambda: ask("GET", f"{self.url}/-/ready").ok)
             self._stack = stack.pop_all()
         return self
 
@@ -73,7 +71,7 @@ class Alertmanager(Server):
 
     def wait_for_notifications(self, receiver: str, count: int = 1) -> list[dict[str, Any]]:
         """Wait until a receiver has got at least so many notifications, and return all of them."""
-        self.until(lambda: len(self.list_notifications(receiver)) >= count, TIMEOUT_S, f"notify {receiver}")
+        self.until(lambda: len(self.list_notifications(receiver)) >= count, what=f"notify {receiver}")
         return self.list_notifications(receiver)
 
     def _record(self, request: Request) -> Response:

@@ -42,6 +42,7 @@ from tests.support.servers.cloudformation_types import FIXED, HANDLERS
 from tests.support.servers.json_requests import ask
 from tests.support.servers.moto import CREDENTIALS, Moto
 from tests.support.servers.process import Server
+from tests.support.waiting import DEADLINE_S
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping
@@ -107,7 +108,7 @@ def in_process() -> Iterator[Account]:
 
 
 @contextmanager
-def serving(folder: Path, within: float = 60, *, host: str = "127.0.0.1") -> Iterator[Moto]:
+def serving(folder: Path, within: float = DEADLINE_S, *, host: str = "127.0.0.1") -> Iterator[Moto]:
     """Serve an empty account, like `moto.moto`; `Account(made.url)` deploys to it."""
     (port,) = ports.free(1)
     command = [sys.executable, "-m", __name__, host, str(port)]

@@ -9,6 +9,7 @@ from tests.support.servers import ports
 from tests.support.servers.json_requests import ask
 from tests.support.servers.process import Server
 from tests.support.servers.program import need
+from tests.support.waiting import DEADLINE_S
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -16,7 +17,7 @@ if TYPE_CHECKING:
 
 
 @contextmanager
-def etcd(folder: Path, within: float = 30) -> Iterator[str]:
+def etcd(folder: Path, within: float = DEADLINE_S) -> Iterator[str]:
     """Serve an empty etcd; gives its URL. Nothing is flushed to the disk: a test survives no power cut."""
     client, peer = (f"http://127.0.0.1:{port}" for port in ports.free(2))
     command = [need("etcd"), "--name=one", f"--data-dir={folder / 'data'}", "--unsafe-no-fsync", "--log-level=warn"]

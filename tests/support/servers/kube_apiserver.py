@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import json
 import secrets
-import time
 from contextlib import contextmanager
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
@@ -19,6 +18,7 @@ from tests.support.servers.json_requests import Answer, ask
 from tests.support.servers.process import Server
 from tests.support.servers.program import need
 from tests.support.servers.tls import Authority, service_account_keys
+from tests.support.waiting import DEADLINE_S, wait_until
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
@@ -41,13 +41,13 @@ class KubeApiServer:
         """Send one request, as the administrator or by the token given."""
         kind = "application/apply-patch+yaml" if method == "PATCH" else "application/json"
         headers = {"Authorization": f"Bearer {token or self.token}", "Content-Type": kind}
-        for _ in range(50):
-            answer = ask(method, self.url + path, body, headers=headers, ca=self.ca, timeout=20)
+
+        def send() -> Answer | None:
+            answer = ask(method, self.url + path, body, headers=headers, ca=self.ca, timeout=DEADLINE_S)
             # The first list of a new custom resource is refused until its cache is filled. kubectl retries, too.
-            if method != "GET" or answer.status != 429:
-                break
-            time.sleep(0.2)
-        return answer
+            return None if method == "GET" and answer.status == 429 else answer
+
+        return wait_until(send, f"another status than 429 for {path}")
 
     def namespace(self, name: str, enforce: str = "privileged") -> None:
         """Make a namespace that enforces a profile of pod security."""
@@ -96,7 +96,7 @@ def kube_apiserver(
     accounts: Sequence[str] = (),
     port: int = 0,
     issuer: str = ISSUER,
-    within: float = 60,
+    within: float = DEADLINE_S,
 ) -> Iterator[KubeApiServer]:
     """Serve an empty cluster.
 
@@ -134,7 +134,7 @@ def kube_apiserver(
 
 
 @contextmanager
-def controller_manager(cluster: KubeApiServer, folder: Path, within: float = 60) -> Iterator[Server]:
+def controller_manager(cluster: KubeApiServer, folder: Path, within: float = DEADLINE_S) -> Iterator[Server]:
     """Run the controllers beside an API server; ready once a new namespace gets its `default` service account."""
     folder.mkdir(parents=True, exist_ok=True)
     (port,) = ports.free(1)

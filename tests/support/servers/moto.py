@@ -16,6 +16,7 @@ from typing import TYPE_CHECKING, Any
 from tests.support.servers import ports
 from tests.support.servers.json_requests import Answer, ask
 from tests.support.servers.process import Server
+from tests.support.waiting import DEADLINE_S
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -54,7 +55,7 @@ def installed() -> bool:
 
 
 @contextmanager
-def moto(folder: Path, within: float = 30) -> Iterator[Moto]:
+def moto(folder: Path, within: float = DEADLINE_S) -> Iterator[Moto]:
     """Serve an empty account."""
     (port,) = ports.free(1)
     command = [

@@ -6,12 +6,13 @@ import os
 import signal
 import subprocess
 import sys
-import time
 from contextlib import suppress
 from pathlib import Path
+from time import sleep
 from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
+from tests.support.waiting import DEADLINE_S, wait_until
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
@@ -98,7 +99,7 @@ class Server:
 
     def kill(self) -> None:
         """End it at once, with all that it started, and without a word to it."""
-        self._end(signal.SIGKILL, 10)
+        self._end(signal.SIGKILL, DEADLINE_S)
 
     def stop(self, within: float = 15) -> None:
         """Ask it to end, and end it where it has not after so many seconds."""
@@ -110,36 +111,42 @@ class Server:
         if self in _open:
             _open.remove(self)
 
-    def ended(self, within: float) -> int:
-        """Wait until it ends by itself; return its exit code.
-
-        Raises:
-            SightlineError: It lives on.
-        """
+    def ended(self, within: float = DEADLINE_S) -> int:
+        """Wait until it ends by itself; return its exit code."""
         self.until(lambda: not self.running, within, "end", may_end=True)
         return self.code or 0
 
     def until(
-        self, check: Callable[[], object], within: float, what: str = "become ready", *, may_end: bool = False
+        self,
+        check: Callable[[], object],
+        within: float = DEADLINE_S,
+        what: str = "become ready",
+        *,
+        may_end: bool = False,
     ) -> None:
         """Ask again until the answer is true. An OSError (nobody listens yet) is a no.
 
         Raises:
-            SightlineError: The process ended, or the seconds passed; with the end of its log.
+            SightlineError: The process ended; with the end of its log.
+            AssertionError: The deadline passed; with the end of its log.
         """
-        began = time.monotonic()
         last = ""
-        while True:
+
+        def look() -> object:
+            nonlocal last
             if not may_end and not self.running:
                 raise self._failed(f"{self.name} ended with {self.code} before it did {what}", last)
             try:
-                if check():
-                    return
+                return check()
             except OSError as error:
                 last = str(error)
-            if time.monotonic() - began > within:
-                raise self._failed(f"{self.name} did not {what} within {within:g} s", last)
-            time.sleep(0.05)
+                return False
+
+        def describe() -> str:
+            return f"{self.name} to {what}\n{last}\n{self.log}\n{self.tail()}"
+
+        # The pauses stay short, because a controller passes through some states quickly.
+        wait_until(look, describe, deadline_s=within, pause=lambda seconds: sleep(min(seconds, 0.05)))
 
     def tail(self, lines: int = 30) -> str:
         """Return the last lines of its output."""
@@ -164,7 +171,7 @@ class Server:
                 self._popen.wait(within)
             except subprocess.TimeoutExpired:
                 os.killpg(self._popen.pid, signal.SIGKILL)
-                self._popen.wait(10)
+                self._popen.wait(DEADLINE_S)
         if self._watched >= 0:
             # What it started may outlive it.
             with suppress(ProcessLookupError):

@@ -11,6 +11,7 @@ from tests.support.servers import ports
 from tests.support.servers.json_requests import ask
 from tests.support.servers.process import Server
 from tests.support.servers.program import need
+from tests.support.waiting import DEADLINE_S
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -18,7 +19,6 @@ if TYPE_CHECKING:
 
 PROGRAMS = {2: ("prometheus-2", "promtool-2"), 3: ("prometheus", "promtool")}
 """The server and the promtool of each major version."""
-TIMEOUT_S = 60
 _JOB = "sightline-test-target"
 
 
@@ -82,7 +82,7 @@ class Prometheus(Server):
         """Start it with the data that it has, and wait until it answers queries."""
         self._write_configuration()
         super().start()
-        self.until(lambda: ask("GET", f"{self.url}/-/ready").ok, TIMEOUT_S)
+        self.until(lambda: ask("GET", f"{self.url}/-/ready").ok)
 
     def restart(self) -> None:
         """Stop it and start it again, on the same port."""
@@ -92,7 +92,7 @@ class Prometheus(Server):
     def reload(self) -> None:
         """Apply changes of the rule files and of this object's attributes. Fails if Prometheus refuses them."""
         self._write_configuration()
-        ask("POST", f"{self.url}/-/reload", timeout=TIMEOUT_S).expect()
+        ask("POST", f"{self.url}/-/reload", timeout=DEADLINE_S).expect()
 
     def query(self, expression: str, at: float | None = None) -> list[tuple[dict[str, str], float]]:
         """Return the labels and the value of each series of an instant vector, now or at a Unix time."""
@@ -121,11 +121,11 @@ class Prometheus(Server):
 
     def wait_for_scrape(self) -> None:
         """Wait until each target has been scraped. The first scrape comes about five seconds after the start."""
-        self.until(lambda: len(self.query("up == 1")) >= len(self.targets), TIMEOUT_S, "scrape its targets")
+        self.until(lambda: len(self.query("up == 1")) >= len(self.targets), what="scrape its targets")
 
     def wait_for_alertmanager(self) -> None:
         """Wait until it has found its Alertmanager. An alert that fires earlier is only sent when it is repeated."""
-        self.until(lambda: self._get("alertmanagers")["activeAlertmanagers"], TIMEOUT_S, "find its Alertmanager")
+        self.until(lambda: self._get("alertmanagers")["activeAlertmanagers"], what="find its Alertmanager")
 
     def wait_for_evaluation(self, times: int = 1) -> None:
         """Wait until each group has been evaluated so many times from start to end.
@@ -135,13 +135,13 @@ class Prometheus(Server):
         # The first evaluation to end may have begun before this call.
         for _ in range(times + 1):
             before = self._list_evaluations()
-            self.until(lambda old=before: not old & self._list_evaluations(), TIMEOUT_S, "evaluate each group")
+            self.until(lambda old=before: not old & self._list_evaluations(), what="evaluate each group")
 
     def _list_evaluations(self) -> set[tuple[str, str, str]]:
         return {(group["file"], group["name"], group["lastEvaluation"]) for group in self.list_groups()}
 
     def _get(self, path: str) -> Any:
-        return ask("GET", f"{self.url}/api/v1/{path}", timeout=TIMEOUT_S).expect()["data"]
+        return ask("GET", f"{self.url}/api/v1/{path}", timeout=DEADLINE_S).expect()["data"]
 
     def _backfill(self) -> None:
         (self.folder / "history.txt").write_text(self.history)

@@ -16,6 +16,7 @@ from typing import TYPE_CHECKING, Any
 from tests.support.servers import ports
 from tests.support.servers.process import Server
 from tests.support.servers.program import need
+from tests.support.waiting import DEADLINE_S
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
@@ -60,7 +61,7 @@ class Registry:
     def ask(self, method: str, path: str, body: bytes | None = None, kind: str = "application/octet-stream") -> bytes:
         """Send a request below `/v2/`, which must succeed, and return the body."""
         request = urllib.request.Request(f"http://{self.host}/v2/{path}", body, {"Content-Type": kind}, method=method)
-        with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request, timeout=20) as answer:
+        with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request, timeout=DEADLINE_S) as answer:
             return answer.read()
 
     def _upload(self, repository: str, content: bytes, kind: str) -> dict[str, Any]:
@@ -79,7 +80,7 @@ def registry(folder: Path) -> Iterator[Registry]:
     made = Registry(host, Server("registry", [need("crane"), "registry", "serve", f"--address={host}"], folder))
     try:
         made.server.start()
-        made.server.until(lambda: made.ask("GET", "") is not None, 30)
+        made.server.until(lambda: made.ask("GET", "") is not None)
         yield made
     finally:
         made.server.close()

@@ -117,7 +117,7 @@ def sigstore(folder: Path, *, clusters: Sequence[KubeApiServer] = (), first_entr
             stack.callback(server.close)
             server.start()
         for name, server in servers.items():
-            server.until(lambda port=served[name]: socket.create_connection((_HOST, port), 2).close() is None, 60)
+            server.until(lambda port=served[name]: socket.create_connection((_HOST, port), 2).close() is None)
         made = Sigstore(folder, *issuers, {name: f"http://{_HOST}:{port}" for name, port in served.items()}, servers)
         _write_trust(made)
         if first_entry:

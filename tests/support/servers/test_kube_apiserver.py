@@ -77,10 +77,10 @@ def test_controllers_give_a_namespace_its_account(tmp_path: Path) -> None:
     ):
         cluster.namespace("later")
         run.until(
-            lambda: cluster.ask("GET", "/api/v1/namespaces/later/serviceaccounts/default").ok, 30, "make an account"
+            lambda: cluster.ask("GET", "/api/v1/namespaces/later/serviceaccounts/default").ok, what="make an account"
         )
         view = "/apis/rbac.authorization.k8s.io/v1/clusterroles/view"
-        run.until(lambda: cluster.ask("GET", view).expect()["rules"], 30, "fill in `view`")
+        run.until(lambda: cluster.ask("GET", view).expect()["rules"], what="fill in `view`")
 
 
 def test_helm_renders_and_refuses_values_outside_the_schema(helm: Command) -> None:

@@ -18,6 +18,7 @@ from sightline_core.errors import SightlineError
 from tests.support.servers import ports, program
 from tests.support.servers.json_requests import ask
 from tests.support.servers.process import Server, open_servers
+from tests.support.waiting import wait_until
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -30,14 +31,6 @@ def alive(pid: int) -> bool:
         return psutil.Process(pid).status() != psutil.STATUS_ZOMBIE
     except psutil.NoSuchProcess:
         return False
-
-
-def gone(pid: int) -> bool:
-    """Wait a little for a process to end."""
-    deadline = time.monotonic() + 10
-    while alive(pid) and time.monotonic() < deadline:
-        time.sleep(0.02)
-    return not alive(pid)
 
 
 @pytest.fixture
@@ -55,7 +48,7 @@ def test_serves_is_killed_and_serves_again_at_its_port(web: tuple[Server, str]) 
     for life in range(2):
         server.start()
         assert server in open_servers()
-        server.until(lambda: ask("GET", url).ok, 20)
+        server.until(lambda: ask("GET", url).ok)
         server.kill()
         assert not server.running
         assert server.code == -signal.SIGKILL
@@ -77,9 +70,9 @@ def test_says_what_a_server_said_that_ended(tmp_path: Path) -> None:
     server = Server("broken", [sys.executable, "-c", "import sys; sys.exit('no such listener')"], tmp_path)
     server.start()
     with pytest.raises(SightlineError, match="broken ended with 1 before it did become ready") as caught:
-        server.until(lambda: False, 20)
+        server.until(lambda: False)
     assert "no such listener" in caught.value.why
-    assert server.ended(5) == 1
+    assert server.ended() == 1
     server.close()
 
 
@@ -88,9 +81,9 @@ def test_says_why_a_server_is_not_ready(web: tuple[Server, str]) -> None:
     server, _ = web
     (silent,) = ports.free(1)
     server.start()
-    with pytest.raises(SightlineError, match=r"within 0\.2 s") as caught:
-        server.until(lambda: ask("GET", f"http://127.0.0.1:{silent}/"), 0.2)
-    assert "refused" in caught.value.why
+    with pytest.raises(AssertionError, match=r"waited 0\.2 s") as caught:
+        server.until(lambda: ask("GET", f"http://127.0.0.1:{silent}/"), within=0.2)
+    assert "refused" in str(caught.value)
 
 
 def test_a_program_that_is_not_there_is_named(tmp_path: Path) -> None:
@@ -98,7 +91,7 @@ def test_a_program_that_is_not_there_is_named(tmp_path: Path) -> None:
     server = Server("absent", [str(tmp_path / "absent")], tmp_path)
     server.start()
     with pytest.raises(SightlineError) as caught:
-        server.until(lambda: False, 20)
+        server.until(lambda: False)
     assert "No such file" in caught.value.why
     server.close()
 
@@ -108,10 +101,10 @@ def test_stops_what_does_not_want_to_stop(tmp_path: Path) -> None:
     script = "trap '' TERM; sleep 1000 & echo $!; wait; wait"
     server = Server("stubborn", ["/bin/sh", "-c", script], tmp_path)
     server.start()
-    server.until(lambda: server.tail().strip(), 20)
+    server.until(lambda: server.tail().strip())
     child = int(server.tail())
     server.stop(within=0.2)
-    assert gone(child)
+    wait_until(lambda: not alive(child))
     server.close()
 
 
@@ -123,7 +116,7 @@ def test_ends_with_whoever_started_it(tmp_path: Path, number: int) -> None:
         from tests.support.servers.process import Server
         server = Server("orphan", ["/bin/sh", "-c", "sleep 1000 & echo $!; wait"], pathlib.Path({str(tmp_path)!r}))
         server.start()
-        server.until(lambda: server.tail().strip(), 20)
+        server.until(lambda: server.tail().strip())
         server.signal({signal.SIGSTOP})
         print(server.pid, server.tail(), flush=True)
         time.sleep(1000)
@@ -134,7 +127,7 @@ def test_ends_with_whoever_started_it(tmp_path: Path, number: int) -> None:
         pids = [int(each) for each in starter.stdout.readline().split()]
         assert [alive(pid) for pid in pids] == [True, True]
         os.kill(starter.pid, number)
-    assert [gone(pid) for pid in pids] == [True, True]
+    wait_until(lambda: not any(map(alive, pids)))
 
 
 def test_outlives_the_thread_that_started_it(web: tuple[Server, str]) -> None:
@@ -143,7 +136,7 @@ def test_outlives_the_thread_that_started_it(web: tuple[Server, str]) -> None:
     thread = threading.Thread(target=server.start)
     thread.start()
     thread.join()
-    server.until(lambda: ask("GET", url).ok, 20)
+    server.until(lambda: ask("GET", url).ok)
     time.sleep(0.2)
     assert server.running
 

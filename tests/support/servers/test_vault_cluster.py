@@ -16,6 +16,7 @@ from sightline_core.errors import SightlineError
 from sightline_vault.testing import KmsSeal, Site
 from tests.support.servers import vault_cluster as servers
 from tests.support.servers.fixtures import require
+from tests.support.waiting import wait_until
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Sequence
@@ -74,12 +75,13 @@ def test_a_killed_leader_takes_no_acknowledged_write_along(
     writer = threading.Thread(target=write)
     writer.start()
     try:
-        time.sleep(1)
+        wait_until(lambda: len(acknowledged) >= 10)
         leader = vault_cluster.leader()
         killed = time.monotonic()
         leader.kill()
-        first = vault_cluster.leader(60)
-        time.sleep(2)
+        first = vault_cluster.leader()
+        before = len(acknowledged)
+        wait_until(lambda: len(acknowledged) >= before + 10)
     finally:
         done.set()
         writer.join()
@@ -164,7 +166,7 @@ def test_a_certificate_is_swapped_without_a_failed_request(vault_cluster: VaultC
             before = ssl.get_server_certificate(where)
             vault_cluster.authority.issue(node.site.crt.stem, [node.site.server_name, "127.0.0.1", "localhost"])
             node.reload()
-            node.server.until(partial(changed, before), 10, "take the new pair")
+            node.server.until(partial(changed, before), what="take the new pair")
     finally:
         done.set()
         reader.join()

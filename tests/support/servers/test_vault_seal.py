@@ -62,7 +62,7 @@ def test_a_broken_kms_stops_no_running_server_but_keeps_a_restarted_one_out(
         assert node.health()["sealed"]
         kms.fault = Fault.NONE
     else:
-        assert node.server.ended(60) == 1
+        assert node.server.ended() == 1
         assert "error parsing Seal configuration" in node.server.tail()
         kms.fault = Fault.NONE
         node.start()

@@ -34,7 +34,7 @@ def tuf_mirror(folder: Path, targets: Mapping[str, bytes]) -> Iterator[TufMirror
     server = Server("tuf", command, folder)
     try:
         server.start()
-        server.until(lambda: ask("GET", f"http://127.0.0.1:{port}/root.json").ok, 30)
+        server.until(lambda: ask("GET", f"http://127.0.0.1:{port}/root.json").ok)
         yield TufMirror(f"http://127.0.0.1:{port}", folder / "repository" / "root.json")
     finally:
         server.close()

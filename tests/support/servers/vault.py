@@ -32,13 +32,13 @@ class VaultNode:
         self._file.write_text(self.configuration)
         self.server.start()
 
-    def answering(self, within: float = 20) -> None:
+    def answering(self) -> None:
         """Wait until it answers at all.
 
         Raises:
-            SightlineError: It ended, or does not answer; with the end of its log.
+            SightlineError: It ended; with the end of its log.
         """
-        self.server.until(self.health, within, "answer")
+        self.server.until(self.health, what="answer")
 
     def kill(self) -> None:
         """End it like a power cut."""

@@ -8,26 +8,23 @@ from __future__ import annotations
 
 import base64
 import json
-import time
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from http import HTTPStatus
-from typing import TYPE_CHECKING, TypeVar
+from typing import TYPE_CHECKING
 
-from sightline_core.errors import SightlineError
 from sightline_vault.testing import Site
 from tests.support.servers import ports
 from tests.support.servers.moto import CREDENTIALS
 from tests.support.servers.tls import Authority
 from tests.support.servers.vault import VaultNode
+from tests.support.waiting import DEADLINE_S, wait_until
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Sequence
+    from collections.abc import Iterator, Sequence
     from pathlib import Path
 
     from sightline_vault.testing import KmsSeal, Render
     from tests.support.servers.json_requests import Answer
-
-T = TypeVar("T")
 
 
 def plain(site: Site, peers: Sequence[Site], seal: KmsSeal) -> str:
@@ -71,51 +68,52 @@ class VaultCluster:
         self.root = ""
         self.recovery_keys: list[str] = []
 
-    def start(self, within: float = 30) -> None:
+    def start(self) -> None:
         """Start all nodes at once and wait until each answers."""
         for node in self.nodes:
             node.start()
         for node in self.nodes:
-            node.answering(within)
+            node.answering()
 
     def initialise(self) -> None:
         """Initialise the first node; KMS unseals it, and the others join and unseal by themselves."""
         asked = {"recovery_shares": 1, "recovery_threshold": 1}
-        told = self.nodes[0].ask("PUT", "sys/init", asked, timeout=30).expect()
+        told = self.nodes[0].ask("PUT", "sys/init", asked, timeout=DEADLINE_S).expect()
         self.root, self.recovery_keys = told["root_token"], told["recovery_keys_base64"]
 
-    def leader(self, within: float = 30) -> VaultNode:
-        """Wait for a leader and return it.
+    def leader(self, within: float = DEADLINE_S) -> VaultNode:
+        """Wait for a leader and return it."""
 
-        Raises:
-            SightlineError: There is none after so many seconds.
-        """
-        return _until(lambda: next((node for node in self.nodes if node.leads), None), within, "a leader")
+        def find() -> VaultNode | None:
+            with suppress(OSError):
+                return next((node for node in self.nodes if node.leads), None)
+            return None
 
-    def healthy(self, within: float = 60) -> None:
-        """Wait until autopilot calls the cluster healthy with every running node a voter.
+        return wait_until(find, "a leader", deadline_s=within)
 
-        Raises:
-            SightlineError: It does not after so many seconds.
-        """
+    def find_problem(self) -> str:
+        """Return nothing if autopilot calls the cluster healthy with every running node a voter; else what it says."""
         running = sum(node.server.running for node in self.nodes)
-
-        seen: list[str] = []
-
-        def settled() -> bool:
-            state = self.ask("GET", "sys/storage/raft/autopilot/state")
-            told = state.json["data"] if state.ok else {}
-            seen[:] = [f"{state.status}: healthy {told.get('healthy')}, voters {told.get('voters')}"]
-            return bool(told.get("healthy")) and len(told.get("voters") or []) == running
-
         try:
-            _until(settled, within, f"{running} healthy voters")
-        except SightlineError as error:
+            state = self.ask("GET", "sys/storage/raft/autopilot/state")
+        except OSError as error:
+            return repr(error)
+        told = state.json["data"] if state.ok else {}
+        if told.get("healthy") and len(told.get("voters") or []) == running:
+            return ""
+        return f"{state.status}: healthy {told.get('healthy')}, voters {told.get('voters')}, {running} running"
+
+    def healthy(self, within: float = DEADLINE_S) -> None:
+        """Wait until autopilot calls the cluster healthy with every running node a voter."""
+
+        def describe() -> str:
+            seen = ["healthy voters", self.find_problem()]
             for node in self.nodes:
                 seen.append(f"{node.site.name}: {'runs' if node.server.running else node.server.code}")
                 seen.append(node.server.tail(8))
-            error.add_note("\n".join(seen))
-            raise
+            return "\n".join(seen)
+
+        wait_until(lambda: not self.find_problem(), describe, deadline_s=within)
 
     def ask(self, method: str, path: str, body: object = None, *, token: str = "", timeout: float = 5) -> Answer:
         """Ask any running node; the last answer counts.
@@ -164,7 +162,7 @@ class VaultCluster:
 
 @contextmanager
 def vault_cluster(
-    folder: Path, seal: KmsSeal, *, count: int = 3, render: Render = plain, within: float = 60
+    folder: Path, seal: KmsSeal, *, count: int = 3, render: Render = plain, within: float = DEADLINE_S
 ) -> Iterator[VaultCluster]:
     """Bring up a cluster of so many nodes: initialised, unsealed, every node a healthy voter."""
     with servers(folder, seal, count=count, render=render) as cluster:
@@ -193,17 +191,3 @@ def servers(folder: Path, seal: KmsSeal, *, count: int = 3, render: Render = pla
         yield cluster
     finally:
         cluster.close()
-
-
-def _until(check: Callable[[], T | None], within: float, what: str) -> T:
-    began = time.monotonic()
-    last = ""
-    while time.monotonic() - began < within:
-        try:
-            found = check()
-        except OSError as error:
-            found, last = None, str(error)
-        if found:
-            return found
-        time.sleep(0.05)
-    raise SightlineError(f"the cluster has not come to {what} within {within:g} s", why=last)

@@ -6,11 +6,12 @@ It knows nothing of the compiler: it gets the document, and finds each element b
 from __future__ import annotations
 
 import re
-import time
+from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from playwright.sync_api import Error
 
+from tests.support.waiting import wait_until
 from tests.synthetics.datadog_tests.api_runner import fill, read_variables, run_test
 
 if TYPE_CHECKING:
@@ -53,11 +54,20 @@ def replay(test: Mapping[str, Any], browser: Browser, *, impatient_at: str = "",
         page = context.new_page()
         page.on("download", lambda download: variables.update(downloaded=download.suggested_filename))
         page.goto(request["url"])
+
+        def attempt(step: Mapping[str, Any]) -> bool:
+            return _try(page, step["type"], fill(step["params"], variables), variables)
+
+        def pause(seconds: float) -> None:
+            page.wait_for_timeout(seconds * 1000)
+
         for step in test["steps"]:
-            deadline = time.monotonic() + (0.5 if step["name"] == impatient_at else 20)
-            while not _try(page, step["type"], fill(step["params"], variables), variables):
-                assert time.monotonic() < deadline, step["name"]
-                page.wait_for_timeout(50)
+            if step["name"] != impatient_at:
+                wait_until(partial(attempt, step), step["name"], pause=pause)
+            elif not attempt(step):
+                # It is expected to fail, so it gets only one more chance.
+                pause(0.5)
+                assert attempt(step), step["name"]
 
 
 def _try(page: Page, kind: str, params: dict[str, Any], variables: dict[str, str]) -> bool:

@@ -13,6 +13,7 @@ import psutil
 import pytest
 
 from sightline_core import cli
+from tests.support.waiting import DEADLINE_S, wait_until
 from tests.synthetics.journeys.faulty_site import answering, delayed
 
 TESTS = """\
@@ -87,13 +88,12 @@ def test_an_unwritable_folder_and_a_broken_file_hide_no_outage(tmp_path, site):
 @pytest.mark.long
 @pytest.mark.parametrize(("number", "code"), [(signal.SIGINT, 130), (signal.SIGTERM, 143), (signal.SIGKILL, -9)])
 def test_a_signal_leaves_no_browser(tmp_path, site, number, code):
-    site.faults["/"] = delayed(60)
+    site.faults["/"] = delayed(600)
     process = start(tmp_path, "home", "--target", site.url)
-    while not site.seen and process.poll() is None:
-        site.stopping.wait(0.05)
+    wait_until(lambda: site.seen or process.poll() is not None)
     family = psutil.Process(process.pid).children(recursive=True)
     process.send_signal(number)
-    output, _ = process.communicate(timeout=30)
+    output, _ = process.communicate(timeout=DEADLINE_S)
     assert (process.returncode, output) == (code, "")
     _, alive = psutil.wait_procs(family, timeout=3)
     assert [member for member in alive if member.status() != psutil.STATUS_ZOMBIE] == []

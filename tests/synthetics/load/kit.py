@@ -17,7 +17,7 @@ import psutil
 from werkzeug import Response
 
 from tests.support.mock_server import MockServer, raw_path
-from tests.support.service import wait_for
+from tests.support.waiting import wait_until
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -100,7 +100,7 @@ class Started:
 
     def wait_until(self, look: Callable[[], object]) -> None:
         """Wait for something that it does before it ends."""
-        wait_for(lambda: look() or self.popen.poll() is not None, PATIENCE_S)
+        wait_until(lambda: look() or self.popen.poll() is not None, deadline_s=PATIENCE_S)
         assert look(), self.out + self.err
 
     def list_processes(self) -> list[psutil.Process]:
@@ -113,7 +113,7 @@ class Started:
         return found
 
     def wait_until_gone(self) -> None:
-        wait_for(lambda: not self.list_processes(), 30)
+        wait_until(lambda: not self.list_processes())
 
 
 class Desk:

@@ -8,7 +8,7 @@ import pytest
 
 from sightline_demo import stack
 from tests.e2e.shop import shop
-from tests.support.service import wait_for
+from tests.support.waiting import wait_until
 
 if TYPE_CHECKING:
     from sightline_demo.options import Mode
@@ -44,7 +44,7 @@ def test_a_search_for_the_run_finds_each_of_its_requests(
 
         for run in runs.values():
             run.wait(0)
-        wait_for(lambda: all(len(search(run.data["run_id"])) >= visits for visits, run in runs.items()), 60)
+        wait_until(lambda: all(len(search(run.data["run_id"])) >= visits for visits, run in runs.items()))
         for visits, run in runs.items():
             found = search(run.data["run_id"])
             assert len(found) == visits

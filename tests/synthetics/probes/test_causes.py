@@ -22,6 +22,7 @@ from sightline_synthetics.results import Cause, Reason
 from sightline_synthetics.runner import Runner
 from sightline_synthetics.settings import RunSettings
 from tests.support.paths import SIGHTLINE
+from tests.support.waiting import DEADLINE_S
 from tests.synthetics.probes.conftest import read_probe
 from tests.synthetics.probes.servers import Answer, closed_port, serve_dns, serve_http, serve_tcp
 
@@ -173,6 +174,6 @@ def test_closing_the_runner_ends_a_run_without_blame(recorder: Recorder, tmp_pat
         ThreadPoolExecutor() as pool,
     ):
         running = pool.submit(runner.run, read_probe("budget: 2m\n    http: {url: /}", tmp_path))
-        assert connected.wait(30)
+        assert connected.wait(DEADLINE_S)
         runner.close()
-        assert running.result(30).cause is Cause.RUNNER_FAULT
+        assert running.result(DEADLINE_S).cause is Cause.RUNNER_FAULT

@@ -7,7 +7,6 @@ import shlex
 import signal
 import subprocess
 import sys
-import time
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager, suppress
 from pathlib import Path
@@ -20,11 +19,12 @@ from sightline_core.errors import SightlineError
 from sightline_synthetics.journeys.browser import find_executable
 from sightline_synthetics.recorder.codegen import check_device, find_browser, shortening_tmpdir
 from tests.support.paths import SIGHTLINE
+from tests.support.waiting import wait_until
 from tests.synthetics.journeys.test_browser_start import SOCKET_LIMIT
 from tests.synthetics.probes.servers import closed_port, serve_http
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
+    from collections.abc import Iterator
 
     from tests.synthetics.probes.servers import Site
 
@@ -66,14 +66,6 @@ with sync_playwright() as playwright:
 """
 
 
-def wait_for(find: Callable[[], Any]) -> Any:
-    end = time.monotonic() + 60
-    while not (found := find()):
-        assert time.monotonic() < end
-        time.sleep(0.1)
-    return found
-
-
 @pytest.fixture
 def environ(tmp_path: Path) -> dict[str, str]:
     chromium = find_executable(os.environ)
@@ -108,7 +100,7 @@ def start(command: list[Any], environ: dict[str, str]) -> Iterator[subprocess.Po
 
 
 def log_in(site: Site, environ: dict[str, str], ending: str) -> None:
-    wait_for(lambda: site.seen)
+    wait_until(lambda: site.seen)
     # The first browser shows the site, the second one the recorder's own window.
     first = min(Path(environ["TMPDIR"]).glob("*/DevToolsActivePort"), key=lambda file: file.stat().st_mtime_ns)
     subprocess.run([sys.executable, "-c", USER, first.read_text().split()[0], ending], check=True, timeout=90)

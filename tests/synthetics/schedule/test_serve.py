@@ -25,7 +25,7 @@ from sightline_synthetics.schedule.slot_table import Ledger
 from sightline_synthetics.schedule.state_folder import own_state
 from tests.support.mock_server import MockServer, raw_path
 from tests.support.paths import SIGHTLINE
-from tests.support.service import wait_for
+from tests.support.waiting import DEADLINE_S, wait_until
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -33,7 +33,6 @@ if TYPE_CHECKING:
     from sightline_synthetics.schedule.slots import Slot
     from tests.support.intakes import LocalBackend
 
-WITHIN_S = 60
 HELD = "{name: held, every: 1d, budget: 100s, http: {url: /held}}"
 JOURNEY = """\
 from playwright.sync_api import expect
@@ -59,11 +58,11 @@ class Process:
             assert text in said or not ended, said
             return text in said
 
-        wait_for(has_said, WITHIN_S)
+        wait_until(has_said)
 
     def stop(self, number: int = signal.SIGTERM) -> int:
         self.popen.send_signal(number)
-        return self.popen.wait(WITHIN_S)
+        return self.popen.wait(DEADLINE_S)
 
 
 @dataclass
@@ -118,7 +117,7 @@ def stage(tmp_path: Path) -> Iterator[Stage]:
 
 
 def ask(method: str, url: str, **options: Any) -> int:
-    with urllib3.PoolManager(retries=False, timeout=WITHIN_S) as http:
+    with urllib3.PoolManager(retries=False, timeout=DEADLINE_S) as http:
         return http.request(method, url, **options).status
 
 
@@ -129,7 +128,7 @@ def test_kill_and_restart_double_nothing(
     """A result that the killed process had only spooled arrives once; an edit applies; a broken file stops nothing."""
     stage.write_probes(HELD, "{name: quick, every: 1d, http: {url: /quick}}")
     first = stage.serve("a")
-    wait_for(lambda: stage.hits["/held"] and stage.slots("quick") and stage.slots("quick")[0].run_id, WITHIN_S)
+    wait_until(lambda: stage.hits["/held"] and stage.slots("quick") and stage.slots("quick")[0].run_id)
     assert first.stop(signal.SIGKILL) == -signal.SIGKILL
 
     stage.environ["DD_HOST"] = local_backend.api
@@ -142,7 +141,7 @@ def test_kill_and_restart_double_nothing(
     assert "SYN001" in second.err.read_text()
     assert stage.hits == {"/held": 1, "/quick": 1, "/added": 1}
     runs = "sum:sightline.journey.runs{*}.as_count()"
-    wait_for(lambda: local_backend.sum_points(runs) == 2, WITHIN_S)
+    wait_until(lambda: local_backend.sum_points(runs) == 2)
 
     assert run(["journeys", "slots", f"--state={stage.folder / 'a'}", "--json"]) == 0
     found = {slot["journey"]: (slot["state"], slot["cause"]) for slot in json.loads(capsys.readouterr().out)["data"]}
@@ -166,10 +165,10 @@ def test_two_runners_share_slots_and_beats(stage: Stage, postgres_url: str) -> N
     assert [ask("GET", url + path) for path in ("/healthz", "/heartbeats/p1", "/heartbeats/backup")] == [200, 404, 401]
     assert ask("GET", f"{url}/heartbeats/backup?token=planted") == 200
     assert ask("POST", f"{url}/heartbeats/backup", body=b"done", headers={"Authorization": "Bearer planted"}) == 200
-    wait_for(lambda: stage.hits.total() >= 13, WITHIN_S)
+    wait_until(lambda: stage.hits.total() >= 13)
     one.stop(signal.SIGKILL)
     before = stage.hits.total()
-    wait_for(lambda: stage.hits.total() >= before + 3, WITHIN_S)
+    wait_until(lambda: stage.hits.total() >= before + 3)
     assert other.stop(signal.SIGINT) == 130
 
     printed = [json.loads(line) for process in (one, other) for line in process.out.read_text().splitlines()]
@@ -190,14 +189,14 @@ def test_two_runners_share_slots_and_beats(stage: Stage, postgres_url: str) -> N
 def test_a_stop_waits_for_runs_within_limits(stage: Stage, grace: str, then: str, code: int, state: str) -> None:
     stage.write_probes(HELD)
     process = stage.serve("a", f"--grace-period={grace}")
-    wait_for(lambda: stage.hits["/held"], WITHIN_S)
+    wait_until(lambda: stage.hits["/held"])
     process.popen.terminate()
     process.wait_until_said("stopping: waiting up to")
     if then == "answer":
         stage.release.set()
     elif then == "signal":
         process.popen.terminate()
-    assert process.popen.wait(WITHIN_S) == code
+    assert process.popen.wait(DEADLINE_S) == code
     assert [slot.state for slot in stage.slots("held")] == [state]
 
 
@@ -215,7 +214,7 @@ def test_metrics_by_telemetry_are_counted_once(stage: Stage, local_backend: Loca
     process.wait_until_said("passed")
     assert process.stop() == 0
     queries = [f"sum:sightline.journey.{name}{{*}}.as_count()" for name in ("runs", "skipped")]
-    wait_for(lambda: all(map(local_backend.sum_points, queries)), WITHIN_S)
+    wait_until(lambda: all(map(local_backend.sum_points, queries)))
     assert [local_backend.sum_points(query) for query in queries] == [1, 1]
 
 

@@ -9,7 +9,7 @@ import pytest
 
 from sightline_synthetics.journey_files import Watcher
 from sightline_synthetics.schedule.timer import Timer
-from tests.support.service import wait_for
+from tests.support.waiting import wait_until
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -26,7 +26,7 @@ def test_the_timer_outlasts_a_jump_of_the_clock_and_an_error(days: int) -> None:
     timer.start()
     try:
         timer.recover()
-        wait_for(lambda: len(errors) >= 2, 30)
+        wait_until(lambda: len(errors) >= 2)
     finally:
         timer.stop()
 

@@ -160,7 +160,7 @@ def test_the_servers_may_label_their_own_pods_and_review_tokens_and_no_more(
 
     own = Naming(made.spec).pods
     # Roles take effect a moment after they are written.
-    cluster.server.until(lambda: may("patch", "pods", own[0]), 10, "let the servers label their pods")
+    cluster.server.until(lambda: may("patch", "pods", own[0]), what="let the servers label their pods")
     assert all(may(verb, "pods", name) for verb in ("get", "update", "patch") for name in own)
     assert may("create", "tokenreviews", group="authentication.k8s.io")
     more = [
@@ -188,7 +188,7 @@ def test_only_the_administrators_get_a_token_of_their_account(chart, cluster):
             "allowed"
         ]
 
-    cluster.server.until(lambda: may("platform-admins", "vault-admin"), 10, "let the administrators in")
+    cluster.server.until(lambda: may("platform-admins", "vault-admin"), what="let the administrators in")
     assert not may("platform-admins", "vault")
     assert not may("developers", "vault-admin")
 
@@ -201,7 +201,7 @@ def test_another_cluster_takes_the_reviewer_who_may_only_review_tokens(cluster):
         cluster.ask("POST", f"/{paths[each['kind']].format('chart-remote')}?fieldValidation=Strict", each).expect()
     token = cluster.token_of("chart-remote", "vault-reviewer")
     review = ("POST", "/apis/authentication.k8s.io/v1/tokenreviews", {"spec": {"token": token}})
-    cluster.server.until(lambda: cluster.ask(*review, token=token).ok, 10, "let the reviewer review")
+    cluster.server.until(lambda: cluster.ask(*review, token=token).ok, what="let the reviewer review")
     assert cluster.ask("GET", "/api/v1/namespaces/chart-remote/secrets", token=token).status == 403
 
 
@@ -233,7 +233,7 @@ def _until_taken(cluster: KubeApiServer, thing: dict[str, Any], space: str) -> N
         answers.append(_post(cluster, thing, space, "&dryRun=All"))
         return answers[-1].status != 404
 
-    cluster.server.until(taken, 10, "serve the definition")
+    cluster.server.until(taken, what="serve the definition")
     assert answers[-1].status == 201, (thing["kind"], thing["metadata"]["name"], answers[-1].body)
 
 

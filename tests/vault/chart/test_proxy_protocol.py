@@ -87,7 +87,7 @@ def test_real_servers_join_serve_everyone_and_log_the_client(tmp_path, moto, is_
             node.configuration = accepting(node.site, peers, seal)
             node.start()
             for peer in cluster.nodes:
-                peer.server.until(lambda peer=peer: peer.ask("GET", "sys/mounts", token=cluster.root).ok, 60, "serve")
+                peer.server.until(lambda peer=peer: peer.ask("GET", "sys/mounts", token=cluster.root).ok, what="serve")
                 assert read_logged_address(cluster, peer, log, BALANCER) == BALANCER
             cluster.healthy()
         for node in cluster.nodes:

@@ -21,6 +21,7 @@ from sightline_vault.render.values import values
 from sightline_vault.render.yaml_format import spec_text
 from tests.support import fast_yaml as yaml
 from tests.support.golden import UPDATE
+from tests.support.waiting import DEADLINE_S
 from tests.vault.chart.clusters import CHART, HUB, ROOT, hub, openbao
 
 if TYPE_CHECKING:
@@ -123,7 +124,7 @@ def test_concurrent_runs_wait_for_each_other(tmp_path: Path) -> None:
     class Slow(dict[str, str]):
         def items(self) -> Any:
             begun.set()
-            finish.wait(10)
+            finish.wait(DEADLINE_S)
             order.append("first")
             return super().items()
 
@@ -135,13 +136,13 @@ def test_concurrent_runs_wait_for_each_other(tmp_path: Path) -> None:
     first = threading.Thread(target=write, args=(tmp_path, Slow({"a": "1\n", "b": "1\n"}), MANIFEST))
     second = threading.Thread(target=write, args=(tmp_path, Next({"b": "2\n"}), MANIFEST))
     first.start()
-    assert begun.wait(10)
+    assert begun.wait(DEADLINE_S)
     second.start()
     second.join(0.2)
     assert order == []
     finish.set()
-    first.join(10)
-    second.join(10)
+    first.join(DEADLINE_S)
+    second.join(DEADLINE_S)
     assert order == ["first", "second"]
     assert {each.name: each.read_text() for each in tmp_path.iterdir() if each.name != MANIFEST} == {"b": "2\n"}
 

@@ -10,7 +10,6 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from sightline_core.errors import SightlineError
 from sightline_vault.model import Naming
 from sightline_vault.render.server import configuration
 from sightline_vault.rollout import ClusterStatus, Pod, roll
@@ -125,20 +124,13 @@ def _rolled(running: VaultCluster) -> int:
             written.extend([number] if answer.ok else [])
             number += 1
 
-    def healthy() -> str:
-        try:
-            running.healthy(within=1)
-        except SightlineError:
-            return "autopilot"
-        return ""
-
     writer = threading.Thread(target=write)
     writer.start()
     processes = Processes(running)
     try:
         count = roll(
             processes,
-            find_problem=healthy,
+            find_problem=running.find_problem,
             clock=time.monotonic,
             pause=lambda _: time.sleep(0.1),
             report=lambda _: None,

@@ -15,6 +15,7 @@ from sightline_vault.configuration.policy_text import to_text
 from sightline_vault.model.policy_access import find_lost_access
 from tests.support.servers.fixtures import require
 from tests.support.servers.kube_apiserver import ISSUER, kube_apiserver
+from tests.support.waiting import wait_until
 from tests.vault.one_node import one_node, root_client
 
 pytestmark = [pytest.mark.real_servers, pytest.mark.timeout(180)]
@@ -54,7 +55,8 @@ class Team:
 
     def change(self, spec, effects, works):
         """Check the plan's effects, that `apply` asks exactly then, and that `works` fails exactly then."""
-        assert wait_for(works)
+        # A new KV store of version 2 refuses requests for a moment.
+        wait_until(works)
         assert self.run("plan", spec, "--json") == 1
         changes = json.loads(self.out)["data"]["changes"]
         assert {effect["kind"] for change in changes for effect in change.get("effects", ())} == effects
@@ -65,17 +67,8 @@ class Team:
             assert ("! may lock clients out" in self.out) == (effects >= LOCKOUT)
             assert works()
         assert self.run("apply", spec, *(["--yes"] if effects else [])) == 0, self.err
-        assert wait_for(lambda: works() == (not effects))
+        wait_until(lambda: works() == (not effects))
         assert self.run("apply", spec) == 0, "a second apply asked"
-
-
-def wait_for(condition):
-    """A new KV store of version 2 refuses requests for a moment."""
-    for _ in range(100):
-        if condition():
-            return True
-        time.sleep(0.05)
-    return False
 
 
 def edited(spec, section, **fields):

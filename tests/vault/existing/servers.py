@@ -19,6 +19,7 @@ from tests.support import fast_yaml as yaml
 from tests.support.servers.fixtures import require
 from tests.support.servers.program import need
 from tests.support.servers.vault_cluster import plain, servers
+from tests.support.waiting import DEADLINE_S
 
 
 @contextmanager
@@ -38,7 +39,7 @@ def shamir_cluster(folder, count=1, **configuration):
         cluster.root, cluster.recovery_keys = created["root_token"], created["keys"]
         for node in cluster.nodes:
             unseal(node, created["keys"][0])
-            cluster.leader(60)
+            cluster.leader()
         yield cluster
 
 
@@ -80,7 +81,7 @@ class Owner:
         return {change["key"]: change["action"] for change in data["changes"]}
 
     def ask(self, method, path, body=None):
-        return self.cluster.ask(method, path, body, timeout=30).expect()
+        return self.cluster.ask(method, path, body, timeout=DEADLINE_S).expect()
 
     def token_file(self, paths):
         """Return a file with a token that has these capabilities, by the policy `limited`."""

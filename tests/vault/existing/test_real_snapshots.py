@@ -70,7 +70,7 @@ def test_a_new_cluster_waits_for_the_old_unseal_key(adopt, cluster, tmp_path):
         options = ("--token-file=token", "--force", "--from-cluster", cluster.cluster_id())
         assert owner.restore(snapshot, *target, *options, into=new)["sealed"]
         unseal(node, cluster.recovery_keys[0])
-        new.leader(60)
+        new.leader()
         assert owner.changes("drift", *target) == {}
 
 

@@ -13,7 +13,8 @@ from tests.support.servers.kube_apiserver import ISSUER
 from tests.support.servers.kubernetes import facts
 from tests.support.servers.kubernetes.cluster import Cluster
 from tests.support.servers.kubernetes.programs import explain_missing, find_prefix
-from tests.support.servers.kubernetes.user import User, wait_until
+from tests.support.servers.kubernetes.user import User
+from tests.support.waiting import wait_until
 from tests.vault.seal.operators import person
 
 if TYPE_CHECKING:
@@ -158,7 +159,7 @@ def check_audit(user: User) -> None:
     user.run('vault write sightline/data/canary-of-the-test - <<< \'{"data": {"password": "hunter2"}}\'')
     user.run("vault delete sightline/metadata/canary-of-the-test")
     logs = f"{KUBECTL} logs --selector vault-active=true --container audit-file --tail -1"
-    wait_until(lambda: '"delete"' in user.run(logs), "the sidecar ships the event")
+    wait_until(lambda: '"delete"' in user.run(logs), "the sidecar ships the event", deadline_s=240)
     assert "hunter2" not in user.run(logs)
 
 
@@ -171,7 +172,9 @@ def renew_certificate(user: User) -> None:
     assert new != old
     for name in SERVERS:
         served = f"openssl s_client -connect {read_pod(user, name)['status']['podIP']}:8200 | openssl x509"
-        wait_until(lambda served=served: user.run(served) == new, f"{name} presents the new certificate")
+        wait_until(
+            lambda served=served: user.run(served) == new, f"{name} presents the new certificate", deadline_s=240
+        )
 
 
 def replace_standby(user: User) -> None:
@@ -181,13 +184,17 @@ def replace_standby(user: User) -> None:
         {KUBECTL} patch pod vault-2 --patch '{{"metadata": {{"finalizers": ["sightline.test/keep"]}}}}'
         {KUBECTL} delete pod vault-2 --wait=false
     """)
-    wait_until(lambda: read_pod(user, "vault-2")["status"]["phase"] != "Running", "the pod ends")
+    wait_until(lambda: read_pod(user, "vault-2")["status"]["phase"] != "Running", "the pod ends", deadline_s=240)
     pod = read_pod(user, "vault-2")
     ended = {name: state["terminated"] for name, state in list_states(pod).items()}
     assert {name: state["exitCode"] for name, state in ended.items()} == dict.fromkeys(ended, 0)
     assert ended["server"]["finishedAt"] <= min(ended[name]["finishedAt"] for name in SIDECARS)
     user.run(f"""{KUBECTL} patch pod vault-2 --type merge --patch '{{"metadata": {{"finalizers": null}}}}'""")
-    wait_until(lambda: user.attempt(f"{KUBECTL} wait pod/vault-2 --for=condition=Ready").returncode == 0, "it is back")
+    wait_until(
+        lambda: user.attempt(f"{KUBECTL} wait pod/vault-2 --for=condition=Ready").returncode == 0,
+        "it is back",
+        deadline_s=240,
+    )
     assert read_pod(user, "vault-2")["metadata"]["uid"] != pod["metadata"]["uid"]
     wait_for_voters(user)
 
@@ -208,7 +215,7 @@ def run_job(user: User, name: str) -> None:
     def read_status() -> dict[str, Any]:
         return user.read(f"{KUBECTL} get job {name} --output json")["status"]
 
-    wait_until(lambda: {"succeeded", "failed"} & set(read_status()), f"the job {name} ends")
+    wait_until(lambda: {"succeeded", "failed"} & set(read_status()), f"the job {name} ends", deadline_s=240)
     assert "failed" not in read_status(), user.run(f"{KUBECTL} logs job/{name} --all-containers --ignore-errors")
 
 
@@ -219,7 +226,7 @@ def wait_for_voters(user: User) -> None:
         servers = user.read("vault read -format=json sys/storage/raft/autopilot/state")["data"]["servers"]
         return sorted(name for name, server in servers.items() if server["healthy"] and server["status"] != "non-voter")
 
-    wait_until(lambda: list_voters() == SERVERS, "three healthy voters")
+    wait_until(lambda: list_voters() == SERVERS, "three healthy voters", deadline_s=240)
 
 
 def read_pod(user: User, name: str) -> dict[str, Any]:

@@ -5,7 +5,6 @@ from __future__ import annotations
 import json
 import os
 import subprocess
-import time
 from contextlib import contextmanager
 from typing import TYPE_CHECKING, Any
 from urllib.request import Request, urlopen
@@ -14,9 +13,10 @@ import pytest
 
 from sightline_vault.render.output_files import render_observability
 from tests.support.paths import SIGHTLINE
+from tests.support.waiting import DEADLINE_S
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
+    from collections.abc import Iterator
     from pathlib import Path
 
     from sightline_vault.model import VaultClusterSpec
@@ -33,7 +33,7 @@ def started(*words: str, environ: dict[str, str] | None = None) -> Iterator[subp
         yield process
     finally:
         process.terminate()
-        process.communicate(timeout=30)
+        process.communicate(timeout=DEADLINE_S)
 
 
 @contextmanager
@@ -51,7 +51,7 @@ def call(address: str, path: str, body: object = None) -> Any:
     """Ask the backend."""
     data = None if body is None else json.dumps(body).encode()
     asked = Request(f"{address}{path}", data, {"Content-Type": "application/json"})  # noqa: S310 - our own address
-    with urlopen(asked, timeout=10) as answer:  # noqa: S310 - our own address
+    with urlopen(asked, timeout=DEADLINE_S) as answer:  # noqa: S310 - our own address
         return json.loads(answer.read())
 
 
@@ -59,15 +59,6 @@ def states(address: str) -> dict[str, str]:
     """Return the state of each monitor by the last words of its name."""
     found = call(address, "/api/v1/monitor")
     return {each["name"].partition(": ")[2]: each["overall_state"] for each in found}
-
-
-def within(seconds: float, check: Callable[[], bool], what: Callable[[], object]) -> float:
-    """Wait until it holds; return how long that took."""
-    began = time.monotonic()
-    while not check():
-        assert time.monotonic() - began < seconds, what()
-        time.sleep(0.2)
-    return time.monotonic() - began
 
 
 def pushed(address: str, tmp_path: Path, spec: VaultClusterSpec) -> None:

@@ -9,7 +9,8 @@ import pytest
 
 from tests.support.servers.fixtures import require
 from tests.support.systems import needs_dev_full
-from tests.vault.observability.backend import call, pushed, serving, started, states, within
+from tests.support.waiting import wait_until
+from tests.vault.observability.backend import call, pushed, serving, started, states
 from tests.vault.observability.events import CANARY, HUB, hub
 
 if TYPE_CHECKING:
@@ -64,15 +65,15 @@ def test_an_audit_device_that_fails_pages_before_vault_stops_and_when_it_does(
         def now() -> object:
             return states(address)
 
-        within(60, is_in("no audit device can write", "OK"), now)
+        wait_until(is_in("no audit device can write", "OK"), now)
         # The mode 0000 leaves a file's own as it is.
         enable("full", file_path="/dev/full", skip_test="true", mode="0000")
         assert node.ask("GET", "sys/mounts", token=cluster.root).ok
-        within(60, is_in("an audit device failed", "Alert"), now)
+        wait_until(is_in("an audit device failed", "Alert"), now)
         assert states(address)["no audit device can write"] == "OK"
         node.ask("DELETE", "sys/audit/file", token=cluster.root)
         assert node.ask("GET", "sys/mounts", token=cluster.root).status == 500
-        within(60, is_in("a server refuses to return metrics", "Alert"), now)
+        wait_until(is_in("a server refuses to return metrics", "Alert"), now)
 
 
 def test_a_sealed_and_a_killed_server_and_a_surge_of_denials_page(
@@ -109,22 +110,19 @@ def test_a_sealed_and_a_killed_server_and_a_surge_of_denials_page(
             return states(address)
 
         for each in ("a server is sealed", "a server does not respond", "autopilot reports an unhealthy cluster"):
-            within(60, is_in(each, "OK"), now)
+            wait_until(is_in(each, "OK"), now)
 
         for number in range(150):
             node.ask("GET", f"secret/data/{CANARY}/{number}", token=token.read_text())
-        surge = within(60, is_in("many requests are denied", "Alert"), now)
+        wait_until(is_in("many requests are denied", "Alert"), now)
 
         node.ask("PUT", "sys/seal", {}, token=cluster.root).expect()
-        sealed = within(60, is_in("a server is sealed", "Alert"), now)
+        wait_until(is_in("a server is sealed", "Alert"), now)
 
         node.kill()
-        killed = within(60, is_in("a server does not respond", "Alert"), now)
+        wait_until(is_in("a server does not respond", "Alert"), now)
         node.start()
-        back = within(
-            60, lambda: is_in("a server is sealed", "OK")() and is_in("a server does not respond", "OK")(), now
-        )
-        print(f"pages after {surge:.1f}, {sealed:.1f} and {killed:.1f} s; recovered {back:.1f} s after the start")  # noqa: T201 - measured
+        wait_until(lambda: is_in("a server is sealed", "OK")() and is_in("a server does not respond", "OK")(), now)
 
         assert CANARY not in shipped.read_text()
         query = "sum:vault.audit.denied{service:vault}.as_count()"

@@ -15,6 +15,7 @@ from sightline_vault.observability.audit import rotation
 from sightline_vault.observability.audit.follower import Follower
 from sightline_vault.observability.audit.shipper import DENIED, count_events
 from tests.support.servers.fixtures import require
+from tests.support.waiting import DEADLINE_S, wait_until
 from tests.vault.observability.events import CANARY, apply_rules, hub, scrubber, secrets
 
 if TYPE_CHECKING:
@@ -148,7 +149,7 @@ class Clients:
     def __exit__(self, *_: object) -> None:
         self._stop.set()
         for thread in self._threads:
-            thread.join(20)
+            thread.join(DEADLINE_S)
 
     def _write(self, number: int) -> None:
         while not self._stop.is_set():
@@ -177,14 +178,19 @@ def test_rotation_under_load_loses_no_event_and_repeats_none(cluster: VaultClust
     follower = Follower(log, tmp_path / "position")
     drained(follower)
     shipped: list[str] = []
+
+    def is_reopened() -> bool:
+        if log.exists():
+            return True
+        shipped.extend(drained(follower))
+        return False
+
     with Clients(node, cluster.root) as clients:
         for turn in range(6):
             time.sleep(0.3)
             assert rotation.rotate(log, 0, f"{turn}") is not None
             rotation.reopen([node.server.pid])
-            until = time.monotonic() + 10
-            while not log.exists() and time.monotonic() < until:
-                shipped += drained(follower)
+            wait_until(is_reopened)
             if turn == 3:
                 # A shipper that was restarted goes on, too.
                 follower.close()

@@ -22,8 +22,9 @@ from tests.support.servers.kube_apiserver import ISSUER
 from tests.support.servers.moto import CREDENTIALS, REGION
 from tests.support.servers.program import need
 from tests.support.servers.vault_cluster import servers
+from tests.support.waiting import wait_until
 from tests.vault.audit_socket import audit_socket
-from tests.vault.observability.backend import call, pushed, serving, started, states, within
+from tests.vault.observability.backend import call, pushed, serving, started, states
 from tests.vault.observability.events import HUB, hub, minimal, spec_of
 from tests.vault.snapshots.estates import s3_client
 
@@ -149,7 +150,7 @@ def test_a_healthy_cluster_triggers_no_monitor(
 
         # The guide pushes the monitors last, when every source has reported.
         tolerant = "vault.vault.autopilot.failure_tolerance{service:vault}"
-        within(60, lambda: any(each["pointlist"][-1][1] == 1 for each in query(f"min:{tolerant}")), lambda: tolerant)
+        wait_until(lambda: any(each["pointlist"][-1][1] == 1 for each in query(f"min:{tolerant}")), tolerant)
         pushed(api, tmp_path, replace(spec, audit=hub().audit))
 
         def is_quiet() -> bool:
@@ -157,17 +158,17 @@ def test_a_healthy_cluster_triggers_no_monitor(
             assert not [name for name, state in found.items() if state not in {"OK", "No Data"}]
             return all(found[each] == "OK" for each in WITH_DATA)
 
-        within(60, is_quiet, lambda: states(api))
+        wait_until(is_quiet, lambda: states(api))
         assert run([*apply, *login("admin", names.admin_account), mount]) == 0
         first = cluster.leader()
         assert find_leaders("vault.vault.core.active") == {first.site.name}
         cluster.ask("PUT", "sys/step-down").expect()
         # Counters are sent from the second check of the new leader on.
         counted = "vault.vault.core.response_status_code.count"
-        within(60, lambda: is_quiet() and len(find_leaders(counted)) > 1, lambda: states(api))
+        wait_until(lambda: is_quiet() and len(find_leaders(counted)) > 1, lambda: states(api))
         # The monitors see an interval of 10 s once it has begun, and are evaluated each second.
         until = time.monotonic() + 3
-        within(60, lambda: is_quiet() and time.monotonic() > until, lambda: states(api))
+        wait_until(lambda: is_quiet() and time.monotonic() > until, lambda: states(api))
         assert call(api, "/api/local/v1/events")["events"] == []
 
         jwt = (tmp_path / f"{names.admin_account}.jwt").read_text()

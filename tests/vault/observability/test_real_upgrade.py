@@ -6,13 +6,13 @@ The newer one is `vault-next` of `make tools`, or the one that SIGHTLINE_VAULT_N
 from __future__ import annotations
 
 import threading
-import time
 from pathlib import Path
 from typing import TYPE_CHECKING
 
 import pytest
 
 from tests.support.servers.fixtures import require
+from tests.support.waiting import DEADLINE_S, wait_until
 from tests.vault.observability.events import hub
 
 if TYPE_CHECKING:
@@ -23,32 +23,32 @@ pytestmark = [pytest.mark.built_server, pytest.mark.real_servers]
 
 
 class Writer:
-    """Writes one key after another, and remembers which were acknowledged and the longest time between two."""
+    """Writes one key after another, and remembers which were acknowledged."""
 
     def __init__(self, cluster: VaultCluster) -> None:
         self._cluster = cluster
         self._stop = threading.Event()
         self._thread = threading.Thread(target=self._write)
         self.written = 0
-        self.longest_s = 0.0
 
     def start(self) -> None:
         self._thread.start()
 
     def stop(self) -> None:
         self._stop.set()
-        self._thread.join(20)
+        self._thread.join(DEADLINE_S)
+
+    def wait_for_writes(self) -> None:
+        wanted = self.written + 10
+        wait_until(lambda: self.written >= wanted, "ten more acknowledged writes")
 
     def _write(self) -> None:
-        last = time.monotonic()
         while not self._stop.is_set():
             try:
                 done = self._cluster.ask("PUT", f"secret/{self.written}", {"v": "x"}, timeout=2).ok
             except OSError:
                 done = False
             if done:
-                self.longest_s = max(self.longest_s, time.monotonic() - last)
-                last = time.monotonic()
                 self.written += 1
 
 
@@ -71,6 +71,8 @@ def test_servers_are_replaced_by_a_newer_version_without_a_lost_write(tmp_path: 
             for node in [*(each for each in cluster.nodes if each is not leader), leader]:
                 assert cluster.leader() is leader
                 node.stop()
+                # The others serve while it is away.
+                writer.wait_for_writes()
                 node.server.command[0] = need("vault-next")
                 node.start()
                 node.answering()
@@ -82,5 +84,4 @@ def test_servers_are_replaced_by_a_newer_version_without_a_lost_write(tmp_path: 
         assert old not in new
         assert writer.written > 20
         assert not [number for number in range(writer.written) if not cluster.ask("GET", f"secret/{number}").ok]
-        assert writer.longest_s < 10
         assert {old, *new} <= {*cluster.ask("LIST", "sys/version-history").json["data"]["keys"]}

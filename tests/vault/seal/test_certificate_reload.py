@@ -26,6 +26,7 @@ from sightline_vault.seal.sighup import find_servers, send_sighup
 from tests.support.mock_server import MockServer
 from tests.support.servers.tls import Authority
 from tests.support.socket_server import create_tls
+from tests.support.waiting import DEADLINE_S
 from tests.vault.seal.mounted import swap
 
 if TYPE_CHECKING:
@@ -182,6 +183,6 @@ def test_sighup_reaches_only_existing_processes() -> None:
     assert sleeping.stdout is not None
     sleeping.stdout.readline()
     assert send_sighup(sleeping.pid)
-    assert sleeping.wait(10) == -signal.SIGHUP
+    assert sleeping.wait(DEADLINE_S) == -signal.SIGHUP
     assert not send_sighup(sleeping.pid)
     sleeping.communicate()

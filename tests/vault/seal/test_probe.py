@@ -13,6 +13,7 @@ from sightline_core.errors import SightlineError
 from sightline_vault.dogstatsd import Dogstatsd
 from sightline_vault.seal.kms_errors import Failure
 from sightline_vault.seal.probe import Prober, ProbeResult, format_log, probe, send
+from tests.support.waiting import DEADLINE_S
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -114,7 +115,7 @@ def test_metrics_are_sent_as_dogstatsd() -> None:
     """Gauge, distribution and count, with the cluster's tags; an agent that is away is counted and harms nothing."""
     with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as agent:
         agent.bind(("127.0.0.1", 0))
-        agent.settimeout(5)
+        agent.settimeout(DEADLINE_S)
         port = agent.getsockname()[1]
         metrics = Dogstatsd(f"127.0.0.1:{port}", ["env:prod"])
         send(ProbeResult("alias/seal", 1.0, 0.25, Failure.DENIED), metrics)

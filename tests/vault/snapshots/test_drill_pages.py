@@ -15,6 +15,7 @@ from sightline_vault.model import Naming
 from sightline_vault.observability.monitors import documents
 from sightline_vault.snapshots import reports
 from tests.support.paths import SIGHTLINE
+from tests.support.waiting import DEADLINE_S, wait_until
 from tests.vault.snapshots.makes import signer
 from tests.vault.snapshots.test_drill import SPEC, outcome
 
@@ -28,7 +29,7 @@ def call(address: str, path: str, body: object = None) -> Any:
     """Ask the backend."""
     data = None if body is None else json.dumps(body).encode()
     asked = Request(f"{address}{path}", data, {"Content-Type": "application/json"})  # noqa: S310 - our own address
-    with urlopen(asked, timeout=10) as answer:  # noqa: S310 - our own address
+    with urlopen(asked, timeout=DEADLINE_S) as answer:  # noqa: S310 - our own address
         return json.loads(answer.read())
 
 
@@ -45,22 +46,22 @@ def test_a_poisoned_snapshot_pages_and_a_good_one_does_not(tmp_path: Path) -> No
         made = call(output["api"], "/api/v1/monitor", dict(monitor))
         sender = Dogstatsd(output["dogstatsd"], Naming(SPEC).tags)
 
-        def state_after(*, ok: bool, wanted: str) -> str:
+        def report(*, ok: bool) -> None:
             went = outcome(ok=ok)
             reports.report_drill(went, reports.sign(went, [signer()]), sender)
-            found = ""
-            for _ in range(12 if ok else 80):
-                time.sleep(0.25)
-                found = call(output["api"], f"/api/v1/monitor/{made['id']}")["overall_state"]
-                if found == wanted:
-                    break
-            return str(found)
+
+        def read_state() -> str:
+            return str(call(output["api"], f"/api/v1/monitor/{made['id']}")["overall_state"])
 
         # Without a failure there is no series of failures: the monitor has seen none, which is no alert.
-        passed = state_after(ok=True, wanted="Alert")
-        assert passed in {"OK", "No Data"}
-        assert state_after(ok=False, wanted="Alert") == "Alert"
+        report(ok=True)
+        for _ in range(12):
+            time.sleep(0.25)
+            assert read_state() != "Alert"
+        assert read_state() in {"OK", "No Data"}
+        report(ok=False)
+        wait_until(lambda: read_state() == "Alert")
         assert SPEC.alerts.page[0] in monitor["message"]
     finally:
         process.terminate()
-        process.communicate(timeout=30)
+        process.communicate(timeout=DEADLINE_S)

@@ -11,6 +11,7 @@ from sightline_core.errors import SightlineError
 from sightline_vault.seal.sighup import find_servers
 from sightline_vault.snapshots import temporary_server
 from sightline_vault.snapshots.take import link_file, open_unnamed_file
+from tests.support.waiting import DEADLINE_S
 
 DRILL = """
 import contextlib, ctypes, os, pathlib, sys
@@ -18,7 +19,7 @@ from sightline_vault.snapshots.temporary_server import _start
 if sys.argv[2] == "without prctl":
     ctypes.CDLL = lambda name: object()
 with contextlib.ExitStack() as cleanup:
-    _start(["sleep", "100"], os.environ, pathlib.Path(sys.argv[1]), cleanup)
+    _start(["sleep", "600"], os.environ, pathlib.Path(sys.argv[1]), cleanup)
     print("started", flush=True)
     sys.stdin.read()
 """
@@ -67,7 +68,7 @@ def test_the_server_ends_with_its_drill(tmp_path, system, killed):
             drill.kill()
             drill.wait()
         drill.stdin.close()
-        assert select.select([pipe], [], [], 30)[0]
+        assert select.select([pipe], [], [], DEADLINE_S)[0]
 
 
 def test_without_proc_the_server_must_be_named(tmp_path):

@@ -34,12 +34,13 @@ from sightline_vault.snapshots.take import Job, take
 from sightline_vault.snapshots.verification import check
 from tests.support.paths import SIGHTLINE
 from tests.support.servers.fixtures import require
+from tests.support.waiting import DEADLINE_S, wait_until
 from tests.vault.snapshots.estates import Estate, estate, s3_client
 from tests.vault.snapshots.files import corruptions
 from tests.vault.snapshots.leader_change import Changing
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
+    from collections.abc import Iterator
 
     from sightline_vault.snapshots.manifest import Manifest
     from tests.support.servers.moto import Moto
@@ -172,7 +173,7 @@ def test_a_poisoned_snapshot_fails_the_drill(made: Estate, capsys: pytest.Captur
     wrong = replace(manifest, canary=replace(manifest.canary, sha256="0" * 64))
     with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as agent:
         agent.bind(("127.0.0.1", 0))
-        agent.settimeout(5)
+        agent.settimeout(DEADLINE_S)
         where = f"--statsd=127.0.0.1:{agent.getsockname()[1]}"
         code, output = drill_of(made, content, wrong, capsys, where)
         heard = [agent.recv(65536).decode() for _ in range(4)]
@@ -211,10 +212,10 @@ def test_a_drill_that_is_killed_leaves_no_server_and_its_state_is_swept(made: Es
     assert run(["vault", "snapshot", "take", made.model, *made.asking, *made.signing]) == 0
     command = [SIGHTLINE, "vault", "snapshot", "drill", made.model, *made.signing, *made.trusting, program()]
     process = subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
-    assert within(20, lambda: servers_of(made.folder))
+    wait_until(lambda: servers_of(made.folder))
     process.kill()
     process.wait()
-    assert within(5, lambda: not servers_of(made.folder))
+    wait_until(lambda: not servers_of(made.folder))
     assert list(made.folder.glob("drill-*"))
     temporary_server._delete_leftovers(made.folder)
     assert list(made.folder.glob("drill-*")) == []
@@ -224,16 +225,6 @@ def servers_of(folder: Path) -> list[int]:
     """Return the ids of the processes that run by a configuration in a drill's folder."""
     processes = psutil.process_iter(["cmdline"])
     return [process.pid for process in processes if f"{folder}/drill-" in " ".join(process.info["cmdline"] or ())]
-
-
-def within(seconds: float, check: Callable[[], object]) -> bool:
-    """Ask again until the answer is true or the seconds have passed."""
-    end = time.monotonic() + seconds
-    while time.monotonic() < end:
-        if check():
-            return True
-        time.sleep(0.1)
-    return False
 
 
 @pytest.mark.long
@@ -338,7 +329,7 @@ def half_sent(made: Estate, content: bytes) -> None:
     """Announce a whole file to the server, send half of it, and go."""
     site = made.cluster.nodes[0].site
     connection = http.client.HTTPSConnection(
-        site.host, site.api_port, context=ssl.create_default_context(cafile=str(site.ca)), timeout=10
+        site.host, site.api_port, context=ssl.create_default_context(cafile=str(site.ca)), timeout=DEADLINE_S
     )
     connection.putrequest("POST", "/v1/sys/storage/raft/snapshot")
     connection.putheader("X-Vault-Token", made.cluster.root)

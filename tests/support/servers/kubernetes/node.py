@@ -98,7 +98,7 @@ def serve(node: facts.Node, folder: Path, kubeconfig: str) -> None:
         return server
 
     containerd = start("containerd", "/usr/bin/env", "containerd", "--config=containerd.toml")
-    containerd.until(Path(SOCKET).exists, 60)
+    containerd.until(Path(SOCKET).exists)
     labels = f"topology.kubernetes.io/region={facts.REGION},topology.kubernetes.io/zone={node.zone}"
     kubelet = [f"--kubeconfig={kubeconfig}", "--config=kubelet.json", f"--node-ip={node.address}"]
     kubelet += [f"--node-labels={labels}", "--housekeeping-interval=60s"]

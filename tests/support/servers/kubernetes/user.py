@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 import subprocess
-import time
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
@@ -12,7 +11,7 @@ from typing import TYPE_CHECKING, Any
 from tests.support.servers.process import Server
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
+    from collections.abc import Iterator
     from pathlib import Path
 
     from tests.support.servers.kubernetes.cluster import Cluster
@@ -56,7 +55,7 @@ class User:
         server.log.unlink(missing_ok=True)
         try:
             server.start()
-            server.until(lambda: "Forwarding from" in server.tail(), 60)
+            server.until(lambda: "Forwarding from" in server.tail())
             yield
         finally:
             server.close()
@@ -72,15 +71,3 @@ class User:
         """
         done = self.attempt(script)
         return done.stdout + done.stderr
-
-
-def wait_until(check: Callable[[], object], what: str, within: float = 240) -> None:
-    """Check every two seconds until the result is true.
-
-    Raises:
-        AssertionError: The time has passed.
-    """
-    deadline = time.monotonic() + within
-    while not check():
-        assert time.monotonic() < deadline, f"not within {within:g} s: {what}"
-        time.sleep(2)
