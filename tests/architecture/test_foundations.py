@@ -61,6 +61,7 @@ FOUNDATIONS = {
             "sightline_synthetics.probes.response_checks",  # Python itself, in a session that Ctrl-C does not reach
         },
     ),
+    "pause_collection": (r"\bgc\.(disable|enable)\(", {"sightline_core.garbage_collector"}),
     "find_program": (
         r"shutil\.which|from shutil import .*which",
         {

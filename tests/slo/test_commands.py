@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import gc
 import io
 import json
 from typing import TYPE_CHECKING, Any
@@ -40,6 +41,14 @@ def test_exit_codes(command: str, name: str, code: int, folder: Path) -> None:
 def test_wrong_usage_is_an_error(arguments: list[str]) -> None:
     """What click refuses exits 2."""
     assert run(["slo", *arguments]) == 2
+
+
+@pytest.mark.parametrize("command", [["validate"], ["sloth", "validate", "-i"]], ids=["validate", "sloth"])
+@pytest.mark.parametrize("name", ["right.yaml", "gone.yaml"])
+def test_garbage_is_collected_again_after_specs_are_compiled(command, name, folder):
+    """Otherwise, a process that goes on working grows without a limit."""
+    run(["slo", *command, str(folder / name)])
+    assert gc.isenabled()
 
 
 def answered(capsys: pytest.CaptureFixture[str], *arguments: str) -> tuple[int, Any]:

@@ -9,7 +9,6 @@ Exit code 0 if the version is no worse, 1 if it is worse, 3 with too little data
 
 from __future__ import annotations
 
-import gc
 import re
 import time
 from dataclasses import asdict, replace
@@ -92,7 +91,6 @@ def main(
         question = replace(question, alone_since=int(time.time()) - _MAX_ALONE_S)
     console = Console.detect()
     indicators = analysis.select_indicators(open_sources(SourceOptions(**sources).select(), console)(), question)
-    gc.enable()  # the compiler has turned it off
     interval_s = max((indicator.source.late_s for indicator in indicators), default=MINUTE_S)
     report = waiting.wait_for_verdict(partial(analysis.analyse, indicators, question), wait_s, interval_s, console.note)
     names = sorted({indicator.source.name for indicator in indicators})
@@ -132,7 +130,6 @@ def serve_command(*, listen: str, tolerance: float, warm_up_s: float, **sources:
     address = parse_address(listen)
     console = Console.detect()
     list_indicators = open_sources(SourceOptions(**sources).select(), console)
-    gc.enable()  # the compiler has turned it off
 
     def look(service: str, version: str, slos: tuple[str, ...]) -> Report:
         now = int(time.time())

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import gc
 from dataclasses import replace
 from fnmatch import fnmatchcase
 from pathlib import Path
@@ -14,6 +13,7 @@ from sightline_core.console import Console
 from sightline_core.durations import parse_seconds
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
+from sightline_core.garbage_collector import pause_collection
 from sightline_core.json_output import dumps, envelope
 from sightline_core.project.discovery import find_part
 from sightline_core.project.spec import SlosSpec
@@ -86,6 +86,7 @@ def specs_options(function: Callable[..., Any]) -> Callable[..., Any]:
     return function
 
 
+@pause_collection()  # it takes a tenth of the time and frees nothing: there are no reference cycles
 def read_and_compile(
     specs: tuple[str, ...],
     variables: tuple[str, ...],
@@ -102,8 +103,6 @@ def read_and_compile(
     from sightline_slo.compiler import Options, compile_specs
     from sightline_slo.files.specs import read
 
-    # Garbage collection takes a tenth of the time and frees nothing: there are no reference cycles.
-    gc.disable()
     values = parse_variables(variables)
     part, env = (None, environment) if environment else _find_part(specs, values.get("env", ""))
     if part and isinstance(part.spec, SlosSpec):

@@ -6,6 +6,8 @@ from typing import TYPE_CHECKING
 
 import click
 
+from sightline_core.garbage_collector import pause_collection
+
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
@@ -18,15 +20,12 @@ if TYPE_CHECKING:
 @click.argument("arguments", nargs=-1, type=click.UNPROCESSED)
 def command(arguments: tuple[str, ...]) -> int:
     """Pass the arguments on unparsed: Sloth parses them by the rules of kingpin, which differ from click's."""
-    import gc
-
     from sightline_slo.sloth.command.run import main
 
-    # Garbage collection takes an eighth of the time and frees nothing: there are no reference cycles.
-    gc.disable()
     if arguments[:1] == ("check",):
         arguments = ("validate", *arguments[1:])
-    return main(arguments, report=report)
+    with pause_collection():  # it takes an eighth of the time and frees nothing: there are no reference cycles
+        return main(arguments, report=report)
 
 
 def report(values: Values, texts: Mapping[str, str]) -> None:
