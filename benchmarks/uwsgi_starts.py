@@ -17,7 +17,7 @@ from pathlib import Path
 sys.path.insert(0, str(Path(__file__).parents[1]))
 
 from tests.support.servers.program import missing
-from tests.support.service import wait_for
+from tests.support.waiting import wait_until
 from tests.telemetry.servers import LAUNCHERS, count, find_uwsgi, get, read_log, serving, stop
 
 WORKERS = 4
@@ -35,7 +35,7 @@ def start_once(mode: str, folder: Path) -> tuple[int, int, int, int]:
         while frozen and time.monotonic() < deadline:
             sent += len(list(pool.map(get, [port] * BATCH, ["/book?"] * BATCH)))
             frozen = WORKERS - len({line["process"] for line in read_log(folder, message="booked")})
-        wait_for(lambda: len(read_log(folder, message="request")) == sent)
+        wait_until(lambda: len(read_log(folder, message="request")) == sent)
         time.sleep(0.2)  # uWSGI runs no exit handler in a worker that is still busy
         stop(folder, process)
     traced = sum(span.kind == "server" for span in state.spans())

@@ -12,7 +12,6 @@ OWN_LOOPS = {
     "support/waiting.py": "the one loop",
     "support/servers/kubernetes/cgroups.py": "a command, which reports a SightlineError",
     "support/servers/kubernetes/cluster.py": "a command, which reports a SightlineError",
-    "architecture/test_tools.py": "not yet moved to wait_until",
     "secops/work_set/cluster.py": "reads a log until it has been quiet for a while",
     "synthetics/test_busy_runner.py": "checks that no alert fires for a while",
 }

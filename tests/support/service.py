@@ -15,7 +15,6 @@ from sqlalchemy import create_engine, text
 
 from sightline_service.settings import ServiceSettings
 from tests.support.socket_server import RawHandler, serve_handler
-from tests.support.waiting import wait_until
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping
@@ -232,7 +231,3 @@ def require_problem(answer: Any, *statuses: int) -> dict[str, Any]:
     assert problem["type"].startswith("/problems/")
     assert problem["title"]
     return problem
-
-
-wait_for = wait_until
-"""Only for benchmarks/uwsgi_starts.py; tests import `wait_until`."""
