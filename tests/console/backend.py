@@ -8,7 +8,6 @@ import os
 import socket
 import subprocess
 import sys
-import time
 import urllib.request
 from dataclasses import dataclass
 from pathlib import Path
@@ -17,13 +16,16 @@ from typing import TYPE_CHECKING, Any
 import msgspec
 from opentelemetry.proto.collector.trace.v1.trace_service_pb2 import ExportTraceServiceRequest
 
+from tests.support.waiting import DEADLINE_S
+
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Sequence
+    from collections.abc import Iterator, Sequence
 
     from tests.console.spans import Span
 
 ROOT = Path(__file__).parents[2]
 _SIGHTLINE = [sys.executable, "-c", "import sys; from sightline_core.cli import main; sys.exit(main())"]
+_SIGHTLINE_AT_NOW = [sys.executable, "-m", "tests.console.clock"]
 _MSGPACK, _PROTOBUF = {"content-type": "application/msgpack"}, {"content-type": "application/x-protobuf"}
 _KINDS = {"internal": 1, "server": 2, "client": 3, "producer": 4, "consumer": 5}
 
@@ -101,7 +103,7 @@ class Backend:
 
 def _send(url: str, body: bytes | None, headers: dict[str, str], method: str | None = None) -> bytes:
     request = urllib.request.Request(url, body, headers, method=method)  # noqa: S310 - our own backend
-    with urllib.request.urlopen(request, timeout=30) as response:  # noqa: S310 - our own backend
+    with urllib.request.urlopen(request, timeout=DEADLINE_S) as response:  # noqa: S310 - our own backend
         return bytes(response.read())
 
 
@@ -137,10 +139,10 @@ def _vendor_span(span: Span) -> dict[str, Any]:
 
 
 @contextlib.contextmanager
-def running(directory: Path, *arguments: str) -> Iterator[Backend]:
+def running(directory: Path, *arguments: str, program: Sequence[str] = _SIGHTLINE) -> Iterator[Backend]:
     """Run `sightline local serve` until the end of the block."""
     ports = ["--api-port", "0", "--agent-port", "0", "--otlp-port", "0", "--dogstatsd-port", "0"]
-    command = [*_SIGHTLINE, "local", "serve", "--data", str(directory), "--evaluate-every", "1s", *ports, *arguments]
+    command = [*program, "local", "serve", "--data", str(directory), "--evaluate-every", "1s", *ports, *arguments]
     with (directory.parent / "backend.log").open("wb") as log:
         process = subprocess.Popen(command, stdout=subprocess.PIPE, stderr=log, cwd=ROOT)
     try:
@@ -151,19 +153,17 @@ def running(directory: Path, *arguments: str) -> Iterator[Backend]:
         yield Backend(found["api"], found["agent"], found["otlp"], found["dogstatsd"])
     finally:
         process.terminate()
-        process.communicate(timeout=20)
+        process.communicate(timeout=DEADLINE_S)
+
+
+def running_at_now(directory: Path) -> contextlib.AbstractContextManager[Backend]:
+    """Run a backend whose clock stands at `NOW`, as that of a `Desk` does."""
+    return running(directory, program=_SIGHTLINE_AT_NOW)
 
 
 def sightline(backend: Backend, *arguments: str) -> None:
-    """Run a command of ours against the backend."""
+    """Run a command of ours against the backend, at `NOW`."""
     environment = {**os.environ, "DD_HOST": backend.api, "DD_API_KEY": "local", "DD_APP_KEY": "local"}
-    done = subprocess.run([*_SIGHTLINE, *arguments], cwd=ROOT, env=environment, capture_output=True, check=False)
+    command = [*_SIGHTLINE_AT_NOW, *arguments]
+    done = subprocess.run(command, cwd=ROOT, env=environment, capture_output=True, check=False)
     assert done.returncode == 0, done.stderr.decode(errors="replace")
-
-
-def until(true: Callable[[], object], timeout_s: float = 20.0) -> None:
-    """Wait until something holds."""
-    end = time.monotonic() + timeout_s
-    while not true():
-        assert time.monotonic() < end, "it never came true"
-        time.sleep(0.05)

@@ -2,16 +2,15 @@
 
 from __future__ import annotations
 
-import time
-from contextlib import closing
 from typing import TYPE_CHECKING
 
 import pytest
+from playwright.sync_api import expect
 
 from tests.console import hostile
-from tests.console.backend import running
-from tests.console.desk import Desk
-from tests.console.world import World, build, keep_failing
+from tests.console.backend import running_at_now
+from tests.console.desk import DEADLINE_MS, Desk
+from tests.console.world import World, build
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -19,33 +18,25 @@ if TYPE_CHECKING:
     from playwright.sync_api import Browser
 
 
-# About 300 s after its last span, the analysis finds that the shop is silent. A test must end well before that.
-MAX_WORLD_AGE_S = 150
+@pytest.fixture(autouse=True)
+def _patient_expect() -> Iterator[None]:
+    """The option is global, and the tests of journeys in other folders rely on its default."""
+    expect.set_options(timeout=DEADLINE_MS)
+    yield
+    expect.set_options(timeout=None)
 
 
 @pytest.fixture(scope="session")
-def _worlds(tmp_path_factory):
-    def generate():
-        while True:
-            with running(tmp_path_factory.mktemp("console") / "data") as backend:
-                current = build(backend)
-                hostile.build(backend)
-                while time.time() - current.now < MAX_WORLD_AGE_S:
-                    yield current
-
-    with closing(generate()) as worlds:
-        yield worlds
-
-
-@pytest.fixture
-def world(_worlds) -> World:
-    """Tests share it while it is recent, so none can rely on what another one has sent."""
-    return next(_worlds)
+def world(tmp_path_factory) -> Iterator[World]:
+    """Tests share it in any order: what one sends must neither be needed by another nor disturb it."""
+    with running_at_now(tmp_path_factory.mktemp("console") / "data") as backend:
+        made = build(backend)
+        hostile.build(backend)
+        yield made
 
 
 @pytest.fixture
 def desk(chromium: Browser, world: World) -> Iterator[Desk]:
-    keep_failing(world)
     made = Desk(chromium, world)
     yield made
     made.close()

@@ -4,6 +4,9 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Literal
 
+from tests.console.clock import NOW
+from tests.support.waiting import DEADLINE_S
+
 if TYPE_CHECKING:
     from playwright.sync_api import Browser, ConsoleMessage, Locator
 
@@ -11,6 +14,7 @@ if TYPE_CHECKING:
     from tests.console.world import World
 
 DESKTOP, PHONE, WIDE = (1280, 800), (390, 844), (1920, 1080)
+DEADLINE_MS = DEADLINE_S * 1000
 
 
 class Desk:
@@ -20,8 +24,10 @@ class Desk:
         self.world = world
         self.trouble: list[str] = []
         self._context = browser.new_context(timezone_id="UTC", locale="en-GB")
+        # Only the date stands still: timers run, and `page.clock.run_for` fires them early.
+        self._context.clock.set_fixed_time(NOW)
         self.page = self._context.new_page()
-        self.page.set_default_timeout(30_000)
+        self.page.set_default_timeout(DEADLINE_MS)
         self.page.on("console", self._note)
         self.page.on("pageerror", lambda error: self.trouble.append(f"uncaught: {error}"))
 

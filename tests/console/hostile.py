@@ -6,11 +6,11 @@ All of it happened three hours ago: no page that shows the last hour is touched 
 from __future__ import annotations
 
 import datetime as dt
-import time
 from typing import TYPE_CHECKING
 
-from tests.console.backend import until
+from tests.console.clock import NOW
 from tests.console.spans import MS, Span, Trace
+from tests.support.waiting import wait_until
 
 if TYPE_CHECKING:
     from tests.console.backend import Backend
@@ -27,7 +27,7 @@ AGE_S = 3 * 3600
 
 def build(backend: Backend) -> None:
     """Send it, and wait until it is stored."""
-    start = int((time.time() - AGE_S) * 1e9)
+    start = (NOW - AGE_S) * 10**9
     backend.spans(_hostile(start))
     backend.spans(_huge(start))
     backend.spans(_chain(start))
@@ -36,7 +36,7 @@ def build(backend: Backend) -> None:
     line = {"timestamp": at, "service": MARKUP, "level": "error", **ids, MARKUP: MARKUP}
     backend.logs([{**line, "message": MARKUP}, {**line, "message": "x" * 20_000}])
     for trace, spans in ((HOSTILE, 4), (HUGE, SPANS), (CHAIN, DEEP)):
-        until(lambda trace=trace, spans=spans: _stored(backend, trace) == spans)  # type: ignore[misc]
+        wait_until(lambda trace=trace, spans=spans: _stored(backend, trace) == spans)  # type: ignore[misc]
 
 
 def _stored(backend: Backend, trace: int) -> int:

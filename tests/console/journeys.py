@@ -4,15 +4,15 @@ from __future__ import annotations
 
 import random
 import struct
-import time
 import urllib.request
 import zlib
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
-from tests.console.backend import until
+from tests.console.clock import NOW
 from tests.console.spans import Trace
 from tests.local.run_records import record, step
+from tests.support.waiting import DEADLINE_S, wait_until
 
 if TYPE_CHECKING:
     from tests.console.backend import Backend
@@ -22,7 +22,6 @@ LOG_LINE = "card processor refused the connection"
 ERROR = """POST /checkout answered 502; waited for get_by_role("heading", name="Thank you")
 Call log:
   - Expect "to_be_visible" with timeout 5000ms"""
-# A long budget: no journey may count as stopped while the tests run.
 CHECK = {"budget_s": 900, "tags": ["public"], "owner": "@slack-web", "runbook": "https://wiki.example.com/shop"}
 CHECKOUT = {**CHECK, "summary": "A visitor buys a mug with a card.", "locations": ["dublin", "frankfurt"]}
 
@@ -38,19 +37,18 @@ class Journeys:
 
 def build(backend: Backend) -> Journeys:
     """Tell the backend everything."""
-    now = time.time()
     special = {
-        "failed": _fail_checkout(backend, now - 20, 0xA1 << 100 | 1, runner_spans=True),
-        "untraced runner": _fail_checkout(backend, now - 25, 0xA2 << 100 | 2, runner_spans=False),
+        "failed": _fail_checkout(backend, NOW - 20, 0xA1 << 100 | 1, runner_spans=True),
+        "untraced runner": _fail_checkout(backend, NOW - 25, 0xA2 << 100 | 2, runner_spans=False),
         "no evidence": record(
             "account",
-            now - 15,
+            NOW - 15,
             "runner_fault",
             check=CHECK,
             error="the browser froze",
             evidence_error="the disk is full",
         ),
-        "hostile": _make_hostile(now - 30),
+        "hostile": _make_hostile(NOW - 30),
     }
     world = Journeys(backend, {name: sent["run"]["run_id"] for name, sent in special.items()})
     files = {"screenshot.png": _draw_png(1280, 720), "network.har": b'{"log": {}}', "trace.zip": b"PK" * 90_000}
@@ -60,8 +58,8 @@ def build(backend: Backend) -> Journeys:
     query = "sum(last_5m):sum:journey.runs{journey:checkout}.as_count() > 1"
     monitor = {"name": "Checkout fails", "type": "query alert", "query": query, "tags": ["journey:checkout"]}
     world.monitor = backend.ask("/api/v1/monitor", monitor)["id"]
-    backend.logs([*_make_history(now), *special.values()])
-    until(lambda: backend.ask("/api/local/v1/journeys")["journeys"])
+    backend.logs([*_make_history(), *special.values()])
+    wait_until(lambda: backend.ask("/api/local/v1/journeys")["journeys"])
     return world
 
 
@@ -75,10 +73,10 @@ def _draw_png(width: int, height: int) -> bytes:
 
 def _put(backend: Backend, run_id: str, name: str, content: bytes) -> None:
     url = f"{backend.api}/api/local/v1/runs/{run_id}/evidence/try-1/{name}"
-    urllib.request.urlopen(urllib.request.Request(url, content, method="PUT"), timeout=30).close()  # noqa: S310 - our own backend
+    urllib.request.urlopen(urllib.request.Request(url, content, method="PUT"), timeout=DEADLINE_S).close()  # noqa: S310 - our own backend
 
 
-def _make_history(now: float) -> list[dict[str, Any]]:
+def _make_history() -> list[dict[str, Any]]:
     rng = random.Random(3)
     records = []
 
@@ -86,7 +84,7 @@ def _make_history(now: float) -> list[dict[str, Any]]:
         error = None if cause == "passed" else ERROR
         duration = rng.uniform(900, 1400)
         records.append(
-            record(name, now - 20 - minutes * 60, cause, check=check, error=error, duration_ms=duration, **fields)
+            record(name, NOW - 20 - minutes * 60, cause, check=check, error=error, duration_ms=duration, **fields)
         )
 
     for minutes in range(1, 50):

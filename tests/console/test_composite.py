@@ -1,13 +1,13 @@
 """A combined page is one alert of its SLO: its parts are shown with it, and never counted."""
 
-import time
-
 import pytest
 from playwright.sync_api import expect
 
-from tests.console.backend import running, sightline, until
+from tests.console.backend import running_at_now, sightline
+from tests.console.clock import NOW
 from tests.console.desk import Desk
 from tests.console.world import World
+from tests.support.waiting import wait_until
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
 
@@ -30,13 +30,14 @@ slos:
 
 
 def test_a_combined_page_is_one_alert_with_its_slo_and_parts(chromium, tmp_path):
-    now = int(time.time())
     (tmp_path / "invoices.yaml").write_text(SPEC)
-    with running(tmp_path / "data") as backend:
+    with running_at_now(tmp_path / "data") as backend:
         for metric in ("invoices.failed", "invoices.tried"):
-            backend.counts(metric, ["service:invoices"], [(now - 60, 50)])
+            backend.counts(metric, ["service:invoices"], [(NOW - 60, 50)])
+        # While the clock stands, a monitor with a long window is evaluated only once.
+        wait_until(lambda: backend.ask("/api/v1/query?query=sum:invoices.tried{*}")["series"])
         sightline(backend, "slo", "push", str(tmp_path / "invoices.yaml"), "--project", "billing")
-        until(lambda: {row["state"] for row in backend.ask("/api/local/v1/monitors")["monitors"]} == {"ALERT"})
+        wait_until(lambda: {row["state"] for row in backend.ask("/api/local/v1/monitors")["monitors"]} == {"ALERT"})
         monitors = backend.ask("/api/local/v1/monitors")["monitors"]
         (composite,) = (row for row in monitors if row["type"] == "composite")
         assert [row["is_part"] for row in monitors if row is not composite] == [True, True]
@@ -44,7 +45,7 @@ def test_a_combined_page_is_one_alert_with_its_slo_and_parts(chromium, tmp_path)
         assert [alert["id"] for alert in incident["alerts"]] == [composite["id"]]
         assert [slo["id"] for slo in incident["slos"]] == [composite["slo_id"]]
 
-        desk = Desk(chromium, World(backend, now))
+        desk = Desk(chromium, World(backend))
         page, rows = desk.page, desk.page.locator("ul.states li")
         desk.visit("")
         page.get_by_role("list", name="1 monitor by state").get_by_role("link", name="ALERT").click()

@@ -5,8 +5,9 @@ import re
 import pytest
 from playwright.sync_api import expect
 
-from tests.console.backend import until
+from tests.console.clock import NOW
 from tests.console.world import REASON
+from tests.support.waiting import wait_until
 
 pytestmark = pytest.mark.browser
 CAUSE = f"payment failed: {REASON}"
@@ -61,8 +62,9 @@ def test_monitors_are_grouped_and_no_data_is_not_zero(desk):
 
 def test_a_log_row_names_the_exception_of_its_traceback(desk, world):
     traceback = 'Traceback (most recent call last):\n  File "app.py", line 3\nValueError: no date\n[SQL: SELECT 1]'
-    world.backend.logs([{"service": "blog", "level": "warning", "message": "Exception on /", "exception": traceback}])
-    until(lambda: world.backend.ask("/api/local/v1/logs?service=blog")["logs"])
+    line = {"service": "blog", "level": "warning", "message": "Exception on /", "exception": traceback}
+    world.backend.logs([{**line, "timestamp": NOW - 1}])
+    wait_until(lambda: world.backend.ask("/api/local/v1/logs?service=blog")["logs"])
     desk.visit("logs?service=blog")
     expect(desk.page.locator(".log-reason")).to_have_text("ValueError: no date")
 

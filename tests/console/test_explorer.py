@@ -1,11 +1,10 @@
 """The metrics explorer, by mouse and by keyboard."""
 
-import time
-
 import pytest
 from playwright.sync_api import expect
 
-from tests.console.backend import until
+from tests.console.clock import NOW
+from tests.support.waiting import wait_until
 
 pytestmark = pytest.mark.browser
 
@@ -64,9 +63,9 @@ def test_a_query_that_cannot_have_data_says_why(desk, query, notice):
 
 
 def test_the_rate_of_a_sparse_counter_is_explained(desk, world):
-    series = {"metric": "blog.posts", "type": "rate", "interval": 10, "points": [[int(time.time()) - 120, 0.5]]}
+    series = {"metric": "blog.posts", "type": "rate", "interval": 10, "points": [[NOW - 120, 0.5]]}
     world.backend.ask("/api/v1/series", {"series": [series]})
-    until(lambda: "blog.posts" in world.backend.ask("/api/v1/metrics?from=0")["metrics"])
+    wait_until(lambda: "blog.posts" in world.backend.ask("/api/v1/metrics?from=0")["metrics"])
     desk.visit("metrics?query=sum:blog.posts{*}")
     desk.page.get_by_text("This rate leaves out intervals without data.").wait_for()
 

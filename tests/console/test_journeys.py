@@ -7,7 +7,7 @@ from axe_playwright_python.sync_playwright import Axe
 from playwright.sync_api import expect
 
 from tests.console import journeys
-from tests.console.backend import running
+from tests.console.backend import running_at_now
 from tests.console.desk import DESKTOP, PHONE, WIDE, Desk
 from tests.console.journeys import LOG_LINE, MARKUP
 from tests.console.test_pages import FIND_CUT_OFF, SCREENSHOTS, _grave
@@ -24,7 +24,7 @@ PAGES = {
 
 @pytest.fixture(scope="module")
 def shop(tmp_path_factory):
-    with running(tmp_path_factory.mktemp("journeys") / "data") as backend:
+    with running_at_now(tmp_path_factory.mktemp("journeys") / "data") as backend:
         yield journeys.build(backend)
 
 

@@ -3,14 +3,15 @@
 from __future__ import annotations
 
 import re
-import time
 from typing import TYPE_CHECKING
 from urllib.parse import parse_qs
 
 import pytest
 from axe_playwright_python.sync_playwright import Axe
 
+from tests.console.clock import NOW
 from tests.console.world import REASON
+from tests.support.waiting import wait_until
 
 if TYPE_CHECKING:
     from tests.console.desk import Desk
@@ -115,19 +116,19 @@ def test_logs_are_searched_and_opened(desk: Desk) -> None:
 def test_new_lines_do_not_move_what_is_read(desk: Desk, world: World) -> None:
     """Scrolled down, the reader is told of newer lines and keeps the old ones in place; one click lets them in."""
     page = desk.page
-    page.clock.install()
     desk.visit("logs?service=storefront")
     page.locator("ol.logs li").nth(20).wait_for()
     page.evaluate("window.scrollTo(0, 400)")
     before = page.locator("ol.logs li").nth(20).bounding_box()
-    now = {"timestamp": time.time(), "service": "storefront", "level": "info", "message": "just arrived"}
-    world.backend.logs([now])
+    line = {"timestamp": NOW - 1, "service": "storefront", "level": "info", "message": "just arrived"}
+    world.backend.logs([line])
     waiting = page.get_by_role("button", name="newer")
-    end = time.monotonic() + 10
-    while not waiting.is_visible():
-        assert time.monotonic() < end, "nobody told of the newer line"
+
+    def is_announced() -> bool:
         page.clock.run_for(5_000)
-        page.wait_for_timeout(100)
+        return waiting.is_visible()
+
+    wait_until(is_announced, "the button for the newer line")
     assert page.locator("ol.logs li", has_text="just arrived").count() == 0
     after = page.locator("ol.logs li").nth(20).bounding_box()
     assert before is not None

@@ -9,9 +9,10 @@ from typing import TYPE_CHECKING, Any
 import pytest
 from axe_playwright_python.sync_playwright import Axe
 
-from tests.console.backend import ROOT, until
+from tests.console.backend import ROOT
 from tests.console.desk import DESKTOP, PHONE, WIDE
 from tests.console.hostile import HOSTILE
+from tests.support.waiting import wait_until
 
 if TYPE_CHECKING:
     from tests.console.desk import Desk
@@ -72,7 +73,7 @@ def _open(desk, name, size, theme):
     assert desk.page.evaluate("document.documentElement.dataset.theme") == theme
     assert desk.page.evaluate("document.documentElement.scrollWidth") <= size[0]
     assert desk.page.evaluate("document.querySelectorAll('h1').length") == 1
-    until(lambda: desk.page.title().endswith("Sightline"))
+    wait_until(lambda: desk.page.title().endswith("Sightline"))
     assert desk.page.evaluate(FIND_CUT_OFF) == []
 
 
@@ -157,7 +158,6 @@ def test_missing_data_is_not_shown_as_zero(desk: Desk, world: World) -> None:
 
 def test_a_failed_refresh_marks_the_page_as_stale(desk: Desk) -> None:
     """The next successful one clears the mark."""
-    desk.page.clock.install()
     desk.visit("")
     desk.page.get_by_role("link", name="storefront").first.wait_for()
     desk.page.route("**/api/local/v1/overview*", lambda route: route.abort())

@@ -7,6 +7,7 @@ import pytest
 from playwright.sync_api import expect
 
 from sightline_local.store.arrow_batches import LogColumns
+from tests.console.desk import DEADLINE_MS
 from tests.local.kit import add_log, running
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
@@ -28,6 +29,7 @@ def test_a_search_is_narrowed_by_time_environment_and_facets(chromium, tmp_path)
         assert backend.store.offer_logs(logs)
         backend.store.flush()
         page = context.new_page()
+        page.set_default_timeout(DEADLINE_MS)
         page.goto(f"{backend.addresses['api']}/#/logs")
         lines, search = page.locator(".logs > li"), page.get_by_label("Search")
         expect(lines).to_have_count(5)

@@ -9,7 +9,7 @@ import pytest
 from playwright.sync_api import expect
 
 from sightline_secops.model.techniques import Technique
-from tests.console.backend import running
+from tests.console.backend import running_at_now
 from tests.console.desk import Desk
 from tests.console.hostile import LONG, MARKUP
 from tests.console.test_journeys import VIEWS, check_page
@@ -32,7 +32,7 @@ HOSTILE = {
 
 @pytest.fixture(scope="module")
 def backend(tmp_path_factory):
-    with running(tmp_path_factory.mktemp("security") / "data") as started:
+    with running_at_now(tmp_path_factory.mktemp("security") / "data") as started:
         worst = {"id": "worst", "severity": "critical", "actor": "user-2", "title": "user-2 shares a snapshot"}
         started.ask(INCIDENTS, delivery({"score": 150}, worst | {"score": 1234}, LATE, HOSTILE, ADMIN))
         yield started

@@ -1,15 +1,15 @@
 """Older data: pages of traces, incomplete intervals, and a console that is opened long after a run."""
 
-import time
-
 import pytest
 from playwright.sync_api import expect
 
-from tests.console.backend import running, until
+from tests.console.backend import running_at_now
+from tests.console.clock import NOW
 from tests.console.desk import Desk
 from tests.console.hostile import CHAIN
 from tests.console.spans import Trace
 from tests.console.world import World
+from tests.support.waiting import wait_until
 
 pytestmark = pytest.mark.browser
 
@@ -29,9 +29,9 @@ def test_traces_are_paged_sorted_and_found_outside_the_range(desk):
     expect(rows.first).to_contain_text("GET /deep")
 
 
-def test_an_incomplete_minute_is_not_drawn(desk, world):
+def test_an_incomplete_minute_is_not_drawn(desk):
     """The range ends ten seconds into a minute, which has a sixth of the payments: the chart ends before it."""
-    end = world.now - world.now % 60 - 110
+    end = NOW - NOW % 60 - 110
     desk.visit(f"metrics?query=sum:shop.payments.attempted{{*}}.as_count()&from={end - 3600}000&to={end}000")
     last_drawn = desk.page.locator("figcaption b").inner_text()
     desk.page.get_by_text("Numbers").click()
@@ -43,14 +43,14 @@ def test_an_incomplete_minute_is_not_drawn(desk, world):
 
 @pytest.mark.slow
 def test_old_data_opens_at_its_last_hour(chromium, tmp_path):
-    ended = int(time.time()) - 5 * 86400 - 60
-    with running(tmp_path / "data") as backend:
+    ended = NOW - 5 * 86400 - 60
+    with running_at_now(tmp_path / "data") as backend:
         for number, age_s in enumerate((0, 3000, 4000), 1):
             trace = Trace(number, (ended - age_s) * 10**9)
             trace.serve(None, "invoices", ("GET /invoices", 200), 0, 5)
             backend.spans(trace.spans)
-        until(lambda: len(backend.ask("/api/local/v1/traces")["traces"]) == 3)
-        desk = Desk(chromium, World(backend, ended))
+        wait_until(lambda: len(backend.ask("/api/local/v1/traces")["traces"]) == 3)
+        desk = Desk(chromium, World(backend))
         desk.visit("")
         desk.page.get_by_text("5 d ago").wait_for()
         desk.page.get_by_role("link", name="invoices").click()
@@ -69,15 +69,14 @@ def send_request(backend, number, at):
     trace = Trace(number, int(at) * 10**9)
     trace.serve(None, "invoices", ("GET /invoices", 200), 0, 5)
     backend.spans(trace.spans)
-    until(lambda: len(backend.ask("/api/local/v1/traces")["traces"]) == number)
+    wait_until(lambda: len(backend.ask("/api/local/v1/traces")["traces"]) == number)
 
 
 @pytest.mark.slow
 def test_the_default_range_fits_the_data_when_a_page_is_entered(chromium, tmp_path):
-    now = int(time.time())
-    with running(tmp_path / "data") as backend:
-        send_request(backend, 1, now - 60)
-        desk = Desk(chromium, World(backend, now))
+    with running_at_now(tmp_path / "data") as backend:
+        send_request(backend, 1, NOW - 60)
+        desk = Desk(chromium, World(backend))
         page = desk.page
         chosen = page.get_by_role("group", name="Time window").locator("[aria-pressed=true]")
         desk.visit("traces?window=21600")
@@ -85,7 +84,7 @@ def test_the_default_range_fits_the_data_when_a_page_is_entered(chromium, tmp_pa
         desk.visit("traces")
         expect(chosen).to_have_text("5 min")
 
-        send_request(backend, 2, now - 400)
+        send_request(backend, 2, NOW - 400)
         with page.expect_response("**/contents") as answer:
             page.evaluate("document.dispatchEvent(new Event('visibilitychange'))")
         answer.value.finished()
@@ -95,8 +94,8 @@ def test_the_default_range_fits_the_data_when_a_page_is_entered(chromium, tmp_pa
         page.get_by_role("navigation").get_by_role("link", name="Logs").click()
         expect(chosen).to_have_text("15 min")
 
-        backend.counts("invoices.sent", [], [(now - 3 * 86400, 1)])
-        until(lambda: backend.ask("/api/local/v1/contents")["first"] < (now - 86400) * 1000)
+        backend.counts("invoices.sent", [], [(NOW - 3 * 86400, 1)])
+        wait_until(lambda: backend.ask("/api/local/v1/contents")["first"] < (NOW - 86400) * 1000)
         for place, usual in {"traces": "1 h", "": "15 min"}.items():
             desk.visit(place)
             expect(chosen).to_have_text(usual)

@@ -8,6 +8,7 @@ import pytest
 
 from tests.console.hostile import CHAIN, DEEP, HOSTILE, HUGE, SPANS
 from tests.console.world import REASON
+from tests.support.waiting import wait_until
 
 if TYPE_CHECKING:
     from tests.console.desk import Desk
@@ -135,13 +136,14 @@ def test_a_complete_trace_is_fetched_once(desk: Desk) -> None:
     """Only pages with live data are polled."""
     asked: list[str] = []
     desk.page.on("request", lambda request: asked.append(request.url))
-    desk.page.clock.install()
     _open(desk, f"{HUGE:032x}")
-    for _ in range(3):
+
+    def has_polled() -> bool:
         desk.page.clock.run_for(6_000)
-        desk.page.wait_for_timeout(60)
+        return len([url for url in asked if url.endswith("/counters")]) >= 4
+
+    wait_until(has_polled, "three refreshes of the counters")
     assert len([url for url in asked if "/traces/" in url]) == 1
-    assert len([url for url in asked if url.endswith("/counters")]) >= 3
 
 
 def test_deep_and_cyclic_traces_are_drawn(desk: Desk) -> None:

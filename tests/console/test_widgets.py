@@ -1,7 +1,6 @@
 """Notes, images, lists, sunbursts, several queries in a `q`, and whatever the helpers of dashboards make."""
 
 import inspect
-import time
 from contextlib import closing
 from dataclasses import replace
 from datetime import UTC, datetime
@@ -14,9 +13,11 @@ from sightline_dashboards import widgets as helpers
 from sightline_dashboards.layout import Group, place
 from sightline_dashboards.service import Service
 from sightline_datadog.deployments import Deployment
-from tests.console.backend import running, until
+from tests.console.backend import running_at_now
+from tests.console.clock import NOW
 from tests.console.desk import Desk
 from tests.console.spans import Span
+from tests.support.waiting import wait_until
 
 pytestmark = pytest.mark.browser
 DRAWN = "canvas, tbody tr, .heat rect, .slo-widget, .toplist li, .value[style], .markdown p"
@@ -33,15 +34,11 @@ def build_list(source):
 
 def create_board(backend):
     for zone, queue, depth in [("a", "mail", 10), ("a", "sms", 30), ("b", "mail", 60)]:
-        backend.counts("depth", [f"zone:{zone}", f"queue:{queue}"], [(int(time.time()) - 120, depth)])
-    backend.logs(
-        [{"service": service, "message": "<i>", "ms": ms} for service, ms in [("web", 10), ("web", 9), ("db", 1)]]
-    )
-    until(
-        lambda: (
-            backend.ask("/api/local/v1/logs")["logs"] and backend.ask("/api/v1/query?query=sum:depth{zone:b}")["series"]
-        )
-    )
+        backend.counts("depth", [f"zone:{zone}", f"queue:{queue}"], [(NOW - 120, depth)])
+    line = {"timestamp": NOW - 1, "message": "<i>"}
+    backend.logs([{**line, "service": service, "ms": ms} for service, ms in [("web", 10), ("web", 9), ("db", 1)]])
+    wait_until(lambda: backend.ask("/api/local/v1/logs?service=web")["logs"])
+    wait_until(lambda: backend.ask("/api/v1/query?query=sum:depth{zone:b}")["series"])
     metadata = [{"expression": "sum:depth{zone:b}", "alias_name": "Second"}]
     definitions = [
         {"type": "note", "content": f"**$service.value** <b>plain</b> ![logo]({backend.api}/a.png)"},
@@ -64,7 +61,7 @@ def create_board(backend):
 
 @pytest.fixture(scope="module")
 def backend(tmp_path_factory):
-    with running(tmp_path_factory.mktemp("widgets") / "data") as started:
+    with running_at_now(tmp_path_factory.mktemp("widgets") / "data") as started:
         yield started
 
 
@@ -95,24 +92,24 @@ def test_widgets_show_their_data(desk, backend):
 
 def send_telemetry(backend):
     """Send requests of 10 and 100 ms with a query each, a new version, a deployment, a log and metrics."""
-    now = int(time.time())
     spans = []
     for number, ms in enumerate([10, 10, 10, 100], 1):
-        start = (now - 200 + 30 * number) * 10**9
+        start = (NOW - 200 + 30 * number) * 10**9
         tags = {"http.request.method": "GET"}
         spans.append(Span(number, 1, 0, "cms", "", "GET /", start, ms * 10**6, "server", tags=tags))
         spans.append(Span(number, 2, 1, "mysql", "", "SELECT", start, 10**6, "client"))
-    older = Span(9, 1, 0, "cms", "boot", "boot", (now - 200) * 10**9, 1, "consumer", vendor=True, tags={"version": "1"})
+    older = Span(9, 1, 0, "cms", "boot", "boot", (NOW - 200) * 10**9, 1, "consumer", vendor=True, tags={"version": "1"})
     backend.spans([older, *spans])
     for service in ("cms", "other"):
-        deployment = Deployment(service, *[datetime.fromtimestamp(now - 60, UTC)] * 2, env="demo", version="3")
+        deployment = Deployment(service, *[datetime.fromtimestamp(NOW - 60, UTC)] * 2, env="demo", version="3")
         backend.ask("/api/v2/dora/deployment", deployment.body())
     tags = ["service:cms", "env:demo"]
-    backend.logs([{"ddtags": "env:demo", "service": "cms", "status": level, "message": level} for level in LEVELS])
-    backend.counts("pages", tags, [(now - 60, 3)])
-    backend.distribution("size", tags, [(now - 60, [1, 2])])
-    until(lambda: backend.ask("/api/v1/query?query=max:size{*}")["series"])
-    until(lambda: backend.ask("/api/v1/service_dependencies?env=demo").get("cms") == {"calls": ["mysql"]})
+    line = {"timestamp": NOW - 1, "ddtags": "env:demo", "service": "cms"}
+    backend.logs([{**line, "status": level, "message": level} for level in LEVELS])
+    backend.counts("pages", tags, [(NOW - 60, 3)])
+    backend.distribution("size", tags, [(NOW - 60, [1, 2])])
+    wait_until(lambda: backend.ask("/api/v1/query?query=max:size{*}")["series"])
+    wait_until(lambda: backend.ask("/api/v1/service_dependencies?env=demo").get("cms") == {"calls": ["mysql"]})
 
 
 def call_helpers(slo_id):
@@ -152,7 +149,7 @@ def test_the_console_draws_what_every_helper_makes(desk, backend):
     desk.visit(f"dashboards/{board['id']}", (1280, 4000))
     shown = {name: desk.page.locator(".widget").nth(position) for position, name in enumerate(made)}
     for name, widget in shown.items():
-        expect(widget.locator(DRAWN).first, name).to_be_visible(timeout=30_000)
+        expect(widget.locator(DRAWN).first, name).to_be_visible()
     expect(shown["mark_events"].locator(".marker")).to_contain_text(["Version 1.4.2 of cms", "Deployment of cms 3"])
     expect(shown["mark_events"].locator(".marker")).to_have_count(2)
     expect(shown["endpoints"].locator("td").first).to_have_text("4")

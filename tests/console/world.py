@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import datetime as dt
 import random
-import time
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
-from tests.console.backend import Backend, sightline, until
+from tests.console.backend import Backend, sightline
+from tests.console.clock import NOW
 from tests.console.spans import Trace
+from tests.support.waiting import wait_until
 
 if TYPE_CHECKING:
     from tests.console.spans import Span
@@ -22,7 +23,6 @@ VENDORS = frozenset({"payments", "fulfilment"})
 PAYMENT_TAGS = ("traffic:customer", "env:demo", "service:payments")
 FAILURE_TAGS = (*PAYMENT_TAGS, "failure_class:system", "failure_reason:processor_unreachable")
 REASON = "upstream connect error: card processor refused the connection"
-# Long windows: the states must not change while the tests run.
 METRIC_MONITORS = {
     "Few orders": ("sum(last_2h):sum:shop.orders.placed{outcome:accepted}.as_count() <", 100_000, 200_000),
     "Slow requests": ("avg(last_2h):p95:http.server.request.duration{*} by {service} >", 2, 1),
@@ -62,7 +62,6 @@ class World:
     """What was told, for the tests to look for."""
 
     backend: Backend
-    now: int
     failing: list[str] = field(default_factory=list)
     slow: str = ""
     monitor: str = ""
@@ -72,11 +71,10 @@ class World:
 
 def build(backend: Backend) -> World:
     """Tell the backend everything, push the shop's SLOs and board, and wait for the page to fire."""
-    world = World(backend, int(time.time()))
+    world = World(backend)
     _metrics(world)
     _traces(world)
-    # The data ends now, and what alerts must not depend on how long the tests take.
-    sightline(backend, "slo", "push", "slo/specs", "--project", "shop", "--yes", "--var", "max_silence=12h")
+    sightline(backend, "slo", "push", "slo/specs", "--project", "shop", "--yes")
     sightline(backend, "dashboards", "push", "--project", "shop", "--yes")
     backend.ask("/api/v1/dashboard", BOARD)
     for name, (query, critical, warning) in METRIC_MONITORS.items():
@@ -95,22 +93,14 @@ def build(backend: Backend) -> World:
         looked = all(row["reason"] != "not evaluated yet" for row in rows)
         return bool(alerting) and looked
 
-    until(fired)
+    wait_until(fired)
     return world
-
-
-def keep_failing(world: World) -> None:
-    """Continue the failing payments until now: the alert would recover five minutes into a slow run."""
-    seconds = range(world.now - world.now % 10, int(time.time()) + 1, 10)
-    world.backend.counts("shop.payments.attempted", PAYMENT_TAGS, [(at, 10) for at in seconds])
-    world.backend.counts("shop.payments.failed", FAILURE_TAGS, [(at, 10 * FAILING) for at in seconds])
 
 
 def _metrics(world: World) -> None:
     rng = random.Random(7)
-    now = world.now
-    hours = range(now - 29 * DAY_S - now % 3600, now - 3600 - 1200, 3600)
-    recent = [at for at in range(now - now % 10 - 3600, now - 10, 10) if not 2640 < now - at < 2880]
+    hours = range(NOW - 29 * DAY_S - NOW % 3600, NOW - 3600 - 1200, 3600)
+    recent = [at for at in range(NOW - NOW % 10 - 3600, NOW, 10) if not 2640 < NOW - at < 2880]
     attempted, failed, requests, bad, durations = [], [], [], [], []
     for at in hours:
         load = 900 + rng.randrange(300)
@@ -120,7 +110,7 @@ def _metrics(world: World) -> None:
         bad.append((at, float(rng.randrange(6) * 2)))
         durations.append((at, [0.08 + rng.random() * 0.12 for _ in range(10)]))
     for at in recent:
-        burning = at > now - FAULT_S
+        burning = at > NOW - FAULT_S
         load = 9 + rng.randrange(5)
         wrong = sum(rng.random() < FAILING for _ in range(load)) if burning else 0
         attempted.append((at, float(load)))
@@ -149,6 +139,8 @@ def _metrics(world: World) -> None:
     tell("shop.orders.revenue", [*customer, "currency:eur"], [(at, n * 4200) for at, n in attempted])
     for name, share in (("carts.created", 2.2), ("checkout.started", 1.1), ("checkout.completed", 0.8)):
         tell(f"shop.{name}", customer, [(at, round(n * share)) for at, n in attempted])
+    # While the clock stands, a monitor with a long window is evaluated only once, so its data must be stored first.
+    wait_until(lambda: world.backend.ask("/api/v1/query?query=sum:shop.checkout.completed{*}")["series"])
 
 
 def _traces(world: World) -> None:
@@ -157,7 +149,7 @@ def _traces(world: World) -> None:
     logs: list[dict[str, Any]] = []
     for number in range(260):
         age = 3500 * (number / 260) ** 1.6 + rng.random() * 5 + 2
-        start = int((world.now - age) * 1e9)
+        start = int((NOW - age) * 1e9)
         trace = Trace(
             rng.getrandbits(127) | 1 << 126, start, rng.choice(["customer"] * 7 + ["synthetic", "load"]), VENDORS
         )
@@ -176,7 +168,7 @@ def _traces(world: World) -> None:
         found = world.backend.ask("/api/local/v1/traces?limit=1000")["traces"]
         return len(found) == 260 and bool(world.backend.ask("/api/local/v1/logs?limit=1")["logs"])
 
-    until(stored)
+    wait_until(stored)
 
 
 def _browse(trace: Trace, rng: random.Random) -> None:
