@@ -26,7 +26,7 @@ def _patient_expect() -> Iterator[None]:
     expect.set_options(timeout=None)
 
 
-@pytest.fixture(scope="session")
+@pytest.fixture(scope="package")
 def world(tmp_path_factory) -> Iterator[World]:
     """Tests share it in any order: what one sends must neither be needed by another nor disturb it."""
     with running_at_now(tmp_path_factory.mktemp("console") / "data") as backend:
