@@ -8,14 +8,13 @@ PACKAGES := $(wildcard platform/*/src services/*/src) slo/src synthetics/src das
 SCRIPTS := $(shell grep -ls '^.!/usr/bin/env python' .make/*)
 SOURCES := platform slo synthetics dashboards services tests benchmarks $(SCRIPTS)
 ARGS ?=
-MYPY_WORKERS ?= 2
 BROWSER := SIGHTLINE_CHROMIUM="$$(cat .tools/chromium)"
 # Prefer the programs of `make tools` to the system's.
 export PATH := $(CURDIR)/.tools/bin:$(PATH)
 # Without cached bytecode, every process that a test starts compiles its imports again.
 unexport PYTHONDONTWRITEBYTECODE
-# A file's tests stay in one worker, so that its fixtures are built once.
-PARALLEL := -n 2 --dist loadfile
+# One worker for each core. A file's tests stay in one worker, and a folder's files together, so fixtures are built once.
+PARALLEL := -n 2 --dist loadfile --no-loadscope-reorder
 QUICK := $(PY) -m pytest -m "not slow" --hypothesis-profile quick -q -rsfE
 
 .PHONY: help demo test test-all pytest test-slow test-long test-platform test-platform-next test-signing test-signing-short test-release test-kubernetes test-containers test-promtool test-isolated test-lowest lint format docs pictures types install browser tools lock update bench images release compose-test clean
@@ -29,8 +28,8 @@ demo: install browser ## run the shop, break it, and show the alert and its caus
 test: install ## the quick tests of every area (ARGS=tests/slo)
 	@$(CLEAN) $(if $(ARGS),$(QUICK) $(PARALLEL) $(ARGS),.make/test $(QUICK))
 
-test-all: install browser ## all tests, with real servers: hours (AREA=vault runs one area; RESUME=1 goes on)
-	@$(CLEAN) .make/test-all $(if $(RESUME),--resume) $(AREA)
+test-all: install browser ## all tests, with real servers: hours (AREA=vault runs one area; COSTLY=1 only the costly tests; RESUME=1 goes on)
+	@$(CLEAN) .make/test-all $(if $(RESUME),--resume) $(if $(COSTLY),--costly) $(AREA)
 
 pytest: install browser # one step of .ci/run or test-all; pytest exits with 5 if no test has the MARKERS
 	@$(BROWSER) $(if $(OFFLINE),.make/offline) $(CLEAN) $(PY) -m pytest -m "$(MARKERS)" -q -rsfE --durations=10 $(ARGS) \
@@ -66,9 +65,8 @@ test-kubernetes: install # install Vault in a Kubernetes with real kubelets (roo
 test-containers: install # PostgreSQL, Redis, Datadog's test agent and a collector in containers (needs Docker)
 	@$(CLEAN) .make/test-containers $(ARGS)
 
-test-promtool: install # the rules of each kind of SLI, and every exported test of the shop's SLOs, by promtool (minutes)
+test-promtool: install # every exported test of the shop's SLOs, by promtool 3 (minutes)
 	@.make/tools prometheus
-	@$(CLEAN) $(PY) -m pytest tests/slo/promtool -q -rs
 	@$(CLEAN) .venv/bin/sightline slo test slo/specs/shop --promtool $(ARGS)
 
 test-isolated: install browser # the tests of each extra in an environment with only that extra
@@ -86,7 +84,7 @@ lint: install ## ruff, mypy, import-linter, deptry, and Biome for the console
 	@$(MAKE) --no-print-directory types
 
 types: install # mypy, strict, on the source
-	@.venv/bin/mypy --num-workers $(MYPY_WORKERS) --no-error-summary $(PACKAGES)
+	@.venv/bin/mypy --num-workers 2 --no-error-summary $(PACKAGES)
 
 format: install ## format the code, and apply the fixes of ruff and Biome
 	@.venv/bin/ruff format --quiet $(SOURCES)

@@ -9,7 +9,7 @@ permissions: {}
 jobs:
   run:
     runs-on: ubuntu-24.04
-    timeout-minutes: 75
+    timeout-minutes: 50
     permissions:
       contents: read
     env:

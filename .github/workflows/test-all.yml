@@ -2,10 +2,27 @@ name: test-all
 on:
   schedule:
     - cron: "17 2 * * 1,4" # twice a week, because GitHub drops a cache that is unused for seven days
+    - cron: "17 2 * * 0,2,3,5,6" # on the other days, only the costly tests
   workflow_dispatch:
 permissions: {}
 jobs:
+  costly:
+    if: github.event.schedule == '17 2 * * 0,2,3,5,6'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    permissions:
+      contents: read
+    steps:
+      - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
+        with:
+          persist-credentials: false
+          fetch-depth: 0 # some tests run the code of earlier releases
+      - uses: ./.github/actions/tools
+        with:
+          cache: ci
+      - run: make test-all COSTLY=1 SIGHTLINE_TEST_STRICT=1
   tools:
+    if: github.event.schedule != '17 2 * * 0,2,3,5,6'
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     permissions:

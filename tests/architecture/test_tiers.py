@@ -61,10 +61,29 @@ def test_a_strict_run_accepts_only_optional_skips(tmp_path, workers):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("marker", "code"), [("extended", 4), ("long", 5), ("slow", 0)])
+@pytest.mark.parametrize(("marker", "code"), [("extended", 4), ("long", 5), ("slow", 0), ("costly", 5)])
 def test_a_test_leaves_ci_only_with_a_reason(tmp_path, marker, code):
     suite = f"import pytest\n@pytest.mark.{marker}\ndef test_it(): pass"
     assert run_pytest(tmp_path, "test_suite.py", "-m", "not extended", suite=suite) == code
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("markers", "last_lines"),
+    [
+        ("known_harm costly_except('b')", ["2 deselected", "1 passed, 0 failed, 0 skipped"]),
+        ("known_harm costly", ["failed: test_suite.py", "0 passed, 1 failed, 0 skipped"]),
+        ("costly_except('renamed')", ["failed: test_suite.py", "0 passed, 1 failed, 0 skipped"]),
+    ],
+    ids=["one case stays", "a known harm cannot leave", "the case must exist"],
+)
+def test_the_cases_that_stay_in_ci(tmp_path, markers, last_lines):
+    decorators = "".join(
+        f"@pytest.mark.{marker}\n" for marker in [*markers.split(), "parametrize('case', list('abc'))"]
+    )
+    suite = f"import pytest\n{decorators}def test_it(case): assert case == 'b'"
+    run_pytest(tmp_path, "test_suite.py", "-m", "not extended", suite=suite)
+    assert summarize(tmp_path) == last_lines
 
 
 @pytest.mark.slow
@@ -81,7 +100,6 @@ def test_a_test_is_deselected_only_if_no_step_ran_it(tmp_path):
         ("step a help", 0, "passed"),
         ("step a absent; step b help", 1, "FAILED"),
         ("kill $$", 130, "FAILED"),
-        ("background_step a absent; step b help; wait_for_step", 1, "FAILED"),
     ],
 )
 def test_a_failed_or_interrupted_step_fails_the_run(tmp_path, steps, code, verdict):
@@ -89,6 +107,7 @@ def test_a_failed_or_interrupted_step_fails_the_run(tmp_path, steps, code, verdi
     environment = os.environ | {"XDG_CACHE_HOME": str(tmp_path)}
     done = subprocess.run(command, cwd=ROOT, env=environment, capture_output=True, text=True, check=False)
     assert (done.returncode, done.stdout.splitlines()[-1].split()[1]) == (code, verdict)
+    assert "::: b " not in done.stdout
     assert (tmp_path / "sightline/ci-results").is_dir()
 
 
@@ -129,6 +148,19 @@ def test_test_all_goes_on_with_the_steps_that_have_not_passed(tmp_path):
     assert run("aws", "dashboards", failing="aws") == (1, ["aws", "dashboards"], ["FAILED: tests", "passed", "not run"])
     assert run("dashboards") == (0, ["dashboards"], ["FAILED: tests", "passed", "not run"])
     assert run("--resume", "aws", "dashboards") == (0, ["aws"], ["passed", "passed", "not run"])
+
+
+@pytest.mark.slow
+def test_the_costly_tests_run_alone_and_need_no_builds(tmp_path):
+    make = tmp_path / "make"
+    make.write_text('#!/bin/sh\necho "$*" >>"$0.log"\n')
+    make.chmod(0o755)
+    variables = {"PATH": f"{tmp_path}:{os.environ['PATH']}", "SIGHTLINE_TEST_ALL": str(tmp_path / "results")}
+    subprocess.run([ROOT / ".make/test-all", "--costly"], env=os.environ | variables, capture_output=True, check=True)
+    calls = [line.removeprefix("--no-print-directory ") for line in (tmp_path / "make.log").read_text().splitlines()]
+    tests = [call for call in calls if "MARKERS=costly and " in call]
+    assert set(calls) - set(tests) == {"tools ARGS=--ci", "test-isolated ARGS=--short"}
+    assert all(f"tests/{path.parent.name}" in " ".join(tests).split() for path in ROOT.glob("tests/*/__init__.py"))
 
 
 def write_results(folder, *results):

@@ -8,10 +8,11 @@ import re
 import shutil
 import signal
 import subprocess
-import time
 from pathlib import Path
 
 import pytest
+
+from tests.support.waiting import wait_until
 
 pytestmark = pytest.mark.slow
 
@@ -90,6 +91,7 @@ def test_every_module_is_pinned(module: Path) -> None:
     assert not re.search(r"=> [./]", text)
 
 
+@pytest.mark.costly
 def test_builds_each_program_once(checkout: Checkout, go: str) -> None:
     """Two programs of one module come by name, by module or all; what is built is not built again."""
     assert checkout.run("first", go=go).stderr.count("building") == 1
@@ -129,6 +131,7 @@ def test_an_older_go_is_only_a_warning(checkout: Checkout) -> None:
     assert not list(checkout.bin.iterdir())
 
 
+@pytest.mark.costly
 def test_a_failed_build_does_not_stop_the_others(checkout: Checkout, go: str) -> None:
     """The compiler's output is shown, no partial file is kept, and the next program is still built."""
     (checkout.module / "cmd/first/main.go").write_text("package main\n\nfunc main() { nonsense() }\n")
@@ -148,9 +151,7 @@ def test_a_killed_build_leaves_no_partial_program(checkout: Checkout, number: in
     with subprocess.Popen(
         command, env=checkout.environment(), stderr=subprocess.DEVNULL, start_new_session=True
     ) as running:
-        deadline = time.monotonic() + 20
-        while not list(checkout.cache.glob("sightline/tools/.first.*/first")) and time.monotonic() < deadline:
-            time.sleep(0.02)
+        wait_until(lambda: list(checkout.cache.glob("sightline/tools/.first.*/first")))
         os.killpg(running.pid, number)
     assert not list(checkout.bin.iterdir())
     assert not list(checkout.cache.glob("sightline/tools/first-*"))
@@ -173,6 +174,16 @@ def test_ci_takes_a_package_instead_of_a_build(checkout: Checkout) -> None:
     checkout.program("micromamba", 'mkdir -p "$4/bin"; echo "$8" > "$4/bin/first"; chmod +x "$4/bin/first"')
     assert checkout.run("--ci", SIGHTLINE_TEST_STRICT="1").returncode == 0
     assert {path.name: path.read_text() for path in checkout.bin.iterdir()} == {"first": "suite==2.0.1\n"}
+
+
+def test_ci_builds_no_go_program(checkout: Checkout) -> None:
+    (checkout.root / "tests/support/tools/conda-forge-ci.txt").write_text("first suite 2.0.1 first\n")
+    (checkout.module / "go.mod").write_text(
+        "module a.invalid\n\ngo 1.21\n\ntool (\n\ta.invalid/promtool\n\ta.invalid/b\n)\n"
+    )
+    checkout.program("micromamba", 'mkdir -p "$4/bin"; touch "$4/bin/first"')
+    assert checkout.run("--ci", SIGHTLINE_TEST_STRICT="1").returncode == 0
+    assert "no promtool" in checkout.run("promtool").stderr
 
 
 def test_the_smallest_module_is_built_first(checkout: Checkout) -> None:

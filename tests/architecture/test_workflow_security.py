@@ -57,6 +57,7 @@ def test_our_workflows_and_actions(tmp_path: Path) -> None:
     assert [finding.split()[0] for finding in audit(tmp_path)] == ["artipacked"]
 
 
+@pytest.mark.known_harm
 @pytest.mark.real_servers
 def test_the_workflows_in_the_documentation(tmp_path: Path) -> None:
     """The pages of findings show bad workflows on purpose."""

@@ -23,6 +23,7 @@ if TYPE_CHECKING:
     from pathlib import Path
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @settings(max_examples=20, deadline=None, suppress_health_check=[HealthCheck.function_scoped_fixture])
 @given(st.lists(st.tuples(st.sampled_from(sorted(PRICES)), st.integers(1, 30), st.booleans()), max_size=6))
@@ -169,6 +170,7 @@ def test_an_unknown_or_invalid_product_is_refused(carts: Carts) -> None:
     assert len(carts.catalog.asked) == asked
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_a_full_cart_refuses_additions(carts: Carts) -> None:
     cart_id = carts.new()

@@ -54,6 +54,7 @@ def test_the_bundle_is_made_of_the_source() -> None:
     assert (STATIC.parent / "source.sha256").read_text() == current, "run `make install`, and commit the bundle"
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_the_same_source_makes_the_same_bundle(tmp_path: Path) -> None:
     """Nothing of the machine is in it, and nothing was edited by hand."""

@@ -29,6 +29,7 @@ slos:
 """
 
 
+@pytest.mark.costly
 def test_a_combined_page_is_one_alert_with_its_slo_and_parts(chromium, tmp_path):
     (tmp_path / "invoices.yaml").write_text(SPEC)
     with running_at_now(tmp_path / "data") as backend:

@@ -34,6 +34,7 @@ def show_card(desk, report, size=PHONE):
     return card
 
 
+@pytest.mark.costly_except("monitors/{0.monitor}")
 @pytest.mark.parametrize("start", ["", "monitors/{0.monitor}", "slos/{0.slo}"])
 def test_the_cause_is_one_click_from_an_incident_a_monitor_and_an_slo(desk, world, start):
     desk.visit(start.format(world))
@@ -47,6 +48,7 @@ def test_the_cause_is_one_click_from_an_incident_a_monitor_and_an_slo(desk, worl
     desk.row("POST /charges").wait_for()
 
 
+@pytest.mark.costly
 @pytest.mark.parametrize("open_view", [show, show_card])
 def test_the_summary_leads_with_the_link_of_the_trigger_and_nearby_changes_are_apart(desk, open_view):
     view = open_view(desk, build_report("db", "https://git.test/shop"))

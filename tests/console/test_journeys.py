@@ -43,6 +43,7 @@ def check_page(page, name, width):
     assert _grave(Axe().run(page).response) == []
 
 
+@pytest.mark.costly
 @pytest.mark.parametrize("name", PAGES)
 def test_a_page_fits_and_is_accessible_at_each_width_in_both_themes(desk, shop, name):
     place, text = PAGES[name]
@@ -118,6 +119,7 @@ def test_what_is_missing_or_has_stopped_is_explained(desk, shop):
         expect(desk.page.get_by_text(text)).to_be_visible()
 
 
+@pytest.mark.costly
 def test_markup_stays_text_and_a_script_url_is_no_link(desk, shop):
     page = desk.page
     desk.visit(f"runs/{shop.runs['hostile']}", PHONE)
@@ -135,6 +137,7 @@ def test_markup_stays_text_and_a_script_url_is_no_link(desk, shop):
     desk.trouble = [each for each in desk.trouble if "Content Security Policy" not in each and "sandbox" not in each]
 
 
+@pytest.mark.costly
 def test_the_exported_status_page_stands_alone(desk, tmp_path):
     page = desk.page
     desk.visit("status?tag=public")

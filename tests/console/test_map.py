@@ -27,6 +27,7 @@ FIND_MISTAKES = """() => {
 }"""
 
 
+@pytest.mark.costly
 @pytest.mark.parametrize(("services", "calls"), [(7, 9), (20, 32)])
 def test_every_node_is_visible_and_no_edge_runs_behind_one(desk, services, calls):
     """Random graphs, with cycles and with calls that skip ranks."""

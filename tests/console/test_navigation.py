@@ -81,6 +81,7 @@ def test_an_slos_bar_leads_to_its_traces(desk: Desk, world: World) -> None:
     assert query["service"] == "payments"
 
 
+@pytest.mark.costly
 def test_filters_narrow_and_live_in_the_address(desk: Desk, world: World) -> None:
     """Service, duration and outcome together; what is typed is in the address; Back takes the last choice away."""
     page = desk.page
@@ -169,6 +170,7 @@ def test_a_board_shows_formulas_over_logs(desk, world):
     desk.page.get_by_role("row", name=f"payments {len(world.failing)}", exact=True).wait_for()
 
 
+@pytest.mark.costly
 def test_from_a_pages_link_to_the_kpi_the_dashboard_and_the_traces_of_a_chart(desk, world):
     """The last step is taken by keyboard, and keeps the service and environment of the dashboard's variables."""
     page = desk.page

@@ -156,6 +156,7 @@ def test_missing_data_is_not_shown_as_zero(desk: Desk, world: World) -> None:
     assert values.count(NONE) >= 7, "four minutes of half a minute each, less the edges"
 
 
+@pytest.mark.costly
 def test_a_failed_refresh_marks_the_page_as_stale(desk: Desk) -> None:
     """The next successful one clears the mark."""
     desk.visit("")

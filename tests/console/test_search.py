@@ -15,6 +15,7 @@ ODD = 'a "b" OR (c*) \\ <i>'
 NOON = 1_767_268_800  # 2026-01-01T12:00Z
 
 
+@pytest.mark.costly
 def test_a_search_is_narrowed_by_time_environment_and_facets(chromium, tmp_path):
     logs = LogColumns()
     for at, env, message, note in (

@@ -46,6 +46,7 @@ def desk(chromium, backend):
     assert made.trouble == []
 
 
+@pytest.mark.costly_except("security/hostile")
 @pytest.mark.parametrize("place", ["", "security", "security/a1", "security/hostile"])
 def test_a_page_fits_is_accessible_and_shows_markup_as_text(desk, place):
     for size, theme in VIEWS:
@@ -57,6 +58,7 @@ def test_a_page_fits_is_accessible_and_shows_markup_as_text(desk, place):
         assert desk.page.locator("main img, main script, a[href^=javascript]").count() == 0
 
 
+@pytest.mark.costly
 def test_the_queue_has_the_worst_first_and_links_to_those_that_did_not_notify(desk):
     top = ["user-2 shares a snapshot", "user-17 stops a trail", "user-3 grants a role"]
     desk.visit("")

@@ -14,6 +14,7 @@ from tests.support.waiting import wait_until
 pytestmark = pytest.mark.browser
 
 
+@pytest.mark.costly
 def test_traces_are_paged_sorted_and_found_outside_the_range(desk):
     page = desk.page
     desk.visit("traces?window=7200")
@@ -41,6 +42,7 @@ def test_an_incomplete_minute_is_not_drawn(desk):
     assert int(last_drawn.split()[0]) >= 54
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_old_data_opens_at_its_last_hour(chromium, tmp_path):
     ended = NOW - 5 * 86400 - 60
@@ -72,6 +74,7 @@ def send_request(backend, number, at):
     wait_until(lambda: len(backend.ask("/api/local/v1/traces")["traces"]) == number)
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_the_default_range_fits_the_data_when_a_page_is_entered(chromium, tmp_path):
     with running_at_now(tmp_path / "data") as backend:

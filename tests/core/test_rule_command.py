@@ -33,6 +33,7 @@ def test_json_holds_each_code_with_its_page() -> None:
     assert all(row["title"] and row["explanation"] and row["fix"] for row in rows)
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_all_prints_every_code() -> None:
     """With their titles."""

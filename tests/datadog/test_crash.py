@@ -114,6 +114,7 @@ def test_the_apply_has_every_kind_of_change() -> None:
     assert planned(undisturbed(), documents).empty
 
 
+@pytest.mark.costly_except("kill-after")
 @pytest.mark.slow
 @pytest.mark.parametrize("how", ["kill-before", "kill-after", "cut-before", "cut-after"])
 def test_an_apply_killed_at_any_request_is_completed_by_the_next(how: str) -> None:

@@ -56,6 +56,7 @@ def evaluate_every_minute(
     return transitions, notifications
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @settings(max_examples=60)
 @given(VALUES, VALUES, OPTIONS)

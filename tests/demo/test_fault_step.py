@@ -172,6 +172,7 @@ def test_a_service_without_log_lines_fails_the_check(tmp_path: Path) -> None:
     assert "every service of the trace has logs in it: none of payments" in result.why_not
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_a_monitor_that_does_not_recover_is_named(tmp_path: Path) -> None:
     """It still alerts after the timeout."""

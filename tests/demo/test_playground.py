@@ -95,6 +95,7 @@ def test_only_an_empty_store_gets_a_history(tmp_path, content):
         assert (before is None) == (content == "log")
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_a_switch_reaches_its_service_is_a_change_and_survives_a_restart(tmp_path):
     with playground(tmp_path) as backend:

@@ -27,6 +27,7 @@ def script(team, name, request):
     Path("fault").chmod(0o755)
 
 
+@pytest.mark.costly
 @pytest.mark.parametrize("name", examples("DRL"))
 def test_the_bad_example_gives_the_finding(cli, name):
     shutil.copy(EXAMPLES / name, "drills.yaml")
@@ -35,6 +36,7 @@ def test_the_bad_example_gives_the_finding(cli, name):
     hold_answer(Path(name).stem, re.sub(r"after \d+s", "after 1s", finding))
 
 
+@pytest.mark.costly
 @pytest.mark.parametrize("name", examples("DRL"))
 def test_the_good_example_gives_none(cli, name):
     ((_, _, text),) = good(Path(name).stem)

@@ -21,6 +21,7 @@ NEVER = {"start": {"command": "touch started active"}}
 STARTED, ACTIVE = Path("started"), Path("active")
 
 
+@pytest.mark.costly
 def test_it_reports_the_time_to_detect_and_only_reads_from_datadog(cli, team, api):
     team.write()
     answer = cli("drill run --yes --json --junit out.xml")
@@ -36,6 +37,7 @@ def test_it_reports_the_time_to_detect_and_only_reads_from_datadog(cli, team, ap
     assert not STARTED.exists()
 
 
+@pytest.mark.costly
 def test_a_missed_alert_fails_its_case_and_the_next_drill_runs(cli, team):
     team.write({**NEVER, "name": "missed", "fires": [{"name": "errors", "within": "1s"}]}, {})
     answer = cli("drill run --yes --json --junit out.xml", 1)
@@ -90,6 +92,7 @@ def test_the_fault_ends_if_datadog_stops_answering(cli, team, api):
     assert (STARTED.exists(), ACTIVE.exists()) == (True, False)
 
 
+@pytest.mark.costly
 def test_a_failing_stop_is_repeated_and_ends_the_run_after_the_other_stops(cli, team, monkeypatch):
     monkeypatch.setattr(runner, "STOP_PAUSES_S", (0.1, 0.1))
     failing = {"command": "sh -c 'echo >>attempts; false'", "timeout": "1s"}
@@ -112,6 +115,7 @@ def test_a_health_check_is_repeated_until_its_timeout(cli, team, monkeypatch):
         assert len(service.requests) == 9
 
 
+@pytest.mark.costly
 def test_monitors_are_watched_while_start_runs(cli, team, api):
     """`start` ends only once the drill has read a monitor twice after the backend showed the alert."""
     reads = []
@@ -131,6 +135,7 @@ def test_monitors_are_watched_while_start_runs(cli, team, api):
     assert drill["time_to_detect_s"] < drill["watched_s"]
 
 
+@pytest.mark.costly
 def test_a_start_that_fails_after_the_alert_is_not_green(cli, team):
     team.write({"start": [team.failure, {"command": "sh -c 'touch active; sleep 2; exit 3'"}]})
     assert "exit code 3" in cli("drill run --yes", 2).text
@@ -192,6 +197,7 @@ def test_a_matching_monitor_that_is_silent_is_named(cli, team):
     assert silent == ["  also matches, and is not alerting: billing errors, new"]
 
 
+@pytest.mark.costly
 def test_monitors_are_selected_by_id(cli, team):
     team.write(
         {"fires": [{"id": team.ids["errors"], "within": "1m"}], "quiet": [{"id": team.ids["retries"]}], "for": "2s"}

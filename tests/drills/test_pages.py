@@ -16,6 +16,7 @@ pytestmark = pytest.mark.slow
 STARTED, ACTIVE = Path("started"), Path("active")
 
 
+@pytest.mark.costly
 def test_a_later_page_of_a_monitor_that_the_drill_does_not_name_counts(cli, team, monkeypatch):
     """The second monitor's fault begins only after the drill has seen the first page.
 
@@ -105,6 +106,7 @@ def test_it_reports_the_time_to_the_right_cause(cli, team):
     assert f"right cause: {drill['time_to_cause_s']}s" in Path("out.xml").read_text()
 
 
+@pytest.mark.costly
 def test_a_cause_that_is_not_named_fails(cli, team):
     team.write({"cause": {"service": "billing", "within": "1s"}})
     text = cli("drill run --yes", 1).text

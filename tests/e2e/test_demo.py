@@ -117,6 +117,7 @@ def test_at_a_terminal_it_stays_up_until_ctrl_c(tmp_path: Path) -> None:
     assert check_reopening(ending) == console
 
 
+@pytest.mark.costly
 @pytest.mark.timeout(120)
 @pytest.mark.parametrize("number", [signal.SIGINT, signal.SIGTERM, signal.SIGKILL])
 def test_whatever_ends_the_demo_ends_all_of_it(number: signal.Signals, tmp_path: Path) -> None:

@@ -48,6 +48,7 @@ def check_layout(page):
         assert page.evaluate("document.documentElement.scrollWidth") <= width
 
 
+@pytest.mark.costly
 @pytest.mark.timeout(600)
 def test_failing_payments_lead_from_the_page_to_the_cause_and_the_orders_lost(visitor):
     outcome = visitor.follow("failing_payment", during=lambda: check_layout(visitor.page))

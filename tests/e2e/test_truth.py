@@ -100,6 +100,7 @@ def _wait_for_shipments(running: Shop, count: int) -> None:
     wait_until(lambda: truth.from_databases(running.folder / "data").fulfilled >= count)
 
 
+@pytest.mark.costly
 @pytest.mark.e2e
 @pytest.mark.timeout(180)
 def test_the_demos_first_declined_card_is_counted_everywhere(tmp_path: Path) -> None:

@@ -31,6 +31,7 @@ def test_the_committed_manifests_are_those_of_the_specs():
     assert compare(RENDERED, files, MANIFEST) == Difference((), (), ())
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_the_committed_folder_is_that_of_the_specs():
     """With the templates."""

@@ -82,6 +82,7 @@ def allows(folder, role, action, resource, context):
     return verdict(policy, Request("", action, arn, context)) == Verdict.ALLOWED
 
 
+@pytest.mark.known_harm
 @pytest.mark.parametrize(
     ("role", "action", "resource", "tag"),
     [

@@ -76,6 +76,7 @@ def test_a_dropped_message_ships_nothing_and_says_so(worker: Worker) -> None:
     assert (line["level"], line["order"]) == ("error", "dropped-1")
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_a_stopped_consumer_is_healthy_and_catches_up(worker: Worker, monkeypatch: pytest.MonkeyPatch) -> None:
     pauses: list[str] = []

@@ -39,6 +39,7 @@ def frozen_in_the_middle(worker: Process, client: Any) -> bool:
     return False
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_a_kill_in_the_middle_ships_every_order_once(tmp_path: Path) -> None:
     """400 orders, kill -9 twice while it ships them: in the end 400 shipments, 400 facts, nothing pending."""

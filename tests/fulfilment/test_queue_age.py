@@ -49,6 +49,7 @@ def test_unread_and_unacknowledged_messages_wait():
         assert ages() == []
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_orders_wait_while_redis_is_dead_and_ship_when_it_returns_empty(tmp_path_factory, socket_folder):
     folder = tmp_path_factory.mktemp("q")

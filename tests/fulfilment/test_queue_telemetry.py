@@ -11,6 +11,7 @@ from tests.support.service import TOKEN
 from tests.support.waiting import wait_until
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.parametrize("mode", ["otel", "ddtrace"])
 def test_a_dropped_message_fails_its_span_and_a_waiting_one_has_an_age(tmp_path, local_backend, mode):

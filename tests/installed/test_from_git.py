@@ -62,6 +62,7 @@ def machine(tmp_path: Path) -> Machine:
     return Machine(tmp_path)
 
 
+@pytest.mark.costly
 def test_the_readme_shows_what_its_commands_print(tmp_path):
     """The install line in a clone; then, in an empty folder, from `init` to an empty plan."""
     machine = Machine(tmp_path, "--without-pip")  # the line makes its own environment

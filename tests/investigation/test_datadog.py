@@ -256,6 +256,7 @@ def test_change_events_are_in_the_timeline(backend):
         assert ask(backend, host=proxy.address).timeline[0].text == "The flag ads of web was set to on"
 
 
+@pytest.mark.costly
 def test_500_services_need_few_requests_and_none_writes(backend):
     with Proxy(backend.addresses["api"]) as proxy:
         (cause,) = ask(backend, Question(env="large", start=backend.onset * 1000), host=proxy.address).causes

@@ -182,6 +182,7 @@ def test_without_a_name_the_workload_is_the_service(resource, service):
     assert convert(message(span(), resource=resource))[4] == service
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @given(st.sampled_from(sorted(EXPORTED.iterdir())), st.integers(0, 3000), st.integers(0, 20), st.binary(max_size=6))
 def test_a_damaged_file_does_not_lose_the_others(tmp_path_factory, path, position, removed, added):

@@ -74,6 +74,7 @@ RELEASED = ask("web", "stock", cache("stock"), version="2", logs=[("info", "cach
 STOCK = ask("web", "stock", query("stock"), version="1", logs=[("info", "read")])
 
 
+@pytest.mark.known_harm
 def test_a_release_that_fails_nothing_is_listed_apart_from_a_fault():
     def visit(number):
         return (
@@ -87,6 +88,7 @@ def test_a_release_that_fails_nothing_is_listed_apart_from_a_fault():
     }
 
 
+@pytest.mark.known_harm
 def test_a_release_is_no_cause_without_an_alert_and_a_possible_one_with_it():
     report = investigate(web(STOCK), web(RELEASED))
     assert (report.verdict, report.causes, report.other_changes[0].service) == ("unchanged", (), "stock")
@@ -109,6 +111,7 @@ def test_under_an_alert_nothing_is_called_unchanged():
     assert (report.verdict, report.missing[0].signal) == ("unknown", "cause")
 
 
+@pytest.mark.costly
 def test_a_percentile_is_explained_by_its_own_requests_and_not_by_the_mean():
     def visit(bank=10, stock=10):
         return web(ask("web", "bank", ms=bank), ask("web", "stock", ms=stock))

@@ -177,6 +177,7 @@ def test_a_502_after_a_create_causes_no_duplicate(backend: Running) -> None:
         holds_each_once(backend)
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_a_repeatedly_killed_apply_completes(tmp_path: Path) -> None:
     """SIGKILL after ever more requests, which the server counts; the last run completes it, nothing twice.

@@ -86,6 +86,7 @@ def test_garbage_bodies_are_rejected_with_a_reason(world: World, name: str) -> N
     is_whole(world.backend)
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.parametrize(
     "step",
@@ -109,6 +110,7 @@ def test_bodies_with_one_thing_broken_never_break_the_backend(world: World, step
         is_whole(world.backend)
 
 
+@pytest.mark.costly_except("number0")
 @pytest.mark.slow
 @pytest.mark.parametrize("number", ["1" + "0" * 400, "-1e999", "1e308", "123456789012345678901234567890"])
 def test_numbers_beyond_every_type_are_refused_or_kept(world: World, number: str) -> None:
@@ -144,6 +146,7 @@ def tidy(world: World, path: str, answer: urllib3.BaseHTTPResponse) -> None:
     assert world.backend.send("api", "DELETE", f"{path}/{identity}").status == 200
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_truncated_and_flipped_bodies_never_break_the_backend(world: World) -> None:
     """Every intake's good body cut at many places, and with single bytes changed."""

@@ -101,6 +101,7 @@ def build_spans(count):
     return request.SerializeToString()
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_large_batches_are_stored(backend):
     span = SPAN | {"start": time.time_ns(), "meta": {f"key.{number}": "text" for number in range(20)}}
@@ -110,6 +111,7 @@ def test_large_batches_are_stored(backend):
     assert (backend.count("spans"), backend.count("logs")) == (40_000, 1000)
 
 
+@pytest.mark.known_harm
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("encode", "decode"), [(pack, decode_v04), (dumps, lambda body: parse(ExportTraceServiceRequest, body, JSON))]

@@ -66,6 +66,7 @@ def process(data: Path, **options: Any) -> Iterator[Process]:
         made.ended()
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_a_kill_loses_nothing_that_was_flushed_and_reopening_is_quick(tmp_path: Path) -> None:
     """Killed with signal 9 while two senders fill it: every trace that could be read before is there after."""
@@ -124,6 +125,7 @@ def test_a_corrupt_file_fails_the_start_with_advice(tmp_path: Path, name: str) -
     assert "Traceback" not in done.stderr
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.skipif(not hasattr(resource, "prlimit"), reason="only Linux can change the limits of another process")
 def test_a_full_disk_is_reported_and_loses_nothing(tmp_path: Path) -> None:
@@ -158,6 +160,7 @@ def test_a_full_disk_is_reported_and_loses_nothing(tmp_path: Path) -> None:
         wait_until(lambda: stored() == acknowledged * 5000)
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_sigterm_writes_what_is_left_and_ends_with_success(tmp_path: Path) -> None:
     """What was acknowledged a moment ago is there after a clean restart."""

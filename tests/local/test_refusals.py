@@ -94,6 +94,7 @@ def test_a_query_with_a_mixed_filter_is_an_error(backend):
     assert backend.api("GET", window + "avg:a{b:c%20AND%20d%20IN%20(e,f)}")["status"] == "ok"
 
 
+@pytest.mark.costly_except("change0")
 @pytest.mark.slow
 @pytest.mark.parametrize(
     "change",

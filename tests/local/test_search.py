@@ -152,6 +152,7 @@ def make_search(rng: random.Random, depth: int) -> str:
     return sign + rng.choice([rng.choice(PATTERNS), f"{key}:{one}", f"{key}:{one}", f"{key}:({one} OR {other})"])
 
 
+@pytest.mark.costly_except("0")
 @pytest.mark.slow
 @pytest.mark.parametrize("seed", range(6))
 def test_sql_finds_what_monitors_match(store: Store, seed: int) -> None:

@@ -96,6 +96,7 @@ def test_reset_empties_a_folder_that_cannot_be_removed(tmp_path: Path) -> None:
     assert [*(tmp_path / "elsewhere").iterdir()] == []
 
 
+@pytest.mark.known_harm
 @pytest.mark.slow
 def test_reset_keeps_the_files_of_others(tmp_path: Path) -> None:
     """`--data .` must not cost a repository."""
@@ -147,6 +148,7 @@ def test_a_full_store_refuses_and_keeps_what_it_took(store: Store) -> None:
     assert store.has_room(1)
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_a_failed_write_is_tried_again_and_nothing_is_there_twice(
     store: Store, monkeypatch: pytest.MonkeyPatch

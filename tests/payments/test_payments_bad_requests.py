@@ -65,6 +65,7 @@ def test_the_switches_are_off_and_named(payments: Service) -> None:
     assert "failing_payment" in problem["detail"]
 
 
+@pytest.mark.costly
 @given(st.from_regex(r"[0-9]{11,18}", fullmatch=True))
 def test_one_check_digit_makes_a_card(start: str) -> None:
     """Of the ten ways to end a number, exactly one passes the Luhn check."""

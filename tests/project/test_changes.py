@@ -62,6 +62,7 @@ def test_every_kind_with_a_mark_can_move():
     assert set(KINDS) == {"service", *TEXT}
 
 
+@pytest.mark.known_harm
 @pytest.mark.parametrize("command", ["push", "slo push slos --project billing"])
 @pytest.mark.parametrize(
     ("old", "new", "moved"),
@@ -263,6 +264,7 @@ def test_removed_allows_the_deletions_that_it_names(cli, backend):
     assert len(backend.slos()) == 1
 
 
+@pytest.mark.known_harm
 @pytest.mark.parametrize("change", ["none", "rename", "guard"])
 @pytest.mark.parametrize(
     "edit",
@@ -309,6 +311,7 @@ def test_all_clones_of_a_repository_have_one_name(tmp_path, origin):
     assert name_repository(tmp_path) == "shop/billing"
 
 
+@pytest.mark.known_harm
 @pytest.mark.parametrize("command", ["push", "slo push slos --project billing"])
 @pytest.mark.parametrize("second", ["shop/search", "others/cart"])
 def test_a_push_leaves_what_another_repository_pushed(cli, backend, tmp_path, second, command):

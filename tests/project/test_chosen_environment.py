@@ -88,6 +88,7 @@ def outage(backend, metric):
     send(backend, f"{metric}.failed", {env: {90: failed} for env, failed in FAILED.items()})
 
 
+@pytest.mark.known_harm
 @pytest.mark.usefixtures("outage")
 @pytest.mark.parametrize("order", list(itertools.permutations(["dev", "staging", "prod"])), ids="-".join)
 def test_the_gate_is_right_after_each_push(cli, order):
@@ -180,6 +181,7 @@ def test_every_part_counts_and_must_be_pushed(cli):
     assert "not checked" in cli(f"{GATE} --project pay-dev").text
 
 
+@pytest.mark.known_harm
 def test_the_burn_rate_is_that_of_the_fast_monitor(cli, api, backend, metric):
     """Twelve hours were calm but for the last."""
     ages = range(150, 12 * 3600, 300)

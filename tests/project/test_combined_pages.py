@@ -32,6 +32,7 @@ def refuse(api, method, path="/api/v1/monitor"):
     api.before = answer
 
 
+@pytest.mark.costly
 @GUARDS
 def test_on_and_off_keeps_ids_and_gates_and_pages_after_every_write(cli, api, backend, guard):
     parts = "slos: slos\ngates: {env: prod}\n"

@@ -69,6 +69,7 @@ def read_calls():
     return [line.strip() for line in BOARD.read_text().splitlines() if line.startswith("        service.")]
 
 
+@pytest.mark.costly
 def test_it_writes_what_has_data_and_shows_what_was_removed(cli):
     done = cli(INIT)
     assert done.data["unchecked"] == []

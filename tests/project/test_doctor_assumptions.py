@@ -34,6 +34,7 @@ def find(cli, words):
     return [verdict for verdict in cli("doctor --json", None).data if words in verdict["message"]]
 
 
+@pytest.mark.costly
 def test_a_guard_is_validated_with_existing_alerts_before_it_is_pushed(cli, api):
     assert [verdict["state"] for verdict in find(cli, COMPOSITE)] == ["unknown"]
     write("slos/billing.yaml", SLO)
@@ -48,6 +49,7 @@ def test_a_guard_is_validated_with_existing_alerts_before_it_is_pushed(cli, api)
     assert api.changes == []
 
 
+@pytest.mark.known_harm
 def test_a_refused_guard_is_named_and_the_summary_names_nothing(cli, api):
     refuse_composites(api)
     assert "remove `guard`" in cli("push --yes", 1).text

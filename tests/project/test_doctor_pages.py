@@ -48,6 +48,7 @@ def push_slo(cli, spec=SLO):
     cli("push --yes")
 
 
+@pytest.mark.known_harm
 def test_muted_pages_with_a_misspelt_handle_fail_and_nothing_is_written(cli, api, backend):
     push_slo(cli, SLO.replace("@ops", "@pagerdooty-billing") + "    guard: {min_events: 10}\n")
     mute(backend, monitor_tags=["service:billing"])

@@ -91,6 +91,7 @@ def test_journeys_can_be_quiet(cli):
     cli("check --strict")
 
 
+@pytest.mark.known_harm
 @pytest.mark.slow
 def test_init_pages_only_for_production_and_its_tests_survive_a_looser_staging(cli):
     cli("init --service billing --env staging --env prod --notify @pagerduty-a")

@@ -37,6 +37,7 @@ def count(backend):
     return read
 
 
+@pytest.mark.known_harm
 @pytest.mark.parametrize("how", ["--discover", "--service quotes"])
 def test_every_pushed_query_leaves_out_the_calls(cli, backend, count, how):
     cli(f"init {how} --env go --notify @ops")

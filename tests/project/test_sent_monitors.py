@@ -70,6 +70,7 @@ def test_an_import_of_arithmetic_and_delays_plans_no_change(cli):
     cli("plan")
 
 
+@pytest.mark.costly_except("d3369c5d")
 @pytest.mark.slow
 @pytest.mark.usefixtures("api")
 @pytest.mark.parametrize("commit", ["d3369c5d", "23fcf26c"])

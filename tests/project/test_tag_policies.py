@@ -42,6 +42,7 @@ def require_team(api, *values):
     api.before = lambda _number, _method, path: said if path == POLICY else None
 
 
+@pytest.mark.known_harm
 @pytest.mark.slow
 def test_no_route_writes_until_the_tag_is_added(cli, api):
     write_parts()

@@ -308,6 +308,7 @@ def run_year(cli, api, backend, root, *, examples, steps):
     return done
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_a_month_of_changes(cli, api, backend, tmp_path):
     done = run_year(cli, api, backend, tmp_path, examples=6, steps=20)

@@ -94,6 +94,7 @@ def test_an_unreachable_database_is_not_available() -> None:
     database.dispose()
 
 
+@pytest.mark.costly_except("cart")
 @pytest.mark.slow
 @pytest.mark.parametrize("name", ["cart", "catalog", "fulfilment", "orders", "payments"])
 def test_a_sample_service_starts_while_its_database_is_down(name, postgres_url, tmp_path):

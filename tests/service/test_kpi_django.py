@@ -61,6 +61,7 @@ def check_site(team, url):
     assert log.count("IMMEDIATE") == (team.engine.name == "sqlite")
 
 
+@pytest.mark.known_harm
 @pytest.mark.slow
 def test_record_and_add_count_what_is_committed(team):
     check_site(team, team.url)

@@ -116,6 +116,7 @@ def test_a_store_needs_only_the_methods_of_the_protocol(team):
     assert count(type("OwnStore", (), methods)()) == 1
 
 
+@pytest.mark.known_harm
 @pytest.mark.slow
 def test_a_service_starts_without_its_database_and_catches_up(postgres_team, monkeypatch):
     monkeypatch.setattr(_kpi_backlog, "MAX_WAITING", 3)
@@ -154,6 +155,7 @@ def run_service(code, url):
     return [line["count"] for line in lines]
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_a_database_that_never_answers_stops_neither_start_nor_exit():
     with socket.create_server(("127.0.0.1", 0)) as silent:

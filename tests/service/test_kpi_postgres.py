@@ -35,6 +35,7 @@ def team(postgres_team, request):
     return postgres_team
 
 
+@pytest.mark.known_harm
 @pytest.mark.parametrize("level", ["read committed", "repeatable read", "serializable"])
 def test_open_transactions_wait_for_nobody_and_late_commits_count(team, level):
     team.sql(f"ALTER DATABASE {make_url(team.url).database} SET default_transaction_isolation = '{level}'")
@@ -167,6 +168,7 @@ def test_many_kpis_use_few_subtransactions_and_the_next_transaction_is_guarded_a
     assert team.losses() == [1]
 
 
+@pytest.mark.known_harm
 def test_a_kpi_is_one_query_and_its_values_stay_text(team):
     store = team.start()
     statements = []

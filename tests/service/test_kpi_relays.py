@@ -77,6 +77,7 @@ class Interrupted:
         return getattr(self._inner, name)
 
 
+@pytest.mark.known_harm
 @pytest.mark.slow
 @settings(max_examples=40, deadline=None)
 @given(st.dictionaries(st.integers(0, 30), st.sampled_from(["other", "order", "kill", "frozen"]), max_size=4))

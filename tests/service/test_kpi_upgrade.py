@@ -74,6 +74,7 @@ def tell(code, *replicas):
         assert replica.stdout.readline() == "done\n"
 
 
+@pytest.mark.costly
 @pytest.mark.parametrize("mode", ["otel", "ddtrace"])
 def test_upgrade_kill_and_rollback(postgres_team, old_path, local_backend, mode):
     team = postgres_team
@@ -111,6 +112,7 @@ def test_upgrade_kill_and_rollback(postgres_team, old_path, local_backend, mode)
     expect(321)
 
 
+@pytest.mark.costly
 def test_an_open_transaction_of_an_old_writer_holds_up_neither_writers_nor_the_relay(postgres_team, old_path):
     old = start_replica(postgres_team, old_path)
     tell("telemetry.shutdown(60); order(1); late = begin()", old)

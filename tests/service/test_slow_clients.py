@@ -95,6 +95,7 @@ def test_clients_that_stop_sending_stall_nobody_for_long(port: int, sent: bytes)
             each.close()
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_an_answer_may_take_longer_than_a_request(port: int) -> None:
     """The limit is on what clients send, not on what we do."""

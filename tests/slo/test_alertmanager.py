@@ -138,6 +138,7 @@ def test_a_page_inhibits_only_its_own_slower_alerts(alerting, tmp_path):
         assert {find_receiver(server, alert) for alert in foreign} == {"team"}
 
 
+@pytest.mark.costly
 @pytest.mark.real_servers
 @pytest.mark.usefixtures("_alertmanager")
 def test_the_slower_window_takes_over_the_incident(tmp_path):
@@ -162,6 +163,7 @@ def test_the_slower_window_takes_over_the_incident(tmp_path):
     assert [summarize(ticket) for ticket in tickets] == [("firing", {"slow": "firing", "slowest": "firing"})]
 
 
+@pytest.mark.costly
 @pytest.mark.real_servers
 @pytest.mark.usefixtures("_alertmanager")
 def test_a_used_budget_does_not_swallow_the_next_outage(tmp_path):

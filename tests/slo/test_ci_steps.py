@@ -103,6 +103,7 @@ def test_apply_keep_plan_comment(runner: Runner, github: GitHubServer) -> None:
     assert "fix them to get the plan" in runner.read("plan.md")
 
 
+@pytest.mark.costly
 def test_drift_fails_and_has_one_issue(runner: Runner, github: GitHubServer) -> None:
     """The job ends with the command's exit code and hands it on; an error is not posted."""
     runner.documents(spec("ci-drift"))

@@ -29,6 +29,7 @@ def answering(at: str, said: Said) -> Callable[[int, str, str], Said | None]:
 REFUSED: dict[str, Any] = {"errors": ["Forbidden"]}
 
 
+@pytest.mark.costly_except("said0-words0", "said1-words1", "said2-words2", "said3-words3")
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("said", "words"),

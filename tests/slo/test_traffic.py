@@ -117,6 +117,7 @@ def test_promtool_agrees_on_a_scenario(tmp_path, page, passes):
     assert (promtool.check(find_promtool(), folder) is None) is passes
 
 
+@pytest.mark.known_harm
 @pytest.mark.real_servers
 @pytest.mark.parametrize("shipped", [False, True])
 def test_shipping_burns_without_shipments_and_never_gains_budget(tmp_path, shipped):
@@ -197,6 +198,7 @@ def test_suggested_windows_outlast_the_gaps(counts, continuous, expected):
     assert (silence and (silence.within_s // 60, silence.severity)) == expected
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_status_shows_the_pages_of_a_shop_that_is_silent_and_ships_nothing(tmp_path, monkeypatch, capsys):
     pytest.importorskip("starlette", reason="the extra `local` is not in this environment")

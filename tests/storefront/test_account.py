@@ -32,6 +32,7 @@ def test_an_order_is_in_the_account_of_its_browser_only(front: Front, browser: B
     assert "You have no orders yet" in Browser(front).get("/account").text
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_the_newest_orders_are_kept(front: Front, browser: Browser) -> None:
     for number in (1, 2, 3, 4, 5, 6, 6):

@@ -24,6 +24,7 @@ def put_in_cart(page: Any, shop: Shop) -> None:
         page.wait_for_url("**/cart")
 
 
+@pytest.mark.costly
 @pytest.mark.parametrize("scheme", ["light", "dark"])
 @pytest.mark.parametrize("width", [1280, 390, 320])
 def test_every_page_fits_is_accessible_and_needs_no_other_host(
@@ -59,6 +60,7 @@ def test_a_purchase_by_keyboard_without_a_script(shop: Shop, chromium: Any) -> N
         page.get_by_role("heading", name="Thank you for your order").wait_for(timeout=15_000)
 
 
+@pytest.mark.costly
 def test_signing_in_by_keyboard_is_accessible(shop: Shop, chromium: Any) -> None:
     axe = pytest.importorskip("axe_playwright_python.sync_playwright").Axe()
     with chromium.new_context(viewport={"width": 320, "height": 800}) as context:

@@ -64,6 +64,7 @@ class CheckoutTab:
         return self.page.get_by_test_id("order-id").inner_text()
 
 
+@pytest.mark.costly
 def test_a_double_click_gives_the_order(shop: Shop, context: Any) -> None:
     tab = CheckoutTab(shop, context)
     tab.start_payment()
@@ -73,6 +74,7 @@ def test_a_double_click_gives_the_order(shop: Shop, context: Any) -> None:
     assert "Your cart is empty" in open_tab(context, "/cart").content()
 
 
+@pytest.mark.costly
 def test_a_double_click_with_a_declined_card_gives_the_reason(shop: Shop, context: Any) -> None:
     tab = CheckoutTab(shop, context, "4000000000000069")
     tab.start_payment()
@@ -81,6 +83,7 @@ def test_a_double_click_with_a_declined_card_gives_the_reason(shop: Shop, contex
     assert tab.count_attempts() == 1
 
 
+@pytest.mark.known_harm
 def test_all_tabs_get_one_order_and_additions_stay(shop: Shop, context: Any) -> None:
     """Neither a tab with another card nor a late one buys what was added; a new checkout does."""
     first, second, late = (CheckoutTab(shop, context, card) for card in (GOOD, "5555555555554444", GOOD))

@@ -40,6 +40,7 @@ def test_a_purchase_goes_through_every_service_in_one_trace(shop: Shop, key: str
     assert all(line["trace_id"] == trace_id for line in shop.lines("fulfilment") if line.get("order") == order["id"])
 
 
+@pytest.mark.costly
 def test_a_slow_payment_is_a_504_without_a_charge(shop: Shop, key: str) -> None:
     cart = shop.filled_cart()
     shop.fault("payments", "slow_payment", delay_ms=6000)
@@ -88,6 +89,7 @@ def test_malformed_http_never_gets_a_5xx(shop: Shop, name: str) -> None:
     assert shop.running["storefront"].status("/readyz") == 200
 
 
+@pytest.mark.costly
 def test_payments_killed_under_a_purchase_lose_and_double_nothing(shop: Shop) -> None:
     """Payments die and come back while carts are paid: each key ends as one order or as known to have failed."""
     keys = [(shop.filled_cart(), secrets.token_hex(8)) for _ in range(6)]

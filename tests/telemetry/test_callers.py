@@ -19,13 +19,16 @@ def read_statuses(folder):
     return [line["status"] for line in read_log(folder, message="request")]
 
 
+@pytest.mark.known_harm
 @pytest.mark.parametrize(
     ("command", "mode"),
     [
         (f"{GUNICORN} --threads 4 forked_app:app", "otel"),
-        (f"{GUNICORN} --threads 4 --bind unix:app.sock django_app:wsgi", "ddtrace"),
-        (f"{GUNICORN} -k gevent django_app:wsgi", "ddtrace"),
-        (f"{UVICORN} fastapi_app:app", "otel"),
+        pytest.param(
+            f"{GUNICORN} --threads 4 --bind unix:app.sock django_app:wsgi", "ddtrace", marks=pytest.mark.costly
+        ),
+        pytest.param(f"{GUNICORN} -k gevent django_app:wsgi", "ddtrace", marks=pytest.mark.costly),
+        pytest.param(f"{UVICORN} fastapi_app:app", "otel", marks=pytest.mark.costly),
         (f"{UVICORN} django_app:asgi", "ddtrace"),
         pytest.param("--master --threads 4 --module django_app:wsgi", "otel", marks=pytest.mark.real_servers),
     ],
@@ -56,6 +59,7 @@ def test_only_the_caller_that_left_counts_as_bad(command, mode, tmp_path, monkey
     assert count(state, "http.server.requests", "http.route", "outcome") == {("/hold", "bad"): 1, ("/hold", "good"): 1}
 
 
+@pytest.mark.costly
 @pytest.mark.parametrize(("timeout", "status"), [("0.5", 504), ("600", 200)])
 def test_the_time_in_the_server_s_queue_counts(timeout, status, tmp_path):
     with (

@@ -74,6 +74,7 @@ def read_marks(headers):
     return [traffic_tokens.verify(token, KEY, time.time()) for token in headers.get_all(traffic_tokens.HEADER, [])]
 
 
+@pytest.mark.costly_except("otel-", "ddtrace-")
 def test_no_request_fails_and_nothing_warns(run):
     assert read_log(run.folder, level="error") == []
     assert {line["status"] for line in read_log(run.folder, message="request")} == {200}
@@ -93,6 +94,7 @@ def test_only_a_launcher_traces_queries_outside_of_requests(run):
     assert ("health" in statements) == (run.launcher == "opentelemetry-instrument")
 
 
+@pytest.mark.known_harm
 @pytest.mark.parametrize("client", [*CLIENTS, "sightline"])
 def test_a_call_continues_the_trace_and_has_one_mark(run, client):
     headers = run.seen[None, client]

@@ -20,6 +20,7 @@ REQUESTS = {
 REFUSED_BY_MIDDLEWARE = {"/shops/bern/v1/items/7?refuse=1": ("/shops/:shop/v1/items/:id", 503)}
 
 
+@pytest.mark.costly_except("django-common-False-ddtrace", "flask-common-False-otel")
 @pytest.mark.parametrize("mode", LAUNCHERS)
 @pytest.mark.parametrize(
     ("framework", "first_import", "launched"),

@@ -30,6 +30,7 @@ def make_environment(backend: LocalBackend) -> dict[str, str]:
     return {**without_vendor_env(os.environ), **EXPORTS, "SIGHTLINE_OTLP_URL": backend.otlp, "DD_HOST": backend.api}
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_the_guide_works(tmp_path: Path, local_backend: LocalBackend) -> None:
     """Flask and the worker, whose children end at once: KPIs, metrics, traces and logs arrive completely."""
@@ -49,6 +50,7 @@ def test_the_guide_works(tmp_path: Path, local_backend: LocalBackend) -> None:
     assert all(line["trace_id"] for line in lines)
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_the_slo_and_the_dashboard_have_data(tmp_path: Path, local_backend: LocalBackend) -> None:
     """After the guide's push, the SLO counts the requests, and the dashboard shows that SLO and the KPI."""

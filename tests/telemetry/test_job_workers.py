@@ -52,6 +52,7 @@ def run_jobs(commands, mode, launcher, folder):
     return state
 
 
+@pytest.mark.known_harm
 @pytest.mark.parametrize(("worker", "mode", "launcher"), CASES)
 def test_jobs_continue_their_traces_and_lose_nothing(worker, mode, launcher, tmp_path):
     """Also the job that is running at SIGTERM, and also under the tracer's own launcher."""
@@ -75,6 +76,8 @@ def test_jobs_continue_their_traces_and_lose_nothing(worker, mode, launcher, tmp
         assert b"ann@" not in state.every_byte()
 
 
+@pytest.mark.known_harm
+@pytest.mark.costly_except("otel")
 @pytest.mark.slow
 @pytest.mark.parametrize("mode", ["otel", "ddtrace"])
 def test_rq_loses_nothing_if_only_the_job_configures(mode, tmp_path):

@@ -26,6 +26,7 @@ print(*kpis.totals().values())
 """
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.parametrize("mode", ["otel", "ddtrace"])
 def test_a_kpi_has_no_span_and_the_next_query_has_one(mode, postgres_url, tmp_path):

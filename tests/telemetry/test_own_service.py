@@ -14,6 +14,7 @@ from tests.telemetry.scripts import write_examples
 PAGE = (Path(__file__).parents[2] / "docs/telemetry/services.md").read_text()
 
 
+@pytest.mark.costly_except("sqlite-otel-collector_url", "postgres-ddtrace-agent_url")
 @pytest.mark.slow
 @pytest.mark.parametrize(("mode", "intake"), [("ddtrace", "agent_url"), ("otel", "collector_url")])
 def test_traces_kpis_and_faults_arrive(

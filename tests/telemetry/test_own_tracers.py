@@ -87,6 +87,8 @@ while not kpis.totals():
 """
 
 
+@pytest.mark.known_harm
+@pytest.mark.costly_except("sqlite-ddtrace-ddtrace-run", "sqlite-otel-opentelemetry-instrument")
 @pytest.mark.parametrize(("mode", "launcher"), LAUNCHERS.items())
 def test_polling_has_no_spans_under_a_launcher(mode, launcher, database_url, redis_url, tmp_path):
     (tmp_path / "poll.py").write_text(CONFIGURE + POLL)
@@ -151,6 +153,7 @@ with app.test_client().get("/") as response:
 """
 
 
+@pytest.mark.costly_except("hide_modules()--True")
 @pytest.mark.parametrize(
     ("before", "after", "is_sent"),
     [

@@ -17,6 +17,7 @@ def in_request(run: Run) -> list[dict[str, object]]:
     return [line for line in run.lines if "trace_id" in line]
 
 
+@pytest.mark.costly_except("none")
 @pytest.mark.parametrize("mode", MODES)
 def test_both_families_of_ids_on_every_line(runs: dict[str, Run], mode: str) -> None:
     """Hex and Datadog's spelling name the same span, trace ids are 32 hex digits in both, and none is zero."""

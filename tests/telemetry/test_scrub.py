@@ -166,6 +166,7 @@ def test_cleaning_twice_changes_nothing_more(text: str) -> None:
         "a_token" * 9_000 + ":",
     ],
 )
+@pytest.mark.slow
 def test_hostile_text_takes_linear_time(hostile: str) -> None:
     """Work grows with the length of a text, not with its square, which would run into the test's timeout."""
     # 168 characters hold a whole number of each of the repeated pieces.

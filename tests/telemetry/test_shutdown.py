@@ -182,6 +182,7 @@ def stop(code: str, folder: Path, env: dict[str, str]) -> int:
         return process.wait(DEADLINE_S)
 
 
+@pytest.mark.known_harm
 @pytest.mark.slow
 @pytest.mark.parametrize("mode", MODES)
 def test_sigterm_loses_nothing(tmp_path: Path, mode: str) -> None:
@@ -200,6 +201,7 @@ def test_a_handler_of_the_program_is_kept(tmp_path: Path, mode: str) -> None:
         assert (code, len(state.spans()), runs(state)) == (0, 1, 1)
 
 
+@pytest.mark.known_harm
 @pytest.mark.slow
 @pytest.mark.parametrize("mode", MODES)
 def test_children_of_pools_lose_and_repeat_nothing(tmp_path: Path, mode: str) -> None:
@@ -213,6 +215,7 @@ def test_children_of_pools_lose_and_repeat_nothing(tmp_path: Path, mode: str) ->
     assert len((tmp_path / "log.jsonl").read_text().splitlines()) == 9
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.parametrize("mode", MODES)
 def test_a_child_that_waits_for_a_lock_ends(tmp_path, mode):
@@ -222,6 +225,10 @@ def test_a_child_that_waits_for_a_lock_ends(tmp_path, mode):
         assert len(state.spans()) == 2
 
 
+@pytest.mark.known_harm
+@pytest.mark.costly_except(
+    "in a hook-otel", "in a hook-ddtrace", "at once-otel", "forked at the end-otel", "forked at the end-ddtrace"
+)
 @pytest.mark.slow
 @pytest.mark.parametrize("mode", MODES)
 @pytest.mark.parametrize(
@@ -236,6 +243,7 @@ def test_a_child_that_is_stopped_as_it_starts_ends_and_repeats_nothing(tmp_path,
         assert (len(state.spans()), runs(state)) == (1, 1)
 
 
+@pytest.mark.known_harm
 @pytest.mark.slow
 @pytest.mark.parametrize("mode", MODES)
 def test_a_child_opens_its_own_connections(tmp_path, mode):
@@ -247,6 +255,7 @@ def test_a_child_opens_its_own_connections(tmp_path, mode):
     assert (len(for_traces) > 1, len(state.client_ports["/peer"])) == (True, 2)
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_a_receiver_that_hangs_does_not_prevent_the_end(tmp_path: Path) -> None:
     """The process still ends by the signal."""
@@ -255,6 +264,7 @@ def test_a_receiver_that_hangs_does_not_prevent_the_end(tmp_path: Path) -> None:
         assert stop(STOPPED, tmp_path, environment(state, "otel", SIGHTLINE_OTLP_URL=url)) == -signal.SIGTERM
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.parametrize("mode", MODES)
 def test_an_exit_that_allows_no_new_thread_loses_nothing(tmp_path, mode):

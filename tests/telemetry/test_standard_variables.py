@@ -49,6 +49,7 @@ OTEL = {
 }
 
 
+@pytest.mark.known_harm
 @pytest.mark.slow
 @pytest.mark.parametrize("variables", [DATADOG, OTEL], ids=["dd", "otel"])
 @pytest.mark.parametrize("mode", ["ddtrace", "otel"])

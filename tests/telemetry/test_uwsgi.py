@@ -23,6 +23,8 @@ OPTIONS = [
 ]
 
 
+@pytest.mark.known_harm
+@pytest.mark.costly_except("--master --processes 2-ddtrace", "--master --processes 2-otel")
 @pytest.mark.parametrize("mode", LAUNCHERS)
 @pytest.mark.parametrize("options", OPTIONS)
 def test_each_request_is_counted_and_traced(options, mode, tmp_path):
@@ -46,6 +48,7 @@ def test_each_request_is_counted_and_traced(options, mode, tmp_path):
     assert read_log(tmp_path, level="warning") + read_log(tmp_path, level="error") == []
 
 
+@pytest.mark.costly
 @pytest.mark.parametrize("mode", LAUNCHERS)
 def test_an_apps_own_hook_runs_after_the_start_of_telemetry(mode, tmp_path):
     """Each worker's main thread has trace IDs of its own before its first request."""
@@ -58,6 +61,7 @@ def test_an_apps_own_hook_runs_after_the_start_of_telemetry(mode, tmp_path):
     assert len([span for span in state.spans() if span.name == "forked"]) == 3
 
 
+@pytest.mark.costly
 @pytest.mark.parametrize("mode", LAUNCHERS)
 def test_an_apps_own_exit_hook_does_not_lose_the_last_counts(mode, tmp_path):
     options = "--master --lazy-apps --skip-atexit-teardown --env OWN_HOOKS=1"
@@ -87,6 +91,7 @@ def read_kpi(state):
     return sum(buckets.values()) or count(state, "app.booked")[()]
 
 
+@pytest.mark.costly
 @pytest.mark.parametrize("mode", LAUNCHERS)
 def test_a_request_that_harakiri_ends_is_bad(mode, tmp_path):
     with serving(f"{find_uwsgi()} --master --harakiri 3 --module forked_app:app", tmp_path, mode) as (state, _, port):

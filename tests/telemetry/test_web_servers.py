@@ -136,6 +136,7 @@ def test_fastapi_s_own_telemetry_is_kept_and_its_histogram_is_named(tmp_path):
     assert len(read_log(tmp_path, message="OpenTelemetry records http.server.request.duration, too")) == 1
 
 
+@pytest.mark.costly_except("False-ddtrace")
 @pytest.mark.slow
 @pytest.mark.parametrize("mode", LAUNCHERS)
 @pytest.mark.parametrize("mounted", [False, True])

@@ -32,6 +32,7 @@ def test_the_answers_of_the_fixture(project):
     assert done.returncode == 0, done.stdout + done.stderr
 
 
+@pytest.mark.costly
 def test_a_failure_shows_the_query_and_the_nearest_data(project):
     output = run_pytest(project, "failing_tests.py", "--show-capture=no").stdout
     for line in (

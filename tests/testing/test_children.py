@@ -107,6 +107,7 @@ children.start(["sh", "-c", "trap '' TERM; exec 3>pipe; sleep 600 &"], listens=F
         assert select.select([pipe], [], [], DEADLINE_S)[0]
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.parametrize("workers", ["0", "2"])
 def test_a_child_serves_several_tests(tmp_path, workers):

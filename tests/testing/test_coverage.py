@@ -189,6 +189,7 @@ def test_an_slo_needs_a_failure_even_if_a_widget_shows_it(store):
     assert [result.query for result in results if result.state == NOT_COVERED] == [errors, errors]
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_a_query_is_covered_if_any_worker_has_matched_it(tmp_path):
     """Each file goes to one worker, and only the second sends the renamed tag, which must be suggested."""
@@ -205,6 +206,7 @@ def test_a_query_is_covered_if_any_worker_has_matched_it(tmp_path):
     assert "the whole suite" not in done.stdout
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_a_partial_run_is_named_and_exclusions_apply(tmp_path):
     """Without `-fail`, the exit code is that of the tests. What a plan does not show is not checked."""
@@ -227,6 +229,7 @@ def test_a_partial_run_is_named_and_exclusions_apply(tmp_path):
     assert "the whole suite may cover more" in done.stdout
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_a_second_run_in_one_process_starts_empty(tmp_path, monkeypatch):
     monkeypatch.delenv("SIGHTLINE_NO_PROJECT")
@@ -237,6 +240,7 @@ def test_a_second_run_in_one_process_starts_empty(tmp_path, monkeypatch):
     assert done.stdout.endswith("codes 0 1 0\n"), done.stdout
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_a_project_with_errors_fails(tmp_path):
     project = copy_billing(tmp_path)
@@ -246,6 +250,7 @@ def test_a_project_with_errors_fails(tmp_path):
     assert "not measured: the project has an error\n  --> slos/billing.yaml" in done.stdout
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_a_crashed_worker_is_reported(tmp_path):
     project = copy_billing(tmp_path)
@@ -255,6 +260,7 @@ def test_a_crashed_worker_is_reported(tmp_path):
     assert "not measured: the worker gw0 has ended without a result" in done.stdout
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_listing_the_tests_measures_nothing(tmp_path):
     done = run_pytest(copy_billing(tmp_path), "--sightline-coverage-fail", "--collect-only")

@@ -44,6 +44,7 @@ def list_cases(edits):
     ]
 
 
+@pytest.mark.costly
 @pytest.mark.parametrize(("old", "new", "said"), list_cases(HARMFUL))
 def test_an_edit_that_kills_an_alert_fails(tmp_path, old, new, said):
     project = copy_billing(tmp_path)
@@ -58,6 +59,7 @@ def test_an_edit_that_kills_an_alert_fails(tmp_path, old, new, said):
         assert PAGE_TEST in done.stdout
 
 
+@pytest.mark.costly
 @pytest.mark.parametrize(("old", "new"), list_cases(HARMLESS))
 def test_a_harmless_edit_passes(tmp_path, old, new):
     project = copy_billing(tmp_path)

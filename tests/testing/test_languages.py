@@ -158,6 +158,7 @@ def check(outcome, name):
     assert not outcome.failures[name], outcome.failures[name]
 
 
+@pytest.mark.costly
 def test_a_failing_provider_pages(outcome):
     check(outcome, "test_a_failing_provider_pages")
 

@@ -5,6 +5,7 @@ import pytest
 from tests.testing.plain_runs import PLUGIN, run_plain
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_the_cases_of_a_plain_application(tmp_path):
     run = run_plain(tmp_path, *PLUGIN, "-pno:ddtrace", "test_logs.py")

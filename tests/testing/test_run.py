@@ -112,6 +112,7 @@ def test_a_signal_reaches_the_command_and_its_children(tmp_path, number, code):
         assert process.wait() == code
 
 
+@pytest.mark.costly
 def test_in_a_terminal_the_command_has_one_and_gets_ctrl_c_once(tmp_path):
     script = (
         "import os, signal, time; got = []; signal.signal(signal.SIGINT, lambda *_: got.append(1))\n"
@@ -151,6 +152,7 @@ def test_the_project_s_exclusions_and_limits_decide(tmp_path):
     assert "11 not covered, 0 not checked, 1 covered, 1 excluded" in errors
 
 
+@pytest.mark.costly
 def test_the_workers_of_xdist_have_the_fixture_and_feed_one_report(tmp_path):
     command = [BIN / "pytest", "-pxdist", "-n2"]
     arguments = ["--fail-on=coverage", "--fail-on=cardinality", *command]
@@ -160,6 +162,7 @@ def test_the_workers_of_xdist_have_the_fixture_and_feed_one_report(tmp_path):
     assert "env:mine" in errors
 
 
+@pytest.mark.costly
 def test_a_renamed_metric_fails_a_run_whose_tests_pass(tmp_path):
     project = copy_billing(tmp_path)
     replace_text(project, "billing.payments", "billing.charges")
@@ -186,6 +189,7 @@ class Tests(SimpleTestCase):
 """
 
 
+@pytest.mark.costly
 def test_the_test_runner_of_django_under_ddtrace_run(tmp_path):
     (tmp_path / "settings.py").write_text("SECRET_KEY = ROOT_URLCONF = 'test_site'")
     (tmp_path / "test_site.py").write_text(DJANGO_SITE)
@@ -209,6 +213,7 @@ def test_the_fixture(sightline):
 """
 
 
+@pytest.mark.costly
 @pytest.mark.real_servers
 def test_the_fixture_needs_nothing_in_the_team_s_environment(tmp_path):
     python = program.need("team-python")
@@ -222,6 +227,7 @@ def test_the_fixture_needs_nothing_in_the_team_s_environment(tmp_path):
     )
 
 
+@pytest.mark.costly
 @pytest.mark.real_servers
 def test_a_server_in_node_is_reported_when_it_is_stopped(tmp_path):
     port = find_free_port()

@@ -12,6 +12,7 @@ pytestmark = pytest.mark.slow
 LOAD_LATE = 'pytest_plugins = ["sightline_testing"]'
 
 
+@pytest.mark.costly
 def test_plain_ddtrace(tmp_path):
     variables = {
         "DD_TRACE_ENABLED": "false",
@@ -28,6 +29,7 @@ def test_plain_ddtrace(tmp_path):
     assert (run.code, run.leaked) == (0, [])
 
 
+@pytest.mark.costly
 def test_plain_opentelemetry(tmp_path):
     run = run_plain(tmp_path, *PLUGIN, "test_opentelemetry.py", operation="http.server.request")
     assert "15 passed" in run.output, run.output
@@ -35,16 +37,19 @@ def test_plain_opentelemetry(tmp_path):
     assert (run.code, run.errors, run.leaked) == (0, "", [])
 
 
+@pytest.mark.known_harm
 def test_gauges_that_an_earlier_test_has_left_are_no_telemetry(tmp_path):
     run = run_plain(tmp_path, *PLUGIN, "-pno:ddtrace", "test_idle.py", operation="http.server.request")
     assert (run.code, run.leaked) == (0, []), run.output
 
 
+@pytest.mark.known_harm
 def test_silence_is_no_answer_unless_the_signal_is_connected(tmp_path):
     run = run_plain(tmp_path, *PLUGIN, "-pno:ddtrace", "-osightline_export_delay=0.1", "test_signals.py")
     assert (run.code, run.leaked) == (0, []), run.output
 
 
+@pytest.mark.known_harm
 def test_a_test_without_the_fixture_is_left_alone(tmp_path):
     run = run_plain(tmp_path, *PLUGIN, "-pno:ddtrace", "test_without_fixture.py")
     assert (run.code, run.leaked) == (0, []), run.output
@@ -55,18 +60,21 @@ def list_application_data(run):
     return [path for path in run.leaked if path not in {"/info", "/v0.7/config"} and not path.startswith("/telemetry/")]
 
 
+@pytest.mark.costly
 def test_ddtrace_run_is_redirected(tmp_path):
     run = run_plain(tmp_path, *PLUGIN, "test_started_earlier.py", launcher="ddtrace-run")
     assert (run.code, list_application_data(run)) == (0, []), run.output
     assert "failed to send" not in run.errors
 
 
+@pytest.mark.costly
 def test_opentelemetry_instrument_is_redirected(tmp_path):
     run = run_plain(tmp_path, *PLUGIN, "-pno:ddtrace", "test_started_earlier.py", launcher="opentelemetry-instrument")
     assert (run.code, run.leaked) == (0, []), run.output
     assert "export" not in run.errors
 
 
+@pytest.mark.costly
 def test_a_plugin_that_is_loaded_after_the_tracer_redirects_it(tmp_path):
     (tmp_path / "conftest.py").write_text(f"import ddtrace.auto, datadog\n{LOAD_LATE}")
     run = run_plain(tmp_path, "test_started_earlier.py")
@@ -87,6 +95,7 @@ def test_help_needs_no_environment(tmp_path):
     assert (run.code, run.errors) == (0, "")
 
 
+@pytest.mark.costly
 def test_the_shop_s_examples_pass():
     command = [sys.executable, "-m", "pytest", "-pno:cacheprovider", *UNUSED_PLUGINS]
     done = subprocess.run(command, cwd=Path(__file__).with_name("shop"), capture_output=True, text=True, check=False)

@@ -125,6 +125,7 @@ def test_an_absent_system_is_no_accepted_risk(company):
     assert company.call("diff") == 0
 
 
+@pytest.mark.known_harm
 def test_no_scanning_proves_nothing(company):
     """Whatever else is absent."""
     off = {"not_applicable": "We do not scan our code."}

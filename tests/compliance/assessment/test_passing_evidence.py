@@ -97,6 +97,7 @@ def read_oscal_ranks(folder):
     return ranks
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.parametrize("seed", [0, *(pytest.param(seed, marks=pytest.mark.long) for seed in range(1, 12))])
 def test_a_pass_never_lowers_a_control(seed, small, monkeypatch):

@@ -77,6 +77,7 @@ def test_the_statement_of_applicability_has_no_formula(report):
     assert ("plug-in own.py" in rows["A.8.13"]["Checks"], bool(rows["A.8.13"]["Remains for people"])) == (True, True)
 
 
+@pytest.mark.costly
 def test_trestle_validates_the_workspace(report):
     """All eight documents, without warnings."""
     # One process for both commands, since importing trestle takes seconds.
@@ -227,6 +228,7 @@ def test_the_instructions_verify_an_embedded_file(small, kind):
     assert f"sha256:{good.stdout.split()[-2]}" in page
 
 
+@pytest.mark.costly
 def test_the_page_fits_excludes_nobody_and_requests_nothing(report, chromium):
     """Every link has its target, users' markup stays text, and the filter needs no script."""
     axe = pytest.importorskip("axe_playwright_python.sync_playwright").Axe()

@@ -94,6 +94,7 @@ def list_not_passed(assessment):
     }
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_the_good_company_proves_exactly_the_automated_controls(good):
     """Every check passes, and has read something."""

@@ -78,6 +78,9 @@ def list_places(value):
         yield from list_places(value[key])
 
 
+@pytest.mark.costly_except(
+    "sbom.json", "scans/latest.json", "vex.json", "static.sarif", "scorecard.json", "pypi/widget.json"
+)
 @pytest.mark.slow
 @pytest.mark.parametrize("name", [reader for reader in READERS if reader.endswith((".json", ".sarif"))])
 def test_a_value_of_another_type_crashes_no_check(name, shop):

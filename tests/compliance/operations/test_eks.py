@@ -31,6 +31,7 @@ def test_a_folder_of_specs_is_compared_with_what_it_rendered(tmp_path):
     assert {(each.startswith("operations/rendered/prod/"), each[-8:]) for each in stale} == {(True, "(EKS202)")}
 
 
+@pytest.mark.costly
 def test_an_edit_by_hand_fails_the_check_of_gitops(root):
     """The evidence names the environments that have no digests."""
     files = {path: text for path, text in render_fleet().items() if not path.startswith("hub/")}

@@ -100,6 +100,7 @@ def test_the_checks_read_the_local_backend(root):
         wait_until(lambda: list(list_all()) == ["alerts-resolved"], list_all, deadline_s=90)
 
 
+@pytest.mark.costly
 def test_the_logs_of_real_jobs_are_evidence(tmp_path, moto, monkeypatch, capsys):
     """A snapshot of a real Vault is taken and restored, and the checks verify what the jobs printed."""
     require("vault")
@@ -116,6 +117,7 @@ def test_the_logs_of_real_jobs_are_evidence(tmp_path, moto, monkeypatch, capsys)
     assert run("vault-restore-drill", tmp_path, datetime.now(UTC)).facts["restored"]["policies"] > 0
 
 
+@pytest.mark.costly
 def test_a_change_by_hand_in_a_real_vault_is_drift(tmp_path, moto):
     """Before it, only what a server outside of a pod cannot have differs from the spec."""
     with one_node(tmp_path / "vault", moto) as cluster:

@@ -181,6 +181,7 @@ def test_a_replay_equals_single_evaluations(world: list[Column], query: str, opt
         assert same_result(each, evaluate(body, here, each.at))
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @given(bad=st.lists(st.integers(0, 9), min_size=150, max_size=150), total=st.lists(COUNTS, min_size=150, max_size=150))
 @settings(max_examples=30, deadline=None)

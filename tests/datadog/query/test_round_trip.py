@@ -59,6 +59,7 @@ def test_spelling_is_no_part_of_what_a_query_means() -> None:
         assert canonical(one) != canonical(two)
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_random_queries_are_read_back_or_refused_with_a_caret() -> None:
     """A hundred thousand spoilt queries: no crash, no loss, no fault without a place inside the text."""

@@ -36,6 +36,7 @@ def build(page, kind, settings, spec=None, annotations=None):
     return {"apiVersion": "batch/v1", "kind": kind, "metadata": metadata, "spec": inner | (spec or {})}
 
 
+@pytest.mark.known_harm
 @pytest.mark.parametrize(
     ("arguments", "expected"),
     [

@@ -84,6 +84,7 @@ def test_a_chart_is_reported_in_its_template(tmp_path):
     assert (finding.code, finding.message.endswith("no tag")) == ("EKS250", True)
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_the_command_reads_the_folders_only_with_the_specs(tmp_path, monkeypatch, capsys):
     for tool in TOOLS:

@@ -326,6 +326,7 @@ PROMETHEUS = {"prometheus": {"address": "http://prometheus.monitoring.svc.cluste
 MONITORING = {"reaches": (PodPort("monitoring", 9090),)}
 
 
+@pytest.mark.known_harm
 @table(
     ("provider", "fields", "lacks"),
     {
@@ -386,6 +387,7 @@ def test_what_a_tool_builds(files, tmp_path):
     }
 
 
+@pytest.mark.known_harm
 def test_the_guide_passes_a_strict_check_in_production(tmp_path, monkeypatch, capsys):
     for tool in TOOLS:
         monkeypatch.setenv(name_variable(tool), "")

@@ -40,6 +40,7 @@ def is_refused(client, text):
     return any(client.apply(manifest, "billing", dry_run=True).status >= 300 for manifest in (*objects, pod))
 
 
+@pytest.mark.costly
 @pytest.mark.real_servers
 def test_an_error_is_what_the_api_server_refuses(tmp_path):
     require("etcd", "kube-apiserver")
@@ -60,6 +61,7 @@ def test_an_error_is_what_the_api_server_refuses(tmp_path):
             assert (has_error, is_refused(client, text)) == (refused, refused), (old, new)
 
 
+@pytest.mark.costly
 def test_a_database_keeps_its_own_rules(tmp_path, monkeypatch):
     account, region = Account(None, "222222222222"), "eu-central-1"
     use_credentials(monkeypatch, "222222222222")

@@ -10,7 +10,7 @@ OWN = [change for change in CHANGES if change.code not in {*PROGRAMS, "EKS203", 
 _clean = {}
 
 
-@pytest.mark.long
+@pytest.mark.slow
 @pytest.mark.parametrize("change", OWN, ids=str)
 def test_a_change_is_caught_at_a_place_in_a_file(change):
     """The finding is new, and its place exists."""

@@ -53,6 +53,7 @@ def test_a_tool_that_fails_is_an_error(capsys, tmp_path, monkeypatch):
     assert (code, [tool["state"] for tool in data["tools"]][:3]) == (1, ["failed"] * 3)
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_with_locked_images_production_is_clean(capsys, specs):
     """A folder of specs says which files are stale; after rendering nothing fails, and a tag alone does."""

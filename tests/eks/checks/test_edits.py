@@ -74,6 +74,7 @@ def test_a_diff_leaves_the_digests_out():
     assert [change.key for change in compare_files(before, after).changes] == ["prod/x.md"]
 
 
+@pytest.mark.known_harm
 @pytest.mark.slow
 @pytest.mark.parametrize("name", BREAKING_CHANGES)
 def test_a_change_that_no_rule_covers_is_found(check, rendered, name):
@@ -111,6 +112,7 @@ def test_removed_and_added_replica_templates_are_found(check, rendered):
     ]
 
 
+@pytest.mark.costly_except("a field")
 @pytest.mark.slow
 @pytest.mark.parametrize(
     "edit",

@@ -119,6 +119,7 @@ def list_images(effect):
     return [(image.old, image.new) for each in effect.application.objects for image in each.images]
 
 
+@pytest.mark.known_harm
 def test_a_promotion_names_what_it_changes_and_nothing_else(tmp_path):
     """Sightline's own hub has no other effect that would hint at it. mail is the same, and cannot be read."""
     mail = {"apps/mail/kustomization.yaml": "resources: ['https://git.acme.test/remote']"}
@@ -136,6 +137,7 @@ def test_a_promotion_names_what_it_changes_and_nothing_else(tmp_path):
     ]
 
 
+@pytest.mark.costly
 @pytest.mark.real_servers
 def test_charts_and_bases_outside_the_folder_are_compared(tmp_path):
     require("kubectl", "helm")
@@ -160,6 +162,7 @@ def test_charts_and_bases_outside_the_folder_are_compared(tmp_path):
     }
 
 
+@pytest.mark.known_harm
 @both_hubs
 def test_one_application_is_promoted_and_the_other_rolled_back(files, tmp_path):
     """They are in two repositories."""
@@ -192,6 +195,7 @@ def test_one_application_is_promoted_and_the_other_rolled_back(files, tmp_path):
         assert not [path for path in after if path.startswith("prod/kubernetes/") and before[path] != after[path]]
 
 
+@pytest.mark.costly
 def test_check_accepts_only_the_declared_sources(tmp_path, monkeypatch):
     for tool in ("CFN_LINT", "CHECKOV", "KUBECONFORM"):
         monkeypatch.setenv(f"SIGHTLINE_{tool}", "")
@@ -223,6 +227,7 @@ def test_a_submodule_is_not_taken_for_unchanged(tmp_path):
     assert effects["billing"].application.not_compared == ("vendor has no object",)
 
 
+@pytest.mark.costly
 @pytest.mark.real_servers
 @both_hubs
 def test_no_order_of_changes_gives_a_repository_the_revision_of_another(files, tmp_path, helm):
@@ -301,6 +306,7 @@ def test_applications_come_and_go_with_a_promotion(tmp_path):
     }
 
 
+@pytest.mark.costly
 def test_a_kind_that_the_running_project_lacks_waits_for_a_promotion(tmp_path):
     company = Company(tmp_path, OWN_HUB, [LEDGER | {"revision": "v1.0.0"}])
     rollout = workload("ledger:2", "Rollout").replace("apps/v1", "argoproj.io/v1alpha1")

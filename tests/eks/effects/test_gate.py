@@ -62,6 +62,7 @@ class Repository:
         return [finding.message for finding in self.gate().findings]
 
 
+@pytest.mark.costly
 @pytest.mark.parametrize("files", [OWN_HUB, OTHER_HUB], ids=["own", "elsewhere"])
 def test_a_new_agent_passes_only_in_the_printed_order(files, tmp_path):
     repository = Repository(tmp_path, files)
@@ -147,6 +148,7 @@ def test_without_a_base_nothing_passes_in_silence(tmp_path):
     assert repository.gate().lines == ["changes: not compared: no merge base with a default branch"]
 
 
+@pytest.mark.known_harm
 def test_render_warns_and_check_fails(tmp_path, monkeypatch, capsys):
     for name in ("CFN_LINT", "CHECKOV", "KUBECONFORM"):
         monkeypatch.setenv(f"SIGHTLINE_{name}", "")

@@ -17,6 +17,7 @@ from sightline_eks.render.files import TEMPLATE, render_environment
 from tests.eks.fleets import fleet_of
 
 
+@pytest.mark.known_harm
 @pytest.mark.slow
 @pytest.mark.parametrize("commit", ["d3369c5d", "23fcf26c", "b2428af7"])
 def test_the_released_specs_replace_no_node_and_no_resource(tmp_path, commit):

@@ -161,6 +161,7 @@ def test_connect_forwards_a_local_port_to_the_endpoint(folder):
     assert '{"host": ["ab12.eks.invalid"], "portNumber": ["443"], "localPortNumber": ["16443"]}' in out
 
 
+@pytest.mark.known_harm
 @pytest.mark.slow
 def test_an_invalid_output_does_not_reach_a_command(tmp_path):
     """The file is named."""

@@ -129,7 +129,8 @@ def spoke_run(adoption):
     return text
 
 
-@pytest.mark.long
+@pytest.mark.costly_except("options0-it is for prod.eks.invalid")
+@pytest.mark.known_harm
 @pytest.mark.parametrize(
     ("options", "message"),
     [
@@ -151,6 +152,7 @@ def test_a_guard_refuses_before_any_change(world, bootstrap, options, message):
     assert [each.ask("GET", MARK).json for each in (world.hub, world.prod)] == marks
 
 
+@pytest.mark.known_harm
 def test_the_cluster_of_another_environment_is_refused(world, bootstrap):
     """Even if the outputs were saved under the wrong name."""
     path, mark = f"{MARK}?fieldManager=test&force=true", {"apiVersion": "v1", "kind": "ConfigMap"}
@@ -162,6 +164,7 @@ def test_the_cluster_of_another_environment_is_refused(world, bootstrap):
     assert "bootstrapped as `sightline-prod`" in text
 
 
+@pytest.mark.costly
 def test_the_hub_is_resumed_after_a_failure(world, hub_runs):
     """In the end it has the root Application, and the CA is saved without its key."""
     (failed, why), (code, text) = hub_runs
@@ -172,6 +175,7 @@ def test_the_hub_is_resumed_after_a_failure(world, hub_runs):
     assert (world.folder / "outputs/ca.crt").read_text() == world.hub.ca.read_text()
 
 
+@pytest.mark.known_harm
 def test_foreign_objects_are_named_and_nothing_is_changed(adoption):
     code, text = adoption.refused
     assert code == 2
@@ -199,6 +203,7 @@ def test_an_adoption_changes_exactly_what_its_plan_says(adoption, spoke_run):
     assert "~ hub: Secret argocd/cluster-prod\n    data.config: " in plan
 
 
+@pytest.mark.known_harm
 def test_an_adoption_keeps_other_fields_and_shows_no_secret(world, adoption, spoke_run):
     """Only another Argo CD's fields are lost, as planned: it has the same field manager."""
     lost = {name for name in foreign.IN_THE_WAY if "team" not in adoption.after[name]["metadata"]["labels"]}
@@ -209,6 +214,7 @@ def test_an_adoption_keeps_other_fields_and_shows_no_secret(world, adoption, spo
         assert base64.b64encode(value.encode()).decode() not in spoke_run
 
 
+@pytest.mark.costly
 @pytest.mark.usefixtures("spoke_run")
 def test_what_was_created_or_adopted_needs_no_adoption_again(bootstrap):
     _, text = bootstrap("prod", "--reinstall")
@@ -216,6 +222,7 @@ def test_what_was_created_or_adopted_needs_no_adoption_again(bootstrap):
     assert "cannot ask for confirmation" in text
 
 
+@pytest.mark.costly
 @pytest.mark.usefixtures("spoke_run")
 def test_a_foreign_secret_is_also_kept_in_a_bootstrapped_cluster(world, bootstrap):
     """It is immutable, so the dry run fails, and the plan says so."""
@@ -262,6 +269,7 @@ def test_a_later_run_only_renews_the_certificates(world, bootstrap):
     assert read_secret(world.prod, "argocd", "argocd-redis") == password
 
 
+@pytest.mark.known_harm
 @pytest.mark.usefixtures("spoke_run")
 def test_argo_cd_cannot_delete_data(world):
     """Although it may do everything else, and an administrator can."""

@@ -144,6 +144,7 @@ def load(secret):
     return x509.load_pem_x509_certificate(secret["tls.crt"].encode())
 
 
+@pytest.mark.known_harm
 def test_each_existing_object_is_unchanged_and_none_is_selected(installed):
     assert {name: installed.after[name] for name in installed.before} == installed.before
     added = {name: item for name, item in installed.after.items() if name not in installed.before}
@@ -186,7 +187,7 @@ def test_the_principal_can_change_only_our_applications(owner):
     owner.kubectl("annotate", "--dry-run=server", "application/prod", "a=b")
 
 
-@pytest.mark.long
+@pytest.mark.known_harm
 @pytest.mark.parametrize(
     ("obstacle", "message"),
     [
@@ -205,7 +206,7 @@ def test_the_script_refuses_before_any_change(owner, installed, tmp_path, obstac
     assert after == before
 
 
-@pytest.mark.long
+@pytest.mark.known_harm
 def test_an_existing_principal_keeps_its_ca(owner, tmp_path):
     fields = EXTERNAL_ARGOCD | {"namespace": NAMESPACE, "principal": "existing"}
     specs = copy_external_specs(tmp_path / "specs", hub={"company": "other", "argocd": fields})

@@ -152,6 +152,7 @@ def check(specs, capsys, *options):
     return json.loads(capsys.readouterr().out)["diagnostics"]
 
 
+@pytest.mark.costly
 def test_check_accepts_only_the_declared_network(specs, capsys, monkeypatch):
     for name in ("cfn-lint", "checkov", "kubeconform", "kubectl", "helm"):
         monkeypatch.setenv(name_variable(name), "")
@@ -169,6 +170,7 @@ def test_check_accepts_only_the_declared_network(specs, capsys, monkeypatch):
         file.write_text(text)
 
 
+@pytest.mark.costly
 def test_cfn_lint_finds_nothing(specs):
     from cfnlint.api import ManualArgs, lint
 
@@ -177,6 +179,7 @@ def test_cfn_lint_finds_nothing(specs):
         assert lint(json.dumps(template), config=ManualArgs(regions=[region])) == [], name
 
 
+@pytest.mark.costly
 def test_a_stack_is_created_with_the_rules(tmp_path):
     """In the stand-in for AWS, which refuses a property that its API does not have."""
     with open_account() as company:

@@ -26,6 +26,7 @@ sys.stdout.write(render_template(fleet.select(["prod"])[0]))
 """
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_another_process_without_node_gives_the_same_bytes(tmp_path):
     """Validation does not start the CDK. That needs no PATH, prints nothing, and leaves nothing behind."""

@@ -208,6 +208,7 @@ def test_endpoints_of_needs_resolve_to_their_subnets():
     assert endpoints["S3Gateway"]["VpcEndpointType"] == "Gateway"
 
 
+@pytest.mark.known_harm
 def test_a_text_of_the_user_stays_text():
     """The CDK would take it for one of its tokens."""
     key = find_resources(read_template("edge-2"), "KMS::Key")["InvoicesKey"]

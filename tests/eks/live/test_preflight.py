@@ -81,7 +81,6 @@ def test_a_clean_account_passes_and_then_each_fault_is_named(company, tmp_path, 
     assert report.exit_code == 1
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("plant", [plant for plant in FAULTS if plant not in INDEPENDENT])
 def test_a_fault_is_named(plant, company, tmp_path, render_once):
     company.build_network()
@@ -161,7 +160,6 @@ def test_the_amis_and_the_boundary_must_exist(company):
     assert_problems(check(env, read_rendered), "fail images: .* /aws/service/bottlerocket/aws-k8s-1.36/x86_64/1.50.0/")
 
 
-@pytest.mark.long
 @pytest.mark.usefixtures("company")
 def test_zones_that_cannot_hold_a_cluster():
     env = vary("prod", region="us-east-1", network={"zones": ("us-east-1a", "us-east-1e", "us-east-1z")})
@@ -208,7 +206,6 @@ def test_a_new_vpc_with_a_transit_gateway(company, tmp_path):
     assert_problems(check(prod), f"fail routes: {gateway} does not exist", "fail routes: .*10.50.0.0/16 .* blackhole")
 
 
-@pytest.mark.long
 @pytest.mark.parametrize(("account", "cause"), [(None, "locate credentials"), ("333333333333", "Could not connect")])
 def test_without_aws_nothing_is_checked(account, cause, monkeypatch, capsys):
     use_credentials(monkeypatch, account)
@@ -219,7 +216,6 @@ def test_without_aws_nothing_is_checked(account, cause, monkeypatch, capsys):
     assert output.endswith("incomplete (0 failed, 2 not checked, 0 warned, 0 ok)\n")
 
 
-@pytest.mark.long
 @pytest.mark.usefixtures("company")
 def test_a_private_vault_needs_a_route_from_a_new_vpc(tmp_path):
     specs = copy_external_specs(tmp_path, hub={"vault": EXTERNAL_VAULT | {"networks": ["10.50.1.0/24"]}})

@@ -140,6 +140,7 @@ def test_each_fault_is_named(cluster):
     assert report.exit_code == 1
 
 
+@pytest.mark.costly
 def test_what_a_role_may_not_read_is_not_checked(cluster, capsys):
     assert run(["eks", "status", str(cluster.specs), "--env", "nonprod", "--context", "ci", "--json"]) == 3
     data = json.loads(capsys.readouterr().out)["data"]

@@ -75,6 +75,7 @@ def check_rules(name, texts):
     return [*findings, *check_by_rules(rendered, TODAY)]
 
 
+@pytest.mark.known_harm
 @pytest.mark.parametrize("name", ["nonprod", "prod"])
 def test_the_template_has_nothing_that_changes_a_vpc(files, name):
     template = read_template(files, name)
@@ -87,6 +88,7 @@ def test_the_template_has_nothing_that_changes_a_vpc(files, name):
     assert not any("VPCs" in zone for zone in find_resources(template, "Route53::HostedZone").values())
 
 
+@pytest.mark.costly
 @pytest.mark.timeout(600)
 def test_both_stacks_are_created_and_leave_the_vpc_as_it_was(tmp_path, monkeypatch):
     use_credentials(monkeypatch, ACCOUNT)
@@ -110,6 +112,7 @@ def test_both_stacks_are_created_and_leave_the_vpc_as_it_was(tmp_path, monkeypat
             assert nodes["subnets"] == list_ids(network["subnets"]["nodes"])
 
 
+@pytest.mark.costly
 @pytest.mark.timeout(600)
 def test_cfn_lint_and_all_checks_pass(files):
     result = check_environments([Files(Path(name), name, texts) for name, texts in files.items()], Options(TODAY))

@@ -130,6 +130,7 @@ def test_only_what_exists_and_is_retained_stays(created, listed):
     assert any("DNS records in prod.sightline.example" in item for item in items)
 
 
+@pytest.mark.known_harm
 @pytest.mark.slow
 @pytest.mark.parametrize("stack", [deployed("prod"), Stack(left=(("AWS::Logs::LogGroup", "/aws/eks/prod/cluster"),))])
 def test_nothing_changes_in_another_account_cluster_or_vault(stack, tmp_path):

@@ -49,6 +49,7 @@ def test_an_ordinary_step(before, after):
     assert check(before, after) == []
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_both_commands_report_it_at_the_field(tmp_path, monkeypatch, capsys):
     old = (RENDERED / "prod/aws/template.json").read_text().replace('"1.36"', '"1.34"')

@@ -130,6 +130,7 @@ def test_what_is_added_by_hand_is_still_found(files):
         assert words in messages
 
 
+@pytest.mark.costly
 def test_cfn_lint_finds_nothing(files, tmp_path):
     (tmp_path / "template.json").write_text(files["nonprod/aws/template.json"])
     done = run_tool([find_tool("cfn-lint"), "--region=eu-central-1", "--template=template.json"], tmp_path)

@@ -22,6 +22,7 @@ def commit(repository, tag):
         subprocess.run([*git, *words], check=True)
 
 
+@pytest.mark.costly
 def test_from_a_secret_to_a_release(tmp_path, monkeypatch, capsys):
     billing = tmp_path / "billing"
     ingress = INGRESS.replace("nonprod", "prod")

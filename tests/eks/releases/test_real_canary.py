@@ -53,6 +53,7 @@ def patch_status(kubectl, persona, name, patch):
     return act_as(kubectl, persona, "patch", "rollout", name, "--subresource=status", "--type=merge", "-p", patch)
 
 
+@pytest.mark.costly
 def test_the_personas_see_and_abort_a_rollout(production, tmp_path):
     """Argo Rollouts' kinds have no schemas here; the tests below have the real ones."""
     require("etcd", "kube-apiserver", "kubectl")

@@ -140,6 +140,7 @@ MIGRATION = applied("migration", "billing:9", kind="Job")
 SETTINGS = applied("settings", kind="ConfigMap")
 
 
+@pytest.mark.costly_except("tag and digest")
 @table(
     ("resources", "fields", "expected"),
     {
@@ -192,6 +193,7 @@ def test_the_commit_is_that_of_the_source_in_git_and_the_author_stays_text(hub):
     assert report["custom_tags"] == ['author:a"b {{ c }}']
 
 
+@pytest.mark.costly
 def test_a_sync_is_reported_once_and_a_rollback_again(hub):
     before = hub.count_deliveries("true")
     for version, ago_s in (("1", 300), ("2", 200), ("1", 100)):
@@ -248,6 +250,7 @@ def test_a_wrong_key_raises_the_counter_that_the_monitor_reads(hub):
     sync_until(hub, hub.list_reports)
 
 
+@pytest.mark.costly
 def test_the_patch_for_an_argo_cd_elsewhere_reports_only_its_fleet(hub, tmp_path):
     env = fleet_of(copy_external_specs(tmp_path)).environments[0]
     patch = component(env, NAME).files[PATCH]

@@ -88,6 +88,7 @@ def test_another_trail_cannot_write():
     assert not is_allowed(TRAIL, "Put", "AWSLogs/111111111111/log", OWN_TRAIL.replace("1111", "2222"))
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_without_the_key_nothing_is_rendered_and_with_it_no_resource_changes(tmp_path):
     for env in fleet_of(copy_specs(tmp_path, **{name: {"secops": None} for name in ENVIRONMENTS})).environments:

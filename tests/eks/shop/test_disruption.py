@@ -41,6 +41,7 @@ def test_the_stores_stay_off_spot_instances(name, kept):
     assert {patch["metadata"]["name"] for patch in patches if "'NotIn', 'values': ['spot']" in str(patch)} == kept
 
 
+@pytest.mark.known_harm
 @pytest.mark.real_servers
 def test_the_runbook_pauses_evictions_and_ends_only_its_own_pause(tmp_path):
     require("etcd", "kube-apiserver", "kube-controller-manager", "kubectl")

@@ -43,6 +43,7 @@ def test_the_default_ports():
     assert list(map(find_port, addresses)) == [22, 22, 80, 443, 443, 443]
 
 
+@pytest.mark.known_harm
 @pytest.mark.slow
 def test_each_port_is_open_for_those_who_need_it(tmp_path):
     rules = [{"name": "ours", "images": ["apps.acme.com:5002/*"], "signers": ["release"]}]
@@ -68,6 +69,7 @@ def test_invalid_ports_and_ranges_in_the_table_of_versions(tmp_path):
     ]
 
 
+@pytest.mark.known_harm
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("field", "value", "text"),

@@ -15,7 +15,7 @@ from tests.support.servers.program import need
 from tests.support.servers.vault_cluster import VaultCluster
 from tests.vault.one_node import one_node
 
-pytestmark = [pytest.mark.long, pytest.mark.real_servers, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.real_servers, pytest.mark.timeout(600)]
 MOUNT = "sightline-nonprod"
 THEIR_POLICY = {"policy": 'path "secret/data/theirs" { capabilities = ["read"] }'}
 THEIR_ROLE = {"role_type": "jwt", "user_claim": "sub", "bound_subject": "theirs"}
@@ -97,6 +97,7 @@ def owner(server, tmp_path):
             server.ask("DELETE", f"sys/policies/acl/{name}").expect()
 
 
+@pytest.mark.costly
 @pytest.mark.parametrize("shell", ["/bin/sh", "/bin/bash"])
 def test_apply_adds_what_was_planned_once_and_keeps_the_rest(owner, shell):
     options = {"shell": shell, "roles": [BILLING_ROLE | {"policies": ["billing"], "service_accounts": ["b", "a"]}]}
@@ -112,6 +113,7 @@ def test_apply_adds_what_was_planned_once_and_keeps_the_rest(owner, shell):
     assert owner.expect("apply", **options).endswith("changes made: 0\n")
 
 
+@pytest.mark.known_harm
 @pytest.mark.parametrize(
     ("existing", "changes", "message"),
     [
@@ -135,6 +137,7 @@ def test_a_conflict_stops_it_before_any_change(owner, existing, changes, message
     assert owner.read_state() == before
 
 
+@pytest.mark.costly
 def test_what_it_may_not_read_is_not_overwritten(owner):
     """Neither a role nor a policy of the owner's."""
     owner.expect("apply", applications=[])
@@ -149,6 +152,7 @@ def test_what_it_may_not_read_is_not_overwritten(owner):
         assert owner.read_state() == before
 
 
+@pytest.mark.costly
 def test_an_update_shows_the_old_value_and_keeps_the_owners_restriction(owner):
     owner.expect("apply")
     path = f"auth/{MOUNT}/role/billing"
@@ -159,6 +163,7 @@ def test_an_update_shows_the_old_value_and_keeps_the_owners_restriction(owner):
     assert owner.read(path) == before | {"bound_claims": {"sub": ["system:serviceaccount:billing:api"]}}
 
 
+@pytest.mark.costly
 def test_only_prune_deletes_and_only_what_is_ours(owner):
     owner.expect("apply")
     owner.write(f"auth/{MOUNT}/role/theirs", THEIR_ROLE)
@@ -171,6 +176,7 @@ def test_only_prune_deletes_and_only_what_is_ours(owner):
     assert deleted == {f"auth/{MOUNT}/role/billing", f"sys/policies/acl/{MOUNT}.billing"}
 
 
+@pytest.mark.costly
 def test_vault_follows_the_issuers_new_key(owner):
     owner.expect("apply")
     for key_id in ("first", "second"):
@@ -179,6 +185,7 @@ def test_vault_follows_the_issuers_new_key(owner):
         owner.log_in(token).expect()
 
 
+@pytest.mark.costly
 def test_a_vault_without_the_issuer_follows_a_copy_of_its_keys(owner):
     """The second run continues where the first has failed."""
     owner.keys.documents.clear()

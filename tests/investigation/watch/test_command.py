@@ -158,6 +158,7 @@ def test_the_deployment_of_the_guide_is_a_restricted_pod(tmp_path, capsys):
     assert run(["kube", "check", str(tmp_path)]) == 0, capsys.readouterr()
 
 
+@pytest.mark.costly
 @pytest.mark.parametrize("command", read_deployed_commands(), ids=["compose", "guide"])
 def test_the_deployed_commands_explain_a_page_of_a_backend_with_a_key(tmp_path, command):
     text = " ".join(command[3:]).replace("/data", str(tmp_path))

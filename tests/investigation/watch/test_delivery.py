@@ -161,6 +161,7 @@ class SlowChat(MockServer):
         super().__exit__(*error)
 
 
+@pytest.mark.known_harm
 @pytest.mark.parametrize("client", ["own", "apprise"])
 def test_a_chat_that_never_answers_gets_each_message_twice(client):
     outbox = [QueuedMessage(message(title=title)) for title in "ab"]
@@ -178,6 +179,7 @@ def test_a_chat_that_never_answers_gets_each_message_twice(client):
     assert (sorted(chat.got), outbox, sender.failing) == (["a", "a", "b", "b"], [], {"it"})
 
 
+@pytest.mark.known_harm
 def test_a_slow_chat_holds_up_neither_others_nor_polls_and_its_answer_is_awaited_at_a_stop(tmp_path):
     state, stop, polls = State(outbox=[QueuedMessage(message(title=title)) for title in "ab"]), threading.Event(), []
     watcher = SimpleNamespace(
@@ -205,6 +207,7 @@ def test_a_slow_chat_holds_up_neither_others_nor_polls_and_its_answer_is_awaited
     ]
 
 
+@pytest.mark.known_harm
 def test_the_test_message_needs_no_datadog_and_says_what_each_receiver_answered(chat, capsys, monkeypatch, tmp_path):
     monkeypatch.chdir(tmp_path)
     monkeypatch.setenv("SIGHTLINE_NOTIFY_URL", " ".join(chat.urls.values()))

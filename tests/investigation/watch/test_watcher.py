@@ -48,6 +48,7 @@ def message(backend):
     return next(message for message in poll(backend, "local") if message.cause.service == "bank")
 
 
+@pytest.mark.costly
 @pytest.mark.parametrize("source", ["local", "datadog"])
 def test_two_faults_have_two_messages_without_tickets_parts_and_muted_monitors(backend, source):
     with Proxy(backend.addresses["api"]) as proxy:

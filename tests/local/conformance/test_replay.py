@@ -35,6 +35,7 @@ def held(tmp_path_factory: pytest.TempPathFactory) -> Held:
         store.close()
 
 
+@pytest.mark.costly
 def test_recorded_conversations_replay(held: Held) -> None:
     """Of the requests to the families kept as code 95 % get Datadog's status, keys, defaults and error texts."""
     _, outcomes = held

@@ -113,6 +113,7 @@ def test_a_failed_request_makes_nothing_dead_or_healthy(cli, proxy, *, closed, a
     assert not data["complete"]
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.parametrize("code", [2, 130])
 def test_it_goes_on_after_a_rate_limit_or_ctrl_c(cli, proxy, monkeypatch, code):

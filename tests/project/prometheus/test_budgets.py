@@ -169,6 +169,7 @@ def test_the_recorded_series_give_the_budget(shop, statuses, service):
     assert len(own) == (2 if service == "clusters" else 1)
 
 
+@pytest.mark.known_harm
 @pytest.mark.parametrize(
     ("service", "said"),
     [
@@ -235,6 +236,7 @@ def test_what_no_source_has_is_said(statuses, service, said):
     assert re.search(said, "\n".join(statuses.project[service]["warnings"])), statuses.project[service]
 
 
+@pytest.mark.known_harm
 def test_a_nan_of_sloth_is_left_out(shop, statuses):
     ((_, own),) = shop.server.query('slo:period_error_budget_remaining:ratio{sloth_service="sloth"}')
     assert str(own) == "nan"
@@ -260,6 +262,7 @@ def test_the_backtest_reads_the_projects_server(shop, capsys):
     assert [episode["severity"] for episode in slo["episodes"]].count("page") == 2
 
 
+@pytest.mark.costly
 def test_with_several_environments_an_upgrade_leaves_a_gap(prometheus_major, tmp_path, capsys):
     """The earlier series may be those of any environment, so the rules leave them out, and the counters step in."""
     now = int(time.time())

@@ -6,6 +6,7 @@ import subprocess
 import time
 from contextlib import contextmanager
 
+import pytest
 import yaml
 
 from tests.support.paths import SIGHTLINE
@@ -102,6 +103,7 @@ def ask_gate(folder, environment):
     return done.returncode, {verdict["rule"] for verdict in json.loads(done.stdout)["data"]["verdicts"]}
 
 
+@pytest.mark.known_harm
 def test_an_outage_in_one_of_three_environments_pages_once_and_freezes_only_that_one(tmp_path, prometheus_major):
     """All three are in one server, whose external label `env` stays on the page. `dev` has 30 % of its budget left."""
     failures = {"dev": 0.007, "staging": 0, "prod": 0}
@@ -144,6 +146,7 @@ def add_pending_alert(history, rule_file, name, **labels):
     return f"ALERTS_FOR_STATE{{{pairs}}} {now - 600} {now - 60}\n{history}"
 
 
+@pytest.mark.known_harm
 def test_each_service_and_each_small_cluster_gets_its_page(tmp_path, prometheus_major):
     """All alerts have the default name. Beside a large healthy cluster, one small one fails and one falls silent."""
     write_spec(tmp_path, "pay")

@@ -41,6 +41,8 @@ def assert_lines(lines, *patterns):
         assert re.search(pattern, line), lines
 
 
+@pytest.mark.known_harm
+@pytest.mark.costly_except("prometheus2-reload")
 @pytest.mark.parametrize("apply", ["reload", "restart"])
 def test_an_edited_label_keeps_the_page_and_the_freeze(prometheus_major, tmp_path, apply):
     """After a restart, the series with the old label stay beside the new ones."""
@@ -61,6 +63,7 @@ def test_an_edited_label_keeps_the_page_and_the_freeze(prometheus_major, tmp_pat
         assert call(tmp_path, "slo gate --policy gate.yaml") == 1
 
 
+@pytest.mark.costly
 def test_an_edited_query_keeps_the_failures_of_the_first_minutes(prometheus_major, tmp_path, capsys):
     """The new query finds only good requests, and the rules have recorded too little to cover one step."""
     compile_rules(tmp_path, {"billing": write_spec("billing")})
@@ -79,6 +82,7 @@ def test_an_edited_query_keeps_the_failures_of_the_first_minutes(prometheus_majo
         assert "count less than its rules have recorded" in capsys.readouterr().err
 
 
+@pytest.mark.costly
 def test_doctor_follows_the_rules(prometheus_major, tmp_path, capsys):
     """From none, through those of the last release and both, to current, edited and failing ones."""
     (tmp_path / "rules/old").mkdir(parents=True)
@@ -109,6 +113,7 @@ def test_doctor_follows_the_rules(prometheus_major, tmp_path, capsys):
         check(r"failed: .* \d+ of its 29 rules fail, such as slo:sli_total:rate5m: found duplicate series")
 
 
+@pytest.mark.costly
 def test_doctor_knows_every_kind_of_rule_as_the_server_prints_it(prometheus_major, tmp_path, capsys):
     """The stored spec has every field. The server sorts matchers, and spells numbers and durations in its own way."""
     odd = write_spec("odd", "note: 'a \"b\" {{ c', team: é").replace(
@@ -138,6 +143,7 @@ EDITS = {
 }
 
 
+@pytest.mark.known_harm
 def test_doctor_finds_queries_without_data(prometheus_major, tmp_path, capsys):
     spec = write_spec("billing")
     specs = {name: spec.replace(*edit).replace("service: billing", f"service: {name}") for name, edit in EDITS.items()}
@@ -173,6 +179,7 @@ def test_doctor_looks_behind_the_fallback_of_a_ratio(prometheus_major, tmp_path,
         assert_lines(examine(tmp_path, capsys, "data"), said)
 
 
+@pytest.mark.costly
 def test_figures_that_cannot_be_right_are_named(prometheus_major, tmp_path, capsys):
     """One query divides by 0. In the other, the failures keep a label that the total lacks."""
     ratio = "sum(rate(requests_total[{{.window}}])) / (sum(rate(requests_total[{{.window}}])) * 0)"
@@ -191,6 +198,7 @@ def test_figures_that_cannot_be_right_are_named(prometheus_major, tmp_path, caps
         assert "billing-availability in prod: it has failures whose labels match no total" in said
 
 
+@pytest.mark.costly
 @pytest.mark.parametrize("lost", ["slo:sli_error:ratio_rate", "slo:sli_"])
 def test_rules_that_record_nothing_while_events_flow_freeze_the_gate(prometheus_major, tmp_path, capsys, lost):
     """No alert can fire, so even a rule on alerts applies."""
@@ -213,6 +221,7 @@ def count_requests(server):
     return sum(map(int, counts))
 
 
+@pytest.mark.costly
 @pytest.mark.timeout(300)
 def test_a_thousand_slos_take_few_requests(prometheus_major, tmp_path):
     """The worst case: no SLO has recorded anything yet, so that each needs every kind of query."""

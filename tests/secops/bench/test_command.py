@@ -14,6 +14,7 @@ def run(*words):
     return CliRunner().invoke(command, list(map(str, words)), catch_exceptions=False).stdout
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_generated_logs_are_scored(tmp_path):
     """`logs` reads what `generate` writes, and finds what `company` finds with the same seed."""
@@ -24,6 +25,7 @@ def test_generated_logs_are_scored(tmp_path):
     assert read["total"]["found"] == direct["scenarios"]["normal"]["total"]["found"] > 0
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_scenarios():
     """Several runs, in processes of their own, give a column for each scenario."""
@@ -39,6 +41,7 @@ def test_scenarios():
     assert [" of 1" in cell for cell in rows["slow poisoning found"]] == [False, True]
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_all_detectors(tmp_path):
     """The table has seven detectors with both labels, and by default judges the first half."""
@@ -50,6 +53,7 @@ def test_all_detectors(tmp_path):
     assert all(row["quality"].keys() == {"given", "corrected"} for row in data["rows"])
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.parametrize(("former", "name"), [("unseen", "development-2"), ("held-out", "development-3")])
 def test_a_former_name_of_a_set_writes_the_same_attacks(tmp_path, former, name):
@@ -61,6 +65,7 @@ def test_a_former_name_of_a_set_writes_the_same_attacks(tmp_path, former, name):
     assert (name in usage, former in usage) == (True, False)
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_the_json_repeats_a_former_name_of_a_set():
     """Scripts that read it find the name that they gave."""

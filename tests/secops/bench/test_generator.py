@@ -85,6 +85,7 @@ def test_truth(small):
     assert attacks[0].time > events[0].time + Settings().shadow_s
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_files_give_the_same_events(small, tmp_path):
     """The raw files are read back as the same events. Only a harmless sign-in gets its ID from the reader."""
@@ -145,6 +146,7 @@ def test_own_parameters_reach_the_record():
     assert (in_cluster["level"], in_cluster["requestObject"]) == ("Request", {"spec": {"priority": 1}})
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("episodes", "seed"),

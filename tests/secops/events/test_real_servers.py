@@ -22,6 +22,7 @@ def read(path):
     return Run(path, clock=lambda: path.stat().st_mtime)
 
 
+@pytest.mark.costly
 @pytest.mark.skipif(bool(NO_KUBERNETES), reason=NO_KUBERNETES)
 def test_the_log_of_an_api_server(tmp_path):
     """Each request is one event. A client can neither hide behind an audit ID nor choose its address."""
@@ -66,6 +67,7 @@ def test_the_log_of_an_api_server(tmp_path):
     assert {event.kind for event in run.events if event.actor == "system:apiserver"} == {"service"}
 
 
+@pytest.mark.costly
 @pytest.mark.skipif(bool(NO_VAULT), reason=NO_VAULT)
 def test_the_log_of_vault_and_its_scrubbed_form(tmp_path):
     """A token that a person creates stays theirs, whatever they call it. The last request has no response."""

@@ -50,6 +50,7 @@ COMMANDS = {
 }
 
 
+@pytest.mark.costly
 def test_commands_have_their_marks(tmp_path):
     """Patches of each kind, and the defaults that clients and the server fill in, are understood."""
     log, policy = tmp_path / "audit.log", tmp_path / "policy.json"

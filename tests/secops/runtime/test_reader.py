@@ -154,6 +154,7 @@ def test_a_stored_state_goes_on(capsys, tmp_path, cores):
     check_it_goes_on(capsys, unpack("v1", tmp_path))
 
 
+@pytest.mark.costly
 def test_s3_is_read_with_the_settings_of_the_environment(capsys, tmp_path, monkeypatch, cores, moto):
     """A second run reads only the new object."""
     cores(2)
@@ -229,6 +230,7 @@ def test_the_second_process_never_holds_the_lock(tmp_path):
         assert RemoteStream(process, OpenRequest([], follow=False, since=None, saved=None), print).counts.read == 0
 
 
+@pytest.mark.costly
 @pytest.mark.parametrize("number", [signal.SIGINT, signal.SIGTERM])
 def test_watch_saves_and_ends_when_both_processes_get_a_signal(capsys, tmp_path, number):
     """So do a terminal and systemd."""

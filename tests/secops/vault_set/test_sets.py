@@ -47,6 +47,7 @@ def check_set(folder, module):
         assert marks >= set(scenario.marks), scenario.name
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.parametrize("module", list_modules())
 def test_published_set(module):

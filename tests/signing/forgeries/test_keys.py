@@ -190,6 +190,7 @@ FILES = [
 # fmt: on
 
 
+@pytest.mark.known_harm
 @pytest.mark.slow
 @pytest.mark.parametrize("forgery", [*SIGNERS, *ARTIFACTS, *BUNDLES, *KINDS, *LEGACY, *FILES], ids=str)
 def test_a_forgery_is_refused_and_its_control_is_not(forgery, scene):

@@ -24,6 +24,7 @@ def account(template):
         yield made
 
 
+@pytest.mark.costly
 def test_cfn_lint_has_no_finding(template):
     """And two generations need no bucket for the template."""
     from cfnlint import api
@@ -32,6 +33,7 @@ def test_cfn_lint_has_no_finding(template):
     assert len(template) < 51_200
 
 
+@pytest.mark.costly
 def test_each_key_signs_only_for_its_owner(account):
     """Not even administrators can sign a certificate or a timestamp, and the publisher cannot change the trust."""
     kms = account.client("kms", REGION)

@@ -101,6 +101,7 @@ def test_bad_input_is_refused_before_the_build(tmp_path, arguments, message):
     assert (done.returncode, message in done.stderr, len(list(tmp_path.iterdir()))) == (2, True, 1)
 
 
+@pytest.mark.costly
 @pytest.mark.real_servers
 @pytest.mark.skipif(not (ROOT / ".git").exists(), reason="needs a checkout of git")
 def test_each_platform_gets_an_sbom_that_is_attested(tmp_path, monkeypatch):

@@ -101,6 +101,7 @@ FORGERIES = {
 }
 
 
+@pytest.mark.known_harm
 @pytest.mark.slow
 @pytest.mark.parametrize("name", FORGERIES)
 def test_a_forgery_is_refused_with_its_reason(publisher, capsys, name):

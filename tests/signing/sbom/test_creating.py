@@ -123,6 +123,7 @@ def test_a_missing_syft_is_named(tmp_path, monkeypatch, capsys):
     assert "conda install -c conda-forge syft" in capsys.readouterr().err
 
 
+@pytest.mark.costly
 @pytest.mark.real_servers
 def test_an_image_is_read_from_a_registry_a_layout_and_an_archive(registry, tmp_path, monkeypatch, capsys):
     """All have the package and no path of the machine, and a second run gives the same bytes."""
@@ -140,6 +141,7 @@ def test_an_image_is_read_from_a_registry_a_layout_and_an_archive(registry, tmp_
     assert all("pkg:deb/debian/libwidget@2.0-1" in output and str(tmp_path) not in output for output in outputs)
 
 
+@pytest.mark.costly
 @pytest.mark.real_servers
 @pytest.mark.parametrize("form", ["registry", "layout"])
 def test_an_index_is_described_by_platform(registry, tmp_path, monkeypatch, capsys, form):

@@ -33,6 +33,7 @@ def sign_and_verify(user, image, public):
     call("cosign", "verify-blob", *name_key(public), "--bundle=a.txt.sigstore.json", "a.txt")
 
 
+@pytest.mark.costly
 def test_a_key_without_a_log_asks_nobody(user, registry):
     """With `sigstore: public`, nothing reaches the proxy that all requests to other machines would go through."""
     user.write_policy({"release": user.create_key("release")})
@@ -63,6 +64,7 @@ def test_a_key_without_a_log_asks_nobody(user, registry):
     )
 
 
+@pytest.mark.costly
 def test_skopeo_accepts_the_legacy_signature(user, registry):
     """By its default for `signedIdentity`: the signed tag and the digest pass, and another tag does not."""
     require("skopeo")
@@ -105,6 +107,7 @@ def test_a_key_with_a_log_gets_an_entry_and_a_timestamp(user, sigstore, trust, r
     )
 
 
+@pytest.mark.known_harm
 def test_no_bundle_of_another_signer_is_replaced(user):
     """A signer replaces its own and a stale one; that of a colleague or a stranger stays."""
     signers = {name: user.create_key(name) for name in ("one", "two")}
@@ -124,6 +127,7 @@ def test_no_bundle_of_another_signer_is_replaced(user):
     user.run("verify", "blob", "a.txt")
 
 
+@pytest.mark.costly
 @pytest.mark.parametrize("program", ["cosign-2.5", "cosign-2.6"])
 def test_what_cosign_2_signs_by_a_key_verifies_here(user, registry, program):
     """The `.sig` of an image, and the bundle of a file."""
@@ -135,6 +139,7 @@ def test_what_cosign_2_signs_by_a_key_verifies_here(user, registry, program):
     user.run("verify", "blob", "a.txt")
 
 
+@pytest.mark.costly
 def test_a_key_in_kms_needs_three_actions(user, registry, kms_key, faulty_kms):
     """Signing calls nothing else; a denial and a disabled key each get their next step."""
     user.run("signing", "key", kms_key, "-o", "kms.pub")
@@ -147,6 +152,7 @@ def test_a_key_in_kms_needs_three_actions(user, registry, kms_key, faulty_kms):
     user.run("verify", "blob", "a.txt")
 
 
+@pytest.mark.costly
 def test_a_key_in_vault_signs_before_and_after_its_rotation(user, registry, vault, transit_key):
     """The rotated key is refused until the policy has its public key; what the old version signed still verifies."""
     user.run("signing", "key", transit_key, "-o", "v1.pub")
@@ -193,6 +199,7 @@ def test_other_kinds_of_transit_keys_sign_or_get_a_next_step(user, registry, vau
         assert "use ECDSA P-256" in user.run("sign", "image", registry.push("sign/kinds"), code=2).err
 
 
+@pytest.mark.costly
 def test_a_terminal_is_asked_for_the_password_once(user):
     """It is not echoed, and serves for all files."""
     user.write_policy({"release": user.create_key("release")})

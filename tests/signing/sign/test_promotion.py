@@ -97,6 +97,7 @@ def run(*command):
     return subprocess.run(command, env=environment, capture_output=True, text=True, check=False)
 
 
+@pytest.mark.costly_except("tag-api")
 @pytest.mark.parametrize("source_listing", ["tag", "api"])
 @pytest.mark.parametrize("target_listing", ["tag", "api"])
 def test_an_index_is_promoted_with_all_its_evidence(user, start_registry, source_listing, target_listing):

@@ -95,6 +95,7 @@ def test_the_engine_equals_the_evaluator_on_varied_days(day: int, more: str) -> 
     assert_same_alerts(slo(objective=99.5, windows=WINDOWS, more=more), history(*varied(400, day)))
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.parametrize("day", [9, 18])
 def test_the_engine_evaluates_as_often_as_datadog(day: int) -> None:

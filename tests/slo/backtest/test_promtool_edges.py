@@ -13,7 +13,7 @@ from sightline_slo.model import Backend
 from sightline_slo.testing import promtool
 from sightline_slo.testing.promtool_series import derive_series
 from tests.slo.builders import APART, SPLIT, WINDOWS, history, slo, varied
-from tests.slo.status.prometheus import program
+from tests.slo.status.prometheus import find_promtool
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -51,7 +51,7 @@ def whole(made: Slo, name: str, fires: NDArray[np.bool_]) -> list[dict[str, Any]
 @pytest.mark.parametrize("kind", KINDS)
 def test_every_minute_of_24_varied_series_is_as_promtool_has_it(kind: str, tmp_path: Path) -> None:
     """Each stretch of firing and of quiet, for each pair of windows, of steady, sparse, broken and uneven traffic."""
-    tool = program("promtool")
+    tool = find_promtool()
     queries, good, more = KINDS[kind]
     made = slo(windows=WINDOWS, prometheus=queries, good=good, more=more)
     series = derive_series(made.sli[Backend.PROMETHEUS])

@@ -16,7 +16,7 @@ from sightline_slo.model import Backend, Severity
 from sightline_slo.testing import promtool
 from sightline_slo.testing.promtool_series import derive_series
 from tests.slo.builders import APART, history, slo
-from tests.slo.status.prometheus import program
+from tests.slo.status.prometheus import find_promtool
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -101,11 +101,12 @@ def test_an_event_weighted_budget_is_within_a_thousandth_of_the_truth_and_a_mean
     assert averaged / truth > 2, "a mean of ratios would be as good on this load"
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.timeout(300)
 def test_promtool_has_the_event_weighted_budget_within_a_thousandth_of_the_truth(tmp_path: Path) -> None:
     """The recorded period error of two days of ten to one, and the averaged one beside it, twice too high."""
-    tool = program("promtool")
+    tool = find_promtool()
     # Rates overlap: without quiet minutes at both ends, two days' edges would weigh what thirty days' never do.
     bad, total = (np.pad(each, 10) for each in diurnal(2))
     truth = bad.sum() / total.sum()

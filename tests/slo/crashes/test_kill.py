@@ -51,6 +51,7 @@ def visible(out: Path) -> dict[str, bytes]:
     return {name: each for name, each in contents(out).items() if not name.startswith(".")}
 
 
+@pytest.mark.costly_except("prometheus", "terraform")
 @pytest.mark.slow
 @pytest.mark.parametrize("backend", list(FORMATS))
 def test_killed_at_any_point_the_outputs_are_whole_and_the_next_run_recovers(backend: str, tmp_path: Path) -> None:

@@ -13,7 +13,7 @@ from sightline_slo.backends.prometheus.maintenance import active_expression
 from sightline_slo.backends.prometheus.rules import groups
 from sightline_slo.testing import promtool
 from tests.slo.native.texts import compiled, slo
-from tests.slo.status.prometheus import program
+from tests.slo.status.prometheus import find_promtool
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -31,7 +31,7 @@ def one(value: float) -> list[dict[str, Any]]:
 
 def hold(folder: Path, text: str, series: dict[str, str], checks: list[tuple[str, str, list[dict[str, Any]]]]) -> None:
     """Compare the results of expressions at some times with promtool."""
-    tool = program("promtool")
+    tool = find_promtool()
     answer = compiled(text)
     assert not answer.broken, answer.findings
     test = {
@@ -109,6 +109,7 @@ def test_time_slices_without_data_are_good(tmp_path: Path) -> None:
     )
 
 
+@pytest.mark.costly
 @pytest.mark.real_servers
 def test_errors_during_maintenance_are_ignored(tmp_path: Path) -> None:
     """No alert fires, and no budget is used."""
@@ -139,7 +140,7 @@ def test_errors_during_maintenance_are_ignored(tmp_path: Path) -> None:
 )  # fmt: skip
 def test_maintenance_in_promql_equals_dateutil(start: str, rrule: str | None, tmp_path: Path) -> None:
     """Checked every half hour for three weeks, with the margin of the base window."""
-    tool = program("promtool")
+    tool = find_promtool()
     rule = f', rrule: "{rrule}"' if rrule else ""
     more = f'    maintenance: [{{start: "{start}", duration: 1h{rule}}}]\n'
     first = dt.datetime.fromisoformat(start).replace(tzinfo=dt.UTC)

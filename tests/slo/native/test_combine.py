@@ -69,6 +69,7 @@ STEPS = st.lists(st.tuples(COUNTS, st.sampled_from([1, 4, 20, 70, 130])), min_si
 PAIRS = st.sampled_from(["", write_windows(("fast", "1h", "5m"), ("medium", "6h", "2h"))])
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @settings(max_examples=20)
 @given(STEPS, st.sampled_from(GUARDS), PAIRS)

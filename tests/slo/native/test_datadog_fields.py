@@ -77,6 +77,7 @@ def test_other_outputs_say_what_they_leave_out(output):
     assert any("does not support `warning`" in finding.message for finding in compiled.findings)
 
 
+@pytest.mark.known_harm
 @pytest.mark.slow
 @pytest.mark.parametrize("priority", [2, None])
 def test_adoption_changes_only_the_mark_and_tags(backend, caller, tmp_path, capsys, priority):

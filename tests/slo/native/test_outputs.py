@@ -17,7 +17,7 @@ from sightline_slo.compiler import compile_specs
 from sightline_slo.files.specs import read
 from tests.slo.native.texts import FULL, compiled, slo
 from tests.slo.specs import SHOP
-from tests.slo.status.prometheus import program
+from tests.slo.status.prometheus import find_promtool
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -59,7 +59,7 @@ def test_every_rule_is_valid(name: str) -> None:
 @pytest.mark.real_servers
 def test_promtool_loads_all_rules(tmp_path: Path) -> None:
     """It also rejects duplicate rules."""
-    tool = program("promtool")
+    tool = find_promtool()
     specs = (*compile_specs(read([str(SHOP)])).specs, *compiled(PROMETHEUS).specs)
     for name, text in output("prometheus").files(specs):
         (tmp_path / name).write_text(text)

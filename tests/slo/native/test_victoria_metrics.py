@@ -77,6 +77,7 @@ def query_by_slo(url, expression):
     return {series["metric"]["slo"]: float(series["value"][1]) for series in result}
 
 
+@pytest.mark.costly
 def test_the_rules_load_record_and_alert(tmp_path, capsys):
     require("victoria-metrics", "vmalert")
     (tmp_path / "pay.yaml").write_text(SPEC)

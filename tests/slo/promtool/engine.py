@@ -5,7 +5,7 @@ import subprocess
 from sightline_core.yaml_writer import dump
 from sightline_slo.backends.prometheus.files import RULES
 from sightline_slo.compiler import compile_specs
-from tests.slo.status.prometheus import program
+from tests.slo.status.prometheus import find_promtool
 
 LASTS_M = 100
 
@@ -22,7 +22,7 @@ def run(folder, rules, series, expected, *, lasts_m=LASTS_M):
 
     `series` are the increases a minute of counters, by their selectors.
     """
-    tool = program("promtool")
+    tool = find_promtool()
     (folder / "rules.yaml").write_text(rules)
     checks = [
         {

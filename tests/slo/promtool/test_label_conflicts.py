@@ -53,6 +53,7 @@ def slices(bad, total):
     return f"time_slice: {{prometheus: '({bad}) / ({total} > 0)', comparator: '<', threshold: 0.5, slice: 5m}}"
 
 
+@pytest.mark.costly_except("by ({})-events")
 @pytest.mark.parametrize("kind", [events, good_events, ratio, slices])
 @pytest.mark.parametrize("grouping", ["by ({})", "by (job, exported_{0}, {0})", "without (instance)"])
 def test_each_group_is_recorded_and_alerts(kind, grouping, tmp_path):

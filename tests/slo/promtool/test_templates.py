@@ -7,7 +7,7 @@ import subprocess
 import pytest
 
 from sightline_slo.promql.templates import escape_template, find_template_error
-from tests.slo.status.prometheus import program
+from tests.slo.status.prometheus import find_promtool
 
 GOOD = [
     "plain }} text",
@@ -85,7 +85,7 @@ TEXTS = ["{{", "{{{", "{{{{", "a {{x}} b", "}}", "{{`", '{{"', "{{- x -}}", "{",
 
 def refused(templates, folder):
     """Return the templates that promtool refuses."""
-    tool = program("promtool")
+    tool = find_promtool()
     rules = [
         {"alert": f"n{index}", "expr": "vector(1)", "annotations": {"text": template}}
         for index, template in enumerate(templates)
@@ -113,7 +113,7 @@ def test_the_samples_are_what_they_are_called():
 @pytest.mark.real_servers
 def test_escaped_text_is_shown_as_it_is(tmp_path):
     """Prometheus fills in the template."""
-    tool = program("promtool")
+    tool = find_promtool()
     texts = {f"text{index}": text for index, text in enumerate(TEXTS)}
     rule = {
         "alert": "a",

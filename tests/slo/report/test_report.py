@@ -119,6 +119,7 @@ def report(api, capsys):  # noqa: ARG001 - it sets DD_HOST
     return call
 
 
+@pytest.mark.costly
 def test_the_attainment_is_the_count_of_the_month_without_its_correction(report):
     """The correction begins and ends within hours, and the minutes next to the month have failures of their own."""
     seconds = [second for second in range(MONTH.start, MONTH.end, 1800) if second not in range(*CORRECTION)]
@@ -153,6 +154,7 @@ def test_missing_data_is_never_good(report):
     assert slos["queue-short"]["month"]["worst_periods"][1]["start"] == CORRECTION[1] - 1800
 
 
+@pytest.mark.costly
 def test_a_term_that_has_stopped_is_a_gap_and_rare_failures_are_not(report, planted):
     """The other term has data for the whole month."""
     stop = MONTH.start + 10 * DAY
@@ -252,6 +254,7 @@ def test_what_cannot_be_reported_is_said(report, options, code, words):
     assert words in report(*options, code=code).err
 
 
+@pytest.mark.costly
 @pytest.mark.browser
 def test_the_page_needs_nothing_and_fits(report, chromium, tmp_path):
     report("-o", str(tmp_path / "report.html"))

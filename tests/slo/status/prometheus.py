@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 import shutil
 from contextlib import contextmanager
 from typing import TYPE_CHECKING
@@ -10,6 +9,7 @@ from typing import TYPE_CHECKING
 import pytest
 
 from tests.support.servers.fixtures import require
+from tests.support.servers.program import find, missing
 from tests.support.servers.prometheus import PROGRAMS, Prometheus
 
 if TYPE_CHECKING:
@@ -17,13 +17,12 @@ if TYPE_CHECKING:
     from pathlib import Path
 
 
-def program(name: str) -> str:
-    """Find `prometheus` or `promtool`, or skip the test and say how to run it."""
-    variable = f"SIGHTLINE_{name.upper()}"
-    found = os.environ.get(variable) or shutil.which(name)
+def find_promtool() -> str:
+    """Return promtool 3, or else Debian's promtool 2, which is all that CI has. Skip the test if there is neither."""
+    found = find("promtool") or find("promtool-2") or shutil.which("promtool")
     if found is None:
-        pytest.skip(f"no {name}: {variable} is not set, and PATH has none")
-    return found
+        pytest.skip(missing("promtool-2"))
+    return str(found)
 
 
 @contextmanager

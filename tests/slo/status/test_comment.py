@@ -92,6 +92,7 @@ slos:
 """
 
 
+@pytest.mark.known_harm
 @pytest.mark.parametrize(
     ("text", "change", "shown"),
     [

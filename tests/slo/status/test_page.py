@@ -54,6 +54,7 @@ def test_a_chart_stays_on_its_canvas() -> None:
     assert chart(SloStatus("a", "a", "a", 30 * DAY, 99.0, State.OK), NOW) == ""
 
 
+@pytest.mark.costly
 @pytest.mark.browser
 @pytest.mark.parametrize(("scheme", "width"), [("light", 360), ("dark", 1200)])
 def test_the_page_is_accessible(scheme: str, width: int, chromium: Browser, tmp_path: Path) -> None:

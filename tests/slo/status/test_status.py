@@ -49,6 +49,7 @@ def asked(caller: Caller, capsys: pytest.CaptureFixture[str], *options: str) -> 
     return code, json.loads(capsys.readouterr().out)["data"]
 
 
+@pytest.mark.costly
 @pytest.mark.usefixtures("pushed")
 def test_statuses_match_the_counted_events(caller: Caller, capsys: pytest.CaptureFixture[str]) -> None:
     """SLI, budget, state and pace follow from the counts; the worst comes first; few requests serve all."""

@@ -15,7 +15,7 @@ from sightline_slo.testing import promtool
 from sightline_slo.testing.promtool_series import NoSeriesError, derive_series
 from tests.slo.builders import slo
 from tests.slo.specs import SHOP
-from tests.slo.status.prometheus import program
+from tests.slo.status.prometheus import find_promtool
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -82,7 +82,7 @@ def test_promtool_agrees_with_our_runner(
     test: str, tmp_path: Path, capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """The exported test passes where ours does, and fails where ours does."""
-    tool = program("promtool")
+    tool = find_promtool()
     monkeypatch.chdir(tmp_path)
     windows = "    windows: [{name: fast, severity: page, long: 1h, short: 5m, burn_rate: 14.4}]\n"
     made = slo(windows=windows, more=f"    tests:\n      - {test}\n")
@@ -111,7 +111,7 @@ def test_without_promtool_the_command_says_that_it_was_not_run(
 @pytest.mark.timeout(900)
 def test_promtool_agrees_on_the_shops_scenarios(tmp_path: Path) -> None:
     """Of each kind of SLO there the one with the fewest tests; `make test-promtool` takes them all."""
-    tool = program("promtool")
+    tool = find_promtool()
     slos = sorted(compile_specs(read([str(SHOP)])).slos, key=lambda each: -len(each.tests))
     kinds = {each.name.rpartition("-")[2]: each for each in slos}
     assert {"availability", "latency", "buying", "success", "time"} <= kinds.keys()

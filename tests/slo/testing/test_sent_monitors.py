@@ -77,6 +77,7 @@ def fire_monitors(slo, prefix):
 OUTAGE = {"name": "a", "traffic": "100/m", "errors": "50%x30m", "expect": {"page": "none"}}
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @seed(1)
 @settings(deadline=None, max_examples=40)

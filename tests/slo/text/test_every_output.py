@@ -11,7 +11,7 @@ from sightline_datadog.checks import check
 from sightline_slo.backends.output import output
 from sightline_slo.backends.terraform import escape_interpolation
 from sightline_slo.compiler import Options, compile_specs
-from tests.slo.status.prometheus import program
+from tests.slo.status.prometheus import find_promtool
 from tests.support.servers.fixtures import require
 from tests.support.servers.program import need
 
@@ -79,7 +79,7 @@ def test_datadog_terraform_and_openslo(field):
 @pytest.mark.slow
 def test_prometheus(tmp_path):
     """One text that is not accepted would cost the file."""
-    tool = program("promtool")
+    tool = find_promtool()
     files = []
     for field in FIELDS:
         for _, made in accepted(field, "prometheus"):

@@ -26,6 +26,7 @@ def pod(**security: object) -> dict[str, Any]:
     return {"metadata": {"name": "one"}, "spec": {"serviceAccountName": "one", "containers": [container]}}
 
 
+@pytest.mark.costly
 def test_a_token_says_who_and_for_whom(kube_apiserver: KubeApiServer) -> None:
     """A bound token passes a review for its audience, and no other."""
     kube_apiserver.namespace("tokens")
@@ -67,6 +68,7 @@ def test_kubectl_sees_what_was_made(kube_apiserver: KubeApiServer, tmp_path: Pat
     assert told["serverVersion"]["gitVersion"] == told["clientVersion"]["gitVersion"]
 
 
+@pytest.mark.costly
 @pytest.mark.timeout(180)
 def test_controllers_give_a_namespace_its_account(tmp_path: Path) -> None:
     """With the controller manager the aggregated role `view` has rules, too."""

@@ -13,6 +13,7 @@ ALERT = "groups: [{name: a, rules: [{alert: Fast, expr: 'irate(requests_total[1m
 COLLISION = "groups: [{name: a, rules: [{record: same, expr: requests_total, labels: {code: any}}]}]"
 
 
+@pytest.mark.costly
 def test_scrapes_continue_the_history_and_an_alert_reaches_the_webhook(tmp_path, prometheus_major):
     require("alertmanager")
     good = 'requests_total{code="200"}'

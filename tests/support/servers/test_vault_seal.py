@@ -45,6 +45,7 @@ def _repaired(lone: tuple[VaultCluster, FaultyKms]) -> Iterator[None]:
         cluster.start()
 
 
+@pytest.mark.costly
 @pytest.mark.parametrize("fault", [each for each in Fault if each is not Fault.NONE])
 def test_a_broken_kms_stops_no_running_server_but_keeps_a_restarted_one_out(
     lone: tuple[VaultCluster, FaultyKms], fault: Fault

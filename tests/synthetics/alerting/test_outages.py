@@ -173,6 +173,7 @@ def test_an_outage_and_its_end_page_once(simulate, runners: tuple[str, ...], fau
     assert (monitor, minute <= 7) == ("site.rooms.failing", True)
 
 
+@pytest.mark.known_harm
 @pytest.mark.parametrize("kind", ["journey", pytest.param("http", marks=pytest.mark.long)])
 def test_without_the_option_a_hanging_site_is_failing_and_never_blind(simulate, kind: str) -> None:
     pages = simulate(24, outage(3), 12, ALONE, kind=kind)
@@ -197,6 +198,7 @@ def on_and_off(runs: str) -> Site:
     return site
 
 
+@pytest.mark.costly
 @pytest.mark.parametrize(
     ("runs", "every_s"),
     [
@@ -234,6 +236,7 @@ def test_an_outage_that_takes_long_to_reach_all_journeys_is_one_outage(simulate)
     assert [page[1] for page in simulate(30, outage(3), 38)] == ["site.rooms.failing"]
 
 
+@pytest.mark.costly
 def test_one_location_does_not_page_for_the_site(simulate) -> None:
     policy = replace(COMBINED, locations=("eu", "us"))
     assert simulate(4, outage(3), 12, policy, runners=("eu", "us"), healthy=("us",)) == []
@@ -243,6 +246,7 @@ def test_a_location_without_a_runner_pages(simulate) -> None:
     assert simulate(2, outage(99), 4, replace(COMBINED, locations=("eu", "us"))) == [(0, "site.rooms.silent.us")]
 
 
+@pytest.mark.costly
 @pytest.mark.parametrize("fault", [(Cause.PASSED, float("inf")), (Cause.RUNNER_FAULT, 75.0)])
 @pytest.mark.parametrize("policy", [pytest.param(ALONE, marks=pytest.mark.long), COMBINED])
 def test_a_runner_that_is_stuck_or_gets_no_answers_is_blind(simulate, policy: Policy, fault) -> None:

@@ -95,6 +95,7 @@ def test_two_failures_out_of_three_page(pages: Callable[..., Pages], *, named: b
     assert pages(eu="PFPPFKKKFPFPPPPP", named=named) == [(11, "failing", "ALERT"), (13, "failing", "OK")]
 
 
+@pytest.mark.known_harm
 def test_a_lasting_share_of_flaky_runs_pages(pages: Callable[..., Pages]) -> None:
     assert pages(eu="PK" * 5 + "P" * 24) == [(10, "flaky", "ALERT"), (32, "flaky", "OK")]
 

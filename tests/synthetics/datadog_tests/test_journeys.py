@@ -195,6 +195,7 @@ def compiled(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Compilation]:
         yield Compilation(folder, site, done.returncode, done.stdout + done.stderr, read_tests(folder / "out"), reports)
 
 
+@pytest.mark.costly
 def test_the_compiled_locators_find_the_same_elements(compiled: Compilation, chromium: Any) -> None:
     """The site gets from the compiled test what it got from the journey, although its IDs have changed."""
     assert compiled.grade("form") == {"log in": "exact", "exact": "approximated", "approximated": "approximated"}
@@ -301,6 +302,7 @@ def test_a_journey_that_fails_or_would_check_nothing_is_not_written(compiled: Co
     assert "none of its checks" in compiled.reports["unchecked"]["error"]
 
 
+@pytest.mark.costly
 def test_compiling_again_gives_the_same(compiled: Compilation) -> None:
     """The site has made new IDs, a new ticket and a new cart."""
     done = run_compile(compiled.folder, compiled.site, "form", "python", "api", "--out", "again")

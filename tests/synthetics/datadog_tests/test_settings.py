@@ -119,6 +119,7 @@ def compile_all(folder: Any, target: str) -> tuple[dict[str, Any], dict[str, Any
     return tests, {report["name"]: report for report in json.loads(done.stdout)["data"]["tests"]}
 
 
+@pytest.mark.costly
 def test_a_download_behind_headers_and_a_password(compiled: Any, chromium: Any) -> None:
     test = compiled.tests["export"]
     assert (test["status"], [step["type"] for step in test["steps"]]) == ("live", ["click", "assertFileDownload"])
@@ -146,6 +147,7 @@ def test_a_multistep_test_sends_what_playwright_sent(compiled: Any) -> None:
     assert not passes(compiled.tests["requests"], **SECRETS)
 
 
+@pytest.mark.costly
 def test_what_only_pytest_does_is_never_exact(tmp_path: Any) -> None:
     (tmp_path / "conftest.py").write_text(CONFTEST)
     (tmp_path / "test_orders.py").write_text(SUITE)

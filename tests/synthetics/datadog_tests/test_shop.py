@@ -81,6 +81,7 @@ def report(shop: Shop) -> Any:
     return compile_shop(shop, "first")
 
 
+@pytest.mark.costly
 def test_all_pass_and_at_least_nine_steps_in_ten_compile(report: Any) -> None:
     assert {test["status"] for test in report["tests"]} == {"live"}
     journeys = [test for test in report["tests"] if test["type"] == "browser"]
@@ -90,6 +91,7 @@ def test_all_pass_and_at_least_nine_steps_in_ten_compile(report: Any) -> None:
     assert steps == {"exact": 15, "approximated": 7}
 
 
+@pytest.mark.costly
 @pytest.mark.usefixtures("report")
 def test_a_second_plan_is_empty_also_after_compiling_again(shop: Shop, local_backend: LocalBackend) -> None:
     environ = {"DD_HOST": local_backend.api, "DD_API_KEY": "local", "DD_APP_KEY": "local", "SIGHTLINE_PROJECT": "shop"}
@@ -107,6 +109,7 @@ def test_a_second_plan_is_empty_also_after_compiling_again(shop: Shop, local_bac
     assert datadog("plan", "second", "--no-cache") == 0
 
 
+@pytest.mark.costly
 @pytest.mark.usefixtures("report")
 def test_the_compiled_steps_do_what_the_journeys_do(shop: Shop, chromium: Any, fault: Callable[..., None]) -> None:
     """They place orders, and fail where the journeys do."""
@@ -120,6 +123,7 @@ def test_the_compiled_steps_do_what_the_journeys_do(shop: Shop, chromium: Any, f
         replay(tests["checkout"], chromium, impatient_at="pay: to have text")
 
 
+@pytest.mark.costly
 @pytest.mark.parametrize(
     ("service", "name", "settings", "expected"),
     [

@@ -85,6 +85,7 @@ def find_unreachable(results: list[RunResult], weather: Weather, limit_s: int, s
     }
 
 
+@pytest.mark.costly_except("24-outages0")
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("hours", "outages"), [(24, [(2, 7, 503), (10, 11, 429), (13, 16, 504), (20, 22, 403)]), (24, [(1, 22, 502)])]

@@ -61,6 +61,7 @@ def test_a_long_tmpdir_does_not_stop_the_browser(run_with):
     assert (result.cause, result.error) == (Cause.PASSED, None)
 
 
+@pytest.mark.costly
 @pytest.mark.browser
 @pytest.mark.parametrize("file", FILES)
 def test_a_browser_that_cannot_start_is_quoted_and_is_the_runner_s_fault(run_with, file):

@@ -57,6 +57,7 @@ FILES = {
 }
 
 
+@pytest.mark.known_harm
 @pytest.mark.slow
 def test_each_test_is_a_journey_or_is_named_with_the_reason(tmp_path, monkeypatch):
     monkeypatch.setenv("SHOP_PASSWORD", "planted")

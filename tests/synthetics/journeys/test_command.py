@@ -63,8 +63,8 @@ def test_several_journeys_with_junit_and_annotations(tmp_path, site):
     assert len(list((tmp_path / "evidence" / "search").iterdir())) == 2
 
 
+@pytest.mark.known_harm
 @pytest.mark.browser
-@pytest.mark.long
 def test_an_unwritable_folder_and_a_broken_file_hide_no_outage(tmp_path, site):
     """The JSON of one run has the released fields."""
     site.faults["/search"] = answering(500)
@@ -99,6 +99,7 @@ def test_a_signal_leaves_no_browser(tmp_path, site, number, code):
     assert [member for member in alive if member.status() != psutil.STATUS_ZOMBIE] == []
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_without_a_browser_the_error_says_what_to_install(tmp_path):
     environ = {"PLAYWRIGHT_BROWSERS_PATH": str(tmp_path), "PATH": "", "SIGHTLINE_CHROMIUM": ""}
@@ -109,6 +110,7 @@ def test_without_a_browser_the_error_says_what_to_install(tmp_path):
     assert "playwright install" in errors
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_a_browser_without_its_libraries_is_an_error_that_says_what_to_install(tmp_path, site):
     """As Playwright's download is for a user who cannot install system packages."""

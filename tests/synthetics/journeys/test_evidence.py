@@ -106,6 +106,7 @@ def test_a_secret_on_the_page_is_covered_in_the_screenshot(run, site):
     assert pictures[0] == pictures[1] != pictures[2]
 
 
+@pytest.mark.costly
 @pytest.mark.browser
 def test_playwrights_viewer_opens_the_redacted_trace(run, site, chromium, tmp_path):
     site.faults["/search"] = answering(500, PAGES["/search"].replace("Results", "Sorry"))
@@ -120,6 +121,7 @@ def test_playwrights_viewer_opens_the_redacted_trace(run, site, chromium, tmp_pa
         assert REDACTED in page.inner_text("body")
 
 
+@pytest.mark.costly
 @pytest.mark.browser
 @pytest.mark.slow
 def test_a_page_that_never_arrives_has_evidence(run, site):

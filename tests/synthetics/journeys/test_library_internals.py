@@ -27,6 +27,7 @@ def it(page):
 """
 
 
+@pytest.mark.costly
 @pytest.mark.parametrize("name", ["skipping.evaluate_xfail_marks", "runner.runtestprotocol"])
 def test_a_suite_is_refused_with_the_version_and_what_to_do(tmp_path, monkeypatch, name):
     files = {
@@ -42,6 +43,7 @@ def test_a_suite_is_refused_with_the_version_and_what_to_do(tmp_path, monkeypatc
     assert not catalog.checks
 
 
+@pytest.mark.costly
 @pytest.mark.browser
 @pytest.mark.parametrize(("count", "code", "verdict"), [(1, 0, "passed"), (2, 1, "failed")])
 def test_soft_assertions_become_ordinary_ones(tmp_path, site, count, code, verdict):

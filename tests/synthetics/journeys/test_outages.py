@@ -17,7 +17,8 @@ def test_a_journey_can_do_without_its_second_try(run, site):
     assert (result.cause, result.tries) == (Cause.FAILED, 1)
 
 
-@pytest.mark.long
+@pytest.mark.costly_except("for (;;);-3")
+@pytest.mark.known_harm
 @pytest.mark.parametrize(
     ("script", "timeout_s"),
     [("for (;;);", 3), ("location.reload()", 3), ("for (const a = []; ; ) a.push(new Array(1e7).fill(1.5))", 60)],
@@ -28,6 +29,7 @@ def test_a_page_that_uses_up_the_browser_has_failed(run, site, script, timeout_s
     assert result.cause is Cause.FAILED, result.error
 
 
+@pytest.mark.known_harm
 def test_a_page_without_content_fails_with_its_status(run, site):
     site.faults["/"] = answering(204, "")
     result = run('page.goto("/")')
@@ -59,6 +61,7 @@ OF_THE_SCRIPT = [
 ]
 
 
+@pytest.mark.known_harm
 @pytest.mark.parametrize(
     ("code", "cause"),
     [

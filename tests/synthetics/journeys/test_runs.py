@@ -29,6 +29,7 @@ def test_a_passed_run_has_steps_and_no_evidence(run):
     assert (result.evidence, result.screenshot) == ({}, None)
 
 
+@pytest.mark.costly
 @slow
 def test_a_missing_element_is_named_after_two_tries(run):
     result = run('page.goto("/")\npage.get_by_role("button", name="Accept cookies").click(timeout=300)')
@@ -52,6 +53,7 @@ def test_an_expected_status_can_be_allowed(run):
     assert run('visit.allow_status(404)\npage.goto("/nowhere")').cause is Cause.PASSED
 
 
+@pytest.mark.costly
 @slow
 def test_a_run_that_passes_in_a_fresh_browser_is_flaky(run, site):
     site.faults["/search"] = once(answering(200, "<h1>Not yet</h1>"))
@@ -61,7 +63,7 @@ def test_a_run_that_passes_in_a_fresh_browser_is_flaky(run, site):
     assert {name.partition("/")[0] for name in result.evidence} == {"try-1"}
 
 
-@pytest.mark.long
+@pytest.mark.known_harm
 @slow
 def test_a_slow_site_uses_up_the_budget(run, site):
     """Many slow answers within one step are the site's fault, not a frozen browser."""

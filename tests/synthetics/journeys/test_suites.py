@@ -152,6 +152,7 @@ def test_a_suite_passes_again_and_again_and_its_files_stay(load, runner, site, t
     assert sum(path.is_file() for path in tmp_path.rglob("*")) == len(kept) + 3
 
 
+@pytest.mark.costly
 def test_a_session_fixture_is_made_again_before_a_retry(load, runner, site):
     home = load(MEMBER)["home"]
     assert runner.run(home).cause is Cause.PASSED
@@ -277,6 +278,7 @@ VISITS = {
 }
 
 
+@pytest.mark.known_harm
 def test_a_run_that_never_visited_the_target_has_no_answer(load, runner, site):
     """`connect` stands for a client whose answers the worker does not see, such as httpx. All share one worker."""
     site.faults["/to-target"] = answering(302, Location=site.url)
@@ -302,6 +304,7 @@ def test_it(page):
 """
 
 
+@pytest.mark.costly
 @pytest.mark.parametrize(
     ("lasting", "idle_s", "retry", "tracing", "traces"),
     [

@@ -27,6 +27,7 @@ TEAM = """
 """
 
 
+@pytest.mark.costly_except("FastHttpUser-self.client.get('/')")
 @pytest.mark.parametrize(
     ("client", "first"),
     [
@@ -51,6 +52,7 @@ def test_one_pause_counts_for_all_visits_that_were_due(desk: Desk, client: str, 
     assert run.data["visits"]["late"] >= run.data["visits"]["started"] - 1
 
 
+@pytest.mark.costly
 def test_a_first_request_gets_the_delay_but_not_the_think_time(desk: Desk) -> None:
     """The first visit blocks the process while the other user is free."""
     task = "gevent.sleep(0.01); gevent.monkey.get_original('time', 'sleep')(0.4); self.fire('first')"
@@ -65,6 +67,7 @@ def test_a_first_request_gets_the_delay_but_not_the_think_time(desk: Desk) -> No
     assert "waited for the load generator, not for the target" in run.data["notes"][1]
 
 
+@pytest.mark.costly
 def test_missed_visits_are_not_faster_than_those_that_were_made(desk: Desk) -> None:
     file = desk.write(TEAM.format(client="User", task="gevent.sleep(2); self.fire('a', 30_000)"))
     run = desk.run("-f", file, "--rate=50", "--users=1", "--for=1s")
@@ -72,6 +75,7 @@ def test_missed_visits_are_not_faster_than_those_that_were_made(desk: Desk) -> N
     assert run.data["requests"]["p50_ms"] >= 30_000
 
 
+@pytest.mark.costly
 def test_a_slow_start_does_not_shorten_a_run_of_plain_locust(desk: Desk) -> None:
     start = (
         "import sightline_synthetics.load.plugin; gevent.sleep(0.01); gevent.monkey.get_original('time', 'sleep')(3)"
@@ -83,6 +87,7 @@ def test_a_slow_start_does_not_shorten_a_run_of_plain_locust(desk: Desk) -> None
     assert run.data["seconds"] > 1
 
 
+@pytest.mark.costly
 def test_a_site_that_is_down_ends_a_long_run_on_all_workers(desk: Desk) -> None:
     file = desk.write(TEAM.format(client="HttpUser", task="self.client.get('/')"))
     with Target(lambda _: (503, {}, b"")) as target:
@@ -94,6 +99,7 @@ def test_a_site_that_is_down_ends_a_long_run_on_all_workers(desk: Desk) -> None:
     assert run.data["requests"]["failures"] == len(target.asked)
 
 
+@pytest.mark.costly
 def test_the_command_reads_slos_and_a_baseline(desk: Desk) -> None:
     options = ("-f", desk.write(TEAM.format(client="User", task="self.fire('a')")), "--visits=40")
     desk.run(*options, "--report=before").wait(0)

@@ -80,6 +80,7 @@ def test_a_scenario_on_two_processes_is_evaluated_by_exact_times(desk: Desk) -> 
     run.wait_until_gone()
 
 
+@pytest.mark.costly
 def test_plain_locust_has_the_shape_thresholds_and_headers(desk: Desk) -> None:
     """With both clients. A redirect takes no header to a third party, and no listener can pass a failed run."""
     file = desk.write("""
@@ -123,6 +124,7 @@ def test_plain_locust_has_the_shape_thresholds_and_headers(desk: Desk) -> None:
     ]
 
 
+@pytest.mark.costly
 @pytest.mark.parametrize(
     ("text", "option", "message"),
     [
@@ -141,6 +143,7 @@ def test_a_mistake_is_an_error_and_sends_nothing(text: str, option: str, message
     assert (run.data, target.asked) == (None, [])
 
 
+@pytest.mark.costly
 @pytest.mark.parametrize(
     ("names", "missing"),
     [("LocustUserAgent._urlopen, UserAgent._urlopen", "_urlopen"), ("events.quitting._handlers", "quitting._handlers")],

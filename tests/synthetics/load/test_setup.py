@@ -50,6 +50,7 @@ def list_counts(rows: list[dict]) -> dict[str, int]:
     return {f"{row.get('phase', '')} {row['name']}".strip(): row["requests"] for row in rows}
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_workers_tell_the_phases_apart(desk: Desk) -> None:
     """What `on_start` has spawned counts once the tasks run. The slow login exceeds the default `--max-p95`."""
@@ -69,6 +70,7 @@ def test_workers_tell_the_phases_apart(desk: Desk) -> None:
     }
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_on_stop_completes_when_the_process_stalls_at_the_end(desk: Desk) -> None:
     """After the stall, the end of the run and the user's own stop are both due."""
@@ -81,6 +83,7 @@ def test_on_stop_completes_when_the_process_stalls_at_the_end(desk: Desk) -> Non
     assert list_counts(run.data["left_out"]) == {f"{SETUP} {path}": 1 for path in ("/login", "/profile", "/logout")}
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.parametrize(("task", "option"), [('self.client.get("/search")', "--count-setup"), ("pass", "--rate=0")])
 def test_the_setup_counts_on_request_or_if_the_tasks_send_nothing(desk: Desk, task: str, option: str) -> None:

@@ -18,6 +18,7 @@ pytestmark = pytest.mark.slow
 AS_JSON = {**LENIENT, "SIGHTLINE_LOAD_REPORT_JSON": "true"}
 
 
+@pytest.mark.known_harm
 def test_a_number_of_visits_ends_with_several_users(desk: Desk) -> None:
     """The user that finds no visit left does not leave the others running."""
     with Target(SmallShop()) as target:
@@ -27,6 +28,7 @@ def test_a_number_of_visits_ends_with_several_users(desk: Desk) -> None:
     assert run.data["requests"]["requests"] == len(target.asked) - 1  # one checks that the target is there
 
 
+@pytest.mark.costly
 def test_a_rate_that_is_not_reached_fails(desk: Desk) -> None:
     """Each answer is within the thresholds, but four users cannot make fifty such visits in a second."""
 
@@ -42,6 +44,7 @@ def test_a_rate_that_is_not_reached_fails(desk: Desk) -> None:
     assert "use --users " in reason
 
 
+@pytest.mark.costly
 def test_two_runs_of_plain_locust_repeat_no_key(desk: Desk) -> None:
     """Although they make the same visits, and end by locust's own timer."""
     shop = SmallShop()
@@ -55,6 +58,7 @@ def test_two_runs_of_plain_locust_repeat_no_key(desk: Desk) -> None:
     assert sum(orders) == len(shop.orders) == target.count("/api/checkout")
 
 
+@pytest.mark.costly
 def test_workers_of_plain_locust_have_own_keys_and_one_ledger(desk: Desk) -> None:
     """The master's books are the shop's, and only the master was told the settings."""
     shop, port = SmallShop(), ports.free(1)[0]
@@ -75,6 +79,7 @@ def test_workers_of_plain_locust_have_own_keys_and_one_ledger(desk: Desk) -> Non
     assert master.data["bought"]["orders"] == len(shop.orders) == target.count("/api/checkout") > 0
 
 
+@pytest.mark.costly
 def test_a_killed_worker_ends_the_run_without_an_answer(desk: Desk) -> None:
     """The other worker is sent home, and the report names the lost one."""
     address = f"127.0.0.1:{ports.free(1)[0]}"

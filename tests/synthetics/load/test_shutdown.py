@@ -16,6 +16,7 @@ if TYPE_CHECKING:
 pytestmark = pytest.mark.slow
 
 
+@pytest.mark.known_harm
 def test_ctrl_c_ends_an_endless_run_with_a_complete_ledger(desk: Desk) -> None:
     """Under full load, when an exception for Ctrl-C would land in any greenlet. The verdict counts."""
     shop = SmallShop()
@@ -28,6 +29,7 @@ def test_ctrl_c_ends_an_endless_run_with_a_complete_ledger(desk: Desk) -> None:
     run.wait_until_gone()
 
 
+@pytest.mark.costly
 def test_sigterm_ends_workers_that_hang_and_swallow_exceptions(desk: Desk) -> None:
     """Also a program that the locustfile started. A run that is cut short is not a pass."""
     file = desk.write("""
@@ -65,6 +67,7 @@ def test_sigterm_ends_workers_that_hang_and_swallow_exceptions(desk: Desk) -> No
     run.wait_until_gone()
 
 
+@pytest.mark.costly
 def test_ctrl_c_ends_plain_locust_whose_task_never_yields(desk: Desk) -> None:
     """No greenlet runs any more, and the task swallows KeyboardInterrupt."""
     file = desk.write("""

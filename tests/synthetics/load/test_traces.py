@@ -24,6 +24,7 @@ READER = """
 """
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.timeout(300)
 @pytest.mark.parametrize("mode", ["otel", "ddtrace"])

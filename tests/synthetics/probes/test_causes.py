@@ -69,6 +69,7 @@ def test_the_budget_holds_against_a_server_that_drips(
     assert not [thread for thread in threading.enumerate() if thread.name.startswith("probe-")]
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("limit", "second", "cause", "reason"),
@@ -93,6 +94,7 @@ def test_a_slow_try_is_repeated(run: Run, limit: str, second: int, cause: Cause,
     assert result.error
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("limit", "status", "cause"), [("budget", 200, "runner_fault"), ("max_latency", 503, "failed")]
@@ -114,6 +116,7 @@ def test_a_paused_runner_blames_itself_but_not_for_an_answer(
     assert f'"cause": "{cause}"' in json.dumps(json.loads(output))
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_only_the_probed_origin_gets_the_trace_and_the_token(tmp_path: Path) -> None:
     with (

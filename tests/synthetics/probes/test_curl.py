@@ -244,6 +244,7 @@ def test_where_a_probe_is_stricter_than_curl(case: Case, server: Server, run: Ru
     assert len(server.list_requests()) == 1
 
 
+@pytest.mark.costly
 @pytest.mark.parametrize("count", [100, pytest.param(5000, marks=pytest.mark.slow)])
 def test_a_damaged_reply_gets_a_verdict(count: int, server: Server, run: Run) -> None:
     chance = random.Random(count)

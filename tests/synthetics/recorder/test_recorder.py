@@ -106,6 +106,7 @@ def log_in(site: Site, environ: dict[str, str], ending: str) -> None:
     subprocess.run([sys.executable, "-c", USER, first.read_text().split()[0], ending], check=True, timeout=90)
 
 
+@pytest.mark.costly
 def test_ctrl_c_saves_a_journey_that_runs_at_another_target(tmp_path: Path, environ: dict[str, str]) -> None:
     with serve_http(PAGES) as site:
         command = [SIGHTLINE, "journeys", "record", "log-in", "--target", f"{site.url}/login", "--dir", "out"]
@@ -131,6 +132,7 @@ def test_ctrl_c_saves_a_journey_that_runs_at_another_target(tmp_path: Path, envi
     assert b"email=ada%40shop.test&password=another" in [body for *_, body in other.seen]
 
 
+@pytest.mark.costly
 def test_a_file_for_pytest_is_converted(tmp_path: Path, environ: dict[str, str]) -> None:
     options = ["--target=python-pytest", "--output=script.py", "--device=Desktop Chrome", "--lang=de-DE"]
     codegen = [sys.executable, "-m", "playwright", "codegen", *options]
@@ -150,6 +152,7 @@ def test_a_file_for_pytest_is_converted(tmp_path: Path, environ: dict[str, str])
     assert 'name="Password").fill(visit.secret("LOG_IN_PASSWORD"))' in text
 
 
+@pytest.mark.costly
 def test_a_target_that_refuses_saves_nothing(tmp_path: Path, environ: dict[str, str]) -> None:
     with (
         closed_port() as port,

@@ -79,6 +79,7 @@ def work(world: World, host: Host, chance: random.Random, runs: list[Run], *, st
             runs.append(host.runs[lane])
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.parametrize("every_s", [600, pytest.param(60, marks=[pytest.mark.long, pytest.mark.timeout(600)])])
 def test_each_slot_of_a_day_has_one_state(world: World, every_s: int) -> None:

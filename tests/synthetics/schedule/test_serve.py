@@ -150,6 +150,7 @@ def test_kill_and_restart_double_nothing(
     assert re.fullmatch(r"SLOT .*\n\S+Z +held +local +interrupted .* its runner was killed\n", capsys.readouterr().out)
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_two_runners_share_slots_and_beats(stage: Stage, postgres_url: str) -> None:
     """When one is killed, the other goes on; a beat that one has received counts for both."""
@@ -200,6 +201,7 @@ def test_a_stop_waits_for_runs_within_limits(stage: Stage, grace: str, then: str
     assert [slot.state for slot in stage.slots("held")] == [state]
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_metrics_by_telemetry_are_counted_once(stage: Stage, local_backend: LocalBackend) -> None:
     stage.write_probes(*(f"{{name: {name}, every: 1d, http: {{url: /}}}}" for name in ("quick", "paused")))
@@ -218,6 +220,7 @@ def test_metrics_by_telemetry_are_counted_once(stage: Stage, local_backend: Loca
     assert [local_backend.sum_points(query) for query in queries] == [1, 1]
 
 
+@pytest.mark.costly
 @pytest.mark.browser
 def test_a_journey_runs_after_its_window_is_removed(stage: Stage) -> None:
     """The files are links that are swapped, as in a ConfigMap; the journey is renamed, so that it is due at once."""

@@ -199,6 +199,7 @@ def test_a_path_that_the_policies_lack(world: World) -> None:
     assert [each.code for each in findings(ended)] == ["VLT265"]
 
 
+@pytest.mark.costly
 def test_the_command_prints_the_reason_and_no_token(world: World, tmp_path: Path) -> None:
     """Exit 1 with one JSON document, whose evidence gives the same result offline."""
     model, jwt = tmp_path / "hub.yaml", tmp_path / "jwt"

@@ -51,6 +51,7 @@ def test_keys_and_buckets_outlive_the_stack(spec: VaultClusterSpec) -> None:
     assert {(each["DeletionPolicy"], each["UpdateReplacePolicy"]) for each in found} == {("Retain", "Retain")}
 
 
+@pytest.mark.costly_except("hub")
 @pytest.mark.slow
 @each_spec
 def test_cfn_lint_has_no_finding(spec: VaultClusterSpec) -> None:

@@ -94,6 +94,7 @@ def test_a_cluster_in_the_second_region_can_unseal(account: Account) -> None:
     assert not set(first.values()) & set(second.values())
 
 
+@pytest.mark.known_harm
 def test_a_migration_keeps_the_old_key(account: Account) -> None:
     """The old key stays the same one in both regions, and is still enabled after it has left the spec."""
     deploy(account, hub())
@@ -150,6 +151,7 @@ def test_the_adapter_skips_nothing(account: Account, resource: dict[str, Any], m
         account.deploy(json.dumps({"Resources": {"One": resource}}), "one", FIRST)
 
 
+@pytest.mark.costly
 def test_the_adapter_is_also_a_server(tmp_path: Path) -> None:
     """As the aws CLI and pods need it."""
     pytest.importorskip("moto", reason=NO_MOTO)

@@ -214,6 +214,7 @@ def test_the_load_balancer_is_internal_and_its_name_is_in_the_certificate(chart)
     assert "vault.sightline.example" in made.find("Certificate", "vault-tls")["spec"]["dnsNames"]
 
 
+@pytest.mark.known_harm
 def test_an_image_that_needs_ipc_lock_runs_a_copy_of_its_program(chart):
     """The restricted profile forbids the capability."""
     for name, program, first in (("vault", "vault", "reload"), ("vault-2", "/sightline/bin/vault", "program")):

@@ -57,6 +57,7 @@ class Processes:
         node.start()
 
 
+@pytest.mark.costly
 def test_real_servers_start_and_roll_by_the_configuration_that_the_chart_mounts(
     chart: Callable[[str], Rendered], tmp_path: Path, moto: Moto
 ) -> None:

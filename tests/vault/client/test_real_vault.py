@@ -27,6 +27,7 @@ def connection(cluster: VaultCluster) -> Connection:
     return Connection(tuple(node.site.api for node in nodes), leader.site.ca)
 
 
+@pytest.mark.costly
 def test_a_killed_leader_costs_a_pause_and_no_request(vault_cluster: VaultCluster) -> None:
     """No write fails during the election, and the server is reported as silent until it is back."""
     where = connection(vault_cluster)

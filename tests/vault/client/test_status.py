@@ -66,6 +66,7 @@ def test_a_rollout_names_the_port_forward_that_it_needs(monkeypatch: pytest.Monk
         find_problem()
 
 
+@pytest.mark.costly
 @pytest.mark.real_servers
 def test_one_standby_is_enough_for_the_status(
     vault_cluster: VaultCluster, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]

@@ -48,6 +48,7 @@ class Gone:
         return answer
 
 
+@pytest.mark.costly
 def test_after_a_restart_by_the_new_key_the_old_one_is_needed_no_more(tmp_path: Path, moto: Moto) -> None:
     """The leader seals its root key anew as it takes over; then it starts without the old key, and not before."""
     require("vault")

@@ -234,6 +234,7 @@ def test_each_provider_has_a_case():
     assert CASES.keys() == PROVIDERS.keys()
 
 
+@pytest.mark.known_harm
 @real
 def test_apply_changes_exactly_what_the_plan_lists(team):
     for fill in CASES.values():
@@ -282,6 +283,7 @@ def test_apply_changes_exactly_what_the_plan_lists(team):
     assert "the previous one was restored" in str(data["outcomes"])
 
 
+@pytest.mark.costly
 @real
 def test_derived_objects_do_not_replace_those_of_others(team):
     client, logins = team.client, ("admin", "metrics", "snapshot")
@@ -335,6 +337,7 @@ def test_derived_objects_do_not_replace_those_of_others(team):
     assert take_canary()
 
 
+@pytest.mark.known_harm
 @real
 def test_edits_of_the_spec_are_applied_and_only_grants_by_hand_are_drift(team):
     client = team.client

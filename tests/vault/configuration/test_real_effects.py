@@ -97,6 +97,7 @@ def test_tuning_a_mount_is_harmless(team):
     team.change(tuned, NONE, lambda: team.can(client, "@/billing"))
 
 
+@pytest.mark.known_harm
 def test_a_kv_store_becomes_version_2_only_after_a_confirmation(team, tmp_path):
     """A saved plan is no confirmation, and the way back is refused."""
     assert team.run("apply", KV) == 0
@@ -258,6 +259,7 @@ def test_a_login(team, kube, section, fields, effects):
     team.change(edited(spec, section, **fields), effects, reads_twice)
 
 
+@pytest.mark.costly
 def test_lost_access_is_found_exactly_if_vault_takes_some_away(server):
     """Vault itself says what 60 random pairs of policies allow."""
     root, chance = server[1], random.Random(1)

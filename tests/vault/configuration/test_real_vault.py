@@ -83,6 +83,7 @@ def wipe(client: VaultClient, spec: VaultClusterSpec) -> None:
     assert done(planned(client, bare, prune=True, destroy=everything), client) == []
 
 
+@pytest.mark.costly
 def test_the_hub_is_applied_once_and_then_there_is_nothing_to_do(node: VaultCluster, model: VaultClusterSpec) -> None:
     """All of the spec, its root included; the second plan is empty, and drift finds nothing."""
     client = root_client(node)
@@ -114,6 +115,7 @@ DRIFT: dict[str, tuple[str, dict[str, Any]]] = {
 }
 
 
+@pytest.mark.costly
 def test_manual_changes_are_found_and_reverted(node: VaultCluster, model: VaultClusterSpec) -> None:
     """One change of each kind, each found as that change alone, and mended by one apply."""
     client = root_client(node)

@@ -86,6 +86,7 @@ def test_a_repeated_json_key_is_not_reduced_to_its_last_rule():
     assert from_text('{"path": {"a": {"capabilities": ["deny"]}, "a": {"capabilities": ["read"]}}}') is None
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_rules_are_read_back_and_damaged_texts_never_raise():
     generator = random.Random(1)

@@ -67,6 +67,7 @@ def test_import_only_reads_and_names_what_it_keeps(owner, cluster):
     assert owner.run("import", "-o", owner.spec)[0] == 2
 
 
+@pytest.mark.known_harm
 def test_an_empty_plan_a_snapshot_and_its_restore(owner, cluster):
     before = state_of(cluster)
     assert owner.changes("plan", "--prune") == {}
@@ -126,6 +127,7 @@ def test_deleted_objects_come_back_with_their_limits(owner, cluster):
     assert state_of(cluster) == before
 
 
+@pytest.mark.known_harm
 def test_kept_objects_are_neither_destroyed_nor_overwritten(owner, cluster):
     before = state_of(cluster)
     assert owner.run("apply", owner.spec, "--prune", "--yes", "--allow-destroy=approle")[0] == 1
@@ -140,6 +142,7 @@ def test_kept_objects_are_neither_destroyed_nor_overwritten(owner, cluster):
     assert state_of(cluster) == before
 
 
+@pytest.mark.known_harm
 def test_what_the_import_could_not_read_is_named_and_never_pruned(owner):
     denied = ["auth/kubernetes/role", "identity/group/id", "pki/roles/web", "sys/policies/acl/shop"]
     token = owner.token_file({"*": ["read", "list"], **{f"{path}*": ["deny"] for path in denied}})
@@ -187,6 +190,7 @@ def test_each_changed_line_of_a_long_policy_is_shown():
     assert "team50" not in str(field)
 
 
+@pytest.mark.costly
 def test_drift_sees_indirect_changes_and_fails_where_it_cannot_read(owner):
     snapshot = owner.take()
     member = owner.ask("POST", "identity/entity", {})["data"]
@@ -214,6 +218,7 @@ def test_drift_sees_indirect_changes_and_fails_where_it_cannot_read(owner):
     owner.restore(snapshot)
 
 
+@pytest.mark.costly
 def test_drift_ignores_use_and_sees_changes_with_its_own_rights(owner):
     token = owner.token_file(owner.succeed("drift", owner.spec, "--rights")["paths"])
     owner.spec.write_text(owner.succeed("import")["text"])

@@ -61,6 +61,7 @@ def world(rendered: str) -> World:
     return World.of(hub(), [each for each in yaml.safe_load_all(rendered) if each])
 
 
+@pytest.mark.known_harm
 def test_the_rendered_chart_has_no_findings(rendered: str, world: World) -> None:
     """No finding of any kind, every point seen and passed: as Helm prints it, and with what AWS is asked for."""
     for reported in (lint({"rendered.yaml": rendered}, TODAY), world.run_lint()):
@@ -101,6 +102,7 @@ def test_the_rendered_pods_have_the_declared_flows(rendered: str) -> None:
     assert len(found.flows) == 37
 
 
+@pytest.mark.known_harm
 @pytest.mark.parametrize("seed", SEEDS, ids=[each[0] for each in SEEDS])
 def test_a_misconfiguration_is_found_by_its_check(seed: tuple[str, str, object], world: World) -> None:
     """Each of them, in a cluster that is right but for this."""

@@ -40,6 +40,7 @@ def test_existing_events_are_shipped_exactly_once(tmp_path: Path) -> None:
     assert [json.loads(line) for line in printed.splitlines()] == records
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_a_shipper_that_is_killed_again_and_again_loses_nothing(tmp_path: Path) -> None:
     """Six times killed at any moment while the log grows: every event is there."""

@@ -72,6 +72,7 @@ def test_the_objectives_have_no_finding(spec: VaultClusterSpec) -> None:
     assert {document.key for document in made.documents if document.kind == "slo"} == {*slos.keys(spec)}
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_every_monitor_fires_and_recovers_and_calls_whom_it_should(tmp_path: Path) -> None:
     """`sightline datadog test --require-fired` on monitors.test.yaml."""

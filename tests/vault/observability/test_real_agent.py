@@ -23,6 +23,7 @@ if TYPE_CHECKING:
 pytestmark = pytest.mark.real_servers
 
 
+@pytest.mark.costly
 def test_the_agents_token_reads_metrics_and_nothing_else(
     tmp_path: Path, moto: Moto, kube_apiserver: KubeApiServer
 ) -> None:

@@ -109,6 +109,7 @@ def every_kind(node: VaultNode, root: str) -> int:
     return denied
 
 
+@pytest.mark.costly
 def test_no_secret_of_a_real_server_leaves_and_each_denial_is_counted(cluster: VaultCluster, tmp_path: Path) -> None:
     """The canary stands in both logs, in the raw one as values, too, and in nothing that is shipped."""
     node = cluster.nodes[0]
@@ -171,6 +172,7 @@ def drained(follower: Follower) -> list[str]:
     return found
 
 
+@pytest.mark.costly
 def test_rotation_under_load_loses_no_event_and_repeats_none(cluster: VaultCluster, tmp_path: Path) -> None:
     """Four clients write while the log is renamed and the server told six times: each answer is shipped once."""
     node = cluster.nodes[0]

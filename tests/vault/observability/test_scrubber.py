@@ -28,6 +28,7 @@ EVENT: dict[str, Any] = {
 }
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_events_of_every_kind_let_no_secret_out_and_each_denial_is_counted() -> None:
     """A canary stands in every text and key, in thirteen disguises, hashed and raw; none is in what comes out."""

@@ -96,6 +96,7 @@ def test_the_servers_of_another_chart_must_be_adopted(cluster, capsys, options, 
     assert "not from Sightline's chart" in capsys.readouterr().err
 
 
+@pytest.mark.known_harm
 def test_the_servers_of_another_environment_are_refused(cluster, capsys):
     cluster.template["labels"]["tags.datadoghq.com/env"] = "staging"
     assert cluster.roll() == (2, [])

@@ -163,6 +163,7 @@ def test_a_broken_server_is_restarted_although_it_makes_autopilot_object() -> No
     assert cluster.deleted == ["vault-1"]
 
 
+@pytest.mark.costly
 @pytest.mark.real_servers
 def test_real_kubectl_finds_and_replaces_the_pods(kube_apiserver: KubeApiServer, tmp_path: Path) -> None:
     """Over a real API server; the test plays the controller and the kubelet: pods come back of the new revision."""

@@ -125,6 +125,7 @@ def test_a_certificate_is_checked_against_its_key(tmp_path: Path) -> None:
     assert check_certificate(crt, b"", now).problem == "invalid key: ValueError"
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_both_files_are_read_from_one_generation(tmp_path: Path) -> None:
     """However often the kubelet swaps: a pair that is read at all fits."""

@@ -65,6 +65,7 @@ def probed(phase: float, takes_s: float) -> list[tuple[float, str, float]]:
     return recorder.points
 
 
+@pytest.mark.known_harm
 @pytest.mark.slow
 @pytest.mark.parametrize(("phase", "takes_s"), [(15.0, 0.02), (29.9, CONNECT_S + READ_S)], ids=["refused", "silent"])
 def test_it_pages_within_a_minute(tmp_path: Path, phase: float, takes_s: float) -> None:

@@ -33,6 +33,7 @@ def call(address: str, path: str, body: object = None) -> Any:
         return json.loads(answer.read())
 
 
+@pytest.mark.costly
 def test_a_poisoned_snapshot_pages_and_a_good_one_does_not(tmp_path: Path) -> None:
     """The report of a drill that passed leaves the monitor as it is; that of one without its canary makes it alert."""
     pytest.importorskip("starlette", reason="the extra `local` is not in this environment")

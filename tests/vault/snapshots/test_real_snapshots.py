@@ -90,6 +90,7 @@ def answer(capsys: pytest.CaptureFixture[str], *arguments: str) -> tuple[int, An
     return code, json.loads(capsys.readouterr().out)
 
 
+@pytest.mark.costly
 def test_from_the_server_into_the_bucket_and_back(
     made: Estate, moto: Moto, tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:

@@ -61,6 +61,7 @@ def generate_root(made: Estate, token: str) -> str:
     return root
 
 
+@pytest.mark.costly
 def test_generate_root_needs_an_administrator_unless_the_spec_opens_it(newer: Estate, moto: Moto) -> None:
     """So does rekeying, which stays closed. The commands are those of the runbook."""
     cluster, node = newer.cluster, newer.cluster.nodes[0]
@@ -89,6 +90,7 @@ def test_generate_root_needs_an_administrator_unless_the_spec_opens_it(newer: Es
     assert operate("hvs.expired", "generate-root", "-status") == 0
 
 
+@pytest.mark.costly
 def test_vault_2_is_saved_drilled_and_restored(
     newer: Estate, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
