@@ -103,7 +103,8 @@ def expect_alert(slo: Slo, labels: dict[str, str], after: int, until: int, *, fi
     """Return a check that an alert fires, or does not fire, in the minutes after `after` up to `until`."""
     matchers = {"alertstate": "firing", "slo": slo.key, **labels}
     inner = ",".join(f'{name}="{value}"' for name, value in matchers.items())
-    expr = f"max(count_over_time(ALERTS{{{inner}}}[{until - after}m])) > bool 0"
+    # A second less, because a range of Prometheus 2 includes its start.
+    expr = f"max(count_over_time(ALERTS{{{inner}}}[{(until - after) * STEP_S - 1}s])) > bool 0"
     check: dict[str, Any] = {"expr": expr, "eval_time": f"{until}m", "exp_samples": []}
     if fires:
         check["exp_samples"] = [{"labels": "{}", "value": 1}]
