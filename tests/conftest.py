@@ -111,9 +111,9 @@ def _no_earlier_telemetry() -> None:
         module._active = None
 
 
-@pytest.fixture(scope="session")
+@pytest.fixture(scope="module")
 def _playwright() -> Iterator[list[Any]]:
-    """Playwright, and behind it the browser in use; one for a process, which refuses a second in the same thread."""
+    """Playwright, and behind it the browser in use. It ends with the file, as its event loop breaks `asyncio.run`."""
     with pytest.importorskip("playwright.sync_api").sync_playwright() as playwright:
         yield [playwright]
 
@@ -122,7 +122,7 @@ def _playwright() -> Iterator[list[Any]]:
 def chromium(_playwright: list[Any]) -> Browser:
     """A browser that lives: the one that `make browser` found, or Playwright's own.
 
-    It is started once, and again if it has died.
+    It is started once for a file, and again if it has died.
     """
     found = Path(__file__).parents[1] / ".tools" / "chromium"
     executable = os.environ.get("SIGHTLINE_CHROMIUM") or (found.read_text().strip() if found.is_file() else "")

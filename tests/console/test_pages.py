@@ -207,6 +207,7 @@ def _lengthen(value, key=""):
     return LONG_WORD if isinstance(value, str) and key in WRITTEN else value
 
 
+@pytest.mark.costly
 @pytest.mark.parametrize("size", [DESKTOP, PHONE], ids=["desk", "phone"])
 @pytest.mark.parametrize(
     "name", ["overview", "metrics", "SLO", "monitor", "events", "SLOs", "monitors", "dashboards", "dashboard", "logs"]

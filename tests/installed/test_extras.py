@@ -91,7 +91,7 @@ def sightline(*arguments: str, cwd: Path) -> subprocess.CompletedProcess[str]:
 
 
 def mark_job(job):
-    """CI runs each command with its extra and without any; the other combinations are in `make test-all`."""
+    """A short run has each command with its extra and without any; the other combinations are in `make test-all`."""
     marks = () if EXTRA in {"base", job[0]} else pytest.mark.long
     return pytest.param(*job, marks=marks, id="-".join((EXTRA, *job[1][:2])))
 

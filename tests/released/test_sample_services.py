@@ -55,6 +55,7 @@ def test_the_services_are_ready_and_ship_an_order(commit, tmp_path):
             command = [sys.executable, "-m", f"sightline_{name}"]
             servers[name] = Server(name, command, tmp_path / name / "src", shared | {"SIGHTLINE_PORT": str(port)})
             stack.enter_context(closing(servers[name])).start()
+            stack.callback(servers[name].kill)  # a polite stop takes a second for each
         for name, server in servers.items():
             server.until(partial(is_alive, http, urls[name]), WITHIN_S)
             assert list(server.folder.glob("*/__pycache__/app.*")), "the release's code did not run"

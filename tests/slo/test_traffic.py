@@ -31,6 +31,8 @@ from sightline_slo.suggestions.measurements import choose_silence
 from sightline_slo.testing import promtool, runner
 from tests.slo.specs import SHOP
 from tests.slo.status.prometheus import find_promtool
+from tests.support.servers.fixtures import require
+from tests.support.servers.program import find
 from tests.support.waiting import wait_until
 
 WINDOWS = [{"name": "fast", "severity": "page", "long": "1h", "short": "5m", "burn_rate": 14}]
@@ -102,14 +104,17 @@ def test_scenarios_agree_with_the_compiled_monitor(counts, minutes, delayed):
 def test_prometheus_alerts(tmp_path, fields, routes, minute):
     (slo,) = build(**fields).slos
     labels = {"alertname": "upNoTraffic"} | ({"http_route": "a"} if slo.by else {})
-    checks = [promtool.expect_alert(slo, labels, at - 1, at, fires=True) for at in (minute, 40)]
+    late = 0 if find("promtool") else 1  # a range of Prometheus 2 includes its start
+    checks = [promtool.expect_alert(slo, labels, at - 1, at + late, fires=True) for at in (minute, 39)]
     checks.append(promtool.expect_alert(slo, {}, -1, minute - 1, fires=False))
     check_rules(tmp_path, slo, {REQUESTS % route: values for route, values in routes.items()}, checks)
 
 
+@pytest.mark.built_server
 @pytest.mark.real_servers
 @pytest.mark.parametrize(("page", "passes"), [("6m..6m, resets 1m..4m", True), ("5m", False), ("none", False)])
 def test_promtool_agrees_on_a_scenario(tmp_path, page, passes):
+    require("promtool")  # version 2 pages a minute later
     test = {"name": "dead", "traffic": "15/hx1h 0x20m 15/hx1h", "errors": "0%", "expect": {"page": page}}
     (slo,) = build(tests=[test]).slos
     assert (not runner.run(slo, slo.tests, Backend.PROMETHEUS)[0].problems) is passes

@@ -82,6 +82,7 @@ def test_no_request_fails_and_nothing_warns(run):
     assert run.state.of("/upload") == [b"file"]
 
 
+@pytest.mark.costly_except("otel-", "ddtrace-")
 def test_each_query_has_one_span(run):
     found = {path: sum("AS wanted" in read_statement(span) for span in run.spans[path]) for path in QUERIES}
     assert found == dict.fromkeys(QUERIES, 1)

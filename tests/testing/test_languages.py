@@ -163,18 +163,22 @@ def test_a_failing_provider_pages(outcome):
     check(outcome, "test_a_failing_provider_pages")
 
 
+@pytest.mark.costly
 def test_late_data_of_a_shared_child_stays_out_of_the_next_test(outcome):
     check(outcome, "test_ends_before_its_child_has_sent")
     check(outcome, "test_has_nothing_of_the_test_before")
 
 
+@pytest.mark.costly
 def test_each_log_record_is_stored_once(outcome):
     check(outcome, "test_has_each_log_record_once")
 
 
+@pytest.mark.costly
 def test_a_stopped_child_has_sent_everything(outcome):
     check(outcome, "test_stops_its_child_at_once")
 
 
+@pytest.mark.costly
 def test_nothing_reaches_the_agent_that_the_variables_named(outcome):
     assert outcome.strays == []

@@ -74,7 +74,7 @@ def test_the_effect_of_fields(label, render_before, tmp_path):
     assert all(effect.source for effect in effects)
 
 
-@pytest.mark.slow
+@pytest.mark.costly
 @pytest.mark.parametrize("field", [field for field in TABLE if field not in GROUPS])
 def test_the_effect_of_a_mild_field_alone(field, render_before, tmp_path):
     name, value, expected = TABLE[field]

@@ -81,6 +81,7 @@ def test_a_clean_account_passes_and_then_each_fault_is_named(company, tmp_path, 
     assert report.exit_code == 1
 
 
+@pytest.mark.costly_except("leftovers", "full_subnet", "deleted_nat", "closed_endpoint")
 @pytest.mark.parametrize("plant", [plant for plant in FAULTS if plant not in INDEPENDENT])
 def test_a_fault_is_named(plant, company, tmp_path, render_once):
     company.build_network()

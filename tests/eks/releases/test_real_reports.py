@@ -140,7 +140,7 @@ MIGRATION = applied("migration", "billing:9", kind="Job")
 SETTINGS = applied("settings", kind="ConfigMap")
 
 
-@pytest.mark.costly_except("tag and digest")
+@pytest.mark.costly
 @table(
     ("resources", "fields", "expected"),
     {
@@ -182,6 +182,7 @@ def test_services_and_versions(hub, request, resources, fields, expected):
     assert "failed to execute" not in hub.controller.tail(1000)
 
 
+@pytest.mark.costly
 def test_the_commit_is_that_of_the_source_in_git_and_the_author_stays_text(hub):
     operation = {"sync": {}, "initiatedBy": {"username": 'a"b {{ c }}'}}
     hub.sync(
@@ -209,6 +210,7 @@ def test_a_sync_is_reported_once_and_a_rollback_again(hub):
     assert hub.count_deliveries("true") == before + 3 + 6  # with the markers
 
 
+@pytest.mark.costly
 def test_the_release_is_the_trigger_of_an_incident(hub, monkeypatch, capsys):
     for body in write_requests(int(time.time()), 120):
         spans = json.loads(body)
@@ -240,6 +242,7 @@ def sync_until(hub, is_in_force):
     hub.controller.until(try_sync, what="take over its settings")
 
 
+@pytest.mark.costly
 def test_a_wrong_key_raises_the_counter_that_the_monitor_reads(hub):
     assert hub.count_deliveries("false") == 0
     hub.write_key("wrong")

@@ -60,6 +60,7 @@ def reports(prometheus_major, tmp_path_factory):
     return found
 
 
+@pytest.mark.costly
 @pytest.mark.parametrize("source", ["project", "past"])
 @pytest.mark.parametrize("service", ["plain", "clusters"])
 def test_a_month_is_that_of_a_direct_count(reports, source, service):

@@ -14,6 +14,7 @@ from sightline_slo.backends.prometheus.rules import groups
 from sightline_slo.testing import promtool
 from tests.slo.native.texts import compiled, slo
 from tests.slo.status.prometheus import find_promtool
+from tests.support.servers.fixtures import require
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -94,9 +95,11 @@ def test_groups_alert_separately(tmp_path: Path) -> None:
     )
 
 
+@pytest.mark.built_server
 @pytest.mark.real_servers
 def test_time_slices_without_data_are_good(tmp_path: Path) -> None:
     """Half an hour above the threshold in an hour is an error ratio of 50 %."""
+    require("promtool")  # version 2 counts 61 slices in an hour
     sli = "time_slice: {prometheus: max(queue), comparator: '<', threshold: 100, slice: 1m}"
     hold(
         tmp_path,

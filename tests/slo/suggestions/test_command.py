@@ -110,6 +110,7 @@ def test_a_minute_without_errors_or_environment_is_enough_to_page(backend, tmp_p
     wait_until(lambda: states() == {"Alert"})
 
 
+@pytest.mark.costly
 @pytest.mark.parametrize("seed", range(1000, 1005))
 def test_the_next_month_pages_for_outages(seed):
     kind, counts = measure(seed)

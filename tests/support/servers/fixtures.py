@@ -1,6 +1,6 @@
 """Real servers as fixtures, for every suite: a test that asks for one imports nothing, and skips where there is none.
 
-Mark such a test `real_servers`: `.ci/run` runs it, the quick suite does not. Each server of these fixtures
+Mark such a test `real_servers`: the quick suite does not run it. Each server of these fixtures
 lives for the session; a test that breaks one starts its own by `tests.support.servers`. Logs are in pytest's
 temporary folder (the last three runs are kept), and a failure shows the end of each.
 """

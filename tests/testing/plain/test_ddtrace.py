@@ -8,7 +8,6 @@ from unittest import mock
 import pytest
 from common_cases import *  # noqa: F403 - its tests and fixtures
 from ddtrace.trace import tracer
-from tests.support.waiting import DEADLINE_S
 
 from sightline_testing import FixtureError
 
@@ -48,7 +47,7 @@ def test_dogstatsd_reaches_a_listener_of_the_test():
 
     with socket.socket(type=socket.SOCK_DGRAM) as listener:
         listener.bind(("127.0.0.1", 0))
-        listener.settimeout(DEADLINE_S)
+        listener.settimeout(10)
         datadog.DogStatsd(*listener.getsockname()).increment("own")
         assert listener.recv(999).startswith(b"own:1")
 

@@ -19,7 +19,6 @@ from opentelemetry.sdk.trace import TracerProvider, sampling
 from opentelemetry.sdk.trace.export import SimpleSpanProcessor
 from opentelemetry.sdk.trace.export.in_memory_span_exporter import InMemorySpanExporter
 from opentelemetry.trace import StatusCode
-from tests.support.waiting import DEADLINE_S
 
 from sightline_testing import FixtureError
 
@@ -230,7 +229,7 @@ def test_a_read_that_blocks_the_event_loop_says_so(sightline, app):
         assert "event loop" in repr(sightline.spans())
         with pytest.raises(FixtureError, match=r"asyncio\.to_thread"):
             sightline.spans(timeout=0.1)
-        assert await asyncio.to_thread(sightline.spans, timeout=DEADLINE_S)
+        assert await asyncio.to_thread(sightline.spans, timeout=30)
         await task
 
     asyncio.run(read())

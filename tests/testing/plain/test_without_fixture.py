@@ -9,7 +9,6 @@ from unittest import mock
 
 from datadog import DogStatsd
 from opentelemetry.exporter.otlp.proto.http.trace_exporter import OTLPSpanExporter
-from tests.support.waiting import DEADLINE_S
 
 from sightline_testing.plugin import _get_session
 
@@ -48,7 +47,7 @@ def test_dogstatsd_reaches_a_mock_and_a_unix_socket_of_the_test():
     mocked().send.assert_called_once()
     with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as listener:
         listener.bind("own.socket")
-        listener.settimeout(DEADLINE_S)
+        listener.settimeout(10)
         DogStatsd(socket_path="own.socket").increment("own")
         assert listener.recv(999).startswith(b"own:1")
 

@@ -48,6 +48,7 @@ def test_a_killed_leader_costs_a_pause_and_no_request(vault_cluster: VaultCluste
     assert sorted(health(client, address).state for address in where.addresses) == ["active", "standby", "standby"]
 
 
+@pytest.mark.costly
 def test_autopilot_is_read_from_any_server(vault_cluster: VaultCluster) -> None:
     """Also from a standby."""
     where = connection(vault_cluster)
@@ -63,6 +64,7 @@ def test_autopilot_is_read_from_any_server(vault_cluster: VaultCluster) -> None:
         assert autopilot.leader == vault_cluster.leader().site.name
 
 
+@pytest.mark.costly
 def test_a_certificate_is_checked_against_the_authority_and_the_name(
     vault_cluster: VaultCluster, tmp_path: Path
 ) -> None:
