@@ -16,6 +16,7 @@ from sightline_datadog.documents import Kind
 from sightline_datadog.push import run_push
 from sightline_datadog.push_request import PushRequest
 from tests.datadog.remote import Remote
+from tests.datadog.test_reports import PROBLEM
 from tests.datadog.test_sync import monitor, slo
 
 if TYPE_CHECKING:
@@ -48,6 +49,13 @@ def test_without_a_terminal_yes_is_required(remote: Remote) -> None:
         run_push(REQUEST, Console.detect())
     assert remote.writes == 0
     assert run_push(replace(REQUEST, yes=True), Console.detect()) == 0
+    assert remote.writes == 2
+
+
+def test_a_push_that_skips_a_document_with_errors_fails(remote):
+    """The other documents are pushed, and the exit code shows that one is missing."""
+    request = replace(REQUEST, findings=[PROBLEM], scope=lambda part, found, compare: compare(part, found), yes=True)
+    assert run_push(request, Console.detect()) == 1
     assert remote.writes == 2
 
 

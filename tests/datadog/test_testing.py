@@ -184,6 +184,13 @@ def test_exit_codes(write: Write, tmp_path: Path, capsys: pytest.CaptureFixture[
     assert run(["datadog", "test", str(path)]) == 1
 
 
+def test_a_notification_of_missing_data_does_not_count_as_fired(write):
+    path = write(case({"monitor": "queue", "states": {"9m": "OK"}}, series=[depth("10x10")]))
+    assert list_notifications(run_files([path]))
+    assert run(["datadog", "test", str(path)]) == 0
+    assert run(["datadog", "test", str(path), "--require-fired"]) == 1
+
+
 def test_a_timeline_needs_no_expectation(write: Write, capsys: pytest.CaptureFixture[str]) -> None:
     """`--timeline` draws every monitor of every test."""
     path = write({"name": "look", "lasts": "10m", "series": [depth("10x3 200x6")]})

@@ -59,7 +59,6 @@ def test_only_the_caller_that_left_counts_as_bad(command, mode, tmp_path, monkey
     assert count(state, "http.server.requests", "http.route", "outcome") == {("/hold", "bad"): 1, ("/hold", "good"): 1}
 
 
-@pytest.mark.costly
 @pytest.mark.parametrize(("timeout", "status"), [("0.5", 504), ("600", 200)])
 def test_the_time_in_the_server_s_queue_counts(timeout, status, tmp_path):
     with (

@@ -128,6 +128,7 @@ CASES = {
     "late and waiting": (gauge("avg:aws.elb.latency{*}"), "no fault found", {"evaluation_delay": 3000}),
     "no error log": (logs("service:web status:error @route:*"), "no fault found", {}),
     "no failed request log": (logs("service:web status:error @elapsed_ms:[500 TO 599]"), "no fault found", {}),
+    "an exclusion": (logs("service:web status:error -@bot:true"), "no fault found", {}),
     "a word for a number": (logs("service:web @elapsed_ms:5xx"), "not checked: a changed text or value", {}),
     "two statuses": (logs("service:web status:error status:warn"), "not checked: a changed text or value", {}),
     "a rare message": (logs("service:web OutOfMemory"), "not checked: a changed text", {}),

@@ -113,7 +113,6 @@ def test_a_failed_request_makes_nothing_dead_or_healthy(cli, proxy, *, closed, a
     assert not data["complete"]
 
 
-@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.parametrize("code", [2, 130])
 def test_it_goes_on_after_a_rate_limit_or_ctrl_c(cli, proxy, monkeypatch, code):
@@ -144,7 +143,7 @@ def test_it_goes_on_after_a_rate_limit_or_ctrl_c(cli, proxy, monkeypatch, code):
 @pytest.mark.parametrize(
     ("selection", "code", "words"),
     [
-        ("--team logs", 1, "9 monitors, 0 SLOs: 3 cannot fire, 4 not checked, 2 no fault found"),
+        ("--team logs", 1, "10 monitors, 0 SLOs: 3 cannot fire, 4 not checked, 3 no fault found"),
         ("--team web --tag case:nightly --all", 0, "no fault found: nightly"),
         ("--tag case:its-alert", 1, "shop.orders.failures"),
         ("--tag case:check", 3, "1 not checked"),

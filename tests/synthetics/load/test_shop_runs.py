@@ -28,6 +28,21 @@ def test_a_number_of_visits_ends_with_several_users(desk: Desk) -> None:
     assert run.data["requests"]["requests"] == len(target.asked) - 1  # one checks that the target is there
 
 
+def test_a_declined_card_is_no_failed_request(desk):
+    shop = SmallShop()
+
+    def decline(asked):
+        if "idempotency-key" in asked.headers:
+            return 402, {}, b'{"type": "/problems/card-declined", "reason": "expired_card"}'
+        return shop(asked)
+
+    with Target(decline) as target:
+        run = desk.run("--target", target.url, "--visits=20", "--rate=0", "--users=2")
+        run.wait(0)
+    assert target.count("/api/checkout") > 0
+    assert run.data["requests"]["failures"] == 0
+
+
 @pytest.mark.costly
 def test_a_rate_that_is_not_reached_fails(desk: Desk) -> None:
     """Each answer is within the thresholds, but four users cannot make fifty such visits in a second."""

@@ -79,6 +79,15 @@ def test_a_similar_object_is_not_ours(path, fields):
     assert problems(vault) == ["VLT206"]
 
 
+@pytest.mark.parametrize(("description", "is_ours"), [("pods of hub", True), ("set up by hand", False)])
+def test_roles_of_another_namespace_are_ours_only_in_a_vault_that_we_configured(description, is_ours):
+    vault = released()
+    vault.get["sys/auth"] = {"kubernetes/hub/": mounted("kubernetes", description)}
+    for name in RELEASED:
+        vault.get[f"{ROLES}/{name}"] |= {"bound_service_account_namespaces": ["secrets"]}
+    assert problems(vault).count("VLT206") == (0 if is_ours else len(RELEASED) + 1)  # and the auth method
+
+
 @pytest.mark.parametrize(
     ("table", "path", "codes"),
     [

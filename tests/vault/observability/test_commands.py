@@ -7,6 +7,8 @@ import random
 import subprocess
 import time
 from collections import Counter
+from contextlib import nullcontext
+from types import SimpleNamespace
 from typing import TYPE_CHECKING
 
 import pytest
@@ -17,6 +19,7 @@ from sightline_datadog.intake import Poster
 from sightline_vault.commands.audit_ship import command as audit_ship
 from sightline_vault.commands.metrics import command as metrics
 from tests.core.http_server import refusing
+from tests.support.mock_server import MockServer, json_response
 from tests.support.paths import SIGHTLINE
 from tests.vault.observability.events import CANARY, HUB, events
 
@@ -63,6 +66,24 @@ def test_a_shipper_that_is_killed_again_and_again_loses_nothing(tmp_path: Path) 
     assert len(shipped) == len(made)
     assert max(shipped.values()) <= 1 + kills
     assert CANARY not in out.read_text()
+
+
+def test_the_token_file_is_read_before_each_check(tmp_path, monkeypatch):
+    token_file = tmp_path / "token"
+    token_file.write_text("first")
+    tokens = []
+
+    def respond(request):
+        if token := request.headers.get("X-Vault-Token"):
+            tokens.append(token)
+        return json_response({"initialized": True, "sealed": False, "standby": False})
+
+    stop = SimpleNamespace(is_set=lambda: len(tokens) >= 2, wait=lambda _: token_file.write_text("second"))
+    monkeypatch.setattr("sightline_core.shutdown.catch_stop", lambda: nullcontext(stop))
+    with MockServer(respond) as vault:
+        words = [str(HUB), "--address", vault.url, "--token-file", str(token_file), "--statsd", ""]
+        assert CliRunner().invoke(metrics, words, standalone_mode=False).return_value == 0
+    assert tokens == ["first", "second"]
 
 
 def test_an_invalid_spec_exits_1(tmp_path: Path) -> None:
