@@ -21,13 +21,13 @@ def test_the_first_true_value_is_returned(pauses):
 
 @pytest.mark.parametrize(("what", "said"), [("", r"the check at .*test_waiting\.py:\d+"), ("an order", "an order")])
 def test_the_deadline_ends_the_wait_and_the_failure_says_what_was_awaited(pauses, what, said):
-    with pytest.raises(AssertionError, match=f"waited 60 s in vain for: {said}"):
+    with pytest.raises(AssertionError, match=f"timed out after 60 s waiting for {said}"):
         wait_until(lambda: False, what, pause=pauses.append)
     assert DEADLINE_S <= sum(pauses) <= DEADLINE_S + 1
 
 
 def test_a_description_is_made_at_the_failure(pauses):
-    with pytest.raises(AssertionError, match="waited 300 s in vain for: the state after 300 s"):
+    with pytest.raises(AssertionError, match="timed out after 300 s waiting for the state after 300 s"):
         wait_until(lambda: False, lambda: f"the state after {int(sum(pauses))} s", deadline_s=300, pause=pauses.append)
 
 

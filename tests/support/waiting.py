@@ -42,7 +42,7 @@ def wait_until(
             return found
         if waited_s >= deadline_s:
             said = what() if callable(what) else what
-            raise AssertionError(f"waited {deadline_s:g} s in vain for: {said or _locate(check)}")
+            raise AssertionError(f"timed out after {deadline_s:g} s waiting for {said or _locate(check)}")
         # The pauses grow, so that a short wait ends promptly and a long one leaves the processor to the awaited.
         pause(min(max(waited_s / 10, 0.01), 1))
 
