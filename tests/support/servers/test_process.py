@@ -81,7 +81,7 @@ def test_says_why_a_server_is_not_ready(web: tuple[Server, str]) -> None:
     server, _ = web
     (silent,) = ports.free(1)
     server.start()
-    with pytest.raises(AssertionError, match=r"waited 0\.2 s") as caught:
+    with pytest.raises(AssertionError, match=r"timed out after 0\.2 s") as caught:
         server.until(lambda: ask("GET", f"http://127.0.0.1:{silent}/"), within=0.2)
     assert "refused" in str(caught.value)
 
