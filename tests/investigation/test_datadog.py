@@ -11,6 +11,7 @@ from tests.support.waiting import wait_until
 pytest.importorskip("starlette", reason="the extra `local` is not in this environment")
 
 from sightline_core.cli import run
+from sightline_core.errors import SightlineError
 from sightline_investigation.model import Question
 from sightline_investigation.sources.datadog import investigate
 from sightline_investigation.sources.datadog.alerts import find_values
@@ -321,3 +322,18 @@ def test_links_lead_to_the_app_of_the_site():
 )
 def test_a_peer_is_named_by_its_most_exact_tag(operation, tags, naming):
     assert choose_naming(operation, {f"peer.{key}": {value: 9} for key, value in tags.items()}) == naming
+
+
+@pytest.mark.parametrize(("env", "services"), [("untraced", ()), ("untraced", ("ledger",)), ("calm", ("ledger",))])
+def test_names_that_the_slo_uses_need_no_trace_metrics(backend, env, services):
+    total = f"sum:ledger.entries{{env:{env},service:ledger}}.as_count()"
+    slo = {"type": "metric", "name": "Ledger", "thresholds": [{"timeframe": "30d", "target": 99}]}
+    slo["query"] = {"numerator": total.replace("entries", "booked"), "denominator": total}
+    slo_id = backend.api("POST", "/api/v1/slo", slo)["data"][0]["id"]
+    try:
+        report = ask(backend, Question(env=env, services=services), slo=slo_id)
+        with pytest.raises(SightlineError, match=f"unknown service `leger` in `{env}`"):
+            ask(backend, Question(env=env, services=("leger",)), slo=slo_id)
+    finally:
+        backend.api("DELETE", f"/api/v1/slo/{slo_id}")
+    assert (report.env, report.verdict) == (env, "unknown")

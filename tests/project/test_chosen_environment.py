@@ -147,8 +147,9 @@ def test_each_option_chooses_the_same_environment(cli, monkeypatch):
     assert cli(f"{backtest} --env prod").data["environment"] == "prod"
     assert "--env staging" in cli(backtest, 2).text
     for source in ("local", "datadog"):
-        data = cli(f"investigate --slo pay-success --env prod --source {source} --json", None).data
-        assert (data["environment"], data["env"]) == ("prod", "production")
+        answer = cli(f"investigate --slo pay-success --env prod --source {source} --json", None)
+        assert answer.data, answer.text
+        assert (answer.data["environment"], answer.data["env"]) == ("prod", "production")
 
     monkeypatch.setenv("SIGHTLINE_NO_PROJECT", "1")
     assert [slo["project"] for slo in cli("slo status --json").data["slos"]] == ["pay", "pay-staging"]

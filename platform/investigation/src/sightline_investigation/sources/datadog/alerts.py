@@ -47,7 +47,7 @@ _ERRORS = re.compile(r"error(?!_budget)|5xx|fail")
 
 
 @dataclass(frozen=True, slots=True)
-class _Subject:
+class Subject:
     """What an SLO or a monitor's group is about, and its alert if it fires."""
 
     services: tuple[str, ...]
@@ -69,6 +69,11 @@ def resolve_alerts(api: Api, question: Question, monitor: int | None, slo: str |
     Raises:
         SightlineError: the monitor or SLO is unknown, or is about another environment.
     """
+    return add_subjects(api, question, find_subjects(api, question, monitor, slo))
+
+
+def find_subjects(api: Api, question: Question, monitor: int | None, slo: str | None) -> list[Subject]:
+    """Read the subjects for `resolve_alerts`, and raise its errors."""
     objects = _Objects(api)
     if monitor is not None:
         body = objects.read_monitor(str(monitor))
@@ -89,12 +94,19 @@ def resolve_alerts(api: Api, question: Question, monitor: int | None, slo: str |
                 replace(subject, services=(), symptom="", route="", percentile=None, slow_ms=None)
                 for subject in subjects
             ]
+        return subjects
+    if question.env and subjects and all(subject.envs and question.env not in subject.envs for subject in subjects):
+        envs = sorted({env for subject in subjects for env in subject.envs})
+        raise SightlineError(f"the alert is not about `{question.env}`", where="--env", help=f"use {abridge(envs)}")
+    return subjects
+
+
+def add_subjects(api: Api, question: Question, subjects: Sequence[Subject]) -> Question:
+    """Return the question with the latest subjects of one environment, and report those that are left out."""
     envs = sorted({env for subject in subjects for env in subject.envs})
     latest = {env: _time(subject) for subject in sorted(subjects, key=_time) for env in subject.envs}
     env = question.env or max(envs, key=lambda name: (is_production(name), latest[name]), default="")
     kept = [subject for subject in subjects if env in subject.envs or not subject.envs]
-    if subjects and not kept and (monitor is not None or slo):
-        raise SightlineError(f"the alert is not about `{env}`", where="--env", help=f"use {abridge(envs)}")
     if not question.env and len(envs) > 1:
         api.report("alerts", f"those of {abridge([name for name in envs if name != env])} were left out; use --env")
     quiet = [subject for subject in kept if not subject.alert]  # such as the SLO, whose tags its monitors may lack
@@ -146,7 +158,7 @@ def read_symptoms(
         )
 
 
-def _concerns(subject: _Subject, question: Question) -> bool:
+def _concerns(subject: Subject, question: Question) -> bool:
     if not subject.alert or (question.end and subject.alert.at > question.end):
         return False
     if question.services:
@@ -154,7 +166,7 @@ def _concerns(subject: _Subject, question: Question) -> bool:
     return subject.alert.at >= (question.start or 0)
 
 
-def _time(subject: _Subject) -> int:
+def _time(subject: Subject) -> int:
     return subject.alert.at if subject.alert else 0
 
 
@@ -180,7 +192,7 @@ class _Objects:
         alerts = (body for body in bodies.values() if not ParsedMonitor(body).is_part)
         return [body for body in alerts if any(_list_firing_groups(body))]
 
-    def describe_slo(self, wanted: str) -> list[_Subject]:
+    def describe_slo(self, wanted: str) -> list[Subject]:
         slos = self._list_slos()
         try:
             slo = dict(find_slo(slos.values(), wanted))
@@ -201,7 +213,7 @@ class _Objects:
         ]
         return [_describe(self.expand(slo)), *(subject for body in firing for subject in self.describe_monitor(body))]
 
-    def describe_monitor(self, body: Body) -> list[_Subject]:
+    def describe_monitor(self, body: Body) -> list[Subject]:
         parts, subjects = self.expand(body), []
         for group, status, second in _list_firing_groups(body):
             subject = _describe(parts, group.split(","))
@@ -249,7 +261,7 @@ def _list_firing_groups(monitor: Body) -> Iterator[tuple[str, str, int]]:
             yield name, status, group.get("last_nodata_ts" if status == "No Data" else "last_triggered_ts") or 0
 
 
-def _describe(parts: Sequence[Body], group: Sequence[str] = ()) -> _Subject:
+def _describe(parts: Sequence[Body], group: Sequence[str] = ()) -> Subject:
     queries = [query for part in parts for query in _list_queries(part)]
     tags = [tag for part in parts for tag in part.get("tags") or ()]
     slow, failing = (any(map(pattern.search, queries)) for pattern in (_LATENCY, _ERRORS))
@@ -266,7 +278,7 @@ def _describe(parts: Sequence[Body], group: Sequence[str] = ()) -> _Subject:
     slow_ms = max((float(found) * 1000 for found, _ in _THRESHOLD.findall(text)), default=None)
     route = routes[0] if len(routes) == 1 else ""
     symptom: Literal["errors", "latency", ""] = "" if slow == failing else "latency" if slow else "errors"
-    return _Subject(services, envs, symptom, route, percentile, slow_ms, kpis=find_kpis(tags), journeys=journeys)
+    return Subject(services, envs, symptom, route, percentile, slow_ms, kpis=find_kpis(tags), journeys=journeys)
 
 
 def _list_queries(body: object, key: str = "") -> Iterator[str]:

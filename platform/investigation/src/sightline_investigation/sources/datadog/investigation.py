@@ -19,7 +19,7 @@ from sightline_investigation.metrics.series import Metrics
 from sightline_investigation.model import ChangeEvent, Question, Report, Window
 from sightline_investigation.ranking import find_paths
 from sightline_investigation.sources.datadog import examples
-from sightline_investigation.sources.datadog.alerts import resolve_alerts
+from sightline_investigation.sources.datadog.alerts import Subject, add_subjects, find_subjects, resolve_alerts
 from sightline_investigation.sources.datadog.api import RETRY, TIMEOUT_S, Api, Endpoint
 from sightline_investigation.sources.datadog.deployments import read_changes
 from sightline_investigation.sources.datadog.journey_runs import find_failed_run
@@ -61,14 +61,16 @@ def investigate(
     services = tuple(map(normalize_service, question.services))
     question = given = replace(question, services=services, env=normalize_tag_value(question.env) or question.env)
     about_alerts = monitor is not None or slo or not (services or question.start or question.end)
+    subjects: list[Subject] = []
     if about_alerts:
-        question = resolve_alerts(api, question, monitor, slo)
+        subjects = find_subjects(api, question, monitor, slo)
+        question = add_subjects(api, question, subjects)
     question = _drop_other_alerts(api, question, now_ms)
     grid = _choose_grid(api, question, now_ms)
     names = list_metrics(api, grid.start)
     hits = count_hits(api, grid, names)
     if not question.journeys:  # their site need not be traced
-        _check_names(api, given, hits)
+        _check_names(api, given, hits, subjects)
     question = replace(question, env=question.env or _choose_env(api, question.services, hits))
     app = find_app(target.host, environ.get("DD_SITE") or environ.get("DATADOG_SITE", ""))
     if question.env in hits:
@@ -176,16 +178,22 @@ def _choose_grid(api: Api, question: Question, now_ms: int) -> Metrics:
     return Metrics(start - start % step, step, end // step - start // step)
 
 
-def _check_names(api: Api, given: Question, hits: _Hits) -> None:
-    """Refuse an environment or service that Datadog does not know. One without recent requests is no mistake."""
+def _check_names(api: Api, given: Question, hits: _Hits, subjects: Sequence[Subject]) -> None:
+    """Refuse an environment or service that Datadog does not know.
+
+    One without recent requests is no mistake, and neither is an untraced one that the alert or the SLO names.
+    """
+    in_env = [subject for subject in subjects if not given.env or given.env in subject.envs]
     active = {service for env, services in hits.items() if given.env in {env, ""} for service in services}
-    if not api.complete or (active.issuperset(given.services) and (active or not given.env)):
+    active.update(service for subject in in_env for service in subject.services)
+    knows_env = bool(active or in_env or not given.env)
+    if not api.complete or (knows_env and active.issuperset(given.services)):
         return
     listed = api.read(
         _SERVICES, lambda body: list(body["data"]["attributes"]["services"] or ()), {"filter[env]": given.env or "*"}
     )
     known = sorted(active.union(listed or ()))
-    if given.env and not known:
+    if not knows_env and not known:
         fix = suggestion(given.env, hits, f"with trace metrics: {abridge(sorted(hits)) or 'none'}")
         raise SightlineError(f"unknown environment `{given.env}`", where="--env", help=fix)
     for service in given.services:
