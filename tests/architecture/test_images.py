@@ -149,3 +149,10 @@ def test_compose_gives_the_backend_its_key_outside_the_list_of_processes() -> No
     backend = yaml.safe_load((ROOT / "docker-compose.yml").read_text())["services"]["backend"]
     assert "--api-key" not in backend["command"]
     assert backend["environment"]["SIGHTLINE_API_KEY"] == "${SIGHTLINE_API_KEY:-local}"
+
+
+@pytest.mark.known_harm
+def test_compose_gives_the_agent_a_host_name():
+    """Without one, Datadog's Agent exits, and nothing reaches Datadog."""
+    agent = yaml.safe_load((ROOT / "docker-compose.yml").read_text())["services"]["agent"]
+    assert agent["environment"]["DD_HOSTNAME"]

@@ -8,6 +8,7 @@ import subprocess
 import tomllib
 from pathlib import Path
 
+import pytest
 from packaging.requirements import Requirement
 from packaging.utils import canonicalize_name
 
@@ -37,6 +38,13 @@ def test_covers_and_satisfies_what_is_declared() -> None:
         assert any(wanted.specifier.contains(version, prereleases=True) for version in versions), (
             f"{wanted} is not in the lock"
         )
+
+
+@pytest.mark.known_harm
+def test_no_ddtrace_is_accepted_whose_fork_hook_can_hang():
+    """The hang is a race, so a run with the lowest versions would find it only now and then."""
+    accepted = {wanted.specifier.contains("4.0.0") for wanted in _declared() if wanted.name == "ddtrace"}
+    assert accepted == {False}
 
 
 def test_every_entry_has_hashes_and_no_address() -> None:
