@@ -18,18 +18,18 @@ from tests.slo.backend import Backend
 from tests.support.waiting import wait_until
 
 
-@pytest.fixture(scope="package")
+@pytest.fixture(scope="module")
 def addresses(tmp_path_factory):
     with running(tmp_path_factory.mktemp("backend") / "data", "--evaluate-every", "0.2s") as started:
         yield started
 
 
-@pytest.fixture(scope="package")
+@pytest.fixture(scope="module")
 def backend(addresses):
     return Backend(None, addresses.api)
 
 
-@pytest.fixture(scope="package")
+@pytest.fixture(scope="module")
 def traces(addresses):
     """Ten minutes of requests to `shop`, in the last two of which its callee `stock` is slow."""
     with closing(HttpClient()) as client:
