@@ -8,6 +8,7 @@ from types import SimpleNamespace
 
 import pytest
 
+from sightline_slo.status import prometheus
 from tests.project.prometheus.projects import call, compile_rules, write_policy, write_project
 from tests.project.prometheus.week import DAY, HOUR, RELEASED_RULES, WEEK, Counters, Recorder, write_spec
 from tests.support.servers.prometheus import Prometheus
@@ -133,7 +134,7 @@ def shop(prometheus_major, tmp_path_factory):
     with Prometheus(folder / "today", prometheus_major, history=history, rule_files=files, interval_s=3) as server:
         server.wait_for_evaluation()
         write_project(folder / "project", specs, "{prod: {}}", server.url)
-        yield SimpleNamespace(server=server, project=folder / "project", outside=folder / "past")
+        yield SimpleNamespace(server=server, project=folder / "project", outside=folder / "past", now=now)
 
 
 @pytest.fixture(scope="module")
@@ -195,10 +196,13 @@ def test_a_reset_is_counted_or_named(statuses):
     assert recorded["budget_remaining"] == left or "longer windows count" in "".join(recorded["warnings"])
 
 
-def test_an_outage_that_goes_on_counts_whole(statuses):
-    """The recorded windows have seen only a part of it."""
-    left = COUNTERS["burning"].count_left()
-    assert statuses.project["burning"]["budget_remaining"] == pytest.approx(left, abs=1)
+def test_an_outage_that_goes_on_counts_whole(shop, monkeypatch, capsys):
+    """The recorded windows have seen only a part of it. The budget is read for the time at which the counters end."""
+    read = prometheus.read
+    monkeypatch.setattr(prometheus, "read", lambda api, slos, _now, **options: read(api, slos, shop.now, **options))
+    assert call(shop.project, "slo status slos/burning.yaml --json") == 0
+    (status,) = json.loads(capsys.readouterr().out)["data"]["slos"]
+    assert status["budget_remaining"] == pytest.approx(COUNTERS["burning"].count_left(), abs=1)
 
 
 def test_counters_leave_out_maintenance(statuses):

@@ -1,19 +1,23 @@
 """The command against real servers of Prometheus, whose history has counters that begin with their first failure."""
 
 import json
-import time
+from functools import partial
+from types import SimpleNamespace
 
 import pytest
 import yaml
 
 from sightline_core.cli import run
 from sightline_core.project.discovery import DISABLE_VARIABLE
+from sightline_slo.canary import waiting
+from sightline_slo.commands import _canary
 from sightline_slo.promql.counters import list_counters
 from tests.slo.canary.builders import Traffic, new, stable
 from tests.support.servers.fixtures import require
 from tests.support.servers.prometheus import PROGRAMS, Prometheus
 from tests.support.tables import table
 
+NOW = 1_790_000_000
 METRIC = "http_server_request_duration_seconds_count"
 RELEASES = {
     "good": [stable(900, 4), new(100, 0)],
@@ -82,9 +86,15 @@ def write_history(now):
 )
 def server(request, tmp_path_factory):
     require(*PROGRAMS[request.param])
-    history = write_history(int(time.time()) // 10 * 10 + 20)
-    with Prometheus(tmp_path_factory.mktemp("prometheus"), request.param, history=history) as made:
+    with Prometheus(tmp_path_factory.mktemp("prometheus"), request.param, history=write_history(NOW)) as made:
         yield made
+
+
+@pytest.fixture(autouse=True)
+def _stop_the_clock(monkeypatch):
+    """Otherwise the history would soon be too old for a pass."""
+    monkeypatch.setattr(_canary, "time", SimpleNamespace(time=lambda: NOW))
+    monkeypatch.setattr(waiting, "wait_for_verdict", partial(waiting.wait_for_verdict, clock=lambda: NOW))
 
 
 @pytest.fixture
