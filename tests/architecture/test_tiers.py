@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 import yaml
 
+from tests.support import tiers
 from tests.support.results import Result, read_results
 from tests.support.totals import list_areas, list_durations, summarize
 
@@ -158,7 +159,8 @@ def test_the_costly_tests_run_alone_and_need_no_builds(tmp_path):
     variables = {"PATH": f"{tmp_path}:{os.environ['PATH']}", "SIGHTLINE_TEST_ALL": str(tmp_path / "results")}
     subprocess.run([ROOT / ".make/test-all", "--costly"], env=os.environ | variables, capture_output=True, check=True)
     calls = [line.removeprefix("--no-print-directory ") for line in (tmp_path / "make.log").read_text().splitlines()]
-    tests = [call for call in calls if "MARKERS=costly and " in call]
+    others = " or ".join(sorted(tiers.REASONS - {"costly"}))
+    tests = [call for call in calls if f"MARKERS=costly and not ({others}) and " in call]
     assert set(calls) - set(tests) == {"tools ARGS=--ci", "test-isolated ARGS=--short"}
     assert all(f"tests/{path.parent.name}" in " ".join(tests).split() for path in ROOT.glob("tests/*/__init__.py"))
 

@@ -116,7 +116,7 @@ def test_time_slices_without_data_are_good(tmp_path: Path) -> None:
 @pytest.mark.real_servers
 def test_errors_during_maintenance_are_ignored(tmp_path: Path) -> None:
     """No alert fires, and no budget is used."""
-    series = {"all": "0+100x300", "bad": "0x120 0+100x60 6000x120"}
+    series = {"all": "0+100x300", "bad": "0x119 0+100x60 6000x120"}  # from 02:00 to 03:00
     fires = "count(count_over_time(ALERTS{alertstate='firing'}[5h]))"
     hold(tmp_path / "without", slo(EVENTS), series, [(f"{fires} > bool 0", "5h", one(1))])
     more = '    maintenance: [{start: "1970-01-01T02:00", duration: 1h, rrule: FREQ=DAILY}]\n'
