@@ -164,7 +164,6 @@ def test_the_checks_report_only_a_stray_file_among_those_of_the_owners(folder, t
     assert [finding.message for finding in findings] == ["no component of `prod` has the file stray.sh"]
 
 
-@pytest.mark.long
 @pytest.mark.parametrize(
     ("command", "exit_code", "text"),
     [

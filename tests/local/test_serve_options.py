@@ -69,7 +69,7 @@ def measure(directory):
     return sum(path.stat().st_size for path in directory.rglob("*"))
 
 
-@pytest.mark.long
+@pytest.mark.costly
 def test_the_size_holds_and_metrics_outlive_spans_and_logs(tmp_path, clock):
     store = Store.open(tmp_path, clock=clock, retention=Retention(max_bytes=50_000_000))
     noise = random.Random(1)
@@ -88,7 +88,7 @@ def test_the_size_holds_and_metrics_outlive_spans_and_logs(tmp_path, clock):
     store.close()
 
 
-@pytest.mark.long
+@pytest.mark.costly
 def test_the_size_holds_for_metrics_alone(tmp_path, clock):
     store = Store.open(tmp_path, clock=clock, retention=Retention(max_bytes=20_000_000))
     noise = random.Random(1)

@@ -9,7 +9,7 @@ from tests.released.releases import FOLDERS, HERE, find_file, list_earlier
 from tests.support.servers.fixtures import require
 
 TIERS = {
-    "benchmarks": pytest.mark.long,
+    "benchmarks": pytest.mark.costly,
     "cluster": pytest.mark.real_servers,
     "prometheus": pytest.mark.real_servers,
     "signing": pytest.mark.real_servers,

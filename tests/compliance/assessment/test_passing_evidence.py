@@ -99,7 +99,7 @@ def read_oscal_ranks(folder):
 
 @pytest.mark.costly
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", [0, *(pytest.param(seed, marks=pytest.mark.long) for seed in range(1, 12))])
+@pytest.mark.parametrize("seed", range(12))
 def test_a_pass_never_lowers_a_control(seed, small, monkeypatch):
     """Each seed tries all controls at once: with failures in the past, declarations, plans and an absent system."""
     draw, states = random.Random(seed), {}

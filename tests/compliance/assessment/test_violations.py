@@ -1,7 +1,6 @@
 """Every control is mapped, and each check is tied to its controls by a seeded violation."""
 
 import json
-import random
 import shutil
 from collections import Counter
 from itertools import filterfalse
@@ -23,9 +22,6 @@ from tests.compliance import company
 from tests.compliance.assessment.controls_page import list_automated, list_checked, render_page
 from tests.compliance.assessment.reports import NO_REPORT, REPORTS
 from tests.support.golden import hold
-
-SAMPLE = random.Random(1).sample(list(find_checks()), 6)
-"""The violations that the short form of the tests runs."""
 
 
 def test_the_catalogues_are_complete():
@@ -141,10 +137,8 @@ def test_one_of_two_tools_is_enough_if_the_other_is_switched_off(tmp_path):
         assert run_all(tmp_path).verdicts["samm:V-ST-1-A"].status == status
 
 
-@pytest.mark.long
-@pytest.mark.parametrize(
-    "name", [pytest.param(name, marks=() if name in SAMPLE else pytest.mark.long) for name in find_checks()]
-)
+@pytest.mark.slow
+@pytest.mark.parametrize("name", list(find_checks()))
 def test_a_violation_flips_exactly_the_controls_of_its_check(name, good, tmp_path):
     """All checks run again, and only this one fails."""
     root, before = good

@@ -43,7 +43,7 @@ def test_another_process_without_node_gives_the_same_bytes(tmp_path):
     assert list(tmp_path.iterdir()) == []
 
 
-@pytest.mark.long
+@pytest.mark.costly
 @pytest.mark.parametrize("name", ["hub", "prod", "edge-2"])
 def test_cfn_lint_finds_nothing(name):
     """No template has a suppression. Each is checked for its own region."""

@@ -170,7 +170,7 @@ def test_a_closed_tunnel_and_a_missing_stack_are_not_checked(cluster, tmp_path, 
         assert output.endswith("incomplete (0 failed, 2 not checked, 0 warned, 0 ok)\n")
 
 
-@pytest.mark.long
+@pytest.mark.costly
 @pytest.mark.parametrize(("copy", "name"), [(copy_specs, "hub"), (copy_external_specs, "nonprod")])
 def test_a_cluster_fails_each_check_until_it_is_installed(copy, name, tmp_path, helm):
     with connect(copy(tmp_path / "specs"), name, tmp_path) as cluster:

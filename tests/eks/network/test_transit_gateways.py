@@ -48,13 +48,13 @@ def test_the_attachment_has_a_price(env, files):
     assert [line.usd for line in cost.lines if line.price == "transit_attachment"] == [43.8]
 
 
-@pytest.mark.long
+@pytest.mark.costly
 @pytest.mark.timeout(600)
 def test_cfn_lint_and_all_checks_pass(files):
     assert check_environments([Files(Path("nonprod"), "nonprod", files)], Options(TODAY)).findings == []
 
 
-@pytest.mark.long
+@pytest.mark.costly
 @pytest.mark.timeout(600)
 def test_only_nodes_and_internal_load_balancers_get_the_routes(env, files, monkeypatch):
     use_credentials(monkeypatch, ACCOUNT)

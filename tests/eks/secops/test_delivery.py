@@ -20,7 +20,7 @@ from tests.support.paths import SIGHTLINE
 from tests.support.servers.cloudformation import KEY_PREFIX, Account, serving
 from tests.support.servers.process import Server
 
-pytestmark = [pytest.mark.long, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.costly, pytest.mark.timeout(600)]
 
 ACCOUNT, REGION, GROUP = "111111111111", "eu-central-1", "/aws/eks/hub/cluster"
 HUB, API_KEY = RENDERED / "hub", "0123456789abcdef" * 2

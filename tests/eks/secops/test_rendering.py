@@ -100,7 +100,7 @@ def test_without_the_key_nothing_is_rendered_and_with_it_no_resource_changes(tmp
         assert [change.key for change in changes if change.action not in {Action.KEEP, Action.CREATE}] == ["settings"]
 
 
-@pytest.mark.long
+@pytest.mark.costly
 @pytest.mark.timeout(600)
 @pytest.mark.parametrize("copy", [copy_specs, copy_external_specs])
 def test_an_existing_trail_is_only_read(tmp_path, copy):

@@ -17,7 +17,7 @@ from tests.eks.shop.rendering import invent_secret, kustomize, list_pods
 from tests.support.servers.fixtures import require
 from tests.support.waiting import wait_until
 
-pytestmark = [pytest.mark.long, pytest.mark.real_servers]
+pytestmark = [pytest.mark.costly, pytest.mark.real_servers]
 
 
 @pytest.fixture(scope="module")

@@ -56,6 +56,7 @@ def test_published_set(module):
     check_set(PUBLISHED / module, module)
 
 
+@pytest.mark.built_server  # Vault 2, which CI has, refuses to generate a root token without a login
 @pytest.mark.long
 @pytest.mark.real_servers
 @pytest.mark.timeout(300)

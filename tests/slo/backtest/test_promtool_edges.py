@@ -14,6 +14,7 @@ from sightline_slo.testing import promtool
 from sightline_slo.testing.promtool_series import derive_series
 from tests.slo.builders import APART, SPLIT, WINDOWS, history, slo, varied
 from tests.slo.status.prometheus import find_promtool
+from tests.support.servers.fixtures import require
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -46,11 +47,13 @@ def whole(made: Slo, name: str, fires: NDArray[np.bool_]) -> list[dict[str, Any]
     return found
 
 
+@pytest.mark.built_server
 @pytest.mark.long
 @pytest.mark.timeout(600)
 @pytest.mark.parametrize("kind", KINDS)
 def test_every_minute_of_24_varied_series_is_as_promtool_has_it(kind: str, tmp_path: Path) -> None:
     """Each stretch of firing and of quiet, for each pair of windows, of steady, sparse, broken and uneven traffic."""
+    require("promtool")  # a range of version 2 has one more sample
     tool = find_promtool()
     queries, good, more = KINDS[kind]
     made = slo(windows=WINDOWS, prometheus=queries, good=good, more=more)

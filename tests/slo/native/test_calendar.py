@@ -28,6 +28,7 @@ def calendar(rule: str, zone: str) -> tuple[Maintenance, ...]:
     return slo(more=f"    maintenance: [{{{when}}}]\n").maintenance
 
 
+@pytest.mark.built_server
 @pytest.mark.long
 def test_listed_occurrences_equal_dateutil(tmp_path: Path) -> None:
     """Across changes of daylight saving time, before the first occurrence, and years later."""

@@ -104,7 +104,7 @@ def test_an_openslo_objective_without_a_target_has_the_exit_code_of_a_crash(tmp_
     assert sloth("generate", "-i", str(spec)).code == 2
 
 
-@pytest.mark.long
+@pytest.mark.costly
 def test_a_killed_run_leaves_complete_files(tmp_path: Path) -> None:
     """Each file has its old or its new content, and the next run deletes the hidden directory."""
     specs, out = tmp_path / "specs", tmp_path / "out"

@@ -29,7 +29,7 @@ def command(site, tmp_path, monkeypatch):
     return ["journeys", "run", "--all", "--dir", ".", "--target", site.url, "--evidence", "evidence"]
 
 
-@pytest.mark.long
+@pytest.mark.costly
 @pytest.mark.parametrize("name", NAMES)
 def test_the_bad_example_gives_the_output_on_the_page(name, command, capsys):
     shutil.copy(EXAMPLES / name, name)
@@ -41,7 +41,7 @@ def test_the_bad_example_gives_the_output_on_the_page(name, command, capsys):
     hold_answer(code, frames[0] if frames else annotation)
 
 
-@pytest.mark.long
+@pytest.mark.costly
 @pytest.mark.parametrize("name", NAMES)
 def test_the_good_example_has_no_findings(name, command, capsys):
     ((_, _, text),) = good(name.partition(".")[0])

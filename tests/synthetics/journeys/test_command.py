@@ -47,7 +47,7 @@ def start(folder, *arguments, **environ):
 
 
 @pytest.mark.browser
-@pytest.mark.long
+@pytest.mark.costly
 def test_several_journeys_with_junit_and_annotations(tmp_path, site):
     site.faults["/search"] = answering(503)
     arguments = ("--all", "--repeat", "2", "--target", site.url, "--junit", "report.xml", "--evidence", "evidence")
@@ -85,7 +85,7 @@ def test_an_unwritable_folder_and_a_broken_file_hide_no_outage(tmp_path, site):
 
 
 @pytest.mark.browser
-@pytest.mark.long
+@pytest.mark.costly
 @pytest.mark.parametrize(("number", "code"), [(signal.SIGINT, 130), (signal.SIGTERM, 143), (signal.SIGKILL, -9)])
 def test_a_signal_leaves_no_browser(tmp_path, site, number, code):
     site.faults["/"] = delayed(600)

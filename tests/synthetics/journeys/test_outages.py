@@ -53,21 +53,20 @@ OF_THE_SCRIPT = [
     'page.inner_text("b") == os.environ["NOT_SET"]',
     'int(os.environ.get("NOT_SET"))',
     "expect(page).to_have_url(None)",
-    'expect(page.locator("b")).to_have_count(None)',
-    "page.get_by_text(None).click()",
     'page.inner_txt("b")',
     'page.inner_text("b").stirp()',
     'expect(page.inner_text("b")).to_be_visible()',
 ]
+AFTER_A_WAIT = ['expect(page.locator("b")).to_have_count(None)', "page.get_by_text(None).click()"]
 
 
 @pytest.mark.known_harm
 @pytest.mark.parametrize(
     ("code", "cause"),
     [
-        pytest.param(code, cause, marks=[pytest.mark.long] if index > 1 else [])
-        for codes, cause in ((OF_THE_SITE, Cause.FAILED), (OF_THE_SCRIPT, Cause.SCRIPT_ERROR))
-        for index, code in enumerate(codes)
+        *((code, Cause.FAILED) for code in OF_THE_SITE),
+        *((code, Cause.SCRIPT_ERROR) for code in OF_THE_SCRIPT),
+        *(pytest.param(code, Cause.SCRIPT_ERROR, marks=pytest.mark.costly) for code in AFTER_A_WAIT),
     ],
 )
 def test_an_exception_belongs_to_whoever_gave_the_value(run, site, code, cause):

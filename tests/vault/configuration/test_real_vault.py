@@ -149,7 +149,7 @@ def test_unmanaged_objects_stay_until_their_deletion_is_allowed(node: VaultClust
     assert planned(client, model).of(*DO, Action.UNMANAGED) == ()
 
 
-@pytest.mark.long
+@pytest.mark.costly
 def test_an_apply_that_ends_at_any_request_is_finished_by_the_next(
     node: VaultCluster, model: VaultClusterSpec, record_property: Callable[[str, object], None]
 ) -> None:
@@ -226,7 +226,7 @@ def finished(process: subprocess.Popen[str]) -> tuple[int, str, str]:
     return process.returncode, out, err
 
 
-@pytest.mark.long
+@pytest.mark.costly
 @pytest.mark.parametrize("number", [0, 9, 18, 25])
 def test_a_command_killed_at_a_write_is_finished_by_the_next(node: VaultCluster, file: str, number: int) -> None:
     """SIGKILL when Vault has done the n-th write and not answered; the next run ends with 0, and the plan is empty."""
