@@ -38,6 +38,8 @@ nav:
       - Signing: runbooks/signing/
   - Reference: reference/
   - Commands: commands/
+  - Specs and JSON: fields/
   - Finding codes: checks/
+  - Older upgrades: upgrades/
   - Development: development/
   - Decisions: adr/

@@ -23,7 +23,7 @@ def cli(tmp_path, monkeypatch, capsys):
         result = run(line.split())
         out, err = capsys.readouterr()
         assert code in {None, result}, out + err
-        answer = json.loads(out) if "--json" in line else {"data": None, "diagnostics": []}
+        answer = json.loads(out) if "--json" in line.split() else {"data": None, "diagnostics": []}
         codes = [finding["code"] for finding in answer["diagnostics"]]
         return SimpleNamespace(out=out, text=out + err, code=result, data=answer["data"], codes=codes)
 

@@ -113,7 +113,7 @@ def test_no_valid_project_shares_a_name_between_environments(environments, parts
 
 def test_the_help_has_every_command_in_one_group_and_no_sidecar(cli):
     assert sorted(name for names in SECTIONS.values() for name in names) == sorted(COMMANDS)
-    assert re.search(r"Start:\n  audit.*  init.*Areas:.*Platform:", cli("--help").out, re.DOTALL)
+    assert re.search(r"Start:\n  demo .*\n  audit .*\n  init .*Areas:.*Platform:", cli("--help").out, re.DOTALL)
     for group, name in (("vault", "kms-probe"), ("secops", "bench")):
         assert name not in cli(f"{group} --help").out
         assert "Usage" in cli(f"{group} {name} --help").out

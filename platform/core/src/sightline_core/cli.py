@@ -30,7 +30,9 @@ _NO_ARGUMENTS_ERROR: Any = getattr(click.exceptions, "NoArgsIsHelpError", ())
 )
 @click.version_option(package_name=DISTRIBUTION, prog_name="sightline")
 def sightline() -> None:
-    """Observability and SRE toolkit.
+    """Keep SLOs, monitors, dashboards, browser journeys and load tests as code, for Datadog and Prometheus.
+
+    Sightline tests your alerts before you push them, finds monitors that cannot fire, and names the cause of a page.
 
     Exit codes: 0 success, 1 findings, changes or a failed check, 2 error, 3 nothing found, 130 interrupted.
     """

@@ -58,7 +58,7 @@ COMMANDS = {
     "rule": Command("sightline_core.rule_command:main", "Explain the code of a finding."),
     "run": Command("sightline_testing.run.cli:command", "Run tests or a server, and check their telemetry.", "local"),
     "sbom": Command("sightline_signing.cli:sbom", "Create, compare and scan software bills of materials.", "sbom"),
-    "schema": Command("sightline_project.commands.schema:command", "Print the JSON Schema of sightline.yaml."),
+    "schema": Command("sightline_project.commands.schema:command", "List a spec's fields, or print its JSON Schema."),
     "secops": Command("sightline_secops.cli:main", "Find attacks in audit logs.", "secops"),
     "sign": Command("sightline_signing.cli:sign", "Sign images and files, and attach attestations.", "signing"),
     "signing": Command("sightline_signing.cli:signing", "Create, check and render a signing policy.", "signing"),
@@ -68,13 +68,13 @@ COMMANDS = {
     "verify": Command("sightline_signing.cli:verify", "Verify images, files and releases against a policy.", "signing"),
 }
 SECTIONS = {
-    "Start": (
-        "audit", "init", "check", "run", "plan", "push", "drift", "render", "doctor", "canary", "investigate", "demo",
-    ),
+    "Start": ("demo", "audit", "init"),
+    "Projects": ("check", "plan", "push", "drift", "render", "doctor"),
+    "Tests, releases and incidents": ("run", "canary", "investigate"),
     "Areas": ("slo", "dashboards", "journeys", "load", "drill", "datadog", "local"),
     "Platform": ("eks", "vault", "kube", "signing", "sign", "verify", "slsa", "sbom", "compliance", "secops"),
     "Reference": ("rule", "schema"),
-}  # fmt: skip
+}
 """The groups of the help."""
 
 FIND_DECLARED = Command("sightline_project.compiler:find_declared", "Compile all parts of a project name.")

@@ -209,14 +209,14 @@ class Anything:
 
 @dataclass(frozen=True, slots=True)
 class Choice:
-    """One of several strings."""
+    """One of several strings or integers."""
 
-    values: tuple[str, ...]
+    values: tuple[str | int, ...]
 
     @property
     def wanted(self) -> str:
         """The description for messages."""
-        return f"one of {', '.join(self.values)}"
+        return f"one of {', '.join(map(str, self.values))}"
 
     def takes(self, value: object) -> bool:
         """Whether it is a string."""
@@ -226,9 +226,10 @@ class Choice:
         """Return the value."""
         if value in self.values:
             return value
-        if not isinstance(value, str):
-            return context.wrong_type(path, value, self.wanted)
-        return context.invalid(path, value, "", suggestion(value, self.values, f"use {self.wanted}"))
+        words = [choice for choice in self.values if isinstance(choice, str)]
+        if not isinstance(value, str) or not words:
+            return context.wrong_type(path, value, self.wanted, "" if words else _help_for_text(value))
+        return context.invalid(path, value, "", suggestion(value, words, f"use {self.wanted}"))
 
     def schema(self) -> dict[str, Any]:
         """Return the JSON Schema."""
