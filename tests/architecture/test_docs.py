@@ -101,3 +101,8 @@ def test_workflows_pin_actions_and_have_no_default_permissions() -> None:
         assert not re.findall(r"uses: (?!\./|\S+@[0-9a-f]{40} #)", text), path.name
     for path in ROOT.glob(".github/actions/*/action.yml"):
         assert not re.findall(r"uses: (?!\S+@[0-9a-f]{40} #)", path.read_text()), path
+
+
+def test_the_readme_of_platform_lists_each_package():
+    listed = re.findall(r"^\| \[(\w+)\]", (ROOT / "platform/README.md").read_text(), re.MULTILINE)
+    assert sorted(listed) == sorted(path.parent.name for path in ROOT.glob("platform/*/src"))

@@ -25,7 +25,9 @@ def test_each_recorded_release_has_a_row_a_changelog_and_steps():
     rows = dict(re.findall(r"^\| ([\d.]+) \| `([0-9a-f]{40})` \|", guide, re.MULTILINE))
     assert [commit[:7] for commit in rows.values()] == [commit[:7] for commit in reversed(COMMITS)]
     assert re.findall(r"^## ([\d.]+) \(\d{4}-\d\d-\d\d\)$", changelog, re.MULTILINE) == list(rows)
-    assert re.findall(r"^## From (.*)", guide, re.MULTILINE) == list(rows)
+    latest, *older = rows
+    assert f"\n## From {latest}\n" in guide
+    assert re.findall(r"\]\(\.\./upgrades/from-(.*)\.md\)", guide) == older
 
 
 def test_the_fallback_is_the_unreleased_version():
