@@ -21,7 +21,7 @@ _OPTIONS: dict[str, dict[str, Any]] = {
     "scope": {
         "multiple": True,
         "metavar": "NAME=MEMBER,...",
-        "help": "Accounts or clusters to score apart. Repeatable.",
+        "help": "Score these apart: ACCOUNT, CLUSTER, ACCOUNT/CLUSTER, topic:TOPIC, or * for the rest. Repeatable.",
     },
 }
 

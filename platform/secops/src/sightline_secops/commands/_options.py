@@ -21,6 +21,21 @@ from sightline_secops.runtime.limits import DEFAULTS, EFFECTS, name_option
 STATE = Path("secops-state")
 FOLDER = click.Path(file_okay=False, path_type=Path)
 RULES = click.Path(exists=True, path_type=Path)
+_LIMITED = {
+    "max_requests": "Requests that are remembered for 15 minutes",
+    "max_session_bytes": "Memory for who assumed each AWS role; 64 MiB fit about 80,000 sessions in 12 hours",
+    "max_buffer_bytes": "Memory for sorting events; 256 MiB fit about 500,000, or 550 a second with CloudTrail",
+    "max_profile_bytes": "Memory for what was learned, of which one actor may take 5 %",
+    "max_habits": "Actions of one actor, and as many networks, places, roles and folders; a group has 16 times as many",
+    "max_targets": "Resources of one habit; further ones keep counting as new",
+    "max_visitors": "Actors that have had only one event",
+    "max_case_bytes": "Memory for cases, the recent notable events of each actor",
+    "max_steps": "Steps of one case",
+    "max_addresses": "Addresses from which sign-ins are watched",
+    "max_accounts": "Accounts with failed sign-ins in one log and hour",
+    "max_unraised": "A day's incidents that do not notify, as a multiple of the budget, or of 4 if that is more",
+    "max_findings": "Stored incidents and Sigma matches",
+}
 
 inputs_argument = click.argument("inputs", nargs=-1, required=True, metavar="INPUT...")
 json_option = click.option("--json", "as_json", is_flag=True, help="Print JSON.")
@@ -52,7 +67,7 @@ def _parse_clusters(_context: click.Context, _option: click.Parameter, texts: Se
 def _limit_option(name: str) -> Callable[[Callable[..., Any]], Callable[..., Any]]:
     is_size = name.endswith("_bytes")
     default = format_size(DEFAULTS[name]).replace(",", "") if is_size else DEFAULTS[name]
-    help_text = f"Beyond it, {EFFECTS[name]}. Default: as before, or {default}."
+    help_text = f"{_LIMITED[name]}. Beyond it, {EFFECTS[name]}. Default: as last given, or {default}."
     kind, metavar = (_parse_size, "SIZE") if is_size else (click.IntRange(1, 10**9), "N")
     return click.option(f"--{name_option(name)}", name, type=kind, metavar=metavar, help=help_text)
 
@@ -75,14 +90,14 @@ def detector_options(command: Callable[..., Any]) -> Callable[..., Any]:
         click.option(
             "--budget",
             type=click.IntRange(1, 10_000),
-            help="Maximum incidents to raise per day. Grave actions do not count. Default: as before, or 7.",
+            help="Maximum incidents to raise per day. Grave actions do not count. Default: as last given, or 7.",
         ),
         click.option(
             "--shadow",
             "shadow_s",
             type=DurationOption(),
             help="Learning period after the first event, in which incidents do not notify; `watch` still "
-            "notifies of grave actions. Default: as before, or 3d.",
+            "notifies of grave actions. Default: as last given, or 3d.",
         ),
         click.option("--sigma", "rules", multiple=True, type=RULES, help="Also run these Sigma rules. Repeatable."),
         click.option("--datadog", is_flag=True, help="Send to Datadog (DD_SITE, DD_API_KEY) or the local backend."),

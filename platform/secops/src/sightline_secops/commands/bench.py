@@ -46,7 +46,7 @@ _episodes_option = click.option(
     type=_EpisodesChoice(["development", "development-2", "development-3", "reserve", "none"]),
     default="development",
     show_default=True,
-    help="The attacks. `reserve` is held out: tune nothing on it. The other sets served to develop the detector.",
+    help="The attacks. The detector was tuned on all sets but `reserve`; tune nothing on that one.",
 )
 
 
@@ -62,7 +62,7 @@ def command() -> None:
     type=click.Choice(["first", "second", "whole"]),
     default="first",
     show_default=True,
-    help="The events to judge. The second half is held out: tune nothing on it.",
+    help="The events to judge. The detector was not tuned on the second half; tune nothing on it.",
 )
 @click.option("--seeds", type=click.IntRange(1, 100), default=5, show_default=True, help="For the random baselines.")
 @json_option

@@ -1,8 +1,8 @@
 """Say that some activity is expected, list such feedback, or revoke it.
 
 Feedback lowers the score of certain actions of one actor until it expires. Only for a federated workload in AWS does it
-hold in a new network. It is written to a journal in the state folder, and applies to all events that are read from then
-on, also by a running `watch`.
+apply in a new network. It is written to a journal in the state folder, and applies to all events that are read from
+then on, also by a running `watch`.
 """
 
 from __future__ import annotations

@@ -1,4 +1,7 @@
-"""A page of AWS's console makes dozens of reads that nobody chose. They count as one action for each service."""
+"""A page of AWS's console makes dozens of reads that nobody chose. They count as one action for each service.
+
+Their volume still counts, because a scanner can use the console's credentials.
+"""
 
 from __future__ import annotations
 

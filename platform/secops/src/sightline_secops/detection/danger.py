@@ -1,4 +1,8 @@
-"""Tells the steps of a case that show danger from those that are merely new. Most honest work is new once."""
+"""Tells the steps of a case that show danger from those that are merely new. Most honest work is new once.
+
+A merely new step keeps more of its score if it is risky or destroys something. It keeps nearly all at an hour that is
+odd for its actor, because honest one-off work can usually wait for working hours.
+"""
 
 from __future__ import annotations
 

@@ -48,7 +48,10 @@ _WITHOUT_SCORE = Assessment(Evidence(rarity=0.0), windows=1)
 
 
 class Observed(NamedTuple):
-    """A score for each event, from the past only, and the incidents that are new or revised."""
+    """A score for each event, from the past only, and the incidents that are new or revised.
+
+    An event's score is reduced for repeats within five minutes, but not for being merely new.
+    """
 
     scores: NDArray[np.float64]
     incidents: tuple[Incident, ...]

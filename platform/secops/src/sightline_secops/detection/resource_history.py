@@ -1,4 +1,8 @@
-"""Who created a resource, and what a trail logged. That shows when a call with a grave name has no grave effect."""
+"""Who created a resource, and what a trail logged. That shows when a call with a grave name has no grave effect.
+
+Only a workload's removal is excused, because attackers also delete what they have just made, and only that of an ID
+which is never used again. What has only a name, such as a trail, is never excused.
+"""
 
 from __future__ import annotations
 
