@@ -84,7 +84,7 @@ def main() -> None:
 )
 @click.option("--dogstatsd-port", type=_PORT, default=8125, show_default=True, help="UDP port of DogStatsD.")
 @click.option("--dogstatsd-socket", type=click.Path(path_type=Path), help="Unix socket of DogStatsD.")
-@click.option("--tail", "tails", multiple=True, metavar="GLOB", help="Log files of JSON lines to follow. Repeatable.")
+@click.option("--tail", "tails", multiple=True, metavar="GLOB", help="Log files to follow: JSON or text. Repeatable.")
 @click.option(
     "--evaluate-every",
     type=DurationOption(0.1, "day"),
@@ -132,7 +132,7 @@ def main() -> None:
     "--max-size",
     type=_parse_size,
     metavar="SIZE",
-    help="Disk space for telemetry, such as 2GB; the oldest is deleted. Default: no limit.",
+    help="Disk space for telemetry, such as 2GB, at least 50MB; the oldest is deleted. Default: no limit.",
 )
 def serve(retention: float, metrics_retention: float, max_size: int | None, **options: Any) -> int:
     """Start the backend and its console.
@@ -195,8 +195,8 @@ def status(url: str, *, as_json: bool) -> int:
 @main.command("status-page")
 @URL_OPTION
 @click.option("--out", type=click.Path(dir_okay=False, path_type=Path), help="HTML file. Default: standard output.")
-@click.option("--title", default="Service status", show_default=True, help="Title of the page.")
-@click.option("--tag", "tags", multiple=True, metavar="TAG", help="Only journeys with this tag. Repeatable.")
+@click.option("--title", default="Service status", show_default=True, help="Title, of up to 200 characters.")
+@click.option("--tag", "tags", multiple=True, metavar="TAG", help="Only journeys with all these tags. Repeatable.")
 @click.option("--env", default="", metavar="NAME", help="Only journeys of this environment.")
 @click.option("--days", type=click.IntRange(1, 90), default=30, show_default=True, help="Days of history.")
 def export_status_page(url: str, out: Path | None, tags: tuple[str, ...], **options: Any) -> int:

@@ -28,7 +28,7 @@ _get_session = cache(Session)
 
 def pytest_addoption(parser: pytest.Parser) -> None:
     """Add the options, and set the variables: with `-p`, no other hook runs before ddtrace's plugin is imported."""
-    env = "the project's environment, or the tag `env`, whose monitors are tested"
+    env = "the project's environment, or the tag `env`, whose monitors are tested; by default, the only one, or prod"
     parser.getgroup("sightline").addoption("--sightline-env", metavar="NAME", help=env)
     parser.addini("sightline_env", env)
     parser.addini("sightline_project", "the project file; by default, sightline.yaml in or above pytest's rootdir")

@@ -46,6 +46,7 @@ def find_related(
     """Return the `kpis` that the SLOs and monitors of services name, and their `dashboards`, the most specific first.
 
     The `variables` of a dashboard narrow it to the environment, and to the first of the services that it offers.
+    Those that name a service rank first, then those with one of its SLOs or KPIs, then those with a wildcard for it.
     """
     tags = find_kpis(tag for body in owners for tag in body["tags"])
     kpis = {name_kpi(tag): parsed for tag in tags if (parsed := parse_kpi(tag))}

@@ -47,7 +47,8 @@ def command(
     tests can use the fixture `sightline`. At the end, a report on standard error shows what arrived, the monitors
     that got no data, and the metrics with unbounded tags.
 
-    The exit code is the command's; 1 if that is 0 and a check of --fail-on has failed.
+    SIGINT, SIGTERM, SIGHUP, SIGQUIT, SIGUSR1 and SIGUSR2 are passed on. The exit code is the command's, or 128 plus
+    the signal that ended it; 1 if that is 0 and a check of --fail-on has failed; 2 if it cannot be started.
     """
     _check_paths(data, file)
     atexit.register(gc.freeze)  # or Python would scan all objects of the backend before it exits
