@@ -106,7 +106,7 @@ def test_upgrade_kill_and_rollback(postgres_team, old_path, local_backend, mode)
 
     # With only an old relay left, the manual's statement hands over what new writers have recorded.
     tell("commit_40()", old, new)
-    page = (ROOT / "docs/telemetry/kpi-reference.md").read_text()
+    page = (ROOT / "docs/telemetry/kpis.md").read_text()
     [statement] = re.findall(r"```sql\nBEGIN;(.*?)COMMIT;", page, re.DOTALL)
     team.sql(statement)
     expect(321)
