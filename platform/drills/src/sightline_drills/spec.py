@@ -67,10 +67,18 @@ class Action:
 
     ONE_OF: ClassVar = ("command", "request", "shop")
 
-    command: Annotated[Command | None, Doc("A program and its arguments; it must exit with 0.")] = None
-    request: Request | None = None
-    shop: Annotated[Text | None, Doc("With --shop: a change of a process, such as `kill payments`.")] = None
-    timeout: Duration = 60
+    command: Annotated[
+        Command | None, Doc("A line or a list of words, run in the file's folder without a shell. It must exit with 0.")
+    ] = None
+    request: Annotated[Request | None, Doc("An HTTP request, whose status must be 2xx.")] = None
+    shop: Annotated[
+        Text | None,
+        Doc(
+            "Only with --shop: `kill`, `start`, `pause` or `resume` and a service or `redis`; "
+            "`start SERVICE VERSION`; or `lock` or `unlock` and the service whose database is meant."
+        ),
+    ] = None
+    timeout: Annotated[Duration, Doc("How long it may take, such as 3m. `stop` is tried at least three times.")] = 60
 
 
 Actions = Action | Annotated[tuple[Action, ...], Range(least=1)]
@@ -82,9 +90,16 @@ class Selector:
 
     ANY_OF: ClassVar = (("id", "name", "tags"),)
 
-    id: Annotated[int | None, Range(above=0)] = None
+    id: Annotated[
+        int | None,
+        Range(above=0),
+        Doc(
+            "A monitor's ID. Only this selects a part of a composite that has no recipient. "
+            "If `combine` or `combine_as` has silenced that part, `fires` also needs the combined monitor to notify."
+        ),
+    ] = None
     name: Annotated[Text, Doc("A part of the name, in any case.")] = ""
-    tags: Annotated[tuple[Text, ...], Range(least=1), Doc("Tags of the monitor.")] = ()
+    tags: Annotated[tuple[Text, ...], Range(least=1), Doc("Tags that the monitor must all have.")] = ()
     group: Annotated[tuple[Text, ...], Doc("Tags of the groups of a multi alert that count.")] = ()
 
     def is_substitute(self, monitor_id: int) -> bool:
@@ -100,7 +115,7 @@ class Selector:
 class Expectation(Selector):
     """Monitors of which one must alert."""
 
-    within: Annotated[Duration, Doc("The time from the start of the fault.")] = field(kw_only=True)
+    within: Annotated[Duration, Doc("The time from the beginning of `start`, at most 24h.")] = field(kw_only=True)
 
 
 @spec_class
@@ -119,12 +134,18 @@ class Drill:
 
     name: Annotated[str, Pattern("[a-z0-9][a-z0-9_-]{0,62}", help="use lower-case letters, digits, - and _")]
     description: str = ""
-    service: Annotated[Text, Doc("The service at fault.")] = ""
-    start: Annotated[Actions, Doc("Starts the fault.")] = ()
-    stop: Annotated[Actions, Doc("Ends the fault; it may be repeated.")] = ()
-    fires: Annotated[tuple[Expectation, ...], Range(least=1)] = ()
-    quiet: Annotated[tuple[Selector, ...], Range(least=1), Doc("Monitors that must not alert.")] = ()
-    at_least_s: Annotated[Duration, Named("for"), Doc("The minimum time for which the monitors are watched.")] = 0
+    service: Annotated[Text, Doc("The service at fault, for the report. It selects no monitor.")] = ""
+    start: Annotated[
+        Actions, Doc("Starts the fault. Without it, the drill checks that a healthy system stays quiet.")
+    ] = ()
+    stop: Annotated[Actions, Doc("Ends the fault. It must be safe to repeat.")] = ()
+    fires: Annotated[tuple[Expectation, ...], Range(least=1), Doc("For each entry, one monitor must alert.")] = ()
+    quiet: Annotated[
+        tuple[Selector, ...],
+        Range(least=1),
+        Doc("Monitors that must not alert. One that `fires` also selects is exempt, unless the entry has a `group`."),
+    ] = ()
+    at_least_s: Annotated[Duration, Named("for"), Doc("The least time to watch; else it ends once it is decided.")] = 0
     max_pages: Annotated[int | None, Range(least=0), Doc("The most pages of all monitors with `monitor_tags`.")] = None
     cause: Annotated[Text | ExpectedCause | None, Doc("What must be named as the cause of the pages.")] = None
 

@@ -1,7 +1,7 @@
 """Run tests of monitors against sample data.
 
-FILES are YAML with the monitors, their series, and the states and notifications that are expected (see
-docs/datadog/reference.md). Exit code 1 if a test fails, 3 if there is none.
+FILES are YAML with the monitors, their series, and the states and notifications that are expected;
+`sightline schema monitor-test` lists the fields. Exit code 1 if a test fails, 3 if there is none.
 """
 
 from __future__ import annotations

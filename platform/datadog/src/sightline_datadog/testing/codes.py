@@ -8,7 +8,7 @@ BAD_FORM = Code(
     "DDT001",
     "invalid test file",
     "The test file has an unknown field, lacks one, or has a value of the wrong type.",
-    fix="See the fields in `docs/datadog/reference.md`.",
+    fix="`sightline schema monitor-test` lists all fields.",
 )
 BAD_VALUES = Code(
     "DDT002",

@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from dataclasses import field
 from typing import Annotated, Any, ClassVar, Literal
 
-from sightline_core.spec import Codes, Each, Parsed, ParseError, spec_class
+from sightline_core.spec import Codes, Doc, Each, Parsed, ParseError, spec_class
 from sightline_datadog.evaluate.states import State
 from sightline_datadog.testing import codes, notation
 
@@ -49,6 +49,7 @@ StateName = Annotated[State, Parsed(state, codes.BAD_TIME)]
 Values = Annotated[list[float | None], Parsed(notation.values, codes.BAD_VALUES, scalars=str)]
 Statuses = Annotated[list[int | None], Parsed(notation.statuses, codes.BAD_VALUES)]
 Strings = str | tuple[str, ...]
+_INTERVAL = Doc("The time between two values, such as 10s.")
 
 
 @spec_class
@@ -58,10 +59,13 @@ class MetricSpec:
     KEY: ClassVar = "metric"
 
     metric: str
-    values: Values
+    values: Annotated[Values, Doc("As in promtool: `0+10x3` is four rising values, `5x3` four fives, and `_` a gap.")]
     tags: Strings = ()
-    type: Literal["count", "rate", "gauge", "distribution"] = "gauge"
-    interval: Interval = 60
+    type: Annotated[
+        Literal["count", "rate", "gauge", "distribution"],
+        Doc("A count is per interval, and a rate per second. Each value of a distribution is one sample."),
+    ] = "gauge"
+    interval: Annotated[Interval, _INTERVAL] = 60
 
 
 @spec_class
@@ -70,10 +74,10 @@ class CheckSpec:
 
     KEY: ClassVar = "check"
 
-    check: str
-    statuses: Statuses
+    check: Annotated[str, Doc("The name of a service check, such as `http.can_connect`.")]
+    statuses: Annotated[Statuses, Doc("Its runs, such as `OKx10 WARNING CRITICALx3 UNKNOWN`; `_` is a gap.")]
     tags: Strings = ()
-    interval: Interval = 60
+    interval: Annotated[Interval, _INTERVAL] = 60
 
 
 @spec_class
@@ -82,42 +86,46 @@ class EventsSpec:
 
     KEY: ClassVar = "events"
 
-    events: str
-    counts: Values
-    attributes: Mapping[str, Any] = field(default_factory=dict)
-    interval: Interval = 60
+    events: Annotated[str, Doc("The source that the monitor searches, such as `logs`.")]
+    counts: Annotated[Values, Doc("The number of events in each interval, written like a metric's `values`.")]
+    attributes: Annotated[Mapping[str, Any], Doc("Such as `status` or `@path`.")] = field(default_factory=dict)
+    interval: Annotated[Interval, _INTERVAL] = 60
 
 
 @spec_class
 class DowntimeSpec:
     """A downtime of one monitor, or of all."""
 
-    during: Period
-    monitor: str | None = None
-    scope: str = "*"
-    first_recovery: bool = True
+    during: Annotated[Period, Doc("A range from the start of the test, such as `10m..1h`.")]
+    monitor: Annotated[str | None, Doc("The key of the muted monitor. Without it, all are muted.")] = None
+    scope: Annotated[str, Doc("The muted groups, such as `queue:print`.")] = "*"
+    first_recovery: Annotated[bool, Doc("Whether an alert from before the downtime notifies of its recovery.")] = True
 
 
 @spec_class
 class NotificationSpec:
     """An expected notification."""
 
-    at: Period
+    at: Annotated[Period, Doc("A time from the start of the test, or a range such as `31m..35m`.")]
     state: StateName | None = None
-    contains: Strings = ()
-    handles: Strings = ()
+    contains: Annotated[Strings, Doc("Texts that the notification must have.")] = ()
+    handles: Annotated[Strings, Doc("Recipients that it must have, such as `@slack-mail`.")] = ()
 
 
 @spec_class
 class ExpectationSpec:
     """The expected states and notifications of a monitor."""
 
-    monitor: str
-    group: Strings | None = None
-    states: Mapping[str, StateName] = field(default_factory=dict)
-    notifications: Literal["none"] | tuple[NotificationSpec, ...] | None = None
-    never: StateName | tuple[StateName, ...] = ()
-    not_evaluated: bool = False
+    monitor: Annotated[str, Doc("Its key, or its address in Terraform or Kubernetes.")]
+    group: Annotated[Strings | None, Doc("A group's tags. Default: the worst state, and all notifications.")] = None
+    states: Annotated[Mapping[str, StateName], Doc("Such as `{20m: OK, 40m..1h: ALERT}`.")] = field(
+        default_factory=dict
+    )
+    notifications: Annotated[
+        Literal["none"] | tuple[NotificationSpec, ...] | None, Doc("All that it sends, in their order.")
+    ] = None
+    never: Annotated[StateName | tuple[StateName, ...], Doc("States that it must never have, such as NO DATA.")] = ()
+    not_evaluated: Annotated[bool, Doc("Set it if Sightline cannot evaluate the monitor; else the test fails.")] = False
 
 
 @spec_class
@@ -125,9 +133,9 @@ class CaseSpec:
     """One test."""
 
     name: str
-    lasts: Duration
-    begins: Annotated[int | None, Parsed(_moment, codes.BAD_TIME)] = None
-    series: tuple[MetricSpec | CheckSpec | EventsSpec, ...] = ()
+    lasts: Annotated[Duration, Doc("The simulated time, such as 2h.")]
+    begins: Annotated[int | None, Parsed(_moment, codes.BAD_TIME), Doc("Default: 2026-01-05T00:00:00Z.")] = None
+    series: Annotated[tuple[MetricSpec | CheckSpec | EventsSpec, ...], Doc("What is not listed has no data.")] = ()
     downtimes: tuple[DowntimeSpec, ...] = ()
     expect: tuple[ExpectationSpec, ...] = ()
 
@@ -137,9 +145,9 @@ class FileSpec:
     """A test file: documents as paths or inline, and the tests."""
 
     tests: Annotated[tuple[CaseSpec, ...], Each()]
-    documents: Strings = ()
-    monitors: Mapping[str, Mapping[str, Any]] = field(default_factory=dict)
-    slos: Mapping[str, Mapping[str, Any]] = field(default_factory=dict)
+    documents: Annotated[Strings, Doc("Files or folders with the monitors and SLOs, relative to this file.")] = ()
+    monitors: Annotated[Mapping[str, Mapping[str, Any]], Doc("Bodies by key.")] = field(default_factory=dict)
+    slos: Annotated[Mapping[str, Mapping[str, Any]], Doc("Bodies by key.")] = field(default_factory=dict)
 
 
 def several(value: Strings) -> tuple[str, ...]:
