@@ -1,4 +1,8 @@
-"""Decides whether calls that fail or are slow are the fault of their caller. By default, they are the callee's."""
+"""Decides whether calls that fail or are slow are the fault of their caller. By default, they are the callee's.
+
+They are the caller's if only one of its versions or pods has them, it gives up too early or calls a new address in
+vain, most of its connections are bad, it lacks CPU, or the callee serves its other clients as before.
+"""
 
 from __future__ import annotations
 
