@@ -1,7 +1,5 @@
 """`check` refuses what Datadog refuses according to public reports, and accepts the nearest valid document."""
 
-from pathlib import Path
-
 import pytest
 
 from sightline_core.cli import run
@@ -22,8 +20,6 @@ from tests.datadog.refusals import (
     synthetic,
 )
 
-PAGE = Path(__file__).parents[2] / "docs/datadog/refusals.md"
-
 
 def found(*documents):
     return [(finding.code, str(finding.severity)) for finding in check(documents)]
@@ -33,11 +29,6 @@ def found(*documents):
 def test_a_refusal_is_an_error_and_its_twin_has_no_finding(refusal):
     assert [finding.code for finding in check([*refusal.beside, refusal.refused]) if finding.is_error] == [refusal.code]
     assert found(*refusal.beside, refusal.accepted) == []
-
-
-def test_the_manual_has_each_refusal_with_its_source():
-    rows = PAGE.read_text(encoding="utf-8").splitlines()
-    assert [one.name for one in REFUSALS if not any(one.source in row and one.code in row for row in rows)] == []
 
 
 @pytest.mark.parametrize(

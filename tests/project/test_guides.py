@@ -38,15 +38,16 @@ def test_the_guide_to_slos(cli):
 
 def test_the_guide_to_monitors(cli, backend):
     monitor, project, test = list_blocks("datadog/README.md", "yaml")
-    push, plan, adopt, *_ = list_blocks("datadog/README.md", "console")
-    pushed, planned, tested = list_blocks("datadog/README.md", "text")
+    push, adopt = list_blocks("datadog/README.md", "console")
+    pushed, refused = list_blocks("datadog/README.md", "text")
     write("monitors/monitor.queue.yaml", monitor)
     write("sightline.yaml", project)
     assert run_block(cli, push, 0, 0) >= read_lines(pushed)
-    write("monitors/monitor.queue.yaml", monitor.replace("100", "200"))
-    assert run_block(cli, plan, 1) >= read_lines(planned)
+    write("monitors/monitor.queue.yaml", monitor + "options: {new_group_delay: 60}\n")
+    assert refused in cli("check", 1).text
+    write("monitors/monitor.queue.yaml", monitor)
     write("monitors/queue.test.yaml", test)
-    assert tested in cli("check").text
+    assert "ok   monitors: 1 monitor, 1 test" in cli("check").text
     Path("monitors/queue.test.yaml").unlink()
 
     body = {"name": "Disk", "type": "query alert", "query": "avg(last_5m):avg:disk{*} > 9", "message": "@ops"}
@@ -56,20 +57,13 @@ def test_the_guide_to_monitors(cli, backend):
     assert "sightline_project:mail" in backend.call("GET", f"/api/v1/monitor/{existing['id']}")["tags"]
 
 
-def test_the_guide_to_checks(cli):
-    write("sightline.yaml", list_blocks("datadog/README.md", "yaml")[1])
-    write("monitors/monitor.queue.json", list_blocks("datadog/check.md", "json")[0])
-    printed = run_block(cli, list_blocks("datadog/check.md", "console")[0], 1)
-    assert printed >= read_lines(list_blocks("datadog/check.md", "text")[0])
-
-
 def test_the_guide_to_prometheus(cli):
     """Its steps without a server. Those with one are in `tests/project/prometheus`."""
-    start, render, _, routes, _ = list_blocks("slo/prometheus.md", "console")
+    start, render, _, _, routes = list_blocks("slo/prometheus.md", "console")
     _, started, rendered, *_ = list_blocks("slo/prometheus.md", "text")
     assert run_block(cli, start, 0) >= read_lines(started)
     assert run_block(cli, render, 0, 0) >= read_lines(rendered)
     assert "receiver: pager" in cli(routes.removeprefix("sightline ").partition(" > ")[0]).out
-    write("slos/gate.yaml", list_blocks("slo/prometheus.md", "yaml")[-1])
-    write("sightline.yaml", list_blocks("slo/prometheus-reference.md", "yaml")[0])
+    write("slos/gate.yaml", list_blocks("slo/status.md", "yaml")[0])
+    write("sightline.yaml", list_blocks("slo/reference.md", "yaml")[0])
     cli("check")
