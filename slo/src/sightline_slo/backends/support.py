@@ -204,10 +204,10 @@ def _corrections(calendar: tuple[Maintenance, ...]) -> Iterator[Reason]:
 
 def _guard(slo: Slo) -> Iterator[Reason]:
     if not isinstance(slo.sli[Backend.DATADOG], Events):
-        yield Reason("a guard requires events, but the SLI measures time", "", "remove the guard")
+        yield Reason("`guard` sets a minimum count of events, but the SLI measures time", "", "remove `guard`")
         return
     equal = "a composite monitor combines the burn rate with the count over the same long window"
-    yield Reason("Datadog's SLO monitors do not support a minimum count", equal, "remove the guard")
+    yield Reason("Datadog's SLO monitors do not support a minimum count", equal, "remove `guard`")
 
 
 def _prometheus(slo: Slo) -> Iterator[Reason]:
@@ -224,7 +224,7 @@ def _prometheus(slo: Slo) -> Iterator[Reason]:
         for name, problem in find_bad_templates(slo):
             yield Reason(f"invalid template in the {name}: {problem}", "", TEMPLATE_HELP)
     if slo.guard.is_set and not isinstance(sli, Events):
-        yield Reason("a guard requires events", "", "use `events:`, or remove the guard")
+        yield Reason("`guard` sets a minimum count of events, but the SLI has none", "", "use `events:`, or remove it")
     for name in find_overwritten(slo, list_labels(slo)):
         equal = f"the series' own `{name}` is recorded as `{PREFIX}{name}`, beside that of the SLO"
         yield Reason(f"the series differ in `{name}`, which the rules set, too", equal, "no change is needed")

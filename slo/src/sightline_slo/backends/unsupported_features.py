@@ -39,9 +39,9 @@ INCOMPLETE = Code(
 NOT_COMBINABLE = Code(
     "SLO050",
     "windows that cannot be combined",
-    "With `alerting.combine`, one composite monitor pages for all paging windows. Datadog allows it ten parts, and a "
-    "guard makes two or three of each window. The windows' own monitors notify nobody, so a message, a priority or an "
-    "option for notifications does not belong to them.",
+    "With `alerting.combine`, one composite monitor pages for all paging windows. Datadog allows it ten parts. Each "
+    "window takes one, and one more for each minimum count in `guard`. The windows' own monitors notify nobody, so a "
+    "message, a priority or an option for notifications does not belong to them.",
     fix="Use fewer paging windows, and move texts and options to `monitors.page`; or remove `alerting.combine`.",
 )
 CANNOT_FIRE = Code(

@@ -1,4 +1,8 @@
-"""Gives one SLO its verdict, from the events of each version."""
+"""Gives one SLO its verdict, from the events of each version.
+
+If both versions are equally good, the new one's share of each minute's failures is its share of the requests, also in
+an outage that hits both. One test bets against that, and a second bets that the difference is within the tolerance.
+"""
 
 from __future__ import annotations
 

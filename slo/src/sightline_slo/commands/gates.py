@@ -148,7 +148,7 @@ def _inline(slos: Sequence[Slo], gating: GateOptions, console: Console) -> tuple
 
     configurations, skipped = inline_gates(slos, gating)
     for key in skipped:
-        console.warn(f"skipped {key}: --inline does not support alerts with `guard`")
+        console.warn(f"skipped {key}: --inline does not support alerts with a minimum count (`guard`)")
     data = [
         {"service": service, "env": gating.env, "configuration": configuration}
         for service, configuration in configurations.items()

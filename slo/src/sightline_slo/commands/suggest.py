@@ -1,7 +1,8 @@
 """Suggest SLOs for services in Datadog APM.
 
 Reads up to 30 days of trace metrics of each SERVICE (default: all), and prints specs with tests. The source is set by
-DD_SITE or DD_HOST and the keys; without them it is the local backend. Nothing is changed there.
+DD_SITE or DD_HOST and the keys; without them it is the local backend. Nothing is changed there. Exit code 1 if a
+named service was skipped, 2 if one could not be read, 3 without any spec.
 """
 
 from __future__ import annotations

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Annotated, ClassVar, Literal
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Span, has_errors
 from sightline_core.project.moves import fold
-from sightline_core.spec import Codes, Parsed, ParseError, Pattern, Range, read_spec_text, spec_class
+from sightline_core.spec import Codes, Doc, Parsed, ParseError, Pattern, Range, read_spec_text, spec_class
 from sightline_core.suggestions import KnownNames, suggestion
 from sightline_datadog.names import normalize_tag
 from sightline_slo.specs import codes
@@ -99,9 +99,9 @@ def list_terms(status: SloStatus) -> set[str]:
 class Match:
     """Selects SLOs by key, service and tags; fields that are not set match every SLO."""
 
-    slo: str | None = None
-    service: str | None = None
-    tags: Mapping[str, str] = field(default_factory=dict)
+    slo: Annotated[str | None, Doc("The SLO's key, such as billing-availability.")] = None
+    service: Annotated[str | None, Doc("The service; billing_api and billing-api select the same SLOs.")] = None
+    tags: Annotated[Mapping[str, str], Doc("Tags or labels, such as {team: payments}.")] = field(default_factory=dict)
 
     def list_terms(self) -> set[str]:
         """Return the terms that an SLO must all have; see `list_terms`."""
@@ -198,42 +198,43 @@ class ConditionSpec:
 
     ANY_OF: ClassVar = (("budget_remaining_below", "burn_rate_above", "alerting", "no_data"),)
 
-    budget_remaining_below: float | None = None
-    burn_rate_above: float | None = None
-    alerting: Literal["page", "ticket", "any"] | None = None
-    no_data: bool = False
+    budget_remaining_below: Annotated[float | None, Doc("Less than this percentage of the budget is left.")] = None
+    burn_rate_above: Annotated[float | None, Doc("The burn rate of the last hour is higher than this.")] = None
+    alerting: Annotated[Literal["page", "ticket", "any"] | None, Doc("Such an alert is triggered, even muted.")] = None
+    no_data: Annotated[bool, Doc("The SLO has no data in its period, or its time slices have no point.")] = False
 
 
 @spec_class
 class RuleSpec:
-    """A rule in the YAML file."""
+    """A rule, which applies to each SLO that it matches and whose conditions are true."""
 
-    name: str
-    when: ConditionSpec
-    action: Literal["freeze", "warn"] = "freeze"
-    match: Match = Match()
+    name: Annotated[str, Doc("It is printed with the verdict.")]
+    when: Annotated[ConditionSpec, Doc("The conditions, which must all be true.")]
+    action: Annotated[Literal["freeze", "warn"], Doc("Whether the gate fails, or only warns.")] = "freeze"
+    match: Annotated[Match, Doc("The SLOs that the rule judges. Default: all.")] = Match()
 
 
 @spec_class
 class ExceptionSpec:
-    """An exception in the YAML file."""
+    """An exception, which lifts rules for some SLOs until its last day."""
 
-    match: Match
+    match: Annotated[Match, Doc("The SLOs that may be deployed in spite of the rules.")]
     reason: str
     until: Annotated[
         dt.date,
+        Doc("The exception's last day, in UTC."),
         Parsed(_date, BAD_DATE, "write it such as 2027-01-31"),
         Pattern("[0-9]{4}-[0-9]{2}-[0-9]{2}", help="write it such as 2027-01-31", code=BAD_DATE),
     ]
-    rule: str | None = None
+    rule: Annotated[str | None, Doc("The name of the only rule that it lifts. Default: all rules.")] = None
 
 
 @spec_class
 class PolicySpec:
-    """The YAML file."""
+    """A policy for deploy freezes, which `sightline slo gate` reads."""
 
-    rules: Annotated[tuple[RuleSpec, ...], Range(least=1)]
-    exceptions: Annotated[tuple[ExceptionSpec, ...], Range(least=1)] = ()
+    rules: Annotated[tuple[RuleSpec, ...], Range(least=1), Doc("When deployments are frozen.")]
+    exceptions: Annotated[tuple[ExceptionSpec, ...], Range(least=1), Doc("What may be deployed all the same.")] = ()
 
 
 def read(text: str, file: str) -> tuple[Policy | None, list[Diagnostic]]:

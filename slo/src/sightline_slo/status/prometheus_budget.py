@@ -1,7 +1,8 @@
 """Measures the error ratio of SLOs over a time, and how much of that time the figure covers.
 
 The recorded series come first, because they are cheap to read. Where they lack something, the spec's counters may add
-to them, but never take away.
+to them, but never take away. The series lack something if they cover a part of the period, if the longer windows have
+counted more failures than the shortest, or if the last hour used more than half a point of the budget.
 """
 
 from __future__ import annotations

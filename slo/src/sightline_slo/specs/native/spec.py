@@ -65,7 +65,7 @@ class CountsSpec:
     ONE_OF: ClassVar = ("error_query", "good_query")
 
     total_query: Annotated[str, Doc("Counts all events.")]
-    error_query: Annotated[str | None, Doc("Counts bad events.")] = None
+    error_query: Annotated[str | None, Doc("Counts bad events. Datadog allows arithmetic: A + B.")] = None
     good_query: Annotated[str | None, Doc("Counts good events.")] = None
 
 
@@ -128,7 +128,7 @@ class OtelSpec:
     """The availability or latency of a service, by OpenTelemetry's standard metrics in Prometheus."""
 
     metric: Annotated[str, Doc("The histogram's name in Prometheus, without _bucket.")] = DEFAULT_METRIC
-    service: Annotated[LabelValue | None, Doc("Its `service.name`. Default: the file's service.")] = None
+    service: Annotated[LabelValue | None, Doc("Its `service.name`, or NAMESPACE/NAME. Default: the file's.")] = None
     env: Annotated[LabelValue | None, Doc("Only this environment. Default: all together.")] = None
     measure: Annotated[Literal["availability", "latency"], Doc("Whether requests must succeed or be fast.")] = (
         "availability"
@@ -137,11 +137,11 @@ class OtelSpec:
     routes: Annotated[
         tuple[LabelValue, ...], Range(least=1), Doc("Only these routes or span names, such as /pay or /api/*.")
     ] = ()
-    exclude_routes: Annotated[tuple[LabelValue, ...], Doc("Routes or span names that do not count.")] = ()
-    where: Annotated[Strings, Doc("Only series with these labels.")] = field(default_factory=dict)
-    service_label: Annotated[LabelName | None, Doc("The label with the service. Default: that of `metric`.")] = None
+    exclude_routes: Annotated[tuple[LabelValue, ...], Doc("Leave out these, such as /orders/{id} or GET /health.")] = ()
+    where: Annotated[Strings, Doc("Only these labels: {http.request.method: POST}.")] = field(default_factory=dict)
+    service_label: Annotated[LabelName | None, Doc("Default: job, or service_name or service for span metrics.")] = None
     env_label: Annotated[LabelName | None, Doc("The label with `env`. Default: deployment_environment_name.")] = None
-    route_label: Annotated[LabelName | None, Doc("The label with the route. Default: that of `metric`.")] = None
+    route_label: Annotated[LabelName | None, Doc("Default: http_route, or span_name for span metrics.")] = None
 
 
 @spec_class
@@ -223,7 +223,7 @@ class SliSpec:
     kpi: Annotated[KpiSpec | None, Doc("A ratio of business metrics that Sightline's telemetry sends.")] = None
     journey: Annotated[JourneySpec | None, Doc("The results of one of Sightline's synthetic journeys.")] = None
     events: Annotated[EventsSpec | None, Doc("Queries that count events, with the metrics of any service.")] = None
-    raw: Annotated[RawSpec | None, Doc("A query for the error ratio.")] = None
+    raw: Annotated[RawSpec | None, Doc("A query for the error ratio; only for Prometheus.")] = None
     time_slice: Annotated[
         TimeSliceSpec | None, Doc("The share of time in which a query's value meets a threshold.")
     ] = None
@@ -239,9 +239,9 @@ class SliSpec:
 class AlertSpec:
     """The alerts of one severity."""
 
-    disable: Annotated[bool, Doc("Turns off the alerts of this severity.")] = False
-    labels: Strings = field(default_factory=dict)
-    annotations: Strings = field(default_factory=dict)
+    disable: Annotated[bool, Doc("Turns off this severity's alerts, but not that of `expect_traffic`.")] = False
+    labels: Annotated[Strings, Doc("Further labels of these alerts.")] = field(default_factory=dict)
+    annotations: Annotated[Strings, Doc("Further annotations of these alerts.")] = field(default_factory=dict)
     notify: Annotated[tuple[Handle, ...], Doc("Datadog handles, such as @pagerduty-shop.")] = ()
 
 
@@ -271,17 +271,19 @@ class AlertingSpec:
     """The alerts of an SLO."""
 
     name: Annotated[str, Doc("The name of the alerts. Default: the SLO's name.")] = ""
-    labels: Strings = field(default_factory=dict)
-    annotations: Strings = field(default_factory=dict)
+    labels: Annotated[Strings, Doc("Further labels of the alerts.")] = field(default_factory=dict)
+    annotations: Annotated[Strings, Doc("In Datadog, each is a line of the message.")] = field(default_factory=dict)
     notify: Annotated[tuple[Handle, ...], Doc("Datadog handles, such as @pagerduty-shop.")] = ()
     page_alert: Annotated[AlertSpec, Doc("Alerts that need attention at once.")] = AlertSpec()
     ticket_alert: Annotated[AlertSpec, Doc("Alerts that can wait for working hours.")] = AlertSpec()
     budget_alert: Annotated[BudgetAlertSpec | None, Doc("An alert on the used part of the error budget.")] = None
     combine: Annotated[bool, Doc("Whether one Datadog monitor pages for all paging windows.")] = False
-    impact: Annotated[str, Doc("What users suffer: the first line of a page in Datadog.")] = ""
+    impact: Annotated[str, Doc("What users suffer, for the page. Datadog's is cut to 500 characters.")] = ""
     evaluation_delay: Annotated[
         Delay | None,
-        Doc("How long Datadog waits for late points. Default: 15m for cloud metrics, otherwise 0m."),
+        Doc(
+            "How long Datadog waits for late points: whole minutes, up to 1d. Default: 15m for cloud metrics, else 0m."
+        ),
     ] = None
 
 
@@ -293,8 +295,8 @@ class WindowSpec:
 
     name: Annotated[Name, Doc("The alert's name, such as fast.")]
     severity: SeverityName
-    long: Duration
-    short: Duration
+    long: Annotated[Duration, Doc("The long window. Datadog needs whole hours.")]
+    short: Annotated[Duration, Doc("The short window. Datadog needs whole minutes.")]
     burn_rate: Annotated[float | None, Range(above=0), Doc("The burn rate above which the alert fires.")] = None
     budget: Annotated[
         float | None,
@@ -323,12 +325,13 @@ class MaintenanceSpec:
     """Planned downtime, which does not count."""
 
     start: Annotated[str, Doc("The local time of the first start, such as 2026-01-31T02:00.")]
-    duration: Duration
+    duration: Annotated[Duration, Doc("How long it lasts each time, such as 2h.")]
     timezone: Annotated[str, Doc("The time zone, such as Europe/Rome.")] = "UTC"
     rrule: Annotated[str | None, Doc("The RFC 5545 recurrence rule, such as FREQ=WEEKLY;BYDAY=SU.")] = None
-    category: Literal["Scheduled Maintenance", "Outside Business Hours", "Deployment", "Other"] = (
-        "Scheduled Maintenance"
-    )
+    category: Annotated[
+        Literal["Scheduled Maintenance", "Outside Business Hours", "Deployment", "Other"],
+        Doc("The category of the correction in Datadog."),
+    ] = "Scheduled Maintenance"
     description: str = "Planned maintenance"
 
 
@@ -345,8 +348,8 @@ class SuppressionSpec:
 class ExpectSpec:
     """When the alerts of each severity must fire."""
 
-    page: str | None = None
-    ticket: str | None = None
+    page: Annotated[str | None, Doc("`none`, or times after the errors begin and end: 5m..8m, resets 1m..5m.")] = None
+    ticket: Annotated[str | None, Doc("As `page`. A severity that is not named must not alert.")] = None
 
 
 @spec_class
@@ -362,9 +365,9 @@ class TestSpec:
         Parsed(str, help=SERIES_HELP),
         Doc("The errors over time, such as 0x6h 20%x30m 0x2h."),
     ]
-    expect: ExpectSpec
+    expect: Annotated[ExpectSpec, Doc("When the alerts must fire.")]
     on: Annotated[Literal["datadog", "prometheus"] | None, Doc("Only test this backend. Default: all.")] = None
-    env: Annotated[tuple[str, ...], Range(least=1), Doc("Only for these values of ${env}. Default: all.")] = ()
+    env: Annotated[tuple[str, ...], Range(least=1), Doc("Only where ${env} is one of these, or is not defined.")] = ()
 
 
 @spec_class
@@ -383,7 +386,7 @@ class AlertMonitorSpec:
     name: str = ""
     message: Annotated[str | None, Doc("The whole text. Handles of `notify` that it lacks are appended.")] = None
     priority: Annotated[int | Literal["none"] | None, Doc("1 to 5. Default: 1 for a page, 3 for a ticket.")] = None
-    warning: Annotated[float | None, Doc("The threshold of a warning, below that of the alert.")] = None
+    warning: Annotated[float | None, Doc("A burn rate or percentage of the budget, below that of the alert.")] = None
     options: Annotated[Mapping[str, Any], Doc("Options of Datadog's API, such as renotify_interval.")] = field(
         default_factory=dict
     )
@@ -395,37 +398,40 @@ class SloSpec:
     """One SLO."""
 
     name: Annotated[Name, Doc("Unique within the service.")]
-    objective: Annotated[float, Doc("Percent of good events, such as 99.9.")]
+    objective: Annotated[float, Doc("Percent of good events, such as 99.9, with at most three decimals.")]
     sli: Annotated[SliSpec, Doc("What is measured.")]
-    description: Annotated[str, Doc("What users can rely on.")] = ""
-    period: Annotated[Duration | None, Doc("Default: the file's, else 30d.")] = None
-    labels: Strings = field(default_factory=dict)
+    description: Annotated[str, Doc("What users can rely on. A page in Datadog has its first 500 characters.")] = ""
+    period: Annotated[Duration | None, Doc("Default: the file's, else 30d. Datadog has only 7d, 30d and 90d.")] = None
+    labels: Annotated[Strings, Doc("Added to the file's `labels`.")] = field(default_factory=dict)
     owner: Annotated[str | None, Doc("Who is responsible.")] = None
     runbook: Annotated[str | None, Doc("The runbook's address, for the alerts.")] = None
     by: Annotated[
         tuple[LabelName, ...],
         Range(least=1),
-        Doc("Labels whose values are measured separately, spelled as in Datadog."),
+        Doc("Labels whose values each get a budget, spelled as in Datadog. `otel` has service, env and version."),
     ] = ()
     budget: Annotated[Literal["events", "averaged"], Doc("The ratio of all events, or an average of ratios.")] = (
         "events"
     )
-    windows: Annotated[Windows | None, Doc("The alerts' windows: a catalogue, or your own.")] = None
-    guard: Annotated[GuardSpec, Doc("Minimum counts, for low traffic.")] = GuardSpec()
+    windows: Annotated[Windows | None, Doc("The alerts' windows: Datadog's, the SRE Workbook's, or your own.")] = None
+    guard: Annotated[GuardSpec, Doc("A minimum of events or failures, below which no burn-rate alert fires.")] = (
+        GuardSpec()
+    )
     maintenance: Annotated[tuple[MaintenanceSpec, ...], Range(least=1), Doc("Planned downtime.")] = ()
-    alerting: AlertingSpec = AlertingSpec()
+    alerting: Annotated[AlertingSpec, Doc("The names, texts and recipients of the alerts.")] = AlertingSpec()
     datadog_ids: Annotated[
         Mapping[str, Annotated[int, Range(above=0)] | str],
         Doc("Written by `import`: the existing objects that `push --adopt` takes over."),
     ] = field(default_factory=dict)
-    suppress: Annotated[tuple[SuppressionSpec, ...], Range(least=1), Doc("Accepted findings.")] = ()
+    suppress: Annotated[tuple[SuppressionSpec, ...], Range(least=1), Doc("Warnings that you accept.")] = ()
     tests: Annotated[tuple[TestSpec, ...], Range(least=1), Doc("Scenarios and the alerts that they must cause.")] = ()
     expect_traffic: Annotated[ExpectTrafficSpec | None, Doc("An alert for when the events stop.")] = None
     title: Annotated[str, Doc("The name in Datadog. Default: <service>: <name>.")] = ""
     warning: Annotated[float | None, Doc("Below this percentage, Datadog shows a warning.")] = None
-    timeframes: Annotated[tuple[TimeframeSpec, ...], Doc("Further periods that Datadog shows.")] = ()
+    timeframes: Annotated[tuple[TimeframeSpec, ...], Doc("Further periods that Datadog shows, without alerts.")] = ()
     monitors: Annotated[
-        Mapping[str, AlertMonitorSpec], Doc("Texts and options of Datadog's monitors, by names such as page-fast.")
+        Mapping[str, AlertMonitorSpec],
+        Doc("Texts and options of Datadog's monitors: SEVERITY-WINDOW, budget, traffic, or page with `combine`."),
     ] = field(default_factory=dict)
     service_tag: Annotated[TraceName | None, Doc("The name in Datadog's tags and gates. Default: as in APM.")] = None
     dialect: Annotated[Dialect | None, Doc("The language of the queries for Prometheus. Default: the file's.")] = None
