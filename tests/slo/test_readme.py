@@ -42,7 +42,7 @@ def test_the_spec_compiles() -> None:
         ("slo/import", "From Pyrra"),
         ("slo/status", "Status"),
         ("slo/status", "Deploy freezes"),
-        ("slo/status-reference", "Datadog's deployment gates"),
+        ("slo/reference", "Datadog's deployment gates"),
     ],
 )
 def test_each_command_of_a_section_takes_its_options(page: str, title: str, capsys: pytest.CaptureFixture[str]) -> None:
