@@ -6,7 +6,7 @@ INVALID = Code(
     "CMP001",
     "invalid field of compliance.yaml",
     "A field is unknown or missing, or its value has the wrong type or form. Nothing is assessed with such a file.",
-    fix="Correct the field; docs/compliance/README.md lists the fields.",
+    fix="Correct the field; `sightline schema compliance` lists the fields.",
 )
 UNKNOWN = Code(
     "CMP002",

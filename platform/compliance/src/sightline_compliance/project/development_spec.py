@@ -24,8 +24,14 @@ class GitHub:
     responses: Annotated[Text, Doc("A file of `sightline compliance github`, which is read instead.")] = ""
     branch: Annotated[Text, Doc("The branch that is released; by default the default branch.")] = ""
     approvals: Annotated[int, Range(least=1), Doc("How many people must approve a change.")] = 1
-    period: Annotated[Age, Doc("Changes of this period are examined.")] = 30 * DAY
-    security_checks: Annotated[Texts, Doc("The names of the status checks that test security.")] = ()
+    period: Annotated[Age, Doc("Changes of this period are examined, or else the latest one.")] = 30 * DAY
+    security_checks: Annotated[
+        Texts,
+        Doc(
+            "The status checks that must pass before each merge. For proof, one must be named after a scanner of "
+            "`analysis.tools`."
+        ),
+    ] = ()
     max_admins: Annotated[int, Range(least=1), Doc("How many administrators there may be.")] = 3
     environments: Annotated[Texts, Doc("The deployment environments that lead to production.")] = ()
     alerts: Annotated[
@@ -41,7 +47,10 @@ class Releases:
     files: Annotated[Texts, Doc("The released files, with their bundles beside them.")] = ()
     images: Annotated[Texts, Doc("The released images, as REGISTRY/REPOSITORY@DIGEST or with a tag.")] = ()
     min_level: Annotated[Literal[2, 3], Doc("The required SLSA Build level.")] = 2
-    archive: Annotated[Texts, Doc("The folders of kept releases, each with its signed manifest.")] = ()
+    archive: Annotated[
+        Texts,
+        Doc("Folders of `sightline sign release`. The policy's `max_age` and `min_version` do not apply to them."),
+    ] = ()
     rebuild: Annotated[Text, Doc("A folder with a second build of `files`, under the same names.")] = ""
     offline: Annotated[bool, Doc("Do without Sigstore's TUF repository.")] = False
 
@@ -51,21 +60,37 @@ class Dependencies:
     """Third-party components."""
 
     sboms: Annotated[Texts, Doc("SBOMs in the JSON of CycloneDX or SPDX 2.")] = ()
-    shipped: Annotated[Texts, Doc("Lock files whose packages must all be in the SBOMs.")] = ()
-    licences: Annotated[Texts, Doc("The allowed licences, as SPDX identifiers or as the SBOMs name them.")] = ()
-    pypi: Annotated[Text, Doc("The URL of a simple index of Python packages, or a folder of its responses.")] = ""
-    npm: Annotated[Text, Doc("The URL of an npm registry, or a folder of its responses.")] = ""
+    shipped: Annotated[Texts, Doc("Lock files whose packages must all be in the SBOMs. Default: all in `source`.")] = ()
+    licences: Annotated[
+        Texts,
+        Doc(
+            "The allowed licences, as SPDX identifiers or as the SBOMs name them. `MIT OR GPL-3.0` passes if MIT is "
+            "allowed. A component without a licence fails."
+        ),
+    ] = ()
+    pypi: Annotated[
+        Text,
+        Doc(
+            "The URL of a simple index that gives `upload-time` (PEP 700) without a login, or a folder with a "
+            "NAME.json for each package."
+        ),
+    ] = ""
+    npm: Annotated[Text, Doc("The URL of an npm registry without a login, or a folder of NAME.json files.")] = ""
     max_lag: Annotated[Age, Doc("A package is outdated this long after a newer version was released.")] = 365 * DAY
-    max_outdated: Annotated[float, Range(least=0), Doc("The percentage of packages that may be outdated.")] = 10
+    max_outdated: Annotated[
+        float,
+        Range(least=0),
+        Doc("The percentage of packages that may be outdated, yanked, deprecated or unknown to the index."),
+    ] = 10
 
 
 @spec_class
 class Deadlines:
     """The time allowed for assessing a vulnerability, and for fixing one of each severity."""
 
-    triage: Age = 7 * DAY
+    triage: Annotated[Age, Doc("The time to assess a critical or high vulnerability in `vex`.")] = 7 * DAY
     critical: Age = 15 * DAY
-    high: Age = 30 * DAY
+    high: Annotated[Age, Doc("Also for an unknown severity.")] = 30 * DAY
     medium: Age = 90 * DAY
     low: Age = 365 * DAY
 
@@ -80,9 +105,16 @@ class Vulnerabilities:
     """Known vulnerabilities."""
 
     scans: Annotated[
-        Mapping[str, Text], Doc("By product, as VEX names it: its reports of Sightline, grype or trivy, old and new.")
+        Mapping[str, Text],
+        Doc("By product, as VEX names it: its old and new JSON of `sightline sbom scan`, grype, trivy or pip-audit."),
     ] = field(default_factory=dict)
-    vex: Annotated[Texts, Doc("OpenVEX documents.")] = ()
+    vex: Annotated[
+        Texts,
+        Doc(
+            "OpenVEX documents. A statement names the package, or the product without a version. Any status but "
+            "under_investigation is a decision."
+        ),
+    ] = ()
     deadlines: Deadlines = field(default_factory=Deadlines)
 
 
@@ -91,7 +123,10 @@ class Tests:
     """Results of tests. A pattern is compared with `CLASSNAME.NAME` of each test."""
 
     reports: Annotated[Texts, Doc("Reports in JUnit's XML.")] = ()
-    coverage: Annotated[Texts, Doc("Reports of Cobertura, JaCoCo, LCOV or Go.")] = ()
+    coverage: Annotated[
+        Texts,
+        Doc("Reports of Cobertura, JaCoCo, LCOV or Go. They are added up, so merge those that cover the same files."),
+    ] = ()
     min_coverage: Annotated[float, Range(above=0), Doc("The percentage of lines that tests must run.")] = 80
     security: Annotated[Texts, Doc("Patterns for tests of authentication, authorisation and validation.")] = ()
     abuse: Annotated[Texts, Doc("Patterns for tests that misuse features.")] = ()
@@ -116,10 +151,19 @@ class Tests:
 class Analysis:
     """Reports of security tools, in SARIF 2.1."""
 
-    static: Annotated[Texts, Doc("Of tools that read the code.")] = ()
-    dynamic: Annotated[Texts, Doc("Of tools that test the running application.")] = ()
-    fail_on: Annotated[Literal["critical", "high", "medium", "low"], Doc("The least severity that fails.")] = "high"
-    tools: Annotated[Texts, Doc("The static tools that count, also in code scanning; by default well-known ones.")] = ()
+    static: Annotated[Texts, Doc("Reports in SARIF 2.1 of tools that read the code.")] = ()
+    dynamic: Annotated[Texts, Doc("Reports in SARIF 2.1 of tools that test the running application.")] = ()
+    fail_on: Annotated[
+        Literal["critical", "high", "medium", "low"],
+        Doc("The least `security-severity` that fails. Without it, `error` is high and `warning` is medium."),
+    ] = "high"
+    tools: Annotated[
+        Texts,
+        Doc(
+            "The static tools that count, also in code scanning. Default: Bandit, Brakeman, CodeQL, gosec, Opengrep, "
+            "Ruff, Semgrep, Snyk Code and SpotBugs."
+        ),
+    ] = ()
     targets: Annotated[Texts, Doc("The hosts at which dynamic tools test the product.")] = ()
 
 
@@ -162,7 +206,10 @@ class Accepted:
     where: Annotated[
         str,
         Pattern(r".*\w.*", why="it would accept everything", help="name a file, a package or a change"),
-        Doc("A pattern for the place with which a problem begins; `*` is any text."),
+        Doc(
+            "The start of the problem's message: a file (all its lines), FILE:LINE, pkg:npm/NAME, '#12', a "
+            "vulnerability's ID, who can bypass a branch rule, a Scorecard check or RULE/RESOURCE. `*` is any text."
+        ),
     ]
     reason: Annotated[str, Pattern(r"\s*\S[\s\S]*", why="it is empty", help="say why it is acceptable")]
     expires: Annotated[date | None, AS_DAY, Doc("The last day on which it counts. Without one, nothing is proven.")] = (

@@ -45,11 +45,16 @@ class Vault:
 
     spec: Annotated[Place, Doc("Its spec of `sightline vault`.")] = ""
     manifests: Annotated[tuple[Place, ...], Doc("The output of `helm template`, of any chart.")] = ()
-    address: Annotated[Address, Doc("The running cluster, to compare it with the spec.")] = ""
+    address: Annotated[Address, Doc("The running cluster. VAULT_CACERT and VAULT_TLS_SERVER_NAME apply.")] = ""
     token_file: Annotated[Place, Doc("A file with the token for that. Default: VAULT_TOKEN.")] = ""
     public_keys: Annotated[tuple[Place, ...], Doc("The keys that sign snapshots and drills.")] = ()
-    snapshots: Annotated[tuple[Place, ...], Doc("Signed manifests of snapshots, or logs of the job.")] = ()
-    drills: Annotated[tuple[Place, ...], Doc("Signed reports of restore drills, or logs of the job.")] = ()
+    snapshots: Annotated[
+        tuple[Place, ...], Doc("Logs of the job, or *.manifest.json of `snapshot take --out`. The newest counts.")
+    ] = ()
+    drills: Annotated[
+        tuple[Place, ...],
+        Doc("Logs of the job, or the output of `snapshot drill --report` or `--json`. The newest counts."),
+    ] = ()
 
 
 @spec_class
@@ -58,14 +63,17 @@ class Datadog:
 
     address: Annotated[Address, Doc("Its API, such as https://api.datadoghq.eu.")]
     env: Annotated[
-        str, Pattern(r"[\w./-]+", help="write the value of the tag env"), Doc("The environment that is assessed.")
+        str,
+        Pattern(r"[\w./-]+", help="write the value of the tag env"),
+        Doc("Objects with another `env` tag are ignored."),
     ]
     documents: Annotated[Mapping[str, tuple[Place, ...]], Doc("By project: what `datadog push` is given.")] = field(
         default_factory=dict
     )
-    audit_logs: Annotated[Mapping[str, str], Doc("By audit log: a metric query that counts its records.")] = field(
-        default_factory=dict
-    )
+    audit_logs: Annotated[
+        Mapping[str, str],
+        Doc("By audit log: a metric query that counts its records. Its sum must be above 0 within `limits.silence`."),
+    ] = field(default_factory=dict)
     clocks: Annotated[bool, Doc("Whether the Agents on the hosts report `ntp.offset`.")] = False
     gates: Annotated[bool, Doc("Whether deployments pass Datadog's deployment gates.")] = False
     detector: Annotated[bool, Doc("Whether `sightline secops watch` reports to it.")] = False
@@ -76,7 +84,10 @@ class Cloud:
     """What scanners found in the cloud accounts."""
 
     findings: Annotated[tuple[Place, ...], Doc("Findings of Prowler or Security Hub in OCSF; names can have `*`.")] = ()
-    accounts: Annotated[tuple[str, ...], Doc("The IDs of the product's accounts, subscriptions or projects.")] = ()
+    accounts: Annotated[
+        tuple[str, ...],
+        Doc("The IDs of the product's accounts, subscriptions or projects. Each needs results; others are ignored."),
+    ] = ()
     fail_on: Annotated[Literal["critical", "high", "medium", "low"], Doc("The least severity that fails.")] = "high"
 
 

@@ -33,7 +33,13 @@ class Key:
     """A key that signs evidence."""
 
     public: Annotated[File, Doc("The public key in PEM: ECDSA P-256 or Ed25519.")]
-    private: Annotated[File, Doc("The private key's file, or awskms:///KEY. Only `run` needs it.")] = ""
+    private: Annotated[
+        File,
+        Doc(
+            "The private key's file (mode 600), or awskms:///alias/NAME or awskms:///ARN. A KMS key must be "
+            "ECC_NIST_P256, and needs kms:Sign and the extra `vault`. Only `run` uses it."
+        ),
+    ] = ""
     not_after: Annotated[
         datetime | None, Parsed(parse_time), Doc("Evidence of a later time that this key signed is rejected.")
     ] = None
@@ -43,7 +49,7 @@ class Key:
 class CheckSettings:
     """The settings of one check."""
 
-    max_age: Annotated[int | None, AS_AGE, Doc("After this time its evidence is stale.")] = None
+    max_age: Annotated[int | None, AS_AGE, Doc("How long its evidence counts. Built-in checks have 2d or 7d.")] = None
     not_applicable: Annotated[
         Words, Doc("Why it is switched off. Its controls then need an equivalent to be proven.")
     ] = ""
@@ -56,8 +62,8 @@ class Declaration:
     controls: Annotated[tuple[str, ...], Range(least=1), Doc("Such as iso27001:A.5.1.")]
     owner: Annotated[Words, Doc("Who answers for the statement.")]
     statement: Annotated[Words, Doc("What is done.")]
-    date: Annotated[Day, Doc("When the owner confirmed it.")]
-    expires: Annotated[Day, Doc("The last day on which it counts, in UTC.")]
+    date: Annotated[Day, Doc("When the owner confirmed it. It counts from this day.")]
+    expires: Annotated[Day, Doc("The last day on which it counts, in UTC. `status` reminds you 30 days before.")]
     documents: Annotated[
         tuple[File, ...], Doc("Files that support it. With FILE@sha256:DIGEST, it counts only for that content.")
     ] = ()
@@ -77,21 +83,23 @@ class ComplianceSpec:
     """What is assessed, where its evidence is, and what people declare."""
 
     system: Annotated[Words, Doc("The name of what is assessed. Evidence about another name is rejected.")]
-    keys: Annotated[tuple[Key, ...], Range(least=1), Doc("The trusted keys; the last one with `private` signs.")]
+    keys: Annotated[
+        tuple[Key, ...], Range(least=1), Doc("The trusted keys. The last one with `private` that is not retired signs.")
+    ]
     description: Annotated[str, Doc("The scope, for the report.")] = ""
     frameworks: Annotated[
         tuple[Literal["iso27001", "ssdf", "samm"], ...], Range(least=1), Doc("The frameworks in scope.")
     ] = FRAMEWORKS  # type: ignore[assignment]  # the same names
     evidence: Annotated[File, Doc("The folder of the signed evidence.")] = "evidence"
     plugins: Annotated[tuple[File, ...], Doc("Python files with further checks, or folders of them.")] = ()
-    checks: Annotated[Mapping[str, CheckSettings], Doc("By check, or by a pattern such as vault-*.")] = field(
-        default_factory=dict
-    )
+    checks: Annotated[
+        Mapping[str, CheckSettings], Doc("By check, or by a pattern such as vault-*. The last match wins.")
+    ] = field(default_factory=dict)
     absent: Annotated[
         tuple[Literal["datadog", "github", "kubernetes", "vault"], ...], Doc("Systems that the project does not have.")
     ] = ()
     declarations: tuple[Declaration, ...] = ()
-    exclusions: Annotated[tuple[Justification, ...], Doc("Controls that do not apply.")] = ()
+    exclusions: Annotated[tuple[Justification, ...], Doc("Controls that do not apply. The last match wins.")] = ()
     inclusions: Annotated[tuple[Justification, ...], Doc("Why controls apply, such as a risk or a contract.")] = ()
     development: Development = field(default_factory=Development)
     operations: Operations = field(default_factory=Operations)

@@ -23,7 +23,7 @@ from typing import TYPE_CHECKING, Annotated, TypeVar
 
 from sightline_core.codes import Code
 from sightline_core.lookup_indexes import group_by
-from sightline_core.spec import Codes, Each, Named, Parsed, ParseError, Range, Spec, read_spec_text, spec_class
+from sightline_core.spec import Codes, Doc, Each, Named, Parsed, ParseError, Range, Spec, read_spec_text, spec_class
 from sightline_core.suggestions import KnownNames, suggestion
 from sightline_core.typed_values import dig, words
 from sightline_kube.flows.networks import Network, network
@@ -74,21 +74,25 @@ Cidr = Annotated[Network, Parsed(_cidr, help="write an address and a prefix: 10.
 class PeerSpec:
     """An entry of `peers`."""
 
-    namespace: str = ""
-    labels: Mapping[str, str] = field(default_factory=dict)
+    namespace: Annotated[str, Doc("The namespace of its pods. Give either this or `cidrs`.")] = ""
+    labels: Annotated[Mapping[str, str], Doc("The labels of its pods.")] = field(default_factory=dict)
     namespace_labels: Annotated[Mapping[str, str], Named("namespaceLabels")] = field(default_factory=dict)
-    service: str = ""
-    ports: Mapping[str, Port] = field(default_factory=dict)
-    cidrs: tuple[Cidr, ...] = ()
+    service: Annotated[str, Doc("A Service in the manifests, instead of `labels`. Flows then name its ports.")] = ""
+    ports: Annotated[Mapping[str, Port], Doc("The named ports of its pods, for policies that use the names.")] = field(
+        default_factory=dict
+    )
+    cidrs: Annotated[tuple[Cidr, ...], Doc("Its networks, for a peer that is no pod.")] = ()
 
 
 @spec_class
 class FlowSpec:
     """An entry of `flows`: from each source to each target."""
 
-    source: Annotated[str | tuple[str, ...], Named("from")]
-    target: Annotated[str | tuple[str, ...], Named("to")]
-    ports: Port | Annotated[tuple[Port, ...], Range(least=1)]
+    source: Annotated[str | tuple[str, ...], Named("from"), Doc("One or more names from `peers`.")]
+    target: Annotated[str | tuple[str, ...], Named("to"), Doc("One or more names from `peers`.")]
+    ports: Annotated[
+        Port | Annotated[tuple[Port, ...], Range(least=1)], Doc("Such as 8200, 53/UDP, 1024-2048/TCP or all.")
+    ]
     why: str = ""
 
 
@@ -96,8 +100,12 @@ class FlowSpec:
 class DeclarationSpec:
     """The fields of a declaration."""
 
-    subjects: tuple[str, ...] = ()
-    pod_networks: Annotated[tuple[Cidr, ...], Named("podNetworks")] = ()
+    subjects: Annotated[tuple[str, ...], Doc("The namespaces to check. Default: those with policies.")] = ()
+    pod_networks: Annotated[
+        tuple[Cidr, ...],
+        Named("podNetworks"),
+        Doc("The networks of pods, if your network plug-in lets an `ipBlock` match them."),
+    ] = ()
     peers: Mapping[str, PeerSpec] = field(default_factory=dict)
     flows: Annotated[tuple[FlowSpec, ...], Each()] = ()
 

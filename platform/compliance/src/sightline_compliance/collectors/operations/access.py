@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Annotated
 
 from sightline_compliance.collectors.operations.files import read_files
 from sightline_compliance.collectors.operations.findings import describe
@@ -10,7 +10,7 @@ from sightline_compliance.project.codes import INVALID
 from sightline_compliance.project.model import Project, require
 from sightline_compliance.project.spec import Day, Words
 from sightline_core.errors import SightlineError
-from sightline_core.spec import Codes, read_spec, read_spec_text, spec_class
+from sightline_core.spec import Codes, Doc, read_spec, read_spec_text, spec_class
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -30,9 +30,9 @@ class Grant:
     """A holder has a role in a namespace of a cluster; without `namespace`, wherever the role applies."""
 
     cluster: str
-    holder: str
+    holder: Annotated[str, Doc("Such as Group/NAME, or the ARN of an EKS access entry.")]
     role: str
-    namespace: str = ""
+    namespace: Annotated[str, Doc("Omit it for a grant that is not limited to a namespace.")] = ""
 
     def __str__(self) -> str:
         """Return the entry as the review has it."""
@@ -44,9 +44,9 @@ class Grant:
 class Review:
     """What a reviewer approved on a day."""
 
-    date: Day
+    date: Annotated[Day, Doc("The day of the review. It counts for `operations.limits.access_review`.")]
     reviewer: Words
-    approved: tuple[Grant, ...]
+    approved: Annotated[tuple[Grant, ...], Doc("The check prints each missing entry, ready to paste.")]
 
 
 def read_review(project: Project) -> Review:
