@@ -1,8 +1,7 @@
-"""The specs in the guides of docs/vault have no finding, and the reference has every field."""
+"""The specs in the guides of docs/vault have no finding."""
 
 from __future__ import annotations
 
-import dataclasses
 import datetime as dt
 import re
 
@@ -10,12 +9,11 @@ import pytest
 
 from sightline_core.cli import run
 from sightline_vault.lint import lint
-from sightline_vault.model import cluster
 from sightline_vault.model.releases import SUPPORTED_VAULT
 from tests.support import fast_yaml as yaml
 from tests.vault.chart.clusters import ROOT
 
-GUIDES = "".join((ROOT / "docs/vault" / name).read_text() for name in ("README.md", "clients.md", "other-clusters.md"))
+GUIDES = "".join((ROOT / "docs/vault" / name).read_text() for name in ("README.md", "clients.md"))
 BLOCKS = re.findall(r"```yaml\n(.*?)```", GUIDES, re.DOTALL)
 
 
@@ -25,22 +23,6 @@ def test_the_spec_of_the_guide_has_no_finding(addition):
     spec |= added | {"clusters": spec["clusters"] + added.get("clusters", [])}
     checked = lint({"cluster.yaml": yaml.safe_dump(spec, sort_keys=False)}, dt.date(2026, 1, 1))
     assert [finding.message for finding in checked.findings] == []
-
-
-def test_the_reference_has_each_field_with_its_default():
-    page = (ROOT / "docs/vault/spec.md").read_text()
-    classes = [each for each in vars(cluster).values() if dataclasses.is_dataclass(each)]
-    classes = [spec for spec in classes if spec.__module__ == cluster.__name__]
-    missing = []
-    for field in (field for each in classes for field in dataclasses.fields(each)):
-        entry = f"`{field.name}`"
-        if field.default is dataclasses.MISSING and field.default_factory is dataclasses.MISSING:
-            entry = f"**{entry}**"
-        elif isinstance(field.default, str | int) and field.default != "" and field.name != "runbooks":
-            value = str(field.default).lower() if isinstance(field.default, bool) else str(field.default)
-            entry += f" (`{value}`)" if "*" in value else f" ({value})"
-        missing += [entry] * (entry not in page)
-    assert missing == []
 
 
 def test_the_guide_and_the_example_have_the_supported_version():

@@ -64,7 +64,7 @@ def test_the_given_sections_are_checked(sections, message):
 
 
 def test_the_spec_of_the_guide_has_no_finding():
-    text = (ROOT / "docs/vault/existing-reference.md").read_text().partition("```yaml\n")[2].partition("```")[0]
+    text = (ROOT / "docs/vault/existing.md").read_text().partition("```yaml\n")[2].partition("```")[0]
     assert read_partial_spec(text, "")[1] == []
 
 

@@ -27,7 +27,7 @@ def test_commands_and_links_of_the_guide_are_valid(monkeypatch: pytest.MonkeyPat
     """It names other members' commands, so that it is held to them where they are installed."""
     pytest.importorskip("starlette", reason="the extra `local` is not in this environment")
     monkeypatch.chdir(ROOT)
-    names = ("README.md", "clients.md", "other-clusters.md", "operate.md")
+    names = ("README.md", "clients.md", "changes.md")
     guide = {f"docs/vault/{name}": Path("docs/vault", name).read_text(encoding="utf-8") for name in names}
     # It is no runbook, so that it has no sections of one.
     assert [each for each in check(guide, Folder()) if each.code != "RUN001"] == []
