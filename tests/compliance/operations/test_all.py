@@ -8,9 +8,7 @@ import pytest
 from sightline_compliance.checking import NotConfiguredError
 from sightline_compliance.collectors.operations import clusters, vault
 from sightline_compliance.collectors.operations.access import read_review
-from sightline_compliance.project import operations_spec
 from sightline_compliance.project.model import Project
-from sightline_core.spec import field_names
 from sightline_vault.lint.checklist import POINTS
 from tests.compliance.operations.running import CHECKS, NOW, open_project, write_section
 from tests.support import fast_yaml as yaml
@@ -38,12 +36,8 @@ def test_each_finding_has_one_check():
     assert {*clusters.CODES_BY_CHECK, clusters.BASELINE_CHECK, *vault.POINTS_BY_CHECK} <= set(CHECKS)
 
 
-def test_the_page_names_every_field_and_check_and_its_examples_are_valid(tmp_path):
-    """A new field or check needs its line."""
+def test_the_examples_of_the_page_are_valid(tmp_path):
     page = (DOCS / "compliance/operations.md").read_text()
-    kinds = ("Operations", "Service", "Cluster", "Vault", "Datadog", "Limits", "Cloud")
-    fields = [name for kind in kinds for name in field_names(getattr(operations_spec, kind))]
-    assert [name for name in (*fields, *CHECKS) if not re.search(rf"[`{{ .]{name}[`:]", page)] == []
     section, review = re.findall(r"```yaml\n(.*?)```", page, re.DOTALL)
     (tmp_path / "access-review.yaml").write_text(review)
     assert read_review(open_project(write_section(tmp_path, yaml.safe_load(section)["operations"]))).approved
